@@ -74,6 +74,8 @@ async function serve(look: () => Surroundings, plane: string | null) {
     if (own && !servesKubernetes(own, world)) request.socket.resetAndDestroy();
     else void answer(request, response, surroundings);
   });
+  // An idle connection stays open: a request that crosses its end is reset, which here means that the server is down.
+  server.keepAliveTimeout = 0;
   server.on('connection', (socket) => socket.unref());
   const port = await listen(server);
   const stop = (): void => {

@@ -1,6 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
+import { actionReader, readScenario } from '../../source/simulator/folder.ts';
+import { servesKubernetes } from '../../source/simulator/static-pods.ts';
+import { worldAt } from '../../source/simulator/world.ts';
 import { answerPlainly } from '../helpers/answer-plainly.ts';
 import { askServers } from '../helpers/ask-servers.ts';
 import { closeRunPractices, killAll, openRunPractice, type RunPractice } from '../helpers/run-practice.ts';
@@ -15,6 +18,17 @@ const applied = ({ talosctl }: RunPractice): readonly string[] =>
     .calls()
     .filter((call) => call.includes('apply-config') && !call.includes('--dry-run'))
     .map((call) => `${/ -n \S+\.(\d+)/.exec(call)?.[1]} ${/ --mode (\S+)/.exec(call)?.[1]}`);
+
+/** Whose API servers were down together, in turn. From the cluster's own record, so a busy machine misses none. */
+function outagesSince(begun: number, { practice: { directory } }: RunPractice): readonly string[] {
+  const [scenario, actions] = [readScenario(directory), actionReader(directory)()];
+  const moments = Array.from({ length: (Date.now() - begun) / 100 }, (_, index) => {
+    const world = worldAt(scenario, actions, begun + index * 100);
+    const down = world.nodes.filter((state) => !servesKubernetes(state, world));
+    return down.map(({ hostname }) => hostname).join(' and ');
+  });
+  return moments.filter((names, index) => names !== '' && names !== moments[index - 1]);
+}
 
 it.concurrent('every API server is upgraded after one confirmation, and a killed run asks again', async () => {
   // The command is about the whole cluster, whatever the live view is limited to.
@@ -31,6 +45,7 @@ it.concurrent('every API server is upgraded after one confirmation, and a killed
   // Once a second at the pace of this cluster.
   const servers = readFileSync(join(lab.practice.directory, 'api-servers.json'), 'utf8');
   const asked = askServers(Object.values(JSON.parse(servers) as Record<string, string>), 100);
+  const begun = Date.now();
   const terminal = lab.open(['upgrade-k8s', '--to', '1.35']);
   const question = /Type (\w+) to apply its new configuration/;
   await answerPlainly(terminal, /Type a number: 1 start/, '1', question);
@@ -44,7 +59,8 @@ it.concurrent('every API server is upgraded after one confirmation, and a killed
     '101 try',
     '101 no-reboot',
   ]);
-  expect(asked).toMatchObject({ most: 1, down: expect.toSatisfy((rounds) => rounds > 10) });
+  expect(asked.most).toBe(1);
+  expect(outagesSince(begun, lab)).toEqual(['intel', 'm1mac', 'ryzen']);
   terminal.kill('SIGKILL');
 
   const again = lab.open(['upgrade-k8s']);

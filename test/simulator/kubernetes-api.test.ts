@@ -42,6 +42,13 @@ describe('the Kubernetes API of the practice cluster', () => {
     });
   });
 
+  it('sets no time after which it ends an idle connection', async () => {
+    const { practice } = await open();
+    const urls = JSON.parse(readFileSync(join(practice.directory, 'api-servers.json'), 'utf8'));
+    const { headers } = await fetch(`${urls['192.168.1.101']}/readyz`);
+    expect([headers.get('connection'), headers.get('keep-alive')]).toEqual(['keep-alive', null]);
+  });
+
   it('uses nothing that a newer Kubernetes lacks', async () => {
     const { kubeconfig } = await open();
     const limits = { signal: new AbortController().signal, timeoutMs: 15_000 };
