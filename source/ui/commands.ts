@@ -28,19 +28,16 @@ export function whyNoShare(screen: Screen, direction: 1 | -1): string | null {
   return direction === 1 ? 'the node table cannot grow further' : 'the node table cannot shrink further';
 }
 
-export function openFaults(screen: Screen): void {
-  const address = screen.selectedId();
-  if (screen.faults && address !== null) {
-    screen.view.setState({ dialog: 'faults', faults: screen.faults.list(address), faultIndex: 0 });
-  }
+export function openFaults({ faults, view }: Screen, address: string): void {
+  if (faults)
+    view.setState({ dialog: 'faults', faults: faults.list(address), faultIndex: 0, faultsOf: address });
 }
 
 /** Toggles the selected fault and refreshes everything to show its effect. */
 export function switchFault(screen: Screen): void {
-  const { faults, faultIndex } = screen.view.getState();
-  const address = screen.selectedId();
+  const { faults, faultIndex, faultsOf: address } = screen.view.getState();
   const fault = faults[faultIndex];
-  if (!screen.faults || !fault || address === null) return;
+  if (!screen.faults || !fault) return;
   screen.faults.toggle(fault.name, address);
   screen.view.setState({ faults: screen.faults.list(address) });
   screen.refresh();

@@ -1,8 +1,8 @@
 import { viewNames } from '../tabs/views.ts';
 import { actionsBindings } from './actions/bindings.ts';
-import { endNodeMarks, endServiceMarks } from './actions/marks.ts';
+import { endNodeMarks, endServiceMarks, openedNode } from './actions/marks.ts';
 import { applyBindings } from './apply/bindings.ts';
-import type { Binding } from './binding.ts';
+import { type Binding, planned } from './binding.ts';
 import { certificateBindings } from './certificate/certificate-page.ts';
 import { changeShare, cyclePane, focusPane, openFaults, switchFault, whyNoShare } from './commands.ts';
 import { copyBindings } from './copy.ts';
@@ -56,15 +56,12 @@ const everywhere: readonly Focus[] = [
 /** Letters are text here, so only other keys act. */
 const alsoTyping: readonly Focus[] = [...everywhere, 'sources'];
 
-/** During a run, shows the faults of its current node. */
-function openFaultsOfRun(screen: Screen): void {
-  const node = nodeAtTurn(screen.upgrade.run.getState());
-  if (node && screen.shownIds().includes(node.address)) screen.view.setState({ selected: node.address });
-  openFaults(screen);
-}
-
-const noNodes = (screen: Screen): string | null =>
-  screen.shownIds().length === 0 ? 'no nodes to show' : null;
+/** Shows the faults of this node, else of the selected one. */
+const faultsOf = (nodeOf: (screen: Screen) => string | null | undefined) =>
+  planned((screen) => {
+    const address = nodeOf(screen) ?? screen.selectedId();
+    return address === null ? 'no nodes to show' : () => openFaults(screen, address);
+  });
 
 const noServices = (screen: Screen): string | null =>
   screen.shownServices().length === 0 ? 'no services found yet' : null;
@@ -279,8 +276,7 @@ const ownBindings: readonly Binding[] = [
     footer: null,
     description: 'cause or repair a fault, to see what it looks like',
     practice: true,
-    unavailable: noNodes,
-    run: openFaults,
+    ...faultsOf(openedNode),
   },
   {
     name: 'faults',
@@ -289,8 +285,7 @@ const ownBindings: readonly Binding[] = [
     footer: null,
     description: 'cause or repair a fault on the run’s current node',
     practice: true,
-    unavailable: noNodes,
-    run: openFaultsOfRun,
+    ...faultsOf(({ upgrade }) => nodeAtTurn(upgrade.run.getState())?.address),
   },
   {
     name: 'quit',

@@ -68,6 +68,8 @@ export interface ViewState {
   /** The list in the dialog `faults`, read when it opens and after each toggle. */
   readonly faults: readonly FaultLine[];
   readonly faultIndex: number;
+  /** The address of their node. It stays while the table changes below the dialog. */
+  readonly faultsOf: string;
   /** The selection of faults (dialog `rehearsal`). */
   readonly rehearsal: RehearsalView;
   /** The wizard is on top of the nodes, a page on top of the wizard, and a dialog on top of that. */
@@ -114,6 +116,7 @@ export const initialView: ViewState = {
   note: null,
   faults: [],
   faultIndex: 0,
+  faultsOf: '',
   rehearsal: initialRehearsal,
   upgrade: initialUpgradeView,
   pages: [],

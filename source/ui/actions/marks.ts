@@ -8,18 +8,22 @@ import { chosenService, moveSelection } from '../view-state.ts';
 const toggled = (list: readonly string[], one: string): readonly string[] =>
   list.includes(one) ? list.filter((other) => other !== one) : [...list, one];
 
+/** The address of the node whose screen is open, also below other pages. */
+export function openedNode({ view }: Screen): string | null {
+  const { pages, node } = view.getState();
+  return pages.some((page) => tabOfPage(page) !== null) ? node.address : null;
+}
+
 /**
  * The nodes a command acts on, by address: the one whose screen is open, otherwise the marked ones, otherwise the
  * selected one.
  */
 export function targetNodes(screen: Screen): readonly string[] {
   const { byId } = screen.cluster().nodes;
-  const { marked, pages, node } = screen.view.getState();
+  const opened = openedNode(screen);
   const isThere = (address: string): boolean => byId[address] !== undefined;
-  if (node.address !== null && pages.some((page) => tabOfPage(page) !== null)) {
-    return [node.address].filter(isThere);
-  }
-  const known = marked.filter(isThere);
+  if (opened !== null) return [opened].filter(isThere);
+  const known = screen.view.getState().marked.filter(isThere);
   const selected = screen.selectedId();
   return known.length > 0 || selected === null ? known : [selected];
 }

@@ -8,7 +8,7 @@ import { dialogRoom, windowAround } from '../format/layout.ts';
 import { usualPlace } from '../rehearsal/bindings.ts';
 import { placeOf, type RehearsalRow, type RehearsalView } from '../rehearsal/rehearsal-view.ts';
 import type { Screen } from '../screen.ts';
-import { useCluster, useSelectedNode, useSurvey, useView } from '../stores.tsx';
+import { useCluster, useSurvey, useView } from '../stores.tsx';
 import type { FaultLine } from '../view-state.ts';
 
 interface FaultsProps {
@@ -16,11 +16,12 @@ interface FaultsProps {
   readonly rows: number;
 }
 
-/** The faults of the practice cluster, for the selected node or the whole cluster. */
+/** The faults of the practice cluster, for one node or the whole cluster. */
 export function Faults({ columns, rows }: FaultsProps): ReactElement {
   const faults = useView((view) => view.faults);
   const cursor = useView((view) => view.faultIndex);
-  const node = useSelectedNode();
+  const address = useView((view) => view.faultsOf);
+  const node = useCluster((state) => state.nodes.byId[address]);
   const { top } = windowAround(
     faults.map(() => 1),
     cursor,
@@ -37,7 +38,7 @@ export function Faults({ columns, rows }: FaultsProps): ReactElement {
       {`  ${description}`}
     </ListRow>
   );
-  const title = `practice: faults of ${node ? nodeName(node) : 'the cluster'}`;
+  const title = `practice: faults of ${node ? nodeName(node) : address}`;
   return (
     <Dialog title={title} columns={columns} rows={rows} lines={faults.map(line)} top={top} cursor={cursor} />
   );
