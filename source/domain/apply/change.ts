@@ -16,7 +16,7 @@ export interface NodeChange {
   readonly differences: readonly Difference[];
   /** The same, a line each. */
   readonly lines: readonly string[];
-  /** What is not applied, and what brings it instead; a sentence each. */
+  /** What may do harm; and what is not applied, with what brings it instead. A sentence each. */
   readonly notes: readonly string[];
   readonly stays?: Stays | undefined;
   readonly method: Method;

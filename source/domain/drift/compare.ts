@@ -43,7 +43,7 @@ const defaults: Readonly<Record<string, unknown>> = {
 };
 
 /** @param place - the kind of the document and the names of the fields, without list entries. */
-const defaultAt = (place: string): unknown => defaults[place];
+export const defaultAt = (place: string): unknown => defaults[place];
 
 /** Where the comparison is in a document. */
 interface Place {

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import pLimit from 'p-limit';
 import type { ChangeStanding } from '../../domain/apply/change.ts';
+import { clusterNetworkNotes } from '../../domain/apply/cluster-network.ts';
 import { methodOf } from '../../domain/apply/differences.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
 import { type ConfigurationDocument, type Difference, placeText } from '../../domain/drift/difference.ts';
@@ -220,10 +221,11 @@ export function makeChange(
   }
   const method = methodOf(all, talosVersion);
   const lines = [...differences.map(changeLine), ...movedLines(inForm, kept)];
+  const warnings = [...clusterNetworkNotes(kept, read.documents), ...notes];
   return {
     standing: {
       kind: 'ready',
-      change: { differences, lines, notes, stays, method, upgrade },
+      change: { differences, lines, notes: warnings, stays, method, upgrade },
     },
     text,
     replacement: { method, from: digestOf(kept), to: digestOf(read.documents) },

@@ -55,6 +55,12 @@ describe('a new configuration', () => {
     });
   });
 
+  it('warns if it gives the cluster another pod subnet', () => {
+    expect(make(`${node}cluster: {network: {podSubnets: [10.42.0.0/16]}}\n`)).toMatchObject({
+      standing: { change: { notes: [expect.stringContaining('keep addresses of the old pod subnet')] } },
+    });
+  });
+
   it('is left out if nothing would change, whatever is written differently', () => {
     const notes = ['schematic aaaa → bbbb needs an upgrade'];
     expect(make(`# a comment\n${node.replace('"60"', '60')}`, { notes })).toEqual({

@@ -1,0 +1,32 @@
+import { describe, expect, it } from 'vitest';
+import { clusterNetworkNotes } from '../../../source/domain/apply/cluster-network.ts';
+import { documentsOf } from '../../helpers/configurations.ts';
+
+const old = (fields: string) => `cluster: {network: {${fields}}}`;
+const document = (fields: string) =>
+  `cluster: {}\n---\n{apiVersion: v1alpha1, kind: KubeNetworkConfig, ${fields}}`;
+const notes = (before: string, after: string) => clusterNetworkNotes(documentsOf(before), documentsOf(after));
+
+const own = 'podSubnets: [10.42.0.0/16]';
+
+describe('the network of a running cluster', () => {
+  it.each([
+    ['another pod subnet', old('podSubnets: [10.244.0.0/16]'), old(own), 'pod subnet'],
+    ['one in place of the default', old(''), old(own), 'pod subnet'],
+    ['the default in place of its own', old(own), old('podSubnets: []'), 'pod subnet'],
+    ['another one in the new document', old(own), document('podSubnets: [10.43.0.0/16]'), 'pod subnet'],
+    ['another service subnet', old(''), old('serviceSubnets: [10.43.0.0/16]'), 'service subnet'],
+    ['another domain', document('dnsDomain: lab.local'), document('dnsDomain: ""'), 'DNS domain'],
+  ])('is in danger with %s', (_, before, after, what) => {
+    expect(notes(before, after)).toEqual([expect.stringContaining(`the old ${what}`)]);
+  });
+
+  it.each([
+    ['the same values', old(own), old(own)],
+    ['defaults that are written out', old(''), old('podSubnets: [10.244.0.0/16], dnsDomain: cluster.local')],
+    ['the same values in the new document', old(own), document(own)],
+    ['one more subnet', old(own), old('podSubnets: [10.42.0.0/16, "fd00:42::/56"]')],
+  ])('stays with %s', (_, before, after) => {
+    expect(notes(before, after)).toEqual([]);
+  });
+});
