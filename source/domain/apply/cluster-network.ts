@@ -29,6 +29,6 @@ export function clusterNetworkNotes(before: Documents, after: Documents): readon
   return Object.entries(handedOut).flatMap(([field, left]) => {
     const staying = valuesOf(after, field);
     const isKept = valuesOf(before, field).every((value) => staying.includes(value));
-    return isKept ? [] : [`${left}, so the cluster's network may break; a trial may not show it`];
+    return isKept ? [] : [`${left}, so networking may break, also after the trial`];
   });
 }
