@@ -161,18 +161,22 @@ function scope(input: Input): readonly Detail[] {
     ...unreadDetails(looked.filter(({ notRead }) => notRead > 0)),
     ...(diagnosis.starting.length === 0
       ? []
-      : [{ label: 'starting', text: `${listed(diagnosis.starting)}: judged once they run` }]),
+      : [{ label: 'starting', text: `${listed(diagnosis.starting)}: a few minutes of waiting are normal` }]),
     ...(muted.length === 0 ? [] : [{ label: 'muted', text: muted.join(', ') }]),
   ];
 }
 
 function verdict(input: Input): Verdict {
   const groups = groupsOf(input);
-  const isOpen = input.own.readAt === null;
   if (groups.length === 0) {
-    return isOpen
-      ? { text: 'looking …', gravity: 'not known' }
-      : { text: 'nothing is wrong', gravity: 'fine' };
+    if (input.own.readAt === null) return { text: 'looking …', gravity: 'not known' };
+    const { length } = examined(input).starting;
+    return length === 0
+      ? { text: 'nothing is wrong', gravity: 'fine' }
+      : {
+          text: `too early to judge ${counted(length, 'node')}; nothing else is wrong`,
+          gravity: 'not known',
+        };
   }
   const isGrave = groups.some(({ cause }) => cause.gravity === 'bad');
   return { text: counted(groups.length, 'trouble'), gravity: isGrave ? 'grave' : 'warning' };
@@ -233,8 +237,8 @@ function printedDetails(row: DoctorRow, input: Input): readonly Detail[] {
 /** The same for `talos-tui doctor`. */
 export const doctorReport: Report<DoctorState> = {
   head(input) {
-    const { text, gravity } = verdict(input);
-    return [`doctor: ${gravity === 'not known' ? 'nothing found so far' : text}`];
+    const isOpen = input.own.readAt === null && groupsOf(input).length === 0;
+    return [`doctor: ${isOpen ? 'nothing found so far' : verdict(input).text}`];
   },
   warnings: ({ own }) =>
     own.readAt === null ? ['not everything could be read in time, so more may be wrong'] : [],

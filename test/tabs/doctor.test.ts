@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { reportText } from '../../source/commands/views/run.ts';
 import { doctorReport, doctorView } from '../../source/tabs/doctor.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
-import { type Case, doctorInput } from '../helpers/doctor.ts';
+import { addresses, type Case, doctorInput } from '../helpers/doctor.ts';
 import { failingContact, homelabNode, readAt } from '../helpers/nodes.ts';
 
 const inputOf = (wanted: Case, nodes: readonly string[] = []) => ({
@@ -24,6 +24,23 @@ describe('the page of the doctor', () => {
     expect(doctorView.verdict(input)).toEqual({ text: 'nothing is wrong', gravity: 'fine' });
     expect(doctorView.rows(input)).toEqual([]);
     expect(doctorView.waiting(input)[0]?.text).toMatch(/^3 nodes: .*services/);
+  });
+
+  it('does not call a cluster well while it waits for a machine that restarts', () => {
+    const contact = { ...failingContact(3), since: readAt - 120_000 };
+    const cluster = clusterOf([
+      homelabNode('ryzen'),
+      homelabNode('intel'),
+      homelabNode('m1mac', {}, { contact }),
+    ]);
+    const input = inputOf({
+      cluster,
+      changes: [{ at: readAt - 180_000, node: addresses.m1mac, what: 'reboot' }],
+    });
+    const { text } = reportText(doctorReport, input);
+    expect(text).toMatch(/^doctor: too early to judge 1 node; nothing else is wrong$/m);
+    expect(text).toMatch(/^starting: m1mac: /m);
+    expect(doctorReport.exitCode(input)).toBe(0);
   });
 
   it('has what follows below its cause', () => {
