@@ -1,6 +1,7 @@
 'use strict';
 // For `npm install -g GIT_URL`. npm passes its -g on to the `npm install` in its clone of the repository. So that one installs
 // nothing that the build needs, and links the clone to where the package belongs.
+// The build after this needs a new shell (`npm run`): this one remembers the user's `node`, which may be too old for it.
 const { execFileSync, spawnSync } = require('node:child_process');
 const { existsSync, lstatSync, mkdirSync, rmSync } = require('node:fs');
 const path = require('node:path');

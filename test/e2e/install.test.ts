@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import packageJson from '../../package.json' with { type: 'json' };
 import { cleanUp } from '../helpers/program.ts';
@@ -24,6 +24,27 @@ it('the package runs where nothing else is installed', () => {
     execFileSync(process.execPath, [join(packages, '.bin/talos-tui'), ...args], { encoding: 'utf8', env });
   expect(run('--version')).toBe(`${packageJson.version}\n`);
   expect(run('--demo', '--once')).toMatch(/ryzen .*● healthy/);
+});
+
+it('from git it is built with the Node.js that came with its build tools, not with that of the user', () => {
+  const { workingDirectory, environment, put } = openSandbox();
+  put('work/package.json', { scripts: packageJson.scripts });
+  /** It runs npm, and does this with any other file. */
+  const putNode = (folder: string, otherwise: string) =>
+    put(
+      `${folder}/node`,
+      `#!/bin/sh\ncase $1 in */npm | */npm-cli.js) exec '${process.execPath}' "$@" ;; esac\n${otherwise}\n`,
+      0o755,
+    );
+  putNode('own', 'echo "own Node.js: $1"');
+  // Whatever it is given, it installs the tools.
+  const users = putNode('users', 'mkdir -p node_modules/.bin && cp ../own/node node_modules/.bin');
+  const printed = execFileSync('npm', ['run', '--silent', 'prepare'], {
+    cwd: workingDirectory,
+    encoding: 'utf8',
+    env: { ...environment, PATH: `${dirname(users)}:${process.env.PATH}` },
+  });
+  expect(printed).toContain('own Node.js: scripts/build.ts');
 });
 
 it('the executable runs alone in a folder, and starts its helpers from within', () => {
