@@ -7,7 +7,6 @@ export interface Asked {
   most: number;
   /** In how many rounds one was down. */
   down: number;
-  rounds: number;
 }
 
 /** Whether something answers there, whatever it says. */
@@ -23,7 +22,7 @@ const isUp = (url: string, agent: Agent): Promise<boolean> =>
 /** Asks them until the test ends, each over its own connection, knowing nothing of the cluster. */
 export function askServers(urls: readonly string[], everyMs: number): Asked {
   const agent = new Agent({ keepAlive: true });
-  const seen: Asked = { most: 0, down: 0, rounds: 0 };
+  const seen: Asked = { most: 0, down: 0 };
   let isAsking = false;
   const ask = async (): Promise<void> => {
     if (isAsking) return;
@@ -32,7 +31,6 @@ export function askServers(urls: readonly string[], everyMs: number): Asked {
     const away = answers.filter((one) => !one).length;
     seen.most = Math.max(seen.most, away);
     seen.down += away > 0 ? 1 : 0;
-    seen.rounds += 1;
     isAsking = false;
   };
   const timer = setInterval(() => void ask(), everyMs);
