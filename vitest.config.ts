@@ -20,7 +20,7 @@ const shared = {
 /** What draws: Ink is loaded for it, which takes longer than most other tests. */
 const drawn = [
   'test/ui/**/*.test.{ts,tsx}',
-  'test/tabs/**/*.test.{ts,tsx}',
+  'test/views/**/*.test.{ts,tsx}',
   'test/helpers/**/*.test.{ts,tsx}',
 ];
 
@@ -29,7 +29,7 @@ const drawn = [
  * talosctl that are real processes, and what lets a cluster live for long in simulated time.
  */
 const slow = [
-  'test/commands/etcd/guided-restore.test.ts',
+  'test/commands/recovery/guided-restore.test.ts',
   'test/run-step/**/*.test.ts',
   'test/simulator/deploy-process.test.ts',
   'test/simulator/upgrade-process.test.ts',
@@ -62,7 +62,7 @@ const withOwnModules = [
   'test/state/run/journal.test.ts',
   'test/kubernetes/**/*.test.ts',
   'test/talosctl/fingerprint.test.ts',
-  'test/state/files/kubeconfig.test.ts',
+  'test/state/kubeconfig/kubeconfig.test.ts',
 ];
 
 export default defineConfig({

@@ -67,7 +67,7 @@ describe('the folders of the architecture page', () => {
         .filter((file) => importsOf(file).some((name) => /child_process|execa|node-pty/.test(name)))
         .map(topOf),
     );
-    expect([...starting].sort()).toEqual(['jump', 'run-step', 'take-away', 'talosctl']);
+    expect([...starting].sort()).toEqual(['export', 'jump', 'run-step', 'talosctl']);
   });
 });
 
@@ -79,13 +79,41 @@ const valuesOf = (file: string): readonly string[] =>
     ),
   ].map(([, name = '']) => normalize(join(dirname(file), name)));
 
-it('no imports go in a circle', () => {
-  let open = new Map(files.map((file) => [file, valuesOf(file)]));
+/** The names that are in a circle, or need one that is. */
+function inCircles(needs: ReadonlyMap<string, readonly string[]>): readonly string[] {
+  let open = needs;
   // Whoever needs nobody that is left is in no circle.
   for (let size = 0; size !== open.size; ) {
     size = open.size;
     const left = open;
     open = new Map([...left].filter(([, needed]) => needed.some((name) => left.has(name))));
   }
-  expect([...open.keys()]).toEqual([]);
+  return [...open.keys()];
+}
+
+it('no imports go in a circle', () => {
+  expect(inCircles(new Map(files.map((file) => [file, valuesOf(file)])))).toEqual([]);
 });
+
+/** These list or parse all commands. */
+const wiring = /^commands\/(?:(?:all|arguments|help|main|options)\.ts|completion\/)/;
+
+/** "domain/doctor"; the files at the root of a layer are one topic. */
+const topicOf = (file: string): string =>
+  wiring.test(file) ? 'commands/all' : dirname(file).split(sep, 2).join('/');
+
+it.each(['domain', 'state', 'commands'])(
+  'the topics of %s import each other in no circle, not even types',
+  (layer) => {
+    const topics = Map.groupBy(
+      files.filter((file) => topOf(file) === layer),
+      topicOf,
+    );
+    const neededBy = (file: string): readonly string[] =>
+      importsOf(file)
+        .filter((name) => name.startsWith('.'))
+        .map((name) => topicOf(normalize(join(dirname(file), name))))
+        .filter((other) => other !== topicOf(file));
+    expect(inCircles(new Map([...topics].map(([topic, own]) => [topic, own.flatMap(neededBy)])))).toEqual([]);
+  },
+);

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { isKeyTableStale } from '../scripts/generate-key-table.ts';
 import { staleFiles } from '../scripts/generate-tables.ts';
-import { checkIds } from '../source/domain/upgrade/plan.ts';
+import { checkIds } from '../source/domain/preflight/plan.ts';
 
 it('keys and faults stand in README and docs as the program has them (else: npm run docs)', () => {
   expect(staleFiles().map(({ name }) => name)).toEqual([]);

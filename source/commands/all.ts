@@ -1,3 +1,4 @@
+import { nodeChanges } from './actions/command.ts';
 import { apply, upgradeKubernetes } from './apply/command.ts';
 import type { AnyCommand } from './command.ts';
 import { completion } from './completion/command.ts';
@@ -7,9 +8,8 @@ import { docs } from './docs/command.ts';
 import { health } from './health/command.ts';
 import { kubeconfig } from './kubeconfig/command.ts';
 import { logs } from './logs/command.ts';
-import { nodeChanges } from './node-change/command.ts';
 import { nodes } from './nodes/command.ts';
-import { replace } from './replace/command.ts';
+import { replace } from './recovery/command.ts';
 import { support } from './support/command.ts';
 import { tabs } from './tabs/command.ts';
 import { talosconfig } from './talosconfig/command.ts';

@@ -31,3 +31,16 @@ export function isAlike(one: string, other: string): boolean {
   if (isAddress(a) || isAddress(b)) return false;
   return a.startsWith(`${b}.`) || b.startsWith(`${a}.`);
 }
+
+/** An address of a machine from `talosctl get addresses`. */
+export interface LinkAddress {
+  /** With prefix length: "192.168.1.101/24". */
+  readonly address: string;
+  readonly link: string;
+  /** "inet4" or "inet6". */
+  readonly family: string;
+  /** "global", "link", "host" … */
+  readonly scope: string;
+  /** E.g. "permanent", "temporary", "deprecated". */
+  readonly flags: readonly string[];
+}

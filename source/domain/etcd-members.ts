@@ -190,3 +190,23 @@ export function memberToAsk(
   const fittest = byFitness.map((isFit) => voters.filter(isFit)).find((fit) => fit.length > 0) ?? [];
   return fittest.find(({ key }) => key === preferred?.key) ?? fittest[0];
 }
+
+/** Its etcd has no data, and waits until it may join others or is bootstrapped. */
+export function isEtcdEmpty(node: NodeRecord): boolean {
+  const service = lastValue(node.facts.services)?.find(({ id }) => id === 'etcd');
+  return service?.state === 'Preparing' && freshStatus(node) === null;
+}
+
+/** Enough members agree on a leader. Unhealthy ones may do so, too: then nothing is lost. */
+export const isEtcdAlive = (nodes: readonly NodeRecord[], { quorum }: Pick<EtcdSummary, 'quorum'>): boolean =>
+  quorum?.held === true || nodes.some((node) => (freshStatus(node)?.leaderId ?? null) !== null);
+
+/** The control planes that respond, and all machines that may be others. */
+export function planesOf(nodes: readonly NodeRecord[]) {
+  const isUp = ({ contact }: NodeRecord): boolean => contact.state === 'answering';
+  return {
+    responding: nodes.filter((node) => isUp(node) && roleOfNode(node) === 'controlplane'),
+    // The role of a machine that was never reached is unknown.
+    silent: nodes.filter((node) => !isUp(node) && roleOfNode(node) !== 'worker'),
+  };
+}

@@ -49,3 +49,21 @@ export function alarmAdvice(alarm: string): string {
   }
   return 'etcd keeps the alarm until you disarm it; the etcd log has more.';
 }
+
+/** True if the user named only some nodes and there are etcd members on others. */
+function isPartlyAsked(etcd: EtcdSummary): boolean {
+  const { members, memberCount, notAllowed, isPending, error } = etcd;
+  return members === null && memberCount !== null && !notAllowed && !isPending && error === null;
+}
+
+/** Why the state of etcd is unknown. */
+export function unknownEtcd(etcd: EtcdSummary): string {
+  const { notAllowed, isPending, error } = etcd;
+  if (notAllowed) return 'this talosconfig is not allowed to read the etcd status';
+  if (isPending) return 'still reading the etcd status';
+  const partly = isPartlyAsked(etcd) ? 'not every member is on a known node' : null;
+  const why = error?.message ?? partly;
+  return `the etcd status is unknown${why === null ? '' : `: ${why}`}`;
+}
+
+export const unlisted = 'the etcd member list is unknown, so there may be more voting members';

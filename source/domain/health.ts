@@ -1,10 +1,8 @@
 import { clockWords } from './clocks.ts';
-import { etcdTroubles } from './doctor/etcd.ts';
-import { isSilent } from './doctor/finding.ts';
-import { type EtcdSummary, tooFewRead } from './etcd.ts';
 import type { Failure, FailureKind } from './failure.ts';
 import { errorOf, isNotAllowed, lastValue } from './loaded.ts';
 import type { NodeRecord, Service } from './node.ts';
+import { isSilent } from './node.ts';
 
 /** docs/health.md explains these rules to users; every row there has a test. */
 export type Health = 'healthy' | 'degraded' | 'unhealthy' | 'unknown';
@@ -149,41 +147,4 @@ export function assessNode(node: NodeRecord): Verdict {
   const unread = unreadReasons(node);
   const health = degraded.length > 0 ? 'degraded' : unread.length > 0 ? 'unknown' : 'healthy';
   return { health, reasons: [...degraded, ...unread] };
-}
-
-/** etcd's part in the cluster's health. A learner, an alarm or a lost member means degraded; no quorum is worse. */
-export function assessEtcd(etcd: EtcdSummary): Verdict {
-  if (etcd.isPending) return { health: 'unknown', reasons: [] };
-  if (!etcd.quorum || !etcd.members) {
-    return etcd.error
-      ? { health: 'unknown', reasons: [`etcd cannot be read: ${etcd.error.message}`] }
-      : { health: 'healthy', reasons: [] };
-  }
-  const lines = [
-    ...(etcd.quorum.held ? [] : ['etcd has no quorum']),
-    ...[tooFewRead(etcd)].filter((words) => words !== null),
-    ...etcdTroubles(etcd).map(({ sentence }) => sentence),
-  ];
-  if (!etcd.quorum.held) return { health: 'unhealthy', reasons: lines };
-  return { health: lines.length > 0 ? 'degraded' : 'healthy', reasons: lines };
-}
-
-/** The cluster is only as healthy as its worst node and etcd. */
-export function assessCluster(
-  nodes: readonly { readonly name: string; readonly verdict: Verdict }[],
-  etcd: EtcdSummary,
-): Verdict {
-  const ofEtcd = assessEtcd(etcd);
-  const healths = nodes.map((node) => node.verdict.health);
-  if (healths.every((health) => health === 'unknown')) {
-    return { health: 'unknown', reasons: nodes.flatMap(nodeReasons) };
-  }
-  return {
-    health: worst([...healths, ofEtcd.health]),
-    reasons: [...ofEtcd.reasons, ...nodes.flatMap(nodeReasons)],
-  };
-}
-
-function nodeReasons({ name, verdict }: { readonly name: string; readonly verdict: Verdict }): string[] {
-  return verdict.reasons.map((reason) => `${name}: ${reason}`);
 }

@@ -30,3 +30,9 @@ export function whyAnotherMachine(
   const now = owner ? nodeName(owner) : 'another machine';
   return `${address} now leads to ${now}, not to ${meant.name}; use an address that only ${meant.name} has`;
 }
+
+/**
+ * How it responds without credentials (`--insecure`). `configured`: it asks for a certificate; `occupied`: something else
+ * than Talos uses the port.
+ */
+export type WithoutCredentials = 'answers' | 'configured' | 'too old' | 'occupied' | 'refused' | 'silent';

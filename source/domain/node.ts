@@ -247,3 +247,6 @@ export function newNode(address: string, sources: readonly Source[]): NodeRecord
     shown: { cpuPercent: null, memory: null },
   };
 }
+
+/** A silent node is reported once: what it said last may be outdated. */
+export const isSilent = ({ contact }: NodeRecord): boolean => contact.failures >= triesUntilUnhealthy;

@@ -1,3 +1,4 @@
+import type { LinkAddress } from './address.ts';
 import { hostOf, isAddress } from './address.ts';
 import { nearness, rankAddresses } from './choose-address.ts';
 import { memberIdOf } from './etcd.ts';
@@ -5,7 +6,6 @@ import { addressHints, type Lists } from './inventory.ts';
 import { kubernetesNameOf } from './kubernetes-nodes.ts';
 import { identityOf } from './machine.ts';
 import type { NodeRecord } from './node.ts';
-import type { LinkAddress } from './tabs/network.ts';
 
 export interface OtherAddresses {
   /** Addresses that the cluster lists for it and for no other machine, except the one in use; best first. */

@@ -19,7 +19,7 @@ import {
   machinePatch,
   readmeText,
 } from '../domain/deploy/patches.ts';
-import { isFrom } from '../domain/upgrade/minors.ts';
+import { isFrom } from '../domain/minors.ts';
 import { documentsText } from '../talosctl/parse/configuration-documents.ts';
 import { AppError } from '../text/errors.ts';
 import { valuesFile, valuesText, type WrittenValues } from './written-values.ts';

@@ -1,6 +1,6 @@
 import { readTextFile } from '../config/read-file.ts';
 import type { FolderNote, FolderReading } from '../domain/drift/drift-state.ts';
-import { counted } from '../domain/upgrade/words.ts';
+import { counted } from '../domain/words.ts';
 import type { RunProgram } from '../talosctl/child.ts';
 import type { Program } from '../talosctl/commands.ts';
 import { whyFailed } from '../text/file-words.ts';

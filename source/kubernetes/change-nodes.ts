@@ -1,6 +1,6 @@
 import { cordonPatch } from '../domain/kubernetes-nodes.ts';
-import { isEvicted } from '../domain/upgrade/disruptions.ts';
-import type { KubernetesReport } from '../domain/upgrade/survey.ts';
+import { isEvicted } from '../domain/preflight/disruptions.ts';
+import type { KubernetesReport } from '../domain/preflight/survey.ts';
 import { AppError } from '../text/errors.ts';
 import { type Limits, withApi } from './api.ts';
 import { nodesList, podsList, readList } from './read-kubernetes.ts';

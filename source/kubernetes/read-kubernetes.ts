@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
-import { reportDisruptions } from '../domain/upgrade/disruptions.ts';
-import type { KubernetesReport } from '../domain/upgrade/survey.ts';
+import { reportDisruptions } from '../domain/preflight/disruptions.ts';
+import type { KubernetesReport } from '../domain/preflight/survey.ts';
 import { type Api, type Limits, tooMuch, withApi } from './api.ts';
 import { unreadable } from './failures.ts';
 import { budgetSchema, machineSchema, nodeSchema, podSchema } from './schemas.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { compareMinors } from '../domain/upgrade/minors.ts';
-import { counted } from '../domain/upgrade/words.ts';
+import { compareMinors } from '../domain/minors.ts';
+import { counted } from '../domain/words.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { type Api, type Limits, withApi } from './api.ts';
 import { unreadable } from './failures.ts';

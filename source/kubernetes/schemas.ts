@@ -2,8 +2,8 @@ import * as z from 'zod';
 import { isAddress } from '../domain/address.ts';
 import { momentOf } from '../domain/age.ts';
 import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
-import type { DisruptionBudget, LabelSelector, Pod, Toleration } from '../domain/upgrade/disruptions.ts';
-import type { KubernetesReport } from '../domain/upgrade/survey.ts';
+import type { DisruptionBudget, LabelSelector, Pod, Toleration } from '../domain/preflight/disruptions.ts';
+import type { KubernetesReport } from '../domain/preflight/survey.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
 /** A name or another word that is shown. */

@@ -10,9 +10,9 @@ import { setOwnKeys } from '../domain/own-keys.ts';
 import type { Program } from '../talosctl/commands.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { Faults } from '../ui/screen.ts';
-import { type FoundByJump, findByJump, type HandOver } from './find-by-jump.ts';
+import { flagsFor, type Origin, type OtherContexts, pinned } from './contexts/other-contexts.ts';
+import { type FoundByJump, findByJump, type HandOver } from './jump/find-by-jump.ts';
 import type { Addressed } from './machine-names.ts';
-import { flagsFor, type Origin, type OtherContexts, pinned } from './other-contexts.ts';
 import type { Demo, ProgramOptions } from './program-options.ts';
 import { readRemembered } from './remembered-file.ts';
 import { type Way, wayHere } from './way.ts';
@@ -93,7 +93,7 @@ export async function find(wanted: ProgramOptions, demo: Demo | null, handOver: 
     demo === null
       ? await findReal(wanted, places, handOver, null)
       : // Its machines are not needed with a real cluster.
-        await (await import('./find-practice.ts')).findPractice(wanted, demo, places);
+        await (await import('./practice/find-practice.ts')).findPractice(wanted, demo, places);
   // Commands also name keys of the live view.
   setOwnKeys(found.settings.keys);
   return found;

@@ -1,5 +1,5 @@
 import type { Flags } from '../config/settings.ts';
-import type { Order } from '../domain/upgrade/plan.ts';
+import type { Order } from '../domain/preflight/plan.ts';
 
 /** The practice clusters. */
 export const demoNames = ['homelab', 'fleet', 'aged', 'bare', '1.14'] as const;

@@ -1,8 +1,8 @@
 import { lastValue } from '../domain/loaded.ts';
 import { uncordonedReport } from '../domain/run/cordons.ts';
+import { updateSurvey } from '../state/preflight/survey-store.ts';
 import { noteOwnCordons, ownCordons } from '../state/run/own-cordons.ts';
 import type { Runner } from '../state/run/runner.ts';
-import { updateSurvey } from '../state/upgrade/survey-store.ts';
 import type { Engine } from './engine.ts';
 
 /**

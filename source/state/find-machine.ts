@@ -5,7 +5,7 @@ import { identityOf, type Machine, whyAnotherMachine } from '../domain/machine.t
 import type { NodeRecord } from '../domain/node.ts';
 import { addressBook, keptAddresses } from '../domain/other-addresses.ts';
 import { endpointsInstead } from '../domain/own-endpoint.ts';
-import type { PlannedCommand } from '../domain/upgrade/plan.ts';
+import type { PlannedCommand } from '../domain/preflight/plan.ts';
 import type { Client } from '../talosctl/client.ts';
 import type { PartName, PartValue } from '../talosctl/tabs/parts.ts';
 import { listsOf } from './address-finder.ts';

@@ -1,5 +1,5 @@
-import { isSilent } from '../domain/doctor/finding.ts';
 import type { FactName, NodeRecord } from '../domain/node.ts';
+import { isSilent } from '../domain/node.ts';
 import type { ContactKeeper } from './contact-keeper.ts';
 import type { FactReader } from './fact-reader.ts';
 import type { ListReader } from './lists.ts';

@@ -1,13 +1,15 @@
 import { isDeepStrictEqual } from 'node:util';
 import { lateness } from '../domain/age.ts';
-import type { Remains } from '../domain/backup/replacement.ts';
 import { type EtcdSummary, summarizeEtcd } from '../domain/etcd.ts';
 import { type MemberView, memberViews } from '../domain/etcd-members.ts';
-import { assessCluster, assessNode, type Verdict } from '../domain/health.ts';
+import { assessCluster } from '../domain/health/cluster.ts';
+import type { Verdict } from '../domain/health.ts';
+import { assessNode } from '../domain/health.ts';
 import { whyIncomplete, whyUncertain } from '../domain/incomplete-list.ts';
 import { lastValue } from '../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../domain/node.ts';
 import { isForeignEndpoint } from '../domain/own-endpoint.ts';
+import type { Remains } from '../domain/recovery/replacement.ts';
 import { compareVersions } from '../domain/versions.ts';
 import type { ClusterState } from './cluster.ts';
 

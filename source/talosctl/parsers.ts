@@ -2,11 +2,11 @@ import * as z from 'zod';
 import type { EtcdMember } from '../domain/etcd.ts';
 import type { Mount } from '../domain/file-systems.ts';
 import type { EtcdStatus, Memory, Service, VersionInfo } from '../domain/node.ts';
+import type { EphemeralRoom } from '../domain/preflight/survey.ts';
 import type { Connection } from '../domain/tabs/connections.ts';
 import type { Container, ContainerUse, ImageName } from '../domain/tabs/containers.ts';
 import type { TimeCheck } from '../domain/tabs/overview.ts';
 import type { Process } from '../domain/tabs/processes.ts';
-import type { EphemeralRoom } from '../domain/upgrade/survey.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import {
   type ContainerName,

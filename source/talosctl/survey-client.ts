@@ -1,5 +1,5 @@
 import type { Loaded } from '../domain/loaded.ts';
-import type { MachineConfiguration, NodeSurvey, SurveyFact } from '../domain/upgrade/survey.ts';
+import type { MachineConfiguration, NodeSurvey, SurveyFact } from '../domain/preflight/survey.ts';
 import { AppError } from '../text/errors.ts';
 import { attribute } from './attribute.ts';
 import { type PrintedConfiguration, readConfigurations } from './parse/machine-configuration.ts';

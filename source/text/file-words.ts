@@ -71,3 +71,13 @@ export function shownPath(path: string, homeDirectory: string): string {
   const isInHome = path === homeDirectory || path.startsWith(`${homeDirectory}/`);
   return sanitizeLine(isInHome ? `~${path.slice(homeDirectory.length)}` : path);
 }
+
+/** Makes an external text safe as part of a file name. */
+export function fileNamePart(text: string): string {
+  return text.replace(/[^A-Za-z0-9._-]+/g, '-').slice(0, 80);
+}
+
+/** As part of a file's name, in UTC: names then sort by the time. */
+export function timePart(at: number): string {
+  return new Date(at).toISOString().replaceAll(':', '-');
+}

@@ -1,8 +1,8 @@
-import { tabNames, tabTitles } from '../tabs/tabs.ts';
-import { type ViewName, viewNames } from '../tabs/views.ts';
+import { tabNames, tabTitles } from '../views/tabs/tabs.ts';
+import { type ViewName, viewNames } from '../views/views.ts';
 import type { Binding } from './binding.ts';
 import { type DeployPage, deployPages } from './deploy/deploy-view.ts';
-import type { TabPage } from './node/node-view.ts';
+import type { TabPage } from './tabs/node-view.ts';
 import type { Focus } from './view-state.ts';
 
 type DeployGroup = DeployPage extends `deploy-${infer Page}` ? `deploy: ${Page}` : never;

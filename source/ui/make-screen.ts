@@ -15,11 +15,11 @@ import { dialogRoom, type LayoutNeeds, layoutScreen, type MeasuredLayout } from 
 import { tableContent, tableLines } from './format/table-content.ts';
 import { bindingFor, bindings } from './keymap.ts';
 import { seekTyped } from './logs/fields.ts';
+import { logLineLines } from './logs/log-line.tsx';
 import { choicesOf, matching, type Picker } from './logs/picker.ts';
 import { createLogReader } from './logs/reader.ts';
 import { createRetarget } from './logs/retarget.ts';
 import { logFormat, windowSize } from './logs/window.ts';
-import { wantedTab } from './node/tab-state.ts';
 import { openPage } from './pages/commands.ts';
 import { pages } from './pages/registry.ts';
 import { openRehearsal } from './rehearsal/bindings.ts';
@@ -32,9 +32,9 @@ import { quitLines } from './run/quit.ts';
 import { createSilence } from './run/silence.ts';
 import type { Faults, ReadContainers, Screen, TakeAway, UpgradeSource } from './screen.ts';
 import { helpLines } from './screens/help.tsx';
-import { logLineLines } from './screens/log-line.tsx';
 import { orderServices } from './services.ts';
 import type { ClusterSource, LogsSource } from './stores.tsx';
+import { wantedTab } from './tabs/tab-state.ts';
 import { openAsked } from './upgrade/commands.ts';
 import { createPlanReader, goToPage } from './upgrade/upgrade-view.ts';
 import {

@@ -1,11 +1,11 @@
-import { viewNames } from '../tabs/views.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
+import { viewNames } from '../views/views.ts';
 import { isShare } from './format/layout.ts';
-import { openNode } from './node/commands.ts';
-import { tabOfPage, tabPages } from './node/node-view.ts';
 import type { PageName } from './pages/page.ts';
 import { isSort } from './rows.ts';
 import type { Screen } from './screen.ts';
+import { openNode } from './tabs/commands.ts';
+import { tabOfPage, tabPages } from './tabs/node-view.ts';
 import type { ViewState } from './view-state.ts';
 import { openView } from './views/commands.ts';
 

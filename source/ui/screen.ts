@@ -1,8 +1,8 @@
 import type { Service } from '../domain/node.ts';
+import type { Choices, Plan, PlannedCommand } from '../domain/preflight/plan.ts';
+import type { Survey } from '../domain/preflight/survey.ts';
+import type { ReleaseTable } from '../domain/releases.ts';
 import type { Choice as RunChoice } from '../domain/run/types.ts';
-import type { Choices, Plan, PlannedCommand } from '../domain/upgrade/plan.ts';
-import type { ReleaseTable } from '../domain/upgrade/releases.ts';
-import type { Survey } from '../domain/upgrade/survey.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { LogState } from '../state/logs/log-tail.ts';
 import type { RunView } from '../state/run/run-view.ts';

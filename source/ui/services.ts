@@ -2,7 +2,7 @@ import { countServices, lastEventOf } from '../domain/health.ts';
 import { errorOf, isNotAllowed } from '../domain/loaded.ts';
 import type { NodeRecord, Service } from '../domain/node.ts';
 import { memoize } from '../state/selectors.ts';
-import { clockTime } from '../tabs/words.ts';
+import { clockTime } from '../views/words.ts';
 
 /** `over`: finished, or not needed on this node. */
 type Standing = 'up' | 'down' | 'over';

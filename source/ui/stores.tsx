@@ -1,6 +1,6 @@
 import { createContext, type ReactElement, type ReactNode, useContext, useSyncExternalStore } from 'react';
 import type { NodeRecord } from '../domain/node.ts';
-import type { Survey } from '../domain/upgrade/survey.ts';
+import type { Survey } from '../domain/preflight/survey.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { LogState } from '../state/logs/log-tail.ts';
 import type { LogReader } from './logs/reader.ts';

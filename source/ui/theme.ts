@@ -1,6 +1,6 @@
 import type { Health } from '../domain/health.ts';
 import type { Level } from '../domain/logs/level.ts';
-import type { CheckStatus } from '../domain/upgrade/plan.ts';
+import type { CheckStatus } from '../domain/preflight/plan.ts';
 
 /** Names of colours. How they look depends on the theme (terminal/theme.ts). */
 export const healthColours: Readonly<Record<Health, string>> = {

@@ -2,17 +2,17 @@ import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { LogSource } from '../domain/logs/source.ts';
 import type { SupportWanted } from './data-sources.ts';
 import { type DeployView, initialDeploy } from './deploy/deploy-view.ts';
-import type { SnapshotProgress } from './etcd/snapshot.ts';
 import type { TextFieldState } from './input/text-field.ts';
 import { initialKubeconfig, type KubeconfigView } from './kubeconfig/commands.ts';
 import { initialLogView, type LogView } from './logs/log-view.ts';
 import { initialPicker, type Picker } from './logs/picker.ts';
-import { initialNodeScreen, type NodeScreenView } from './node/node-view.ts';
 import type { PageName, PageView } from './pages/page.ts';
 import type { PowerView } from './power/plan.ts';
+import type { SnapshotProgress } from './recovery/snapshot.ts';
 import { initialRehearsal, type RehearsalView } from './rehearsal/rehearsal-view.ts';
 import { listed, type Sort } from './rows.ts';
 import { type Asked, notAsked } from './run/silence.ts';
+import { initialNodeScreen, type NodeScreenView } from './tabs/node-view.ts';
 import {
   initialUpgradeView,
   type UpgradeFocus,

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { remainsOf } from '../../source/commands/replace/run.ts';
-import { nextReplacement } from '../../source/domain/backup/replacement.ts';
+import { remainsOf } from '../../source/commands/recovery/replace.ts';
 import type { NodeRecord } from '../../source/domain/node.ts';
+import { nextReplacement } from '../../source/domain/recovery/replacement.ts';
 import { createClusterStore } from '../../source/state/store.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { ok } from '../helpers/nodes.ts';

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { withClocks } from '../../source/domain/clocks.ts';
 import { summarizeEtcd } from '../../source/domain/etcd.ts';
-import { assessCluster, assessEtcd, assessNode, countServices, worst } from '../../source/domain/health.ts';
+import { assessCluster, assessEtcd } from '../../source/domain/health/cluster.ts';
+import { assessNode, countServices, worst } from '../../source/domain/health.ts';
 import { loading } from '../../source/domain/loaded.ts';
 import { type NodeRecord, unasked } from '../../source/domain/node.ts';
 import {

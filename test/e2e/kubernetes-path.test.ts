@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { kubernetesVersionOf, talosVersionOf } from '../../source/domain/node-facts.ts';
+import { releases } from '../../source/domain/releases.ts';
 import { choicesOf } from '../../source/domain/run/choices.ts';
 import type { RunState } from '../../source/domain/run/types.ts';
-import { type Stage, stagesTo } from '../../source/domain/upgrade/kubernetes-steps.ts';
-import { kubernetesVersionOf, talosVersionOf } from '../../source/domain/upgrade/node-facts.ts';
-import { releases } from '../../source/domain/upgrade/releases.ts';
+import { type Stage, stagesTo } from '../../source/domain/upgrade-k8s/path.ts';
 import { fleetScenario } from '../../source/simulator/clusters.ts';
 import { startApiServers } from '../../source/simulator/kubernetes-api.ts';
 import { machineConfiguration } from '../../source/simulator/machine-configuration.ts';

@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, describe, expect, it } from 'vitest';
-import { releases } from '../../source/domain/upgrade/releases.ts';
+import { releases } from '../../source/domain/releases.ts';
 import { homelab } from '../../source/simulator/practice.ts';
 import { noteOwnCordons } from '../../source/state/run/own-cordons.ts';
 import { isLocal, isReadOnly } from '../../source/talosctl/commands.ts';

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { defaultChoices } from '../../source/domain/deploy/choices.ts';
-import { releases } from '../../source/domain/upgrade/releases.ts';
+import { releases } from '../../source/domain/releases.ts';
 import { planFiles, writeFiles, writtenContract } from '../../source/folder/deploy-files.ts';
 import { generateSecrets, withRendered } from '../../source/folder/render-machine.ts';
 import { generate } from '../../source/simulator/generate/commands.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { findEdits, writeEdits } from '../../source/folder/version-edits.ts';
-import { findVersions } from '../../source/program/sources/drift-source.ts';
+import { findVersions } from '../../source/program/drift/drift-source.ts';
 import { copyOf, expectedOf, openCompared } from '../helpers/folders.ts';
 
 let copy: ReturnType<typeof copyOf> | null = null;

@@ -1,5 +1,5 @@
-import type { WithoutCredentials } from '../../source/domain/deploy/next-step.ts';
 import type { Exam } from '../../source/domain/doctor/patient.ts';
+import type { WithoutCredentials } from '../../source/domain/machine.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { type DoctorState, nothingExamined } from '../../source/state/doctor/doctor.ts';
 import { partKey, type TabsState } from '../../source/state/tabs/tab-store.ts';

@@ -1,6 +1,6 @@
-import { initialChoices, type TabChoices } from '../../source/tabs/tab.ts';
-import { keyOf } from '../../source/tabs/wanted.ts';
 import { commandOf, type WantedPart } from '../../source/talosctl/tabs/parts.ts';
+import { initialChoices, type TabChoices } from '../../source/views/tabs/tab.ts';
+import { keyOf } from '../../source/views/tabs/wanted.ts';
 import { simulate, start } from './simulate.ts';
 import { partValue, type Readings, ryzen, told } from './tabs.tsx';
 

@@ -2,22 +2,22 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { onTestFinished, vi } from 'vitest';
+import type { KubernetesReport } from '../../source/domain/preflight/survey.ts';
 import { begin } from '../../source/domain/run/machine.ts';
 import { runPlanOf } from '../../source/domain/run/plan-run.ts';
 import type { RunNode, RunState } from '../../source/domain/run/types.ts';
 import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
-import type { KubernetesReport } from '../../source/domain/upgrade/survey.ts';
 import type { GateEnd, GateOptions } from '../../source/run-step/run-gate.ts';
 import {
   createNewConfigurations,
   type NewConfigurations,
   type NewConfigurationsOptions,
 } from '../../source/state/apply/new-configurations.ts';
+import { planInput } from '../../source/state/preflight/plan-input.ts';
+import { createSurvey, type SurveyReader } from '../../source/state/preflight/survey.ts';
+import { createSurveyStore, type SurveyStore } from '../../source/state/preflight/survey-store.ts';
 import { createHands } from '../../source/state/run/hands/create-hands.ts';
 import type { Hands, HandsOptions } from '../../source/state/run/hands.ts';
-import { planInput } from '../../source/state/upgrade/plan-input.ts';
-import { createSurvey, type SurveyReader } from '../../source/state/upgrade/survey.ts';
-import { createSurveyStore, type SurveyStore } from '../../source/state/upgrade/survey-store.ts';
 import { createClient } from '../../source/talosctl/client.ts';
 import type { Answer, Call } from '../../source/talosctl/runner.ts';
 import { createAddresses } from './addresses.ts';

@@ -1,4 +1,4 @@
-import type { HealthReport, HealthStep } from '../../source/domain/upgrade/survey.ts';
+import type { HealthReport, HealthStep } from '../../source/domain/health/types.ts';
 import { createHealthProgress } from '../../source/talosctl/parse/health.ts';
 import { readRecordings } from './recordings.ts';
 

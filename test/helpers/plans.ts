@@ -8,13 +8,13 @@ import type {
   ImageChoice,
   Plan,
   PlanInput,
-} from '../../source/domain/upgrade/plan.ts';
+} from '../../source/domain/preflight/plan.ts';
 import type {
   ClusterSurvey,
   KubernetesReport,
   NodeSurvey,
   TalosctlProgram,
-} from '../../source/domain/upgrade/survey.ts';
+} from '../../source/domain/preflight/survey.ts';
 import { type FactOverrides, homelabNode, makeNode, ok, readAt, schematic } from './nodes.ts';
 import { releases } from './releases.ts';
 

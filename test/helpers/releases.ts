@@ -1,4 +1,4 @@
-import { releases as known, type Release, type ReleaseTable } from '../../source/domain/upgrade/releases.ts';
+import { releases as known, type Release, type ReleaseTable } from '../../source/domain/releases.ts';
 
 const inAugust: Readonly<Record<string, Partial<Release>>> = {
   '1.12': { latest: 'v1.12.11', tagged: '2026-08-05', kubernetes: 'v1.35.4' },

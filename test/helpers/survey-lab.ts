@@ -1,9 +1,9 @@
 import { vi } from 'vitest';
-import type { KubernetesReport } from '../../source/domain/upgrade/survey.ts';
+import type { KubernetesReport } from '../../source/domain/preflight/survey.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
+import { createSurvey, type SurveyOptions, type SurveyReader } from '../../source/state/preflight/survey.ts';
+import { createSurveyStore, type SurveyStore } from '../../source/state/preflight/survey-store.ts';
 import { type ClusterStore, createClusterStore } from '../../source/state/store.ts';
-import { createSurvey, type SurveyOptions, type SurveyReader } from '../../source/state/upgrade/survey.ts';
-import { createSurveyStore, type SurveyStore } from '../../source/state/upgrade/survey-store.ts';
 import { createClient } from '../../source/talosctl/client.ts';
 import type { Answer, Call, Runner, StreamCall, StreamEnd } from '../../source/talosctl/runner.ts';
 import { clusterOf, homelabNodes } from './cluster.ts';

@@ -11,8 +11,8 @@ import {
   type Plan,
   type PlannedCommand,
   type PlannedStep,
-} from '../../source/domain/upgrade/plan.ts';
-import { initialSurvey, type Survey } from '../../source/domain/upgrade/survey.ts';
+} from '../../source/domain/preflight/plan.ts';
+import { initialSurvey, type Survey } from '../../source/domain/preflight/survey.ts';
 import type { RunSource, UpgradeSource } from '../../source/ui/screen.ts';
 import { image, keptImage, makeChoices } from './plans.ts';
 import { releases } from './releases.ts';

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { watchCordons } from '../../source/program/watch-cordons.ts';
+import { createSurveyStore, updateSurvey } from '../../source/state/preflight/survey-store.ts';
 import { noteOwnCordons, ownCordons } from '../../source/state/run/own-cordons.ts';
 import { createClusterStore } from '../../source/state/store.ts';
-import { createSurveyStore, updateSurvey } from '../../source/state/upgrade/survey-store.ts';
 import { clusterOf } from '../helpers/cluster.ts';
 import { homelabNode, ok } from '../helpers/nodes.ts';
 

@@ -194,7 +194,7 @@ describe('at run time', () => {
     ...['apply-refused', 'apply-forbidden', 'trial-elsewhere', 'trial-breaks-service'],
     ...['kubernetes-too-old', 'kubernetes-unpublished', 'kubelet-hangs'],
   ];
-  /** Of `upgrade-k8s` (test/domain/upgrade/manifests.test.ts). */
+  /** Of `upgrade-k8s` (test/domain/upgrade-k8s/manifests.test.ts). */
   const ofManifests = faultNames.filter((name) => name.startsWith('manifests-'));
   const unseen: readonly string[] = [
     ...ofManifests,

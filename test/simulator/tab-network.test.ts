@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import type { LinkAddress } from '../../source/domain/address.ts';
 import { type Connection, isListening } from '../../source/domain/tabs/connections.ts';
-import type { DeviceCounters, Link, LinkAddress, Route } from '../../source/domain/tabs/network.ts';
+import type { DeviceCounters, Link, Route } from '../../source/domain/tabs/network.ts';
 import { agedScenario, livedInFleet } from '../../source/simulator/clusters.ts';
 import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
 import { type PartName, partOf } from '../../source/talosctl/tabs/parts.ts';

@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { actionReader, readScenario } from '../../source/simulator/folder.ts';
 import { createPractice, homelab, parseFault } from '../../source/simulator/practice.ts';
 import { worldAt } from '../../source/simulator/world.ts';
-import { zipEntries } from '../../source/state/files/zip-names.ts';
+import { zipEntries } from '../../source/state/support/zip-names.ts';
 
 const program = join(import.meta.dirname, '..', '..', 'source', 'simulator', 'main.ts');
 const node = '192.168.1.103';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { SurveyFact } from '../../source/domain/upgrade/survey.ts';
+import type { SurveyFact } from '../../source/domain/preflight/survey.ts';
 import { createClient } from '../../source/talosctl/client.ts';
 import { readProgramVersion } from '../../source/talosctl/program-version.ts';
 import type { Via } from '../../source/talosctl/reading.ts';

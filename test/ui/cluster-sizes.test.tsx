@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { nextLines } from '../../source/commands/upgrade/plain/next-lines.ts';
+import { nextLines } from '../../source/commands/run/next-lines.ts';
 import { nothingExamined } from '../../source/state/doctor/doctor.ts';
 import { renderApp } from '../helpers/app.tsx';
 import { clusterOf } from '../helpers/cluster.ts';

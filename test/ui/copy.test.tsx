@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { keyOf } from '../../source/tabs/wanted.ts';
+import { keyOf } from '../../source/views/tabs/wanted.ts';
 import { renderApp } from '../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { fileReadings } from '../helpers/files.ts';

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { openNode } from '../../source/ui/node/commands.ts';
+import { openNode } from '../../source/ui/tabs/commands.ts';
 import { renderApp } from '../helpers/app.tsx';
 import { clusterOf } from '../helpers/cluster.ts';
 import { homelabNode, readAt } from '../helpers/nodes.ts';

@@ -2,15 +2,15 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { keyLabel } from '../../source/domain/own-keys.ts';
-import { viewNames } from '../../source/tabs/views.ts';
 import { displayWidth } from '../../source/text/width.ts';
 import { footerLine } from '../../source/ui/components/footer.tsx';
 import { deployPages } from '../../source/ui/deploy/deploy-view.ts';
 import { groupOfFocus, groupsOf } from '../../source/ui/key-words.ts';
 import { bindingFor, bindings } from '../../source/ui/keymap.ts';
-import { tabPages } from '../../source/ui/node/node-view.ts';
+import { tabPages } from '../../source/ui/tabs/node-view.ts';
 import { textOf } from '../../source/ui/text/lines.ts';
 import type { Focus } from '../../source/ui/view-state.ts';
+import { viewNames } from '../../source/views/views.ts';
 
 const focuses = Object.keys(groupOfFocus) as readonly Focus[];
 

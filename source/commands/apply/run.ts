@@ -3,14 +3,15 @@ import type { Found } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
+import { finishRun, whenLooked } from '../run/run-flow.ts';
+import type { Talk } from '../run/talk.ts';
+import { openTalk } from '../run/talk.ts';
+import { hasUpgraded, updateFolder } from '../run/update-folder.ts';
 import { withCluster } from '../shared/print.ts';
+import { option } from '../shared/question.ts';
 import { withAllNodes } from '../shared/read-cluster.ts';
-import { option } from '../upgrade/plain/question.ts';
-import { openTalk, type Talk } from '../upgrade/plain/run.ts';
-import { finishRun, whenLooked } from '../upgrade/plain/run-flow.ts';
-import { hasUpgraded, updateFolder } from '../upgrade/plain/update-folder.ts';
+import { finishManifests } from '../upgrade-k8s/manifests.ts';
 import type { ApplyRequest } from './command.ts';
-import { finishManifests } from './manifests.ts';
 import { planLines, readPlan } from './plan.ts';
 
 /**

@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline';
 import { changedIn, hasWork, isRefused, type ShownConversion } from '../../domain/convert/conversion.ts';
 import { conversionLines, keptLine, warningLines } from '../../domain/convert/lines.ts';
 import { keyOf } from '../../domain/own-keys.ts';
-import { type OpenConversion, openConversion } from '../../program/convert.ts';
+import { type OpenConversion, openConversion } from '../../program/convert/convert.ts';
 import { find } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
@@ -130,7 +130,7 @@ export async function runConvert(
     if (missing) return exitCodes.nothingRead;
     const engine = await readCluster(found, shutdown);
     if (verify) {
-      const { verifyNodes } = await import('../../program/verify-conversion.ts');
+      const { verifyNodes } = await import('../../program/convert/verify-conversion.ts');
       return verifyNodes(engine, found.stateFolder, namedNodes(verify, engine.store.getState()), print);
     }
     return end(await openConversion(found, engine, { only }));

@@ -1,10 +1,5 @@
 import type { Failure } from '../../domain/failure.ts';
-import {
-  gravest,
-  type HealthCheck,
-  type HealthState,
-  type LookAt,
-} from '../../domain/health-checks/types.ts';
+import { gravest, type HealthCheck, type HealthState, type LookAt } from '../../domain/health/types.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { jsonText } from '../shared/print.ts';
 

@@ -1,9 +1,9 @@
-import { talosctlSteps } from '../../domain/health-checks/talosctl-steps.ts';
-import type { HealthCheck } from '../../domain/health-checks/types.ts';
+import { talosctlSteps } from '../../domain/health/talosctl-steps.ts';
+import type { HealthCheck } from '../../domain/health/types.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import type { Engine } from '../../program/engine.ts';
+import { openHealth } from '../../program/health/health.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
-import { openHealth } from '../../program/sources/health.ts';
 import { selectTalosChecks } from '../../state/health/select-checks.ts';
 import { selectNodeNames, selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';

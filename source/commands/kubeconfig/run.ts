@@ -1,5 +1,4 @@
 import { expandPath, placesOf } from '../../config/paths.ts';
-import { whyNotAllowed } from '../../domain/actions/roles.ts';
 import type { KubeconfigPlan, Offered } from '../../domain/kubeconfig/types.ts';
 import {
   certificateWords,
@@ -8,11 +7,12 @@ import {
   sideWords,
   writtenWords,
 } from '../../domain/kubeconfig/words.ts';
+import { whyNotAllowed } from '../../domain/roles.ts';
 import { type Engine, startEngine } from '../../program/engine.ts';
 import type { Found } from '../../program/find.ts';
+import { kubeconfigFiles, userKubeconfig } from '../../program/kubeconfig/kubeconfig.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
-import { kubeconfigFiles, userKubeconfig } from '../../program/sources/kubeconfig.ts';
-import type { KubeconfigFiles, KubeconfigRequest } from '../../state/files/kubeconfig.ts';
+import type { KubeconfigFiles, KubeconfigRequest } from '../../state/kubeconfig/kubeconfig.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';

@@ -1,5 +1,5 @@
 import type { PowerPlan, PowerRequest } from '../../domain/power/types.ts';
-import type { Survey } from '../../domain/upgrade/survey.ts';
+import type { Survey } from '../../domain/preflight/survey.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { PowerSource } from '../../ui/data-sources.ts';
 

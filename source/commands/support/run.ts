@@ -1,24 +1,24 @@
 import { statSync } from 'node:fs';
 import path from 'node:path';
 import { expandPath, placesOf } from '../../config/paths.ts';
-import { whyNotAllowed } from '../../domain/actions/roles.ts';
+import { whyNotAllowed } from '../../domain/roles.ts';
 import { beforeItIsGivenAway, onlyForSideroLabs } from '../../domain/support/about.ts';
 import { distinctNames } from '../../domain/support/distinct-names.ts';
 import { bundleWords } from '../../domain/support/words.ts';
 import { startEngine } from '../../program/engine.ts';
 import type { Found } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
-import { supportFiles } from '../../program/sources/support.ts';
+import { supportFiles } from '../../program/support/support.ts';
 import {
   bundleName,
   encryptsBundles,
   type SupportFiles,
   type SupportPart,
   type SupportTarget,
-} from '../../state/files/support-bundle.ts';
-import { fileNamePart } from '../../state/run/hands/read.ts';
+} from '../../state/support/support-bundle.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
+import { fileNamePart } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { openCluster } from '../logs/cluster.ts';
 import { type NamedNode, resolveNodes } from '../logs/nodes.ts';

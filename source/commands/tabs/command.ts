@@ -1,6 +1,6 @@
-import { initialChoices, type TabChoices } from '../../tabs/tab.ts';
-import type { TabName } from '../../tabs/tabs.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
+import { initialChoices, type TabChoices } from '../../views/tabs/tab.ts';
+import type { TabName } from '../../views/tabs/tabs.ts';
 import { type AnyCommand, defineCommand, type Options, type Values } from '../command.ts';
 import { nodesOf, oneOf, usage } from '../usage.ts';
 

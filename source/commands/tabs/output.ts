@@ -1,16 +1,16 @@
 import type { Failure } from '../../domain/failure.ts';
 import { errorOf, lastValue, loading } from '../../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
-import { listed } from '../../domain/upgrade/words.ts';
+import { listed } from '../../domain/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { noHistory } from '../../state/tabs/history.ts';
 import { readingOf, type TabsState } from '../../state/tabs/tab-store.ts';
-import type { Section, Sheet, SheetRow } from '../../tabs/sheet.ts';
-import type { TabChoices, TabDefinition, TabInput } from '../../tabs/tab.ts';
-import { tabs } from '../../tabs/tabs.ts';
-import { askedText } from '../../tabs/wanted.ts';
-import { nextStep } from '../../tabs/words.ts';
 import { plainTable } from '../../text/width.ts';
+import type { Section, Sheet, SheetRow } from '../../views/sheet.ts';
+import type { TabChoices, TabDefinition, TabInput } from '../../views/tabs/tab.ts';
+import { tabs } from '../../views/tabs/tabs.ts';
+import { askedText } from '../../views/tabs/wanted.ts';
+import { nextStep } from '../../views/words.ts';
 import { jsonText, type Output, readExitCode } from '../shared/print.ts';
 import type { TabCommand } from './command.ts';
 

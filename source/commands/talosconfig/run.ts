@@ -1,5 +1,5 @@
 import type { ProgramOptions } from '../../program/program-options.ts';
-import { regainTalosconfig } from '../../program/sources/lost-talosconfig.ts';
+import { regainTalosconfig } from '../../program/recovery/lost-talosconfig.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';

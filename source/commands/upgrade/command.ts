@@ -1,4 +1,4 @@
-import type { Order } from '../../domain/upgrade/plan.ts';
+import type { Order } from '../../domain/preflight/plan.ts';
 import type { WantedUpgrade } from '../../program/program-options.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { defineCommand, type SharedValues, type Values } from '../command.ts';

@@ -1,6 +1,6 @@
-import type { Finding, ImageChoice, NodePlan, Plan, PlannedCommand } from '../../domain/upgrade/plan.ts';
-import type { ReleaseTable } from '../../domain/upgrade/releases.ts';
-import { shownCommand, wordsOf } from '../../program/upgrade/shown-command.ts';
+import type { Finding, ImageChoice, NodePlan, Plan, PlannedCommand } from '../../domain/preflight/plan.ts';
+import type { ReleaseTable } from '../../domain/releases.ts';
+import { shownCommand, wordsOf } from '../../program/shown-command.ts';
 import type { Identity } from '../../talosctl/commands.ts';
 import { exitCodeOf, type Heading, type Outcome } from './plan-text.ts';
 

@@ -1,7 +1,14 @@
-import { extensionsText, howText, schematicChange } from '../../domain/upgrade/image-reference.ts';
+import type {
+  Check,
+  Finding,
+  ImageChoice,
+  NodePlan,
+  Plan,
+  PlannedStep,
+} from '../../domain/preflight/plan.ts';
+import { extensionsText, howText, schematicChange } from '../../domain/upgrade/image-words.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
-import type { Check, Finding, ImageChoice, NodePlan, Plan, PlannedStep } from '../../domain/upgrade/plan.ts';
-import { shownCommand } from '../../program/upgrade/shown-command.ts';
+import { shownCommand } from '../../program/shown-command.ts';
 import type { Identity } from '../../talosctl/commands.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeText } from '../../text/sanitize.ts';

@@ -7,7 +7,7 @@ import {
   practiceHint,
   whatIsMissing,
 } from '../../program/find.ts';
-import type { HandOver } from '../../program/find-by-jump.ts';
+import type { HandOver } from '../../program/jump/find-by-jump.ts';
 import type { Demo, FirstPage, ProgramOptions, WantedDeployment } from '../../program/program-options.ts';
 import { endEarly } from '../../talosctl/early-child.ts';
 import type { InkTerminal } from '../../terminal/ink-terminal.ts';
@@ -45,7 +45,7 @@ async function deploy(
   wanted: WantedDeployment,
   screen: ViewTerminal & { readonly shutdown: Shutdown },
 ): Promise<Found | null> {
-  const { openDeployment } = await import('../../program/sources/deploy.ts');
+  const { openDeployment } = await import('../../program/deploy/deploy.ts');
   const { askDeploy, lastDeployWords } = await import('../../ui/deploy/ask-deploy.tsx');
   const source = await openDeployment(found, wanted);
   const { keys, mouse } = found.settings;

@@ -1,6 +1,6 @@
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { AnyCommand, Values } from '../command.ts';
-import type { SnapshotWanted } from '../etcd/snapshot.ts';
+import type { SnapshotWanted } from '../recovery/snapshot.ts';
 import { nodesOf, usage } from '../usage.ts';
 import type { ReportName } from './run.ts';
 

@@ -1,22 +1,22 @@
 import type { DriftState } from '../../domain/drift/drift-state.ts';
-import { counted } from '../../domain/upgrade/words.ts';
+import { counted } from '../../domain/words.ts';
+import { openDoctor } from '../../program/doctor/doctor.ts';
+import { folderOpener, openDrift } from '../../program/drift/drift.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { Found } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
-import { openDoctor } from '../../program/sources/doctor.ts';
-import { folderOpener, openDrift } from '../../program/sources/drift.ts';
 import type { DoctorState } from '../../state/doctor/doctor.ts';
-import { doctorReport } from '../../tabs/doctor.ts';
-import { driftView } from '../../tabs/drift.ts';
-import { etcdView } from '../../tabs/etcd.ts';
-import { servicesReport } from '../../tabs/services-tab.ts';
-import { type Detail, linesOfDetail } from '../../tabs/sheet.ts';
-import type { Report, ReportSection, ViewInput } from '../../tabs/view.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { plainTable, wrapWords } from '../../text/width.ts';
-import { planRestore } from '../etcd/restore.ts';
-import { canSave, saveSnapshot } from '../etcd/snapshot.ts';
+import { doctorReport } from '../../views/doctor.ts';
+import { driftView } from '../../views/drift/drift.ts';
+import { etcdView } from '../../views/etcd.ts';
+import { type Detail, linesOfDetail } from '../../views/sheet.ts';
+import { servicesReport } from '../../views/tabs/services-tab.ts';
+import type { Report, ReportSection, ViewInput } from '../../views/view.ts';
+import { planRestore } from '../recovery/restore.ts';
+import { canSave, saveSnapshot } from '../recovery/snapshot.ts';
 import { jsonText, type Output, warn, withCluster } from '../shared/print.ts';
 import { readNodes } from '../shared/read-cluster.ts';
 import { hasTerminal } from '../usage.ts';
@@ -135,7 +135,7 @@ export async function runView(
   shutdown: Shutdown,
 ): Promise<void> {
   if (wanted.restore !== undefined && !wanted.isDryRun && !program.json && hasTerminal()) {
-    return (await import('../etcd/guided-restore.ts')).runRestore(
+    return (await import('../recovery/guided-restore.ts')).runRestore(
       program,
       wanted.restore,
       wanted.ageIdentity ?? null,

@@ -1,9 +1,10 @@
+import { bytesText } from '../bytes.ts';
+import { durationText } from '../duration.ts';
 import type { Service } from '../node.ts';
 import { keyOf } from '../own-keys.ts';
-import { durationText } from '../run/duration.ts';
-import { bytesText } from './bytes.ts';
+import type { ServiceVerb } from '../service-verbs.ts';
 import { type Judgement, type Looked, never, notYet, so } from './sight.ts';
-import type { ActionRequest, ActionStep, ServiceTarget, ServiceVerb } from './types.ts';
+import type { ActionRequest, ActionStep, ServiceTarget } from './types.ts';
 
 const again = 'the response was lost; checked again: ';
 

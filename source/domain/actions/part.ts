@@ -1,13 +1,13 @@
 import type { MemberCondition } from '../etcd.ts';
+import { unknownEtcd, unlisted } from '../etcd-words.ts';
 import { lastValue } from '../loaded.ts';
 import { type EtcdStatus, type NodeRecord, nodeName, roleOfNode, triesUntilUnhealthy } from '../node.ts';
+import { memberOn } from '../node-facts.ts';
+import { endpointFor } from '../preflight/endpoint.ts';
+import type { PlanInput, PlannedCommand } from '../preflight/plan.ts';
+import { programFor } from '../preflight/planned-commands.ts';
 import { quorumOf } from '../quorum.ts';
-import { unknownEtcd, unlisted } from '../upgrade/availability.ts';
-import { endpointFor } from '../upgrade/endpoint.ts';
-import { memberOn } from '../upgrade/node-facts.ts';
-import type { PlanInput, PlannedCommand } from '../upgrade/plan.ts';
-import { programFor } from '../upgrade/planned-commands.ts';
-import { type GuardedCommand, whyNotAllowed } from './roles.ts';
+import { type GuardedCommand, whyNotAllowed } from '../roles.ts';
 import type { ActionStep } from './types.ts';
 
 /** A step with defaults for everything not given. */

@@ -1,6 +1,6 @@
 import { identityOf, type Machine } from '../machine.ts';
 import { nodeName } from '../node.ts';
-import type { PlanInput } from '../upgrade/plan.ts';
+import type { PlanInput } from '../preflight/plan.ts';
 import { nodeAt } from './part.ts';
 import { planLeadership, planRemoveMember } from './plan-etcd-members.ts';
 import { planDefragment, planDisarm } from './plan-etcd-space.ts';

@@ -2,8 +2,8 @@ import { timeSince } from '../age.ts';
 import { type MemberCondition, memberIdOf } from '../etcd.ts';
 import { lastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
+import type { PlanInput } from '../preflight/plan.ts';
 import { quorumOf } from '../quorum.ts';
-import type { PlanInput } from '../upgrade/plan.ts';
 import {
   commandFor,
   conditionsText,

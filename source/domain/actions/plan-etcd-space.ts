@@ -1,9 +1,9 @@
+import { bytesText } from '../bytes.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import { lastValue } from '../loaded.ts';
 import { type EtcdAlarm, type EtcdStatus, type NodeRecord, nodeName } from '../node.ts';
-import { leaderAddressOf, memberOn } from '../upgrade/node-facts.ts';
-import type { PlanInput } from '../upgrade/plan.ts';
-import { bytesText } from './bytes.ts';
+import { leaderAddressOf, memberOn } from '../node-facts.ts';
+import type { PlanInput } from '../preflight/plan.ts';
 import {
   commandFor,
   conditionsText,

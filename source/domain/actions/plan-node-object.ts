@@ -1,12 +1,12 @@
 import { hostOf } from '../address.ts';
 import { lastValue } from '../loaded.ts';
 import { hostnameOf, type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
+import { evictionRemedy } from '../preflight/disruptions.ts';
+import type { PlanInput } from '../preflight/plan.ts';
+import type { KubernetesReport } from '../preflight/survey.ts';
 import { stuckFindings } from '../upgrade/checks/drain.ts';
 import { kubernetesName } from '../upgrade/checks/kubernetes.ts';
-import { evictionRemedy } from '../upgrade/disruptions.ts';
-import type { PlanInput } from '../upgrade/plan.ts';
-import type { KubernetesReport } from '../upgrade/survey.ts';
-import { counted } from '../upgrade/words.ts';
+import { counted } from '../words.ts';
 import { forbidden, nodeAt, stepOf, unknownNode } from './part.ts';
 import type { ActionStep } from './types.ts';
 

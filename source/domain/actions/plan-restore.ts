@@ -1,9 +1,9 @@
-import { isEtcdAlive, isEtcdEmpty, planesOf } from '../backup/restore.ts';
 import { freshStatus, restoreEtcdCommand, wipeEtcdCommand } from '../etcd.ts';
+import { isEtcdAlive, isEtcdEmpty, planesOf } from '../etcd-members.ts';
 import { lastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName, nodeNames } from '../node.ts';
-import { isContainer } from '../upgrade/node-facts.ts';
-import type { PlanInput } from '../upgrade/plan.ts';
+import { isContainer } from '../node-facts.ts';
+import type { PlanInput } from '../preflight/plan.ts';
 import { commandFor, forbidden, nodeAt, notReachable, stepOf, unknownNode } from './part.ts';
 import type { ActionRequest, ActionStep } from './types.ts';
 

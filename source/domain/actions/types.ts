@@ -1,7 +1,6 @@
 import type { Machine } from '../machine.ts';
-import type { PlannedCommand } from '../upgrade/plan.ts';
-
-export type ServiceVerb = 'start' | 'stop' | 'restart';
+import type { PlannedCommand } from '../preflight/plan.ts';
+import type { ServiceVerb } from '../service-verbs.ts';
 
 export interface ServiceTarget {
   readonly address: string;

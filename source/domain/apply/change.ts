@@ -1,5 +1,5 @@
 import type { Difference } from '../drift/difference.ts';
-import type { Target } from '../upgrade/plan.ts';
+import type { Target } from '../image-reference.ts';
 
 /**
  * How a new configuration reaches a node. `trial`: at once, and it reverts unless it is kept. `staged`: with a reboot. `written`: at

@@ -1,11 +1,11 @@
 import { type ConfigurationDocument, type Difference, placeText } from '../drift/difference.ts';
 import { valueAt } from '../drift/facts-of.ts';
 import { behindOf, effectOf, versionIn } from '../drift/meaning.ts';
+import type { Target } from '../image-reference.ts';
+import { formatImage, parseImage } from '../image-reference.ts';
+import { isVersion } from '../minors.ts';
 import { keyOf } from '../own-keys.ts';
-import { formatImage, parseImage } from '../upgrade/image-reference.ts';
-import { isVersion } from '../upgrade/minors.ts';
-import type { Target } from '../upgrade/plan.ts';
-import { listed } from '../upgrade/words.ts';
+import { listed } from '../words.ts';
 import type { Method } from './change.ts';
 
 /** A new value in a document. A secret may be in it: only for the text that the node gets. */

@@ -1,4 +1,4 @@
-import type { ConfigurationDocument } from '../drift/difference.ts';
+import type { ConfigurationDocument, Deletion } from '../drift/difference.ts';
 import { valueAt } from '../drift/facts-of.ts';
 import { entryName, isReplacedWhole, pairEntries } from '../drift/layers.ts';
 import { isSameValue, type PublicKeyOf } from '../drift/open-values.ts';
@@ -8,16 +8,6 @@ type Documents = readonly ConfigurationDocument[];
 
 /** The fields that lead to a value, without list entries. */
 type Place = readonly [kind: string, ...path: string[]];
-
-/**
- * A place in a document that the folder deletes, e.g. with `$patch: delete`; the whole document if the path is empty. An entry of a list
- * is named by one of its values.
- */
-export interface Deletion {
-  readonly kind: string;
-  readonly name: string | null;
-  readonly path: readonly string[];
-}
 
 /** Lists without an order, to which anybody may add an entry that stands for itself. */
 const collections: readonly unknown[] = ['certSANs', 'acceptedCAs', 'extraManifests', 'manifests'];

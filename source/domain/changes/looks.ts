@@ -1,8 +1,10 @@
 import type { EtcdSummary } from '../etcd.ts';
-import { assessEtcd, gravityOf, type Health, type Verdict } from '../health.ts';
+import { assessEtcd } from '../health/cluster.ts';
+import type { Health, Verdict } from '../health.ts';
+import { gravityOf } from '../health.ts';
 import { isNotAllowed, type Loaded, lastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
-import { listed } from '../upgrade/words.ts';
+import { listed } from '../words.ts';
 import type { Look } from './follow.ts';
 
 /** A node, or etcd, in short. */

@@ -1,5 +1,5 @@
-import { counted, listed } from '../upgrade/words.ts';
 import { compareVersions } from '../versions.ts';
+import { counted, listed } from '../words.ts';
 import type { ContextCheck } from './types.ts';
 
 /** What a short check of a cluster has read. */

@@ -1,5 +1,5 @@
-import { unknownDocuments } from '../upgrade/documents.ts';
-import { counted, listed } from '../upgrade/words.ts';
+import { unknownDocuments } from '../preflight/documents.ts';
+import { counted, listed } from '../words.ts';
 import {
   type ConvertedFile,
   changedIn,

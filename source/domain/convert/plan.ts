@@ -1,5 +1,5 @@
-import { unknownDocuments } from '../upgrade/documents.ts';
-import { isFrom, minorOf } from '../upgrade/minors.ts';
+import { isFrom, minorOf } from '../minors.ts';
+import { unknownDocuments } from '../preflight/documents.ts';
 import { type Attempt, attemptsFor, type FolderFile } from './convert-file.ts';
 import { type Content, Moved } from './old-form.ts';
 import { companionsOf, excludedBy, neededBy } from './rules.ts';

@@ -1,5 +1,5 @@
-import { minorOf } from '../upgrade/minors.ts';
-import { latestStable, type ReleaseTable, releaseOf } from '../upgrade/releases.ts';
+import { minorOf } from '../minors.ts';
+import { latestStable, type ReleaseTable, releaseOf } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 import { defaultExtensions } from './extensions.ts';
 import {

@@ -1,6 +1,7 @@
-import { bytesText } from '../actions/bytes.ts';
+import type { LinkAddress } from '../address.ts';
+import { bytesText } from '../bytes.ts';
 import type { DiskView } from '../disks.ts';
-import type { Link, LinkAddress } from '../tabs/network.ts';
+import type { Link } from '../tabs/network.ts';
 import type { Processor, SystemInformation } from '../tabs/overview.ts';
 
 /** A PCI device, in the words of its database. */

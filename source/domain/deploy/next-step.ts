@@ -1,13 +1,8 @@
+import type { WithoutCredentials } from '../machine.ts';
 import type { MachineRole } from './choices.ts';
 
 /** How a machine responds to a request with the talosconfig. `unknown`: its certificate has another authority, or there is no talosconfig. */
 export type WithTalosconfig = 'answers' | 'expired' | 'unknown' | 'refused' | 'silent';
-
-/**
- * How it responds without credentials (`--insecure`). `configured`: it asks for a certificate; `occupied`: something else
- * than Talos uses the port.
- */
-export type WithoutCredentials = 'answers' | 'configured' | 'too old' | 'occupied' | 'refused' | 'silent';
 
 /** Where a machine is on its way into a cluster. `late`: it has its configuration, but is not a node yet. */
 export type Situation =

@@ -1,5 +1,5 @@
-import type { LinkAddress } from '../tabs/network.ts';
-import { compareMinors } from '../upgrade/minors.ts';
+import type { LinkAddress } from '../address.ts';
+import { compareMinors } from '../minors.ts';
 import { controlPlanes, type DeployChoices, endpointHost, type MachineChoices } from './choices.ts';
 import { type DiskMark, dataOn, type Machine, markOf, ownAddress } from './machine.ts';
 

@@ -1,6 +1,6 @@
+import { minorDistance, minorOf } from '../minors.ts';
 import { keyOf } from '../own-keys.ts';
-import { minorDistance, minorOf } from '../upgrade/minors.ts';
-import { type ReleaseTable, releaseOf, releases } from '../upgrade/releases.ts';
+import { type ReleaseTable, releaseOf, releases } from '../releases.ts';
 import { isOneAddress } from './addresses.ts';
 import {
   bootedVersion,

@@ -1,9 +1,9 @@
 import { certificateText } from '../age.ts';
 import type { Failure } from '../failure.ts';
 import { isOfTheView } from '../health.ts';
-import { type NodeRecord, roleOfNode } from '../node.ts';
+import { isSilent, type NodeRecord, roleOfNode } from '../node.ts';
 import { newTalosconfig, talosconfigCommand } from '../talosconfig.ts';
-import { type Check, type Finding, isSilent } from './finding.ts';
+import type { Check, Finding } from './finding.ts';
 import type { Patient } from './patient.ts';
 
 export interface Access {

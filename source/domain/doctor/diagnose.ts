@@ -1,7 +1,7 @@
 import type { EtcdSummary } from '../etcd.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
 import type { Loaded } from '../loaded.ts';
-import { type NodeRecord, nodeName } from '../node.ts';
+import { isSilent, type NodeRecord, nodeName } from '../node.ts';
 import { type Access, accessCheck, certificateCheck, issuerIn } from './access.ts';
 import { type Trouble, traceCauses } from './causes.ts';
 import {
@@ -12,7 +12,8 @@ import {
   otherData,
   slowEtcdCheck,
 } from './etcd.ts';
-import { byGravity, type Check, type Finding, type FindingName, findingsOf, isSilent } from './finding.ts';
+import type { Check, Finding, FindingName } from './finding.ts';
+import { byGravity, findingsOf } from './finding.ts';
 import {
   type Change,
   changesBefore,

@@ -1,13 +1,13 @@
 import { awaitsBootstrap } from '../bootstrap.ts';
 import { type EtcdSummary, isEtcdApart, type MemberCondition, tooFewRead, wipeEtcdCommand } from '../etcd.ts';
 import type { MemberView } from '../etcd-members.ts';
-import { alarmAdvice, etcdWords, statusNotAllowed } from '../etcd-words.ts';
+import { alarmAdvice, etcdWords, statusNotAllowed, unknownEtcd, unlisted } from '../etcd-words.ts';
 import type { Failure } from '../failure.ts';
 import { lastValue } from '../loaded.ts';
-import { roleOfNode } from '../node.ts';
-import { unknownEtcd, unlisted } from '../upgrade/availability.ts';
-import { counted } from '../upgrade/words.ts';
-import { type Check, checkOf, type Finding, isSilent } from './finding.ts';
+import { isSilent, roleOfNode } from '../node.ts';
+import { counted } from '../words.ts';
+import type { Check, Finding } from './finding.ts';
+import { checkOf } from './finding.ts';
 import type { Patient } from './patient.ts';
 
 const opens = { tab: 'etcd' } as const;

@@ -1,6 +1,6 @@
 import type { Failure } from '../failure.ts';
 import { errorOf, type Loaded } from '../loaded.ts';
-import { type NodeRecord, triesUntilUnhealthy } from '../node.ts';
+import { isSilent, type NodeRecord } from '../node.ts';
 
 /**
  * Everything that can be wrong, by the names for `doctor.muted` in config.json. docs/doctor.md explains each. Causes stand
@@ -158,9 +158,6 @@ interface Reading<T> extends Pick<Check, 'name' | 'command'> {
 /** A time by the machine's clock as a time by ours. */
 export const toOurClock = ({ clockDifferenceMs }: NodeRecord, at: number | null = null): number | null =>
   at === null ? null : at - clockDifferenceMs;
-
-/** A silent node is reported once: what it said last may be outdated. */
-export const isSilent = ({ contact }: NodeRecord): boolean => contact.failures >= triesUntilUnhealthy;
 
 /** Judges a value read from the node. */
 export function checkOf<T>(node: NodeRecord, reading: Reading<T>): Check {

@@ -1,9 +1,10 @@
 import { hostOf } from '../address.ts';
 import { lastValue } from '../loaded.ts';
-import { nodeName } from '../node.ts';
-import { bootedAt } from '../upgrade/on-the-way.ts';
+import { isSilent, nodeName } from '../node.ts';
+import { bootedAt } from '../on-the-way.ts';
 import { compareVersions } from '../versions.ts';
-import { type Check, type Finding, isSilent, toOurClock } from './finding.ts';
+import type { Check, Finding } from './finding.ts';
+import { toOurClock } from './finding.ts';
 import { isEnding } from './machine.ts';
 import { type Patient, silentSince } from './patient.ts';
 

@@ -2,10 +2,10 @@ import { hostOf } from '../address.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
 import { type Loaded, lastValue } from '../loaded.ts';
 import { type KubernetesNode, type NodeRecord, nodeName, roleOfNode } from '../node.ts';
+import { kubernetesVersionOf } from '../node-facts.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import { type Diagnostic, documentationOf } from '../tabs/diagnostics.ts';
-import { kubernetesVersionOf } from '../upgrade/node-facts.ts';
-import { counted } from '../upgrade/words.ts';
+import { counted } from '../words.ts';
 import { type Check, checkOf, type Finding, type FindingName, type Place, toOurClock } from './finding.ts';
 import { notReadySince, type Patient } from './patient.ts';
 

@@ -1,23 +1,17 @@
-import { gibibytesText } from '../actions/bytes.ts';
-import { whyTalosDoesNot } from '../actions/plan-service.ts';
+import { gibibytesText } from '../bytes.ts';
 import { clockWords } from '../clocks.ts';
 import { countServices, serviceReason, signsOf } from '../health.ts';
 import { type Loaded, lastValue } from '../loaded.ts';
+import { isFrom } from '../minors.ts';
 import type { NodeRecord, Service } from '../node.ts';
+import { isSilent } from '../node.ts';
+import { bootedAt, freshBoot } from '../on-the-way.ts';
+import { whyTalosDoesNot } from '../service-verbs.ts';
 import { isMemoryFull } from '../tabs/diagnostics.ts';
 import { clockText, isClockOff, type TimeCheck } from '../tabs/overview.ts';
-import { isFrom } from '../upgrade/minors.ts';
-import { bootedAt, freshBoot } from '../upgrade/on-the-way.ts';
-import { counted, listed } from '../upgrade/words.ts';
-import {
-  type Check,
-  checkOf,
-  type Finding,
-  type FindingName,
-  type Fix,
-  isSilent,
-  type Place,
-} from './finding.ts';
+import { counted, listed } from '../words.ts';
+import type { Check, Finding, FindingName, Fix, Place } from './finding.ts';
+import { checkOf } from './finding.ts';
 import { type MemoryAction, type Patient, silentSince } from './patient.ts';
 
 type Found = Omit<Finding, 'node'>;

@@ -1,9 +1,10 @@
 import { hostOf } from '../address.ts';
 import { lastValue } from '../loaded.ts';
-import { hostnameOf, type NodeRecord, roleOfNode } from '../node.ts';
+import { hostnameOf, isSilent, type NodeRecord, roleOfNode } from '../node.ts';
 import { isLinkUp, isVirtualLink, type Link } from '../tabs/network.ts';
-import { counted, listed } from '../upgrade/words.ts';
-import { type Check, checkOf, type Finding, isSilent, toOurClock } from './finding.ts';
+import { counted, listed } from '../words.ts';
+import type { Check, Finding } from './finding.ts';
+import { checkOf, toOurClock } from './finding.ts';
 import type { KubeSpanPeer, NameServer, Patient, WantedLink } from './patient.ts';
 
 type Found = Omit<Finding, 'node'>;

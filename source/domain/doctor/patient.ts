@@ -1,14 +1,15 @@
-import type { WithoutCredentials } from '../deploy/next-step.ts';
+import type { LinkAddress } from '../address.ts';
 import type { VolumeStatus } from '../disks.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import type { MemberView } from '../etcd-members.ts';
 import type { Mount } from '../file-systems.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
 import { type Loaded, lastValue, loading } from '../loaded.ts';
+import type { WithoutCredentials } from '../machine.ts';
 import type { NodeRecord } from '../node.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import type { Diagnostic } from '../tabs/diagnostics.ts';
-import type { Link, LinkAddress } from '../tabs/network.ts';
+import type { Link } from '../tabs/network.ts';
 import type { TimeCheck, TimeStatus } from '../tabs/overview.ts';
 
 /** `get kubespanpeerstatuses`. */

@@ -1,9 +1,9 @@
-import { bytesText } from '../actions/bytes.ts';
+import { bytesText } from '../bytes.ts';
 import { isTroubled, type VolumeStatus } from '../disks.ts';
 import { type FileSystem, fileSystemsOf } from '../file-systems.ts';
 import type { NodeRecord } from '../node.ts';
-import { isContainer } from '../upgrade/node-facts.ts';
-import { counted } from '../upgrade/words.ts';
+import { isContainer } from '../node-facts.ts';
+import { counted } from '../words.ts';
 import { type Check, checkOf, type Finding, toOurClock } from './finding.ts';
 import type { Patient } from './patient.ts';
 

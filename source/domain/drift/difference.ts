@@ -128,3 +128,13 @@ export function fixOf(difference: Difference): Patch | NoPatch {
   const body = names.reduceRight<unknown>((inner, name) => ({ [name]: inner }), innermost) as Patch;
   return { ...headOf(difference), ...body };
 }
+
+/**
+ * A place in a document that the folder deletes, e.g. with `$patch: delete`; the whole document if the path is empty. An entry of a list
+ * is named by one of its values.
+ */
+export interface Deletion {
+  readonly kind: string;
+  readonly name: string | null;
+  readonly path: readonly string[];
+}

@@ -1,6 +1,6 @@
-import type { Deletion } from '../apply/own-values.ts';
 import type { Failure } from '../failure.ts';
-import { counted } from '../upgrade/words.ts';
+import { counted } from '../words.ts';
+import type { Deletion } from './difference.ts';
 import { type ConfigurationDocument, type Difference, placeText } from './difference.ts';
 import type { LeftToNode } from './left-to-node.ts';
 import type { FolderEntry } from './match-nodes.ts';

@@ -1,6 +1,5 @@
-import type { Deletion } from '../apply/own-values.ts';
 import { type Fields, isFields } from '../fields.ts';
-import type { ConfigurationDocument, Step } from './difference.ts';
+import type { ConfigurationDocument, Deletion, Step } from './difference.ts';
 import { hasOpen, isLike, isOpenValue, openText } from './open-values.ts';
 
 /** An entry, and where it is in its list. */

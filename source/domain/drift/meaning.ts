@@ -1,5 +1,5 @@
 import { isFields } from '../fields.ts';
-import { parseImage } from '../upgrade/image-reference.ts';
+import { parseImage } from '../image-reference.ts';
 import { compareVersions } from '../versions.ts';
 import type { Difference } from './difference.ts';
 

@@ -1,4 +1,4 @@
-import { installerOf, parseImage } from '../upgrade/image-reference.ts';
+import { installerOf, parseImage } from '../image-reference.ts';
 import { compareConfigurations } from './compare.ts';
 import type { ConfigurationDocument, Difference } from './difference.ts';
 import { factsOf, valueAt } from './facts-of.ts';

@@ -1,9 +1,9 @@
 import { applyCommand, type ChangeStanding, type Method, type NodeChange } from '../apply/change.ts';
 import type { Difference } from '../drift/difference.ts';
 import { nodeName } from '../node.ts';
-import { finding } from '../upgrade/finding.ts';
-import type { Finding, PlanInput } from '../upgrade/plan.ts';
-import { counted, listed } from '../upgrade/words.ts';
+import { finding } from '../preflight/finding.ts';
+import type { Finding, PlanInput } from '../preflight/plan.ts';
+import { counted, listed } from '../words.ts';
 import type { Going } from './going-down.ts';
 import type { Afterwards, ApplyTask, PowerTask } from './types.ts';
 

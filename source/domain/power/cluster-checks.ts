@@ -1,17 +1,17 @@
-import { whyNotAllowed } from '../actions/roles.ts';
 import { etcdUnknown } from '../doctor/etcd.ts';
 import type { Failure } from '../failure.ts';
 import { errorOf, lastValue } from '../loaded.ts';
 import { nodeName } from '../node.ts';
+import { evictionRemedy } from '../preflight/disruptions.ts';
+import { type EtcdAgainst, etcdAgainst } from '../preflight/etcd.ts';
+import { finding } from '../preflight/finding.ts';
+import type { Finding, PlanInput } from '../preflight/plan.ts';
+import type { KubernetesReport } from '../preflight/survey.ts';
+import { whyNotAllowed } from '../roles.ts';
 import { stuckFindings } from '../upgrade/checks/drain.ts';
 import { foundOn } from '../upgrade/checks/kubernetes.ts';
-import { evictionRemedy } from '../upgrade/disruptions.ts';
-import { finding } from '../upgrade/finding.ts';
-import type { Finding, PlanInput } from '../upgrade/plan.ts';
-import type { KubernetesReport } from '../upgrade/survey.ts';
-import { counted, listed } from '../upgrade/words.ts';
+import { counted, listed } from '../words.ts';
 import { staysUp } from './apply.ts';
-import { type EtcdAgainst, etcdAgainst } from './etcd.ts';
 import { drainOf, drainsItself, type Going, losesMember } from './going-down.ts';
 import { type PowerTask, wipesEphemeral, wipesTalos } from './types.ts';
 

@@ -1,7 +1,7 @@
-import { isFrom } from '../upgrade/minors.ts';
-import type { PlanInput } from '../upgrade/plan.ts';
+import { isFrom } from '../minors.ts';
+import { etcdAgainst } from '../preflight/etcd.ts';
+import type { PlanInput } from '../preflight/plan.ts';
 import { applyDoes } from './apply.ts';
-import { etcdAgainst } from './etcd.ts';
 import { drainOf, type Going } from './going-down.ts';
 import {
   comesBack,

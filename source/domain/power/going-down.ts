@@ -1,12 +1,12 @@
-import { whyNotAllowed } from '../actions/roles.ts';
 import { errorOf, lastValue } from '../loaded.ts';
+import { isFrom } from '../minors.ts';
 import { type NodeRecord, nodeName, roleOfNode } from '../node.ts';
+import { isControlPlane, isKubeletStopped, memberOn, talosVersionOf } from '../node-facts.ts';
+import type { Loss } from '../preflight/etcd.ts';
+import type { PlanInput } from '../preflight/plan.ts';
+import { programFor } from '../preflight/planned-commands.ts';
 import { quorumOf } from '../quorum.ts';
-import { isFrom } from '../upgrade/minors.ts';
-import { isControlPlane, isKubeletStopped, memberOn, talosVersionOf } from '../upgrade/node-facts.ts';
-import type { PlanInput } from '../upgrade/plan.ts';
-import { programFor } from '../upgrade/planned-commands.ts';
-import type { Loss } from './etcd.ts';
+import { whyNotAllowed } from '../roles.ts';
 import { comesBack, type PowerTask, wipesEphemeral } from './types.ts';
 
 /** A node that goes down, and what etcd loses with it. */

@@ -1,13 +1,13 @@
 import { lastValue } from '../loaded.ts';
 import { type NodeRecord, roleOfNode } from '../node.ts';
+import { leaderAddressOf, talosVersionOf } from '../node-facts.ts';
 import { keyOf } from '../own-keys.ts';
-import { meanwhile } from '../upgrade/availability.ts';
-import { finding } from '../upgrade/finding.ts';
+import { meanwhile } from '../preflight/availability.ts';
+import { finding } from '../preflight/finding.ts';
+import type { CheckStatus, Finding, NodePlan, PlanInput } from '../preflight/plan.ts';
+import { commandOn, programFor } from '../preflight/planned-commands.ts';
+import { surveyOf } from '../preflight/survey.ts';
 import { orderNodes } from '../upgrade/make-plan.ts';
-import { leaderAddressOf, talosVersionOf } from '../upgrade/node-facts.ts';
-import type { CheckStatus, Finding, NodePlan, PlanInput } from '../upgrade/plan.ts';
-import { commandOn, programFor } from '../upgrade/planned-commands.ts';
-import { surveyOf } from '../upgrade/survey.ts';
 import {
   afterKubernetes,
   applyCommandFor,

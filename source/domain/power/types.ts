@@ -1,6 +1,6 @@
-import type { KubernetesUpgrade } from '../apply/kubernetes.ts';
 import type { Role } from '../node.ts';
-import type { Check, PlannedCommand } from '../upgrade/plan.ts';
+import type { Check, PlannedCommand } from '../preflight/plan.ts';
+import type { KubernetesUpgrade } from '../upgrade-k8s/images.ts';
 
 /**
  * `default` boots the new kernel from the running one (kexec); `force` skips the clean shutdown (talosctl 1.12 and

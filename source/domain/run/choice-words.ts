@@ -1,8 +1,8 @@
-import { evictionRemedy } from '../upgrade/disruptions.ts';
-import type { BlockedEviction } from '../upgrade/survey.ts';
-import { counted } from '../upgrade/words.ts';
+import { coarseDuration } from '../duration.ts';
+import { evictionRemedy } from '../preflight/disruptions.ts';
+import type { BlockedEviction } from '../preflight/survey.ts';
+import { counted } from '../words.ts';
 import { conditionLabel } from './condition-words.ts';
-import { coarseDuration } from './duration.ts';
 import { actions, kinds, unitOf } from './kinds.ts';
 import { leftByStep, leftRunningOf } from './left-running.ts';
 import type { Eviction, StepName, ToldProgress } from './progress.ts';

@@ -1,4 +1,4 @@
-import { isDrainedFor } from '../apply/kubernetes.ts';
+import { isDrainedFor } from '../upgrade-k8s/images.ts';
 import { isLeftCordoned } from './health.ts';
 import { isApplied } from './kinds/apply.ts';
 import { kinds } from './kinds.ts';

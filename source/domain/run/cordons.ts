@@ -6,9 +6,9 @@ import {
   nodeName,
   triesUntilUnhealthy,
 } from '../node.ts';
-import { memberOn, talosVersionOf } from '../upgrade/node-facts.ts';
-import type { PlanInput } from '../upgrade/plan.ts';
-import type { Survey } from '../upgrade/survey.ts';
+import { memberOn, talosVersionOf } from '../node-facts.ts';
+import type { PlanInput } from '../preflight/plan.ts';
+import type { Survey } from '../preflight/survey.ts';
 import type { Before } from './types.ts';
 
 /**

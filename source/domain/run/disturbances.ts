@@ -1,7 +1,7 @@
 import { type EtcdSummary, type MemberCondition, tooFewRead } from '../etcd.ts';
 import { bootMarkerOf, type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
+import { isOnTheWay } from '../on-the-way.ts';
 import { quorumOf } from '../quorum.ts';
-import { isOnTheWay } from '../upgrade/on-the-way.ts';
 
 /** A node at one moment; null for values it did not report. */
 interface NodeLook {

@@ -1,8 +1,8 @@
 import type { EtcdSummary } from '../etcd.ts';
-import { etcdAgainst } from '../power/etcd.ts';
 import { type Gone, goingNodes, losesMember } from '../power/going-down.ts';
 import type { PowerOverride, PowerTask } from '../power/types.ts';
-import type { PlanInput } from '../upgrade/plan.ts';
+import { etcdAgainst } from '../preflight/etcd.ts';
+import type { PlanInput } from '../preflight/plan.ts';
 import { isPower } from './kinds.ts';
 import type { StepName, ToldProgress } from './progress.ts';
 import { taskAt } from './turn.ts';

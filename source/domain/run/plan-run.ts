@@ -1,19 +1,19 @@
+import { lastValue } from '../loaded.ts';
+import { identityOf } from '../machine.ts';
+import { minorOf } from '../minors.ts';
+import type { NodeRecord } from '../node.ts';
+import { kubernetesVersionOf } from '../node-facts.ts';
+import { changeOn } from '../power/apply.ts';
+import type { ApplyTask, PowerPlan } from '../power/types.ts';
+import type { ImageChoice, NodePlan, Plan, PlanInput, TalosStep } from '../preflight/plan.ts';
+import { type ReleaseTable, releaseOf } from '../releases.ts';
 import {
   goesBack,
   type KubernetesUpgrade,
   kubernetesParts,
   partsIn,
   withoutVariant,
-} from '../apply/kubernetes.ts';
-import { lastValue } from '../loaded.ts';
-import { identityOf } from '../machine.ts';
-import type { NodeRecord } from '../node.ts';
-import { changeOn } from '../power/apply.ts';
-import type { ApplyTask, PowerPlan } from '../power/types.ts';
-import { minorOf } from '../upgrade/minors.ts';
-import { kubernetesVersionOf } from '../upgrade/node-facts.ts';
-import type { ImageChoice, NodePlan, Plan, PlanInput, TalosStep } from '../upgrade/plan.ts';
-import { type ReleaseTable, releaseOf } from '../upgrade/releases.ts';
+} from '../upgrade-k8s/images.ts';
 import { compareVersions } from '../versions.ts';
 import { hasOldEtcd } from './kinds/upgrade.ts';
 import { isPower, staysAway } from './kinds.ts';

@@ -1,9 +1,9 @@
 import type { MachineStatus, NodeRecord } from '../node.ts';
+import { bootedAt, freshBoot } from '../on-the-way.ts';
 import type { PowerCheck } from '../power/types.ts';
+import type { Check, CheckId, Finding, NodePlan, Override, Plan, PlanInput } from '../preflight/plan.ts';
+import type { Survey } from '../preflight/survey.ts';
 import { makePlan } from '../upgrade/make-plan.ts';
-import { bootedAt, freshBoot } from '../upgrade/on-the-way.ts';
-import type { Check, CheckId, Finding, NodePlan, Override, Plan, PlanInput } from '../upgrade/plan.ts';
-import type { Survey } from '../upgrade/survey.ts';
 import { compareVersions } from '../versions.ts';
 import { beforeOf, cordonOf, mapped, uncordonedReport, withoutCordon } from './cordons.ts';
 import { isPower } from './kinds.ts';

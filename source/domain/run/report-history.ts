@@ -1,4 +1,4 @@
-import type { PlannedCommand } from '../upgrade/plan.ts';
+import type { PlannedCommand } from '../preflight/plan.ts';
 import { choiceWords } from './choice-words.ts';
 import { actions } from './kinds.ts';
 import { advance, begin } from './machine.ts';

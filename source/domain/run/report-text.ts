@@ -1,5 +1,5 @@
-import { counted } from '../upgrade/words.ts';
-import { durationText } from './duration.ts';
+import { durationText } from '../duration.ts';
+import { counted } from '../words.ts';
 import { actions, unitOf } from './kinds.ts';
 import type { Report, ReportCommand, ReportNode } from './report.ts';
 

@@ -1,5 +1,5 @@
-import type { KubernetesPart } from '../apply/kubernetes.ts';
-import { commandsFor } from '../upgrade/kubernetes-steps.ts';
+import type { KubernetesPart } from '../upgrade-k8s/images.ts';
+import { commandsFor } from '../upgrade-k8s/path.ts';
 import { taskTitle } from './kinds.ts';
 import { leftRunningOf } from './left-running.ts';
 import { type CommandRecord, historyOf, type TimedEvent, type TurnRecord } from './report-history.ts';

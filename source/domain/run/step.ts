@@ -1,4 +1,4 @@
-import { isDrainedFor } from '../apply/kubernetes.ts';
+import { isDrainedFor } from '../upgrade-k8s/images.ts';
 import { hasRebooted, waiting } from './health.ts';
 import { kinds } from './kinds.ts';
 import { fail, proceed, stay, type Turn, toNext, turnOf, upgradeIn, withOwn } from './turn.ts';

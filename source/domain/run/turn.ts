@@ -1,4 +1,4 @@
-import { isDrainedFor, type KubernetesUpgrade } from '../apply/kubernetes.ts';
+import { isDrainedFor, type KubernetesUpgrade } from '../upgrade-k8s/images.ts';
 import { actions } from './kinds.ts';
 import type { Advance, NodeState, RunEffect, RunNode, RunPlan, RunState, RunTask } from './types.ts';
 

@@ -1,7 +1,7 @@
 import type { Method } from '../apply/change.ts';
 import type { Role } from '../node.ts';
 import type { Afterwards, PowerOverride, PowerTask } from '../power/types.ts';
-import type { Choices, PlannedCommand, TalosStep } from '../upgrade/plan.ts';
+import type { Choices, PlannedCommand, TalosStep } from '../preflight/plan.ts';
 
 /** What `domain/power` plans. */
 export type PowerStepTask = PowerTask & { readonly overrides: readonly PowerOverride[] };

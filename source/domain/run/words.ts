@@ -1,4 +1,4 @@
-import { counted, listed } from '../upgrade/words.ts';
+import { counted, listed } from '../words.ts';
 import { rowAfter, wordOf } from './choices.ts';
 import { conditionLabel, conditionOf } from './condition-words.ts';
 import { actions, kinds, nounFor, participleFor, staysAway, stepName, unitOf } from './kinds.ts';

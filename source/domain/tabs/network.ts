@@ -1,17 +1,5 @@
+import type { LinkAddress } from '../address.ts';
 import { compareNames } from '../order.ts';
-
-/** An address of a machine from `talosctl get addresses`. */
-export interface LinkAddress {
-  /** With prefix length: "192.168.1.101/24". */
-  readonly address: string;
-  readonly link: string;
-  /** "inet4" or "inet6". */
-  readonly family: string;
-  /** "global", "link", "host" … */
-  readonly scope: string;
-  /** E.g. "permanent", "temporary", "deprecated". */
-  readonly flags: readonly string[];
-}
 
 /** A network link from `talosctl get links`. */
 export interface Link {

@@ -1,4 +1,4 @@
-import { isFrom } from '../upgrade/minors.ts';
+import { isFrom } from '../minors.ts';
 
 /** `get securitystate`; null for values this Talos does not report. */
 export interface SecurityState {

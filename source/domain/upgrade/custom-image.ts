@@ -1,13 +1,13 @@
-import { compareVersions } from '../versions.ts';
 import {
   emptySchematic,
   type ImageReference,
   type Installer,
   installerOf,
   parseImage,
-} from './image-reference.ts';
-import { isFrom, isVersion } from './minors.ts';
-import type { ImageChoice, ImageRefusal } from './plan.ts';
+} from '../image-reference.ts';
+import { isFrom, isVersion } from '../minors.ts';
+import type { ImageChoice, ImageRefusal } from '../preflight/plan.ts';
+import { compareVersions } from '../versions.ts';
 import { type RunningImage, unknownBoard } from './running-image.ts';
 
 /** An image given by the user, compared with what the node runs. */

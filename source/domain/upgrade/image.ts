@@ -1,22 +1,26 @@
-import { lastValue } from '../loaded.ts';
-import type { NodeRecord } from '../node.ts';
-import { compareVersions } from '../versions.ts';
-import { givenImage } from './custom-image.ts';
+import type { ImageReference, Installer, Target } from '../image-reference.ts';
 import {
   emptySchematic,
-  factoryImage,
   factoryOf,
   formatImage,
-  type ImageReference,
-  type Installer,
   installerOf,
   parseImage,
   publicFactory,
-} from './image-reference.ts';
-import { isFrom, isVersion } from './minors.ts';
-import type { ImageChoice, ImageRefusal, Target } from './plan.ts';
-import { pendingImageFact, type RunningImage, runningImage, unknownBoard } from './running-image.ts';
-import type { NodeSurvey } from './survey.ts';
+} from '../image-reference.ts';
+import { lastValue } from '../loaded.ts';
+import { isFrom, isVersion } from '../minors.ts';
+import type { NodeRecord } from '../node.ts';
+import type { ImageChoice, ImageRefusal } from '../preflight/plan.ts';
+import type { NodeSurvey } from '../preflight/survey.ts';
+import { compareVersions } from '../versions.ts';
+import { givenImage } from './custom-image.ts';
+import {
+  factoryImage,
+  pendingImageFact,
+  type RunningImage,
+  runningImage,
+  unknownBoard,
+} from './running-image.ts';
 
 const stockRegistry: ImageReference = {
   registry: 'ghcr.io',

@@ -1,15 +1,15 @@
 import { lastValue } from '../loaded.ts';
+import { isVersion } from '../minors.ts';
 import { type NodeRecord, nodeName, type Role, roleOfNode } from '../node.ts';
+import { leaderAddressOf, memberOn, talosVersionOf } from '../node-facts.ts';
+import { meanwhile } from '../preflight/availability.ts';
+import type { Check, Choices, NodePlan, Part, Path, Plan, PlanInput, TalosStep } from '../preflight/plan.ts';
+import { plannedSteps, upgradeOf } from '../preflight/planned-commands.ts';
+import { surveyOf } from '../preflight/survey.ts';
 import { compareVersions } from '../versions.ts';
-import { meanwhile } from './availability.ts';
 import { rules } from './checks/rules.ts';
 import { chooseImage, isAtTarget } from './image.ts';
-import { isVersion } from './minors.ts';
-import { leaderAddressOf, memberOn, talosVersionOf } from './node-facts.ts';
 import { isDowngrade } from './path.ts';
-import type { Check, Choices, NodePlan, Part, Path, Plan, PlanInput, TalosStep } from './plan.ts';
-import { plannedSteps, upgradeOf } from './planned-commands.ts';
-import { surveyOf } from './survey.ts';
 import { currentStep, nextTalosStep, pathFor, targetVersionOf } from './targets.ts';
 
 interface OrderQuestion {

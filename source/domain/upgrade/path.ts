@@ -1,10 +1,10 @@
+import { compareMinors, isStable, isVersion, minorAfter, minorDistance, minorOf } from '../minors.ts';
+import { blocked, warning } from '../preflight/finding.ts';
+import type { Finding, Path, TalosStep } from '../preflight/plan.ts';
+import { latestStable, type ReleaseTable, releaseOf } from '../releases.ts';
+import { withKubernetes } from '../upgrade-k8s/path.ts';
 import { compareVersions } from '../versions.ts';
-import { blocked, warning } from './finding.ts';
-import { withKubernetes } from './kubernetes-steps.ts';
-import { compareMinors, isStable, isVersion, minorAfter, minorDistance, minorOf } from './minors.ts';
-import type { Finding, Path, TalosStep } from './plan.ts';
-import { latestStable, type ReleaseTable, releaseOf } from './releases.ts';
-import { counted } from './words.ts';
+import { counted } from '../words.ts';
 
 /** The Talos upgrades on the path. They end before the target if the rest is unknown. */
 interface Hops {

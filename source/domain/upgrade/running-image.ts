@@ -1,8 +1,8 @@
+import { emptySchematic, type ImageReference, installerOf, parseImage } from '../image-reference.ts';
 import { type Loaded, lastValue } from '../loaded.ts';
+import { isFrom } from '../minors.ts';
 import type { NodeRecord } from '../node.ts';
-import { emptySchematic, type ImageReference, installerOf, parseImage } from './image-reference.ts';
-import { isFrom } from './minors.ts';
-import type { NodeSurvey } from './survey.ts';
+import type { NodeSurvey } from '../preflight/survey.ts';
 
 /** The running installation, as far as the next image depends on it. */
 export interface RunningImage {
@@ -125,4 +125,24 @@ function boardOf(
 
 function hostWithPort(url: string): string | null {
   return /^https?:\/\/([^/\s@]+)\/?/.exec(url)?.[1] ?? null;
+}
+
+/**
+ * The factory image of a schematic for a node. Factory names: before 1.10 "installer[-secureboot]", since then
+ * "PLATFORM-installer[-secureboot]".
+ *
+ * @param place - the part before the name, e.g. "factory.talos.dev" or "harbor.lan/talos"
+ * @returns null if a part is not valid in a reference
+ */
+export function factoryImage(
+  place: string,
+  schematic: string,
+  { platform, secureBoot }: RunningImage,
+  version: string,
+): string | null {
+  const prefix = isFrom('1.10', version) ? `${platform}-` : '';
+  const name = `${prefix}installer${secureBoot ? '-secureboot' : ''}`;
+  const image = `${place === '' ? '' : `${place}/`}${name}/${schematic}:${version}`;
+  const reference = parseImage(image);
+  return reference && installerOf(reference)?.schematic === schematic ? image : null;
 }

@@ -1,13 +1,14 @@
+import type { Target } from '../image-reference.ts';
+import { parseImage } from '../image-reference.ts';
+import { isVersion, minorAfter, minorOf } from '../minors.ts';
 import { type NodeRecord, roleOfNode } from '../node.ts';
+import { kubernetesVersionOf, talosVersionOf } from '../node-facts.ts';
+import type { Path, PathStep, PlanInput, TalosStep } from '../preflight/plan.ts';
+import { surveyOf } from '../preflight/survey.ts';
+import { latestStable, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 import { isAtTarget } from './image.ts';
-import { parseImage } from './image-reference.ts';
-import { isVersion, minorAfter, minorOf } from './minors.ts';
-import { kubernetesVersionOf, talosVersionOf } from './node-facts.ts';
 import { computePath, hopsBetween } from './path.ts';
-import type { Path, PathStep, PlanInput, TalosStep, Target } from './plan.ts';
-import { latestStable, type ReleaseTable } from './releases.ts';
-import { surveyOf } from './survey.ts';
 
 /** The target version: the given one, otherwise the image's tag; null if neither has one. */
 export function targetVersionOf({ version, image }: Target): string | null {

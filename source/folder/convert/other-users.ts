@@ -2,7 +2,7 @@ import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { readTextFile } from '../../config/read-file.ts';
 import type { OtherUser } from '../../domain/convert/conversion.ts';
-import { compareMinors } from '../../domain/upgrade/minors.ts';
+import { compareMinors } from '../../domain/minors.ts';
 import { upwards } from '../find-folder.ts';
 
 /** Where a repository pins its tools. */

@@ -3,7 +3,7 @@ import type { FolderMistake } from '../../domain/drift/drift-state.ts';
 import { factsOf } from '../../domain/drift/facts-of.ts';
 import { type RunningVersions, wantedBy } from '../../domain/drift/node-drift.ts';
 import { isOpenValue } from '../../domain/drift/open-values.ts';
-import { parseImage } from '../../domain/upgrade/image-reference.ts';
+import { parseImage } from '../../domain/image-reference.ts';
 import {
   type LineFinder,
   lazyLineFinder,

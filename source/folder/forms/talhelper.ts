@@ -1,5 +1,5 @@
 import type { FolderNote } from '../../domain/drift/drift-state.ts';
-import { emptySchematic, installerOf, parseImage } from '../../domain/upgrade/image-reference.ts';
+import { emptySchematic, installerOf, parseImage } from '../../domain/image-reference.ts';
 import { compareVersions } from '../../domain/versions.ts';
 import { fillTemplate } from './fill.ts';
 import {

@@ -1,4 +1,4 @@
-import { installerOf, parseImage } from '../../domain/upgrade/image-reference.ts';
+import { installerOf, parseImage } from '../../domain/image-reference.ts';
 import {
   type FolderForm,
   type FormDefinition,

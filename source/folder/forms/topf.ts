@@ -1,5 +1,5 @@
 import type { FolderNote } from '../../domain/drift/drift-state.ts';
-import { emptySchematic } from '../../domain/upgrade/image-reference.ts';
+import { emptySchematic } from '../../domain/image-reference.ts';
 import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { fillTemplate, type Names } from './fill.ts';
 import {

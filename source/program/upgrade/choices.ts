@@ -1,6 +1,7 @@
 import type { Settings } from '../../config/settings.ts';
+import type { Target } from '../../domain/image-reference.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
-import type { Choices, Order, Target } from '../../domain/upgrade/plan.ts';
+import type { Choices, Order } from '../../domain/preflight/plan.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';

@@ -1,8 +1,8 @@
 import type { Settings } from '../../config/settings.ts';
-import { parseImage } from '../../domain/upgrade/image-reference.ts';
-import { isVersion } from '../../domain/upgrade/minors.ts';
-import type { Target } from '../../domain/upgrade/plan.ts';
-import { type ReleaseTable, typedVersion } from '../../domain/upgrade/releases.ts';
+import type { Target } from '../../domain/image-reference.ts';
+import { parseImage } from '../../domain/image-reference.ts';
+import { isVersion } from '../../domain/minors.ts';
+import { type ReleaseTable, typedVersion } from '../../domain/releases.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 

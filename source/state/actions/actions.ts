@@ -1,6 +1,5 @@
 import { advance, begin, isUnderWay } from '../../domain/actions/machine.ts';
 import { planAction } from '../../domain/actions/plan-action.ts';
-import { type GuardedCommand, whyNotAllowed } from '../../domain/actions/roles.ts';
 import type {
   ActionAdvance,
   ActionEvent,
@@ -9,6 +8,7 @@ import type {
   ActionState,
   ActionStep,
 } from '../../domain/actions/types.ts';
+import { type GuardedCommand, whyNotAllowed } from '../../domain/roles.ts';
 import { type ActionEffects, createActionEffects } from './effects.ts';
 import type { ActionOptions } from './options.ts';
 

@@ -1,13 +1,13 @@
 import type { ActionRequest, CommandEnd } from '../../domain/actions/types.ts';
+import { durationText } from '../../domain/duration.ts';
 import type { FailureKind } from '../../domain/failure.ts';
 import { cordonPatch } from '../../domain/kubernetes-nodes.ts';
-import { durationText } from '../../domain/run/duration.ts';
-import type { KubernetesReport } from '../../domain/upgrade/survey.ts';
-import { counted } from '../../domain/upgrade/words.ts';
+import type { KubernetesReport } from '../../domain/preflight/survey.ts';
+import { counted } from '../../domain/words.ts';
 import { AppError } from '../../text/errors.ts';
 import { someOf } from '../../text/width.ts';
 import { pause } from '../pause.ts';
-import { kubeconfigNow } from '../upgrade/survey.ts';
+import { kubeconfigNow } from '../preflight/survey.ts';
 import type { ActionOptions, ApiLimits } from './options.ts';
 
 type NodeObjects = KubernetesReport['nodes'];

@@ -1,12 +1,12 @@
 import type { ActionRequest } from '../../domain/actions/types.ts';
-import type { PlanInput } from '../../domain/upgrade/plan.ts';
-import type { KubernetesReport } from '../../domain/upgrade/survey.ts';
+import type { PlanInput } from '../../domain/preflight/plan.ts';
+import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import type { Client } from '../../talosctl/client.ts';
 import type { AuditEntry } from '../audit.ts';
 import type { Feed } from '../feed.ts';
+import type { SurveyReader } from '../preflight/survey.ts';
+import type { SurveyStore } from '../preflight/survey-store.ts';
 import type { ClusterStore } from '../store.ts';
-import type { SurveyReader } from '../upgrade/survey.ts';
-import type { SurveyStore } from '../upgrade/survey-store.ts';
 
 const second = 1000;
 const minute = 60 * second;

@@ -1,18 +1,18 @@
-import { imageChanges, imageIn, type KubernetesUpgrade } from '../../domain/apply/kubernetes.ts';
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
 import { keptOf } from '../../domain/drift/node-drift.ts';
+import { parseImage } from '../../domain/image-reference.ts';
 import { lastValue } from '../../domain/loaded.ts';
+import { compareMinors, minorOf } from '../../domain/minors.ts';
 import { type NodeRecord, type Role, roleOfNode } from '../../domain/node.ts';
-import { parseImage } from '../../domain/upgrade/image-reference.ts';
-import { commandsFor, stagesTo } from '../../domain/upgrade/kubernetes-steps.ts';
-import { compareMinors, minorOf } from '../../domain/upgrade/minors.ts';
-import { type ReleaseTable, releaseOf } from '../../domain/upgrade/releases.ts';
+import { type ReleaseTable, releaseOf } from '../../domain/releases.ts';
+import { imageChanges, imageIn, type KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
+import { commandsFor, stagesTo } from '../../domain/upgrade-k8s/path.ts';
 import {
   lastKnownRemovals,
   type RemovedUse,
   removedText,
   removedUses,
-} from '../../domain/upgrade/removals.ts';
+} from '../../domain/upgrade-k8s/removals.ts';
 import { changedConfiguration } from '../../talosctl/parse/changed-configuration.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { blocked, type NewText, type NotReady } from './from-folder.ts';

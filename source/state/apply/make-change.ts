@@ -8,12 +8,12 @@ import { type ConfigurationDocument, type Difference, placeText } from '../../do
 import { valueAt } from '../../domain/drift/facts-of.ts';
 import { isOpenValue, type PublicKeyOf } from '../../domain/drift/open-values.ts';
 import { lastValue } from '../../domain/loaded.ts';
+import { minorDistance, minorOf } from '../../domain/minors.ts';
 import type { NodeRecord } from '../../domain/node.ts';
+import { unknownDocuments } from '../../domain/preflight/documents.ts';
 import type { Replacement } from '../../domain/run/types.ts';
 import { hiddenMark } from '../../domain/tabs/secrets.ts';
-import { unknownDocuments } from '../../domain/upgrade/documents.ts';
-import { minorDistance, minorOf } from '../../domain/upgrade/minors.ts';
-import { counted } from '../../domain/upgrade/words.ts';
+import { counted } from '../../domain/words.ts';
 import type { RunProgram } from '../../talosctl/child.ts';
 import type { Program } from '../../talosctl/commands.ts';
 import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';

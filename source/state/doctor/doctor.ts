@@ -1,14 +1,15 @@
 import pLimit from 'p-limit';
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import type { WithoutCredentials } from '../../domain/deploy/next-step.ts';
-import { type AsTyped, findingsOf, isSilent } from '../../domain/doctor/finding.ts';
+import type { AsTyped } from '../../domain/doctor/finding.ts';
+import { findingsOf } from '../../domain/doctor/finding.ts';
 import type { Change } from '../../domain/doctor/history.ts';
 import { isOfKubernetes, type PodWarning, type WayBack } from '../../domain/doctor/kubernetes.ts';
 import { isEnding } from '../../domain/doctor/machine.ts';
 import type { ExamPart } from '../../domain/doctor/patient.ts';
 import type { Failure } from '../../domain/failure.ts';
 import { type Loaded, lastValue, loading, withError, withValue } from '../../domain/loaded.ts';
-import { type NodeRecord, roleOfNode } from '../../domain/node.ts';
+import type { WithoutCredentials } from '../../domain/machine.ts';
+import { isSilent, type NodeRecord, roleOfNode } from '../../domain/node.ts';
 import type { Client } from '../../talosctl/client.ts';
 import type { PartName } from '../../talosctl/tabs/parts.ts';
 import type { Channel } from '../channel.ts';

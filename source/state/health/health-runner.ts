@@ -1,12 +1,12 @@
 import type { Failure } from '../../domain/failure.ts';
-import type { HealthReport } from '../../domain/upgrade/survey.ts';
+import type { HealthReport } from '../../domain/health/types.ts';
 import type { Channel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
+import { controlPlaneTellers } from '../preflight/cluster-sources.ts';
+import { attemptHealth } from '../preflight/health-attempts.ts';
+import { healthCommand } from '../preflight/health-run.ts';
+import type { Result } from '../preflight/survey-store.ts';
 import type { ClusterStore } from '../store.ts';
-import { controlPlaneTellers } from '../upgrade/cluster-sources.ts';
-import { healthCommand } from '../upgrade/health-run.ts';
-import type { Result } from '../upgrade/survey-store.ts';
-import { attemptHealth } from './health-attempts.ts';
 import { createHealthStore, type HealthStore } from './health-store.ts';
 
 export interface HealthRunnerOptions {

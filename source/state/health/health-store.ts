@@ -1,6 +1,6 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { Failure } from '../../domain/failure.ts';
-import type { HealthReport } from '../../domain/upgrade/survey.ts';
+import type { HealthReport } from '../../domain/health/types.ts';
 
 /** The state of `talosctl health`. */
 export interface HealthRunState {

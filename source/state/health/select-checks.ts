@@ -1,5 +1,5 @@
-import { talosChecks } from '../../domain/health-checks/talos-checks.ts';
-import type { HealthCheck } from '../../domain/health-checks/types.ts';
+import { talosChecks } from '../../domain/health/talos-checks.ts';
+import type { HealthCheck } from '../../domain/health/types.ts';
 import type { ClusterState } from '../cluster.ts';
 import { memoizeSteady, selectEtcd, selectNodes } from '../selectors.ts';
 

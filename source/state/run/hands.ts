@@ -1,3 +1,5 @@
+import type { PlannedCommand } from '../../domain/preflight/plan.ts';
+import type { ReleaseTable } from '../../domain/releases.ts';
 import type { CordonedNode } from '../../domain/run/left-running.ts';
 import type { RunCheck } from '../../domain/run/recheck.ts';
 import type { InstallImage } from '../../domain/run/report.ts';
@@ -10,17 +12,15 @@ import type {
   RunState,
   Snapshot,
 } from '../../domain/run/types.ts';
-import type { PlannedCommand } from '../../domain/upgrade/plan.ts';
-import type { ReleaseTable } from '../../domain/upgrade/releases.ts';
 import type { runGate } from '../../run-step/run-gate.ts';
 import type { Client } from '../../talosctl/client.ts';
 import type { ActionOptions } from '../actions/options.ts';
 import type { NewConfigurations } from '../apply/new-configurations.ts';
 import type { AuditEntry } from '../audit.ts';
 import type { Feed } from '../feed.ts';
+import type { SurveyReader } from '../preflight/survey.ts';
+import type { SurveyStore } from '../preflight/survey-store.ts';
 import type { ClusterStore } from '../store.ts';
-import type { SurveyReader } from '../upgrade/survey.ts';
-import type { SurveyStore } from '../upgrade/survey-store.ts';
 
 /** Shows the current activity in one line. @param until - its latest end, in ms since the epoch. */
 export type Tell = (words: string, until?: number) => void;

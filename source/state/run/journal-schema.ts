@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { kubernetesParts } from '../../domain/apply/kubernetes.ts';
 import { powerCheckIds } from '../../domain/power/types.ts';
+import { checkIds } from '../../domain/preflight/plan.ts';
 import type { RunEvent, RunPlan } from '../../domain/run/types.ts';
-import { checkIds } from '../../domain/upgrade/plan.ts';
+import { kubernetesParts } from '../../domain/upgrade-k8s/images.ts';
 
 /** Raised when a line of an older journal would be read wrongly. A journal of another version is not touched. */
 export const journalVersion = 2;

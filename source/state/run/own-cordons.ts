@@ -1,7 +1,7 @@
 import path from 'node:path';
 import * as z from 'zod';
 import { lastValue } from '../../domain/loaded.ts';
-import type { Survey } from '../../domain/upgrade/survey.ts';
+import type { Survey } from '../../domain/preflight/survey.ts';
 import { makePrivateFolder, readJson, writeText } from '../../run-step/durable.ts';
 
 /** Cordons that our own runs have left, for all clusters. */

@@ -1,4 +1,4 @@
-import type { PlannedCommand } from '../../domain/upgrade/plan.ts';
+import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import { endStep } from '../../run-step/end-step.ts';
 import { followStep } from '../../run-step/follow-step.ts';
 import { startStep } from '../../run-step/start-step.ts';

@@ -1,8 +1,8 @@
 import pLimit from 'p-limit';
 import type { Failure } from '../../domain/failure.ts';
 import { lastValue } from '../../domain/loaded.ts';
+import { minorOf } from '../../domain/minors.ts';
 import type { NodeRecord } from '../../domain/node.ts';
-import { minorOf } from '../../domain/upgrade/minors.ts';
 import type { Client } from '../../talosctl/client.ts';
 import { needsOneNode } from '../../talosctl/commands.ts';
 import { commandOf, limitsOf, partOf, type WantedPart } from '../../talosctl/tabs/parts.ts';

@@ -2,8 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { Failure } from '../../domain/failure.ts';
 import { type Loaded, lastValue, loading, withError, withValue } from '../../domain/loaded.ts';
+import { isFrom } from '../../domain/minors.ts';
 import type { NodeRecord } from '../../domain/node.ts';
-import { isFrom } from '../../domain/upgrade/minors.ts';
 import type { Versions } from '../../talosctl/tabs/part.ts';
 import { type PartName, type PartValue, partOf, type WantedPart } from '../../talosctl/tabs/parts.ts';
 

@@ -1,11 +1,6 @@
 import path from 'node:path';
 import * as z from 'zod';
-import {
-  type ListedReleases,
-  latestOf,
-  type ReleaseTable,
-  withListed,
-} from '../../domain/upgrade/releases.ts';
+import { type ListedReleases, latestOf, type ReleaseTable, withListed } from '../../domain/releases.ts';
 import { makePrivateFolder, readJson, writeText } from '../../run-step/durable.ts';
 import { whyFailed } from '../../text/file-words.ts';
 import { askFactory, jsonOf, NoAnswer } from '../image-factory.ts';

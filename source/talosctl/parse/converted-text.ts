@@ -3,8 +3,8 @@ import { type Path, pathOf } from '../../domain/convert/old-form.ts';
 import type { FilePlan } from '../../domain/convert/plan.ts';
 import { subsystems } from '../../domain/convert/rules.ts';
 import type { NewDocument } from '../../domain/convert/subsystem.ts';
-import { applyEdits, commentsOf, type TextEdit } from '../../talosctl/parse/secret-placeholders.ts';
 import { asWritten, documentText, fieldsText, pairAt, type Style } from './new-documents.ts';
+import { applyEdits, commentsOf, type TextEdit } from './secret-placeholders.ts';
 
 const startOfLine = (text: string, at: number): number => text.lastIndexOf('\n', at - 1) + 1;
 const endOfLine = (text: string, at: number): number => {

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { momentOf } from '../../domain/age.ts';
 import type { Disk, DiskHealth, Partition, VolumeStatus } from '../../domain/disks.ts';
 import type { Mount } from '../../domain/file-systems.ts';
-import type { EphemeralRoom, OwnVolume, Room } from '../../domain/upgrade/survey.ts';
+import type { EphemeralRoom, OwnVolume, Room } from '../../domain/preflight/survey.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { readSize } from './etcd.ts';
 import { type ResourceReader, text } from './resources.ts';

@@ -1,4 +1,4 @@
-import type { HealthStep } from '../../domain/upgrade/survey.ts';
+import type { HealthStep } from '../../domain/health/types.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { essence } from '../failures.ts';
 

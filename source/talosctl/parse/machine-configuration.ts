@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import * as YAML from 'yaml';
 import * as z from 'zod';
-import type { MachineConfiguration } from '../../domain/upgrade/survey.ts';
+import type { MachineConfiguration } from '../../domain/preflight/survey.ts';
 import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
 import { unquoted } from './configuration-text.ts';
 

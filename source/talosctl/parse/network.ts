@@ -1,9 +1,9 @@
 import * as z from 'zod';
+import type { LinkAddress } from '../../domain/address.ts';
 import type { Connection, Endpoint } from '../../domain/tabs/connections.ts';
 import type {
   DeviceCounters,
   Link,
-  LinkAddress,
   Neighbor,
   Resolvers,
   Route,

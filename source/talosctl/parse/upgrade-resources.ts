@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { BootVolume, FactorySchematic, SecurityState } from '../../domain/upgrade/survey.ts';
+import type { BootVolume, FactorySchematic, SecurityState } from '../../domain/preflight/survey.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { first, type ResourceReader, text } from './resources.ts';
 

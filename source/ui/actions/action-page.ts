@@ -1,7 +1,7 @@
 import { isUnderWay } from '../../domain/actions/machine.ts';
 import type { ActionState, ActionStep } from '../../domain/actions/types.ts';
+import { durationText } from '../../domain/duration.ts';
 import { keyOf } from '../../domain/own-keys.ts';
-import { durationText } from '../../domain/run/duration.ts';
 import { clipMiddle, displayWidth, padEnd, toWidth } from '../../text/width.ts';
 import { clusterTitle } from '../format/header.ts';
 import { closePageField, pageView, refuseField } from '../pages/commands.ts';

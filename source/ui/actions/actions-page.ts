@@ -1,5 +1,5 @@
-import type { ServiceVerb } from '../../domain/actions/types.ts';
 import { keyLabel } from '../../domain/own-keys.ts';
+import type { ServiceVerb } from '../../domain/service-verbs.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
 import type { Binding } from '../binding.ts';
 import { clusterTitle } from '../format/header.ts';

@@ -1,15 +1,16 @@
-import { whyNotAllowed } from '../../domain/actions/roles.ts';
-import type { ActionRequest, ServiceVerb } from '../../domain/actions/types.ts';
-import { nextReplacement } from '../../domain/backup/replacement.ts';
+import type { ActionRequest } from '../../domain/actions/types.ts';
 import { memberToAsk } from '../../domain/etcd-members.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
+import { nextReplacement } from '../../domain/recovery/replacement.ts';
+import { whyNotAllowed } from '../../domain/roles.ts';
+import type { ServiceVerb } from '../../domain/service-verbs.ts';
 import { remainsIn, selectMembers } from '../../state/selectors.ts';
 import { type Binding, planned } from '../binding.ts';
 import type { Key } from '../input/keys.ts';
-import { tabPages } from '../node/node-view.ts';
 import { closePage } from '../pages/commands.ts';
 import type { Screen } from '../screen.ts';
+import { tabPages } from '../tabs/node-view.ts';
 import { openRequest } from './action-view.ts';
 import { doAtCursor, whyNotAtCursor } from './actions-page.ts';
 import {

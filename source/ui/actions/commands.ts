@@ -1,13 +1,14 @@
 import { isUnderWay } from '../../domain/actions/machine.ts';
-import { whyTalosDoesNot } from '../../domain/actions/plan-service.ts';
-import { whyNotAllowed } from '../../domain/actions/roles.ts';
-import type { ActionRequest, ActionState, ServiceTarget, ServiceVerb } from '../../domain/actions/types.ts';
+import type { ActionRequest, ActionState, ServiceTarget } from '../../domain/actions/types.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { keyOf } from '../../domain/own-keys.ts';
+import { whyNotAllowed } from '../../domain/roles.ts';
+import type { ServiceVerb } from '../../domain/service-verbs.ts';
+import { whyTalosDoesNot } from '../../domain/service-verbs.ts';
 import { planned } from '../binding.ts';
-import { rowAtCursor } from '../node/tab-state.ts';
 import { changePage, closeAllPages, openPage, openPageField } from '../pages/commands.ts';
 import type { Screen } from '../screen.ts';
+import { rowAtCursor } from '../tabs/tab-state.ts';
 import { readOnly } from '../upgrade/upgrade-view.ts';
 import { logOfStep, openRequest, stepAtCursor, stepAtTurn, stepsOf } from './action-view.ts';
 import { serviceAtCursor, targetNodes } from './marks.ts';

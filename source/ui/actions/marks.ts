@@ -1,7 +1,7 @@
 import type { NodeRecord } from '../../domain/node.ts';
-import { tabOfPage } from '../node/node-view.ts';
 import type { Screen } from '../screen.ts';
 import { serviceIndex } from '../services.ts';
+import { tabOfPage } from '../tabs/node-view.ts';
 import { chosenService, moveSelection } from '../view-state.ts';
 
 /** Removes the item if the list has it, else appends it. */

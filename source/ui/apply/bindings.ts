@@ -2,10 +2,10 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { clip, displayWidth } from '../../text/width.ts';
 import { onlyTarget, targetNodes } from '../actions/marks.ts';
 import { type Binding, planned } from '../binding.ts';
-import { tabPages } from '../node/node-view.ts';
 import { openPowerFor, whyNotOpen } from '../power/commands.ts';
 import { applyTask } from '../power/tasks.ts';
 import type { Screen } from '../screen.ts';
+import { tabPages } from '../tabs/node-view.ts';
 import { readOnly } from '../upgrade/upgrade-view.ts';
 
 /** Plans to apply a valid new configuration. */

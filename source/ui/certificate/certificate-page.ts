@@ -1,6 +1,6 @@
-import { whyNotAllowed } from '../../domain/actions/roles.ts';
 import { certificateText, validityText } from '../../domain/age.ts';
 import { keyOf } from '../../domain/own-keys.ts';
+import { whyNotAllowed } from '../../domain/roles.ts';
 import { newFile } from '../../domain/talosconfig.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';

@@ -1,6 +1,7 @@
 import { Text } from 'ink';
 import type { ReactElement } from 'react';
-import { assessEtcd, isOfTheView } from '../../domain/health.ts';
+import { assessEtcd } from '../../domain/health/cluster.ts';
+import { isOfTheView } from '../../domain/health.ts';
 import { nodeName } from '../../domain/node.ts';
 import { keyOf } from '../../domain/own-keys.ts';
 import type { ClusterState } from '../../state/cluster.ts';

@@ -2,8 +2,8 @@ import { Box, Text } from 'ink';
 import { Component, type ReactElement, type ReactNode } from 'react';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { Layout } from '../format/layout.ts';
+import { LogPane } from '../logs/log-pane.tsx';
 import type { Pane } from '../view-state.ts';
-import { LogPane } from './log-pane.tsx';
 import { ServicesPane } from './services-pane.tsx';
 
 interface Props {

@@ -1,5 +1,5 @@
 import { createArchive } from '../../domain/logs/archive.ts';
-import { noChoices } from '../../domain/upgrade/plan.ts';
+import { noChoices } from '../../domain/preflight/plan.ts';
 import { initialCluster } from '../../state/cluster.ts';
 import { createLogStore } from '../../state/logs/log-tail.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';

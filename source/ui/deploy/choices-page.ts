@@ -13,7 +13,7 @@ import {
 import type { Machine, NamedPatch } from '../../domain/deploy/machine.ts';
 import { type ChoiceProblem, problemsOf } from '../../domain/deploy/problems.ts';
 import { keyOf } from '../../domain/own-keys.ts';
-import type { ReleaseTable } from '../../domain/upgrade/releases.ts';
+import type { ReleaseTable } from '../../domain/releases.ts';
 import { type ChoiceRow, choiceDetails, choiceLines, submitChoice } from '../pages/choice-rows.ts';
 import { pageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';

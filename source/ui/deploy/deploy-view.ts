@@ -1,6 +1,6 @@
 import type { DeployChoices, PreparedMachine, RunningCluster } from '../../domain/deploy/choices.ts';
 import type { NamedPatch } from '../../domain/deploy/machine.ts';
-import type { ReleaseTable } from '../../domain/upgrade/releases.ts';
+import type { ReleaseTable } from '../../domain/releases.ts';
 import type { DeployState } from '../../state/deploy/deploy-state.ts';
 import type { Deployment } from '../../state/deploy/deployment.ts';
 import { type Asked, notAsked } from '../run/silence.ts';

@@ -1,16 +1,16 @@
 import type { Difference } from '../../domain/drift/difference.ts';
 import type { NodeComparison } from '../../domain/drift/drift-state.ts';
 import { keyOf } from '../../domain/own-keys.ts';
-import { counted } from '../../domain/upgrade/words.ts';
-import type { DriftRow } from '../../tabs/drift-rows.ts';
+import { counted } from '../../domain/words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { quoteForShell } from '../../text/shell-quote.ts';
+import type { DriftRow } from '../../views/drift/drift-rows.ts';
 import { planned } from '../binding.ts';
-import { openNode } from '../node/commands.ts';
 import { openPage } from '../pages/commands.ts';
 import { openPowerFor, whyNotOpen } from '../power/commands.ts';
 import { applyTask } from '../power/tasks.ts';
 import type { Screen } from '../screen.ts';
+import { openNode } from '../tabs/commands.ts';
 import { nodeAtCursor, rowAtCursor } from '../views/shown.ts';
 
 const rowOf = (screen: Screen): DriftRow | undefined => rowAtCursor(screen, 'drift') as DriftRow | undefined;

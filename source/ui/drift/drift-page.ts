@@ -3,10 +3,10 @@ import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { behindOf, leftBehind } from '../../domain/drift/meaning.ts';
 import { keyOf } from '../../domain/own-keys.ts';
 import { memoize } from '../../state/selectors.ts';
-import { programDetails, untrustedCommand } from '../../tabs/drift.ts';
-import type { DriftRow } from '../../tabs/drift-rows.ts';
-import type { Detail } from '../../tabs/sheet.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
+import { programDetails, untrustedCommand } from '../../views/drift/drift.ts';
+import type { DriftRow } from '../../views/drift/drift-rows.ts';
+import type { Detail } from '../../views/sheet.ts';
 import {
   closePageField,
   fieldByKind,

@@ -1,7 +1,7 @@
-import { whyNotAllowed } from '../../domain/actions/roles.ts';
 import { nameProblem } from '../../domain/kubeconfig/plan-kubeconfig.ts';
 import type { Wishes } from '../../domain/kubeconfig/types.ts';
 import { writtenWords } from '../../domain/kubeconfig/words.ts';
+import { whyNotAllowed } from '../../domain/roles.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { KubeconfigWanted } from '../data-sources.ts';
 import { type ChoiceRow, submitChoice } from '../pages/choice-rows.ts';

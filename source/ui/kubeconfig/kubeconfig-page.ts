@@ -1,7 +1,7 @@
 import type { KubeconfigPlan } from '../../domain/kubeconfig/types.ts';
 import { certificateWords, changeWords, serverWarning, sideWords } from '../../domain/kubeconfig/words.ts';
 import { keyOf } from '../../domain/own-keys.ts';
-import type { KubeconfigState } from '../../state/files/kubeconfig.ts';
+import type { KubeconfigState } from '../../state/kubeconfig/kubeconfig.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { Binding } from '../binding.ts';

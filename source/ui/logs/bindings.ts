@@ -2,8 +2,8 @@ import { keyOf } from '../../domain/own-keys.ts';
 import type { Binding } from '../binding.ts';
 import { focusPane } from '../commands.ts';
 import { pageSize } from '../move.ts';
-import { backFromLog } from '../node/commands.ts';
 import type { Screen } from '../screen.ts';
+import { backFromLog } from '../tabs/commands.ts';
 import type { Focus, ViewState } from '../view-state.ts';
 import {
   changeLog,

@@ -1,9 +1,9 @@
-import { viewNames } from '../../tabs/views.ts';
+import { viewNames } from '../../views/views.ts';
 import { deployPages } from '../deploy/deploy-view.ts';
 import type { Content } from '../format/layout.ts';
 import type { TextFieldState } from '../input/text-field.ts';
-import { tabPages } from '../node/node-view.ts';
 import type { Screen } from '../screen.ts';
+import { tabPages } from '../tabs/node-view.ts';
 
 const everydayPages = [
   'actions',

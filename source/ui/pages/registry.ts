@@ -1,4 +1,4 @@
-import { type ViewName, viewNames } from '../../tabs/views.ts';
+import { type ViewName, viewNames } from '../../views/views.ts';
 import { actionPage } from '../actions/action-page.ts';
 import { actionsPage } from '../actions/actions-page.ts';
 import { certificatePage } from '../certificate/certificate-page.ts';
@@ -8,12 +8,12 @@ import { filesPage } from '../deploy/files-page.ts';
 import { machinesPage } from '../deploy/machines-page.ts';
 import { runPage } from '../deploy/run-page.ts';
 import { driftPage } from '../drift/drift-page.ts';
-import { newestLines, snapshotField, snapshotLines } from '../etcd/snapshot.ts';
 import { kubeconfigPage } from '../kubeconfig/kubeconfig-page.ts';
-import { tabPageDefinitions } from '../node/tab-page.ts';
 import { palettePage } from '../palette/palette-page.ts';
 import { powerPage } from '../power/power-page.ts';
+import { newestLines, snapshotField, snapshotLines } from '../recovery/snapshot.ts';
 import { supportPage } from '../support/support-page.ts';
+import { tabPageDefinitions } from '../tabs/tab-page.ts';
 import { viewPage } from '../views/view-page.ts';
 import type { PageDefinition, PageName } from './page.ts';
 

@@ -1,10 +1,10 @@
-import { type ViewName, viewNames, viewOf } from '../../tabs/views.ts';
+import { type ViewName, viewNames, viewOf } from '../../views/views.ts';
 import { deployPages } from '../deploy/deploy-view.ts';
 import type { Key } from '../input/keys.ts';
-import { showTab } from '../node/commands.ts';
-import { type TabPage, tabOfPage, tabPages } from '../node/node-view.ts';
-import { keyOfTab } from '../node/tab-bar.ts';
 import type { Screen } from '../screen.ts';
+import { showTab } from '../tabs/commands.ts';
+import { type TabPage, tabOfPage, tabPages } from '../tabs/node-view.ts';
+import { keyOfTab } from '../tabs/tab-bar.ts';
 import { goToPage, type WizardPage, wizardPages } from '../upgrade/upgrade-view.ts';
 import type { Focus } from '../view-state.ts';
 

@@ -1,7 +1,7 @@
-import { whyNotAllowed } from '../../domain/actions/roles.ts';
+import type { Target } from '../../domain/image-reference.ts';
 import { keyOf } from '../../domain/own-keys.ts';
 import type { PowerTask } from '../../domain/power/types.ts';
-import type { Target } from '../../domain/upgrade/plan.ts';
+import { whyNotAllowed } from '../../domain/roles.ts';
 import { targetNodes } from '../actions/marks.ts';
 import { changeChoice, submitChoice, whyNoChoice } from '../pages/choice-rows.ts';
 import { changePage, closeAllPages, openPage, pageView } from '../pages/commands.ts';

@@ -1,7 +1,7 @@
 import { keyOf } from '../../domain/own-keys.ts';
 import type { PowerCheck, PowerOverride } from '../../domain/power/types.ts';
-import type { Finding } from '../../domain/upgrade/plan.ts';
-import { listed } from '../../domain/upgrade/words.ts';
+import type { Finding } from '../../domain/preflight/plan.ts';
+import { listed } from '../../domain/words.ts';
 import { nameOfCluster } from '../format/header.ts';
 import { closePageField, openPageField, pageView, refuseField } from '../pages/commands.ts';
 import type { PageField } from '../pages/page.ts';

@@ -1,11 +1,11 @@
 import { lastValue } from '../../domain/loaded.ts';
+import { compareMinors, minorOf } from '../../domain/minors.ts';
 import { type NodeRecord, roleOfNode } from '../../domain/node.ts';
 import { isOnlyControlPlane, nobodyToUncordon } from '../../domain/power/going-down.ts';
 import type { PowerCheck, PowerPlan, PowerRequest } from '../../domain/power/types.ts';
-import { compareMinors, minorOf } from '../../domain/upgrade/minors.ts';
-import type { Finding } from '../../domain/upgrade/plan.ts';
-import { programFor } from '../../domain/upgrade/planned-commands.ts';
-import type { Survey } from '../../domain/upgrade/survey.ts';
+import type { Finding } from '../../domain/preflight/plan.ts';
+import { programFor } from '../../domain/preflight/planned-commands.ts';
+import type { Survey } from '../../domain/preflight/survey.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { selectEtcd, selectNodes } from '../../state/selectors.ts';

@@ -1,7 +1,7 @@
 import { keyOf } from '../../domain/own-keys.ts';
 import type { PowerCheck, PowerNode, PowerPlan } from '../../domain/power/types.ts';
-import type { Finding } from '../../domain/upgrade/plan.ts';
-import { counted } from '../../domain/upgrade/words.ts';
+import type { Finding } from '../../domain/preflight/plan.ts';
+import { counted } from '../../domain/words.ts';
 import { clusterTitle } from '../format/header.ts';
 import { choiceDetails } from '../pages/choice-rows.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';

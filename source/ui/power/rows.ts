@@ -1,5 +1,5 @@
 import type { PowerCheck, PowerNode, PowerPlan } from '../../domain/power/types.ts';
-import { counted } from '../../domain/upgrade/words.ts';
+import { counted } from '../../domain/words.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
 import { fitNames, roleText } from '../format/cells.ts';
 import { pageView } from '../pages/commands.ts';

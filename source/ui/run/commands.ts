@@ -1,6 +1,6 @@
-import { whyNotAllowed } from '../../domain/actions/roles.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { keyOf } from '../../domain/own-keys.ts';
+import { whyNotAllowed } from '../../domain/roles.ts';
 import { choicesOf } from '../../domain/run/choices.ts';
 import type { Choice, Phase } from '../../domain/run/types.ts';
 import { confirmWords } from '../../domain/run/words.ts';

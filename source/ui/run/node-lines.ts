@@ -1,4 +1,4 @@
-import { coarseDuration, durationText, lastSeenWords, usualTime } from '../../domain/run/duration.ts';
+import { coarseDuration, durationText, lastSeenWords, usualTime } from '../../domain/duration.ts';
 import { actions, staysAway } from '../../domain/run/kinds.ts';
 import { nodeSteps, type StepRow } from '../../domain/run/node-steps.ts';
 import { taskAt } from '../../domain/run/turn.ts';

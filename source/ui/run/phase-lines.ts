@@ -13,11 +13,11 @@ import {
   lateEvictions,
   phaseWords,
 } from '../../domain/run/words.ts';
-import { counted } from '../../domain/upgrade/words.ts';
+import { counted } from '../../domain/words.ts';
 import type { FollowedStep, RunProgress } from '../../state/run/run-view.ts';
-import { clockTime } from '../../tabs/words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
+import { clockTime } from '../../views/words.ts';
 import type { Screen } from '../screen.ts';
 import { blank, commandLines, hanging, type Line, lineOf, type Piece, statusGlyphs } from '../text/lines.ts';
 import { whyNoChange } from './commands.ts';

@@ -1,6 +1,6 @@
+import { coarseDuration } from '../../domain/duration.ts';
 import { keyOf } from '../../domain/own-keys.ts';
 import { choicesOf } from '../../domain/run/choices.ts';
-import { coarseDuration } from '../../domain/run/duration.ts';
 import { taskHeading, unitOf } from '../../domain/run/kinds.ts';
 import { leftRunningOf } from '../../domain/run/left-running.ts';
 import { trialWords } from '../../domain/run/trial.ts';
@@ -8,8 +8,8 @@ import { turnOf } from '../../domain/run/turn.ts';
 import type { Action, Phase, RunState } from '../../domain/run/types.ts';
 import { choiceWords, confirmWords } from '../../domain/run/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
-import { clockTime } from '../../tabs/words.ts';
 import { fitParts } from '../../text/width.ts';
+import { clockTime } from '../../views/words.ts';
 import { practiceMark } from '../format/header.ts';
 import type { Screen } from '../screen.ts';
 import { blank, hanging, type Line, lineOf } from '../text/lines.ts';

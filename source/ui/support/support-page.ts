@@ -1,9 +1,9 @@
-import { whyNotAllowed } from '../../domain/actions/roles.ts';
 import { keyOf } from '../../domain/own-keys.ts';
+import { whyNotAllowed } from '../../domain/roles.ts';
 import { aboutEncryption, beforeItIsGivenAway, whatBundlesHold } from '../../domain/support/about.ts';
 import { bundleWords } from '../../domain/support/words.ts';
-import { counted } from '../../domain/upgrade/words.ts';
-import type { SupportPart } from '../../state/files/support-bundle.ts';
+import { counted } from '../../domain/words.ts';
+import type { SupportPart } from '../../state/support/support-bundle.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
 import { targetNodes } from '../actions/marks.ts';

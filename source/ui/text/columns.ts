@@ -1,5 +1,5 @@
-import type { Column } from '../../tabs/sheet.ts';
 import { clipMiddle, displayWidth, toWidth } from '../../text/width.ts';
+import type { Column } from '../../views/sheet.ts';
 
 /** Between two columns, in terminal columns. */
 export const columnGap = 2;

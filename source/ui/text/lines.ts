@@ -1,4 +1,4 @@
-import type { CheckStatus } from '../../domain/upgrade/plan.ts';
+import type { CheckStatus } from '../../domain/preflight/plan.ts';
 import { displayWidth, toWidth, wrapWords } from '../../text/width.ts';
 import type { Key } from '../input/keys.ts';
 import type { Screen } from '../screen.ts';

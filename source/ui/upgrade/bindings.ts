@@ -1,5 +1,5 @@
 import { imageTrial } from '../../domain/apply/change.ts';
-import type { KubernetesStep } from '../../domain/upgrade/plan.ts';
+import type { KubernetesStep } from '../../domain/preflight/plan.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { Binding } from '../binding.ts';
 import { openPowerFor, whyNotOpen } from '../power/commands.ts';

@@ -1,7 +1,7 @@
 import { keyOf } from '../../domain/own-keys.ts';
+import type { NodePlan, Plan, PlannedStep } from '../../domain/preflight/plan.ts';
+import { ownProgram } from '../../domain/preflight/planned-commands.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
-import type { NodePlan, Plan, PlannedStep } from '../../domain/upgrade/plan.ts';
-import { ownProgram } from '../../domain/upgrade/planned-commands.ts';
 import type { Content } from '../format/layout.ts';
 import { whyNoBegin } from '../run/commands.ts';
 import type { Screen } from '../screen.ts';

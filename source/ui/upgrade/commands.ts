@@ -1,5 +1,6 @@
+import type { Target } from '../../domain/image-reference.ts';
 import { keyOf } from '../../domain/own-keys.ts';
-import type { Choices, Target } from '../../domain/upgrade/plan.ts';
+import type { Choices } from '../../domain/preflight/plan.ts';
 import { textField } from '../input/text-field.ts';
 import { isRunThere, isUnderWay } from '../run/page-view.ts';
 import { runOverflow } from '../run/run-layout.ts';

@@ -1,12 +1,7 @@
-import {
-  extensionsText,
-  howText,
-  installerOf,
-  parseImage,
-  schematicChange,
-} from '../../domain/upgrade/image-reference.ts';
-import type { ImageChoice, NodePlan, Part, Plan } from '../../domain/upgrade/plan.ts';
-import { counted } from '../../domain/upgrade/words.ts';
+import { installerOf, parseImage } from '../../domain/image-reference.ts';
+import type { ImageChoice, NodePlan, Part, Plan } from '../../domain/preflight/plan.ts';
+import { extensionsText, howText, schematicChange } from '../../domain/upgrade/image-words.ts';
+import { counted } from '../../domain/words.ts';
 import { fitNames, roleText, unknownCell } from '../format/cells.ts';
 import type { Content } from '../format/layout.ts';
 import type { Screen } from '../screen.ts';

@@ -1,6 +1,6 @@
+import type { CheckStatus, Finding, Path, PathStep, Plan, TalosStep } from '../../domain/preflight/plan.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
-import type { CheckStatus, Finding, Path, PathStep, Plan, TalosStep } from '../../domain/upgrade/plan.ts';
-import { counted } from '../../domain/upgrade/words.ts';
+import { counted } from '../../domain/words.ts';
 import { hanging, type Line, labelled, statusGlyphs, type Tone } from '../text/lines.ts';
 
 /**

@@ -1,6 +1,6 @@
-import type { Check, Finding, NodePlan, Plan, PlannedCommand } from '../../domain/upgrade/plan.ts';
-import type { Pull, Survey } from '../../domain/upgrade/survey.ts';
-import { counted } from '../../domain/upgrade/words.ts';
+import type { Check, Finding, NodePlan, Plan, PlannedCommand } from '../../domain/preflight/plan.ts';
+import type { Pull, Survey } from '../../domain/preflight/survey.ts';
+import { counted } from '../../domain/words.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
 import type { Content } from '../format/layout.ts';
 import type { Screen } from '../screen.ts';

@@ -1,5 +1,5 @@
-import { type CheckId, type Choices, noChoices, type Plan } from '../../domain/upgrade/plan.ts';
-import type { Survey } from '../../domain/upgrade/survey.ts';
+import { type CheckId, type Choices, noChoices, type Plan } from '../../domain/preflight/plan.ts';
+import type { Survey } from '../../domain/preflight/survey.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { Field } from '../pages/page.ts';
 import { initialRunPage, type RunPageView } from '../run/page-view.ts';

@@ -1,12 +1,12 @@
-import { type ViewName, viewNames, viewOf } from '../../tabs/views.ts';
+import { type ViewName, viewNames, viewOf } from '../../views/views.ts';
 import type { Binding } from '../binding.ts';
 import { contextsBindings } from '../contexts/contexts-page.ts';
 import { doctorBindings } from '../doctor/bindings.ts';
 import { driftBindings } from '../drift/bindings.ts';
-import { snapshotBinding } from '../etcd/snapshot.ts';
-import { pageOfTab } from '../node/node-view.ts';
 import { openFilterField, pageView } from '../pages/commands.ts';
+import { snapshotBinding } from '../recovery/snapshot.ts';
 import type { Screen } from '../screen.ts';
+import { pageOfTab } from '../tabs/node-view.ts';
 import { type Focus, panes } from '../view-state.ts';
 import { beginAction, copyRow, openView, outlookOf, showLog, whyNoLog } from './commands.ts';
 import { readingsOf, rowAtCursor, tableOf } from './shown.ts';

@@ -1,12 +1,12 @@
-import { whyNotAllowed } from '../../domain/actions/roles.ts';
 import type { ActionPlan, ActionRequest } from '../../domain/actions/types.ts';
 import { serviceLog } from '../../domain/logs/source.ts';
-import type { ViewAction } from '../../tabs/view.ts';
-import { type ViewName, viewOf } from '../../tabs/views.ts';
+import { whyNotAllowed } from '../../domain/roles.ts';
+import type { ViewAction } from '../../views/view.ts';
+import { type ViewName, viewOf } from '../../views/views.ts';
 import { changeLog, followAgain } from '../logs/commands.ts';
-import { showLog as showLogOfTab } from '../node/commands.ts';
 import { closeAllPages, openPage } from '../pages/commands.ts';
 import type { Screen } from '../screen.ts';
+import { showLog as showLogOfTab } from '../tabs/commands.ts';
 import { inputOf, nodeAtCursor, placeOf, readingsOf, rowAtCursor, tableOf } from './shown.ts';
 
 /** Opens the page with the cursor on the selected node's row, and reads what it shows. */

@@ -1,10 +1,10 @@
-import { filterSheet, type Section } from '../../tabs/sheet.ts';
-import type { ViewInput } from '../../tabs/view.ts';
-import { type ViewName, viewOf } from '../../tabs/views.ts';
-import { pageOfTab } from '../node/node-view.ts';
+import { filterSheet, type Section } from '../../views/sheet.ts';
+import type { ViewInput } from '../../views/view.ts';
+import { type ViewName, viewOf } from '../../views/views.ts';
 import { pageView, topPage } from '../pages/commands.ts';
 import type { PageName } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
+import { pageOfTab } from '../tabs/node-view.ts';
 
 /** The readings that only one view needs; those of the live view are refreshed for all. */
 interface OwnReadings {

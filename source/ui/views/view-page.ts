@@ -1,12 +1,12 @@
 import { keyOf } from '../../domain/own-keys.ts';
-import type { Detail } from '../../tabs/sheet.ts';
-import type { Verdict } from '../../tabs/view.ts';
-import { type ViewName, viewOf } from '../../tabs/views.ts';
+import type { Detail } from '../../views/sheet.ts';
+import type { Verdict } from '../../views/view.ts';
+import { type ViewName, viewOf } from '../../views/views.ts';
 import { clusterTitle } from '../format/header.ts';
-import { detailLines, sectionLines } from '../node/sheet-lines.ts';
 import { filterField, pageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
+import { detailLines, sectionLines } from '../tabs/sheet-lines.ts';
 import { blank, commandLines, hanging, type Line, piece, type Tone } from '../text/lines.ts';
 import { outlookOf } from './commands.ts';
 import { inputOf, readingsOf, rowAtCursor, tableOf } from './shown.ts';

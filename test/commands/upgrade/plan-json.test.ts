@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { planJson } from '../../../source/commands/upgrade/plan-json.ts';
 import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
-import { shownCommand } from '../../../source/program/upgrade/shown-command.ts';
+import { shownCommand } from '../../../source/program/shown-command.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 import { type InputOptions, makeInput } from '../../helpers/plans.ts';
 

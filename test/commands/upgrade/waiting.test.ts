@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import { tellWaiting } from '../../../source/commands/upgrade/run.ts';
-import { initialSurvey, type Survey } from '../../../source/domain/upgrade/survey.ts';
+import { initialSurvey, type Survey } from '../../../source/domain/preflight/survey.ts';
 
 beforeEach(() => {
   vi.useFakeTimers();

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { reportText } from '../../../source/commands/views/run.ts';
-import type { Detail } from '../../../source/tabs/sheet.ts';
-import type { Report } from '../../../source/tabs/view.ts';
+import type { Detail } from '../../../source/views/sheet.ts';
+import type { Report } from '../../../source/views/view.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { readAt } from '../../helpers/nodes.ts';
 

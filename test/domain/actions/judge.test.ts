@@ -2,8 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { judge, lateWords } from '../../../source/domain/actions/judge.ts';
 import { planAction } from '../../../source/domain/actions/plan-action.ts';
 import { blindSight, type Looked, type Sight } from '../../../source/domain/actions/sight.ts';
-import type { ActionRequest, ServiceVerb } from '../../../source/domain/actions/types.ts';
+import type { ActionRequest } from '../../../source/domain/actions/types.ts';
 import type { Service } from '../../../source/domain/node.ts';
+import type { ServiceVerb } from '../../../source/domain/service-verbs.ts';
 import { memberId } from '../../helpers/nodes.ts';
 import { inputOf, intel, ryzen, serviceOf, serviceRequest, status } from './lab.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { againstCordon } from '../../../source/domain/actions/plan-node-object.ts';
-import type { PlanInput } from '../../../source/domain/upgrade/plan.ts';
-import type { KubernetesReport } from '../../../source/domain/upgrade/survey.ts';
+import type { PlanInput } from '../../../source/domain/preflight/plan.ts';
+import type { KubernetesReport } from '../../../source/domain/preflight/survey.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 import { inputOf, intel, silent, stepOf } from './lab.ts';
 

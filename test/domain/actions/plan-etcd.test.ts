@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { bytesText } from '../../../source/domain/actions/bytes.ts';
 import { planAction } from '../../../source/domain/actions/plan-action.ts';
+import { bytesText } from '../../../source/domain/bytes.ts';
 import { homelabNode, memberId } from '../../helpers/nodes.ts';
 import { controlPlanes, makeInput, workers } from '../../helpers/plans.ts';
 import { inputOf, intel, m1mac, ryzen, silent, status, stepOf } from './lab.ts';

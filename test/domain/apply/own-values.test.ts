@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { type Deletion, withOwnName, withOwnValues } from '../../../source/domain/apply/own-values.ts';
+import { withOwnName, withOwnValues } from '../../../source/domain/apply/own-values.ts';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
+import type { Deletion } from '../../../source/domain/drift/difference.ts';
 import { documentsOf, publicKeyOf } from '../../helpers/configurations.ts';
 
 const merged = (folder: string, node: string, ...deletions: readonly Deletion[]) =>

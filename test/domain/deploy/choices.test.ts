@@ -10,7 +10,7 @@ import {
 import { controlPlanePatch, machinePatch } from '../../../source/domain/deploy/patches.ts';
 import { problemsOf } from '../../../source/domain/deploy/problems.ts';
 import { sharedSettings } from '../../../source/domain/deploy/shared-settings.ts';
-import { releases } from '../../../source/domain/upgrade/releases.ts';
+import { releases } from '../../../source/domain/releases.ts';
 import { diskOf, machineOf, partitionOf } from '../../helpers/machines.ts';
 
 const machines = (count: number) =>

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { reportText } from '../../../source/commands/views/run.ts';
-import { doctorReport } from '../../../source/tabs/doctor.ts';
+import { doctorReport } from '../../../source/views/doctor.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
 import { etcdStatusOf, homelabNode, memberId, readAt } from '../../helpers/nodes.ts';

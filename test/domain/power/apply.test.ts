@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { ChangeStanding } from '../../../source/domain/apply/change.ts';
 import { applyDoes, configurationFindings } from '../../../source/domain/power/apply.ts';
 import type { ApplyTask } from '../../../source/domain/power/types.ts';
-import type { PlanInput } from '../../../source/domain/upgrade/plan.ts';
+import type { PlanInput } from '../../../source/domain/preflight/plan.ts';
 import { makeNode } from '../../helpers/nodes.ts';
 
 const task: ApplyTask = { kind: 'apply', source: 'folder', trial: 120, kubernetes: false };

@@ -8,7 +8,7 @@ import type {
   PowerPlan,
   PowerTask,
 } from '../../../source/domain/power/types.ts';
-import type { ClusterSurvey } from '../../../source/domain/upgrade/survey.ts';
+import type { ClusterSurvey } from '../../../source/domain/preflight/survey.ts';
 import { ok, readAt } from '../../helpers/nodes.ts';
 import {
   controlPlanes,

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { nextLines } from '../../../source/commands/upgrade/plain/next-lines.ts';
-import type { KubernetesPart } from '../../../source/domain/apply/kubernetes.ts';
+import { nextLines } from '../../../source/commands/run/next-lines.ts';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
 import { choicesOf, coveredAnswer } from '../../../source/domain/run/choices.ts';
 import { nextOf } from '../../../source/domain/run/report.ts';
 import type { RunTask } from '../../../source/domain/run/types.ts';
 import { confirmWords } from '../../../source/domain/run/words.ts';
+import type { KubernetesPart } from '../../../source/domain/upgrade-k8s/images.ts';
 import { ours, startedAt } from '../../commands/upgrade/plain/plain-lab.ts';
 import { beforeApply, has } from './apply-lab.ts';
 import { stepsPlan } from './power-lab.ts';

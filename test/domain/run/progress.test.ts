@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { upgradeCommand } from '../../../source/domain/preflight/planned-commands.ts';
 import {
   type FollowedCommand,
   followedCommandOf,
@@ -6,7 +7,6 @@ import {
   isLostInDrain,
 } from '../../../source/domain/run/progress.ts';
 import type { Action, Installed, StepEnd } from '../../../source/domain/run/types.ts';
-import { upgradeCommand } from '../../../source/domain/upgrade/planned-commands.ts';
 import { createUpgradeProgress } from '../../../source/talosctl/parse/upgrade-progress.ts';
 import { readRecordings, recordedScenarios, recordedVersions } from '../../helpers/recordings.ts';
 import { exit } from './run-lab.ts';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { summarizeEtcd } from '../../../source/domain/etcd.ts';
 import { loading } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
-import type { NodeSurvey } from '../../../source/domain/upgrade/survey.ts';
+import type { NodeSurvey } from '../../../source/domain/preflight/survey.ts';
 import { denied, failingContact, makeNode, ok, readAt } from '../../helpers/nodes.ts';
 import { controlPlanes, type InputOptions, readSurvey, workers } from '../../helpers/plans.ts';
 import { beforeTry, recheckOf, type Scene, version } from './recheck-lab.ts';

@@ -1,4 +1,5 @@
 import type { Role } from '../../../source/domain/node.ts';
+import type { TalosStep } from '../../../source/domain/preflight/plan.ts';
 import { wordOf } from '../../../source/domain/run/choices.ts';
 import { advance, begin } from '../../../source/domain/run/machine.ts';
 import type {
@@ -15,7 +16,6 @@ import type {
   RunState,
   StepEnd,
 } from '../../../source/domain/run/types.ts';
-import type { TalosStep } from '../../../source/domain/upgrade/plan.ts';
 import { makeChoices } from '../../helpers/plans.ts';
 
 export const oldVersion = 'v1.13.1';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { durationText, lastSeenWords, usualTime } from '../../../source/domain/duration.ts';
 import { endTalosctlWords } from '../../../source/domain/run/choice-words.ts';
 import { choicesOf } from '../../../source/domain/run/choices.ts';
 import { conditionWords } from '../../../source/domain/run/condition-words.ts';
-import { durationText, lastSeenWords, usualTime } from '../../../source/domain/run/duration.ts';
 import { taskHeading } from '../../../source/domain/run/kinds.ts';
 import type { ToldProgress } from '../../../source/domain/run/progress.ts';
 import { historyOf } from '../../../source/domain/run/report-history.ts';

@@ -4,7 +4,7 @@ import {
   snapshotCommand,
   type UpgradeCommandInput,
   upgradeCommand,
-} from '../../../source/domain/upgrade/planned-commands.ts';
+} from '../../../source/domain/preflight/planned-commands.ts';
 
 const image = 'ghcr.io/siderolabs/installer:v1';
 

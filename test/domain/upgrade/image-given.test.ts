@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { emptySchematic } from '../../../source/domain/image-reference.ts';
 import { loading } from '../../../source/domain/loaded.ts';
-import { emptySchematic } from '../../../source/domain/upgrade/image-reference.ts';
 import { denied } from '../../helpers/nodes.ts';
 import { atTarget, choose, other, own, type Runs } from './image-lab.ts';
 

@@ -1,8 +1,8 @@
 import type { Loaded } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
+import type { ImageChoice } from '../../../source/domain/preflight/plan.ts';
+import type { NodeSurvey } from '../../../source/domain/preflight/survey.ts';
 import { chooseImage, isAtTarget } from '../../../source/domain/upgrade/image.ts';
-import type { ImageChoice } from '../../../source/domain/upgrade/plan.ts';
-import type { NodeSurvey } from '../../../source/domain/upgrade/survey.ts';
 import { makeNode, ok, schematic as own } from '../../helpers/nodes.ts';
 
 export { schematic as own } from '../../helpers/nodes.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { commandsFor, stagesTo } from '../../../source/domain/upgrade/kubernetes-steps.ts';
-import { releases } from '../../../source/domain/upgrade/releases.ts';
+import { releases } from '../../../source/domain/releases.ts';
+import { commandsFor, stagesTo } from '../../../source/domain/upgrade-k8s/path.ts';
 
 const way = (target: string, talos: string, ...kubernetes: readonly (string | null)[]): readonly string[] =>
   stagesTo(target, { talos: [null, talos], kubernetes }, releases).map(({ kind, to }) => `${kind} ${to}`);

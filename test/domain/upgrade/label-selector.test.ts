@@ -4,7 +4,7 @@ import {
   type LabelRequirement,
   type LabelSelector,
   selects,
-} from '../../../source/domain/upgrade/disruptions.ts';
+} from '../../../source/domain/preflight/disruptions.ts';
 
 const labels = { app: 'web', tier: 'front', empty: '' };
 

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { summarizeEtcd } from '../../../source/domain/etcd.ts';
 import { loading } from '../../../source/domain/loaded.ts';
 import { newNode } from '../../../source/domain/node.ts';
+import { checkIds, type Plan } from '../../../source/domain/preflight/plan.ts';
+import { initialSurvey } from '../../../source/domain/preflight/survey.ts';
 import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
-import { checkIds, type Plan } from '../../../source/domain/upgrade/plan.ts';
-import { initialSurvey } from '../../../source/domain/upgrade/survey.ts';
 import { denied, failingContact, homelabNode, makeNode, ok } from '../../helpers/nodes.ts';
 import {
   checkOf,

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { minorAfter, minorDistance, minorOf } from '../../../source/domain/upgrade/minors.ts';
+import { minorAfter, minorDistance, minorOf } from '../../../source/domain/minors.ts';
+import { releaseOf } from '../../../source/domain/releases.ts';
 import { computePath } from '../../../source/domain/upgrade/path.ts';
-import { releaseOf } from '../../../source/domain/upgrade/releases.ts';
 import { compareVersions } from '../../../source/domain/versions.ts';
 import { releases } from '../../helpers/releases.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import type { Path } from '../../../source/domain/preflight/plan.ts';
+import { extendReleases, releases as known } from '../../../source/domain/releases.ts';
 import { computePath } from '../../../source/domain/upgrade/path.ts';
-import type { Path } from '../../../source/domain/upgrade/plan.ts';
-import { extendReleases, releases as known } from '../../../source/domain/upgrade/releases.ts';
 import { releases } from '../../helpers/releases.ts';
 
 interface Question {

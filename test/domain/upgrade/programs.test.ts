@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { loading } from '../../../source/domain/loaded.ts';
-import { programFor, skewOf } from '../../../source/domain/upgrade/planned-commands.ts';
-import type { TalosctlProgram } from '../../../source/domain/upgrade/survey.ts';
+import { programFor, skewOf } from '../../../source/domain/preflight/planned-commands.ts';
+import type { TalosctlProgram } from '../../../source/domain/preflight/survey.ts';
 import { ok } from '../../helpers/nodes.ts';
 
 const program = (path: string, minor: string | null, version: string | null): TalosctlProgram => ({

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { typedVersion } from '../../../source/domain/upgrade/releases.ts';
+import { typedVersion } from '../../../source/domain/releases.ts';
 import { releases } from '../../helpers/releases.ts';
 
 describe('a version as it was typed', () => {

@@ -1,5 +1,5 @@
 import { afterAll, expect, it } from 'vitest';
-import { latestStable, releases } from '../../../source/domain/upgrade/releases.ts';
+import { latestStable, releases } from '../../../source/domain/releases.ts';
 import { homelab } from '../../../source/simulator/practice.ts';
 import { driveRun, expectNoDoubleUpgrade } from '../../helpers/run-driver.ts';
 import { closeRunPractices } from '../../helpers/run-practice.ts';

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import { triesUntilUnhealthy } from '../../../source/domain/node.ts';
-import { noChoices } from '../../../source/domain/upgrade/plan.ts';
+import { noChoices } from '../../../source/domain/preflight/plan.ts';
 import type { Engine } from '../../../source/program/engine.ts';
 import { typedChoices } from '../../../source/program/upgrade/choices.ts';
 import { isSettled } from '../../../source/state/settled.ts';

@@ -1,12 +1,12 @@
 import { onTestFinished, vi } from 'vitest';
 import type { ActionProgress, ActionRequest, ActionState } from '../../../source/domain/actions/types.ts';
-import type { Choices } from '../../../source/domain/upgrade/plan.ts';
+import type { Choices } from '../../../source/domain/preflight/plan.ts';
 import { type Actions, createActions } from '../../../source/state/actions/actions.ts';
 import { type ActionOptions, actionLimits } from '../../../source/state/actions/options.ts';
 import type { AuditEntry } from '../../../source/state/audit.ts';
-import { planInput } from '../../../source/state/upgrade/plan-input.ts';
-import { createSurvey } from '../../../source/state/upgrade/survey.ts';
-import { createSurveyStore, type SurveyStore } from '../../../source/state/upgrade/survey-store.ts';
+import { planInput } from '../../../source/state/preflight/plan-input.ts';
+import { createSurvey } from '../../../source/state/preflight/survey.ts';
+import { createSurveyStore, type SurveyStore } from '../../../source/state/preflight/survey-store.ts';
 import { auditedRunner } from '../../../source/talosctl/audited-runner.ts';
 import { createClient } from '../../../source/talosctl/client.ts';
 import type { Answer, Call } from '../../../source/talosctl/runner.ts';

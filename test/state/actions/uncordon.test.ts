@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { cordonPatch } from '../../../source/domain/kubernetes-nodes.ts';
-import { updateSurvey } from '../../../source/state/upgrade/survey-store.ts';
+import { updateSurvey } from '../../../source/state/preflight/survey-store.ts';
 import { type ActionsLab, startActionsLab, wordsOf } from './lab.ts';
 
 beforeEach(() => vi.useFakeTimers({ now: Date.parse('2026-11-23T05:00:00Z') }));

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Deletion } from '../../../source/domain/apply/own-values.ts';
-import type { Difference } from '../../../source/domain/drift/difference.ts';
+import type { Deletion, Difference } from '../../../source/domain/drift/difference.ts';
 import type { FolderReading } from '../../../source/domain/drift/drift-state.ts';
 import { factsOf } from '../../../source/domain/drift/facts-of.ts';
 import { matchFolder, type NewText, textFromFolder } from '../../../source/state/apply/from-folder.ts';

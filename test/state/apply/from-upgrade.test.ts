@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { KubernetesUpgrade } from '../../../source/domain/apply/kubernetes.ts';
-import { releases } from '../../../source/domain/upgrade/releases.ts';
+import { releases } from '../../../source/domain/releases.ts';
+import type { KubernetesUpgrade } from '../../../source/domain/upgrade-k8s/images.ts';
 import { textFromUpgrade } from '../../../source/state/apply/from-upgrade.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 import { makeNode } from '../../helpers/nodes.ts';

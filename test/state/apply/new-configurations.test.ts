@@ -4,7 +4,7 @@ import {
   createNewConfigurations,
   type NewConfigurationsOptions,
 } from '../../../source/state/apply/new-configurations.ts';
-import { createSurveyStore } from '../../../source/state/upgrade/survey-store.ts';
+import { createSurveyStore } from '../../../source/state/preflight/survey-store.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 import { failingContact, makeNode } from '../../helpers/nodes.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { defaultChoices } from '../../../source/domain/deploy/choices.ts';
-import type { WithoutCredentials } from '../../../source/domain/deploy/next-step.ts';
-import { releases } from '../../../source/domain/upgrade/releases.ts';
+import type { WithoutCredentials } from '../../../source/domain/machine.ts';
+import { releases } from '../../../source/domain/releases.ts';
 import { createDeployment, type DeployTools } from '../../../source/state/deploy/deployment.ts';
 import type { MemberLook } from '../../../source/state/deploy/members.ts';
 import type { DeployRecord } from '../../../source/state/deploy/record.ts';

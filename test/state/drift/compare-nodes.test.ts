@@ -5,7 +5,7 @@ import { type DriftState, driftWord } from '../../../source/domain/drift/drift-s
 import { factsOf } from '../../../source/domain/drift/facts-of.ts';
 import { loading } from '../../../source/domain/loaded.ts';
 import { compareNodes } from '../../../source/state/drift/compare-nodes.ts';
-import { driftView } from '../../../source/tabs/drift.ts';
+import { driftView } from '../../../source/views/drift/drift.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 import { failingContact, makeNode, readAt } from '../../helpers/nodes.ts';

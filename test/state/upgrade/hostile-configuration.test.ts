@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
+import type { PlanInput, PlannedCommand } from '../../../source/domain/preflight/plan.ts';
 import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
-import type { PlanInput, PlannedCommand } from '../../../source/domain/upgrade/plan.ts';
-import { shownCommand, wordsOf } from '../../../source/program/upgrade/shown-command.ts';
+import { shownCommand, wordsOf } from '../../../source/program/shown-command.ts';
 import { readConfigurations } from '../../../source/talosctl/parse/machine-configuration.ts';
 import { isImageName } from '../../../source/talosctl/survey-client.ts';
 import { homelabNode, ok } from '../../helpers/nodes.ts';

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { releaseOf, releasesText } from '../../../source/domain/upgrade/releases.ts';
+import { releaseOf, releasesText } from '../../../source/domain/releases.ts';
 import { createReleaseSource, readReleaseList } from '../../../source/state/upgrade/release-source.ts';
 import { releases } from '../../helpers/releases.ts';
 

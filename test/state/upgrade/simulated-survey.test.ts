@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { lastValue } from '../../../source/domain/loaded.ts';
-import { unreadNode } from '../../../source/domain/upgrade/survey.ts';
-import { createSurvey, type SurveyReader, whenSurveyed } from '../../../source/state/upgrade/survey.ts';
-import { createSurveyStore } from '../../../source/state/upgrade/survey-store.ts';
+import { unreadNode } from '../../../source/domain/preflight/survey.ts';
+import { createSurvey, type SurveyReader, whenSurveyed } from '../../../source/state/preflight/survey.ts';
+import { createSurveyStore } from '../../../source/state/preflight/survey-store.ts';
 import { createClient } from '../../../source/talosctl/client.ts';
 import { type FeedLab, standardPoll, startLab } from '../../helpers/feed-lab.ts';
 import { noPods } from '../../helpers/survey-lab.ts';

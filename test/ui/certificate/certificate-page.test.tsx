@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import type { RenewalState } from '../../../source/state/files/renewal.ts';
+import type { RenewalState } from '../../../source/state/certificate/renewal.ts';
 import type { CertificateSource, ContextsSource } from '../../../source/ui/data-sources.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import type { OwnKeys } from '../../../source/domain/own-keys.ts';
-import { releases } from '../../../source/domain/upgrade/releases.ts';
+import { releases } from '../../../source/domain/releases.ts';
 import { type DeployState, stepOf } from '../../../source/state/deploy/deploy-state.ts';
 import { lastDeployWords } from '../../../source/ui/deploy/ask-deploy.tsx';
 import type { DeploySource } from '../../../source/ui/deploy/deploy-view.ts';

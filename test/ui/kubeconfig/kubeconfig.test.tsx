@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { FileSummary } from '../../../source/domain/kubeconfig/types.ts';
-import type { KubeconfigState } from '../../../source/state/files/kubeconfig.ts';
+import type { KubeconfigState } from '../../../source/state/kubeconfig/kubeconfig.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { fakeEveryday } from '../../helpers/everyday.ts';

@@ -1,11 +1,11 @@
 import { afterEach, expect, it } from 'vitest';
 import { serviceLog } from '../../../source/domain/logs/source.ts';
 import type { EverydaySources } from '../../../source/ui/data-sources.ts';
-import { openNode, showLog } from '../../../source/ui/node/commands.ts';
 import { changePage } from '../../../source/ui/pages/commands.ts';
 import { isAction, paletteEntries } from '../../../source/ui/palette/entries.ts';
 import { openPalette } from '../../../source/ui/palette/palette-page.ts';
 import type { Screen } from '../../../source/ui/screen.ts';
+import { openNode, showLog } from '../../../source/ui/tabs/commands.ts';
 import { focusOf } from '../../../source/ui/view-state.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';

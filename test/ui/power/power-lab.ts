@@ -8,7 +8,7 @@ import {
   type PowerRequest,
   powerCheckIds,
 } from '../../../source/domain/power/types.ts';
-import type { Finding } from '../../../source/domain/upgrade/plan.ts';
+import type { Finding } from '../../../source/domain/preflight/plan.ts';
 import type { PowerSource } from '../../../source/ui/data-sources.ts';
 
 const titles: Readonly<Record<PowerCheckId, string>> = {

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
-import { faultsOf } from '../../../source/program/practice.ts';
+import { faultsOf } from '../../../source/program/practice/practice.ts';
 import { createPractice } from '../../../source/simulator/practice.ts';
 import type { AppFrame } from '../../helpers/app.tsx';
 import { renderApp } from '../../helpers/app.tsx';

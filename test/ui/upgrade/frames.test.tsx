@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { NodeRecord } from '../../../source/domain/node.ts';
-import type { Check } from '../../../source/domain/upgrade/plan.ts';
+import type { Check } from '../../../source/domain/preflight/plan.ts';
 import { displayWidth } from '../../../source/text/width.ts';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';

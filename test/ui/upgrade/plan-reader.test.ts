@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import type { Choices } from '../../../source/domain/upgrade/plan.ts';
+import type { Choices } from '../../../source/domain/preflight/plan.ts';
 import { selectNodes } from '../../../source/state/selectors.ts';
 import { createPlanReader } from '../../../source/ui/upgrade/upgrade-view.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';

@@ -1,7 +1,7 @@
 import { afterEach, expect, it } from 'vitest';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
-import { planInput } from '../../../source/state/upgrade/plan-input.ts';
+import { planInput } from '../../../source/state/preflight/plan-input.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';

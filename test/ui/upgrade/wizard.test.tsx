@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { loading } from '../../../source/domain/loaded.ts';
-import type { Check, Choices } from '../../../source/domain/upgrade/plan.ts';
-import { extendReleases } from '../../../source/domain/upgrade/releases.ts';
-import { initialSurvey, type Survey } from '../../../source/domain/upgrade/survey.ts';
+import type { Check, Choices } from '../../../source/domain/preflight/plan.ts';
+import { initialSurvey, type Survey } from '../../../source/domain/preflight/survey.ts';
+import { extendReleases } from '../../../source/domain/releases.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { image } from '../../helpers/plans.ts';

@@ -1,8 +1,9 @@
+import type { Target } from '../../../domain/image-reference.ts';
 import { lastValue } from '../../../domain/loaded.ts';
-import type { Choices, NodePlan, Plan, Target } from '../../../domain/upgrade/plan.ts';
-import type { ReleaseTable } from '../../../domain/upgrade/releases.ts';
+import type { Choices, NodePlan, Plan } from '../../../domain/preflight/plan.ts';
+import type { ReleaseTable } from '../../../domain/releases.ts';
 import { targetsFor } from '../../../domain/upgrade/targets.ts';
-import { counted } from '../../../domain/upgrade/words.ts';
+import { counted } from '../../../domain/words.ts';
 import { readTarget } from '../../../program/upgrade/target.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
 import { selectNodes } from '../../../state/selectors.ts';
@@ -11,8 +12,8 @@ import { roleText } from '../../../ui/format/cells.ts';
 import type { UpgradeSource } from '../../../ui/screen.ts';
 import { textOf } from '../../../ui/text/lines.ts';
 import { pathLines, pathText } from '../../../ui/upgrade/plan-lines.ts';
-import type { Dialogue } from './dialogue.ts';
-import { type Option, option, type Question } from './question.ts';
+import type { Dialogue } from '../../shared/dialogue.ts';
+import { type Option, option, type Question } from '../../shared/question.ts';
 
 /** What the pages of the plan ask with, and what they plan. */
 export interface Planning {

@@ -1,7 +1,7 @@
-import type { Check, Choices, Finding, Plan } from '../../../domain/upgrade/plan.ts';
+import type { Check, Choices, Finding, Plan } from '../../../domain/preflight/plan.ts';
 import { verdictOf } from '../../../ui/upgrade/plan-lines.ts';
+import { option } from '../../shared/question.ts';
 import { type Planning, pick } from './planning.ts';
-import { option } from './question.ts';
 
 function findingLines(
   { address, reason, remedy, isOverridden, status }: Finding,

@@ -1,16 +1,16 @@
 import { lastValue } from '../../../domain/loaded.ts';
 import { type NodeRecord, nodeName, triesUntilUnhealthy } from '../../../domain/node.ts';
-import type { Choices, Plan } from '../../../domain/upgrade/plan.ts';
+import type { Choices, Plan } from '../../../domain/preflight/plan.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
-import { whenIs } from '../../../state/run/hands/read.ts';
+import { whenIs } from '../../../state/pause.ts';
 import { selectNodes } from '../../../state/selectors.ts';
 import { AppError, exitCodes } from '../../../text/errors.ts';
 import type { UpgradeSource } from '../../../ui/screen.ts';
 import { verdictOf } from '../../../ui/upgrade/plan-lines.ts';
+import { finishRun, whenLooked } from '../../run/run-flow.ts';
+import { option } from '../../shared/question.ts';
 import { chooseNodes, chooseTarget, type Planning, pick } from './planning.ts';
 import { preflight } from './preflight-page.ts';
-import { option } from './question.ts';
-import { finishRun, whenLooked } from './run-flow.ts';
 
 /** Every command of the plan, with what it is for. */
 function commandLines({ steps, nodes }: Plan, shown: UpgradeSource['shown']): readonly string[] {

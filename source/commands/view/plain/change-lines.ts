@@ -1,6 +1,6 @@
 import type { Change, HealthLook } from '../../../domain/changes/looks.ts';
-import { clockTime } from '../../../tabs/words.ts';
 import { someOf } from '../../../text/width.ts';
+import { clockTime } from '../../../views/words.ts';
 
 /** What is to be said about a node, or etcd. */
 interface Line {

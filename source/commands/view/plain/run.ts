@@ -9,9 +9,9 @@ import { whenSettled } from '../../../state/settled.ts';
 import type { Shutdown } from '../../../terminal/shutdown.ts';
 import { exitCodes } from '../../../text/errors.ts';
 import { headerTexts } from '../../../ui/format/header.ts';
+import { plainText } from '../../shared/dialogue.ts';
 import { findPlainly, openPrint, warn } from '../../shared/print.ts';
 import { readDeadlineMs } from '../../shared/read-cluster.ts';
-import { plainText } from '../../upgrade/plain/dialogue.ts';
 import { changeLines, troubleLines } from './change-lines.ts';
 
 /** How long a change must last, in ms: shorter than for notifications, because nobody is called by a line. */

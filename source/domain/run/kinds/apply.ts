@@ -1,4 +1,4 @@
-import { isDrainedFor } from '../../apply/kubernetes.ts';
+import { isDrainedFor } from '../../upgrade-k8s/images.ts';
 import { ailmentsOf, cordonReasons, hasRebooted, isCodeZero, isLeftCordoned, waiting } from '../health.ts';
 import type { ActionWords, Kind } from '../kinds.ts';
 import type { Turn } from '../turn.ts';

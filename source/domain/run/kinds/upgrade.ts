@@ -1,5 +1,5 @@
-import { compareMinors, minorOf } from '../../upgrade/minors.ts';
-import type { TalosStep } from '../../upgrade/plan.ts';
+import { compareMinors, minorOf } from '../../minors.ts';
+import type { TalosStep } from '../../preflight/plan.ts';
 import { ailmentsOf, cordonReasons, hasRebooted, isLeftCordoned, stageReasons, waiting } from '../health.ts';
 import type { Kind } from '../kinds.ts';
 import type { Turn } from '../turn.ts';

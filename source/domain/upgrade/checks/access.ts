@@ -1,9 +1,9 @@
 import { errorOf, lastValue } from '../../loaded.ts';
-import { finding } from '../finding.ts';
-import { isVersion } from '../minors.ts';
-import type { Finding, NodePlan, PlanInput } from '../plan.ts';
-import { programFor, skewOf } from '../planned-commands.ts';
-import type { TalosctlProgram } from '../survey.ts';
+import { isVersion } from '../../minors.ts';
+import { finding } from '../../preflight/finding.ts';
+import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
+import { programFor, skewOf } from '../../preflight/planned-commands.ts';
+import type { TalosctlProgram } from '../../preflight/survey.ts';
 import { type CheckRule, conclude, type Draft, namesOf, targetsOf } from './check.ts';
 
 /** Required for upgrading, pulling an image and getting the kubeconfig (docs/talos.md, "Reading"). */

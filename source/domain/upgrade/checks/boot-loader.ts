@@ -1,8 +1,8 @@
 import { lastValue } from '../../loaded.ts';
-import { finding } from '../finding.ts';
-import { isFrom } from '../minors.ts';
-import type { Finding, NodePlan, PlanInput } from '../plan.ts';
-import { type NodeSurvey, surveyOf } from '../survey.ts';
+import { isFrom } from '../../minors.ts';
+import { finding } from '../../preflight/finding.ts';
+import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
+import { type NodeSurvey, surveyOf } from '../../preflight/survey.ts';
 import {
   answersOf,
   type CheckRule,

@@ -1,8 +1,8 @@
 import { certificateCheck as talosconfigCheck } from '../../doctor/access.ts';
 import { remedyOf } from '../../doctor/finding.ts';
-import { finding } from '../finding.ts';
-import type { Finding, PlanInput } from '../plan.ts';
-import { counted } from '../words.ts';
+import { finding } from '../../preflight/finding.ts';
+import type { Finding, PlanInput } from '../../preflight/plan.ts';
+import { counted } from '../../words.ts';
 import { type CheckRule, conclude, type Draft, targetsOf } from './check.ts';
 
 const minute = 60_000;

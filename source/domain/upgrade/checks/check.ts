@@ -1,10 +1,18 @@
-import { isSilent } from '../../doctor/finding.ts';
 import { errorOf, type Loaded, lastValue } from '../../loaded.ts';
-import { type Facts, type NodeRecord, newNode } from '../../node.ts';
-import { finding } from '../finding.ts';
-import { isFrom } from '../minors.ts';
-import type { Check, CheckId, CheckStatus, Finding, NodePlan, Path, PlanInput, TalosStep } from '../plan.ts';
-import { listed } from '../words.ts';
+import { isFrom } from '../../minors.ts';
+import { type Facts, isSilent, type NodeRecord, newNode } from '../../node.ts';
+import { finding } from '../../preflight/finding.ts';
+import type {
+  Check,
+  CheckId,
+  CheckStatus,
+  Finding,
+  NodePlan,
+  Path,
+  PlanInput,
+  TalosStep,
+} from '../../preflight/plan.ts';
+import { listed } from '../../words.ts';
 
 /** Input for the checks besides the cluster: the step, and the plan for each node. */
 export interface Draft {

@@ -1,9 +1,9 @@
 import { errorOf, lastValue } from '../../loaded.ts';
-import { evictionRemedy, podPlaces } from '../disruptions.ts';
-import { finding } from '../finding.ts';
-import type { Finding, NodePlan, PlanInput } from '../plan.ts';
-import type { KubernetesReport } from '../survey.ts';
-import { counted } from '../words.ts';
+import { evictionRemedy, podPlaces } from '../../preflight/disruptions.ts';
+import { finding } from '../../preflight/finding.ts';
+import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
+import type { KubernetesReport } from '../../preflight/survey.ts';
+import { counted } from '../../words.ts';
 import {
   answersOf,
   type CheckRule,

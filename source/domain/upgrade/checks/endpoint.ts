@@ -1,8 +1,8 @@
 import { hostOf, isAddress } from '../../address.ts';
-import { endpointFor, undecidedEndpoints, virtualHosts } from '../endpoint.ts';
-import { finding } from '../finding.ts';
-import type { Finding, NodePlan, PlanInput } from '../plan.ts';
-import { surveyOf } from '../survey.ts';
+import { endpointFor, undecidedEndpoints, virtualHosts } from '../../preflight/endpoint.ts';
+import { finding } from '../../preflight/finding.ts';
+import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
+import { surveyOf } from '../../preflight/survey.ts';
 import {
   answersOf,
   type CheckRule,

@@ -1,8 +1,8 @@
 import { clusterEtcdCheck, etcdTroubles, etcdUnknown } from '../../doctor/etcd.ts';
 import { remedyOf } from '../../doctor/finding.ts';
-import { finding } from '../finding.ts';
-import type { Finding, NodePlan, PlanInput, TalosStep } from '../plan.ts';
-import { releaseOf } from '../releases.ts';
+import { finding } from '../../preflight/finding.ts';
+import type { Finding, NodePlan, PlanInput, TalosStep } from '../../preflight/plan.ts';
+import { releaseOf } from '../../releases.ts';
 import { type CheckRule, conclude, type Draft, namesOf, targetsOf } from './check.ts';
 
 /** The finding blocks control planes. Workers are only blocked if etcd itself is at risk. */

@@ -1,6 +1,6 @@
-import { talosctlSteps } from '../../health-checks/talosctl-steps.ts';
+import { talosctlSteps } from '../../health/talosctl-steps.ts';
 import { errorOf, lastValue } from '../../loaded.ts';
-import { finding } from '../finding.ts';
+import { finding } from '../../preflight/finding.ts';
 import { type CheckRule, conclude } from './check.ts';
 import { foundOn } from './kubernetes.ts';
 

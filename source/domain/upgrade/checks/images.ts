@@ -1,11 +1,11 @@
+import { parseImage } from '../../image-reference.ts';
 import { type Loaded, lastValue, loading } from '../../loaded.ts';
 import { keyOf } from '../../own-keys.ts';
-import { finding } from '../finding.ts';
-import { parseImage } from '../image-reference.ts';
-import type { Finding, ImageChoice, NodePlan, PlanInput } from '../plan.ts';
+import { finding } from '../../preflight/finding.ts';
+import type { Finding, ImageChoice, NodePlan, PlanInput } from '../../preflight/plan.ts';
+import { type Pull, surveyOf } from '../../preflight/survey.ts';
+import { allOf, counted } from '../../words.ts';
 import { pendingImageFact, staleImageFacts } from '../running-image.ts';
-import { type Pull, surveyOf } from '../survey.ts';
-import { allOf, counted } from '../words.ts';
 import {
   type Answers,
   answersOf,

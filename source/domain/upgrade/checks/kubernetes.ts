@@ -2,14 +2,14 @@ import { remedyOf } from '../../doctor/finding.ts';
 import { kubernetesCheck as diagnose, formerNames } from '../../doctor/kubernetes.ts';
 import { liveView } from '../../doctor/patient.ts';
 import { type Loaded, lastValue, loading } from '../../loaded.ts';
+import { compareMinors, minorOf } from '../../minors.ts';
 import type { KubernetesNode } from '../../node.ts';
-import { finding } from '../finding.ts';
-import { compareMinors, minorOf } from '../minors.ts';
-import { kubernetesVersionOf } from '../node-facts.ts';
-import { stuckAt } from '../on-the-way.ts';
-import type { Finding, KubernetesStep, NodePlan, PlanInput, TalosStep } from '../plan.ts';
-import { type MinorRange, releaseOf } from '../releases.ts';
-import { listed as listedNames } from '../words.ts';
+import { kubernetesVersionOf } from '../../node-facts.ts';
+import { stuckAt } from '../../preflight/availability.ts';
+import { finding } from '../../preflight/finding.ts';
+import type { Finding, KubernetesStep, NodePlan, PlanInput, TalosStep } from '../../preflight/plan.ts';
+import { type MinorRange, releaseOf } from '../../releases.ts';
+import { listed as listedNames } from '../../words.ts';
 import {
   answersOf,
   asOfNow,

@@ -1,16 +1,15 @@
 import { hostOf } from '../../address.ts';
 import { timeSince } from '../../age.ts';
-import { isSilent } from '../../doctor/finding.ts';
 import { errorOf, lastValue } from '../../loaded.ts';
-import { type NodeRecord, nodeName, roleOfNode } from '../../node.ts';
-import { virtualHosts } from '../endpoint.ts';
-import { finding } from '../finding.ts';
-import { isVersion } from '../minors.ts';
-import { talosVersionOf } from '../node-facts.ts';
-import type { Finding, NodePlan, PlanInput } from '../plan.ts';
+import { isVersion } from '../../minors.ts';
+import { isSilent, type NodeRecord, nodeName, roleOfNode } from '../../node.ts';
+import { talosVersionOf } from '../../node-facts.ts';
+import { virtualHosts } from '../../preflight/endpoint.ts';
+import { finding } from '../../preflight/finding.ts';
+import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
+import { surveyOf } from '../../preflight/survey.ts';
+import { allOf } from '../../words.ts';
 import { pendingImageFact } from '../running-image.ts';
-import { surveyOf } from '../survey.ts';
-import { allOf } from '../words.ts';
 import { type CheckRule, conclude } from './check.ts';
 
 /** Whether a node responds: no problem, a finding, or too early to say. */

@@ -1,11 +1,11 @@
 import { clusterEtcdCheck, etcdUnknown } from '../../doctor/etcd.ts';
 import { remedyOf } from '../../doctor/finding.ts';
 import type { EtcdSummary } from '../../etcd.ts';
-import { etcdAgainst } from '../../power/etcd.ts';
-import { finding } from '../finding.ts';
-import { leaderAddressOf, memberOn } from '../node-facts.ts';
-import type { Finding, NodePlan, PlanInput } from '../plan.ts';
-import { counted } from '../words.ts';
+import { leaderAddressOf, memberOn } from '../../node-facts.ts';
+import { etcdAgainst } from '../../preflight/etcd.ts';
+import { finding } from '../../preflight/finding.ts';
+import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
+import { counted } from '../../words.ts';
 import { type CheckRule, conclude, type Draft, drainModeOf, forAll, targetsOf } from './check.ts';
 
 /**

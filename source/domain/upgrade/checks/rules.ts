@@ -1,6 +1,6 @@
-import { finding } from '../finding.ts';
-import { compareMinors, minorDistance, minorOf } from '../minors.ts';
-import type { Finding } from '../plan.ts';
+import { compareMinors, minorDistance, minorOf } from '../../minors.ts';
+import { finding } from '../../preflight/finding.ts';
+import type { Finding } from '../../preflight/plan.ts';
 import { accessCheck, talosctlCheck } from './access.ts';
 import { bootLoaderCheck } from './boot-loader.ts';
 import { certificateCheck } from './certificate.ts';

@@ -1,9 +1,15 @@
 import { fullnessOf } from '../../file-systems.ts';
 import { lastValue } from '../../loaded.ts';
-import { finding } from '../finding.ts';
-import { isFrom } from '../minors.ts';
-import type { Finding, NodePlan, PlanInput } from '../plan.ts';
-import { type BootVolume, type EphemeralRoom, type OwnVolume, type Room, surveyOf } from '../survey.ts';
+import { isFrom } from '../../minors.ts';
+import { finding } from '../../preflight/finding.ts';
+import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
+import {
+  type BootVolume,
+  type EphemeralRoom,
+  type OwnVolume,
+  type Room,
+  surveyOf,
+} from '../../preflight/survey.ts';
 import { answersOf, type CheckRule, conclude, readingText, targetsOf, unreadFindings } from './check.ts';
 
 const megabyte = 1_000_000;

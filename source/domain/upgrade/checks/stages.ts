@@ -1,15 +1,15 @@
 import { timeSince } from '../../age.ts';
 import { clockFindings, servicesCheck, stageCheck } from '../../doctor/machine.ts';
 import { liveView } from '../../doctor/patient.ts';
+import { installerOf, parseImage } from '../../image-reference.ts';
 import { lastValue } from '../../loaded.ts';
+import { isVersion } from '../../minors.ts';
 import type { NodeRecord } from '../../node.ts';
+import { bootedAt, freshBoot, isOnTheWay, notByWaiting, stuckOf } from '../../on-the-way.ts';
+import { finding } from '../../preflight/finding.ts';
+import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
+import { surveyOf } from '../../preflight/survey.ts';
 import { compareVersions } from '../../versions.ts';
-import { finding } from '../finding.ts';
-import { installerOf, parseImage } from '../image-reference.ts';
-import { isVersion } from '../minors.ts';
-import { bootedAt, freshBoot, isOnTheWay, notByWaiting, stuckOf } from '../on-the-way.ts';
-import type { Finding, NodePlan, PlanInput } from '../plan.ts';
-import { surveyOf } from '../survey.ts';
 import {
   answersOf,
   type CheckRule,

@@ -1,12 +1,12 @@
 import { keepCommand } from '../../../domain/apply/change.ts';
 import { type Derived, derivedChanges, derivedTypes } from '../../../domain/apply/derived.ts';
-import { isDrainedFor, type KubernetesUpgrade, withRemedy } from '../../../domain/apply/kubernetes.ts';
 import type { Difference } from '../../../domain/drift/difference.ts';
 import { lastValue } from '../../../domain/loaded.ts';
+import { commandOn } from '../../../domain/preflight/planned-commands.ts';
 import { ailmentsOf } from '../../../domain/run/health.ts';
 import { taskAt, upgradeIn } from '../../../domain/run/turn.ts';
 import type { Asked, Replacement, RunNode, RunState } from '../../../domain/run/types.ts';
-import { commandOn } from '../../../domain/upgrade/planned-commands.ts';
+import { isDrainedFor, type KubernetesUpgrade, withRemedy } from '../../../domain/upgrade-k8s/images.ts';
 import type { Via } from '../../../talosctl/reading.ts';
 import type { NotReady } from '../../apply/from-folder.ts';
 import type { CheckResult, HandsOptions, Tell } from '../hands.ts';

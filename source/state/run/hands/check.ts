@@ -1,15 +1,17 @@
 import { lastValue } from '../../../domain/loaded.ts';
+import type { PlannedCommand } from '../../../domain/preflight/plan.ts';
+import { type Survey, surveyOf } from '../../../domain/preflight/survey.ts';
 import { isListNeeded } from '../../../domain/run/etcd.ts';
 import { nodeNow, runNow } from '../../../domain/run/plan-run.ts';
 import { recheck } from '../../../domain/run/recheck.ts';
 import type { Action, RunNode, RunState } from '../../../domain/run/types.ts';
-import type { PlannedCommand } from '../../../domain/upgrade/plan.ts';
-import { type Survey, surveyOf } from '../../../domain/upgrade/survey.ts';
 import { aimCommand, findMachine } from '../../find-machine.ts';
+import { within } from '../../pause.ts';
+import { readLive, whyNoList } from '../../preflight/read-live.ts';
 import { selectNodes } from '../../selectors.ts';
 import type { CheckResult, HandsOptions, Tell } from '../hands.ts';
 import { pullImages } from './prepare.ts';
-import { awaitKubernetes, inputNow, isAsked, readLive, readSurvey, within } from './read.ts';
+import { awaitKubernetes, inputNow, isAsked, readSurvey } from './read.ts';
 
 const bootIdMs = 30_000;
 
@@ -64,14 +66,6 @@ async function readFor(
     await pullImages(options, [node], { isAgain: true, tell: () => {}, signal });
   }
   return null;
-}
-
-/** The live view goes on with the list of before; here whoever has joined since would have a vote that nobody counts. */
-export function whyNoList({ cluster }: Pick<HandsOptions, 'cluster'>): string | null {
-  const { etcdMembers } = cluster.getState();
-  return etcdMembers.status === 'stale'
-    ? `the etcd member list cannot be read: ${etcdMembers.error.message}`
-    : null;
 }
 
 /** The preflight for one node, from values that were read after it was begun. */

@@ -8,10 +8,11 @@ import { AppError } from '../../../text/errors.ts';
 import { emptyNode } from '../../actions/node-objects.ts';
 import { actionLimits } from '../../actions/options.ts';
 import { inGroups } from '../../batches.ts';
+import { whenIs, within } from '../../pause.ts';
+import { controlPlaneTellers } from '../../preflight/cluster-sources.ts';
 import { selectNodes } from '../../selectors.ts';
-import { controlPlaneTellers } from '../../upgrade/cluster-sources.ts';
 import type { HandsOptions, Tell } from '../hands.ts';
-import { notWanted, whenIs, within } from './read.ts';
+import { notWanted } from './read.ts';
 
 const apiMs = 20_000;
 const programMs = 30_000;

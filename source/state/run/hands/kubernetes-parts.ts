@@ -1,3 +1,9 @@
+import { isDown } from '../../../domain/health.ts';
+import { lastValue, loading } from '../../../domain/loaded.ts';
+import { kubernetesVersionOf } from '../../../domain/node-facts.ts';
+import { taskAt, upgradeIn } from '../../../domain/run/turn.ts';
+import type { Observation, RunNode, RunState } from '../../../domain/run/types.ts';
+import type { StaticPod } from '../../../domain/tabs/containers.ts';
 import {
   againstStep,
   type ControlPlanePods,
@@ -7,13 +13,7 @@ import {
   lacksOf,
   withoutVariant,
   withRemedy,
-} from '../../../domain/apply/kubernetes.ts';
-import { isDown } from '../../../domain/health.ts';
-import { lastValue, loading } from '../../../domain/loaded.ts';
-import { taskAt, upgradeIn } from '../../../domain/run/turn.ts';
-import type { Observation, RunNode, RunState } from '../../../domain/run/types.ts';
-import type { StaticPod } from '../../../domain/tabs/containers.ts';
-import { kubernetesVersionOf } from '../../../domain/upgrade/node-facts.ts';
+} from '../../../domain/upgrade-k8s/images.ts';
 import { compareVersions } from '../../../domain/versions.ts';
 import { readDocuments } from '../../../talosctl/parse/configuration-documents.ts';
 import { selectMembers } from '../../selectors.ts';

@@ -1,10 +1,10 @@
 import { type FactName, type FactValues, type MachineStatus, roleOfNode } from '../../../domain/node.ts';
+import { endpointFor } from '../../../domain/preflight/endpoint.ts';
+import type { PlanInput } from '../../../domain/preflight/plan.ts';
 import { observationOf } from '../../../domain/run/health.ts';
 import { staysAway } from '../../../domain/run/kinds.ts';
 import { taskAt } from '../../../domain/run/turn.ts';
 import type { Before, Observation, RunNode, RunState } from '../../../domain/run/types.ts';
-import { endpointFor } from '../../../domain/upgrade/endpoint.ts';
-import type { PlanInput } from '../../../domain/upgrade/plan.ts';
 import type { Reading, Via } from '../../../talosctl/reading.ts';
 import { isSilence } from '../../contact-keeper.ts';
 import type { HandsOptions } from '../hands.ts';

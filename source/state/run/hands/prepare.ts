@@ -1,11 +1,14 @@
 import { stat } from 'node:fs/promises';
 import path from 'node:path';
+import { snapshotOf } from '../../../domain/preflight/planned-commands.ts';
+import type { Pull, Survey } from '../../../domain/preflight/survey.ts';
 import type { RunNode, RunState, Snapshot } from '../../../domain/run/types.ts';
-import { snapshotOf } from '../../../domain/upgrade/planned-commands.ts';
-import type { Pull, Survey } from '../../../domain/upgrade/survey.ts';
-import { takeSnapshot as takeVerifiedSnapshot } from '../../files/snapshot.ts';
+import { fileNamePart, timePart } from '../../../text/file-words.ts';
+import { whenIs } from '../../pause.ts';
+import { readLive } from '../../preflight/read-live.ts';
+import { takeSnapshot as takeVerifiedSnapshot } from '../../snapshot-file.ts';
 import type { HandsOptions, Tell } from '../hands.ts';
-import { awaitSurvey, fileNamePart, inputNow, notWanted, readLive, timePart, whenIs } from './read.ts';
+import { awaitSurvey, inputNow, notWanted } from './read.ts';
 
 /** How the pull of a node's image stands; null where another image was asked for meanwhile. */
 function pullOf({ pulls }: Survey, { address, image }: RunNode): Pull | null {

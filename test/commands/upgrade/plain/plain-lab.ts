@@ -1,5 +1,5 @@
 import { vi } from 'vitest';
-import { createDialogue, type Dialogue } from '../../../../source/commands/upgrade/plain/dialogue.ts';
+import { createDialogue, type Dialogue } from '../../../../source/commands/shared/dialogue.ts';
 import { choicesOf } from '../../../../source/domain/run/choices.ts';
 import { leftRunningOf } from '../../../../source/domain/run/left-running.ts';
 import { advance } from '../../../../source/domain/run/machine.ts';

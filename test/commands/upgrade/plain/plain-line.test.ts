@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { plainLine } from '../../../../source/commands/upgrade/plain/dialogue.ts';
+import { plainLine } from '../../../../source/commands/shared/dialogue.ts';
 
 it('spells out what a screen reader or a serial console cannot say', () => {
   expect(plainLine('✔ v1.13.1 → v1.13.3 · Ready…')).toBe('v1.13.1 to v1.13.3, Ready...');

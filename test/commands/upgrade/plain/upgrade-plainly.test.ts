@@ -3,7 +3,7 @@ import { createStore } from 'zustand/vanilla';
 import { upgradePlainly } from '../../../../source/commands/upgrade/plain/upgrade-plainly.ts';
 import { loading } from '../../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../../source/domain/node.ts';
-import type { Check, Choices } from '../../../../source/domain/upgrade/plan.ts';
+import type { Check, Choices } from '../../../../source/domain/preflight/plan.ts';
 import type { RunView } from '../../../../source/state/run/run-view.ts';
 import { working } from '../../../domain/run/run-lab.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';

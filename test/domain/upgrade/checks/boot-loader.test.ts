@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { loading } from '../../../../source/domain/loaded.ts';
+import type { NodePlan } from '../../../../source/domain/preflight/plan.ts';
+import type { MachineConfiguration, NodeSurvey } from '../../../../source/domain/preflight/survey.ts';
 import { bootLoaderCheck } from '../../../../source/domain/upgrade/checks/boot-loader.ts';
-import type { NodePlan } from '../../../../source/domain/upgrade/plan.ts';
-import type { MachineConfiguration, NodeSurvey } from '../../../../source/domain/upgrade/survey.ts';
 import { homelabNode, ok } from '../../../helpers/nodes.ts';
 import { commandWith, failedWith, imageWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
 

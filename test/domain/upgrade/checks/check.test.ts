@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
+import { finding } from '../../../../source/domain/preflight/finding.ts';
+import type { Override } from '../../../../source/domain/preflight/plan.ts';
 import { conclude } from '../../../../source/domain/upgrade/checks/check.ts';
-import { finding } from '../../../../source/domain/upgrade/finding.ts';
-import type { Override } from '../../../../source/domain/upgrade/plan.ts';
 import { makeInput } from './homelab.ts';
 
 const address = '192.168.1.101';

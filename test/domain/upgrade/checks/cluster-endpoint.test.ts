@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { loading } from '../../../../source/domain/loaded.ts';
+import type { PlanInput } from '../../../../source/domain/preflight/plan.ts';
 import { clusterEndpointCheck } from '../../../../source/domain/upgrade/checks/endpoint.ts';
-import type { PlanInput } from '../../../../source/domain/upgrade/plan.ts';
 import { ok } from '../../../helpers/nodes.ts';
 import { failedWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
 

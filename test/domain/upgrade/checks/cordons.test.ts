@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { loading } from '../../../../source/domain/loaded.ts';
+import type { NodePlan } from '../../../../source/domain/preflight/plan.ts';
 import { cordonsCheck } from '../../../../source/domain/upgrade/checks/drain.ts';
-import type { NodePlan } from '../../../../source/domain/upgrade/plan.ts';
 import { homelabNode, ok } from '../../../helpers/nodes.ts';
 import { commandWith, failedWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
 

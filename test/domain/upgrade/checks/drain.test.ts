@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { loading } from '../../../../source/domain/loaded.ts';
+import type { NodePlan } from '../../../../source/domain/preflight/plan.ts';
+import type { KubernetesReport } from '../../../../source/domain/preflight/survey.ts';
 import { drainCheck } from '../../../../source/domain/upgrade/checks/drain.ts';
-import type { NodePlan } from '../../../../source/domain/upgrade/plan.ts';
-import type { KubernetesReport } from '../../../../source/domain/upgrade/survey.ts';
 import { homelabNode, ok } from '../../../helpers/nodes.ts';
 import { commandWith, failedWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { loading } from '../../../../source/domain/loaded.ts';
+import type { PlanInput } from '../../../../source/domain/preflight/plan.ts';
 import { endpointCheck } from '../../../../source/domain/upgrade/checks/endpoint.ts';
-import type { PlanInput } from '../../../../source/domain/upgrade/plan.ts';
 import { homelabNode, ok } from '../../../helpers/nodes.ts';
 import { failedWith, makeDraft, makeInput, readNode, said, surveyWith, workerNode } from './homelab.ts';
 

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { summarizeEtcd } from '../../../../source/domain/etcd.ts';
 import { type Loaded, loading } from '../../../../source/domain/loaded.ts';
 import type { EtcdStatus } from '../../../../source/domain/node.ts';
+import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
-import type { Check } from '../../../../source/domain/upgrade/plan.ts';
 import {
   denied,
   etcdStatusOf,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import type { HealthReport, HealthStep } from '../../../../source/domain/health/types.ts';
 import { loading } from '../../../../source/domain/loaded.ts';
 import { healthCheck } from '../../../../source/domain/upgrade/checks/health.ts';
-import type { HealthReport, HealthStep } from '../../../../source/domain/upgrade/survey.ts';
 import { homelabNode, ok } from '../../../helpers/nodes.ts';
 import { failedWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
 

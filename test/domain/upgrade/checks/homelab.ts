@@ -2,9 +2,9 @@ import { summarizeEtcd } from '../../../../source/domain/etcd.ts';
 import type { FailureKind } from '../../../../source/domain/failure.ts';
 import type { Loaded } from '../../../../source/domain/loaded.ts';
 import { type NodeRecord, roleOfNode } from '../../../../source/domain/node.ts';
+import type { Check, ImageChoice, NodePlan, PlanInput } from '../../../../source/domain/preflight/plan.ts';
+import type { ClusterSurvey, NodeSurvey, Survey } from '../../../../source/domain/preflight/survey.ts';
 import type { Draft } from '../../../../source/domain/upgrade/checks/check.ts';
-import type { Check, ImageChoice, NodePlan, PlanInput } from '../../../../source/domain/upgrade/plan.ts';
-import type { ClusterSurvey, NodeSurvey, Survey } from '../../../../source/domain/upgrade/survey.ts';
 import { homelabMembers, homelabNode, makeNode, ok, readAt, schematic } from '../../../helpers/nodes.ts';
 import { image, keptImage, makeChoices } from '../../../helpers/plans.ts';
 

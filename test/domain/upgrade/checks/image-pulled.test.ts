@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { loading } from '../../../../source/domain/loaded.ts';
+import type { Pull } from '../../../../source/domain/preflight/survey.ts';
 import { imagePulledCheck } from '../../../../source/domain/upgrade/checks/images.ts';
-import type { Pull } from '../../../../source/domain/upgrade/survey.ts';
 import { failingContact, homelabNode, ok } from '../../../helpers/nodes.ts';
 import { image } from '../../../helpers/plans.ts';
 import { failedWith, imageWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';

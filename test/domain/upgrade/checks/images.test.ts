@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { loading } from '../../../../source/domain/loaded.ts';
+import type { ImageChoice, PlanInput } from '../../../../source/domain/preflight/plan.ts';
 import { imagesCheck } from '../../../../source/domain/upgrade/checks/images.ts';
-import type { ImageChoice, PlanInput } from '../../../../source/domain/upgrade/plan.ts';
 import { failingContact, homelabNode } from '../../../helpers/nodes.ts';
 import { imageWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
 

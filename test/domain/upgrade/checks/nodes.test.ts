@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { loading } from '../../../../source/domain/loaded.ts';
 import { unasked } from '../../../../source/domain/node.ts';
+import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
-import type { Check } from '../../../../source/domain/upgrade/plan.ts';
 import { denied, failingContact, homelabNode, makeNode, ok, readAt } from '../../../helpers/nodes.ts';
 import { checkOf, controlPlanes, type InputOptions, makeInput } from '../../../helpers/plans.ts';
 

@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { summarizeEtcd } from '../../../../source/domain/etcd.ts';
 import { lastValue, loading } from '../../../../source/domain/loaded.ts';
+import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
-import type { Check } from '../../../../source/domain/upgrade/plan.ts';
 import { denied, failingContact, homelabNode, makeNode, member, ok } from '../../../helpers/nodes.ts';
 import { checkOf, controlPlanes, type InputOptions, makeInput, workers } from '../../../helpers/plans.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { loading } from '../../../../source/domain/loaded.ts';
 import type { MachineStatus, Service } from '../../../../source/domain/node.ts';
+import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
-import type { Check } from '../../../../source/domain/upgrade/plan.ts';
 import {
   denied,
   type FactOverrides,

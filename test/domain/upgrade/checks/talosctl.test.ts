@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { loading } from '../../../../source/domain/loaded.ts';
+import type { Check } from '../../../../source/domain/preflight/plan.ts';
+import type { TalosctlProgram } from '../../../../source/domain/preflight/survey.ts';
 import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
-import type { Check } from '../../../../source/domain/upgrade/plan.ts';
-import type { TalosctlProgram } from '../../../../source/domain/upgrade/survey.ts';
 import { denied, readAt } from '../../../helpers/nodes.ts';
 import {
   checkOf,

@@ -1,0 +1,161 @@
+import { logHint } from '../../domain/actions/judge.ts';
+import type { ActionRequest, ActionState } from '../../domain/actions/types.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { openActions } from '../../program/actions/actions.ts';
+import { readClusterId } from '../../program/run/unfinished-run.ts';
+import { shownCommand } from '../../program/shown-command.ts';
+import { unfinishedRun } from '../../state/run/find-run.ts';
+import { noteOwnCordons } from '../../state/run/own-cordons.ts';
+import { exitCodes } from '../../text/errors.ts';
+import type { ActionsSource } from '../../ui/data-sources.ts';
+import type { Change } from './command.ts';
+import { blockedBy, nothingToDo, previewOfStep } from './preview.ts';
+import type { Job } from './run.ts';
+
+/** What the live view does with the services and the Node object of a node. */
+type ShortChange = Exclude<Change, { readonly kind: 'reboot' }>;
+
+function requestFor(change: ShortChange, address: string): ActionRequest {
+  switch (change.kind) {
+    case 'restart':
+      return { kind: 'service', verb: 'restart', targets: [{ address, service: change.service }] };
+    case 'uncordon':
+      return { kind: 'uncordon', addresses: [address], isAnyones: true };
+    default:
+      return { kind: change.kind, address };
+  }
+}
+
+/** Why there is nothing to do; null if there is. Like kubectl, this is no error. */
+function alreadyWords({ kind }: ShortChange, { target, engine }: Job): string | null {
+  const record = engine.store.getState().nodes.byId[target.address];
+  const isCordoned = record && lastValue(record.facts.kubernetes)?.cordoned;
+  if (kind === 'cordon' && isCordoned === true) return `${target.name} is already cordoned`;
+  return kind === 'uncordon' && isCordoned === false ? `${target.name} is not cordoned` : null;
+}
+
+export const phaseOf = (state: ActionState | null) => state?.progress[0]?.state ?? null;
+
+/** Resolves once the only step is in one of these phases. */
+export function whenIn(actions: ActionsSource, ...phases: readonly (string | null)[]): Promise<ActionState> {
+  return new Promise((resolve) => {
+    const look = (): void => {
+      const state = actions.getState();
+      if (state === null || !phases.includes(phaseOf(state))) return;
+      unsubscribe();
+      resolve(state);
+    };
+    const unsubscribe = actions.subscribe(look);
+    look();
+  });
+}
+
+/** What is in progress if the program ends now, and how to look at it. */
+function leftWords(change: ShortChange, name: string, phase: string | null): readonly string[] {
+  if (phase !== 'working' && phase !== 'watching') return ['left: nothing was changed'];
+  switch (change.kind) {
+    case 'restart':
+      return [`left: ${change.service} may still restart; to see it, run: talos-tui services ${name}`];
+    case 'drain':
+      return [
+        `left: ${name} is cordoned, and no more pods are evicted`,
+        `to continue, run: talos-tui drain ${name}; to undo it: talos-tui uncordon ${name}`,
+      ];
+    default:
+      return [`left: unknown whether the ${change.kind} was done; to see it, run: talos-tui nodes`];
+  }
+}
+
+/** The words of the live view name a key. */
+function withoutKeys(words: string, change: ShortChange, name: string): string {
+  const service = change.kind === 'restart' ? change.service : '';
+  return words.replace(logHint(), `for its log, run: talos-tui logs ${name} -s ${service}`);
+}
+
+/** From now on the cordon of the node is the user's, and not that of an interrupted run. */
+function forgetOwnCordon({ found, target }: Job, clusterId: string | null): void {
+  if (clusterId === null) return;
+  try {
+    noteOwnCordons(found.stateFolder, clusterId, { [target.address]: false });
+  } catch {
+    // The next run reads it from the cluster.
+  }
+}
+
+/** A run that was interrupted may have left the node as it is, or be at work on it in another talos-tui. */
+function unfinishedWords({ engine, found }: Job, clusterId: string | null): readonly string[] {
+  const { clusterName, context } = engine.store.getState();
+  const words = unfinishedRun(found.stateFolder, lastValue(clusterName) ?? context, clusterId);
+  return words === null ? [] : [words];
+}
+
+/** After this much silence, in ms, the last words are repeated. */
+const silenceMs = 60_000;
+
+/** Prints what the step waits for, and its result. @returns ends it */
+function tellProgress(
+  actions: ActionsSource,
+  change: ShortChange,
+  { target: { name }, voice }: Job,
+): () => void {
+  const linesNow = (): readonly string[] => {
+    const words = actions.getState()?.progress[0]?.words ?? null;
+    return words === null ? [] : [`${name}: ${withoutKeys(words, change, name)}`];
+  };
+  let said = '';
+  const tell = (): void => {
+    const lines = linesNow();
+    if (lines.join() === said) return;
+    said = lines.join();
+    void voice.say(lines);
+  };
+  voice.setStanding(linesNow);
+  const timer = setInterval(() => {
+    if (Date.now() - voice.saidAt() >= silenceMs) void voice.say(linesNow());
+  }, silenceMs / 10);
+  const unsubscribe = actions.subscribe(tell);
+  return () => {
+    clearInterval(timer);
+    unsubscribe();
+  };
+}
+
+/** Shows the step once it was checked, until it is confirmed. @returns the exit code if it is not done; else null */
+async function whenConfirmed(
+  { found, agree }: Job,
+  actions: ActionsSource,
+  warnings: readonly string[],
+): Promise<number | null> {
+  for (;;) {
+    const asked = await whenIn(actions, 'confirming', 'failed');
+    const [step] = asked.plan.steps;
+    if (!step) throw new Error('a request has a step');
+    const isRefused = phaseOf(asked) === 'failed' && step.blocked.length === 0;
+    const preview = isRefused
+      ? blockedBy(asked.progress[0]?.words ?? 'it cannot be done')
+      : previewOfStep(step, (command) => shownCommand(command, found.way.identity), warnings);
+    const exitCode = await agree(preview);
+    // If the check is too old by now, it is made again.
+    if (exitCode !== null || actions.confirm(asked.ticket, step.word)) return exitCode;
+  }
+}
+
+/** Restarts a service; or cordons, drains or uncordons a node. @returns the exit code */
+export async function changeByAction(job: Job, change: ShortChange): Promise<number> {
+  const { target, engine, found, onLeave, agree } = job;
+  const already = alreadyWords(change, job);
+  if (already !== null) return (await agree(nothingToDo(already))) ?? exitCodes.healthy;
+  const actions = openActions(engine, found, () => null);
+  const refusal = actions.begin(requestFor(change, target.address));
+  if (refusal !== null) return (await agree(blockedBy(refusal))) ?? exitCodes.notHealthy;
+  onLeave(() => leftWords(change, target.name, phaseOf(actions.getState())));
+  const clusterId = await readClusterId(engine);
+  const exitCode = await whenConfirmed(job, actions, unfinishedWords(job, clusterId));
+  if (exitCode !== null) return exitCode;
+  const stopTelling = tellProgress(actions, change, job);
+  const ended = await whenIn(actions, 'done', 'failed');
+  stopTelling();
+  if (phaseOf(ended) !== 'done') return exitCodes.notHealthy;
+  if (change.kind !== 'restart') forgetOwnCordon(job, clusterId);
+  return exitCodes.healthy;
+}

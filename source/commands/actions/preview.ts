@@ -1,0 +1,121 @@
+import type { ActionStep } from '../../domain/actions/types.ts';
+import type { PowerPlan } from '../../domain/power/types.ts';
+import type { PlannedCommand } from '../../domain/preflight/plan.ts';
+import { jsonText } from '../shared/print.ts';
+import type { Change } from './command.ts';
+
+interface Finding {
+  readonly status: 'blocked' | 'warning';
+  readonly reason: string;
+  readonly remedy: string | null;
+}
+
+/** What a command would do to its node, as it is shown before. */
+export interface Preview {
+  /** `reading`: not all could be read in time. */
+  readonly verdict: 'ready' | 'blocked' | 'reading' | 'nothing to do';
+  /** As typed into a shell; null if there is none. */
+  readonly command: string | null;
+  /** What happens, one sentence each. */
+  readonly does: readonly string[];
+  readonly findings: readonly Finding[];
+}
+
+type Shown = (command: PlannedCommand) => string;
+
+const found = (status: Finding['status'], reason: string, remedy: string | null = null): Finding => ({
+  status,
+  reason,
+  remedy,
+});
+
+/** Of a reboot. */
+export function previewOfPlan({ nodes, checks, verdict }: PowerPlan, shown: Shown): Preview {
+  const [node] = nodes;
+  const reading = checks.flatMap(({ status, summary }) =>
+    status === 'reading' ? [found('blocked', `still ${summary}`)] : [],
+  );
+  return {
+    verdict,
+    command: node?.command ? shown(node.command) : null,
+    does: [
+      ...(node?.does ?? []),
+      ...(node?.meanwhile ?? []).map((sentence) => `While it is down: ${sentence}`),
+    ],
+    findings: [
+      ...checks.flatMap(({ findings }) =>
+        findings.map(({ status, reason, remedy }) =>
+          found(status === 'blocked' ? 'blocked' : 'warning', reason, remedy),
+        ),
+      ),
+      ...reading,
+    ],
+  };
+}
+
+/** Of a short command. @param others - warnings that are not about the step itself */
+export function previewOfStep(
+  { command, instead, does, blocked, warnings }: ActionStep,
+  shown: Shown,
+  others: readonly string[],
+): Preview {
+  return {
+    verdict: blocked.length > 0 ? 'blocked' : 'ready',
+    command: command ? shown(command) : instead,
+    does,
+    findings: [
+      ...blocked.map((reason) => found('blocked', reason)),
+      ...[...warnings, ...others].map((reason) => found('warning', reason)),
+    ],
+  };
+}
+
+export const nothingToDo = (reason: string): Preview => ({
+  verdict: 'nothing to do',
+  command: null,
+  does: [reason],
+  findings: [],
+});
+
+export const blockedBy = (reason: string, remedy: string | null = null): Preview => ({
+  verdict: 'blocked',
+  command: null,
+  does: [],
+  findings: [found('blocked', reason, remedy)],
+});
+
+/** The node as it is called, and how it is reached. */
+export interface Target {
+  readonly name: string;
+  readonly address: string;
+}
+
+/** E.g. "restart kubelet on intel (192.168.1.102)". */
+function headingOf(change: Change, { name, address }: Target): string {
+  const what = change.kind === 'restart' ? `restart ${change.service} on` : change.kind;
+  return `${what} ${name}${name === address ? '' : ` (${address})`}`;
+}
+
+/** What happens, the exact command, and what blocks it or is risky. */
+export function previewLines(
+  change: Change,
+  target: Target,
+  { verdict, command, does, findings }: Preview,
+): readonly string[] {
+  // A Node object is changed through the Kubernetes API, without kubectl.
+  const label = change.kind === 'reboot' || change.kind === 'restart' ? 'command' : 'same as';
+  return [
+    headingOf(change, target),
+    ...(verdict === 'blocked' ? [] : does),
+    ...(command === null ? [] : [`${label}: ${command}`]),
+    ...findings.map(
+      ({ status, reason, remedy }) => `${status}: ${reason}${remedy === null ? '' : `; ${remedy}`}`,
+    ),
+  ];
+}
+
+/** One JSON object: docs/json.md lists the fields. */
+export function previewJson({ kind }: Change, { name, address }: Target, preview: Preview): string {
+  const { verdict, command, does, findings } = preview;
+  return jsonText({ action: kind, verdict, node: { name, address }, command, does, findings });
+}

@@ -1,0 +1,159 @@
+import { lastValue } from '../../domain/loaded.ts';
+import type { PowerRequest } from '../../domain/power/types.ts';
+import type { RunState } from '../../domain/run/types.ts';
+import { phaseWords } from '../../domain/run/words.ts';
+import type { Engine } from '../../program/engine.ts';
+import { openUpgrade } from '../../program/upgrade/upgrade.ts';
+import { whenIs } from '../../state/pause.ts';
+import { findRun } from '../../state/run/find-run.ts';
+import { isAsked } from '../../state/run/hands/read.ts';
+import { exitCodes } from '../../text/errors.ts';
+import type { RunSource, UpgradeSource } from '../../ui/screen.ts';
+import { finishRun, type RunDialogue } from '../run/run-flow.ts';
+import type { Answer, Question } from '../shared/question.ts';
+import { whenPlanned } from '../shared/when-planned.ts';
+import { type Change, purposes } from './command.ts';
+import { blockedBy, type Preview, previewOfPlan } from './preview.ts';
+import type { Job } from './run.ts';
+
+type Reboot = Extract<Change, { readonly kind: 'reboot' }>;
+
+/** True for the reboot of this node alone, if it has begun. */
+function isRebootOf({ plan, phase }: RunState, address: string): boolean {
+  const [node, ...others] = plan.nodes;
+  return (
+    plan.task.kind === 'reboot' && phase === 'working' && node?.address === address && others.length === 0
+  );
+}
+
+/** The control planes may be slow to answer while one of them reboots. In ms. */
+const clusterIdMs = 120_000;
+
+/** The cluster ID, which the survey reads as soon as a control plane answers; null if none does in time. */
+async function whenIdentified({ surveyStore }: Engine): Promise<string | null> {
+  const id = (): string | null => lastValue(surveyStore.getState().cluster.clusterId);
+  await whenIs(surveyStore, () => id() !== null, AbortSignal.timeout(clusterIdMs));
+  return id();
+}
+
+/** What an earlier talos-tui has left unfinished: this very reboot, or something that is in its way. */
+async function earlierRun({ engine, found, target }: Job, run: RunSource): Promise<'same' | Preview | null> {
+  const { clusterName, context } = engine.store.getState();
+  const words = run.unfinished(lastValue(clusterName) ?? context);
+  if (words === null) return null;
+  const clusterId = await whenIdentified(engine);
+  const earlier = clusterId === null ? null : findRun(found.stateFolder, clusterId);
+  if (earlier?.kind === 'run' && isRebootOf(earlier.state, target.address)) return 'same';
+  // It was one of another cluster with this name, or has ended without a report.
+  if (earlier?.kind === 'none' || (earlier?.kind === 'run' && earlier.state.phase === 'ended')) return null;
+  // By now it is known whether it is this cluster's.
+  const whole = run.unfinished(lastValue(clusterName) ?? context) ?? words;
+  return blockedBy(whole, 'finish or watch it first: talos-tui upgrade --plain');
+}
+
+/**
+ * Answers the questions of a run. Its only node was confirmed already, so that it is asked again only if `news` has
+ * something to say; and a failure ends the run, because nobody is asked what to do about it.
+ */
+function answersOf(
+  { voice, target: { name } }: Job,
+  run: RunSource,
+  news: () => readonly string[],
+): RunDialogue {
+  /** What asks for an answer is not printed, because it is answered at once. */
+  function isQuestion(line: string): boolean {
+    const view = run.getState();
+    const isAsked = view.kind === 'ours' && ['confirming', 'failed'].includes(view.run.state.phase);
+    return isAsked && line.endsWith(phaseWords(view.run.state));
+  }
+
+  let key: string | null = null;
+
+  async function answerTo({ key: asked, typed, options }: Question): Promise<Answer | null> {
+    if (asked.startsWith('confirm ')) {
+      const lines = news();
+      await voice.say(lines);
+      if (lines.length > 0) await voice.confirm(name, purposes.reboot);
+    }
+    if (typed !== null) return { kind: 'typed' };
+    const ending = /^(failed|paused) /.test(asked) ? 'abort' : asked === 'trouble' ? 'quit' : null;
+    const index = options.findIndex(({ label }) => ending !== null && label.startsWith(ending));
+    return index < 0 ? null : { kind: 'option', index };
+  }
+
+  return {
+    say: (lines) => voice.say(lines.filter((line) => !isQuestion(line))),
+    saidAt: voice.saidAt,
+    setStanding: voice.setStanding,
+    openKey: () => key,
+    close() {
+      key = null;
+    },
+    open(question, onAnswer) {
+      key = question.key;
+      void answerTo(question).then((answer) => {
+        if (answer !== null && key === question.key) onAnswer(answer);
+      });
+    },
+  };
+}
+
+/**
+ * What was found since the node was confirmed: other risks, or another way to it.
+ *
+ * @param before - null if it was not confirmed here: then the command is always news
+ */
+function newsSince(before: Preview | null, { run, shown }: UpgradeSource): readonly string[] {
+  const view = run.getState();
+  const asked = view.kind === 'ours' ? view.run.state.asked : null;
+  if (!asked) return [];
+  const command = shown(asked.command);
+  const known = before?.findings.map(({ reason }) => reason) ?? [];
+  return [
+    ...asked.warnings.filter((warning) => !known.includes(warning)).map((warning) => `warning: ${warning}`),
+    ...(command === before?.command ? [] : [`command: ${command}`]),
+  ];
+}
+
+/** What continues if the program ends now, and how to look at it. A reboot that has not begun is given up. */
+function leave(run: RunSource, name: string): readonly string[] {
+  const view = run.getState();
+  const state = view.kind === 'ours' ? view.run.state : null;
+  if (state?.phase === 'ended') return [`left: the reboot of ${name} has ended`];
+  if (view.kind !== 'theirs' && state?.phase !== 'working') {
+    run.choose('abort');
+    return ['left: nothing was changed'];
+  }
+  return [
+    ...run.leftRunning().map((sentence) => `left: ${sentence}`),
+    `to watch it again, run: talos-tui reboot ${name}`,
+  ];
+}
+
+/** Reboots a node as the live view does, with the journal and the supervisor of a run. @returns the exit code */
+export async function changeByRun(job: Job, { mode, drain }: Reboot): Promise<number> {
+  const { engine, found, target, voice, onLeave, agree } = job;
+  const { upgrade, power } = openUpgrade(engine, found, null);
+  const { run, shown, start } = upgrade;
+  onLeave(() => leave(run, target.name));
+  start();
+  const earlier = await earlierRun(job, run);
+  const task = { kind: 'reboot', mode, drain } as const;
+  const request: PowerRequest = { task, addresses: [target.address], overrides: [] };
+  let preview: Preview | null = null;
+  if (earlier === 'same') {
+    await voice.say([`the reboot of ${target.name} is already in progress`]);
+    run.open();
+  } else {
+    preview = earlier ?? previewOfPlan(await whenPlanned(engine, power, request, isAsked), shown);
+    const exitCode = await agree(preview);
+    if (exitCode !== null) return exitCode;
+    const refusal = power.begin(request);
+    if (refusal !== null) {
+      await voice.say([`nothing was changed: ${refusal}`]);
+      return exitCodes.notHealthy;
+    }
+  }
+  const answers = answersOf(job, run, () => newsSince(preview, upgrade));
+  return finishRun(upgrade, answers, Date.now);
+}

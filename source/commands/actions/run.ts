@@ -1,0 +1,191 @@
+import { type NodeRecord, nodeName } from '../../domain/node.ts';
+import { type GuardedCommand, whyNotAllowed } from '../../domain/roles.ts';
+import { type Engine, startEngine, whenWhole } from '../../program/engine.ts';
+import type { Found } from '../../program/find.ts';
+import type { ProgramOptions } from '../../program/program-options.ts';
+import type { ClusterState } from '../../state/cluster.ts';
+import { selectNodes } from '../../state/selectors.ts';
+import type { Shutdown } from '../../terminal/shutdown.ts';
+import { exitCodes } from '../../text/errors.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import { type Dialogue, plainText } from '../shared/dialogue.ts';
+import { openDialogue } from '../shared/open-dialogue.ts';
+import { openPrint, warn, withCluster } from '../shared/print.ts';
+import { option } from '../shared/question.ts';
+import { namedNodes, readDeadlineMs, whileAnswered } from '../shared/read-cluster.ts';
+import { usage } from '../usage.ts';
+import { changeByAction } from './action.ts';
+import { type Change, type ChangeRequest, purposes } from './command.ts';
+import { type Preview, previewJson, previewLines, type Target } from './preview.ts';
+import { changeByRun } from './reboot.ts';
+
+/** Prints lines, and gets the confirmation. */
+export interface Voice extends Pick<Dialogue, 'say' | 'saidAt' | 'setStanding'> {
+  /**
+   * Resolves once the name was typed, or at once if it was given with `--yes`.
+   *
+   * @param purpose - e.g. "reboot it"
+   */
+  confirm(name: string, purpose: string): Promise<void>;
+  /**
+   * Asks for a text; null if the user does without.
+   *
+   * @param wanted - e.g. "the address of the new machine"
+   * @param without - e.g. "add it later"
+   */
+  request(wanted: string, without: string): Promise<string | null>;
+}
+
+/** Lines for a script: nobody is asked. */
+export function openQuietVoice(shutdown: Shutdown): Voice {
+  const print = openPrint(shutdown);
+  let saidAt = Date.now();
+  return {
+    async say(lines) {
+      if (lines.length === 0) return;
+      saidAt = Date.now();
+      await print(plainText(lines));
+    },
+    saidAt: () => saidAt,
+    setStanding: () => {},
+    confirm: async () => {},
+    request: async () => null,
+  };
+}
+
+/** Lines and a question on a terminal. */
+export function openVoice(shutdown: Shutdown): Voice {
+  const dialogue = openDialogue(shutdown);
+  // After the last words, which are registered later.
+  shutdown.onCleanUp('processes', dialogue.stop);
+  let questions = 0;
+  return {
+    say: dialogue.say,
+    saidAt: dialogue.saidAt,
+    setStanding: dialogue.setStanding,
+    async confirm(name, purpose) {
+      questions += 1;
+      await dialogue.ask({
+        key: `confirm ${questions}`,
+        text: [],
+        typed: { word: name, prompt: `Type ${name} to ${purpose}, or press Ctrl+C` },
+        options: [],
+        other: null,
+      });
+    },
+    async request(wanted, without) {
+      questions += 1;
+      const options = [option(without)];
+      const answer = await dialogue.ask({
+        key: `request ${questions}`,
+        text: [],
+        typed: null,
+        options,
+        other: wanted,
+      });
+      return answer.kind === 'other' ? answer.text : null;
+    },
+  };
+}
+
+/** What a change works with. */
+export interface Job {
+  readonly target: Target;
+  readonly engine: Engine;
+  readonly found: Found;
+  readonly voice: Voice;
+  /** Sets what is said if the program is ended from now on: what continues, and how to look at it. */
+  readonly onLeave: (words: () => readonly string[]) => void;
+  /** Shows what would be done. @returns the exit code if that is all; null if it is to be done, and was confirmed */
+  readonly agree: (preview: Preview) => Promise<number | null>;
+}
+
+const guarded: Readonly<Record<Change['kind'], GuardedCommand>> = {
+  reboot: 'reboot',
+  restart: 'service',
+  cordon: 'cordon',
+  drain: 'drain',
+  uncordon: 'uncordon',
+};
+
+/** The name that confirms a change: the address where another node has the same name. */
+function wordFor(node: NodeRecord, { nodes }: ClusterState): string {
+  const name = nodeName(node);
+  const isOnly = selectNodes(nodes).filter((one) => nodeName(one) === name).length === 1;
+  return isOnly ? name : node.address;
+}
+
+/** @throws AppError `configuration` for a node that is not there, and for a confirmation of another one */
+function targetOf({ node, yes }: ChangeRequest, state: ClusterState): Target {
+  const [record] = whileAnswered(state, () => namedNodes([node], state));
+  if (!record) throw usage(`no node ${JSON.stringify(sanitizeLine(node))}`);
+  const name = wordFor(record, state);
+  if (yes !== null && yes !== name) {
+    const typed = JSON.stringify(sanitizeLine(yes));
+    throw usage(`--yes ${typed} does not confirm ${name}`, `to confirm it: --yes ${name}`);
+  }
+  return { name, address: record.address };
+}
+
+const exitCodeOf = ({ verdict }: Preview): number => {
+  if (verdict === 'reading') return exitCodes.nothingRead;
+  return verdict === 'blocked' ? exitCodes.notHealthy : exitCodes.healthy;
+};
+
+async function changeFound(
+  program: ProgramOptions,
+  request: ChangeRequest,
+  found: Found,
+  shutdown: Shutdown,
+): Promise<number> {
+  const { change, yes, dryRun } = request;
+  const { readOnly, roles } = found.settings;
+  const refusal = whyNotAllowed({ readOnly, roles }, guarded[change.kind]);
+  if (refusal !== null && !dryRun) {
+    warn(`nothing was changed: ${refusal}`);
+    return exitCodes.notHealthy;
+  }
+  const engine = startEngine({ ...found, keepUp: true });
+  shutdown.onCleanUp('processes', engine.stop);
+  if (process.stderr.isTTY) warn('reading the cluster');
+  await whenWhole(engine, readDeadlineMs);
+  const target = targetOf(request, engine.store.getState());
+  const voice = yes === null && !dryRun ? openVoice(shutdown) : openQuietVoice(shutdown);
+
+  async function agree(preview: Preview): Promise<number | null> {
+    if (program.json) await openPrint(shutdown)(previewJson(change, target, preview));
+    else await voice.say(previewLines(change, target, preview));
+    if (dryRun || preview.verdict !== 'ready') return exitCodeOf(preview);
+    await voice.confirm(target.name, purposes[change.kind]);
+    return null;
+  }
+
+  let isOver = false;
+  let leftWords = (): readonly string[] => ['left: nothing was changed'];
+  shutdown.onCleanUp('screen', async () => {
+    if (isOver) return;
+    const words = leftWords();
+    // Ctrl+C leaves "^C" on its line.
+    await voice.say(['', ...(found.faults === null ? words : ['the practice cluster ends with talos-tui'])]);
+  });
+  const onLeave = (words: () => readonly string[]): void => {
+    leftWords = words;
+  };
+  const job: Job = { target, engine, found, voice, onLeave, agree };
+  const exitCode = await (change.kind === 'reboot' ? changeByRun(job, change) : changeByAction(job, change));
+  isOver = true;
+  return exitCode;
+}
+
+/**
+ * Changes one node, and waits until that is really done.
+ *
+ * @throws AppError `configuration` for wrong usage, and without a talosconfig
+ */
+export async function runChange(
+  program: ProgramOptions,
+  request: ChangeRequest,
+  shutdown: Shutdown,
+): Promise<void> {
+  await withCluster(program, shutdown, (found) => changeFound(program, request, found, shutdown));
+}

@@ -1,0 +1,168 @@
+import { lastValue } from '../../domain/loaded.ts';
+import type { BlockedEviction } from '../../domain/preflight/survey.ts';
+import { isComplete } from '../../domain/run/turn.ts';
+import type { RunView } from '../../state/run/run-view.ts';
+import { exitCodes } from '../../text/errors.ts';
+import type { RunSource, UpgradeSource } from '../../ui/screen.ts';
+import type { Dialogue } from '../shared/dialogue.ts';
+import type { Answer } from '../shared/question.ts';
+import { nextLines } from './next-lines.ts';
+import { type Intent, type RunQuestion, runQuestion, standOf, type Wanted } from './run-question.ts';
+import { createTrialTeller, signOfLife, standingLines } from './standing-lines.ts';
+
+/** How a run is told, and who answers its questions. */
+export type RunDialogue = Pick<Dialogue, 'say' | 'saidAt' | 'setStanding' | 'open' | 'openKey' | 'close'>;
+
+export interface RunFlowOptions {
+  readonly dialogue: RunDialogue;
+  readonly run: RunSource;
+  readonly shown: UpgradeSource['shown'];
+  readonly blockedEvictions: () => readonly BlockedEviction[];
+  readonly now: () => number;
+}
+
+/** Resolves once it is known whether a run exists. */
+export function whenLooked(run: RunSource): Promise<void> {
+  return new Promise((resolve) => {
+    const look = (): void => {
+      if (run.getState().kind === 'looking') return;
+      unsubscribe();
+      resolve();
+    };
+    const unsubscribe = run.subscribe(look);
+    look();
+  });
+}
+
+/** How a run ended, or that the user left while it continues. */
+export type RunEnd = 'complete' | 'incomplete' | 'quit';
+
+/** After this much silence, in ms, a sign of life is printed. */
+const silenceMs = 60_000;
+const lookMs = 5000;
+/** The report is a file that is written: with a full disk it never is. In ms. */
+const reportMs = 10_000;
+
+const lateWords = 'Nothing was started, because something has changed in the meantime.';
+
+/** The end that a view tells; null while there is none, or its report is still to come. */
+function endOf(view: RunView, isReportAwaited: boolean): RunEnd | null {
+  if (view.kind === 'broken' || view.kind === 'none') return 'incomplete';
+  if (view.kind === 'looking') return null;
+  const { run } = view;
+  if (!run) return view.kind === 'theirs' ? null : 'incomplete';
+  if (run.state.phase !== 'ended') return null;
+  const isReportComing =
+    run.report === null && run.trouble === null && isReportAwaited && view.kind === 'ours';
+  if (isReportComing) return null;
+  return isComplete(run.state) ? 'complete' : 'incomplete';
+}
+
+/** Shows a run and asks its questions, until it ends or the user leaves. */
+export function followRun({ dialogue, run, shown, blockedEvictions, now }: RunFlowOptions): Promise<RunEnd> {
+  return new Promise((resolve) => {
+    let said: RunView = { kind: 'none' };
+    let wanted: Wanted | null = null;
+    let isReportAwaited = true;
+    let reportTimer: NodeJS.Timeout | null = null;
+    const moment = () => ({ at: now(), blocked: blockedEvictions() });
+
+    const finish = (end: RunEnd): void => {
+      clearInterval(lifeTimer);
+      clearTimeout(reportTimer ?? undefined);
+      unsubscribe();
+      dialogue.close();
+      dialogue.setStanding(() => []);
+      resolve(end);
+    };
+
+    const want = (next: Wanted | null): void => {
+      wanted = next;
+      show();
+    };
+
+    const collectSupport = async (): Promise<void> => {
+      await dialogue.say(['collecting a support bundle; this may take minutes']);
+      await dialogue.say([await run.collectSupport()]);
+    };
+
+    const act = (intent: Intent): void => {
+      const view = run.getState();
+      switch (intent.kind) {
+        case 'confirm':
+          if (!run.confirm(intent.ticket, intent.word)) void dialogue.say([lateWords]);
+          break;
+        case 'want':
+          if (view.kind === 'ours') want({ choice: intent.choice, stand: standOf(view.run.state) });
+          break;
+        case 'choose':
+          wanted = null;
+          run.choose(intent.choice);
+          show();
+          break;
+        case 'back':
+          want(null);
+          break;
+        case 'support':
+          void collectSupport();
+          break;
+        case 'pause':
+          run.pause();
+          break;
+        case 'resume':
+          run.resume();
+          break;
+        case 'quit':
+          finish('quit');
+          break;
+      }
+    };
+
+    const answer = (asked: RunQuestion, given: Answer): void => {
+      const intent = given.kind === 'option' ? asked.options[given.index] : asked.typed;
+      if (intent) act(intent);
+    };
+
+    const show = (): void => {
+      const view = run.getState();
+      const lines = nextLines(said, view, now());
+      said = view;
+      void dialogue.say(lines);
+      const end = endOf(view, isReportAwaited);
+      if (end !== null) {
+        finish(end);
+        return;
+      }
+      const next = runQuestion(view, wanted, shown);
+      if (next === null) dialogue.close();
+      else if (next.question.key !== dialogue.openKey())
+        dialogue.open(next.question, (given) => answer(next, given));
+      if (view.kind === 'ours' && view.run.state.phase === 'ended') {
+        reportTimer ??= setTimeout(() => {
+          isReportAwaited = false;
+          show();
+        }, reportMs);
+      }
+    };
+
+    const unsubscribe = run.subscribe(show);
+    const tellTrial = createTrialTeller((line) => void dialogue.say([line]));
+    const lifeTimer = setInterval(() => {
+      tellTrial(run.getState(), now());
+      if (now() - dialogue.saidAt() >= silenceMs) void dialogue.say(signOfLife(run.getState(), moment()));
+    }, lookMs);
+    dialogue.setStanding(() => standingLines(run.getState(), moment()));
+    show();
+  });
+}
+
+/** Follows a run to its end. @returns the exit code: 0 for one that is complete */
+export async function finishRun(
+  { run, survey, shown }: UpgradeSource,
+  dialogue: RunDialogue,
+  now: () => number,
+): Promise<number> {
+  const blockedEvictions = () => lastValue(survey.getState().cluster.kubernetes)?.blocked ?? [];
+  const end = await followRun({ dialogue, run, shown, blockedEvictions, now });
+  return end === 'complete' ? exitCodes.healthy : exitCodes.notHealthy;
+}

@@ -1,0 +1,113 @@
+import { durationText, lastSeenWords, usualTime } from '../../domain/duration.ts';
+import type { BlockedEviction } from '../../domain/preflight/survey.ts';
+import { drainWords, lateEvictions } from '../../domain/run/choice-words.ts';
+import { actions, staysAway } from '../../domain/run/kinds.ts';
+import { nodeSteps } from '../../domain/run/node-steps.ts';
+import { trialWords } from '../../domain/run/trial.ts';
+import { taskAt, turnOf } from '../../domain/run/turn.ts';
+import { nodeWords, phaseWords } from '../../domain/run/words.ts';
+import type { RunProgress, RunView } from '../../state/run/run-view.ts';
+import { runOf } from '../../ui/run/page-view.ts';
+import { aboutNode } from './next-lines.ts';
+
+/** Between two lines about the time that is left, in ms. */
+const stepMs = 30_000;
+
+/** The time that is left of a trial; null if nothing is on trial. */
+function trialLine(view: RunView, now: number): string | null {
+  const run = runOf(view);
+  if (run?.trialEndsAt == null) return null;
+  return trialWords(run.state, run.trialEndsAt - now);
+}
+
+/** Says now and then how long a trial lasts: it reverts by itself. To be called often. */
+export function createTrialTeller(say: (line: string) => void): (view: RunView, now: number) => void {
+  let said = '';
+  return (view, now) => {
+    const run = runOf(view);
+    const ends = run?.trialEndsAt ?? now;
+    const step = `${Math.ceil((ends - now) / stepMs)} ${run?.state.step?.isRevertChosen}`;
+    const line = trialLine(view, now);
+    if (step !== said && line !== null) say(line);
+    said = step;
+  };
+}
+
+/** When the lines are printed, and what is known then. */
+interface Moment {
+  /** In ms since the epoch. */
+  readonly at: number;
+  /** What the Kubernetes API says of the budgets. */
+  readonly blocked: readonly BlockedEviction[];
+}
+
+function drainLines({ step }: RunProgress, { at, blocked }: Moment, isWhole: boolean): readonly string[] {
+  if (!step || step.endedAt !== null) return [];
+  const { pods, options } = drainWords(lateEvictions(step.told.evictions, at), blocked, at);
+  return [...pods.map((pod) => `drain: ${pod}`), ...(isWhole ? options : [])];
+}
+
+/** The row that runs, e.g. "intel: reboot since 1 min 12 s", and when the node was seen last where it is away. */
+function rowLines(run: RunProgress, at: number): readonly string[] {
+  const name = turnOf(run.state)?.node.name;
+  const row = nodeSteps(run).find(({ state }) => state === 'running');
+  if (name === undefined || !row || run.state.phase !== 'working') return [];
+  const since = row.startedAt === null ? '' : ` since ${durationText(at - row.startedAt)}`;
+  const said = row.words === null || row.words === '' ? '' : `: ${row.words}`;
+  const isAway = row.name === 'down' || row.name === 'boot' || row.name === 'reboot';
+  return [
+    `${name}: ${row.name}${since}${said}`,
+    ...(isAway
+      ? [
+          `${name}: ${lastSeenWords(run.sightings?.answeredAt ?? null, at, !staysAway(taskAt(run.state.plan, run.state.at)))}`,
+        ]
+      : []),
+  ];
+}
+
+function activityLines({ activity }: RunProgress, at: number): readonly string[] {
+  return activity ? [`${activity.words}, since ${durationText(at - activity.since)}`] : [];
+}
+
+/** A sign of life while something is in progress, else empty. */
+export function signOfLife(view: RunView, moment: Moment): readonly string[] {
+  const run = runOf(view);
+  if (view.kind === 'looking') return ['still looking for an unfinished upgrade'];
+  if (!run || ['paused', 'failed', 'confirming', 'ended'].includes(run.state.phase)) return [];
+  const lines = [
+    ...rowLines(run, moment.at),
+    ...activityLines(run, moment.at),
+    ...drainLines(run, moment, false),
+  ];
+  return lines.length > 0 ? lines : [phaseWords(run.state)];
+}
+
+/** How long the nodes that are done took. */
+const durationsOf = ({ state, turns }: RunProgress): readonly number[] =>
+  turns.flatMap(({ startedAt, endedAt }, index) =>
+    state.nodes[index]?.state === 'done' && startedAt !== null && endedAt !== null
+      ? [endedAt - startedAt]
+      : [],
+  );
+
+/** What Enter on an empty line says. */
+export function standingLines(view: RunView, moment: Moment): readonly string[] {
+  if (view.kind === 'looking') return ['looking for an unfinished upgrade'];
+  const run = runOf(view);
+  if (!run) return 'words' in view ? [view.words] : [];
+  const { state, step, trouble } = run;
+  const isWorking = state.phase === 'working';
+  const trial = trialLine(view, moment.at);
+  const said = isWorking && step?.endedAt === null ? step.output.at(-1) : undefined;
+  return [
+    ...(view.kind === 'theirs' ? [view.words] : []),
+    ...(trial === null ? [] : [trial]),
+    ...state.plan.nodes.map(({ name }, index) => aboutNode(name, nodeWords(state, index))),
+    ...(isWorking ? [`per node: ${usualTime(durationsOf(run), actions[state.action].takesDown)}`] : []),
+    ...rowLines(run, moment.at),
+    ...activityLines(run, moment.at),
+    ...drainLines(run, moment, true),
+    ...(said === undefined ? [] : [`last output of talosctl: ${said}`]),
+    ...(trouble === null ? [] : [`the run cannot continue: ${trouble}`]),
+  ];
+}

@@ -1,0 +1,193 @@
+import { keptOf } from '../../domain/drift/node-drift.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { identityOf } from '../../domain/machine.ts';
+import { nodeName, roleOfNode } from '../../domain/node.ts';
+import { kubernetesVersionOf, talosVersionOf } from '../../domain/node-facts.ts';
+import type { PlannedCommand } from '../../domain/preflight/plan.ts';
+import { commandOn, programFor } from '../../domain/preflight/planned-commands.ts';
+import { controlPlaneVersion, withRemedy } from '../../domain/upgrade-k8s/images.ts';
+import {
+  type ControlPlane,
+  type ManifestsInput,
+  manifestChanges,
+  manifestLines,
+  manifestsCommand,
+  oldManifests,
+} from '../../domain/upgrade-k8s/manifests.ts';
+import type { Engine } from '../../program/engine.ts';
+import type { Found } from '../../program/find.ts';
+import { pendingOn, readKept } from '../../state/apply/node-has.ts';
+import { readChanges } from '../../state/audit.ts';
+import { aimCommand } from '../../state/find-machine.ts';
+import { planInput } from '../../state/preflight/plan-input.ts';
+import { selectNodes, selectTalosVersions } from '../../state/selectors.ts';
+import { readDeployed } from '../../state/upgrade-k8s/deployed-images.ts';
+import type { Talk } from '../run/talk.ts';
+import { updateFolder } from '../run/update-folder.ts';
+import { option } from '../shared/question.ts';
+
+interface Standing {
+  readonly input: ManifestsInput;
+  /** As {@link manifestsCommand} has it, or why it may not run. */
+  readonly command: ReturnType<typeof manifestsCommand>;
+  /** Where the command goes; null if no endpoint leads there. */
+  readonly target: PlannedCommand | null;
+}
+
+/** What the control planes have, and those that could not be read. */
+async function readControlPlanes(engine: Engine) {
+  const { store, feed, client } = engine;
+  const { signal } = new AbortController();
+  const records = selectNodes(store.getState().nodes).filter((one) => roleOfNode(one) === 'controlplane');
+  const addresses = records.map(({ address }) => address);
+  const [kept, { proxies, older }] = await Promise.all([
+    readKept({ client, channel: feed }, addresses, signal),
+    readDeployed(store, { client, askAll: feed.askAll, signal, now: Date.now }),
+  ]);
+  const read = records.flatMap((record): readonly (ControlPlane & { readonly version: string | null })[] => {
+    const there = kept.get(record.address);
+    const documents = there && !('kind' in there) && keptOf(there);
+    if (!documents) return [];
+    const version = controlPlaneVersion(documents, kubernetesVersionOf(record));
+    const proxy = proxies.get(record.address) ?? null;
+    return [{ name: nodeName(record), documents, pending: pendingOn(there), proxy, version }];
+  });
+  const names = read.map(({ name }) => name);
+  const unread = records.map(nodeName).filter((name) => !names.includes(name));
+  return { read, unread, older, teller: records[0] };
+}
+
+/** Whether the last update of the manifests from here failed, or was interrupted. */
+function hasFailed({ stateFolder, settings }: Found): boolean {
+  const last = readChanges(stateFolder, settings.context ?? '').findLast(
+    ({ what }) => what.startsWith('upgrade-k8s') && !what.includes('--dry-run'),
+  );
+  return last !== undefined && last.hasSucceeded !== true;
+}
+
+/** By what the control planes have now; null while their parts have different versions: an upgrade is not finished. */
+async function readStanding({ engine, opened }: Talk, found: Found): Promise<Standing | null> {
+  const { store, surveyStore, feed, client } = engine;
+  const { upgrade } = opened;
+  const { read, unread, older, teller } = await readControlPlanes(engine);
+  const [version, ...others] = new Set(read.map((one) => one.version));
+  if (!version || others.length > 0) return null;
+  const input = planInput(
+    store.getState(),
+    surveyStore.getState(),
+    upgrade.defaults,
+    upgrade.releases,
+    Date.now(),
+  );
+  const program = programFor(teller ? talosVersionOf(teller) : null, input.survey.cluster.programs);
+  const planned = teller ? commandOn(input, teller, []) : null;
+  const shownAt =
+    (target: PlannedCommand | null): ManifestsInput['shown'] =>
+    (command) =>
+      target && upgrade.shown({ ...target, command });
+  const manifests: ManifestsInput = {
+    controlPlanes: read,
+    unread,
+    version,
+    talosctl: lastValue(program.version),
+    talos: selectTalosVersions(store.getState().nodes).at(-1) ?? null,
+    releases: upgrade.releases,
+    hasFailed: hasFailed(found),
+    older,
+    shown: shownAt(planned),
+  };
+  const command = manifestsCommand(manifests);
+  const isReady = command !== null && !('instead' in command);
+  if (!isReady || !planned || !teller) return { input: manifests, command, target: planned };
+  const meant = { name: nodeName(teller), identity: identityOf(teller) };
+  const aim = await aimCommand(
+    { cluster: store, feed, client },
+    planned,
+    meant,
+    new AbortController().signal,
+  );
+  return 'problem' in aim
+    ? { input: manifests, command: { instead: [oldManifests(manifests), aim.problem] }, target: planned }
+    : { input: { ...manifests, shown: shownAt(aim.command) }, command, target: aim.command };
+}
+
+const minute = 60_000;
+
+/** Shows what talosctl changes, and has it do so after a typed confirmation. What is staged meanwhile is noticed before each call. */
+async function update(talk: Talk, found: Found): Promise<void> {
+  const { engine, dialogue } = talk;
+  const { clusterName, context } = engine.store.getState();
+  const word = lastValue(clusterName) ?? context;
+  const run = async (flags: readonly string[], timeoutMs: number): Promise<string | null> => {
+    const standing = await readStanding(talk, found);
+    const command = standing?.command ?? null;
+    if (!standing?.target || !command || 'instead' in command) {
+      await dialogue.say(command && 'instead' in command ? command.instead : ['Nothing is left to do.']);
+      return null;
+    }
+    const { node, endpoint } = standing.target;
+    const via = { endpoint, timeoutMs };
+    const { end, printed } = await engine.client.actTold(node, [...command, ...flags], via);
+    if (end.kind === 'taken') return printed;
+    const again = standing.input.shown([...command, ...flags]) ?? 'talosctl upgrade-k8s';
+    const when = 'While nothing is staged or on trial, it is safe to run it again:';
+    await dialogue.say([`talosctl failed: ${withRemedy(end.failure.message)}`, when, again]);
+    return null;
+  };
+
+  await dialogue.say(['asking talosctl what it would change, which can take some minutes']);
+  const preview = await run(['--dry-run'], 10 * minute);
+  if (preview === null) return;
+  const changes = manifestChanges(preview);
+  const answer = await dialogue.ask({
+    key: 'update manifests',
+    text: [
+      // Talos makes its manifest from the configuration, which a dry run leaves as it is.
+      'kube-proxy gets the new version if it is used; a dry run does not show that.',
+      ...(changes.length === 0
+        ? ['No other manifest changes.']
+        : ['talosctl would also do this in Kubernetes:', ...changes]),
+    ],
+    typed: { word, prompt: `Type ${word} to update them` },
+    options: [option('leave them')],
+    other: null,
+  });
+  if (answer.kind !== 'typed') return;
+  await dialogue.say(['updating them, which can take some minutes']);
+  if ((await run([], 30 * minute)) === null) return;
+  await dialogue.say(['The manifests are updated.']);
+  // The nodes have a new image of kube-proxy now.
+  await updateFolder(talk, found);
+}
+
+/**
+ * What is left to do for the manifests, once all nodes have the new version: it is offered where it is safe.
+ *
+ * @param after - of an upgrade of Talos only what that has brought is news
+ */
+export async function finishManifests(
+  talk: Talk,
+  found: Found,
+  after: 'Kubernetes' | 'Talos' = 'Kubernetes',
+): Promise<void> {
+  const { dialogue } = talk;
+  talk.conclude();
+  const standing = await readStanding(talk, found);
+  if (standing === null || (after === 'Talos' && standing.input.older.length === 0)) return;
+  const { input, command, target } = standing;
+  if (command && 'instead' in command) return dialogue.say(command.instead);
+  if (command === null || target?.program !== found.settings.talosctlPath)
+    return dialogue.say(manifestLines(input));
+  const answer = await dialogue.ask({
+    key: 'manifests',
+    text: [
+      oldManifests(input),
+      'Nothing is staged or on trial, so talosctl can update them now:',
+      input.shown(command) ?? '',
+    ],
+    typed: null,
+    options: [option('show what it would change and delete'), option('leave them')],
+    other: null,
+  });
+  if (answer.kind === 'option' && answer.index === 0) await update(talk, found);
+}

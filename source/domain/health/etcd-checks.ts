@@ -1,0 +1,87 @@
+import { clusterEtcdCheck, etcdTroubles, etcdUnknown } from '../doctor/etcd.ts';
+import type { Finding } from '../doctor/finding.ts';
+import { remedyOf } from '../doctor/finding.ts';
+import type { EtcdSummary } from '../etcd.ts';
+import type { NodeRecord } from '../node.ts';
+import { isSilent } from '../node.ts';
+import { counted } from '../words.ts';
+import { concludeCheck, type HealthCheck, type HealthFinding, healthFinding, type LookAt } from './types.ts';
+
+const etcdPage: LookAt = { kind: 'etcd' };
+
+const titles = {
+  'etcd-members': 'etcd members are healthy',
+  'etcd-quorum': 'etcd quorum',
+  'etcd-leader': 'etcd leader',
+  'etcd-alarms': 'etcd alarms',
+} as const;
+
+type EtcdCheckId = keyof typeof titles;
+
+/** If the member's node responds, its log shows the reason. */
+function lookAtMember(address: string | null, nodes: readonly NodeRecord[]): LookAt {
+  const node = nodes.find((one) => one.address === address);
+  if (address === null || !node) return etcdPage;
+  return isSilent(node) ? { kind: 'node', address } : { kind: 'log', address, service: 'etcd' };
+}
+
+/** What the doctor finds about the members. */
+function troublesOf(
+  etcd: EtcdSummary,
+  nodes: readonly NodeRecord[],
+  names: readonly Finding['name'][],
+): readonly HealthFinding[] {
+  return etcdTroubles(etcd)
+    .filter(({ name }) => names.includes(name))
+    .map(({ name, says, member, ...trouble }) =>
+      healthFinding(
+        name === 'etcd-join' ? 'warning' : 'failed',
+        `${member.name}: ${says}`,
+        name === 'etcd-member' ? lookAtMember(member.address, nodes) : etcdPage,
+        remedyOf(trouble),
+      ),
+    );
+}
+
+function quorumFindings(etcd: EtcdSummary): readonly HealthFinding[] {
+  const { error, findings } = clusterEtcdCheck(etcd);
+  if (error) return [healthFinding('warning', error.message, etcdPage, error.hint)];
+  const lost = findings.map((one) => healthFinding('failed', one.text, etcdPage, remedyOf(one)));
+  if (lost.length > 0 || etcd.members?.filter(({ learner }) => !learner).length !== 2) return lost;
+  const reason = 'etcd has two members and stops if either is down';
+  return [healthFinding('warning', reason, etcdPage, 'add a third control plane')];
+}
+
+function quorumWords({ quorum, healthyVoters }: EtcdSummary): string {
+  return quorum ? `${healthyVoters} healthy, ${quorum.needed} needed: tolerates ${quorum.tolerates}` : '';
+}
+
+/** Why nothing is known of the members: an error is worse than members that nobody asked. */
+function unknownFindings(etcd: EtcdSummary): readonly HealthFinding[] {
+  const why = etcdUnknown(etcd);
+  if (why === null) return [];
+  const state = why.kind === 'permission' ? 'not allowed' : etcd.error ? 'failed' : 'warning';
+  return [healthFinding(state, why.message, etcdPage, why.hint)];
+}
+
+/** What is known about etcd through Talos. */
+export function etcdChecks(etcd: EtcdSummary, nodes: readonly NodeRecord[]): readonly HealthCheck[] {
+  const { members, leaderId } = etcd;
+  const isReading = members === null && clusterEtcdCheck(etcd).state === 'reading';
+  const check = (id: EtcdCheckId, passed: string, findings: readonly HealthFinding[]): HealthCheck =>
+    concludeCheck({
+      id,
+      title: titles[id],
+      passed,
+      findings: isReading ? [] : members === null ? unknownFindings(etcd) : findings,
+      reading: isReading ? 'reading etcd' : null,
+    });
+  const ill = troublesOf(etcd, nodes, ['etcd-member', 'etcd-join']);
+  const leaderless = leaderId === null ? [healthFinding('failed', 'etcd has no leader', etcdPage)] : [];
+  return [
+    check('etcd-members', counted(members?.length ?? 0, 'member'), ill),
+    check('etcd-quorum', quorumWords(etcd), quorumFindings(etcd)),
+    check('etcd-leader', members?.find(({ id }) => id === leaderId)?.name ?? leaderId ?? '', leaderless),
+    check('etcd-alarms', 'none', troublesOf(etcd, nodes, ['etcd-alarm'])),
+  ];
+}

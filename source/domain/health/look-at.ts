@@ -1,0 +1,88 @@
+import { hostOf } from '../address.ts';
+import { placeOfService } from '../doctor/machine.ts';
+import { lastValue } from '../loaded.ts';
+import { hostnameOf, type NodeRecord, nodeName } from '../node.ts';
+import type { HealthStep, LookAt } from './types.ts';
+
+/** The node that talosctl means: by internal address, host name or Kubernetes name. */
+function nodeCalled(word: string, nodes: readonly NodeRecord[]): NodeRecord | undefined {
+  const host = hostOf(word);
+  return nodes.find((node) => {
+    const names = [node.address, hostnameOf(node) ?? '', ...node.announced.addresses];
+    const kubernetes = lastValue(node.facts.kubernetes)?.name;
+    return names.some((name) => hostOf(name) === host) || (kubernetes !== undefined && kubernetes === word);
+  });
+}
+
+/** Where talosctl names nodes: at the start, as `node "ADDRESS"`, or in a printed Go list. */
+const places: readonly RegExp[] = [
+  /^(?:active diagnostics: )?([^\s"]+): /,
+  /\bnode ["']([^"']+)["']/,
+  /\[([^\]]+)\]/g,
+];
+
+function nodeIn(part: string, nodes: readonly NodeRecord[]): NodeRecord | undefined {
+  const words = places.flatMap((place) => {
+    const found = place.global ? [...part.matchAll(place)] : [place.exec(part)];
+    return found.flatMap((match) => match?.[1]?.split(/[\s"]+/) ?? []);
+  });
+  return words.flatMap((word) => nodeCalled(word, nodes) ?? nodeOfStaticPod(word, nodes) ?? [])[0];
+}
+
+/** "kube-apiserver-lab-1" runs on lab-1. */
+function nodeOfStaticPod(pod: string, nodes: readonly NodeRecord[]): NodeRecord | undefined {
+  const component = /^kube-(?:apiserver|controller-manager|scheduler)-/.exec(pod)?.[0];
+  return component === undefined ? undefined : nodeCalled(pod.slice(component.length), nodes);
+}
+
+/** The service and state in a talosctl message (pkg/cluster/check/service.go of Talos). */
+function serviceIn(part: string): { readonly service: string; readonly state: string } | null {
+  const wrong = /service "([^"]+)" not in/.exec(part);
+  if (wrong) {
+    // talosctl truncates long messages, so the state may be missing.
+    const state = /current state \[([^\]]+)\]/.exec(part)?.[1] ?? 'Waiting';
+    return { service: wrong[1] ?? '', state };
+  }
+  const sick = /service is not healthy: (\S+)/.exec(part);
+  if (sick) return { service: sick[1] ?? '', state: 'Running' };
+  const silent = /no events recorded yet for service "([^"]+)"/.exec(part);
+  return silent ? { service: silent[1] ?? '', state: 'Waiting' } : null;
+}
+
+/** Steps that wait for the kubelet of a node. */
+const ofKubelet = /kubelet|report ready|static pods|control plane components/;
+
+/** What to check for a sentence about a step; null if it points to neither a node nor etcd. */
+export function lookAtWords(step: string, part: string, nodes: readonly NodeRecord[]): LookAt | null {
+  const node = nodeIn(part, nodes);
+  const service = serviceIn(part);
+  // Talos has no log of a pod by its name; the kubelet's log has why it does not run.
+  if (node && service?.service.startsWith('kube-')) {
+    return { kind: 'log', address: node.address, service: 'kubelet' };
+  }
+  if (node && service) {
+    const { service: id, state } = service;
+    const kind = 'log' in placeOfService({ id, state, message: part }) ? 'log' : 'service';
+    return { kind, address: node.address, service: id };
+  }
+  const isPod = /^(kube-proxy|coredns) /.test(step);
+  // A connection error means the node is away. It says nothing about the kubelet.
+  const isAway = /rpc error|connection|no route to host|i\/o timeout|deadline exceeded/i.test(part);
+  if (node && ofKubelet.test(step) && !isPod && !isAway) {
+    return { kind: 'log', address: node.address, service: 'kubelet' };
+  }
+  if (node) return { kind: 'node', address: node.address };
+  return step.startsWith('etcd ') ? { kind: 'etcd' } : null;
+}
+
+/** talosctl's messages about a step, one sentence each. */
+export function sentencesOf({ message }: HealthStep): readonly string[] {
+  return (message ?? '').split('; ').filter((part) => part !== '');
+}
+
+/** Replaces a leading node address with the node's name. */
+export function withName(part: string, nodes: readonly NodeRecord[]): string {
+  const [before, address] = places[0]?.exec(part) ?? [];
+  const node = address === undefined ? undefined : nodeCalled(address, nodes);
+  return node && before ? `${nodeName(node)}: ${part.slice(before.length)}` : part;
+}

@@ -1,0 +1,127 @@
+import type { Check, Finding } from '../doctor/finding.ts';
+import {
+  clockFindings,
+  contactCheck,
+  servicesCheck as servicesOf,
+  stageCheck as stageOf,
+} from '../doctor/machine.ts';
+import { liveView } from '../doctor/patient.ts';
+import type { Failure } from '../failure.ts';
+import { isDown, serviceReason } from '../health.ts';
+import { lastValue } from '../loaded.ts';
+import { isSilent, type NodeRecord, nodeName } from '../node.ts';
+import { counted } from '../words.ts';
+import { concludeCheck, type HealthCheck, type HealthFinding, healthFinding, type LookAt } from './types.ts';
+
+/** Of one node, as the doctor looks at it. */
+type Look = (node: NodeRecord) => readonly Check[];
+
+/** "reading m1mac", "reading 3 nodes"; null if there are none. */
+function readingWords(nodes: readonly NodeRecord[]): string | null {
+  const [first] = nodes;
+  if (!first) return null;
+  return `reading ${nodes.length === 1 ? nodeName(first) : counted(nodes.length, 'node')}`;
+}
+
+function lookAtOf({ opens, key }: Finding, address: string): LookAt {
+  if ('log' in opens) return { kind: 'log', address, service: opens.log };
+  const [, service] = /^service:(.*)/.exec(key) ?? [];
+  return service === undefined ? { kind: 'node', address } : { kind: 'service', address, service };
+}
+
+/** What was found, and what could not be read: that has not passed. */
+function findingsOf(node: NodeRecord, { findings, error }: Check): readonly HealthFinding[] {
+  const [name, { address }] = [nodeName(node), node];
+  const found = findings.map((one) =>
+    healthFinding('failed', `${name}: ${one.text}`, lookAtOf(one, address), one.next || null),
+  );
+  if (error === null) return found;
+  if (error.kind === 'permission') {
+    return [...found, healthFinding('not allowed', `${name}: the role of the talosconfig cannot read it`)];
+  }
+  return [
+    ...found,
+    healthFinding('failed', `${name}: cannot be read: ${error.message}`, { kind: 'node', address }),
+  ];
+}
+
+/** One of the doctor's checks on all nodes. */
+function checkNodes(
+  nodes: readonly NodeRecord[],
+  { look, ...titles }: Pick<HealthCheck, 'id' | 'title'> & { readonly passed: string; readonly look: Look },
+): HealthCheck {
+  const looked = nodes.map((node) => ({ node, checks: look(node) }));
+  const findings = looked.flatMap(({ node, checks }) => {
+    if (!isSilent(node) || titles.id === 'answers') return checks.flatMap((check) => findingsOf(node, check));
+    const unknown = `${nodeName(node)}: unknown, because it is not responding`;
+    return [healthFinding('warning', unknown, { kind: 'node', address: node.address })];
+  });
+  const open = looked.filter(({ checks }) => checks.some(({ state }) => state === 'reading'));
+  const none = nodes.length === 0 ? [healthFinding('warning', 'no node is known')] : [];
+  const reading = readingWords(open.map(({ node }) => node));
+  return concludeCheck({ ...titles, findings: [...findings, ...none], reading });
+}
+
+/**
+ * Does every node respond?
+ * @param trouble - a failure that affects every read
+ */
+export function answersCheck(nodes: readonly NodeRecord[], trouble: Failure | null): HealthCheck {
+  const titles = { id: 'answers', title: 'nodes respond', passed: `${nodes.length} of ${nodes.length}` };
+  if (trouble) {
+    const findings = [healthFinding('failed', trouble.message, null, trouble.hint)];
+    return concludeCheck({ ...titles, findings, reading: null });
+  }
+  if (nodes.length > 0) return checkNodes(nodes, { ...titles, look: (node) => [contactCheck({ node })] });
+  const findings = [healthFinding('failed', 'no node is known; set one with --nodes')];
+  return concludeCheck({ ...titles, findings, reading: null });
+}
+
+/** It waits for services, which the doctor only tells once. */
+function notReady(node: NodeRecord): readonly Finding[] {
+  const status = lastValue(node.facts.machineStatus);
+  if (status === null || status.ready || isSilent(node)) return [];
+  const waits = status.unmetConditions.map(({ name, reason }) => `${name}: ${reason}`).join('; ');
+  return [
+    {
+      name: 'stage',
+      key: 'stage',
+      node: node.address,
+      gravity: 'warning',
+      text: `not ready (${waits})`,
+      next: '',
+      opens: { tab: 'services' },
+    },
+  ];
+}
+
+/** Has every machine booted, does it report ready, and is its clock right? */
+export const stageCheck = (nodes: readonly NodeRecord[], now: number): HealthCheck =>
+  checkNodes(nodes, {
+    id: 'stage',
+    title: 'machines are ready',
+    passed: `${nodes.length} of ${nodes.length}`,
+    look(node) {
+      const stage = stageOf(liveView(node, now));
+      const findings = [...stage.findings, ...clockFindings(node)];
+      return [{ ...stage, findings: findings.length === 0 ? notReady(node) : findings }];
+    },
+  });
+
+/** Is every expected service up? */
+export const servicesCheck = (nodes: readonly NodeRecord[]): HealthCheck =>
+  checkNodes(nodes, {
+    id: 'services',
+    title: 'services are up',
+    passed: `on ${counted(nodes.length, 'node')}`,
+    look(node) {
+      const check = servicesOf({ node });
+      const down = (lastValue(node.facts.services) ?? []).filter(isDown);
+      // With the whole reason, because there are no details.
+      const findings = check.findings.map((one, at) => ({
+        ...one,
+        text: down[at] ? serviceReason(down[at]) : one.text,
+      }));
+      return [{ ...check, findings }];
+    },
+  });

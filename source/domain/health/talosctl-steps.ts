@@ -1,0 +1,96 @@
+import { lastValue } from '../loaded.ts';
+import { type NodeRecord, nodeName } from '../node.ts';
+import { lookAtWords, sentencesOf, withName } from './look-at.ts';
+import type { HealthReport, HealthStep } from './types.ts';
+import {
+  gravest,
+  type HealthCheck,
+  type HealthFinding,
+  type HealthState,
+  healthFinding,
+  schedulableStep,
+} from './types.ts';
+
+/** How to inspect the pods that talosctl waits for. Talos does not know them. */
+function remedyFor(step: string): string | null {
+  const [, name] = /^(kube-proxy|coredns) to report ready$/.exec(step) ?? [];
+  if (name === undefined) return null;
+  const label = name === 'coredns' ? 'kube-dns' : name;
+  return `check its pods: kubectl -n kube-system get pods -o wide -l k8s-app=${label}`;
+}
+
+function findingsOf(
+  step: HealthStep,
+  state: HealthFinding['state'],
+  nodes: readonly NodeRecord[],
+): readonly HealthFinding[] {
+  const parts = sentencesOf(step);
+  const said = parts.length === 0 && state === 'failed' ? ['timed out'] : parts;
+  return said.map((part) =>
+    healthFinding(state, withName(part, nodes), lookAtWords(step.name, part, nodes), remedyFor(step.name)),
+  );
+}
+
+/** A cordon is not a fault, but talosctl would wait until it ends. Report the cordon instead. */
+function cordonedCheck(step: HealthStep, cordoned: readonly NodeRecord[]): HealthCheck {
+  const findings = cordoned.map((node) =>
+    healthFinding(
+      'warning',
+      `${nodeName(node)}: cordoned`,
+      { kind: 'node', address: node.address },
+      `kubectl uncordon ${lastValue(node.facts.kubernetes)?.name ?? nodeName(node)}, if the cordon is not wanted`,
+    ),
+  );
+  const names = cordoned.map(nodeName).join(', ');
+  const summary = `cordoned: ${names}; skipped, because this talosctl step never passes with a cordon`;
+  return { id: step.name, title: step.name, state: 'warning', summary, findings };
+}
+
+function summaryOf(state: HealthState, findings: readonly HealthFinding[]): string {
+  const [first] = findings;
+  if (!first) return state === 'reading' ? 'waiting' : '';
+  return findings.length === 1 ? first.reason : `${first.reason}, and ${findings.length - 1} more`;
+}
+
+function checkOf(step: HealthStep, isOver: boolean, nodes: readonly NodeRecord[]): HealthCheck {
+  const { name } = step;
+  if (step.state === 'passed') return { id: name, title: name, state: 'passed', summary: '', findings: [] };
+  const state = step.state === 'failed' || isOver ? 'failed' : 'reading';
+  // While talosctl is waiting, users can already inspect what it waits for.
+  const findings = findingsOf(step, state === 'failed' ? 'failed' : 'warning', nodes);
+  return { id: name, title: name, state, summary: summaryOf(state, findings), findings };
+}
+
+/** What ended the check, if no step failed. */
+function endingCheck(problem: string): HealthCheck {
+  const findings = [healthFinding('failed', problem)];
+  return {
+    id: 'ended',
+    title: 'talosctl health completes',
+    state: 'failed',
+    summary: problem,
+    findings,
+  };
+}
+
+/**
+ * The steps of `talosctl health`, judged. A step it waited for until the end has failed. Whether nodes are schedulable
+ * comes from the nodes themselves (docs/talos.md, "Health").
+ */
+export function talosctlSteps(
+  report: HealthReport,
+  nodes: readonly NodeRecord[],
+  cordoned = nodes.filter(({ facts }) => lastValue(facts.kubernetes)?.cordoned),
+): readonly HealthCheck[] {
+  const { steps, isOver, problem } = report;
+  const isLeftOut = ({ name, state }: HealthStep): boolean =>
+    name === schedulableStep && state !== 'passed' && cordoned.length > 0;
+  const checks = steps.map((step) =>
+    isLeftOut(step) ? cordonedCheck(step, cordoned) : checkOf(step, isOver, nodes),
+  );
+  // talosctl timed out waiting for the cordon.
+  const isExplained = steps.some(isLeftOut) && gravest(checks.map(({ state }) => state)) !== 'failed';
+  const isSilent = isOver && steps.length === 0 && problem === null;
+  const ending = problem ?? (isSilent ? 'it printed nothing' : null);
+  return ending === null || isExplained ? checks : [...checks, endingCheck(ending)];
+}

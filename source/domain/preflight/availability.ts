@@ -1,0 +1,98 @@
+import type { EtcdSummary, MemberCondition } from '../etcd.ts';
+import { lastValue } from '../loaded.ts';
+import { type NodeRecord, type Role, roleOfNode, triesUntilUnhealthy } from '../node.ts';
+import { stuckOf } from '../on-the-way.ts';
+import { quorumOf } from '../quorum.ts';
+import { counted } from '../words.ts';
+import { podPlaces } from './disruptions.ts';
+import type { PlanInput } from './plan.ts';
+import type { KubernetesReport } from './survey.ts';
+
+/** The node that goes down, as far as etcd is concerned. */
+export interface GoingDown {
+  /** null if unknown: then it counts as a control plane. */
+  readonly role: Role | null;
+  /** Its etcd member; null if there is none or it is unknown. */
+  readonly memberId: string | null;
+}
+
+/** E.g. "etcd 2/3, tolerates 0". */
+function etcdText(healthy: number, voters: number): string {
+  const { held, tolerates } = quorumOf(voters, healthy);
+  return `etcd ${healthy}/${voters}, ${held ? `tolerates ${tolerates}` : 'no quorum'}`;
+}
+
+const votersOf = (members: readonly MemberCondition[]) => members.filter(({ learner }) => !learner);
+const healthyOf = (members: readonly MemberCondition[]) => members.filter(({ healthy }) => healthy).length;
+
+/** etcd without the node; empty for a worker. */
+function etcdMeanwhile({ members, list }: EtcdSummary, { role, memberId }: GoingDown): readonly string[] {
+  if (role === 'worker') return [];
+  if (list !== 'read' || !members?.some(({ id }) => id === memberId))
+    return ['unknown how many etcd members stay up'];
+  const voters = votersOf(members);
+  return [etcdText(healthyOf(voters.filter(({ id }) => id !== memberId)), voters.length)];
+}
+
+const isUp = ({ contact }: NodeRecord) =>
+  contact.state !== 'unasked' && contact.failures < triesUntilUnhealthy;
+
+const isWorker = (node: NodeRecord) => roleOfNode(node) === 'worker';
+
+/** Nodes with the same role that stay up, e.g. "2 of 3 control planes". */
+function othersUp(role: Role | null, address: string, nodes: readonly NodeRecord[]): readonly string[] {
+  if (role === null) return [];
+  const all = nodes.filter((node) => roleOfNode(node) === role);
+  const up = all.filter((node) => node.address !== address && isUp(node)).length;
+  if (role === 'worker') return [up === 0 ? 'no other worker is up' : `${up} of ${all.length} workers`];
+  if (up === 0) return ['no control plane is up: the Kubernetes API is down'];
+  return [`${up} of ${all.length} control planes`];
+}
+
+/**
+ * What happens to its pods, e.g. "12 pods to evict, 2 nodes can take them"; empty if there are none or it is unknown.
+ * The only control plane is not drained, because the scheduler is down with it.
+ */
+function podsMeanwhile(
+  { role, address }: GoingDown & { readonly address: string },
+  nodes: readonly NodeRecord[],
+  report: KubernetesReport | null,
+): readonly string[] {
+  const node = nodes.find((one) => one.address === address);
+  const own = node && lastValue(node.facts.kubernetes)?.name;
+  const pods = own === undefined ? 0 : (report?.evictable[own] ?? 0);
+  if (pods === 0 || !report) return [];
+  const text = counted(pods, 'pod');
+  if (report.nodes.some(({ name, cordoned }) => name === own && cordoned)) {
+    return [`${text} on it, even though it is cordoned`];
+  }
+  const places = podPlaces(report, own ?? '');
+  const isOnlyControlPlane = role !== 'worker' && nodes.every((one) => one === node || isWorker(one));
+  if (places.stuck >= pods || isOnlyControlPlane) return [`${text} that cannot run elsewhere`];
+  const moving = `${text} to evict, ${counted(places.nodes, 'node')} can take ${pods === 1 ? 'it' : 'them'}`;
+  return [places.stuck === 0 ? moving : `${moving}, but ${places.stuck} cannot run elsewhere`];
+}
+
+/**
+ * What stays available while the node is down, one sentence each, e.g. "etcd 2/3, tolerates 0".
+ *
+ * @param kubernetes - null if the Kubernetes API has not responded
+ */
+export function meanwhile(
+  etcd: EtcdSummary,
+  node: GoingDown & { readonly address: string },
+  nodes: readonly NodeRecord[],
+  kubernetes: KubernetesReport | null,
+): readonly string[] {
+  return [
+    ...etcdMeanwhile(etcd, node),
+    ...othersUp(node.role, node.address, nodes),
+    ...podsMeanwhile(node, nodes, kubernetes),
+  ];
+}
+
+/** The same for the node with this address. */
+export function stuckAt({ nodes, now }: Pick<PlanInput, 'nodes' | 'now'>, address: string): string | null {
+  const node = nodes.find((one) => one.address === address);
+  return node ? stuckOf(node, now) : null;
+}

@@ -1,0 +1,93 @@
+import { errorOf, type Loaded, lastValue } from '../loaded.ts';
+import { isFrom, minorOf } from '../minors.ts';
+import { listed } from '../words.ts';
+import type { MachineConfiguration } from './survey.ts';
+
+/**
+ * Kinds of configuration documents, by the first Talos minor that knows them: what its source registers in
+ * pkg/machinery/config/types. The main document has no kind.
+ */
+const kindsSince: Readonly<Record<string, string>> = {
+  '1.6': `
+    EventSinkConfig KmsgLogConfig NetworkDefaultActionConfig NetworkRuleConfig SideroLinkConfig`,
+  '1.7': `
+    ExtensionServiceConfig WatchdogTimerConfig`,
+  '1.8': `
+    KubeSpanEndpointsConfig TrustedRootsConfig VolumeConfig`,
+  '1.10': `
+    EthernetConfig PCIDriverRebindConfig UserVolumeConfig`,
+  '1.11': `
+    ExistingVolumeConfig RawVolumeConfig SwapVolumeConfig ZswapConfig`,
+  '1.12': `
+    BondConfig BridgeConfig DHCPv4Config DHCPv6Config DummyLinkConfig HCloudVIPConfig HostnameConfig
+    Layer2VIPConfig LinkAliasConfig LinkConfig OOMConfig RegistryAuthConfig RegistryMirrorConfig
+    RegistryTLSConfig ResolverConfig StaticHostConfig TimeSyncConfig VLANConfig WireguardConfig`,
+  '1.13': `
+    BlackholeRouteConfig EnvironmentConfig ExternalVolumeConfig ImageVerificationConfig KubeSpanConfig
+    RoutingRuleConfig TCPProbeConfig VRFConfig`,
+  '1.14': `
+    BGPInstanceConfig CRIBaseRuntimeSpecConfig CRICustomizationConfig ContainerConfig
+    DiscoveryIdentityConfig DiscoveryServiceConfig EtcFileConfig FilesystemScrubConfig
+    FilesystemTrimConfig HTTPProbeConfig ImageCacheConfig KernelModuleConfig KubeAPIServerCAConfig
+    KubeAPIServerConfig KubeAdmissionControlConfig KubeAggregatorCAConfig KubeAuditPolicyConfig
+    KubeAuthenticationConfig KubeAuthorizerConfig KubeClusterConfig KubeControllerManagerConfig
+    KubeCoreDNSConfig KubeCredentialProviderConfig KubeEtcdEncryptionConfig KubeExternalManifestConfig
+    KubeFlannelCNIConfig KubeInlineManifestConfig KubeNetworkConfig KubeNodeConfig KubePrismConfig
+    KubeProxyConfig KubeSchedulerConfig KubeServiceAccountConfig KubeStaticPodConfig
+    KubeTalosAPIAccessConfig KubeletConfig LVMLogicalVolumeConfig LVMVolumeGroupConfig RAIDArrayConfig
+    SecurityProfileConfig SysctlConfig SysfsConfig UdevRulesConfig UnattendedInstallConfig VethConfig`,
+};
+
+/** Any other kind is newer than the table. */
+const newest = '1.15';
+
+const firstMinors = new Map(
+  Object.entries(kindsSince).flatMap(([minor, kinds]) =>
+    kinds
+      .trim()
+      .split(/\s+/)
+      .map((kind) => [kind, minor] as const),
+  ),
+);
+
+/**
+ * The documents that this Talos does not know. With one of them on its disk it never opens its API, not even for
+ * maintenance (seen with 1.13.3).
+ *
+ * @param version - e.g. "v1.13.3"; every kind is known to a version that is itself unknown
+ */
+export function unknownDocuments(kinds: readonly string[], version: string | null): readonly string[] {
+  return kinds.filter((kind) => isFrom(firstMinors.get(kind) ?? newest, version) === false);
+}
+
+/** Why a node with these documents cannot run that Talos; null if it can. */
+export function documentsAgainst(name: string, kinds: readonly string[], version: string): string | null {
+  const unknown = unknownDocuments(kinds, version);
+  if (unknown.length === 0) return null;
+  const talos = `Talos ${minorOf(version) ?? version}`;
+  return `${talos} would never respond again on ${name}: it does not know ${listed(unknown)}`;
+}
+
+/** From here on, `talosctl gen config` writes documents that the minor before does not know. */
+const firstWithDocuments = '1.12';
+
+/**
+ * The same for the configuration of a node that goes back to an older minor; one that cannot be read may have any document.
+ *
+ * @param running - the version that it runs now
+ */
+export function configurationAgainst(
+  name: string,
+  configuration: Loaded<MachineConfiguration>,
+  running: string | null,
+  previous: string,
+): string | null {
+  const against = documentsAgainst(name, lastValue(configuration)?.documents ?? [], previous);
+  const mayHaveOthers =
+    isFrom(firstWithDocuments, running) === true && minorOf(previous) !== minorOf(running ?? '');
+  if (against !== null || !mayHaveOthers) return against;
+  const why = configuration.status === 'loading' ? 'it is not read yet' : errorOf(configuration)?.message;
+  return why === undefined
+    ? null
+    : `unknown whether Talos ${minorOf(previous) ?? previous} can read the configuration of ${name}: ${why}`;
+}

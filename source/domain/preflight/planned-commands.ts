@@ -1,0 +1,242 @@
+import { errorOf, lastValue } from '../loaded.ts';
+import { isFrom, minorDistance, minorOf } from '../minors.ts';
+import type { NodeRecord } from '../node.ts';
+import { isControlPlane, isKubeletStopped, talosVersionOf } from '../node-facts.ts';
+import { endpointFor } from './endpoint.ts';
+import type {
+  KubernetesStep,
+  NodePlan,
+  Path,
+  PlanInput,
+  PlannedCommand,
+  PlannedStep,
+  TalosStep,
+} from './plan.ts';
+import { surveyOf, type TalosctlProgram } from './survey.ts';
+
+/**
+ * The talosctl for a node: the one configured for its minor, otherwise the one without a minor.
+ *
+ * @param programs - the default talosctl first; throws a RangeError if empty
+ */
+export function programFor(
+  nodeVersion: string | null,
+  programs: readonly TalosctlProgram[],
+): TalosctlProgram {
+  const minor = nodeVersion === null ? null : minorOf(nodeVersion);
+  const own = minor === null ? undefined : programs.find((program) => program.minor === minor);
+  const program = own ?? programs.find((candidate) => candidate.minor === null) ?? programs[0];
+  if (!program) throw new RangeError('no talosctl is configured');
+  return program;
+}
+
+/** Version difference between talosctl and a node's Talos. More than one minor is too far. */
+type Skew = 'same' | 'adjacent' | 'too far' | 'not known';
+
+export function skewOf({ version }: TalosctlProgram, nodeVersion: string | null): Skew {
+  const [client, node] = [minorOf(lastValue(version) ?? ''), minorOf(nodeVersion ?? '')];
+  if (client === null || node === null) return 'not known';
+  const distance = Math.abs(minorDistance(client, node));
+  if (distance === 0) return 'same';
+  return distance === 1 ? 'adjacent' : 'too far';
+}
+
+export interface UpgradeCommandInput {
+  /** The Talos version on the node, e.g. "v1.13.3": its server decides what the flags do. */
+  readonly nodeVersion: string;
+  /** The version of the talosctl to run; null if unknown: then use only flags that every talosctl has. */
+  readonly talosctlVersion: string | null;
+  readonly image: string;
+  /** null: no drain. Only talosctl 1.13 and newer drains; before that the node drains itself. */
+  readonly drain: { readonly timeoutSeconds: number } | null;
+  /**
+   * Uses the old API although the node has the new one, because it keeps GRUB's extraKernelArgs
+   * (siderolabs/talos#13967).
+   */
+  readonly isLegacyForced: boolean;
+}
+
+/**
+ * Waits until the node is back. 30 minutes is also talosctl's default. It is passed explicitly so that users see it.
+ */
+const waiting = ['--wait', '--timeout', '30m'];
+
+/**
+ * The upgrade command for one node, depending on its Talos and talosctl versions; null if the node's version is
+ * unknown, because the wrong flags could wipe it.
+ *
+ * Talos ≤1.7 wipes EPHEMERAL and leaves etcd without `--preserve` (documentation of 1.6 and 1.7, "--preserve"). Newer
+ * versions never wipe and read the flag as "skip the etcd check" (siderolabs/talos 89e307e58), so they never get it.
+ * Since 1.13, talosctl runs the upgrade itself: pull, install, drain, reboot, uncordon (its upgrade.go). With
+ * `--legacy`, and on older nodes, it leaves all that to the node and ignores drain flags.
+ */
+export function upgradeCommand(input: UpgradeCommandInput): readonly string[] | null {
+  const { nodeVersion, talosctlVersion, image, drain, isLegacyForced } = input;
+  if (minorOf(nodeVersion) === null) return null;
+  const upgrade = ['upgrade', '--image', image];
+  const isNewProgram = isFrom('1.13', talosctlVersion) === true;
+  const progress = isNewProgram ? ['--progress', 'plain'] : [];
+  if (!isFrom('1.8', nodeVersion)) return [...upgrade, '--preserve', ...waiting, ...progress];
+  if (!isNewProgram || !isFrom('1.13', nodeVersion)) return [...upgrade, ...waiting, ...progress];
+  if (isLegacyForced) return [...upgrade, '--legacy', ...waiting, ...progress];
+  const drained = drain === null ? ['--drain=false'] : ['--drain-timeout', `${drain.timeoutSeconds}s`];
+  return [...upgrade, ...progress, ...drained];
+}
+
+/** Pulls an installer into Talos' own image store, where the upgrade expects it. */
+export function pullCommand(image: string): readonly string[] {
+  return ['image', 'pull', '--namespace', 'system', image];
+}
+
+/** @param path - where to save the etcd snapshot on this machine */
+export function snapshotCommand(path: string): readonly string[] {
+  return ['etcd', 'snapshot', path];
+}
+
+/** The program of commands of our own: they are run in a shell, and find their nodes themselves. */
+export const ownProgram = 'talos-tui';
+
+/** The command as it runs on a node; null if no endpoint reaches it. */
+export function commandOn(
+  input: PlanInput,
+  node: NodeRecord,
+  command: readonly string[],
+): PlannedCommand | null {
+  const { endpoint } = endpointFor(node.address, input);
+  if (endpoint === null) return null;
+  const { path } = programFor(talosVersionOf(node), input.survey.cluster.programs);
+  return { program: path, command, endpoint, node: node.address };
+}
+
+/** True if Kubernetes or an administrator already cordoned the node. */
+function isCordoned(input: PlanInput, node: NodeRecord): boolean {
+  const kubernetes = lastValue(node.facts.kubernetes);
+  const report = lastValue(input.survey.cluster.kubernetes);
+  const listed = report?.nodes.find(({ name }) => name === kubernetes?.name);
+  return (kubernetes?.cordoned ?? false) || (listed?.cordoned ?? false);
+}
+
+/**
+ * How to drain the node; null for no drain: nobody could uncordon the only control plane, a drain would remove an
+ * administrator's cordon, and without the Kubernetes API or a kubelet it fails after the installation (docs/talos.md,
+ * "Upgrades").
+ */
+function drainOf(input: PlanInput, node: NodeRecord): { readonly timeoutSeconds: number } | null {
+  const isOnlyControlPlane = isControlPlane(node) && input.nodes.filter(isControlPlane).length === 1;
+  const isUnreachable = errorOf(input.survey.cluster.kubernetes) !== null;
+  if (isOnlyControlPlane || isUnreachable || isCordoned(input, node) || isKubeletStopped(node)) return null;
+  return { timeoutSeconds: input.choices.drainTimeout };
+}
+
+/**
+ * Since 1.13, a node with GRUB loses its `extraKernelArgs` unless upgraded with `--legacy` (siderolabs/talos#13967). If
+ * its boot loader or configuration is unknown, `--legacy` is the safe choice.
+ */
+function isLegacyForced(input: PlanInput, node: NodeRecord): boolean {
+  if (isFrom('1.13', talosVersionOf(node)) !== true) return false;
+  const { security, configuration } = surveyOf(input.survey, node.address);
+  const state = lastValue(security);
+  const isUki = state?.bootedWithUki ?? state?.secureBoot ?? false;
+  const read = lastValue(configuration);
+  const mayHaveArguments =
+    read === null
+      ? configuration.status === 'failed'
+      : read.extraKernelArguments.length > 0 && !read.grubUsesImageArguments;
+  return !isUki && mayHaveArguments;
+}
+
+/** The command that upgrades one node to an image. */
+export function upgradeOf(input: PlanInput, node: NodeRecord, image: string): PlannedCommand | null {
+  const nodeVersion = talosVersionOf(node);
+  if (nodeVersion === null) return null;
+  const program = programFor(nodeVersion, input.survey.cluster.programs);
+  const command = upgradeCommand({
+    nodeVersion,
+    talosctlVersion: lastValue(program.version),
+    image,
+    drain: drainOf(input, node),
+    isLegacyForced: isLegacyForced(input, node),
+  });
+  return command && commandOn(input, node, command);
+}
+
+/** Uses the same endpoint and program as the upgrade. */
+function pullOf({ command, image }: NodePlan): PlannedCommand | null {
+  return command && image?.image ? { ...command, command: pullCommand(image.image) } : null;
+}
+
+/**
+ * An etcd snapshot from a control plane with a healthy member; null if there is none.
+ * @param name - part of the file name
+ */
+export function snapshotOf(input: PlanInput, name: string): PlannedCommand | null {
+  const healthy = (input.etcd.members ?? []).filter((member) => member.healthy && !member.learner);
+  const node = healthy
+    .map(({ address }) => input.nodes.find((one) => one.address === address))
+    .find((one) => one?.contact.state === 'answering');
+  if (!node) return null;
+  const cluster = input.clusterName.replace(/[^A-Za-z0-9._-]+/g, '-');
+  return commandOn(input, node, snapshotCommand(`etcd-${cluster}-${name}.db`));
+}
+
+const isCommand = (command: PlannedCommand | null): command is PlannedCommand => command !== null;
+
+/**
+ * Checks everything that must be healthy before the next node goes down, and reports it by exit code. It never passes
+ * while a node is cordoned (docs/talos.md, "Health"); in that case check the etcd members instead.
+ */
+function gateCommand(input: PlanInput): readonly string[] {
+  const isAnyCordoned = input.nodes.some((node) => isCordoned(input, node));
+  return isAnyCordoned ? ['etcd', 'status'] : ['health', '--wait-timeout', '10m'];
+}
+
+/** The check between two nodes, because talosctl waits for the machine but not for etcd. */
+function gateBefore(input: PlanInput, next: NodePlan, last: NodePlan, gate: readonly string[]): PlannedStep {
+  const controlPlanes = input.nodes.filter(isControlPlane);
+  const stays = controlPlanes.find(
+    ({ address, contact }) => address !== next.address && contact.state === 'answering',
+  );
+  const teller = stays ?? controlPlanes[0];
+  const command = teller && commandOn(input, teller, gate);
+  return {
+    title: `Continue only when ${last.name} is back and healthy`,
+    commands: command ? [command] : [],
+  };
+}
+
+/** Kubernetes comes before the next Talos: a run of its own, which upgrades all nodes. */
+function kubernetesSteps(input: PlanInput, { from, to }: KubernetesStep): readonly PlannedStep[] {
+  const node = input.nodes.find((one) => isControlPlane(one) && one.contact.state === 'answering');
+  const command = node && commandOn(input, node, ['upgrade-k8s', '--to', to.replace(/^v/, '')]);
+  return [
+    {
+      title: `Kubernetes ${from} → ${to}, before Talos`,
+      commands: command ? [{ ...command, program: ownProgram }] : [],
+    },
+  ];
+}
+
+/** Everything a run of this step does, in order; empty if no node is upgraded. */
+export function plannedSteps(
+  input: PlanInput,
+  path: Path,
+  step: TalosStep | null,
+  nodes: readonly NodePlan[],
+): readonly PlannedStep[] {
+  const [first] = path.steps;
+  if (first?.kind === 'kubernetes') return kubernetesSteps(input, first);
+  const going = nodes.filter(({ part }) => part === 'upgrade');
+  if (!step || going.length === 0) return [];
+  // The same for all nodes, and slow to compute for hundreds of them.
+  const gate = gateCommand(input);
+  const before = [snapshotOf(input, step.from), ...going.map(pullOf)].filter(isCommand);
+  return [
+    { title: 'Before the first node', commands: before },
+    ...going.flatMap((node, index): readonly PlannedStep[] => {
+      const last = going[index - 1];
+      const title = `${index + 1} of ${going.length}: ${node.name}`;
+      const own = { title, commands: [node.command].filter(isCommand) };
+      return last ? [gateBefore(input, node, last, gate), own] : [own];
+    }),
+  ];
+}

@@ -1,0 +1,204 @@
+import { compareMinors, isStable, isVersion, minorOf } from './minors.ts';
+import { compareVersions } from './versions.ts';
+
+/** A range of Talos or Kubernetes minors, both ends included, e.g. "1.31" and "1.36". */
+export interface MinorRange {
+  readonly oldest: string;
+  readonly newest: string;
+}
+
+/** What is known about one Talos minor. */
+export interface Release {
+  /** E.g. "1.13". */
+  readonly minor: string;
+  /** The latest known patch, e.g. "v1.13.9"; a pre-release if there is nothing else. */
+  readonly latest: string;
+  /** Release date of that patch, e.g. "2026-08-18"; null if unknown. */
+  readonly tagged: string | null;
+  /** The etcd minor it contains, e.g. "3.6"; null if unknown. */
+  readonly etcd: string | null;
+  /** The Kubernetes version it installs by default, e.g. "v1.36.3"; null if unknown. */
+  readonly kubernetes: string | null;
+  /** The Kubernetes minors it supports; null if unknown. */
+  readonly kubernetesRange: MinorRange | null;
+  /** The oldest Talos minor its installer can upgrade from, e.g. "1.11"; null if unknown. */
+  readonly oldestSource: string | null;
+}
+
+export interface ReleaseTable {
+  /** The date of the data, e.g. "2026-08-31". */
+  readonly date: string;
+  /** The Image Factory that returned it on that day; missing for the built-in table. */
+  readonly source?: string | undefined;
+  /** Oldest first. */
+  readonly releases: readonly Release[];
+}
+
+/** An extension of the release table in config.json: a newer patch or a new minor. `latest` is a version of `minor`. */
+interface ReleaseExtension
+  extends Pick<Release, 'minor' | 'latest'>,
+    Partial<Omit<Release, 'minor' | 'latest'>> {}
+
+type Row = readonly [
+  minor: string,
+  latest: string,
+  tagged: string,
+  etcd: string | null,
+  kubernetes: string | null,
+  oldestKubernetes: string | null,
+  newestKubernetes: string | null,
+  oldestSource: string | null,
+];
+
+/**
+ * Patches, dates, etcd and default Kubernetes: the release notes of siderolabs/talos. Kubernetes ranges and oldest
+ * sources: enforced by the installers, pkg/machinery/compatibility/talos1NN in its source. For 1.14 the documentation
+ * starts at Kubernetes 1.33, the source at 1.32.
+ */
+const rows: readonly Row[] = [
+  ['1.5', 'v1.5.6', '2024-02-02', null, null, null, null, null],
+  ['1.6', 'v1.6.8', '2024-07-24', '3.5', 'v1.29.7', '1.24', '1.29', '1.3'],
+  ['1.7', 'v1.7.7', '2024-09-26', '3.5', 'v1.30.5', '1.25', '1.30', '1.4'],
+  ['1.8', 'v1.8.4', '2024-12-12', '3.5', 'v1.31.4', '1.26', '1.31', '1.5'],
+  ['1.9', 'v1.9.6', '2025-05-05', '3.5', 'v1.32.4', '1.27', '1.32', '1.8'],
+  ['1.10', 'v1.10.9', '2025-12-23', '3.5', 'v1.33.6', '1.28', '1.33', '1.8'],
+  ['1.11', 'v1.11.6', '2025-12-16', '3.6', 'v1.34.1', '1.29', '1.34', '1.9'],
+  ['1.12', 'v1.12.12', '2026-09-04', '3.6', 'v1.35.8', '1.30', '1.35', '1.10'],
+  ['1.13', 'v1.13.14', '2026-12-17', '3.6', 'v1.36.3', '1.31', '1.36', '1.11'],
+  ['1.14', 'v1.14.8', '2026-12-09', '3.7', 'v1.37.1', '1.32', '1.37', '1.12'],
+  ['1.15', 'v1.15.0-beta.1', '2026-11-26', '3.7', 'v1.38.0-beta.0', '1.33', '1.38', '1.13'],
+];
+
+function releaseFrom([minor, latest, tagged, etcd, kubernetes, oldest, newest, oldestSource]: Row): Release {
+  const kubernetesRange = oldest && newest ? { oldest, newest } : null;
+  return { minor, latest, tagged, etcd, kubernetes, kubernetesRange, oldestSource };
+}
+
+/** The built-in table of Talos releases. */
+export const releases: ReleaseTable = { date: '2026-12-21', releases: rows.map(releaseFrom) };
+
+/** The release for a version or minor; null if it is not in the table. */
+export function releaseOf(table: ReleaseTable, versionOrMinor: string): Release | null {
+  const minor = minorOf(versionOrMinor) ?? versionOrMinor;
+  return table.releases.find((release) => release.minor === minor) ?? null;
+}
+
+/** The latest known patch of a minor; null if the table has none, or only a pre-release. */
+export function latestStable(table: ReleaseTable, minor: string): string | null {
+  const latest = releaseOf(table, minor)?.latest ?? '';
+  return isStable(latest) ? latest : null;
+}
+
+/** The final patches of Kubernetes minors that are not the default of any release in the table. */
+const lastKubernetesPatches: Readonly<Record<string, string>> = {
+  '1.24': 'v1.24.17',
+  '1.25': 'v1.25.16',
+  '1.26': 'v1.26.15',
+  '1.27': 'v1.27.16',
+  '1.28': 'v1.28.15',
+};
+
+/** The patch of a Kubernetes minor that Talos installs by default; null if no stable one is known. */
+export function kubernetesPatchOf(table: ReleaseTable, minor: string): string | null {
+  const defaults = table.releases.map(({ kubernetes }) => kubernetes ?? '');
+  const known = defaults.filter((version) => isStable(version) && minorOf(version) === minor);
+  return known.sort(compareVersions).at(-1) ?? lastKubernetesPatches[minor] ?? null;
+}
+
+const unknownRelease = {
+  tagged: null,
+  etcd: null,
+  kubernetes: null,
+  kubernetesRange: null,
+  oldestSource: null,
+} satisfies Partial<Release>;
+
+/** Fields missing from the extension keep their known values, except the date, which belonged to another patch. */
+function extended(known: Release | null, extension: ReleaseExtension): Release {
+  // An old config.json may be behind the table of a newer talos-tui.
+  if (known && compareVersions(extension.latest, known.latest) < 0) return known;
+  const isSamePatch = known?.latest === extension.latest;
+  const tagged = isSamePatch ? known.tagged : null;
+  return { ...unknownRelease, ...known, tagged, ...extension };
+}
+
+/** The table with newer patches and minors. An extension older than the table changes nothing. */
+export function extendReleases(table: ReleaseTable, extra: readonly ReleaseExtension[]): ReleaseTable {
+  const byMinor = new Map(table.releases.map((release) => [release.minor, release]));
+  for (const extension of extra) {
+    byMinor.set(extension.minor, extended(byMinor.get(extension.minor) ?? null, extension));
+  }
+  const sorted = [...byMinor.values()].sort((a, b) => compareMinors(a.minor, b.minor));
+  return { ...table, releases: sorted };
+}
+
+const day = 86_400_000;
+/** Each supported minor gets a patch about once a month. In ms. */
+const oldAfter = 30 * day;
+
+/**
+ * E.g. "releases as of 2026-08-31, 84 days ago: newer patches may be out".
+ * @param now - in ms since the epoch
+ */
+export function releasesText({ date, source }: ReleaseTable, now: number): string {
+  const age = now - Date.parse(date);
+  const old = age > oldAfter ? `, ${Math.floor(age / day)} days ago: newer patches may be out` : '';
+  return `releases as of ${date}${source === undefined ? '' : `, from ${source}`}${old}`;
+}
+
+/** The latest patch of each minor from a list of versions, and where the list came from. */
+export interface ListedReleases {
+  /** The host that returned it, e.g. "factory.talos.dev". */
+  readonly source: string;
+  /** The date of the request, e.g. "2026-12-19". */
+  readonly date: string;
+  /** One version per minor, e.g. "v1.14.7". */
+  readonly latest: readonly string[];
+}
+
+/** Limit the number of digits, because longer numbers cannot be compared. */
+const stable = /^v[1-9]\d{0,2}(?:\.(?:0|[1-9]\d{0,3})){2}$/;
+
+/** The latest stable patch of each minor; empty if the value is not a list of versions. */
+export function latestOf(list: unknown): readonly string[] {
+  if (!Array.isArray(list)) return [];
+  const latest = new Map<string, string>();
+  for (const one of list as readonly unknown[]) {
+    const minor = typeof one === 'string' && stable.test(one) ? minorOf(one) : null;
+    if (minor === null) continue;
+    const known = latest.get(minor);
+    if (known === undefined || compareVersions(one as string, known) > 0) latest.set(minor, one as string);
+  }
+  return [...latest.values()];
+}
+
+/**
+ * The table extended with the list. For a new minor only its latest patch is known; its Kubernetes range is never
+ * guessed. A list older than the table changes nothing.
+ */
+export function withListed(table: ReleaseTable, listed: ListedReleases | null): ReleaseTable {
+  if (listed === null || listed.date < table.date) return table;
+  const [oldest] = table.releases;
+  const newer = listed.latest.flatMap((latest) => {
+    const minor = minorOf(latest);
+    const isCovered = minor !== null && oldest !== undefined && compareMinors(minor, oldest.minor) >= 0;
+    return isCovered ? [{ minor, latest }] : [];
+  });
+  return { ...extendReleases(table, newer), date: listed.date, source: listed.source };
+}
+
+/**
+ * The version a user typed: "1.13.9" gets its v, "1.13" becomes its latest known patch.
+ *
+ * @returns 'no version' if it is not a version, 'no release' for a minor without a known stable patch
+ */
+export function typedVersion(
+  text: string,
+  releases: ReleaseTable,
+): { readonly version: string } | 'no version' | 'no release' {
+  const bare = text.trim().replace(/^v/, '');
+  if (/^\d/.test(bare) && isVersion(bare)) return { version: `v${bare}` };
+  if (!/^\d+\.\d+$/.test(bare)) return 'no version';
+  const version = latestStable(releases, bare);
+  return version === null ? 'no release' : { version };
+}

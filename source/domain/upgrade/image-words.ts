@@ -1,0 +1,32 @@
+import type { ImageChoice } from '../preflight/plan.ts';
+
+const hows: Readonly<Record<ImageChoice['how'], string>> = {
+  given: 'set by hand',
+  schematic: 'from the running schematic',
+  stock: 'stock image, as now',
+  'empty schematic': 'empty schematic: the stock image of Image Factory',
+  none: 'no image available',
+};
+
+const fates: Readonly<Record<ImageChoice['extensionsAfter'], string>> = {
+  kept: 'kept',
+  dropped: 'dropped',
+  unknown: 'unknown whether the image has them',
+  none: 'none',
+};
+
+/** The origin of the image, as text. */
+export function howText({ image, how }: ImageChoice): string {
+  return hows[image === null ? 'none' : how];
+}
+
+/** E.g. "i915 20251125: kept". */
+export function extensionsText({ extensions, extensionsAfter }: ImageChoice): string {
+  return extensions.length === 0 ? 'none' : `${extensions.join(', ')}: ${fates[extensionsAfter]}`;
+}
+
+/** E.g. "613e… → ce4c…"; null if it does not change. */
+export function schematicChange({ schematicBefore, schematicAfter }: ImageChoice): string | null {
+  if (schematicBefore === schematicAfter) return null;
+  return `${schematicBefore ?? 'none'} → ${schematicAfter ?? 'unknown'}`;
+}

@@ -1,0 +1,61 @@
+import { noChoices } from '../../domain/preflight/plan.ts';
+import { releases } from '../../domain/releases.ts';
+import { createActions } from '../../state/actions/actions.ts';
+import { actionLimits } from '../../state/actions/options.ts';
+import { planInput } from '../../state/preflight/plan-input.ts';
+import type { ActionsSource } from '../../ui/data-sources.ts';
+import type { Engine } from '../engine.ts';
+import type { Found } from '../find.ts';
+import { dialled } from '../way.ts';
+
+/**
+ * Short commands that change something.
+ *
+ * @param whyBusy - why nothing may be done to the node of this address now, as a run is at work on it; null when it may.
+ */
+export function openActions(
+  engine: Engine,
+  { settings, way }: Pick<Found, 'settings' | 'way'>,
+  whyBusy: (address: string) => string | null,
+): ActionsSource {
+  const { store, feed, client, survey, surveyStore, audit } = engine;
+  const actions = createActions({
+    cluster: store,
+    feed,
+    client,
+    survey,
+    surveyStore,
+    input: () => planInput(store.getState(), surveyStore.getState(), noChoices, releases, Date.now()),
+    // Loaded late, because TLS and HTTP are not needed before.
+    listNodes: async (kubeconfig, limits) =>
+      (await import('../../kubernetes/change-nodes.ts')).listNodes(kubeconfig, dialled(way, limits)),
+    deleteNode: async (kubeconfig, name, limits) =>
+      (await import('../../kubernetes/change-nodes.ts')).deleteNode(kubeconfig, name, dialled(way, limits)),
+    setCordon: async (kubeconfig, name, isCordoned, limits) =>
+      (await import('../../kubernetes/change-nodes.ts')).cordonNode(
+        kubeconfig,
+        name,
+        isCordoned,
+        dialled(way, limits),
+      ),
+    readKubernetes: async (kubeconfig, limits) =>
+      (await import('../../kubernetes/read-kubernetes.ts')).readKubernetes(kubeconfig, dialled(way, limits)),
+    evictPods: async (kubeconfig, name, limits, before) =>
+      (await import('../../kubernetes/change-nodes.ts')).evictPods(
+        kubeconfig,
+        name,
+        dialled(way, limits),
+        before,
+      ),
+    note: (entry) => audit.note({ cluster: settings.context ?? '', ...entry }),
+    whyBusy,
+    limits: {
+      ...actionLimits,
+      command: { ...actionLimits.command, drain: settings.upgrade.drainTimeout * 1000 },
+    },
+    now: Date.now,
+  });
+  engine.beforeStop(async () => actions.stop());
+  const { getState, subscribe, plan, begin, confirm, retry, skip, close } = actions;
+  return { getState, subscribe, plan, begin, confirm, retry, skip, close };
+}

@@ -1,0 +1,103 @@
+import { lastValue } from '../../domain/loaded.ts';
+import { nodeName } from '../../domain/node.ts';
+import { keyOf } from '../../domain/own-keys.ts';
+import type { ApplyTask, PowerRequest } from '../../domain/power/types.ts';
+import type { Finding } from '../../domain/preflight/plan.ts';
+import { programFor } from '../../domain/preflight/planned-commands.ts';
+import type { ReleaseTable } from '../../domain/releases.ts';
+import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
+import { createCheck } from '../../state/apply/make-change.ts';
+import { createNewConfigurations, type NewConfigurations } from '../../state/apply/new-configurations.ts';
+import { updateSurvey } from '../../state/preflight/survey-store.ts';
+import type { Runner } from '../../state/run/runner.ts';
+import { runProgram } from '../../talosctl/child.ts';
+import { type FolderOpener, publicKeyOf, runningCluster } from '../drift/drift.ts';
+import type { Engine } from '../engine.ts';
+import type { Found } from '../find.ts';
+import { configurationFromEdit, editFileFor } from './edit-configuration.ts';
+import { forget } from './edit-session.ts';
+
+interface ConfigurationsOptions extends Pick<Found, 'stateFolder' | 'program'> {
+  readonly releases: ReleaseTable;
+  /** What speaks against an upgrade of Kubernetes beyond the single nodes. */
+  readonly findAgainst: (upgrade: KubernetesUpgrade, signal: AbortSignal) => Promise<readonly Finding[]>;
+}
+
+export interface OpenConfigurations {
+  readonly all: NewConfigurations;
+  /** Makes those of a plan, until another plan needs others. */
+  readonly prepare: (request: PowerRequest) => void;
+  /** Removes edits once a run has applied them. @returns ends that */
+  readonly follow: (runner: Pick<Runner, 'getState' | 'subscribe'>) => () => void;
+}
+
+/** The new configurations of nodes, from the user's folder or editor. */
+export function openConfigurations(
+  engine: Engine,
+  folder: FolderOpener,
+  { stateFolder, program, releases, findAgainst }: ConfigurationsOptions,
+): OpenConfigurations {
+  const { store: cluster, surveyStore, client, feed: channel, beforeStop } = engine;
+  const fileFor = (address: string): string => {
+    const state = cluster.getState();
+    const node = state.nodes.byId[address];
+    return editFileFor(stateFolder, state, node ? nodeName(node) : address);
+  };
+  const all = createNewConfigurations({
+    cluster,
+    surveyStore,
+    client,
+    channel,
+    publicKeyOf,
+    releases,
+    checkText: createCheck({
+      run: runProgram,
+      programFor(talosVersion) {
+        const { path, minor, version } = programFor(talosVersion, surveyStore.getState().cluster.programs);
+        const own = { file: path, leadingArguments: [], environment: {} };
+        return { talosctl: minor === null ? program : own, version: lastValue(version) };
+      },
+    }),
+    readFolder: async (state, signal) => (await folder()).read(runningCluster(state, engine), signal),
+    async editedText(address, kept) {
+      const edited = await configurationFromEdit(fileFor(address), kept);
+      if ('text' in edited) return { ...edited, notes: [] };
+      return { kind: 'blocked', reason: edited.problem, remedy: `edit it again: ${keyOf('edit', 'E')}` };
+    },
+  });
+  async function makeFor(task: ApplyTask, addresses: readonly string[], signal: AbortSignal): Promise<void> {
+    updateSurvey(surveyStore, (survey) => ({ ...survey, changes: {} }));
+    // The plan is complete with the last configuration.
+    const upgradeFindings = task.upgrade ? await findAgainst(task.upgrade, signal) : [];
+    if (signal.aborted) return;
+    updateSurvey(surveyStore, (survey) => ({ ...survey, upgradeFindings }));
+    await all.make(task, addresses, signal);
+  }
+  const applied = new Set<string>();
+  let making = new AbortController();
+  beforeStop(async () => making.abort());
+  return {
+    all,
+    /** What was applied for good need not be kept any longer. */
+    follow(runner) {
+      return runner.subscribe(() => {
+        const view = runner.getState();
+        if (view.kind !== 'ours') return;
+        const { plan, nodes } = view.run.state;
+        if (plan.task.kind !== 'apply' || plan.task.source !== 'edit') return;
+        // The edit may have renamed the node: its file has the name from before.
+        for (const [index, { address, name }] of plan.nodes.entries()) {
+          if (nodes[index]?.state !== 'done' || applied.has(address)) continue;
+          applied.add(address);
+          void forget(editFileFor(stateFolder, cluster.getState(), name));
+        }
+      });
+    },
+    prepare({ task, addresses }) {
+      making.abort();
+      making = new AbortController();
+      for (const address of addresses) applied.delete(address);
+      if (task.kind === 'apply') void makeFor(task, addresses, making.signal);
+    },
+  };
+}

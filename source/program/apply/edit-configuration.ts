@@ -1,0 +1,156 @@
+import path from 'node:path';
+import { placesOf } from '../../config/paths.ts';
+import type { NodeConfigurations } from '../../domain/drift/node-drift.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { pendingOn } from '../../state/apply/node-has.ts';
+import type { ClusterState } from '../../state/cluster.ts';
+import { whyForbidden } from '../../state/drift/compare-nodes.ts';
+import type { RunProgram } from '../../talosctl/child.ts';
+import type { ConfigurationMistake } from '../../talosctl/parse/configuration-documents.ts';
+import { editable } from '../../talosctl/parse/editable-configuration.ts';
+import type { Secrets } from '../../talosctl/parse/secret-placeholders.ts';
+import { withSecrets } from '../../talosctl/parse/with-secrets.ts';
+import { validateConfiguration } from '../../talosctl/validate-configuration.ts';
+import { fileNamePart, fileWords } from '../../text/file-words.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import type { ConfigurationEditor, EditResult, OpenEditor } from '../../ui/data-sources.ts';
+import type { Engine } from '../engine.ts';
+import type { Found } from '../find.ts';
+import { baseOf, readEdit, runEditSession } from './edit-session.ts';
+
+/** The configuration that an edit begins with. */
+interface Start {
+  /** With its secrets. */
+  readonly whole: string;
+  readonly text: string;
+  readonly secrets: Secrets;
+  readonly platform: string | null;
+}
+
+type Mistakes = readonly ConfigurationMistake[];
+
+const ended = (sentence: string): EditResult => ({ kind: 'ended', sentence });
+
+const pendingReasons = {
+  staged: 'a configuration is staged for the next reboot: reboot the node first',
+  trial: 'a configuration is on trial: wait until it reverts, or apply it for good',
+} as const;
+
+/** Where the edited configuration of a node is kept. */
+export function editFileFor(
+  stateFolder: string,
+  { clusterName, context }: Pick<ClusterState, 'clusterName' | 'context'>,
+  name: string,
+): string {
+  const cluster = fileNamePart(lastValue(clusterName) ?? context);
+  return path.join(stateFolder, 'edits', cluster, `${fileNamePart(name)}.yaml`);
+}
+
+/** What an edit begins with, or why the node's configuration cannot be edited. */
+function startFrom(configurations: NodeConfigurations): Omit<Start, 'platform'> | { readonly why: string } {
+  const pending = pendingOn(configurations);
+  if (pending !== null) return { why: pendingReasons[pending] };
+  const whole = (configurations.disk ?? configurations.active)?.text;
+  if (whole === undefined) return { why: 'the node has no configuration that can be read' };
+  const start = editable(whole);
+  return 'reason' in start
+    ? { why: `its configuration cannot be read: ${start.reason}` }
+    : { whole, ...start };
+}
+
+/**
+ * The edited configuration with the secrets that the node has now. Needs nothing but the file.
+ *
+ * @param keptText - the present configuration of the node, as Talos keeps it
+ */
+export async function configurationFromEdit(
+  file: string,
+  keptText: string,
+): Promise<{ readonly text: string } | { readonly problem: string }> {
+  const shown = sanitizeLine(file);
+  const edit = await readEdit(file);
+  if (edit === null) return { problem: `${shown} does not exist: edit the configuration again` };
+  if ('problem' in edit) return { problem: `${shown}: ${edit.problem}` };
+  const now = editable(keptText);
+  if ('reason' in now) return { problem: `the node's configuration cannot be read: ${now.reason}` };
+  if (edit.base !== baseOf(now.text)) {
+    return { problem: "the node's configuration has changed since this edit began: edit it again" };
+  }
+  const result = withSecrets(edit.text, now.secrets);
+  if ('text' in result) return { text: result.text };
+  return { problem: `${shown}: ${result.reason}` };
+}
+
+export interface EditorOptions {
+  readonly engine: Pick<Engine, 'store' | 'feed' | 'client' | 'beforeStop'>;
+  readonly found: Pick<Found, 'stateFolder' | 'program'>;
+  readonly run: RunProgram;
+  readonly now: () => number;
+}
+
+/** Lets the user edit the configuration of a node, until it is valid. Changes nothing on the node. */
+export function createConfigurationEditor({ engine, found, run, now }: EditorOptions): ConfigurationEditor {
+  const { store, feed, client, beforeStop } = engine;
+  const ending = new AbortController();
+  const { signal } = ending;
+  beforeStop(async () => ending.abort());
+  let isBusy = false;
+
+  async function readNode(address: string): Promise<Start | { readonly why: string }> {
+    const state = store.getState();
+    const forbidden = state.readOnly ? 'this context is read-only' : whyForbidden(state);
+    if (forbidden !== null) return { why: forbidden };
+    const reading = await feed.askAll([address], client.readConfigurations, { signal });
+    const configurations = reading.values.get(address);
+    if (!configurations) {
+      const failure = reading.errors.get(address) ?? reading.endpointFailure;
+      return { why: failure?.message ?? 'the node does not respond' };
+    }
+    const start = startFrom(configurations);
+    const version = state.nodes.byId[address]?.facts.version;
+    return 'why' in start ? start : { ...start, platform: (version && lastValue(version)?.platform) ?? null };
+  }
+
+  /** What talosctl says against the node's own configuration is not the user's mistake: this talosctl may be older. */
+  async function validate(whole: string, { whole: before, platform }: Start): Promise<Mistakes> {
+    const tools = { talosctl: found.program, run, signal };
+    const mistakes = await validateConfiguration(whole, platform, tools);
+    // If talosctl cannot be run, the node still checks it.
+    if ('failure' in mistakes || mistakes.length === 0) return [];
+    const old = await validateConfiguration(before, platform, tools);
+    return mistakes.filter(({ reason }) => 'failure' in old || !old.some((one) => one.reason === reason));
+  }
+
+  async function check(text: string, start: Start): Promise<Mistakes> {
+    const result = withSecrets(text, start.secrets);
+    if ('reason' in result) return [result];
+    const mistakes = await validate(result.text, start);
+    return mistakes.map(({ reason, line }) => ({
+      reason,
+      line: line === null ? null : result.lineBefore(line),
+    }));
+  }
+
+  async function edit(address: string, name: string, open: OpenEditor): Promise<EditResult> {
+    const start = await readNode(address);
+    if ('why' in start) return ended(`cannot edit the configuration of ${name}: ${start.why}`);
+    const file = editFileFor(found.stateFolder, store.getState(), name);
+    const { homeDirectory } = placesOf();
+    const checkText = (text: string): Promise<Mistakes> => check(text, start);
+    return runEditSession({ file, name, start: start.text, open, now, check: checkText, homeDirectory });
+  }
+
+  return {
+    async edit(...wanted) {
+      if (isBusy) return ended('a configuration is being edited already');
+      isBusy = true;
+      try {
+        return await edit(...wanted);
+      } catch (error) {
+        return ended(`cannot write to ${sanitizeLine(found.stateFolder)}: ${fileWords(error).why}`);
+      } finally {
+        isBusy = false;
+      }
+    },
+  };
+}

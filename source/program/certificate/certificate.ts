@@ -1,0 +1,60 @@
+import { placesOf } from '../../config/paths.ts';
+import { createFile, replaceFile } from '../../config/private-file.ts';
+import { newFile, newTalosconfigCommand } from '../../domain/talosconfig.ts';
+import { createRenewal } from '../../state/certificate/renewal.ts';
+import { fileWords, shownPath, timePart } from '../../text/file-words.ts';
+import { quoteForShell } from '../../text/shell-quote.ts';
+import type { CertificateSource } from '../../ui/data-sources.ts';
+import { isOnJumpHost } from '../contexts/other-contexts.ts';
+import type { Engine } from '../engine.ts';
+import type { Found } from '../find.ts';
+
+/** Why the file cannot be replaced from here; null if it can. */
+function whyNot({ settings }: Pick<Found, 'settings'>): string | null {
+  if (isOnJumpHost(settings)) return 'the talosconfig is on the jump host';
+  return settings.certificateNotAfter === null ? 'this talosconfig has no client certificate' : null;
+}
+
+/** The client certificate of the talosconfig in use. */
+export function openCertificate(
+  { store: cluster, feed: channel, client, beforeStop }: Engine,
+  found: Found,
+): CertificateSource {
+  const { settings, practiceConfiguration } = found;
+  const { talosconfig, context } = settings;
+  if (!talosconfig || context === null) throw new Error('no talosconfig');
+  const renewal = createRenewal({
+    cluster,
+    channel,
+    client,
+    talosconfig: talosconfig.path,
+    // Loaded late, because it is needed once a year.
+    replaceIn: async (text, made) =>
+      (await import('../../config/edit-talosconfig.ts')).withNewCertificate(text, context, made),
+    writers: { createFile, replaceFile },
+    fileWords,
+    backupEnding: () => `.bak-${timePart(Date.now())}`,
+  });
+  beforeStop(renewal.close);
+  return {
+    getState: renewal.getState,
+    subscribe: renewal.subscribe,
+    file: shownPath(talosconfig.path, placesOf().homeDirectory),
+    whyNot: () => whyNot(found),
+    regainCommand() {
+      const folder = practiceConfiguration ?? settings.configDirectory;
+      const given = ['--talosconfig', talosconfig.path, '--context', context];
+      return quoteForShell(['talos-tui', 'talosconfig', ...given, ...(folder ? ['--folder', folder] : [])]);
+    },
+    command() {
+      const { endpoint, endpoints, roles } = cluster.getState();
+      const node = renewal.controlPlane();
+      const via = endpoint ?? endpoints[0];
+      if (node === null || via === undefined || roles === null) return null;
+      const command = newTalosconfigCommand(roles, newFile);
+      return { program: settings.talosctlPath, command, endpoint: via, node };
+    },
+    renew: renewal.start,
+    reset: renewal.reset,
+  };
+}

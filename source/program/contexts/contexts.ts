@@ -1,0 +1,96 @@
+import type { Settings } from '../../config/settings.ts';
+import { hostOf } from '../../domain/address.ts';
+import type { ContextCheck, ContextEntry } from '../../domain/contexts/types.ts';
+import { checkContext, createContextList, type FoundContext } from '../../state/contexts/context-list.ts';
+import { createClient } from '../../talosctl/client.ts';
+import { AppError } from '../../text/errors.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import type { ContextsSource } from '../../ui/data-sources.ts';
+import type { Engine } from '../engine.ts';
+import type { Found } from '../find.ts';
+import { withAddresses } from '../machine-names.ts';
+import { startNodes } from '../way.ts';
+import { isOnJumpHost, type OtherContexts } from './other-contexts.ts';
+
+type Look = Awaited<ReturnType<OtherContexts['look']>>;
+
+/** What is known without asking, because nothing can be asked; null if the cluster can be checked. */
+function whyNotChecked({ settings }: Look): string | null {
+  const { certificateNotAfter, jumpHost } = settings;
+  if (jumpHost) return `only reachable through ${sanitizeLine(jumpHost.destination)}; open it to see`;
+  const isExpired = certificateNotAfter !== null && certificateNotAfter <= Date.now();
+  return isExpired ? 'the client certificate has expired' : null;
+}
+
+async function ask(look: Look, signal: AbortSignal): Promise<ContextCheck> {
+  const { way } = look;
+  const { settings } = await withAddresses({ ...look, remembered: {} });
+  const runner = way.open(settings.talosctlPath);
+  try {
+    const nodes = startNodes(settings).nodes.map(hostOf);
+    return await checkContext(createClient(runner), { endpoints: settings.endpoints, nodes }, signal);
+  } finally {
+    await runner.stop();
+  }
+}
+
+/** A context of which only the name is known. */
+const unread = (name: string): ContextEntry => ({
+  name,
+  isCurrent: false,
+  endpoints: [],
+  nodes: [],
+  certificateNotAfter: null,
+  production: false,
+  readOnly: false,
+  problem: null,
+  check: { kind: 'checking' },
+});
+
+const factsOf = ({ endpoints, nodes, certificateNotAfter, production, readOnly }: Settings) => ({
+  endpoints,
+  nodes,
+  certificateNotAfter,
+  production,
+  readOnly,
+});
+
+async function findContext(entry: ContextEntry, others: OtherContexts): Promise<FoundContext> {
+  try {
+    const look = await others.look(entry.name);
+    const why = whyNotChecked(look);
+    const facts = { ...entry, ...factsOf(look.settings) };
+    if (why !== null) return { entry: { ...facts, check: { kind: 'unknown', why } }, ask: null };
+    return { entry: facts, ask: (signal) => ask(look, signal) };
+  } catch (error) {
+    if (!(error instanceof AppError)) throw error;
+    const check = { kind: 'unknown', why: 'it cannot be opened' } as const;
+    return { entry: { ...entry, problem: error.message, check }, ask: null };
+  }
+}
+
+/** The clusters of the talosconfig. @param onChosen - opens another one in place of this */
+export function openContexts(
+  { beforeStop }: Pick<Engine, 'beforeStop'>,
+  { others, settleAgain }: Pick<Found, 'others' | 'settleAgain'>,
+  onChosen: (context: string) => void,
+): ContextsSource {
+  const list = createContextList({
+    async list() {
+      const settings = await settleAgain();
+      const { talosconfig, context } = settings;
+      // It can only be read there, and each look would connect.
+      const isThere = isOnJumpHost(settings);
+      const why = 'its talosconfig is on the jump host; open it to see';
+      return (talosconfig?.contextNames ?? []).map((name) => {
+        if (name === context) return { ...unread(name), isCurrent: true, ...factsOf(settings) };
+        return isThere ? { ...unread(name), check: { kind: 'unknown', why } } : unread(name);
+      });
+    },
+    // The live view knows more about its own cluster.
+    find: async (entry) =>
+      entry.isCurrent || entry.check.kind === 'unknown' ? { entry, ask: null } : findContext(entry, others),
+  });
+  beforeStop(async () => list.stop());
+  return { ...list, open: onChosen };
+}

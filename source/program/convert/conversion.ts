@@ -1,0 +1,157 @@
+import { changedIn, isRefused } from '../../domain/convert/conversion.ts';
+import type { DriftState } from '../../domain/drift/drift-state.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { isFrom } from '../../domain/minors.ts';
+import { bootMarkerOf, type NodeRecord, nodeName } from '../../domain/node.ts';
+import { keyOf } from '../../domain/own-keys.ts';
+import { counted } from '../../domain/words.ts';
+import type { DriftReader } from '../../state/drift/drift-reader.ts';
+import { selectNodes } from '../../state/selectors.ts';
+import { AppError } from '../../text/errors.ts';
+import { whyFailed } from '../../text/file-words.ts';
+import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
+import type { ConversionSource } from '../../ui/data-sources.ts';
+import type { Engine } from '../engine.ts';
+import type { Found } from '../find.ts';
+import type { OpenConversion } from './convert.ts';
+
+/** Has each machine whose files were written here prove its new configuration, once it has rebooted with it. */
+function openProofs(engine: Engine, stateFolder: string, store: DriftReader['store']) {
+  /** With their last boot that proves nothing. */
+  const open = new Map<string, string | null>();
+  let isBusy = false;
+
+  function isDue(node: NodeRecord): boolean {
+    const boot = open.get(nodeName(node));
+    const comparison = store.getState().nodes[node.address];
+    const hasNewForm = comparison?.kind === 'compared' && !comparison.oldForm;
+    const isReady = lastValue(node.facts.machineStatus)?.ready === true;
+    return boot !== undefined && boot !== bootMarkerOf(node) && isReady && hasNewForm;
+  }
+
+  async function look(): Promise<void> {
+    if (isBusy || open.size === 0) return;
+    const node = selectNodes(engine.store.getState().nodes).find(isDue);
+    if (!node) return;
+    isBusy = true;
+    const { verifyNode } = await import('./verify-conversion.ts');
+    // Nobody waits for it here. `convert --verify` says why it is not possible.
+    const verdict = await verifyNode(engine, stateFolder, node).catch((error) => {
+      if (error instanceof AppError) return null;
+      throw error;
+    });
+    isBusy = false;
+    if (verdict?.isProof) {
+      open.delete(nodeName(node));
+      const text = verdict.lines.slice(0, 4).map((line) => sanitizeLine(line).trim());
+      const proof = { text: text.join('; '), isSame: verdict.exitCode === 0 };
+      store.setState({ proofs: [...(store.getState().proofs ?? []), proof] });
+    } else open.set(nodeName(node), bootMarkerOf(node));
+    return look();
+  }
+
+  return {
+    look,
+    expect(names: readonly string[]) {
+      const nodes = selectNodes(engine.store.getState().nodes);
+      for (const node of nodes.filter((one) => names.includes(nodeName(one)))) {
+        open.set(nodeName(node), bootMarkerOf(node));
+      }
+    },
+  };
+}
+
+/** Brings the folder to the documents of Talos 1.14, from the page that compares it. */
+export function openConversions(
+  engine: Engine,
+  found: Found,
+  { store, read }: Pick<DriftReader, 'store' | 'read'>,
+): ConversionSource {
+  let isOpen = false;
+  /** What was looked at last: each reading of the folder makes a new one. */
+  let seen: DriftState['folder'] | null = null;
+  const proofs = openProofs(engine, found.stateFolder, store);
+  let waiting: { readonly plan: OpenConversion; readonly copied: readonly string[] } | null = null;
+
+  const hasNewTalos = (): boolean =>
+    selectNodes(engine.store.getState().nodes).some(
+      ({ facts }) => isFrom('1.14', lastValue(facts.version)?.talosVersion ?? null) === true,
+    );
+
+  async function plan(isQuick: boolean): Promise<OpenConversion> {
+    const { folder } = store.getState();
+    const { openConversion } = await import('./convert.ts');
+    return openConversion(found, engine, { isQuick, ...('path' in folder && { folder: folder.path }) });
+  }
+
+  async function look(): Promise<void> {
+    const { folder } = store.getState();
+    if (!isOpen || folder === seen || folder.kind !== 'read' || folder.comparedAt === null) return;
+    if (!hasNewTalos()) return;
+    seen = folder;
+    // What is wrong with the folder is on the page already.
+    const shown = await plan(true).then(
+      (opened) => opened.shown,
+      () => null,
+    );
+    const byHand = shown?.files.filter((file) => file.byHand !== null).length ?? 0;
+    // The folder may have changed meanwhile.
+    if (folder !== seen) return;
+    store.setState({ oldForm: shown && { files: changedIn(shown).length, byHand } });
+  }
+
+  const endings = [store.subscribe(() => void look()), engine.store.subscribe(() => void proofs.look())];
+  engine.beforeStop(async () => {
+    isOpen = false;
+    for (const end of endings) end();
+  });
+
+  return {
+    open() {
+      isOpen = true;
+      void look();
+    },
+    close() {
+      isOpen = false;
+    },
+    async find() {
+      const { conversionLines, keptLine, warningLines } = await import('../../domain/convert/lines.ts');
+      try {
+        const opened = await plan(false);
+        const { shown } = opened;
+        const refused = shown.machines.find(isRefused);
+        if (refused) return `not possible for ${refused.name}; to see why, run: talos-tui convert --dry-run`;
+        if (changedIn(shown).length === 0)
+          return 'no file can be converted; run: talos-tui convert --dry-run';
+        const copied = await opened.uncommitted();
+        waiting = { plan: opened, copied };
+        // The page may be longer than the screen: what cannot be undone comes first.
+        const lines = [
+          ...shown.unread.map((reason) => `! ${reason}`),
+          ...warningLines(shown),
+          ...keptLine(shown, copied),
+          ...conversionLines(shown),
+        ];
+        store.setState({ conversion: lines.map(sanitizeText) });
+        return null;
+      } catch (error) {
+        return `not possible: ${whyFailed(error)}`;
+      }
+    },
+    async write() {
+      if (!waiting) return 'nothing to write';
+      const { plan: opened, copied } = waiting;
+      waiting = null;
+      try {
+        await opened.write(copied);
+      } catch (error) {
+        return `not written: ${whyFailed(error)}`;
+      }
+      proofs.expect(opened.shown.machines.map(({ name }) => name));
+      store.setState({ oldForm: null });
+      void read();
+      const files = counted(changedIn(opened.shown).length, 'file');
+      return `${files} written; apply to one node first (${keyOf('apply', 'A')}), and reboot that`;
+    },
+  };
+}

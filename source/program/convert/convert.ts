@@ -1,0 +1,133 @@
+import { statSync } from 'node:fs';
+import { type Conversion, changedIn, type ShownConversion } from '../../domain/convert/conversion.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { type NodeRecord, nodeName } from '../../domain/node.ts';
+import { programFor } from '../../domain/preflight/planned-commands.ts';
+import { type ConvertTools, convertFolder } from '../../folder/convert/convert-folder.ts';
+import { olderTalosctl } from '../../folder/convert/other-users.ts';
+import { type ReadOptions, readSourceFolder } from '../../folder/convert/read-folder.ts';
+import { openFolder } from '../../folder/open-folder.ts';
+import { uncommitted, writeChanges } from '../../folder/write.ts';
+import { matchedNode } from '../../state/drift/compare-nodes.ts';
+import { selectNodes } from '../../state/selectors.ts';
+import { runProgram } from '../../talosctl/child.ts';
+import { AppError } from '../../text/errors.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import { folderOptions, publicKeyOf, runningCluster } from '../drift/drift.ts';
+import type { Engine } from '../engine.ts';
+import type { Found } from '../find.ts';
+import { keepDerived } from './derived.ts';
+
+const nobody = { why: 'no machine was asked' };
+
+/** Where the user's folder is. No program of it is run. @throws AppError if there is none */
+async function placeOf(found: Found, signal: AbortSignal): Promise<string> {
+  const trust = { isTrusted: async () => false, add: async () => {} };
+  const folder = openFolder({ ...folderOptions(found, false), trust });
+  const reading = await folder.read({ nodes: [], refreshed: 0, ask: async () => nobody }, signal);
+  if (reading.kind !== 'none') {
+    if (statSync(reading.path, { throwIfNoEntry: false })?.isDirectory()) return reading.path;
+    throw new AppError('configuration', `There is no folder ${sanitizeLine(reading.path)}.`);
+  }
+  const hint = 'Set it with --folder PATH, or configDirectory in config.json.';
+  throw new AppError('configuration', 'No folder with machine configurations was found.', hint);
+}
+
+type Machines = Pick<ReadOptions, 'nodes' | 'ask'> & Pick<ShownConversion, 'unread'>;
+
+function machinesOf(engine: Engine): Machines {
+  const state = engine.store.getState();
+  const records = selectNodes(state.nodes);
+  const versionOf = ({ facts }: NodeRecord): string | null => lastValue(facts.version)?.talosVersion ?? null;
+  return {
+    nodes: records.map((node) => ({ ...matchedNode(node), version: versionOf(node) })),
+    ask: runningCluster(state, engine).ask,
+    unread: records
+      .filter((node) => versionOf(node) === null)
+      .map((node) => `${nodeName(node)}: ${node.contact.error?.message ?? 'its Talos version is unknown'}`),
+  };
+}
+
+/** A talosctl on this machine: the one on a jump host has none of these files. */
+function toolsFor({ settings, program }: Found, signal: AbortSignal): Omit<ConvertTools, 'isQuick'> {
+  const own = settings.jumpHost?.mode === 'remote' ? {} : settings.talosctlPerMinor;
+  const version = { status: 'loading' } as const;
+  const programs = [
+    { path: program.file, minor: null, version },
+    ...Object.entries(own).map(([minor, file]) => ({ path: file, minor, version })),
+  ];
+  return {
+    run: runProgram,
+    signal,
+    publicKeyOf,
+    talosctlFor(talos) {
+      const { path, minor } = programFor(talos, programs);
+      return minor === null ? program : { file: path, leadingArguments: [], environment: {} };
+    },
+  };
+}
+
+export interface OpenConversion {
+  readonly shown: ShownConversion;
+  /** The files to change that are not in the last commit. */
+  uncommitted(): Promise<readonly string[]>;
+  /**
+   * Writes all files, or none. @returns the copies
+   *
+   * @param copied - files that get a copy beside them
+   * @throws AppError if a file has changed since it was read, and what the file system says
+   */
+  write(copied: readonly string[]): Promise<readonly string[]>;
+}
+
+/** For the comparison after the reboot. What cannot be kept now is recorded by `convert --verify`. */
+async function keepBefore(engine: Engine, { stateFolder }: Found, { machines }: Conversion): Promise<void> {
+  const nodes = selectNodes(engine.store.getState().nodes);
+  const changed = nodes.filter((node) => machines.some(({ name }) => name === nodeName(node)));
+  await keepDerived(engine, stateFolder, changed).catch(() => {});
+}
+
+interface Wanted {
+  /** The subsystems that the user names; null for all. */
+  readonly only?: readonly string[] | null;
+  /** The folder, if it is known. */
+  readonly folder?: string;
+  /** Only what could be converted: talosctl does not check the results. */
+  readonly isQuick?: boolean;
+}
+
+/**
+ * Reads the user's folder, and what becomes of it. Nothing is written yet.
+ *
+ * @param machines - the running ones; or the version that all have, if none is asked
+ * @throws AppError if there is no folder, or nothing in it
+ */
+export async function openConversion(
+  found: Found,
+  machines: Engine | { readonly version: string },
+  { only = null, folder: known, isQuick = false }: Wanted = {},
+): Promise<OpenConversion> {
+  const { signal } = new AbortController();
+  const tools = toolsFor(found, signal);
+  const folder = known ?? (await placeOf(found, signal));
+  const users: Machines =
+    'version' in machines ? { nodes: machines, ask: async () => nobody, unread: [] } : machinesOf(machines);
+  const { nodes } = users;
+  const version = 'version' in nodes ? nodes.version : (nodes[0]?.version ?? null);
+  const source = await readSourceFolder(folder, {
+    ...users,
+    tools: { talosctl: tools.talosctlFor(version), run: tools.run, signal },
+  });
+  const conversion = await convertFolder(source, only, { ...tools, isQuick });
+  const changes = changedIn(conversion).flatMap(({ change }) => change ?? []);
+  const others = changes.length > 0 && !isQuick ? await olderTalosctl(folder, '1.14') : [];
+  return {
+    shown: { ...conversion, folder, others, unread: users.unread },
+    uncommitted: () => uncommitted(changes, runProgram, signal),
+    async write(copied) {
+      const copies = await writeChanges(changes, copied);
+      if ('store' in machines) await keepBefore(machines, found, conversion);
+      return copies;
+    },
+  };
+}

@@ -1,0 +1,138 @@
+import { createHash } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import path from 'node:path';
+import * as z from 'zod';
+import { makePrivateFolder, replaceFile } from '../../config/private-file.ts';
+import { type DerivedResource, derivedFrom, derivedTypes } from '../../domain/convert/derived.ts';
+import { keptOf } from '../../domain/drift/node-drift.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { bootMarkerOf, type NodeRecord } from '../../domain/node.ts';
+import { digestOf } from '../../state/apply/digest.ts';
+import type { Reading } from '../../talosctl/reading.ts';
+import type { Engine } from '../engine.ts';
+
+/** What a machine has made of its configuration, before a conversion. */
+const recordSchema = z.object({
+  // 1 named the places otherwise: compared with it, everything would look changed.
+  version: z.literal(2),
+  /** In ms since 1970. */
+  at: z.number(),
+  /** Another one after each boot. */
+  boot: z.string(),
+  /** A digest of its configuration. */
+  configuration: z.string(),
+  derived: z.record(z.string(), z.string()),
+});
+export type DerivedRecord = z.infer<typeof recordSchema>;
+
+const fileOf = (stateFolder: string, node: NodeRecord): string | null => {
+  const id = lastValue(node.facts.identity);
+  return id && path.join(stateFolder, 'before-convert', `${id.replace(/[^\w-]/g, '_')}.json`);
+};
+
+/** null if there is none that can be read. */
+export async function recordOf(stateFolder: string, node: NodeRecord): Promise<DerivedRecord | null> {
+  const file = fileOf(stateFolder, node);
+  try {
+    return file === null ? null : recordSchema.parse(JSON.parse(await readFile(file, 'utf8')));
+  } catch {
+    return null;
+  }
+}
+
+type Asked = Pick<Engine, 'feed' | 'client'>;
+
+const failureOf = <T>({ errors, endpointFailure }: Reading<T>, address: string) =>
+  errors.get(address) ?? endpointFailure;
+
+export interface Derived extends Pick<DerivedRecord, 'configuration' | 'derived'> {
+  /** When the configuration came into use, in ms since 1970. */
+  readonly updatedAt: number | null;
+}
+
+type Now = Derived | { readonly why: string };
+
+/** Of a secret: another one on each node, and the same if the node comes back with another address. */
+const digestFor =
+  ({ address, facts }: NodeRecord) =>
+  (secret: string): string =>
+    createHash('sha256')
+      .update(`${lastValue(facts.identity) ?? address} ${secret}`)
+      .digest('hex')
+      .slice(0, 16);
+
+/** What the nodes make of their configuration now, by address. */
+export async function readDerived(
+  { feed, client }: Asked,
+  nodes: readonly NodeRecord[],
+): Promise<ReadonlyMap<string, Now>> {
+  const { signal } = new AbortController();
+  const found = new Map<string, Now>();
+  const digests = new Map(nodes.map((node) => [node.address, digestFor(node)]));
+  let good = nodes.map(({ address }) => address);
+  /** A node that does not say one thing is not asked for the next. */
+  function keep<T>(reading: Reading<T>, change: (address: string, value: T) => Now | null): void {
+    good = good.filter((address) => {
+      const value = reading.values.get(address);
+      // Older versions do not know all types.
+      const isUnknown = failureOf(reading, address)?.kind === 'unimplemented';
+      const now = isUnknown ? found.get(address) : value === undefined ? null : change(address, value);
+      found.set(address, now ?? { why: failureOf(reading, address)?.message ?? 'not responding' });
+      return now != null && !('why' in now);
+    });
+  }
+
+  keep(await feed.askAll(good, client.readConfigurations, { signal }), (_, there) => {
+    const kept = keptOf(there);
+    if (!kept) return null;
+    const configuration = digestOf(kept);
+    // What it makes of a trial says nothing about the configuration that it keeps.
+    const isPending = there.active?.documents && digestOf(there.active.documents) !== configuration;
+    return isPending
+      ? { why: 'a configuration is staged or on trial: first reboot it, or let the trial end' }
+      : { configuration, derived: {}, updatedAt: there.active?.updatedAt ?? null };
+  });
+  for (const type of Object.keys(derivedTypes)) {
+    if (good.length === 0) break;
+    const wanted = { part: 'derived', words: [type] } as const;
+    keep(
+      await feed.askAll(good, (some, via) => client.readPart(wanted, some, via), { signal }),
+      (address, value) => {
+        const [before, digest] = [found.get(address), digests.get(address)];
+        if (!before || !('derived' in before) || !digest) return null;
+        const own = derivedFrom(type, (value ?? []) as readonly DerivedResource[], digest);
+        return { ...before, derived: { ...before.derived, ...own } };
+      },
+    );
+  }
+  return found;
+}
+
+/**
+ * Keeps what the nodes make of their configuration now, for the comparison after the reboot. A record of the same boot stays: it may be
+ * from before a part of the conversion.
+ *
+ * @returns why that is not possible, by address
+ */
+export async function keepDerived(
+  engine: Asked,
+  stateFolder: string,
+  nodes: readonly NodeRecord[],
+): Promise<ReadonlyMap<string, string>> {
+  const records = await Promise.all(nodes.map((node) => recordOf(stateFolder, node)));
+  const open = nodes.filter((node, at) => records[at]?.boot !== (bootMarkerOf(node) ?? ''));
+  const now = await readDerived(engine, open);
+  const failed = new Map<string, string>();
+  for (const node of open) {
+    const [file, boot, own] = [fileOf(stateFolder, node), bootMarkerOf(node), now.get(node.address)];
+    if (file === null || boot === null || !own || 'why' in own) {
+      failed.set(node.address, own && 'why' in own ? own.why : 'not responding');
+      continue;
+    }
+    const { configuration, derived } = own;
+    const record: DerivedRecord = { version: 2, at: Date.now(), boot, configuration, derived };
+    await makePrivateFolder(path.dirname(file));
+    await replaceFile(file, (handle) => handle.writeFile(JSON.stringify(record)));
+  }
+  return failed;
+}

@@ -1,0 +1,89 @@
+import { changesOf } from '../../domain/convert/derived.ts';
+import { bootMarkerOf, type NodeRecord, nodeName } from '../../domain/node.ts';
+import { counted } from '../../domain/words.ts';
+import { AppError, exitCodes } from '../../text/errors.ts';
+import { fileWords } from '../../text/file-words.ts';
+import type { Engine } from '../engine.ts';
+import { type Derived, type DerivedRecord, keepDerived, readDerived, recordOf } from './derived.ts';
+
+interface Verdict {
+  readonly lines: readonly string[];
+  readonly exitCode: number;
+  /** It has booted with its new configuration, so the lines say whether that has the same effect. */
+  readonly isProof?: boolean;
+}
+
+/** A boot brings the configuration from the disk within this time, in ms. What is newer was applied since. */
+const bootTakes = 120_000;
+
+/** Records what a node has now. @returns why not; undefined if that worked */
+async function keepNow(engine: Engine, stateFolder: string, node: NodeRecord): Promise<string | undefined> {
+  try {
+    return (await keepDerived(engine, stateFolder, [node])).get(node.address);
+  } catch (error) {
+    if (error instanceof AppError) throw error;
+    return `cannot be recorded in ${stateFolder}: ${fileWords(error).why}`;
+  }
+}
+
+const notProven = (...lines: readonly string[]): Verdict => ({ lines, exitCode: exitCodes.notHealthy });
+
+function judge(name: string, before: DerivedRecord, now: Derived, boot: string): Verdict {
+  const since = new Date(before.at).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'short' });
+  const isNewer = (now.updatedAt ?? 0) > Date.parse(boot) + bootTakes;
+  const next =
+    now.configuration === before.configuration
+      ? `still has its configuration of ${since}: talos-tui apply ${name}`
+      : boot === before.boot || isNewer
+        ? `not rebooted with its new configuration, and only that proves it: talos-tui reboot ${name}`
+        : null;
+  const changes = changesOf(before.derived, now.derived);
+  const isProof = next === null;
+  if (changes.length === 0) {
+    const words = 'rebooted with its new configuration, and makes the same of it as before';
+    return isProof
+      ? { lines: [`${name}: ${words}`], exitCode: exitCodes.healthy, isProof }
+      : notProven(`${name}: ${next}`);
+  }
+  const lines = [
+    `${name}: ${counted(changes.length, 'value')} not as on ${since}`,
+    ...changes.map((one) => `  ${one.place}: ${one.before ?? 'nothing'} → ${one.after ?? 'nothing'}`),
+    ...(isProof ? [] : [`  ${next}`]),
+  ];
+  return { ...notProven(...lines), isProof };
+}
+
+/** Compares what Talos makes of the configuration of a node with before the conversion. */
+export async function verifyNode(engine: Engine, stateFolder: string, node: NodeRecord): Promise<Verdict> {
+  const name = nodeName(node);
+  const before = await recordOf(stateFolder, node);
+  const unread = (why: string): Verdict => ({ lines: [`${name}: ${why}`], exitCode: exitCodes.nothingRead });
+  if (!before) {
+    const why = await keepNow(engine, stateFolder, node);
+    if (why !== undefined) return unread(why);
+    return notProven(
+      `${name}: recorded as it is now`,
+      '  apply the new configuration, reboot it, and run this again',
+    );
+  }
+  const now = (await readDerived(engine, [node])).get(node.address) ?? { why: 'not responding' };
+  if ('why' in now) return unread(now.why);
+  const boot = bootMarkerOf(node);
+  return boot === null ? unread('unknown whether it has rebooted') : judge(name, before, now, boot);
+}
+
+/** Prints that of each node. @returns the exit code */
+export async function verifyNodes(
+  engine: Engine,
+  stateFolder: string,
+  nodes: readonly NodeRecord[],
+  print: (lines: readonly string[]) => Promise<unknown>,
+): Promise<number> {
+  let worst = exitCodes.healthy as number;
+  for (const node of nodes) {
+    const { lines, exitCode } = await verifyNode(engine, stateFolder, node);
+    await print(lines);
+    worst = Math.max(worst, exitCode);
+  }
+  return worst;
+}

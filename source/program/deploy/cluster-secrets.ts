@@ -1,0 +1,41 @@
+import { placesOf } from '../../config/paths.ts';
+import { readTextFile } from '../../config/read-file.ts';
+import { authorityOf } from '../../config/talosconfig.ts';
+import { findSecrets, findSecretsFrom } from '../../folder/find-secrets.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import { isOnJumpHost } from '../contexts/other-contexts.ts';
+import type { Found } from '../find.ts';
+
+/** The secrets that a restore needs beside a snapshot. */
+export interface FoundSecrets {
+  readonly path: string;
+  /** Whether they are of the cluster of the talosconfig; null if they are encrypted. */
+  readonly isOfCluster: boolean | null;
+}
+
+/** The secrets in the user's folder of machine configurations; null if there are none. */
+export async function findSecretsOf({
+  settings,
+  practiceConfiguration,
+}: Found): Promise<FoundSecrets | null> {
+  const folder = practiceConfiguration ?? settings.configDirectory;
+  const found = await (folder === null ? findSecretsFrom(placesOf().workingDirectory) : findSecrets(folder));
+  if (found === null) return null;
+  const { talosconfig } = settings;
+  const file = talosconfig && !isOnJumpHost(settings) ? await readTextFile(talosconfig.path) : null;
+  const authority =
+    file && 'text' in file && talosconfig ? authorityOf(file.text, talosconfig.contextName) : null;
+  const isKnown = authority !== null && found.authority !== null;
+  return { path: found.path, isOfCluster: isKnown ? authority === found.authority : null };
+}
+
+/** What to know about them once a snapshot is saved. */
+export function secretsSentence(found: FoundSecrets | null): string {
+  const need = 'A restore also needs the secrets of the cluster';
+  if (found === null) {
+    return `${need}, and none were found: keep secrets.yaml, or a control plane’s configuration, in a safe place.`;
+  }
+  const file = sanitizeLine(found.path);
+  if (found.isOfCluster === false) return `${need}, and those in ${file} belong to another cluster.`;
+  return `${need}: ${file}. Keep a copy in another place, too.`;
+}

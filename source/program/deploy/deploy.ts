@@ -1,0 +1,245 @@
+import { existsSync, readdirSync } from 'node:fs';
+import path from 'node:path';
+import { placesOf } from '../../config/paths.ts';
+import { machineImages, nodePatches, planFiles } from '../../folder/deploy-files.ts';
+import { type FoundCluster, findCluster } from '../../folder/find-cluster.ts';
+import { findUsualFolder } from '../../folder/find-folder.ts';
+import { openFolder } from '../../folder/open-folder.ts';
+import { openPreparedFolder, type PreparedFolder } from '../../folder/prepared-folder.ts';
+import { type RenderTools, withRendered } from '../../folder/render-machine.ts';
+import { dialThrough, openConnectProxy } from '../../jump/dial.ts';
+import { openAudit } from '../../state/audit.ts';
+import { createDeployment, type DeployTools } from '../../state/deploy/deployment.ts';
+import { createMembers, type Members } from '../../state/deploy/members.ts';
+import { type DeployRecord, openDeployRecords } from '../../state/deploy/record.ts';
+import { registerImages } from '../../state/deploy/register-images.ts';
+import { lockCluster } from '../../state/run/lock.ts';
+import { auditedRunner } from '../../talosctl/audited-runner.ts';
+import { runProgram } from '../../talosctl/child.ts';
+import { createClient } from '../../talosctl/client.ts';
+import type { Identity, Program } from '../../talosctl/commands.ts';
+import { createMaintenanceClient, readFingerprint } from '../../talosctl/maintenance.ts';
+import { createProcessRunner } from '../../talosctl/process-runner.ts';
+import type { Runner } from '../../talosctl/runner.ts';
+import { AppError } from '../../text/errors.ts';
+import { fileWords } from '../../text/file-words.ts';
+import type { DeploySource } from '../../ui/deploy/deploy-view.ts';
+import { folderOptions } from '../drift/drift.ts';
+import { type Found, missingProgram } from '../find.ts';
+import type { WantedDeployment } from '../program-options.ts';
+import { openReleases } from '../upgrade/upgrade.ts';
+import { prepareFolder, prepareTalosconfig } from './prepare-folder.ts';
+
+/** How machines without a configuration are reached: directly, because no other node can forward a request to them. */
+interface Reach {
+  /** talosctl on this machine, with its connections going through the jump host if there is one. */
+  readonly program: Program;
+  fingerprint(address: string, signal: AbortSignal): Promise<string | null>;
+  close(): void;
+}
+
+const withPort = (address: string): string => `${address.includes(':') ? `[${address}]` : address}:50000`;
+
+/** @throws AppError if the jump host refuses */
+async function reachMachines({ program, practiceFingerprint, openLink, way }: Found): Promise<Reach> {
+  if (practiceFingerprint) {
+    return { program, fingerprint: async (address) => practiceFingerprint(address), close() {} };
+  }
+  if (openLink === null) return { program, fingerprint: readFingerprint, close() {} };
+  const { wire, close } = await openLink();
+  const proxy = await openConnectProxy((to) => dialThrough(wire, to));
+  return {
+    program: { ...program, environment: { ...program.environment, ...proxy.environment } },
+    fingerprint: (address, signal) =>
+      readFingerprint(address, signal, async () => dialThrough(wire, withPort(address))),
+    close() {
+      proxy.close();
+      // That of a cluster that runs already is closed with it.
+      if (way.link === null) void close();
+    },
+  };
+}
+
+/** Explains why a folder cannot be read or written. @throws AppError, or the error itself if it is a bug */
+export async function explainingFiles<T>(folder: string, work: () => Promise<T>): Promise<T> {
+  try {
+    return await work();
+  } catch (error) {
+    if (error instanceof AppError) throw error;
+    const { why, next } = fileWords(error);
+    const place = (error as NodeJS.ErrnoException).path ?? folder;
+    throw new AppError('other', `${place}: ${why}`, `${next} \`--folder DIR\` sets another folder.`, error);
+  }
+}
+
+/** The folder that is named, or found; else a new one here. */
+async function folderOf({ settings, practiceConfiguration }: Found): Promise<string> {
+  const named = practiceConfiguration ?? settings.configDirectory;
+  if (named !== null) return named;
+  const { workingDirectory } = placesOf();
+  const usual = await findUsualFolder(workingDirectory);
+  const isFolder = usual !== workingDirectory || existsSync(path.join(usual, 'secrets.yaml'));
+  return isFolder ? usual : path.join(workingDirectory, 'talos');
+}
+
+/** Asks machines that have their configuration, with the talosconfig of the deployment or else the current one. */
+function memberSource(found: Found, program: Program, note: Parameters<typeof auditedRunner>[1]) {
+  let opened: { readonly identity: Identity; readonly runner: Runner; readonly members: Members } | null =
+    null;
+  return {
+    get(record: DeployRecord | null): Members | null {
+      const { talosconfig, context } = found.settings;
+      const known = talosconfig && context !== null ? { talosconfig: talosconfig.path, context } : null;
+      const identity = record ? { talosconfig: record.talosconfig, context: record.name } : known;
+      if (!identity) return null;
+      const isSame =
+        opened?.identity.context === identity.context && opened.identity.talosconfig === identity.talosconfig;
+      if (!opened || !isSame) {
+        void opened?.runner.stop();
+        const runner = auditedRunner(createProcessRunner(program, identity), note);
+        opened = { identity, runner, members: createMembers(createClient(runner)) };
+      }
+      return opened.members;
+    },
+    stop: (): void => void opened?.runner.stop(),
+  };
+}
+
+/** Whether there is nothing but what a new repository has, or a deployment that was interrupted. */
+export const isNewFolder = (names: readonly string[]): boolean =>
+  names.every((name) => name === 'secrets.yaml' || /^\.|\.(md|txt)$|^licen[cs]e$/i.test(name));
+
+/**
+ * The folder, if it has configurations that were not made by a deployment. @throws AppError, or what the file system says
+ *
+ * @param joining - the cluster that has the secrets if the folder lacks them
+ */
+async function preparedIn(
+  found: Found,
+  folder: string,
+  joining: Promise<FoundCluster | null>,
+): Promise<PreparedFolder | null> {
+  const names = existsSync(folder) ? readdirSync(folder) : [];
+  const isOwn =
+    names.includes('cluster.yaml') && (names.includes('secrets.yaml') || (await joining) !== null);
+  if (isOwn || isNewFolder(names)) return null;
+  const opened = openFolder({ ...folderOptions(found, true), named: folder });
+  return openPreparedFolder(opened, new AbortController().signal);
+}
+
+/** The cluster of the talosconfig, if machines can be added to it. */
+async function joinable({ settings }: Found, program: Program, folder: string): Promise<FoundCluster | null> {
+  const { talosconfig, context, certificateNotAfter } = settings;
+  const isExpired = certificateNotAfter !== null && certificateNotAfter < Date.now();
+  if (!talosconfig || context === null || isExpired) return null;
+  const runner = createProcessRunner(program, { talosconfig: talosconfig.path, context });
+  try {
+    return await findCluster(createClient(runner), settings, folder);
+  } finally {
+    await runner.stop();
+  }
+}
+
+/**
+ * Continues an unfinished deployment, unless other machines are named.
+ *
+ * @throws AppError if nothing may be changed, or without talosctl
+ */
+export async function openDeployment(
+  found: Found,
+  { deploy: addresses, replacesControlPlane = false }: WantedDeployment,
+): Promise<DeploySource> {
+  if (found.settings.readOnly) {
+    throw new AppError(
+      'configuration',
+      'readOnly is set: nothing can be deployed',
+      'Remove it from config.json.',
+    );
+  }
+  const missing = missingProgram(found.program.file);
+  if (missing) throw new AppError('talosctl-missing', missing.message, missing.hint);
+  const { settings, stateFolder } = found;
+  const reach = await reachMachines(found);
+  const { program } = reach;
+  const isPractice = found.faults !== null;
+  const folder = await folderOf(found);
+  const records = openDeployRecords(stateFolder, folder);
+  const audit = openAudit(stateFolder);
+  const factoryUrl = settings.upgrade.imageFactory;
+  const factory = new URL(factoryUrl).host;
+  const toolsOf = (signal: AbortSignal): RenderTools => ({ talosctl: program, run: runProgram, signal });
+  // A cluster that is gone is asked in vain for some time: nobody waits for that on an empty screen.
+  let running: FoundCluster | null | undefined;
+  const joining = joinable(found, program, folder).catch(() => null);
+  void joining.then((cluster) => {
+    running = cluster && { ...cluster, replacesControlPlane };
+  });
+  const prepared = await explainingFiles(folder, () => preparedIn(found, folder, joining));
+  const cluster = (): string => deployment.store.getState().record?.name ?? '';
+  const members = memberSource(found, program, (call) => audit.note({ cluster: cluster(), ...call }));
+
+  const tools: DeployTools = {
+    now: Date.now,
+    maintenance: createMaintenanceClient(program, runProgram),
+    members: () => members.get(deployment.store.getState().record),
+    fingerprint: reach.fingerprint,
+    planFiles: async (choices, machines) =>
+      prepared
+        ? []
+        : explainingFiles(folder, () =>
+            planFiles(folder, choices, machines, { factory, running: running ?? null }),
+          ),
+    async prepare(choices, machines, files, signal) {
+      // A practice cluster installs nothing that would have to be downloaded.
+      if (!prepared && !isPractice) {
+        await registerImages(factoryUrl, choices.cluster.talos, machineImages(choices, machines));
+      }
+      const options = {
+        found,
+        folder,
+        running: running ?? null,
+        choices,
+        machines,
+        files,
+        tools: toolsOf(signal),
+      };
+      return explainingFiles(folder, () =>
+        prepared ? prepareTalosconfig(options, prepared) : prepareFolder(options),
+      );
+    },
+    withConfiguration: (machine, use, signal) =>
+      prepared
+        ? prepared.withConfiguration(machine, toolsOf(signal), use)
+        : withRendered(folder, machine, toolsOf(signal), use),
+    note: (node, what, outcome) => audit.note({ cluster: cluster(), node, what, outcome }),
+    save: records.save,
+  };
+  // Two of them would bootstrap two machines.
+  const lock = lockCluster(stateFolder, folder, Date.now());
+  if (lock.kind === 'taken') {
+    reach.close();
+    throw new AppError('other', lock.words, 'Continue there, or quit it first.');
+  }
+  const unfinished = records.unfinished();
+  const isNamed = addresses.every((one) => unfinished?.machines.some(({ address }) => address === one));
+  const deployment = createDeployment(tools, isNamed ? unfinished : null);
+  if (addresses.length > 0) deployment.add(addresses);
+  return {
+    ...deployment,
+    folder,
+    factory,
+    get running() {
+      return running;
+    },
+    prepared: prepared?.machines ?? [],
+    patches: nodePatches(folder),
+    isPractice,
+    releases: openReleases(found).table,
+    stop() {
+      deployment.stop();
+      members.stop();
+      reach.close();
+      lock.release();
+    },
+  };
+}

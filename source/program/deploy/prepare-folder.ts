@@ -1,0 +1,143 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { mergeTalosconfig } from '../../config/edit-talosconfig.ts';
+import { createFile, replaceFile } from '../../config/private-file.ts';
+import { controlPlanes, type DeployChoices } from '../../domain/deploy/choices.ts';
+import { dataOn, diskText, type Machine, markOf } from '../../domain/deploy/machine.ts';
+import type { DeployFile } from '../../domain/deploy/patches.ts';
+import { nodePatches, writeFiles } from '../../folder/deploy-files.ts';
+import type { FoundCluster } from '../../folder/find-cluster.ts';
+import type { PreparedFolder } from '../../folder/prepared-folder.ts';
+import { generateSecrets, type RenderTools, renderTalosconfig } from '../../folder/render-machine.ts';
+import { encryptIfSetUp } from '../../folder/sops.ts';
+import type { DeployedRecord, DeployRecord } from '../../state/deploy/record.ts';
+import { readTarget, writeTarget } from '../../state/kubeconfig/kubeconfig-target.ts';
+import { timePart } from '../../text/file-words.ts';
+import type { Found } from '../find.ts';
+
+/** Adds the context of the cluster to the talosconfig; a copy of the file is kept if one is replaced. */
+async function addContext({ talosconfig, name, machines }: DeployRecord, made: string): Promise<void> {
+  const target = await readTarget(talosconfig);
+  const text = mergeTalosconfig(target.text, made, {
+    name,
+    endpoints: machines.filter(({ role }) => role === 'controlplane').map(({ address }) => address),
+    nodes: machines.map(({ address }) => address),
+  });
+  const writers = { createFile, replaceFile };
+  await writeTarget(target, text, { writers, backupEnding: `.bak-${timePart(Date.now())}` });
+}
+
+/** Control planes first: workers need one to join. */
+function recordedMachines(choices: DeployChoices, machines: readonly Machine[]): readonly DeployedRecord[] {
+  const workers = choices.machines.filter(({ role }) => role === 'worker');
+  return [...controlPlanes(choices), ...workers].map(({ address, hostname, role, disk: id }) => {
+    const disks = machines.find((one) => one.address === address)?.disks ?? [];
+    const disk = disks.find((one) => one.id === id);
+    const data = disk ? dataOn(disk) : null;
+    const words = disk
+      ? `${diskText(disk)}${data === null ? '' : ` (${data})`}`
+      : (id ?? 'the disk that its configuration chooses');
+    const diskMark = disk ? markOf(disk, disks).value : null;
+    return { address, hostname, role, disk: words, diskMark, configuredAt: null, isLeftOut: false };
+  });
+}
+
+export interface PrepareOptions {
+  readonly found: Found;
+  readonly folder: string;
+  readonly running: FoundCluster | null;
+  readonly choices: DeployChoices;
+  readonly machines: readonly Machine[];
+  readonly files: readonly DeployFile[];
+  readonly tools: RenderTools;
+}
+
+/** Encrypted, they may be committed; else git keeps away from them. */
+async function protectSecrets(folder: string, tools: RenderTools): Promise<void> {
+  if (!(await encryptIfSetUp(path.join(folder, 'secrets.yaml'), tools))) return;
+  const file = path.join(folder, '.gitignore');
+  const lines = readFileSync(file, 'utf8').split('\n');
+  writeFileSync(file, lines.filter((line) => line !== 'secrets.yaml').join('\n'));
+}
+
+/** @returns whether there were none. @throws AppError */
+async function makeSecrets({ folder, running, choices, tools }: PrepareOptions): Promise<boolean> {
+  if (existsSync(path.join(folder, 'secrets.yaml'))) return false;
+  const { joins, contract } = choices.cluster;
+  const text = await generateSecrets(contract, joins && running ? running.configuration : null, tools);
+  await createFile(path.join(folder, 'secrets.yaml'), (file) => file.writeFile(text));
+  await protectSecrets(folder, tools);
+  return !joins;
+}
+
+interface Prepared extends Pick<DeployRecord, 'hasNewSecrets' | 'isPrepared'> {
+  /** The name of a new cluster; null: the machines join the one of the talosconfig. */
+  readonly name: string | null;
+  /** Machines in the folder that may be control planes. */
+  readonly inFolder: readonly string[];
+}
+
+/** A deployment of which nothing was sent to a machine yet. */
+function newRecord(
+  { found, folder, choices, machines }: PrepareOptions,
+  { name, inFolder, ...known }: Prepared,
+): DeployRecord {
+  const isChosen = (one: string): boolean => choices.machines.some(({ hostname }) => hostname === one);
+  return {
+    version: 1,
+    folder,
+    name: name ?? found.settings.context ?? '',
+    talosconfig: found.ownTalosconfig,
+    ...known,
+    isAddition: choices.cluster.joins,
+    machines: recordedMachines(choices, machines),
+    others: inFolder.filter((one) => !isChosen(one)),
+    bootstrap: null,
+    isFinished: false,
+  };
+}
+
+/** What is needed beside a folder that has all configurations: the talosconfig. @throws AppError */
+export async function prepareTalosconfig(
+  options: PrepareOptions,
+  prepared: PreparedFolder,
+): Promise<DeployRecord> {
+  const { choices, tools } = options;
+  const { joins } = choices.cluster;
+  const made = joins ? null : await prepared.talosconfig(tools);
+  const controlPlanesThere = prepared.machines.filter(({ role }) => role === 'controlplane');
+  const record = newRecord(options, {
+    name: made?.name ?? null,
+    // Somebody may have made a cluster of them before.
+    hasNewSecrets: false,
+    isPrepared: true,
+    inFolder: controlPlanesThere.map(({ name }) => name),
+  });
+  if (made) await addContext(record, made.text);
+  return record;
+}
+
+/** Writes the folder, its secrets, and the talosconfig of a new cluster. @throws AppError, or what the file system says */
+export async function prepareFolder(options: PrepareOptions): Promise<DeployRecord> {
+  const { folder, choices, files, tools } = options;
+  const { joins, name } = choices.cluster;
+  // If this is interrupted, patches without secrets would look like those of another cluster.
+  await writeFiles(
+    folder,
+    files.filter(({ file }) => file === '.gitignore'),
+  );
+  const hasNewSecrets = await makeSecrets(options);
+  await writeFiles(
+    folder,
+    files.filter(({ file }) => file !== '.gitignore'),
+  );
+  const record = newRecord(options, {
+    name: joins ? null : name,
+    hasNewSecrets,
+    isPrepared: false,
+    // Which of them are control planes is not written there.
+    inFolder: nodePatches(folder).map((patch) => patch.name),
+  });
+  if (!joins) await addContext(record, await renderTalosconfig(folder, tools));
+  return record;
+}

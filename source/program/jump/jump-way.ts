@@ -1,0 +1,168 @@
+import { randomBytes } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { JumpSettings, Settings } from '../../config/settings.ts';
+import { dialThrough, openConnectProxy } from '../../jump/dial.ts';
+import { type Carried, controlPathIn, makeControlFolder, type Wire } from '../../jump/jump-host.ts';
+import { createLink, type Link } from '../../jump/link.ts';
+import { createRunnerThere } from '../../jump/runner-there.ts';
+import { workerLine } from '../../jump/scripts.ts';
+import { startThere } from '../../jump/session.ts';
+import { inputFileOf, talosconfigOf } from '../../jump/step-scripts.ts';
+import { bringingFiles, heldByLink } from '../../jump/through-the-link.ts';
+import { createWorkers, type Workers } from '../../jump/workers.ts';
+import { buildArguments } from '../../talosctl/commands.ts';
+import { guardFolder } from '../../talosctl/guard.ts';
+import { fileArgument } from '../../talosctl/private-file.ts';
+import { createProcessRunner } from '../../talosctl/process-runner.ts';
+import { identityOf, inputOf, type Way } from '../way.ts';
+
+/** A socket's path has room for about 100 characters, of which ssh needs 17 for itself, and our names 27. */
+const longestFolder = 60;
+
+/**
+ * An SSH server takes 10 sessions on one connection (MaxSessions): our keeper, these, and two for a step or a file. While all
+ * calls and streams are at work there is one more (through-the-link.ts).
+ */
+const sessionsKept = 7;
+
+/** Where the folder for the socket of the connection is made. */
+function socketsFolder(): string {
+  const runtime = process.env.XDG_RUNTIME_DIR;
+  const folders = [...(runtime && path.isAbsolute(runtime) ? [runtime] : []), tmpdir()];
+  return folders.find((one) => one.length <= longestFolder) ?? '/tmp';
+}
+
+/** A connection to the jump host that is yet to be opened. */
+export function prepareLink({ destination, port, mode }: JumpSettings): Link {
+  const host = { destination, port };
+  const folder = makeControlFolder(socketsFolder(), host);
+  guardFolder(folder);
+  const wire = { host, controlPath: controlPathIn(folder) };
+  const link = createLink(wire, mode === 'remote');
+  const remove = (): void => rmSync(folder, { recursive: true, force: true });
+  // Ctrl+C at the password prompt ends the program before there is anything to close.
+  process.on('exit', remove);
+  return {
+    ...link,
+    async close() {
+      await link.close();
+      // A running step uses the open connection, not the socket's name.
+      remove();
+      process.off('exit', remove);
+    },
+  };
+}
+
+/** Stands in for talosctl under the supervisor: beside this bundle, or in the source of a checkout that was not built. */
+function carrier(): string {
+  const name = import.meta.url.endsWith('.ts') ? '../../jump/carry-step.ts' : './carry-step.js';
+  return fileURLToPath(new URL(name, import.meta.url));
+}
+
+const carriedBy = (carried: Carried) => ({
+  file: process.execPath,
+  arguments: [carrier(), JSON.stringify(carried)],
+  environment: {},
+  isElsewhere: carried.mode === 'remote',
+  ...(carried.hasInput && { hasInput: true }),
+});
+
+const nameOfStep = (): string => randomBytes(8).toString('hex');
+
+/** talosctl on the jump host. @param liesThere - the talosconfig does, too; else it is sent there for as long as we run */
+function wayThere(settings: Settings, link: Link, liesThere: boolean): Way {
+  const { wire } = link;
+  const own = { ...identityOf(settings), by: sshWords(wire) };
+  const identity = liesThere ? own : { ...own, talosconfig: `${link.folder}/talosconfig` };
+  const shared = createWorkers(() => startThere(wire, workerLine), sessionsKept);
+  const apart = createWorkers(() => startThere({ ...wire, controlPath: 'none' }, workerLine), 0);
+  return {
+    file: 'ssh',
+    identity,
+    open(file) {
+      const over = (workers: Workers) =>
+        createRunnerThere(workers, ({ command, endpoint, nodes }) => [
+          file,
+          ...buildArguments(command, { endpoint, nodes }, identity),
+        ]);
+      return bringingFiles(heldByLink(over(shared), link, over(apart)), link);
+    },
+    step(program, command, target) {
+      const step = nameOfStep();
+      const known = liesThere ? own : { ...own, talosconfig: talosconfigOf(step) };
+      const { hasInput = false } = inputOf(command);
+      const words = command.map((word) => (word === fileArgument ? inputFileOf(step) : word));
+      return carriedBy({
+        mode: 'remote',
+        wire,
+        step,
+        program,
+        arguments: buildArguments(words, target, known),
+        talosconfig: liesThere ? null : own.talosconfig,
+        hasInput,
+      });
+    },
+    dial: (to) => dialThrough(wire, to),
+    link: {
+      ...link,
+      close() {
+        shared.close();
+        apart.close();
+        return link.close();
+      },
+    },
+  };
+}
+
+/** As one would type it. */
+const sshWords = ({ host: { destination, port } }: Wire): readonly string[] => [
+  'ssh',
+  ...(port === null ? [] : ['-p', String(port)]),
+  destination,
+];
+
+/** talosctl on this machine, whose connections go through the jump host. */
+async function wayThrough(settings: Settings, link: Link): Promise<Way> {
+  const { wire } = link;
+  const identity = identityOf(settings);
+  const proxy = await openConnectProxy((to) => dialThrough(wire, to));
+  return {
+    file: settings.talosctlPath,
+    identity,
+    open(file) {
+      const program = { file, leadingArguments: [], environment: proxy.environment };
+      return heldByLink(createProcessRunner(program, identity), link, null);
+    },
+    step: (program, command, target) =>
+      carriedBy({
+        mode: 'forward',
+        wire,
+        program,
+        arguments: buildArguments(command, target, identity),
+        ...inputOf(command),
+      }),
+    dial: (to) => dialThrough(wire, to),
+    link: {
+      ...link,
+      close() {
+        proxy.close();
+        return link.close();
+      },
+    },
+  };
+}
+
+/**
+ * The way by a jump host that is connected, or trying to. @throws the error of Node.js if it cannot listen on
+ * 127.0.0.1
+ */
+export async function jumpWay(
+  settings: Settings,
+  { mode, talosconfig }: JumpSettings,
+  link: Link,
+): Promise<Way> {
+  return mode === 'remote' ? wayThere(settings, link, talosconfig !== null) : wayThrough(settings, link);
+}

@@ -1,0 +1,69 @@
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { expandPath, type Places, placesOf, variable } from '../../config/paths.ts';
+import { createFile, replaceFile } from '../../config/private-file.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { createKubeconfigFiles, type KubeconfigFiles } from '../../state/kubeconfig/kubeconfig.ts';
+import { fileNamePart, fileWords, shownPath } from '../../text/file-words.ts';
+import type { KubeconfigSource, KubeconfigWanted } from '../../ui/data-sources.ts';
+import type { Engine } from '../engine.ts';
+import type { Found } from '../find.ts';
+
+/** The kubeconfig of this cluster, and the files that it goes to. */
+export function kubeconfigFiles({ store, survey, beforeStop }: Engine): KubeconfigFiles {
+  const files = createKubeconfigFiles({
+    cluster: store,
+    survey,
+    // Loaded late, because TLS is not needed before.
+    openOffer: async (text) => (await import('../../kubernetes/kubeconfig-merge.ts')).openOffer(text),
+    writers: { createFile, replaceFile },
+    listed: listedKubeconfigs(placesOf()),
+    fileWords,
+    now: Date.now,
+  });
+  beforeStop(async () => files.close());
+  return files;
+}
+
+/** The files that kubectl reads: those of $KUBECONFIG, else ~/.kube/config. Absolute. */
+export function listedKubeconfigs(places: Places): readonly string[] {
+  const named = (variable(places, 'KUBECONFIG') ?? '').split(path.delimiter).filter(Boolean);
+  const { workingDirectory, homeDirectory } = places;
+  const all = named.length > 0 ? named : ['~/.kube/config'];
+  return [...new Set(all.map((file) => expandPath(file, workingDirectory, homeDirectory)))];
+}
+
+/** Where kubectl writes new entries: the first of its files that exists, else the last (client-go, `GetDefaultFilename`). */
+export function userKubeconfig(places: Places): string {
+  const all = listedKubeconfigs(places);
+  return all.find((file) => existsSync(file)) ?? all.at(-1) ?? '';
+}
+
+/** The kubeconfig, for the screen. */
+export function openKubeconfig(engine: Engine, { faults, stateFolder }: Found): KubeconfigSource {
+  const files = kubeconfigFiles(engine);
+  const places = placesOf();
+  const { workingDirectory, homeDirectory } = places;
+  const requestOf = ({ typed, ...wishes }: KubeconfigWanted) => ({
+    ...wishes,
+    path: expandPath(typed.trim(), workingDirectory, homeDirectory),
+  });
+  return {
+    getState: files.getState,
+    subscribe: files.subscribe,
+    paths() {
+      const { clusterName, context } = engine.store.getState();
+      const name = fileNamePart(lastValue(clusterName) ?? context);
+      // A practice cluster's kubeconfig is useless once the cluster has ended.
+      const isPractice = faults !== null;
+      const merge = isPractice ? path.join(stateFolder, 'kube', 'config') : userKubeconfig(places);
+      const folder = isPractice ? stateFolder : workingDirectory;
+      const own = path.join(folder, `kubeconfig-${name}`);
+      return { merge: shownPath(merge, homeDirectory), own: shownPath(own, homeDirectory) };
+    },
+    open: (wanted) => void files.open().then(() => files.look(requestOf(wanted))),
+    look: (wanted) => void files.look(requestOf(wanted)),
+    write: files.write,
+    close: files.close,
+  };
+}

@@ -1,0 +1,89 @@
+import { existsSync } from 'node:fs';
+import { practiceKeys } from '../../config/load.ts';
+import { expandPath, type Places } from '../../config/paths.ts';
+import { resolveSettings } from '../../config/resolve.ts';
+import type { Settings } from '../../config/settings.ts';
+import { neighbourMarks } from '../../simulator/practice.ts';
+import { AppError } from '../../text/errors.ts';
+import type { Found } from '../find.ts';
+import type { Demo, ProgramOptions } from '../program-options.ts';
+import { wayHere } from '../way.ts';
+import { faultsOf, openWorld, type PracticeWorld } from './practice.ts';
+
+/** With the absolute path of its snapshot, where it has one. */
+function inPlaces(demo: Demo, { workingDirectory, homeDirectory }: Places): Demo {
+  if (typeof demo === 'string') return demo;
+  return { snapshot: expandPath(demo.snapshot, workingDirectory, homeDirectory) };
+}
+
+/** @throws AppError for flags that do not suit this cluster */
+async function settle(
+  wanted: ProgramOptions,
+  places: Places,
+  world: PracticeWorld,
+  context: string,
+): Promise<Settings> {
+  const { practice } = world.of(context);
+  const { role, notAfter } = practice.certificate();
+  // Flags for a real cluster (nodes, endpoints) say nothing about this one, unless it was asked for by flag.
+  const isMeant = wanted.demo !== null && context === world.first;
+  const own = isMeant ? { ...wanted.flags, config: undefined, context: undefined } : {};
+  // Machines without a cluster have none until it is made.
+  const talosconfig = existsSync(practice.talosconfigPath) ? practice.talosconfigPath : undefined;
+  const flags = { ...own, readOnly: wanted.flags.readOnly, talosconfig };
+  const settings = await resolveSettings({ ...places, flags, practice: true });
+  const marks = context === world.first ? undefined : neighbourMarks[context];
+  return {
+    ...settings,
+    ...(await practiceKeys(places, wanted.flags.config)),
+    readOnly: settings.readOnly || marks?.readOnly === true,
+    production: marks?.production === true,
+    roles: [role],
+    certificateNotAfter: notAfter,
+  };
+}
+
+/** A practice cluster, which is there until it is removed. @throws AppError for a mistake in what is wanted */
+export async function findPractice(wanted: ProgramOptions, demo: Demo, places: Places): Promise<Found> {
+  if (demo === 'bare' && wanted.flags.folder) {
+    const hint = 'Leave --folder out: the files of a practice deployment are deleted when it ends.';
+    throw new AppError('configuration', 'Practice machines are not deployed from your own folder.', hint);
+  }
+  const world = await openWorld(inPlaces(demo, places), wanted.faults);
+  const open = async (context: string): Promise<Found> => {
+    const { practice, program, openApi, stateFolder, configuration } = world.of(context);
+    const settings = await settle(wanted, places, world, context);
+    return {
+      settings,
+      typedNames: new Map(),
+      way: wayHere(settings, program),
+      program,
+      openLink: null,
+      ownTalosconfig: practice.talosconfigPath,
+      settleAgain: () => settle(wanted, places, world, context),
+      beforeKubernetes: openApi,
+      faults: faultsOf(practice),
+      stateFolder,
+      practiceFingerprint: practice.fingerprint,
+      // A folder of the user's own takes its place: config.json counts for nothing here, so it was typed.
+      practiceConfiguration: settings.configDirectory === null ? configuration : null,
+      reopen: () => open(context),
+      others: {
+        async look(other) {
+          const its = await settle(wanted, places, world, other);
+          return { settings: its, way: wayHere(its, world.of(other).program) };
+        },
+        open,
+      },
+      leave: () => {},
+      remove: world.remove,
+    };
+  };
+  try {
+    const { context } = wanted.flags;
+    return await open(context !== undefined && world.has(context) ? context : world.first);
+  } catch (error) {
+    world.remove();
+    throw error;
+  }
+}

@@ -1,0 +1,193 @@
+import { getCompileCacheDir } from 'node:module';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { didYouMean } from '../../config/names.ts';
+import type { KubernetesApi } from '../../simulator/kubernetes-api.ts';
+import {
+  agedScenario,
+  bareScenario,
+  createPractice,
+  type Fault,
+  faultDescriptions,
+  faultNames,
+  homelab,
+  isOfCluster,
+  livedInFleet,
+  neighbours,
+  ownScenario,
+  type Practice,
+  parseFault,
+  type Scenario,
+  upgradedScenario,
+} from '../../simulator/practice.ts';
+import type { Program } from '../../talosctl/commands.ts';
+import { guardFolder } from '../../talosctl/guard.ts';
+import { openServingProgram } from '../../talosctl/serving-program.ts';
+import { AppError } from '../../text/errors.ts';
+import type { Faults } from '../../ui/screen.ts';
+import type { Demo } from '../program-options.ts';
+import { readOwnCluster } from './practice-snapshot.ts';
+
+/** The stand-in for talosctl lies beside this bundle; in a checkout that was not built, in the source. */
+function standIn(): string {
+  const name = import.meta.url.endsWith('.ts') ? '../../simulator/main.ts' : './simulated-talosctl.js';
+  return fileURLToPath(new URL(name, import.meta.url));
+}
+
+/** It starts some times a second, so Node keeps what it has compiled of it, where it keeps that of this program. */
+function compileCache(): Readonly<Record<string, string>> {
+  const folder = getCompileCacheDir();
+  return folder === undefined ? {} : { NODE_COMPILE_CACHE: path.dirname(folder) };
+}
+
+const scenarios = {
+  homelab,
+  fleet: livedInFleet,
+  aged: agedScenario,
+  bare: bareScenario,
+  '1.14': upgradedScenario,
+} as const;
+
+/** A practice cluster, and what stands in for talosctl. */
+interface OpenPractice {
+  readonly practice: Practice;
+  /** What a run of it leaves behind, apart from that of real ones; gone with it. */
+  readonly stateFolder: string;
+  /** The folder with the machine configurations of its nodes. */
+  readonly configuration: string;
+  readonly program: Program;
+  /** Starts its Kubernetes API, once: a second call waits for the same. */
+  readonly openApi: () => Promise<void>;
+}
+
+async function scenarioOf(demo: Demo): Promise<Scenario> {
+  if (typeof demo === 'string') return scenarios[demo](Date.now());
+  return ownScenario(await readOwnCluster(demo.snapshot), Date.now());
+}
+
+/** A living practice cluster with these faults. */
+function openScenario(
+  scenario: Scenario,
+  faults: readonly Fault[],
+  others: readonly Scenario[],
+): OpenPractice {
+  const practice = createPractice({
+    scenario: { ...scenario, life: true },
+    faults: [...scenario.faults, ...faults],
+    neighbours: others,
+  });
+  guardFolder(practice.directory);
+  let api: Promise<KubernetesApi | null> | null = null;
+  let isRemoved = false;
+  const program: Program = {
+    file: process.execPath,
+    leadingArguments: [standIn()],
+    environment: { ...practice.environment, ...compileCache() },
+  };
+  const { start, stop } = openServingProgram(program);
+  const remove = (): void => {
+    isRemoved = true;
+    void api?.then((started) => started?.stop());
+    stop();
+    practice.remove();
+  };
+  return {
+    practice: { ...practice, remove },
+    stateFolder: path.join(practice.directory, 'state'),
+    configuration: path.join(practice.directory, 'configuration'),
+    program: { ...program, start },
+    async openApi() {
+      if (!isRemoved) api ??= startApi(practice);
+      await api;
+    },
+  };
+}
+
+/** All clusters in the talosconfig of a practice. */
+export interface PracticeWorld {
+  /** The context that it starts with. */
+  readonly first: string;
+  /** Whether there is such a context. */
+  has(context: string): boolean;
+  /** The cluster of this context, which is made when it is wanted. @throws AppError if there is none */
+  of(context: string): OpenPractice;
+  /** Removes everything; a second call does nothing. */
+  remove(): void;
+}
+
+/** A fault as typed. @throws AppError with the name that was probably meant, or where all are listed */
+function faultOf(text: string): Fault {
+  const [name = ''] = text.split(':');
+  if (faultNames.some((one) => one === name)) return parseFault(text);
+  const meant = didYouMean(name, faultNames);
+  const some = `${faultNames.slice(0, 3).join(', ')} and ${faultNames.length - 3} more; run: talos-tui docs practice`;
+  const hint = meant === null ? `known faults: ${some}` : `did you mean ${meant}?`;
+  throw new AppError('configuration', `unknown fault ${JSON.stringify(name)}`, hint);
+}
+
+/**
+ * The practice cluster with the faults asked for, and its neighbours.
+ *
+ * @throws AppError `configuration` for a fault that does not exist, and for a snapshot that cannot be rehearsed with.
+ */
+export async function openWorld(demo: Demo, faults: readonly string[]): Promise<PracticeWorld> {
+  const own = await scenarioOf(demo);
+  const { clusterName: first } = own;
+  // Machines without a cluster have no talosconfig yet.
+  const others = own.bare ? [] : neighbours(Date.now()).filter(({ clusterName }) => clusterName !== first);
+  const all = [own, ...others];
+  const opened = new Map([[first, openScenario(own, faults.map(faultOf), others)]]);
+  let isRemoved = false;
+  return {
+    first,
+    has: (context) => all.some(({ clusterName }) => clusterName === context),
+    of(context) {
+      const known = opened.get(context);
+      if (known) return known;
+      const scenario = all.find(({ clusterName }) => clusterName === context);
+      if (!scenario || isRemoved) throw new AppError('configuration', 'There is no such practice cluster.');
+      const made = openScenario(
+        scenario,
+        [],
+        all.filter((one) => one !== scenario),
+      );
+      opened.set(context, made);
+      return made;
+    },
+    remove() {
+      isRemoved = true;
+      for (const { practice } of opened.values()) practice.remove();
+    },
+  };
+}
+
+/** Its Kubernetes API; null if nothing may listen, which the practice cluster tells as one that is away. */
+async function startApi({ directory }: Practice): Promise<KubernetesApi | null> {
+  // Only a plan needs it: nobody else waits for Node's HTTP server.
+  const { startKubernetesApi } = await import('../../simulator/kubernetes-api.ts');
+  return startKubernetesApi(directory).catch(() => null);
+}
+
+/** The faults of a practice cluster as the screen switches them: on the selected node, where they are one of a node. */
+export function faultsOf(practice: Practice): Faults {
+  const at = (name: Fault['name'], address: string): Fault => ({
+    name,
+    node: isOfCluster(name) ? null : address,
+  });
+  return {
+    list(address) {
+      const active = practice.activeFaults();
+      return faultNames.map((name) => {
+        const { node } = at(name, address);
+        const holds = active.some(
+          (fault) => fault.name === name && (fault.node === null || fault.node === node),
+        );
+        return { name, description: faultDescriptions[name], active: holds };
+      });
+    },
+    toggle(text, address) {
+      const { name } = parseFault(text);
+      practice.toggle(at(name, address));
+    },
+  };
+}

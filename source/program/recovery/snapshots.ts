@@ -1,0 +1,237 @@
+import { statSync } from 'node:fs';
+import { mkdir, readdir, rm } from 'node:fs/promises';
+import path from 'node:path';
+import { expandPath, placesOf } from '../../config/paths.ts';
+import type { SnapshotToRestore } from '../../domain/etcd.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { backupsOf, newestBackup, revisionIn } from '../../domain/recovery/snapshots.ts';
+import { counted } from '../../domain/words.ts';
+import type { ClusterState } from '../../state/cluster.ts';
+import {
+  type BackupJob,
+  findNewest,
+  type NewestBackup,
+  noteNewest,
+  type TakenBackup,
+  takeBackup,
+} from '../../state/recovery/backup.ts';
+import { isDatabase, nodesIn, revisionOf } from '../../state/recovery/database.ts';
+import { isCopyOfDisk, type NotTaken, whyNotRestorable } from '../../state/snapshot-file.ts';
+import { fileNamePart, timePart, whyFailed } from '../../text/file-words.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import type { Engine } from '../engine.ts';
+import type { Found } from '../find.ts';
+
+/** What a scheduled job wants beyond a snapshot in a file. */
+export interface BackupWishes {
+  /** How many snapshots of this cluster stay in the folder; null: all. */
+  readonly keep: number | null;
+  /** Who can decrypt it; none: it is not encrypted. */
+  readonly recipients: readonly string[];
+}
+
+/** Snapshots of etcd, into files or folders that the user names. */
+export interface Snapshots {
+  /** In the folder where those of the upgrades are. */
+  suggestedPath(): string;
+  /** The newest one of this cluster that was saved from this account; null if none is known. */
+  newest(): Promise<NewestBackup | null>;
+  /** @param typed - a path as a user writes it; in a folder, the snapshot gets a name with date and revision */
+  take(address: string, typed: string, wishes?: BackupWishes): Promise<TakenBackup | NotTaken>;
+}
+
+/** Null if there is nothing of this name, or it cannot be looked at: writing then says why. */
+function isDirectory(file: string): boolean | null {
+  try {
+    return statSync(file).isDirectory();
+  } catch {
+    return null;
+  }
+}
+
+/** Whether the snapshot goes into a folder; `refused` if that is wanted, and a file has this name. */
+function targetOf(
+  file: string,
+  typed: string,
+  { keep }: BackupWishes,
+): BackupJob['target'] | { readonly refused: string } {
+  const isFolder = isDirectory(file);
+  if (isFolder || (isFolder === null && (keep !== null || typed.endsWith('/')))) return { folder: file };
+  return keep === null ? { file } : { refused: `--keep needs a directory, and ${file} is a file` };
+}
+
+/** As in the names of its snapshots. */
+export function clusterIn(store: Engine['store']): string {
+  const { clusterName, context } = store.getState();
+  return fileNamePart(lastValue(clusterName) ?? context);
+}
+
+const databaseBytes = ({ nodes }: ClusterState, address: string): number | null => {
+  const status = nodes.byId[address]?.facts.etcdStatus;
+  return (status && lastValue(status)?.dbBytes) ?? null;
+};
+
+/** One that is not done when the program ends is canceled, and nothing is left of it. */
+export function openSnapshots(
+  { store, feed, client, beforeStop }: Engine,
+  { stateFolder }: Found,
+): Snapshots {
+  const ending = new AbortController();
+  const underWay = new Set<Promise<unknown>>();
+  beforeStop(async () => {
+    ending.abort();
+    await Promise.allSettled(underWay);
+  });
+
+  const folder = path.join(stateFolder, 'snapshots');
+
+  const cluster = (): string => clusterIn(store);
+
+  /** A home that cannot be written is no error: the snapshot is there. */
+  function note({ snapshot }: TakenBackup): void {
+    try {
+      noteNewest({ privateFolder: folder, cluster: cluster() }, { path: snapshot.path, at: Date.now() });
+    } catch {}
+  }
+
+  return {
+    newest: () => findNewest({ privateFolder: folder, cluster: cluster() }),
+    suggestedPath: () => path.join(folder, `etcd-${cluster()}-${timePart(Date.now())}.db`),
+    async take(address, typed, wishes = { keep: null, recipients: [] }) {
+      const wanted = typed.trim();
+      if (wanted === '') return { refused: 'type a path' };
+      const { workingDirectory, homeDirectory } = placesOf();
+      const target = targetOf(expandPath(wanted, workingDirectory, homeDirectory), wanted, wishes);
+      if ('refused' in target) return target;
+      const { signal } = ending;
+      const { recipients, keep } = wishes;
+      // The library is large, and few need it.
+      const age = recipients.length === 0 ? null : await import('../../state/recovery/encrypt.ts');
+      const wrong = age && recipients.map(age.recipientProblem).find((problem) => problem !== null);
+      if (wrong) return { refused: wrong };
+      const job = takeBackup({
+        node: address,
+        target,
+        cluster: cluster(),
+        keep,
+        encrypt: age && ((from, to) => age.encryptFile(recipients, from, to, signal)),
+        privateFolder: folder,
+        expectedBytes: databaseBytes(store.getState(), address),
+        now: Date.now(),
+        signal,
+        // Not awaited, because a full disk here must not block the cluster.
+        take: (file, limits) =>
+          feed.askAll(
+            [address],
+            (_, { endpoint }) => client.takeSnapshot(address, file, { endpoint, ...limits }),
+            { signal },
+          ),
+      });
+      underWay.add(job);
+      const taken = await job.finally(() => underWay.delete(job));
+      if ('snapshot' in taken) note(taken);
+      return taken;
+    },
+  };
+}
+
+export interface OpenedSnapshot extends SnapshotToRestore {
+  /** Null if it is unknown. */
+  readonly revision: number | null;
+  /** Why it was chosen among others; null if the user has named it. */
+  readonly why: string | null;
+  /** The encrypted file that `file` was decrypted from, until the program ends; null if it was not. */
+  readonly encrypted: string | null;
+  /** The names of its nodes; none if they are unknown. */
+  readonly nodes: readonly string[];
+}
+
+/** A snapshot as users name it. `typed`: a file, or a directory with snapshots of this cluster. */
+export interface NamedSnapshot {
+  readonly typed: string;
+  /** The file with the age key; null without one. */
+  readonly ageIdentity: string | null;
+}
+
+const fullPath = (typed: string): string => {
+  const { workingDirectory, homeDirectory } = placesOf();
+  return path.resolve(expandPath(typed, workingDirectory, homeDirectory));
+};
+
+/** @returns the decrypted file, which is deleted when the program ends; or why there is none */
+async function decrypted(
+  file: string,
+  ageIdentity: string,
+  folder: string,
+  { beforeStop }: Pick<Engine, 'beforeStop'>,
+  signal: AbortSignal,
+): Promise<{ readonly file: string } | { readonly problem: string }> {
+  const to = path.join(folder, `${path.basename(file, '.age')}.decrypted`);
+  const remove = (): Promise<void> => rm(to, { force: true });
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+  // One that was killed has left it.
+  await remove();
+  beforeStop(remove);
+  const { decryptFile } = await import('../../state/recovery/encrypt.ts');
+  const problem = await decryptFile(fullPath(ageIdentity), file, to, signal);
+  return problem === null ? { file: to } : { problem };
+}
+
+/**
+ * A snapshot as talosctl can read it, verified. An encrypted one is decrypted into the private state directory until the program ends.
+ *
+ * @returns `problem`: why etcd cannot be restored from it
+ */
+export async function openSnapshot(
+  engine: Pick<Engine, 'store' | 'beforeStop'>,
+  { stateFolder }: Pick<Found, 'stateFolder'>,
+  { typed, ageIdentity }: NamedSnapshot,
+  signal: AbortSignal,
+): Promise<OpenedSnapshot | { readonly problem: string }> {
+  const typedPath = fullPath(typed);
+  try {
+    const cluster = clusterIn(engine.store);
+    const newest = isDirectory(typedPath)
+      ? newestBackup(backupsOf(await readdir(typedPath), cluster))
+      : undefined;
+    if (newest === null) {
+      return { problem: `${typedPath} has no snapshot named etcd-${cluster}-…; name the file itself` };
+    }
+    const named = newest ? path.join(typedPath, newest.file) : typedPath;
+    const isEncrypted = ageIdentity !== null && named.endsWith('.age');
+    const folder = path.join(stateFolder, 'snapshots');
+    const plain = isEncrypted ? await decrypted(named, ageIdentity, folder, engine, signal) : { file: named };
+    if ('problem' in plain) return plain;
+    const { file } = plain;
+    const isOther = !file.endsWith('.age') && !(await isDatabase(file));
+    const problem = isOther ? `${file} is not an etcd snapshot` : await whyNotRestorable(file);
+    if (problem !== null) return { problem };
+    return {
+      file,
+      isCopy: await isCopyOfDisk(file),
+      revision: (await revisionOf(file)) ?? revisionIn(path.basename(named)),
+      why: newest?.why ?? null,
+      encrypted: isEncrypted ? named : null,
+      nodes: await nodesIn(file, signal),
+    };
+  } catch (error) {
+    return { problem: `${typedPath} cannot be read: ${whyFailed(error)}` };
+  }
+}
+
+/** The sentences shown after a snapshot. */
+export function snapshotSentences({ snapshot, info, decrypted, deleted }: TakenBackup): readonly string[] {
+  const { path: file, bytes, sha256 } = snapshot;
+  const verified = `Verified: ${(decrypted ?? snapshot).bytes} bytes, and the etcd checksum at its end is correct.`;
+  return [
+    `Saved the etcd snapshot to ${sanitizeLine(file)}.`,
+    decrypted ? `${verified} Then encrypted: ${bytes} bytes.` : `${verified} Only you can read it.`,
+    `SHA-256 ${sha256}`,
+    ...(info
+      ? [
+          `talosctl reports: hash ${info.hash}, revision ${info.revision}, ${info.keys} key${info.keys === 1 ? '' : 's'}`,
+        ]
+      : []),
+    ...(deleted.length === 0 ? [] : [`Deleted ${counted(deleted.length, 'older snapshot')}.`]),
+  ];
+}

@@ -1,0 +1,167 @@
+import path from 'node:path';
+import type { Settings } from '../../config/settings.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { makePowerPlan } from '../../domain/power/make-power-plan.ts';
+import type { PowerRequest } from '../../domain/power/types.ts';
+import { type Choices, noChoices, type PlanInput } from '../../domain/preflight/plan.ts';
+import type { ReleaseTable } from '../../domain/releases.ts';
+import { powerRunPlan, runPlanOf } from '../../domain/run/plan-run.ts';
+import { makePlan } from '../../domain/upgrade/make-plan.ts';
+import { planInput } from '../../state/preflight/plan-input.ts';
+import { createHands } from '../../state/run/hands/create-hands.ts';
+import { createRunner, type Runner } from '../../state/run/runner.ts';
+import type { Program } from '../../talosctl/commands.ts';
+import type { PowerSource } from '../../ui/data-sources.ts';
+import type { RunSource } from '../../ui/screen.ts';
+import { openConfigurations } from '../apply/configurations.ts';
+import type { FolderOpener } from '../drift/drift.ts';
+import type { Engine } from '../engine.ts';
+import { watchCordons } from '../watch-cordons.ts';
+import { dialled, type Way } from '../way.ts';
+import { openOnce, unfinishedRunOf } from './unfinished-run.ts';
+
+export interface OpenRunOptions {
+  readonly engine: Engine;
+  readonly settings: Settings;
+  readonly way: Way;
+  readonly releases: ReleaseTable;
+  /** Private to this program, and to this cluster where it is a practice. */
+  readonly stateFolder: string;
+  /** talosctl on this machine. */
+  readonly program: Program;
+  /** Where new configurations come from. */
+  readonly folder: FolderOpener;
+  readonly findAgainst: Parameters<typeof openConfigurations>[2]['findAgainst'];
+}
+
+export interface OpenRun {
+  readonly run: RunSource;
+  readonly power: PowerSource;
+  /** True while a run of ours waits or works: then what is read for a plan is read on. */
+  readonly isUnderWay: () => boolean;
+}
+
+/** What the live view learns of the node at work has it looked at, at once. */
+function nudgeOnNews({ store }: Engine, runner: Runner): () => void {
+  return store.subscribe(({ nodes }, before) => {
+    if (nodes === before.nodes) return;
+    const view = runner.getState();
+    if (view.kind !== 'ours' || view.run.state.phase !== 'working') return;
+    const address = view.run.state.plan.nodes[view.run.state.at]?.address;
+    if (address === undefined) return;
+    const [then, now] = [before.nodes.byId[address], nodes.byId[address]];
+    const isNews =
+      then?.facts.machineStatus !== now?.facts.machineStatus || then?.contact.state !== now?.contact.state;
+    if (isNews) runner.nudge(address);
+  });
+}
+
+/** What screens and commands may do with the run. @param begin - starts an upgrade */
+function sourceOf(engine: Engine, runner: Runner, begin: RunSource['begin']): RunSource {
+  const { getState, subscribe, confirm, choose, pause, resume, collectSupport, dismiss, leftRunning } =
+    runner;
+  return {
+    getState,
+    subscribe,
+    unfinished: unfinishedRunOf(engine, runner),
+    open: openOnce(engine, runner),
+    begin,
+    confirm,
+    choose,
+    pause,
+    resume,
+    collectSupport,
+    dismiss,
+    leftRunning,
+  };
+}
+
+/** The run of an upgrade: its journal, its lock and its hands, put together. */
+export function openRun(options: OpenRunOptions): OpenRun {
+  const { engine, settings, way, releases, stateFolder } = options;
+  const { store, surveyStore, survey, feed, client, audit } = engine;
+  const { talosconfig, upgrade, readOnly } = settings;
+  if (!talosconfig) throw new Error('no talosconfig');
+  const ofPower: Choices = { ...noChoices, drainTimeout: upgrade.drainTimeout };
+  const inputFor = (choices: Choices): PlanInput =>
+    planInput(store.getState(), surveyStore.getState(), choices, releases, Date.now());
+  const configurations = openConfigurations(engine, options.folder, options);
+  const hands = createHands({
+    configurations: configurations.all,
+    cluster: store,
+    feed,
+    client,
+    survey,
+    surveyStore,
+    releases,
+    snapshotsFolder: path.join(stateFolder, 'snapshots'),
+    supportFolder: path.join(stateFolder, 'support'),
+    talosconfig: talosconfig.path,
+    // TLS and HTTP are not needed before a cordon is.
+    setCordon: async (kubeconfig, name, isCordoned, limits) =>
+      (await import('../../kubernetes/change-nodes.ts')).cordonNode(
+        kubeconfig,
+        name,
+        isCordoned,
+        dialled(way, limits),
+      ),
+    evictPods: async (kubeconfig, name, limits, before) =>
+      (await import('../../kubernetes/change-nodes.ts')).evictPods(
+        kubeconfig,
+        name,
+        dialled(way, limits),
+        before,
+      ),
+    note: (entry) => audit.note({ cluster: settings.context ?? '', ...entry }),
+    now: Date.now,
+  });
+  const runner = createRunner({
+    stateFolder,
+    hands,
+    stepCommandOf: ({ program, command, endpoint, node }) =>
+      way.step(program, command, { endpoint, nodes: [node] }),
+    audit,
+    isReadOnly: readOnly,
+    now: Date.now,
+  });
+  const stops = [
+    nudgeOnNews(engine, runner),
+    configurations.follow(runner),
+    watchCordons(engine, runner, stateFolder),
+  ];
+  engine.beforeStop(async () => {
+    for (const stop of stops) stop();
+    await runner.close();
+  });
+
+  function begin(choices: Choices): string | null {
+    const input = inputFor(choices);
+    const plan = makePlan(input);
+    const { soak, gateCommand, gateRetries } = upgrade;
+    const runPlan = runPlanOf(plan, input, { soak, gateCommand, gateRetries });
+    return runPlan === null ? 'the plan is not ready' : runner.begin(runPlan);
+  }
+
+  function beginPower(request: PowerRequest): string | null {
+    const input = inputFor(ofPower);
+    const plan = makePowerPlan(input, request);
+    const { soak, gateCommand, gateRetries } = upgrade;
+    const runPlan = powerRunPlan(plan, input, { soak, gateCommand, gateRetries });
+    if (runPlan !== null) return runner.begin(runPlan);
+    const isUnknown = lastValue(input.survey.cluster.clusterId) === null;
+    return isUnknown ? 'the cluster ID is still unknown' : 'the plan is not ready';
+  }
+
+  return {
+    run: sourceOf(engine, runner, begin),
+    power: {
+      plan: (request) => makePowerPlan(inputFor(ofPower), request),
+      prepare: configurations.prepare,
+      begin: beginPower,
+    },
+    isUnderWay: () => {
+      const view = runner.getState();
+      return view.kind === 'ours' && view.run.state.phase !== 'ended';
+    },
+  };
+}

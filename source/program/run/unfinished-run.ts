@@ -1,0 +1,105 @@
+import { lastValue } from '../../domain/loaded.ts';
+import { updateSurvey } from '../../state/preflight/survey-store.ts';
+import type { Runner } from '../../state/run/runner.ts';
+import { selectNodes } from '../../state/selectors.ts';
+import type { Engine } from '../engine.ts';
+
+/** Asks one responding node after another for the cluster ID: one that refuses says nothing about the others. */
+export async function askClusterId({
+  store,
+  surveyStore,
+  feed,
+  client,
+}: Pick<Engine, 'store' | 'surveyStore' | 'feed' | 'client'>): Promise<void> {
+  const responding = selectNodes(store.getState().nodes).filter(
+    ({ contact }) => contact.state === 'answering',
+  );
+  for (const { address } of responding) {
+    const value = (await feed.ask(address, client.readClusterId)).values.get(address);
+    if (lastValue(surveyStore.getState().cluster.clusterId) !== null) return;
+    if (value === undefined) continue;
+    updateSurvey(surveyStore, (survey) => ({
+      ...survey,
+      cluster: { ...survey.cluster, clusterId: { status: 'ok', value, at: Date.now() } },
+    }));
+    return;
+  }
+}
+
+/** Between two tries to read the cluster ID, in ms. */
+const againMs = 3000;
+
+/** Looks for a run that is not finished, as soon as the cluster has told who it is. */
+export function openOnce(
+  engine: Pick<Engine, 'store' | 'surveyStore' | 'survey' | 'feed' | 'client' | 'beforeStop'>,
+  runner: Pick<Runner, 'open'>,
+): () => void {
+  const { surveyStore, survey } = engine;
+  let isBegun = false;
+  return () => {
+    if (isBegun) return;
+    isBegun = true;
+    survey.start();
+    let isDone = false;
+    const look = (): void => {
+      const id = lastValue(surveyStore.getState().cluster.clusterId);
+      if (id === null || isDone) return;
+      isDone = true;
+      stop();
+      runner.open(id);
+    };
+    let isAsking = false;
+    const timer = setInterval(async () => {
+      if (isAsking || surveyStore.getState().cluster.clusterId.status === 'loading') return;
+      isAsking = true;
+      await askClusterId(engine).catch(() => {});
+      isAsking = false;
+    }, againMs);
+    const unsubscribe = surveyStore.subscribe(look);
+    const stop = (): void => {
+      clearInterval(timer);
+      unsubscribe();
+    };
+    engine.beforeStop(async () => stop());
+    look();
+  };
+}
+
+/**
+ * Tells of an unfinished run before the wizard is open. Another cluster may have had the same name: where a run of that
+ * name is found, this one is asked for its id, which is otherwise read for a plan only.
+ */
+export function unfinishedRunOf(
+  engine: Pick<Engine, 'store' | 'surveyStore' | 'feed' | 'client'>,
+  runner: Pick<Runner, 'unfinished'>,
+): (clusterName: string) => string | null {
+  const { surveyStore } = engine;
+  const clusterId = (): string | null => lastValue(surveyStore.getState().cluster.clusterId);
+  let isAsking = false;
+
+  async function askId(): Promise<void> {
+    if (isAsking) return;
+    isAsking = true;
+    await askClusterId(engine).catch(() => {});
+    isAsking = false;
+  }
+
+  return (clusterName) => {
+    const id = clusterId();
+    const words = runner.unfinished(clusterName, id);
+    if (words !== null && id === null) void askId();
+    return words;
+  };
+}
+
+/** The cluster ID, by which runs and their cordons are found again; null if no node tells it. */
+export async function readClusterId({
+  store,
+  feed,
+  client,
+}: Pick<Engine, 'store' | 'feed' | 'client'>): Promise<string | null> {
+  const node = selectNodes(store.getState().nodes).find(({ contact }) => contact.state === 'answering');
+  if (!node) return null;
+  const { values } = await feed.ask(node.address, client.readClusterId);
+  return values.get(node.address) ?? null;
+}

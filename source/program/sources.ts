@@ -1,0 +1,177 @@
+import { keyOf } from '../domain/own-keys.ts';
+import { actions } from '../domain/run/kinds.ts';
+import { taskAt } from '../domain/run/turn.ts';
+import type { Condition } from '../domain/run/types.ts';
+import type { NewestBackup } from '../state/recovery/backup.ts';
+import type { RunView } from '../state/run/run-view.ts';
+import { createHistory } from '../state/tabs/history.ts';
+import { createFileReader } from '../state/tabs/node-file.ts';
+import { createTabReader } from '../state/tabs/tab-reader.ts';
+import { runProgram } from '../talosctl/child.ts';
+import type { EverydaySources, FilesSource, TabsSource } from '../ui/data-sources.ts';
+import type { RunSource } from '../ui/screen.ts';
+import { openActions } from './actions/actions.ts';
+import { createConfigurationEditor } from './apply/edit-configuration.ts';
+import { openCertificate } from './certificate/certificate.ts';
+import { openContexts } from './contexts/contexts.ts';
+import { openConversions } from './convert/conversion.ts';
+import { openDoctor } from './doctor/doctor.ts';
+import { openDrift } from './drift/drift.ts';
+import type { Engine } from './engine.ts';
+import type { Found } from './find.ts';
+import { openKubeconfig } from './kubeconfig/kubeconfig.ts';
+import { openSnapshots, type Snapshots, snapshotSentences } from './recovery/snapshots.ts';
+import { openSupport } from './support/support.ts';
+import type { OpenUpgrade } from './upgrade/upgrade.ts';
+
+/** In these, a node has another configuration than before. */
+const changed: readonly Condition[] = ['configured', 'staged', 'on trial', 'reverted'];
+
+/** How many nodes have got a configuration, by address and condition. */
+function changesOf(view: RunView): string {
+  if (view.kind !== 'ours' || view.run.state.plan.task.kind !== 'apply') return '';
+  const { plan, nodes } = view.run.state;
+  return nodes
+    .flatMap(({ condition }, at) =>
+      changed.includes(condition) ? [`${plan.nodes[at]?.address} ${condition}`] : [],
+    )
+    .join();
+}
+
+/**
+ * Compares the nodes with the folder again when a run has given one of them a configuration: nothing else tells.
+ *
+ * @returns ends that
+ */
+export function compareAfterApply(
+  { getState, subscribe }: Pick<RunSource, 'getState' | 'subscribe'>,
+  compare: () => void,
+): () => void {
+  let last = changesOf(getState());
+  return subscribe(() => {
+    const now = changesOf(getState());
+    if (now !== last && now !== '') compare();
+    last = now;
+  });
+}
+
+/** What the tabs of the node screen show; it ends with the engine at the latest. */
+function openTabs(
+  {
+    store: cluster,
+    feed: channel,
+    client,
+    beforeStop,
+  }: Pick<Engine, 'store' | 'feed' | 'client' | 'beforeStop'>,
+  { settings }: Pick<Found, 'settings'>,
+): TabsSource {
+  const now = (): number => Date.now();
+  const history = createHistory(cluster, now);
+  const { store, want, again, stop } = createTabReader({ cluster, client, channel, now });
+  const files = createFileReader(channel.follow);
+  beforeStop(async () => {
+    stop();
+    files.stop();
+    history.stop();
+  });
+  return {
+    getState: store.getState,
+    subscribe: store.subscribe,
+    want,
+    again,
+    history: history.of,
+    readFile: files.read,
+    command(command, node) {
+      const { endpoint, endpoints } = cluster.getState();
+      const via = endpoint ?? endpoints[0];
+      return via === undefined ? null : { program: settings.talosctlPath, command, endpoint: via, node };
+    },
+  };
+}
+
+/** Jobs may save snapshots while the live view is open. */
+const lookEveryMs = 60_000;
+
+/** Drawing never waits for a disk, which may be far away: it gets what was read last. */
+function readNewest({ store }: Pick<Engine, 'store'>, snapshots: Pick<Snapshots, 'newest'>) {
+  let newest: NewestBackup | null | undefined;
+  let lookedAt = 0;
+  const look = (): void => {
+    lookedAt = Date.now();
+    void snapshots.newest().then((found) => {
+      newest = found;
+    });
+  };
+  // They are found by the name of the cluster.
+  const stop = store.subscribe(({ clusterName }) => {
+    if (clusterName.status === 'loading') return;
+    stop();
+    look();
+  });
+  return {
+    look,
+    get() {
+      if (lookedAt > 0 && Date.now() - lookedAt > lookEveryMs) look();
+      return newest;
+    },
+  };
+}
+
+/** Snapshots of etcd and support bundles, written to files of this machine. */
+function openFiles(engine: Engine, found: Found): FilesSource {
+  const snapshots = openSnapshots(engine, found);
+  const newest = readNewest(engine, snapshots);
+  return {
+    newestSnapshot: newest.get,
+    snapshotPath: snapshots.suggestedPath,
+    async takeSnapshot(address, path) {
+      const taken = await snapshots.take(address, path);
+      newest.look();
+      return 'snapshot' in taken ? { sentences: snapshotSentences(taken) } : taken;
+    },
+    kubeconfig: openKubeconfig(engine, found),
+    support: openSupport(engine, found),
+  };
+}
+
+/** Why a node is busy: a run is working on it. */
+function whyBusy({ upgrade }: OpenUpgrade, address: string): string | null {
+  const view = upgrade.run.getState();
+  if (view.kind !== 'ours' || view.run.state.phase !== 'working') return null;
+  const { plan, at } = view.run.state;
+  const node = plan.nodes[at];
+  return node?.address === address
+    ? `the ${actions[taskAt(plan, at).kind].noun} of ${node.name} is in progress; press ${keyOf('upgrade', 'u')} to see it`
+    : null;
+}
+
+/** What the daily commands work with. @param onContext - opens another cluster in place of this one */
+export function openEveryday(
+  engine: Engine,
+  found: Found,
+  opened: OpenUpgrade,
+  onContext: (context: string) => void,
+): EverydaySources {
+  const { reader, source: drift } = openDrift(engine, opened.folder);
+  reader.keepUp();
+  const stop = compareAfterApply(opened.upgrade.run, reader.again);
+  engine.beforeStop(async () => stop());
+  const doctor = openDoctor(engine, found);
+  return {
+    actions: openActions(engine, found, (address) => whyBusy(opened, address)),
+    power: opened.power,
+    doctor: {
+      getState: doctor.store.getState,
+      subscribe: doctor.store.subscribe,
+      start: doctor.start,
+      stop: doctor.stop,
+    },
+    files: openFiles(engine, found),
+    tabs: openTabs(engine, found),
+    drift,
+    conversion: openConversions(engine, found, reader),
+    certificate: openCertificate(engine, found),
+    contexts: openContexts(engine, found, onContext),
+    editConfiguration: createConfigurationEditor({ engine, found, run: runProgram, now: Date.now }),
+  };
+}

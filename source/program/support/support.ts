@@ -1,0 +1,68 @@
+import path from 'node:path';
+import { expandPath, placesOf } from '../../config/paths.ts';
+import { nodeName } from '../../domain/node.ts';
+import { distinctNames } from '../../domain/support/distinct-names.ts';
+import {
+  bundleName,
+  createSupportFiles,
+  encryptsBundles,
+  type SupportFiles,
+} from '../../state/support/support-bundle.ts';
+import { supportCommand } from '../../talosctl/run-client.ts';
+import { shownPath } from '../../text/file-words.ts';
+import type { SupportPlan, SupportSource, SupportWanted } from '../../ui/data-sources.ts';
+import type { Engine } from '../engine.ts';
+import type { Found } from '../find.ts';
+
+/** Support bundles of this cluster. */
+export function supportFiles({ client, feed, survey, beforeStop }: Engine): SupportFiles {
+  const files = createSupportFiles({ client, channel: feed, survey });
+  // The half file is taken away before the program ends.
+  beforeStop(files.close);
+  return files;
+}
+
+/** Support bundles, for the screen. */
+export function openSupport(engine: Engine, { settings, stateFolder }: Found): SupportSource {
+  const { workingDirectory, homeDirectory } = placesOf();
+  const files = supportFiles(engine);
+
+  function canEncrypt(): boolean | null {
+    const { version } = files.getState();
+    return version === null ? null : encryptsBundles(version);
+  }
+
+  function plan({ addresses, folder, encrypts, at }: SupportWanted): readonly SupportPlan[] {
+    const place = expandPath(folder.trim(), workingDirectory, homeDirectory);
+    const { nodes, endpoint, endpoints } = engine.store.getState();
+    const isPlain = canEncrypt() === true && !encrypts;
+    const named = addresses.map((address) => {
+      const node = nodes.byId[address];
+      return { address, name: node ? nodeName(node) : address };
+    });
+    return distinctNames(named).map(({ address, name }) => {
+      const file = path.join(place, bundleName(name, at, encrypts && canEncrypt() === true));
+      const command = {
+        program: settings.talosctlPath,
+        command: supportCommand(file, isPlain),
+        endpoint: endpoint ?? endpoints[0] ?? address,
+        node: address,
+      };
+      return { address, name, file, command };
+    });
+  }
+
+  return {
+    getState: files.getState,
+    subscribe: files.subscribe,
+    folder: () => shownPath(path.join(stateFolder, 'support'), homeDirectory),
+    canEncrypt,
+    plan,
+    open: () => void files.open(),
+    start(wanted) {
+      const targets = plan(wanted).map(({ address, name, file }) => ({ address, name, file }));
+      void files.start({ targets, encrypts: wanted.encrypts });
+    },
+    close: () => void files.close(),
+  };
+}

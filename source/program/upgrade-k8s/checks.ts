@@ -1,0 +1,129 @@
+import type { FolderReading } from '../../domain/drift/drift-state.ts';
+import { compareMinors, minorOf } from '../../domain/minors.ts';
+import { kubernetesVersionOf } from '../../domain/node-facts.ts';
+import { finding } from '../../domain/preflight/finding.ts';
+import type { Finding } from '../../domain/preflight/plan.ts';
+import { againstStep, type KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
+import { lostResources, removedText, removedUses } from '../../domain/upgrade-k8s/removals.ts';
+import { listed } from '../../domain/words.ts';
+import { kubeconfigNow } from '../../state/preflight/survey.ts';
+import { controlPlanePods } from '../../state/run/hands/kubernetes-parts.ts';
+import { selectNodes } from '../../state/selectors.ts';
+import { AppError } from '../../text/errors.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import { folderOpener, runningCluster } from '../drift/drift.ts';
+import type { Engine } from '../engine.ts';
+import type { Found } from '../find.ts';
+import { dialled } from '../way.ts';
+
+type Minors = readonly [from: string, to: string];
+
+/** For metrics of some MB, in ms. */
+const kubernetesMs = 30_000;
+
+/** What is still used in the cluster. */
+async function inCluster(
+  { survey, store }: Engine,
+  { way }: Found,
+  minors: Minors,
+  signal: AbortSignal,
+): Promise<readonly Finding[]> {
+  try {
+    const kubeconfig = await kubeconfigNow(survey, store, signal);
+    if ('error' in kubeconfig) throw new AppError(kubeconfig.error.kind, kubeconfig.error.message);
+    const { readApisInUse } = await import('../../kubernetes/removed-apis.ts');
+    const limits = dialled(way, { signal, timeoutMs: kubernetesMs });
+    const { requested, lost } = await readApisInUse(
+      kubeconfig.value,
+      minors,
+      lostResources(...minors),
+      limits,
+    );
+    const reason = `Kubernetes ${minors[1]} no longer has what something in the cluster asks for: ${listed(requested)}`;
+    return [
+      ...(requested.length === 0
+        ? []
+        : [finding('warning', reason, 'update the programs and manifests that use it')]),
+      ...lost.map((what) =>
+        finding('warning', `Kubernetes ${minors[1]} drops ${what}`, 'save what you still need'),
+      ),
+    ];
+  } catch (error) {
+    if (!(error instanceof AppError)) throw error;
+    return [finding('warning', `unknown which removed APIs the cluster uses: ${error.message}`, error.hint)];
+  }
+}
+
+/** Why not all of the folder can be checked; null if it can. */
+function whyUnread(folder: Exclude<FolderReading, { readonly kind: 'none' }>): string | null {
+  if (folder.kind === 'failed') return folder.error.message;
+  if (folder.kind === 'untrusted') return 'its program is not allowed yet';
+  if (folder.asks) return 'its program is not allowed yet';
+  const broken = folder.entries.find(({ problem }) => problem !== undefined);
+  if (broken) return `${broken.file}: ${broken.problem}`;
+  const [mistake] = folder.mistakes;
+  return mistake ? `${mistake.file}: ${mistake.reason}` : null;
+}
+
+/** What the user's folder would bring back with its next apply. */
+export function inFolder(folder: FolderReading, minors: Minors): readonly Finding[] {
+  if (folder.kind === 'none') return [];
+  const why = whyUnread(folder);
+  const unknown = `unknown whether your folder has settings that Kubernetes ${minors[1]} removes`;
+  const unread = why === null ? [] : [finding('warning', sanitizeLine(`${unknown}: ${why}`), null)];
+  return folder.kind === 'read' ? [...unread, ...removedIn(folder, minors)] : unread;
+}
+
+function removedIn(
+  folder: Extract<FolderReading, { readonly kind: 'read' }>,
+  minors: Minors,
+): readonly Finding[] {
+  const found = folder.entries.flatMap(({ file, documents, layers = [], placeOf }) =>
+    [documents, ...layers].flatMap((one) =>
+      removedUses(one, ...minors).map((use) => {
+        const place = placeOf?.({ ...use.place, folder: undefined, node: undefined, isSecret: false });
+        return { where: place ? `${place.file}:${place.line}` : file, text: removedText(use) };
+      }),
+    ),
+  );
+  return [...Map.groupBy(found, ({ text }) => text)].map(([text, of]) => {
+    const places = [...new Set(of.map(({ where }) => where))];
+    const remedy = 'remove it there, or the next apply brings it back';
+    return finding('warning', sanitizeLine(`your folder, ${listed(places)}: ${text}`), remedy);
+  });
+}
+
+/** Whether every API server is well: only one may restart at a time. */
+async function ofControlPlanes(
+  { store, feed, client }: Engine,
+  to: string,
+  signal: AbortSignal,
+): Promise<readonly Finding[]> {
+  const all = await controlPlanePods({ cluster: store, feed, client }, signal);
+  return againstStep({ to, part: 'kube-apiserver' }, all).map((reason) =>
+    finding('blocked', reason, 'wait, or look for the cause: talos-tui doctor'),
+  );
+}
+
+/** What speaks against an upgrade beyond the single nodes: in the whole cluster, and in the user's folder. */
+export async function findAgainstUpgrade(
+  engine: Engine,
+  found: Found,
+  upgrade: KubernetesUpgrade,
+  signal: AbortSignal,
+): Promise<readonly Finding[]> {
+  const state = engine.store.getState();
+  const to = minorOf(upgrade.to) ?? '';
+  const running = selectNodes(state.nodes).flatMap((node) => minorOf(kubernetesVersionOf(node) ?? '') ?? []);
+  const [from = to] = running.sort(compareMinors);
+  const pods = ofControlPlanes(engine, upgrade.to, signal);
+  if (compareMinors(from, to) >= 0) return pods;
+  // Nobody waits for the folder: its program must not ask for a password now.
+  const folder = folderOpener(found, false)().then((one) => one.read(runningCluster(state, engine), signal));
+  const all = [
+    pods,
+    inCluster(engine, found, [from, to], signal),
+    folder.then((one) => inFolder(one, [from, to])),
+  ];
+  return (await Promise.all(all)).flat();
+}

@@ -1,0 +1,119 @@
+import { readFile } from 'node:fs/promises';
+import path from 'node:path';
+import { createStore } from 'zustand/vanilla';
+import { roleOfNode } from '../../domain/node.ts';
+import type { Client } from '../../talosctl/client.ts';
+import { inPrivateFolder } from '../../talosctl/private-file.ts';
+import { AppError } from '../../text/errors.ts';
+import type { Channel } from '../channel.ts';
+import { type FileWriters, readTarget, writeTarget } from '../kubeconfig/kubeconfig-target.ts';
+import { selectNodes } from '../selectors.ts';
+import type { ClusterStore } from '../store.ts';
+
+export type RenewalState =
+  | { readonly kind: 'idle' }
+  | { readonly kind: 'running' }
+  /** The talosconfig has the new certificate; `backup` is the old file. */
+  | { readonly kind: 'done'; readonly backup: string | null }
+  /** The talosconfig is unchanged. */
+  | { readonly kind: 'failed'; readonly problem: string; readonly hint: string | null };
+
+/** Renews the client certificate in the talosconfig. */
+export interface Renewal {
+  getState(): RenewalState;
+  subscribe(listener: () => void): () => void;
+  /** The control plane that makes the new one; null if none responds. */
+  controlPlane(): string | null;
+  start(): void;
+  /** Forgets the last result. */
+  reset(): void;
+  /** Cancels it; the talosconfig is replaced whole or not at all. */
+  close(): Promise<void>;
+}
+
+export interface RenewalOptions {
+  readonly cluster: ClusterStore;
+  readonly channel: Pick<Channel, 'askAll'>;
+  readonly client: Pick<Client, 'createTalosconfig'>;
+  /** The path of the talosconfig. */
+  readonly talosconfig: string;
+  /** Puts the new certificate into the text of the talosconfig. @throws AppError */
+  readonly replaceIn: (text: string, made: string) => Promise<string>;
+  readonly writers: FileWriters;
+  /** Why a file could not be written. @throws the error itself if it is not from the file system */
+  readonly fileWords: (error: unknown) => { readonly why: string; readonly next: string };
+  /** The old file is kept under its name with this behind it. */
+  readonly backupEnding: () => string;
+}
+
+const timeoutMs = 30_000;
+
+export function createRenewal(options: RenewalOptions): Renewal {
+  const { cluster, channel, client, talosconfig } = options;
+  const store = createStore<RenewalState>()(() => ({ kind: 'idle' }));
+  const ending = new AbortController();
+  let running: Promise<void> = Promise.resolve();
+
+  const controlPlane = (): string | null =>
+    selectNodes(cluster.getState().nodes).find(
+      (node) => node.contact.state === 'answering' && roleOfNode(node) === 'controlplane',
+    )?.address ?? null;
+
+  /** @returns the text of the new talosconfig. @throws AppError */
+  const make = (node: string, roles: readonly string[]): Promise<string> =>
+    inPrivateFolder(async (folder) => {
+      let file = '';
+      let tries = 0;
+      const { signal } = ending;
+      const { values, errors, endpointFailure } = await channel.askAll(
+        [node],
+        (_, via) => {
+          // Through another endpoint, it must not find what the first try left.
+          tries += 1;
+          file = path.join(folder, `talosconfig-${tries}`);
+          return client.createTalosconfig(node, roles, file, via);
+        },
+        { signal, timeoutMs },
+      );
+      if (values.has(node)) return readFile(file, 'utf8');
+      const failure = errors.get(node) ?? endpointFailure;
+      throw new AppError(failure?.kind ?? 'other', failure?.message ?? 'no answer', failure?.hint ?? null);
+    });
+
+  function failureOf(error: unknown): RenewalState {
+    if (error instanceof AppError) return { kind: 'failed', problem: error.message, hint: error.hint };
+    const { why, next } = options.fileWords(error);
+    return { kind: 'failed', problem: `${talosconfig} could not be replaced: ${why}`, hint: next };
+  }
+
+  async function renew(): Promise<RenewalState> {
+    const node = controlPlane();
+    const { roles } = cluster.getState();
+    if (node === null || roles === null) throw new AppError('unavailable', 'no control plane responds');
+    const target = await readTarget(talosconfig);
+    const text = await options.replaceIn(target.text ?? '', await make(node, roles));
+    const { writers, backupEnding } = options;
+    const backup = await writeTarget(target, text, { writers, backupEnding: backupEnding() });
+    return { kind: 'done', backup };
+  }
+
+  return {
+    getState: store.getState,
+    subscribe: store.subscribe,
+    controlPlane,
+    start() {
+      if (store.getState().kind === 'running') return;
+      store.setState({ kind: 'running' }, true);
+      running = renew()
+        .catch(failureOf)
+        .then((state) => store.setState(state, true));
+    },
+    reset() {
+      if (store.getState().kind !== 'running') store.setState({ kind: 'idle' }, true);
+    },
+    async close() {
+      ending.abort();
+      await running;
+    },
+  };
+}

@@ -1,0 +1,242 @@
+import { createStore } from 'zustand/vanilla';
+import type { Failure } from '../../domain/failure.ts';
+import { planKubeconfig } from '../../domain/kubeconfig/plan-kubeconfig.ts';
+import type {
+  KubeconfigOffer,
+  KubeconfigPlan,
+  ListedFile,
+  Offered,
+  Wishes,
+} from '../../domain/kubeconfig/types.ts';
+import { AppError } from '../../text/errors.ts';
+import { timePart } from '../../text/file-words.ts';
+import type { ClusterState } from '../cluster.ts';
+import { whenIs } from '../pause.ts';
+import { controlPlaneTellers, whyNobody } from '../preflight/cluster-sources.ts';
+import type { SurveyReader } from '../preflight/survey.ts';
+import type { Result } from '../preflight/survey-store.ts';
+import type { ClusterStore } from '../store.ts';
+import { type FileWriters, readTarget, type Target, writeTarget } from './kubeconfig-target.ts';
+
+/** What to do with the kubeconfig. */
+export interface KubeconfigRequest extends Wishes {
+  /** Absolute. */
+  readonly path: string;
+}
+
+/** What a request would do. */
+export interface KubeconfigLook {
+  readonly request: KubeconfigRequest;
+  /** Where the file really lies. */
+  readonly path: string;
+  /** null if unknown: `problem` has the reason. */
+  readonly plan: KubeconfigPlan | null;
+  readonly problem: string | null;
+}
+
+/** The state of the page, without secrets. */
+export interface KubeconfigState {
+  /** While it is read from the cluster. */
+  readonly isReading: boolean;
+  readonly offered: Offered | null;
+  /** Why it could not be read from the cluster. */
+  readonly failure: Failure | null;
+  /** For the last request; null while it is checked. */
+  readonly look: KubeconfigLook | null;
+}
+
+/** The result of writing, or the reason why nothing was written. */
+export type KubeconfigWritten =
+  | { readonly path: string; readonly backup: string | null; readonly plan: KubeconfigPlan }
+  | { readonly problem: string };
+
+/** The kubeconfig of the cluster, in memory until it is written. */
+export interface KubeconfigFiles {
+  getState(): KubeconfigState;
+  subscribe(listener: () => void): () => void;
+  /** Reads it from the cluster. */
+  open(): Promise<void>;
+  /** Checks what a request would do. */
+  look(request: KubeconfigRequest): Promise<void>;
+  /** Writes the last checked request; further calls wait for the same write. */
+  write(): Promise<KubeconfigWritten>;
+  /** The whole file, only for standard output; null before it was read. */
+  print(contextName: string | null): string | null;
+  /** Forgets it, and stops reading. */
+  close(): void;
+}
+
+export interface KubeconfigOptions {
+  readonly cluster: ClusterStore;
+  readonly survey: Pick<SurveyReader, 'readKubeconfig' | 'programVersion'>;
+  /** @throws AppError `configuration` for a text that is no kubeconfig */
+  readonly openOffer: (text: string) => KubeconfigOffer | Promise<KubeconfigOffer>;
+  readonly writers: FileWriters;
+  /** The files that kubectl reads as one (KUBECONFIG), absolute, in their order. */
+  readonly listed: readonly string[];
+  /** Why a file could not be written or read, and what to do about it. */
+  readonly fileWords: (error: unknown) => { readonly why: string; readonly next: string };
+  /** In ms since the epoch. */
+  readonly now: () => number;
+}
+
+const initial: KubeconfigState = { isReading: false, offered: null, failure: null, look: null };
+
+/** How long to wait for a control plane to respond, in ms. */
+const tellersMs = 30_000;
+
+/** The kubeconfig from the first control plane that returns it. */
+async function ask({ cluster, survey }: KubeconfigOptions, signal: AbortSignal): Promise<Result<string>> {
+  const asked = new Set<string>();
+  let failure: Failure | null = null;
+  // The way to get it depends on the version of talosctl.
+  await survey.programVersion(signal);
+  const isKnown = (state: ClusterState): boolean => controlPlaneTellers(state, asked) !== null;
+  const until = AbortSignal.any([signal, AbortSignal.timeout(tellersMs)]);
+  for (;;) {
+    await whenIs(cluster, isKnown, until);
+    const tellers = controlPlaneTellers(cluster.getState(), asked) ?? [];
+    if (tellers.length === 0 || signal.aborted) return { error: failure ?? whyNobody(cluster.getState()) };
+    const result = await survey.readKubeconfig(tellers, signal);
+    if (!('error' in result)) return result;
+    failure ??= result.error;
+    for (const teller of tellers) asked.add(teller);
+  }
+}
+
+async function read(options: KubeconfigOptions, signal: AbortSignal): Promise<KubeconfigOffer | Failure> {
+  const result = await ask(options, signal);
+  if ('error' in result) return result.error;
+  try {
+    return await options.openOffer(result.value);
+  } catch (error) {
+    if (error instanceof AppError) return error.toFailure();
+    throw error;
+  }
+}
+
+/**
+ * What the other files hold that kubectl reads together with this one; empty for a file that is not listed.
+ *
+ * @throws AppError `configuration` for one that cannot be read, with its path
+ */
+async function readListed(
+  { path }: Target,
+  listed: readonly string[],
+  offer: KubeconfigOffer,
+): Promise<readonly ListedFile[]> {
+  const read = async (file: string) => ({ file, target: await naming(file, () => readTarget(file)) });
+  const all = await Promise.all(listed.map(read));
+  const own = all.findIndex(({ target }) => target.path === path);
+  if (own === -1) return [];
+  const others = all.map(async ({ file, target }, index) => {
+    const { text } = target;
+    if (text === null || target.path === path) return [];
+    const summary = await naming(file, async () => offer.summarise(text));
+    return [{ ...summary, path: file, isEarlier: index < own }];
+  });
+  return (await Promise.all(others)).flat();
+}
+
+/** An error about another file than the typed one includes its path. */
+async function naming<T>(file: string, work: () => Promise<T>): Promise<T> {
+  try {
+    return await work();
+  } catch (error) {
+    if (!(error instanceof AppError)) throw error;
+    throw new AppError(error.kind, `${file} in KUBECONFIG: ${error.message}`, error.hint);
+  }
+}
+
+export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFiles {
+  const { writers, listed, fileWords, now } = options;
+  const store = createStore<KubeconfigState>()(() => initial);
+  let offer: KubeconfigOffer | null = null;
+  let seen: { readonly target: Target; readonly plan: KubeconfigPlan } | null = null;
+  let session = new AbortController();
+  let looks = 0;
+  let writing: Promise<KubeconfigWritten> | null = null;
+
+  /** @throws an error that is a mistake of ours */
+  function problemOf(error: unknown): string {
+    if (error instanceof AppError) return [error.message, ...(error.hint ? [error.hint] : [])].join(': ');
+    const { why, next } = fileWords(error);
+    return `${why}. ${next}`;
+  }
+
+  async function look(request: KubeconfigRequest): Promise<void> {
+    looks += 1;
+    const own = looks;
+    seen = null;
+    store.setState({ look: null });
+    let found: KubeconfigLook;
+    try {
+      const target = await readTarget(request.path);
+      if (own !== looks || !offer) return;
+      const { text } = target;
+      const isSummarised = text !== null && request.way === 'merge';
+      const there = isSummarised ? offer.summarise(text) : text === null ? null : nothing;
+      const plan = planKubeconfig(offer.offered, there, request, await readListed(target, listed, offer));
+      if (own !== looks) return;
+      seen = { target, plan };
+      found = { request, path: target.path, plan, problem: null };
+    } catch (error) {
+      found = { request, path: request.path, plan: null, problem: problemOf(error) };
+    }
+    if (own === looks) store.setState({ look: found });
+  }
+
+  async function write(): Promise<KubeconfigWritten> {
+    if (!offer || !seen) return { problem: 'not checked yet' };
+    const { target, plan } = seen;
+    if (plan.blocked !== null) return { problem: plan.blocked };
+    const isOwn = store.getState().look?.request.way === 'own';
+    try {
+      const text = offer.merged(isOwn ? null : target.text, plan);
+      const backupEnding = plan.replaces ? `.bak-${timePart(now())}` : null;
+      const backup = await writeTarget(target, text, { writers, backupEnding });
+      return { path: target.path, backup, plan };
+    } catch (error) {
+      return { problem: `not written: ${problemOf(error)}` };
+    }
+  }
+
+  return {
+    getState: store.getState,
+    subscribe: store.subscribe,
+    look,
+    async open() {
+      session.abort();
+      const own = new AbortController();
+      session = own;
+      offer = null;
+      store.setState({ ...initial, isReading: true });
+      const answer = await read(options, own.signal);
+      if (own.signal.aborted) return;
+      if ('offered' in answer) offer = answer;
+      const failure = 'offered' in answer ? null : answer;
+      store.setState({ isReading: false, offered: offer?.offered ?? null, failure });
+    },
+    write() {
+      writing ??= write().finally(() => {
+        writing = null;
+      });
+      return writing;
+    },
+    print(contextName) {
+      if (!offer) return null;
+      const wishes = { way: 'own', contextName, makesCurrent: true, overwrites: false } as const;
+      return offer.merged(null, planKubeconfig(offer.offered, null, wishes));
+    },
+    close() {
+      session.abort();
+      looks += 1;
+      offer = null;
+      seen = null;
+      store.setState(initial, true);
+    },
+  };
+}
+
+/** This file would be replaced whole, so its content does not matter. */
+const nothing = { clusters: [], users: [], contexts: [], current: null } as const;

@@ -1,0 +1,182 @@
+import { awaitsBootstrap, awaitsBootstrapWords, bootstrapHint } from '../../domain/bootstrap.ts';
+import type { Failure } from '../../domain/failure.ts';
+import { roleOfNode } from '../../domain/node.ts';
+import type { Channel } from '../channel.ts';
+import type { ClusterState } from '../cluster.ts';
+import { selectNodes } from '../selectors.ts';
+import type { ClusterStore } from '../store.ts';
+import {
+  type ClusterSourcesOptions,
+  controlPlaneTellers,
+  createClusterSources,
+  silentNodes,
+  whyNobody,
+} from './cluster-sources.ts';
+import { attemptHealth } from './health-attempts.ts';
+import { healthCommand } from './health-run.ts';
+import {
+  type ClusterFact,
+  type ClusterValue,
+  type Result,
+  updateSurvey,
+  withClusterFact,
+} from './survey-store.ts';
+
+/** A task that never runs twice at once; a request in between runs it once more afterwards. */
+interface Job {
+  begin(): void;
+  isBusy(): boolean;
+}
+
+/** @param onIdle - called when nothing more is to be done. */
+function createJob(run: () => Promise<void>, signal: AbortSignal, onIdle: () => void): Job {
+  let isBusy = false;
+  let isWanted = false;
+
+  async function work(): Promise<void> {
+    isBusy = true;
+    while (isWanted && !signal.aborted) {
+      isWanted = false;
+      await run();
+    }
+    isBusy = false;
+    onIdle();
+  }
+
+  return {
+    begin() {
+      isWanted = true;
+      if (!isBusy) void work();
+    },
+    isBusy: () => isBusy,
+  };
+}
+
+interface ClusterReaderOptions extends ClusterSourcesOptions {
+  readonly cluster: ClusterStore;
+  readonly channel: Pick<Channel, 'askAll' | 'follow'>;
+  readonly onIdle: () => void;
+}
+
+/** Reads data about the whole cluster. */
+interface ClusterReader {
+  /** Starts the reads that wait for a responding control plane. */
+  scan(): void;
+  /** Reads everything again, after the current read. */
+  again(): void;
+  isComplete(): boolean;
+}
+
+const beingRead: Failure = { kind: 'unavailable', message: 'still reading the services', hint: null };
+
+/** True while a control plane that answers has not told its services: etcd may wait for a bootstrap. */
+function isOpen(state: ClusterState): boolean {
+  return selectNodes(state.nodes).some(
+    (node) =>
+      roleOfNode(node) === 'controlplane' &&
+      node.contact.state === 'answering' &&
+      node.facts.services.status === 'loading',
+  );
+}
+
+/** Why `talosctl health` is skipped: it would only wait until its time limit. */
+function whyPutOff(state: ClusterState): Failure | null {
+  if (awaitsBootstrap(selectNodes(state.nodes))) {
+    return { kind: 'unavailable', message: `not run: ${awaitsBootstrapWords}`, hint: bootstrapHint };
+  }
+  if (isOpen(state)) return beingRead;
+  const silent = silentNodes(state);
+  if (silent === null) return null;
+  return { kind: 'unavailable', message: `not run, because it would wait for ${silent}`, hint: null };
+}
+
+export function createClusterReader(options: ClusterReaderOptions): ClusterReader {
+  const { survey, cluster, channel, signal, onIdle } = options;
+  const sources = createClusterSources(options);
+  /** What could not be read yet. */
+  const waiting = new Set<ClusterFact>();
+  let putOff: Failure | null = null;
+
+  function set<K extends ClusterFact>(fact: K, result: Result<ClusterValue<K>>): void {
+    if (!signal.aborted) updateSurvey(survey, (state) => withClusterFact(state, fact, result, Date.now()));
+  }
+
+  async function readHealth(tellers: readonly string[]): Promise<void> {
+    putOff = whyPutOff(cluster.getState());
+    if (putOff === beingRead) return;
+    if (putOff !== null) return set('health', { error: putOff });
+    const { health } = survey.getState().cluster;
+    const isKnown = health.status !== 'loading' && !(health.status === 'ok' && !health.value.isOver);
+    // It would also wait for a node that has gone silent since.
+    const lostOne = new AbortController();
+    const unsubscribe = cluster.subscribe((state) => silentNodes(state) !== null && lostOne.abort());
+    const result = await attemptHealth({
+      follow: channel.follow,
+      tellers,
+      command: () => healthCommand(cluster.getState()),
+      signal: AbortSignal.any([signal, lostOne.signal]),
+      onProgress(report) {
+        // What is known stays until something else is, also that it failed: a plan that is ready stays so.
+        if (!isKnown) set('health', { value: report });
+      },
+    });
+    unsubscribe();
+    if (lostOne.signal.aborted && !signal.aborted) return readHealth(tellers);
+    if (result) set('health', result);
+  }
+
+  /** Runs it with the responding control planes; without any, waits for one. */
+  function clusterJob(fact: ClusterFact, read: (tellers: readonly string[]) => Promise<void>): Job {
+    const run = async (): Promise<void> => {
+      const tellers = controlPlaneTellers(cluster.getState());
+      if (tellers && tellers.length > 0) return read(tellers);
+      waiting.add(fact);
+      if (tellers) set(fact, { error: whyNobody(cluster.getState()) });
+    };
+    return createJob(run, signal, onIdle);
+  }
+
+  const jobs: Readonly<Record<ClusterFact, Job>> = {
+    clusterId: clusterJob('clusterId', async (tellers) => set('clusterId', await sources.clusterId(tellers))),
+    health: clusterJob('health', readHealth),
+    kubernetes: clusterJob('kubernetes', async (tellers) =>
+      set('kubernetes', await sources.kubernetes(tellers)),
+    ),
+  };
+  const programs = createJob(
+    async () => {
+      await sources.readPrograms();
+      jobs.kubernetes.begin();
+    },
+    signal,
+    onIdle,
+  );
+
+  return {
+    scan() {
+      if (putOff !== null && whyPutOff(cluster.getState())?.message !== putOff.message) jobs.health.begin();
+      if (waiting.size === 0) return;
+      const tellers = controlPlaneTellers(cluster.getState());
+      if (tellers === null) return;
+      const isKnown = (fact: ClusterFact): boolean => survey.getState().cluster[fact].status !== 'loading';
+      for (const fact of [...waiting]) {
+        if (tellers.length === 0 && isKnown(fact)) continue;
+        waiting.delete(fact);
+        jobs[fact].begin();
+      }
+    },
+    again() {
+      jobs.clusterId.begin();
+      jobs.health.begin();
+      // With its version, as the kubeconfig is asked for accordingly.
+      programs.begin();
+    },
+    isComplete() {
+      // Waits until it is known whether a control plane responds.
+      if (waiting.size > 0 && controlPlaneTellers(cluster.getState())?.length !== 0) return false;
+      const { clusterId, health, kubernetes } = survey.getState().cluster;
+      const isBusy = [programs, ...Object.values(jobs)].some((job) => job.isBusy());
+      return !isBusy && [clusterId, health, kubernetes].every(({ status }) => status !== 'loading');
+    },
+  };
+}

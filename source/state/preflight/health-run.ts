@@ -1,0 +1,128 @@
+import { hostOf, isAddress } from '../../domain/address.ts';
+import { rankAddresses } from '../../domain/choose-address.ts';
+import type { Failure } from '../../domain/failure.ts';
+import type { HealthReport, HealthStep } from '../../domain/health/types.ts';
+import { addressHints } from '../../domain/inventory.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { type Role, roleOfNode } from '../../domain/node.ts';
+import { classify, essence } from '../../talosctl/failures.ts';
+import { createHealthProgress } from '../../talosctl/parse/health.ts';
+import type { StreamEnd } from '../../talosctl/runner.ts';
+import type { Channel } from '../channel.ts';
+import type { ClusterState } from '../cluster.ts';
+import { selectNodes } from '../selectors.ts';
+import type { Result } from './survey-store.ts';
+
+interface Machine {
+  readonly role: Role | null;
+  readonly address: string | undefined;
+}
+
+/** As discovery lists them, which is whom talosctl compares etcd and Kubernetes with; else the nodes that are known. */
+function machinesOf(state: ClusterState): readonly Machine[] {
+  const members = lastValue(state.members) ?? [];
+  if (members.length > 0) {
+    // etcd and Kubernetes do not know a machine by its virtual IP.
+    const hints = addressHints(selectNodes(state.nodes), {
+      members,
+      etcdMembers: lastValue(state.etcdMembers),
+    });
+    return members.map(({ role, addresses }) => ({ role, address: rankAddresses(addresses, hints)[0] }));
+  }
+  return selectNodes(state.nodes).map((node) => ({
+    role: roleOfNode(node),
+    address: node.announced.addresses[0] ?? hostOf(node.address),
+  }));
+}
+
+/** Where one is not known, none are named: talosctl asks discovery itself, and refuses what is no address. */
+function machineFlags(state: ClusterState): readonly string[] {
+  const machines = machinesOf(state);
+  const isKnown = machines.every(({ role, address }) => role !== null && address && isAddress(address));
+  if (!isKnown || machines.length === 0) return [];
+  const ofRole = (wanted: Role): string =>
+    machines.flatMap(({ role, address }) => (role === wanted && address ? [address] : [])).join();
+  const [controlPlanes, workers] = [ofRole('controlplane'), ofRole('worker')];
+  return [
+    ...(controlPlanes ? ['--control-plane-nodes', controlPlanes] : []),
+    ...(workers ? ['--worker-nodes', workers] : []),
+  ];
+}
+
+/** `talosctl health` of the whole cluster, asked of one control plane. */
+export function healthCommand(state: ClusterState): readonly string[] {
+  return ['health', '--wait-timeout', '60s', ...machineFlags(state)];
+}
+
+/** talosctl itself stops after 60 s; this is for a hanging one. In ms. */
+const timeLimitMs = 75_000;
+
+/**
+ * The last step never passes while a node is cordoned, and is waited for until the end: that a node is cordoned is
+ * found out otherwise (docs/talos.md, "Health").
+ */
+function waitsForSchedulable(steps: readonly HealthStep[]): boolean {
+  const last = steps.at(-1);
+  const isLast = last?.state === 'waiting' && last.message !== null && last.name.includes('schedulable');
+  return isLast && steps.slice(0, -1).every(({ state }) => state === 'passed');
+}
+
+/** The words with which talosctl ended, without its wrapping; null when it had none. */
+function lastWords(stderr: string): string | null {
+  const line = stderr.split('\n').findLast((one) => one.trim() !== '');
+  return line === undefined ? null : line.replace(/^healthcheck error: /, '');
+}
+
+/** The result of a run that was not stopped. */
+function concludeHealth(steps: readonly HealthStep[], end: StreamEnd): Result<HealthReport> {
+  const words = lastWords(end.stderr);
+  if (steps.length === 0 && end.exitCode !== 0) {
+    return { error: end.failure ?? (classify(words ?? '') satisfies Failure) };
+  }
+  const isWaiting = steps.some(({ state }) => state === 'waiting');
+  const said = words === null ? null : classify(words);
+  if (isWaiting && end.exitCode !== null && said?.kind === 'timeout' && !said.connection) {
+    const failed = steps.map((step) =>
+      step.state === 'waiting' ? { ...step, state: 'failed' as const } : step,
+    );
+    return { value: { steps: failed, isOver: true, problem: null } };
+  }
+  const ending = end.failure?.message ?? essence(words ?? '');
+  return { value: { steps, isOver: true, problem: end.exitCode === 0 ? null : ending } };
+}
+
+interface HealthRunOptions {
+  readonly follow: Channel['follow'];
+  readonly node: string;
+  readonly command: readonly string[];
+  readonly signal: AbortSignal;
+  /** Each step as it comes. */
+  readonly onProgress: (report: HealthReport) => void;
+}
+
+/** Runs `talosctl health`. Its output after the signal is ignored. */
+export async function runHealth(options: HealthRunOptions): Promise<Result<HealthReport>> {
+  const { follow, node, command, signal, onProgress } = options;
+  const progress = createHealthProgress();
+  const enough = new AbortController();
+  const late = new AbortController();
+  const timer = setTimeout(() => late.abort(), timeLimitMs);
+  const end = await follow([node], {
+    command,
+    signal: AbortSignal.any([signal, enough.signal, late.signal]),
+    onBytes: () => {},
+    onErrors(text) {
+      progress.push(text);
+      const steps = progress.steps();
+      if (waitsForSchedulable(steps)) enough.abort();
+      else onProgress({ steps, isOver: false, problem: null });
+    },
+  });
+  clearTimeout(timer);
+  const steps = progress.steps();
+  if (enough.signal.aborted) return { value: { steps, isOver: true, problem: null } };
+  if (!late.signal.aborted) return concludeHealth(steps, end);
+  const problem = `no answer within ${timeLimitMs / 1000} s`;
+  if (steps.length === 0) return { error: { kind: 'timeout', message: problem, hint: null } };
+  return { value: { steps, isOver: true, problem } };
+}

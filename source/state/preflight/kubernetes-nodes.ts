@@ -1,0 +1,136 @@
+import type { Failure } from '../../domain/failure.ts';
+import type { KubernetesMachine } from '../../domain/kubernetes-nodes.ts';
+import { triesUntilUnhealthy } from '../../domain/node.ts';
+import { AppError } from '../../text/errors.ts';
+import type { ClusterState } from '../cluster.ts';
+import type { Feed } from '../feed.ts';
+import { selectNodes } from '../selectors.ts';
+import { whenSettled } from '../settled.ts';
+import type { ClusterStore } from '../store.ts';
+import { whyNobody } from './cluster-sources.ts';
+import { kubeconfigNow, type SurveyReader } from './survey.ts';
+
+/** Adds the nodes that Kubernetes knows and Talos discovery does not list. */
+export interface KubernetesNodes {
+  /** Reads the Node objects once. Errors go to the store. @param isPatient - also for a snapshot */
+  read(isPatient?: boolean): Promise<void>;
+  /** Reads them after the first complete refresh, then rarely, and when the members change. */
+  keepUp(): void;
+  stop(): void;
+}
+
+export interface KubernetesNodesOptions {
+  readonly cluster: ClusterStore;
+  readonly feed: Pick<Feed, 'noteKubernetes'>;
+  readonly survey: Pick<SurveyReader, 'readKubeconfig' | 'programVersion'>;
+  /** @throws AppError when the API cannot be asked, without a secret in it. */
+  readonly listMachines: (
+    kubeconfig: string,
+    limits: { readonly signal: AbortSignal; readonly timeoutMs: number },
+  ) => Promise<readonly KubernetesMachine[]>;
+  /** True when the user named the nodes: then nothing is read. */
+  readonly fixedNodes: boolean;
+  /** Somebody waits for the list. */
+  readonly isSnapshot?: boolean;
+}
+
+/** The first whole reading of hundreds of nodes, or with some that do not answer, takes so long at most. In ms. */
+const firstReadingMs = 60_000;
+const intervalMs = 600_000;
+/** While a machine that only Kubernetes lists is away, for so long at most: it may come back with another address. */
+const lostIntervalMs = 30_000;
+const longestLostMs = 900_000;
+/** For kubeconfig and list together; a snapshot waits for it. In ms. */
+const limits = { usual: 10_000, snapshot: 4000 };
+
+const notAllowed: Failure = {
+  kind: 'permission',
+  message: 'only os:admin may get a kubeconfig',
+  hint: null,
+};
+
+function hasLost({ nodes }: ClusterState): boolean {
+  const at = Date.now();
+  return selectNodes(nodes).some(
+    ({ sources, contact: { failures, since } }) =>
+      sources.includes('kubernetes') && failures >= triesUntilUnhealthy && at - (since ?? at) < longestLostMs,
+  );
+}
+
+export function createKubernetesNodes(options: KubernetesNodesOptions): KubernetesNodes {
+  const { cluster, feed, survey, listMachines, fixedNodes, isSnapshot = false } = options;
+  const stopped = new AbortController();
+  let timer: NodeJS.Timeout | undefined;
+  let unsubscribe = (): void => {};
+  let underWay: Promise<void> | null = null;
+  let isLost = false;
+
+  async function machines(signal: AbortSignal, limitMs: number): Promise<readonly KubernetesMachine[]> {
+    const kubeconfig = await kubeconfigNow(survey, cluster, signal);
+    if ('error' in kubeconfig) throw new AppError(kubeconfig.error.kind, kubeconfig.error.message);
+    return listMachines(kubeconfig.value, { signal, timeoutMs: limitMs });
+  }
+
+  async function readOnce(limitMs: number): Promise<void> {
+    const state = cluster.getState();
+    if (state.roles !== null && !state.roles.includes('os:admin')) {
+      feed.noteKubernetes({ error: notAllowed });
+      return;
+    }
+    if (state.trouble !== null) {
+      feed.noteKubernetes({ error: whyNobody(state) });
+      return;
+    }
+    const signal = AbortSignal.any([stopped.signal, AbortSignal.timeout(limitMs)]);
+    try {
+      const value = await machines(signal, limitMs);
+      if (!stopped.signal.aborted) feed.noteKubernetes({ value });
+    } catch (error) {
+      if (stopped.signal.aborted) return;
+      if (!(error instanceof AppError)) throw error;
+      feed.noteKubernetes({ error: error.toFailure() });
+    }
+  }
+
+  async function read(isPatient = false): Promise<void> {
+    if (fixedNodes || stopped.signal.aborted) return;
+    underWay ??= readOnce(isSnapshot && !isPatient ? limits.snapshot : limits.usual).finally(() => {
+      underWay = null;
+    });
+    await underWay;
+  }
+
+  async function again(): Promise<void> {
+    clearTimeout(timer);
+    await read();
+    clearTimeout(timer);
+    if (!stopped.signal.aborted) plan();
+  }
+
+  function plan(): void {
+    clearTimeout(timer);
+    isLost = hasLost(cluster.getState());
+    timer = setTimeout(() => void again(), isLost ? lostIntervalMs : intervalMs);
+  }
+
+  return {
+    read,
+    keepUp() {
+      if (fixedNodes) return;
+      void whenSettled(cluster, firstReadingMs).then(() => {
+        if (stopped.signal.aborted) return;
+        void again();
+        unsubscribe = cluster.subscribe((now, before) => {
+          const isOther = now.members !== before.members && now.members.status === 'ok';
+          if (isOther || now.refreshed !== before.refreshed) void again();
+          else if (now.nodes !== before.nodes && !isLost && underWay === null && hasLost(now)) plan();
+        });
+      });
+    },
+    stop() {
+      stopped.abort();
+      clearTimeout(timer);
+      unsubscribe();
+    },
+  };
+}

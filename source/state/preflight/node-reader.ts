@@ -1,0 +1,208 @@
+import pLimit from 'p-limit';
+import { lastValue } from '../../domain/loaded.ts';
+import { minorOf } from '../../domain/minors.ts';
+import { bootMarkerOf, type NodeRecord } from '../../domain/node.ts';
+import { isGivenUp } from '../../domain/node-facts.ts';
+import { type SurveyFact, unreadNode } from '../../domain/preflight/survey.ts';
+import type { Client } from '../../talosctl/client.ts';
+import type { NodeFailure, Reading, Via } from '../../talosctl/reading.ts';
+import type { SurveyValues } from '../../talosctl/survey-client.ts';
+import { inGroups } from '../batches.ts';
+import type { Channel } from '../channel.ts';
+import { selectNodes } from '../selectors.ts';
+import type { ClusterStore } from '../store.ts';
+import { type Result, type SurveyStore, updateSurvey, withFact, withoutOthers } from './survey-store.ts';
+
+/** How often to look whether a node that is being read was given up, in ms. */
+const lookMs = 500;
+/** The most calls at once; each costs a process. */
+const callsAtOnce = 8;
+/** A call that failed at the connection, of a node that answers otherwise, is made again after so long. In ms. */
+const againMs = 15_000;
+/** A hanging call is split into this many parts, until the hanging node is found. */
+const partsOfHung = 4;
+
+const facts = Object.keys(unreadNode) as readonly SurveyFact[];
+
+/** How many nodes are asked in one call; a machine configuration is long, and reading it holds up the keys. */
+const nodesPerCall: Readonly<Record<SurveyFact, number>> = {
+  security: 25,
+  configuration: 10,
+  kernelArguments: 25,
+  systemImages: 50,
+  bootVolumes: 25,
+  ephemeral: 50,
+  factory: 25,
+};
+
+/** Reads the facts of the nodes that answer, once a boot. */
+export interface NodeReader {
+  /** Reads nodes that are new, back or rebooted, and not read since. */
+  scan(): void;
+  /** Reads everything again, after the current read. */
+  again(): void;
+  /** True when every node that answers has been read. */
+  isComplete(): boolean;
+}
+
+export interface NodeReaderOptions {
+  readonly survey: SurveyStore;
+  readonly cluster: ClusterStore;
+  readonly client: Client;
+  readonly channel: Pick<Channel, 'askAll'>;
+  readonly signal: AbortSignal;
+  /** Called when all reads have ended. */
+  readonly onIdle: () => void;
+}
+
+/** Whether it is known which Talos runs there, and since when: who is not known yet is read a little later. */
+function isReady({ contact, facts: { version, machineStatus } }: NodeRecord): boolean {
+  return contact.state === 'answering' && version.status !== 'loading' && machineStatus.status !== 'loading';
+}
+
+/**
+ * If the first node of a `get` does not know a resource, no node is read, so each Talos minor gets its own
+ * call.
+ */
+function byMinor(nodes: readonly NodeRecord[]): readonly (readonly string[])[] {
+  const groups = Map.groupBy(nodes, (node) => minorOf(lastValue(node.facts.version)?.talosVersion ?? ''));
+  return [...groups.values()].map((group) => group.map(({ address }) => address));
+}
+
+function isTimeLimit(error: NodeFailure): boolean {
+  return error.kind === 'timeout' && error.connection;
+}
+
+function resultsOf<T>(
+  { values, errors }: Reading<T>,
+  hung: readonly string[],
+): ReadonlyMap<string, Result<T>> {
+  const failed = [...errors].filter(
+    ([address, error]) => error.kind !== 'cancelled' && !hung.includes(address),
+  );
+  return new Map<string, Result<T>>([
+    ...[...values].map(([address, value]) => [address, { value }] as const),
+    ...failed.map(([address, error]) => [address, { error }] as const),
+  ]);
+}
+
+const isAway = (node: NodeRecord | undefined): boolean => !node || isGivenUp(node, Date.now());
+
+/** One machine that hangs holds up the answer of all: the call is ended as soon as one is given up, also if that responds again soon. */
+async function askUnlessGone<K extends SurveyFact>(
+  { client, channel, signal }: NodeReaderOptions,
+  fact: K,
+  batch: readonly string[],
+  isGone: (address: string) => boolean,
+): Promise<Reading<SurveyValues[K]> | 'ended'> {
+  const lostOne = new AbortController();
+  const look = setInterval(() => batch.some(isGone) && lostOne.abort(), lookMs);
+  const ends = AbortSignal.any([signal, lostOne.signal]);
+  const read = (nodes: readonly string[], via: Via) => client.readSurvey(fact, nodes, via);
+  const reading = await channel.askAll(batch, read, { signal: ends }).finally(() => clearInterval(look));
+  const isCancelled = [...reading.errors.values()].some(({ kind }) => kind === 'cancelled');
+  return lostOne.signal.aborted && isCancelled ? 'ended' : reading;
+}
+
+export function createNodeReader(options: NodeReaderOptions): NodeReader {
+  const { survey, cluster, signal, onIdle } = options;
+  const limit = pLimit(callsAtOnce);
+  // For an older Talos the client makes a call for each node of a batch, some at once: one batch at a time.
+  const oneBatch = pLimit(1);
+  /** The boot of each node that was read, or is being read. */
+  const begun = new Map<string, string>();
+  const lost = new Set<string>();
+  let timer: NodeJS.Timeout | null = null;
+  let underWay = 0;
+  let isWanted = false;
+  signal.addEventListener('abort', () => clearTimeout(timer ?? undefined));
+
+  function later(addresses: readonly string[]): void {
+    for (const address of addresses) lost.add(address);
+    if (lost.size === 0 || timer !== null) return;
+    timer = setTimeout(() => {
+      timer = null;
+      for (const address of lost) begun.delete(address);
+      lost.clear();
+      scan();
+    }, againMs);
+  }
+
+  const isGone = (address: string): boolean => isAway(cluster.getState().nodes.byId[address]);
+
+  /** When its turn comes; null if canceled. */
+  function ask<K extends SurveyFact>(
+    fact: K,
+    batch: readonly string[],
+  ): Promise<Reading<SurveyValues[K]> | 'ended' | null> {
+    const inTurn = (): Promise<Reading<SurveyValues[K]> | 'ended' | null> =>
+      limit(() => (signal.aborted ? null : askUnlessGone(options, fact, batch, isGone)));
+    return fact === 'kernelArguments' ? oneBatch(inTurn) : inTurn();
+  }
+
+  const isAnswering = (address: string): boolean =>
+    cluster.getState().nodes.byId[address]?.contact.state === 'answering';
+
+  async function readBatch<K extends SurveyFact>(fact: K, whole: readonly string[]): Promise<void> {
+    const batch = whole.filter((address) => !isGone(address));
+    // They are read once they are back.
+    for (const address of whole) if (!batch.includes(address)) begun.delete(address);
+    if (batch.length === 0) return;
+    const reading = await ask(fact, batch);
+    if (reading === null || signal.aborted) return;
+    if (reading === 'ended') return readBatch(fact, batch);
+    const late = [...reading.errors].filter(([, error]) => isTimeLimit(error)).map(([address]) => address);
+    const hung = batch.length > 1 ? late.filter(isAnswering) : [];
+    updateSurvey(survey, (state) => withFact(state, fact, resultsOf(reading, hung), Date.now()));
+    const failed = [...reading.errors].filter(([, error]) => error.connection);
+    later(failed.flatMap(([address]) => (hung.includes(address) ? [] : [address])));
+    const parts = inGroups(hung, Math.max(1, Math.ceil(hung.length / partsOfHung)));
+    await Promise.all(parts.map((part) => readBatch(fact, part)));
+  }
+
+  async function read(nodes: readonly NodeRecord[]): Promise<void> {
+    underWay++;
+    const batches = byMinor(nodes).flatMap((group) =>
+      facts.flatMap((fact) => inGroups(group, nodesPerCall[fact]).map((batch) => ({ fact, batch }))),
+    );
+    await Promise.all(batches.map(({ fact, batch }) => readBatch(fact, batch)));
+    underWay--;
+    if (underWay > 0 || signal.aborted) return;
+    if (isWanted) again();
+    else onIdle();
+  }
+
+  /** Remembers it as begun. @returns false for one that was read since it booted. */
+  function isDue(node: NodeRecord): boolean {
+    if (node.contact.state === 'failing') begun.delete(node.address);
+    if (!isReady(node)) return false;
+    const boot = String(bootMarkerOf(node));
+    if (begun.get(node.address) === boot) return false;
+    begun.set(node.address, boot);
+    return true;
+  }
+
+  function scan(): void {
+    const { nodes } = cluster.getState();
+    updateSurvey(survey, (state) => withoutOthers(state, nodes.ids));
+    const due = selectNodes(nodes).filter(isDue);
+    if (due.length > 0) void read(due);
+  }
+
+  function again(): void {
+    isWanted = underWay > 0;
+    if (isWanted) return;
+    begun.clear();
+    scan();
+  }
+
+  return {
+    scan,
+    again,
+    isComplete: () =>
+      underWay === 0 &&
+      selectNodes(cluster.getState().nodes).every(
+        ({ contact, address }) => contact.state !== 'answering' || begun.has(address),
+      ),
+  };
+}

@@ -1,0 +1,52 @@
+import { lastValue } from '../../domain/loaded.ts';
+import { triesUntilUnhealthy } from '../../domain/node.ts';
+import { isGivenUp } from '../../domain/node-facts.ts';
+import type { Choices, PlanInput } from '../../domain/preflight/plan.ts';
+import type { Survey } from '../../domain/preflight/survey.ts';
+import type { ReleaseTable } from '../../domain/releases.ts';
+import { withoutOwnCordons } from '../../domain/run/cordons.ts';
+import type { ClusterState } from '../cluster.ts';
+import { selectEtcd, selectNodes } from '../selectors.ts';
+import { applyContacts } from '../updates.ts';
+
+/** A machine that hangs counts as one that does not respond, long before its requests have timed out. */
+function withoutHanging(cluster: ClusterState, now: number): ClusterState {
+  const hanging = selectNodes(cluster.nodes).filter((node) => isGivenUp(node, now));
+  const contacts = hanging.map(({ address, contact }) => {
+    const failures = Math.max(triesUntilUnhealthy, contact.failures);
+    return [address, { ...contact, state: 'failing', failures }] as const;
+  });
+  return contacts.length === 0 ? cluster : applyContacts(cluster, new Map(contacts));
+}
+
+/**
+ * Everything that a plan follows from.
+ *
+ * @param now - in ms since the epoch.
+ */
+export function planInput(
+  state: ClusterState,
+  survey: Survey,
+  choices: Choices,
+  releases: ReleaseTable,
+  now: number,
+): PlanInput {
+  const cluster = withoutHanging(state, now);
+  return withoutOwnCordons({
+    now,
+    clusterName: lastValue(cluster.clusterName) ?? cluster.context,
+    nodes: selectNodes(cluster.nodes),
+    etcd: selectEtcd(cluster),
+    endpoints: cluster.endpoints,
+    endpoint: cluster.endpoint,
+    memberAddresses: (lastValue(cluster.members) ?? []).map(({ addresses }) => addresses),
+    roles: cluster.roles,
+    certificateNotAfter: cluster.certificateNotAfter,
+    readOnly: cluster.readOnly,
+    production: cluster.production,
+    trouble: cluster.trouble,
+    survey,
+    releases,
+    choices,
+  });
+}

@@ -1,0 +1,179 @@
+import { readdir, rm, stat, statfs } from 'node:fs/promises';
+import path from 'node:path';
+import { bytesText } from '../../domain/bytes.ts';
+import {
+  abandoned,
+  backupName,
+  backupsOf,
+  outdated,
+  unfinishedName,
+} from '../../domain/recovery/snapshots.ts';
+import type { Snapshot } from '../../domain/run/types.ts';
+import { isThere, makePrivateFolder, readJson, writeText } from '../../run-step/durable.ts';
+import { whyFailed } from '../../text/file-words.ts';
+import {
+  alreadyThere,
+  cannotBeKept,
+  keep as giveName,
+  type NotTaken,
+  type SnapshotJob,
+  takeSnapshot,
+  type VerifiedSnapshot,
+} from '../snapshot-file.ts';
+
+export interface BackupJob extends Omit<SnapshotJob, 'path'> {
+  /** Absolute: a folder, where the snapshot gets a name with date and revision; or the file itself. */
+  readonly target: { readonly folder: string } | { readonly file: string };
+  /** Safe as part of a file name. */
+  readonly cluster: string;
+  /** How many snapshots of this cluster stay in the folder; null: all. */
+  readonly keep: number | null;
+  /** Writes an encrypted copy; null: it is not encrypted. @throws what the file system says */
+  readonly encrypt: ((from: string, to: string, signal: AbortSignal) => Promise<Snapshot>) | null;
+  /** Private to this user: what is not encrypted yet does not reach the target. */
+  readonly privateFolder: string;
+  /** How large the database is; null if unknown. */
+  readonly expectedBytes: number | null;
+  readonly now: number;
+}
+
+export interface TakenBackup extends VerifiedSnapshot {
+  /** What it is after decryption; null if it is not encrypted. */
+  readonly decrypted: Pick<Snapshot, 'bytes' | 'sha256'> | null;
+  /** Older ones that `keep` has deleted. */
+  readonly deleted: readonly string[];
+  /** Older ones from before etcd was restored or created again, which are never deleted. */
+  readonly earlier: readonly string[];
+  /** What could not be deleted, and why. */
+  readonly notDeleted: readonly string[];
+}
+
+const folderOf = ({ target }: BackupJob): string =>
+  'folder' in target ? target.folder : path.dirname(target.file);
+
+async function removeAll(folder: string, files: readonly string[]): Promise<readonly string[]> {
+  const problems: string[] = [];
+  for (const file of files) {
+    await rm(path.join(folder, file)).catch((error: Error) => problems.push(`${file}: ${whyFailed(error)}`));
+  }
+  return problems;
+}
+
+/** Deletes older snapshots: only now, because the new one is verified and has its name. */
+async function tidy(
+  job: BackupJob,
+  { path: newest }: Snapshot,
+): Promise<Pick<TakenBackup, 'deleted' | 'earlier' | 'notDeleted'>> {
+  const { cluster, keep } = job;
+  if (keep === null) return { deleted: [], earlier: [], notDeleted: [] };
+  const folder = folderOf(job);
+  const all = backupsOf(await readdir(folder), cluster);
+  const { expired, earlier } = outdated(all, path.basename(newest), keep);
+  const notDeleted = await removeAll(folder, expired);
+  const deleted = expired.filter((file) => !isThere(path.join(folder, file)));
+  return { deleted, earlier, notDeleted };
+}
+
+async function finished(job: BackupJob, plain: VerifiedSnapshot): Promise<TakenBackup | NotTaken> {
+  const { target, cluster, encrypt, now, signal } = job;
+  const { info, snapshot } = plain;
+  const encrypted = path.join(folderOf(job), `${unfinishedName(cluster, now)}.age`);
+  try {
+    const written = encrypt ? await encrypt(snapshot.path, encrypted, signal) : snapshot;
+    const name = backupName(cluster, { at: now, revision: info?.revision ?? 0 }, encrypt !== null);
+    const file = 'file' in target ? target.file : path.join(target.folder, name);
+    const problem = await giveName(file, written.path);
+    if (problem) return problem;
+    const named = { ...written, path: file };
+    const decrypted = encrypt && { bytes: snapshot.bytes, sha256: snapshot.sha256 };
+    return { snapshot: named, info, decrypted, ...(await tidy(job, named)) };
+  } finally {
+    await Promise.all([snapshot.path, encrypted].map((file) => rm(file, { force: true })));
+  }
+}
+
+/** How talosctl and this program end their words if this machine cannot write the file. */
+const ofThisMachine = /(?:\.unverified(?:\.part)?|cannot be saved): ([^:]+)$/;
+
+const isFull = /no space left|quota exceeded|disk is full/;
+
+/** What is missing on a full disk; nothing if that is unknown. */
+async function missingSpace({ expectedBytes, encrypt, privateFolder }: BackupJob, folder: string) {
+  if (expectedBytes === null) return '';
+  // For a moment, both files are there.
+  const isTwice = encrypt !== null && (await stat(folder)).dev === (await stat(privateFolder)).dev;
+  const needed = expectedBytes * (isTwice ? 2 : 1);
+  const { bavail, bsize } = await statfs(folder);
+  const free = bavail * bsize;
+  // A quota leaves space that cannot be used.
+  const left = free < needed ? `, and ${bytesText(free)} are free` : '';
+  return `: the snapshot needs about ${bytesText(needed)}${left}`;
+}
+
+/** Nothing can be saved in this folder, from whatever control plane. */
+async function notHere(job: BackupJob, folder: string, error: unknown): Promise<NotTaken> {
+  const { target } = job;
+  if (isFull.test(whyFailed(error))) {
+    return { refused: `the disk of ${folder} is full${await missingSpace(job, folder).catch(() => '')}` };
+  }
+  const place = (error as NodeJS.ErrnoException).path ?? ('file' in target ? target.file : folder);
+  return { refused: cannotBeKept(place, error) };
+}
+
+/**
+ * Takes a snapshot of etcd for a scheduled job: verifies it, then encrypts it if wanted, and only then deletes older ones of
+ * its own. A failed one leaves no file, and deletes none.
+ */
+export async function takeBackup(job: BackupJob): Promise<TakenBackup | NotTaken> {
+  const { target, cluster, encrypt, privateFolder, now } = job;
+  const folder = folderOf(job);
+  const at = encrypt ? privateFolder : folder;
+  try {
+    if ('file' in target && isThere(target.file)) return { refused: alreadyThere(target.file) };
+    for (const one of new Set([folder, at])) {
+      makePrivateFolder(one);
+      await removeAll(one, abandoned(await readdir(one), cluster, now));
+    }
+    const taken = await takeSnapshot({ ...job, path: path.join(at, unfinishedName(cluster, now)) });
+    if ('snapshot' in taken) return await finished(job, taken);
+    const why = 'problem' in taken ? ofThisMachine.exec(taken.problem)?.[1] : undefined;
+    return why === undefined ? taken : await notHere(job, at, new Error(why));
+  } catch (error) {
+    return notHere(job, folder, error);
+  }
+}
+
+/** Where and when the newest snapshot was saved. */
+export interface NewestBackup {
+  readonly path: string;
+  /** In ms since the epoch. */
+  readonly at: number;
+}
+
+const noteOf = ({ privateFolder, cluster }: Pick<BackupJob, 'privateFolder' | 'cluster'>): string =>
+  path.join(privateFolder, `newest-${cluster}.json`);
+
+/** Notes it for the live view, which does not know where jobs save theirs. @throws what the file system says */
+export function noteNewest(job: Pick<BackupJob, 'privateFolder' | 'cluster'>, newest: NewestBackup): void {
+  makePrivateFolder(job.privateFolder);
+  writeText(noteOf(job), JSON.stringify(newest));
+}
+
+/** The newest snapshot that is still there; null if none is known. A job on another machine may write to the same folder. */
+export async function findNewest(
+  job: Pick<BackupJob, 'privateFolder' | 'cluster'>,
+): Promise<NewestBackup | null> {
+  const { path: noted, at } = (readJson(noteOf(job)) ?? {}) as Partial<NewestBackup>;
+  if (typeof noted !== 'string' || typeof at !== 'number') return null;
+  const folder = path.dirname(noted);
+  try {
+    const files = await readdir(folder);
+    const newest = backupsOf(files, job.cluster).at(-1);
+    const isNotedThere = files.includes(path.basename(noted));
+    if (newest && (!isNotedThere || newest.at > at))
+      return { path: path.join(folder, newest.file), at: newest.at };
+    return isNotedThere ? { path: noted, at } : null;
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,216 @@
+import { createHash } from 'node:crypto';
+import { createReadStream, mkdirSync } from 'node:fs';
+import { type FileHandle, link, open, rename, rm, stat } from 'node:fs/promises';
+import path from 'node:path';
+import type { Snapshot } from '../domain/run/types.ts';
+import { isThere, syncFolder } from '../run-step/durable.ts';
+import type { Reading, Via } from '../talosctl/reading.ts';
+import type { SavedSnapshot, SnapshotInfo } from '../talosctl/run-client.ts';
+import { whyFailed } from '../text/file-words.ts';
+
+const timeLimitMs = 10 * 60_000;
+
+/** etcd appends the SHA-256 of the database, so that a snapshot can be verified before a restore. */
+const checksumBytes = 32;
+
+/** The size of a database is a multiple of this; talosctl makes the same check (cmd/talos/etcd.go). */
+const pageBytes = 512;
+
+export interface SnapshotJob {
+  /** The control plane that it is taken from, as passed to `-n`. */
+  readonly node: string;
+  /** Absolute. */
+  readonly path: string;
+  readonly signal: AbortSignal;
+  /** Saves a snapshot of that node to this path with talosctl. */
+  take(path: string, limits: Pick<Via, 'timeoutMs' | 'signal'>): Promise<Reading<SavedSnapshot>>;
+}
+
+/** A verified snapshot. */
+export interface VerifiedSnapshot {
+  readonly snapshot: Snapshot;
+  /** What talosctl reported about it; null if nothing. */
+  readonly info: SnapshotInfo | null;
+}
+
+/** Why there is none. `refused`: only the path is wrong; the cluster was not contacted. */
+export type NotTaken = { readonly problem: string } | { readonly refused: string };
+
+/** Why this path cannot be written to; creates a missing directory, for this user only. */
+async function whyNoFile(file: string, unverified: string): Promise<string | null> {
+  try {
+    mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
+    if (isThere(file)) return alreadyThere(file);
+    if (isThere(unverified)) {
+      return `${unverified} exists: another snapshot is in progress, or one was interrupted`;
+    }
+    return null;
+  } catch (error) {
+    return cannotBeKept(file, error);
+  }
+}
+
+export function alreadyThere(file: string): string {
+  return `the file already exists: ${file}`;
+}
+
+export function cannotBeKept(file: string, error: unknown): string {
+  return `the etcd snapshot ${file} cannot be saved: ${whyFailed(error)}`;
+}
+
+/**
+ * Has it survive a power cut, and nobody else read it. @returns its size; null if the file does not exist.
+ */
+async function secured(file: string): Promise<number | null> {
+  let handle: FileHandle;
+  try {
+    handle = await open(file, 'r+');
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
+    throw error;
+  }
+  try {
+    await handle.chmod(0o600);
+    await handle.sync();
+    return (await handle.stat()).size;
+  } finally {
+    await handle.close();
+  }
+}
+
+interface Digests {
+  /** Of the whole file, hexadecimal. */
+  readonly whole: string;
+  /** Whether the checksum at its end is that of all before it. */
+  readonly isSound: boolean;
+}
+
+async function digestsOf(file: string, bytes: number, signal: AbortSignal): Promise<Digests> {
+  const whole = createHash('sha256');
+  const database = createHash('sha256');
+  const end = bytes - checksumBytes;
+  const checksum: Buffer[] = [];
+  let at = 0;
+  for await (const piece of createReadStream(file, { signal })) {
+    const data = piece as Buffer;
+    whole.update(data);
+    const ofDatabase = Math.max(0, Math.min(data.length, end - at));
+    database.update(data.subarray(0, ofDatabase));
+    checksum.push(data.subarray(ofDatabase));
+    at += data.length;
+  }
+  return { whole: whole.digest('hex'), isSound: database.digest().equals(Buffer.concat(checksum)) };
+}
+
+/** Checks the checksum at the end of a snapshot. @param file - as the user knows it; what is looked at lies at `at` */
+async function soundness(
+  file: string,
+  at: string,
+  bytes: number,
+  signal: AbortSignal,
+): Promise<Digests | { readonly problem: string }> {
+  if (bytes % pageBytes !== checksumBytes) {
+    return { problem: `the etcd snapshot ${file} is incomplete: the checksum at its end is missing` };
+  }
+  const digests = await digestsOf(at, bytes, signal);
+  return digests.isSound
+    ? digests
+    : { problem: `the etcd snapshot ${file} is damaged: the checksum at its end does not match` };
+}
+
+/** Where a bbolt database says what it is. */
+const magic = { at: 16, bytes: Buffer.from('edda0ced', 'hex') } as const;
+
+/** Whether it is the database of a member, copied from its disk: that one has no checksum at its end. */
+export async function isCopyOfDisk(file: string): Promise<boolean> {
+  const handle = await open(file, 'r');
+  try {
+    const { size } = await handle.stat();
+    const { buffer } = await handle.read(Buffer.alloc(magic.bytes.length), 0, magic.bytes.length, magic.at);
+    return size > 0 && size % pageBytes === 0 && buffer.equals(magic.bytes);
+  } finally {
+    await handle.close();
+  }
+}
+
+/** Why etcd cannot be restored from this file; null if it can. */
+export async function whyNotRestorable(file: string): Promise<string | null> {
+  if (file.endsWith('.age')) {
+    return `the snapshot is encrypted: add --age-identity KEY-FILE, or run: age --decrypt -i KEY-FILE -o ${file.replace(/\.age$/, '')} ${file}`;
+  }
+  try {
+    const { size } = await stat(file);
+    if (await isCopyOfDisk(file)) return null;
+    const found = await soundness(file, file, size, new AbortController().signal);
+    return 'problem' in found ? found.problem : null;
+  } catch (error) {
+    return `${file} cannot be read: ${whyFailed(error)}`;
+  }
+}
+
+/** @param file - as the user knows it; what is looked at lies at `unverified` still */
+async function verified(
+  { path: file, signal }: SnapshotJob,
+  unverified: string,
+  { bytes: said, info }: SavedSnapshot,
+): Promise<VerifiedSnapshot | NotTaken> {
+  const bytes = await secured(unverified);
+  if (bytes === null) return { problem: `talosctl wrote no etcd snapshot to ${file}` };
+  if (bytes === 0) return { problem: `the etcd snapshot ${file} is empty` };
+  if (said !== null && said !== bytes) {
+    return { problem: `the etcd snapshot ${file} has ${bytes} bytes, but talosctl reports ${said}` };
+  }
+  const found = await soundness(file, unverified, bytes, signal);
+  if ('problem' in found) return found;
+  return { snapshot: { path: file, bytes, sha256: found.whole }, info };
+}
+
+/** What a file system without hard links says (FAT, and many that come over a network). */
+const withoutLinks: readonly unknown[] = ['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS'];
+
+/** Gives it its final name with a link, which never replaces another file, unlike a rename. */
+export async function keep(file: string, unverified: string): Promise<NotTaken | null> {
+  try {
+    await link(unverified, file);
+    await rm(unverified);
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    const hasNoLinks = withoutLinks.includes(code);
+    if (code === 'EEXIST' || (hasNoLinks && isThere(file))) return { refused: alreadyThere(file) };
+    if (!hasNoLinks) throw error;
+    await rename(unverified, file);
+  }
+  syncFolder(path.dirname(file));
+  return null;
+}
+
+async function taken(job: SnapshotJob, unverified: string): Promise<VerifiedSnapshot | NotTaken> {
+  const { node, signal } = job;
+  const { values, errors } = await job.take(unverified, { timeoutMs: timeLimitMs, signal });
+  const saved = values.get(node);
+  if (saved === undefined) {
+    const why = errors.get(node)?.message ?? 'talosctl gave no reason';
+    return { problem: `could not take an etcd snapshot from ${node}: ${why}` };
+  }
+  const found = await verified(job, unverified, saved);
+  return 'snapshot' in found ? ((await keep(job.path, unverified)) ?? found) : found;
+}
+
+/**
+ * Takes a snapshot of etcd into a file that is not there yet, which gets its name only when it is whole: as
+ * large as talosctl says, with the checksum that etcd puts behind it. Only its user can read it. A failed one
+ * leaves no file.
+ */
+export async function takeSnapshot(job: SnapshotJob): Promise<VerifiedSnapshot | NotTaken> {
+  const unverified = `${job.path}.unverified`;
+  const refused = await whyNoFile(job.path, unverified);
+  if (refused !== null) return { refused };
+  try {
+    return await taken(job, unverified);
+  } catch (error) {
+    return { problem: cannotBeKept(job.path, error) };
+  } finally {
+    // talosctl writes to a temporary file next to it, because half a snapshot is worse than none.
+    await Promise.all([unverified, `${unverified}.part`].map((file) => rm(file, { force: true })));
+  }
+}

@@ -1,0 +1,44 @@
+import { lastValue } from '../../domain/loaded.ts';
+import { roleOfNode } from '../../domain/node.ts';
+import { imagesOfTalos, olderImages } from '../../domain/upgrade-k8s/manifests.ts';
+import { selectNodes } from '../selectors.ts';
+import type { ClusterStore } from '../store.ts';
+import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
+import { readingOf } from '../tabs/tab-store.ts';
+
+interface Deployed {
+  /** The image of kube-proxy that runs on each node, by address. */
+  readonly proxies: ReadonlyMap<string, string>;
+  /** What runs in an older version than Talos brings, e.g. "CoreDNS v1.12.4 → v1.14.6". */
+  readonly older: readonly string[];
+}
+
+const manifests = { part: 'derived', words: ['bootstrapmanifestsconfigs'] } as const;
+
+/** What runs of the manifests that Talos applies: it creates what is missing, and updates nothing. */
+export async function readDeployed(cluster: ClusterStore, options: ReadTabsOptions): Promise<Deployed> {
+  const nodes = selectNodes(cluster.getState().nodes);
+  const planes = nodes.filter((node) => roleOfNode(node) === 'controlplane');
+  const [pods, named] = await Promise.all([
+    readTabs(nodes, [{ part: 'pods', words: [] }], options),
+    readTabs(planes, [manifests], options),
+  ]);
+  const running = [...pods].flatMap(([address, read]) =>
+    (lastValue(readingOf(read, 'pods').loaded) ?? [])
+      .filter(({ isInPod, pid, id }) => isInPod && pid !== null && id.startsWith('kube-system/'))
+      .map(({ id, image }) => ({ address, id, image })),
+  );
+  const specs = [...named.values()].flatMap((read) => {
+    const { loaded } = readingOf(read, manifests.part, manifests.words);
+    return loaded.status === 'ok' ? [loaded.value?.[0]?.spec] : [];
+  });
+  return {
+    proxies: new Map(
+      running.filter(({ id }) => /:kube-proxy\b/.test(id)).map(({ address, image }) => [address, image]),
+    ),
+    older: olderImages(
+      specs.map(imagesOfTalos),
+      running.map(({ image }) => image),
+    ),
+  };
+}

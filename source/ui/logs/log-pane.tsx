@@ -1,0 +1,104 @@
+import { Box, Text } from 'ink';
+import { memo, type ReactElement, useMemo } from 'react';
+import type { LinePlace } from '../../domain/logs/order.ts';
+import { selectNodeNames } from '../../state/selectors.ts';
+import { clip } from '../../text/width.ts';
+import { Rule } from '../components/lines.tsx';
+import type { PaneProps } from '../components/services-pane.tsx';
+import { notchOfText, useMouseArea } from '../mouse/areas.tsx';
+import { useCluster, useLog, useReader, useView } from '../stores.tsx';
+import { goTo } from './commands.ts';
+import type { LogFormat } from './format.ts';
+import { createDrawer, LogRow } from './log-row.tsx';
+import { type LogView, samePlace } from './log-view.ts';
+import { isBetween, rangeEnds } from './range.ts';
+import type { LogPage } from './reader.ts';
+import { emptyText, logTitle, silenceText, troubleText } from './title.ts';
+import { logFormat, windowSize } from './window.ts';
+
+interface LinesProps {
+  readonly page: LogPage;
+  readonly format: LogFormat;
+  readonly view: LogView;
+  readonly focused: boolean;
+}
+
+/** The visible rows of the visible lines. */
+function Lines({ page, format, view, focused }: LinesProps): ReactElement {
+  const reader = useReader();
+  const nodeNames = useCluster(selectNodeNames);
+  const draw = useMemo(() => createDrawer(reader, nodeNames), [reader, nodeNames]);
+  const lines = draw(page.places, format);
+  const ends = rangeEnds(reader, view);
+  const rows = page.places.flatMap((place, index) => {
+    const drawn = lines[index];
+    if (!drawn) return [];
+    const height = 'mark' in drawn ? 1 : drawn.rows.length;
+    const signs = {
+      isCursor: samePlace(place, page.cursor),
+      isChosen: ends !== null && isBetween(reader.archive, ends, place),
+      isMarked: view.marks.some((mark: LinePlace) => samePlace(mark, place)),
+    };
+    return Array.from({ length: height }, (_, row) => ({ drawn, row, place, ...signs }));
+  });
+  const last = page.places.length - 1;
+  const cursor = page.cursor ? page.places.findIndex((place) => samePlace(place, page.cursor)) : last;
+  const area = useMouseArea({
+    pane: 'log',
+    spotAt(line) {
+      const at = rows[line];
+      // The first click only gives the log the keys, because a selected line stops it from following.
+      if (!at || !focused) return null;
+      return { press: at.isCursor ? 'enter' : (screen) => goTo(screen, at.place) };
+    },
+    // Scrolls at once, wherever the cursor is.
+    notch: (direction) => notchOfText(direction) + (direction === 1 ? last - cursor : -cursor),
+  });
+  return (
+    <Box ref={area} flexDirection="column" flexGrow={1} overflow="hidden">
+      {rows.slice(0, format.rows).map(({ place: _place, ...row }, index) => (
+        // By place: a new line then changes texts, instead of taking every line down and putting it up again.
+        // biome-ignore lint/suspicious/noArrayIndexKey: see above.
+        <LogRow key={index} {...row} columns={format.columns} focused={focused} />
+      ))}
+    </Box>
+  );
+}
+
+/** Minimum number of rows for the title and for the error line. */
+const least = { withTitle: 2, withTrouble: 3 };
+
+/** The chosen logs: the newest lines, unless scrolled up. */
+export const LogPane = memo(function LogPane({ columns, rows, focused }: PaneProps): ReactElement {
+  const reader = useReader();
+  const log = useLog();
+  const view = useView((state) => state.log);
+  const clock = useCluster((state) => state.clock);
+  const nodeNames = useCluster(selectNodeNames);
+  const silence = useCluster((state) => silenceText(log.sources, state.nodes));
+  const trouble = troubleText(log.sources, nodeNames);
+  const format = logFormat(log, view, { columns, rows }, { nodeNames, clock });
+  const page = reader.page(view, windowSize(format));
+  return (
+    <Box flexDirection="column" height={rows} overflow="hidden">
+      {rows < least.withTitle ? null : (
+        <Rule
+          title={logTitle(log, view, reader, page, { nodeNames, columns: columns - 6, silence })}
+          columns={columns}
+          focused={focused}
+        />
+      )}
+      {page.places.length === 0 ? (
+        <Text
+          dimColor
+          wrap="truncate"
+        >{` ${clip(emptyText(log, reader.passed(view), reader.hidesRequests(view)), columns - 2)}`}</Text>
+      ) : (
+        <Lines page={page} format={format} view={view} focused={focused} />
+      )}
+      {trouble === null || rows < least.withTrouble ? null : (
+        <Text color="yellow" wrap="truncate">{` ✖ ${clip(trouble, columns - 4)}`}</Text>
+      )}
+    </Box>
+  );
+});

@@ -1,0 +1,79 @@
+import { Box, Text } from 'ink';
+import { type ReactElement, useRef } from 'react';
+import { sourceKey } from '../../domain/logs/source.ts';
+import { clip } from '../../text/width.ts';
+import { ListRow, Rule } from '../components/lines.tsx';
+import { TextField } from '../components/text-field.tsx';
+import { windowAround } from '../format/layout.ts';
+import { MouseRows } from '../mouse/areas.tsx';
+import type { Screen } from '../screen.ts';
+import { useCluster, useView } from '../stores.tsx';
+import { type Choice, chosenPart } from './picker.ts';
+
+export interface LogSourcesProps {
+  readonly screen: Screen;
+  readonly columns: number;
+  readonly rows: number;
+  readonly colours: boolean;
+}
+
+const boxes = { all: '[x]', some: '[~]', none: '[ ]' } as const;
+
+function boxOf(one: Choice, chosen: ReadonlySet<string>): string {
+  if (one.sources.length === 0) return '   ';
+  return boxes[chosenPart(one, chosen)];
+}
+
+/** E.g. "everything · ryzen (14 logs)". */
+function labelOf({ label, sources }: Choice): string {
+  return sources.length > 1 ? `${label} (${sources.length} logs)` : label;
+}
+
+/** The parts that fit on a page with this many lines. The field and one line of the list come first. */
+function partsOf(rows: number): {
+  readonly hasTitle: boolean;
+  readonly hasPart: boolean;
+  readonly list: number;
+} {
+  const hasTitle = rows >= 5;
+  const hasPart = rows >= 4;
+  return { hasTitle, hasPart, list: Math.max(1, rows - 1 - Number(hasTitle) - Number(hasPart)) };
+}
+
+/** The page for choosing logs: type to search, Tab to select several, Enter to show them. */
+export function LogSources({ screen, columns, rows, colours }: LogSourcesProps): ReactElement {
+  const picker = useView((view) => view.picker);
+  // Subscribing to the nodes covers the choices, too.
+  useCluster((state) => state.nodes);
+  const choices = screen.choices();
+  const previousTop = useRef(0);
+  const heights = choices.map(() => 1);
+  const { hasTitle, hasPart, list } = partsOf(rows);
+  const { top, end } = windowAround(heights, picker.cursor, previousTop.current, list);
+  previousTop.current = top;
+  const chosen = new Set(picker.chosen.map(sourceKey));
+  const count = chosen.size === 0 ? '' : ` · ${chosen.size} selected`;
+  const part = end - top < choices.length ? `${top + 1}–${end} of ${choices.length}` : '';
+  return (
+    <Box flexDirection="column" height={rows} overflow="hidden">
+      {hasTitle ? <Rule title={`which logs?${count}`} columns={columns} /> : null}
+      <TextField label=" find:" state={picker.query} columns={columns - 8} colours={colours} />
+      <MouseRows pane={null} visible={{ heights, top, end, cursor: picker.cursor }}>
+        {choices.length === 0 ? (
+          <Text dimColor>{'   no match; list a node’s containers to search them too'}</Text>
+        ) : null}
+        {choices.slice(top, end).map((one, index) => {
+          const isCursor = top + index === picker.cursor;
+          const text = `${isCursor ? ' ▸ ' : '   '}${boxOf(one, chosen)} ${labelOf(one)}`;
+          return (
+            // biome-ignore lint/suspicious/noArrayIndexKey: by place, as in the log: a text changes, no row moves.
+            <ListRow key={index} isSelected={isCursor}>
+              {clip(text, columns)}
+            </ListRow>
+          );
+        })}
+      </MouseRows>
+      {hasPart ? <Rule title={part} columns={columns} /> : null}
+    </Box>
+  );
+}

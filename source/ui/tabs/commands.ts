@@ -1,0 +1,123 @@
+import type { LogSource } from '../../domain/logs/source.ts';
+import { type TabChoices, withoutSecrets } from '../../views/tabs/tab.ts';
+import { type TabName, tabNames } from '../../views/tabs/tabs.ts';
+import { changeLog, followAgain } from '../logs/commands.ts';
+import { closeAllPages, openFilterField, openPage, pageView, topPage } from '../pages/commands.ts';
+import type { Screen } from '../screen.ts';
+import { type NodeScreenView, pageOfTab, tabOfPage, tabPages } from './node-view.ts';
+import { commandsOf } from './tab-state.ts';
+
+function changeNodeScreen(screen: Screen, change: Partial<NodeScreenView>): void {
+  screen.view.setState(({ node }) => ({ node: { ...node, ...change } }));
+}
+
+/** Changes what is chosen in a tab. */
+export function choose<K extends keyof TabChoices>(
+  screen: Screen,
+  tab: K,
+  change: Partial<TabChoices[K]>,
+): void {
+  const { choices } = screen.view.getState().node;
+  changeNodeScreen(screen, { choices: { ...choices, [tab]: { ...choices[tab], ...change } } });
+}
+
+/** The visible tab; null if the node screen is not on top. */
+export const shownTab = (screen: Screen): TabName | null => tabOfPage(topPage(screen));
+
+/** Opens the node screen on a tab. For a different node, the tabs start at the top without a filter. */
+export function openNode(screen: Screen, address: string, tab?: TabName): void {
+  const { node, pageViews } = screen.view.getState();
+  const isOther = node.address !== address;
+  const others = Object.entries(pageViews).filter(([name]) => !tabPages.some((page) => page === name));
+  if (isOther) screen.view.setState({ pageViews: Object.fromEntries(others) });
+  // Selects the node in the table too, for when the user returns.
+  screen.view.setState({ selected: address });
+  changeNodeScreen(screen, { address, tab: tab ?? node.tab });
+  showTab(screen, tab ?? node.tab);
+}
+
+/** Shows another tab at its last position. */
+export function showTab(screen: Screen, tab: TabName): void {
+  const page = pageOfTab(tab);
+  const view = pageView(screen, page);
+  screen.view.setState(({ pages }) => ({
+    pages: pages.filter((one) => tabOfPage(one) === null),
+  }));
+  openPage(screen, page, { ...view, field: null });
+  changeNodeScreen(screen, { tab });
+  hideSecretsAgain(screen);
+}
+
+/** After leaving a tab, its secrets are hidden again. */
+export function hideSecretsAgain(screen: Screen): void {
+  const { choices } = screen.view.getState().node;
+  const hidden = withoutSecrets(choices);
+  if (hidden !== choices) changeNodeScreen(screen, { choices: hidden });
+}
+
+export function stepTab(screen: Screen, steps: number): void {
+  const at = tabNames.indexOf(shownTab(screen) ?? 'overview');
+  const next = tabNames[(at + steps + tabNames.length) % tabNames.length];
+  if (next) showTab(screen, next);
+}
+
+/** Shows the same tab for the next node in the table. */
+export function stepNode(screen: Screen, steps: number): void {
+  const ids = screen.shownIds();
+  const at = ids.indexOf(screen.view.getState().node.address ?? '');
+  const next = ids[(at + steps + ids.length) % ids.length];
+  if (next !== undefined) openNode(screen, next);
+}
+
+export const whyNoOtherNode = (screen: Screen): string | null =>
+  screen.shownIds().length < 2 ? 'no other node in the table' : null;
+
+export function openFilter(screen: Screen): void {
+  const tab = shownTab(screen);
+  if (tab !== null) openFilterField(screen, pageOfTab(tab));
+}
+
+/** Copies the exact commands of the tab, one per line. */
+export async function copyCommands(screen: Screen): Promise<void> {
+  const tab = shownTab(screen);
+  const { address } = screen.view.getState().node;
+  if (tab === null || address === null) return;
+  const lines = commandsOf(screen, tab).flatMap((command) => {
+    const planned = screen.everyday.tabs.command(command, address);
+    return planned === null ? [] : [screen.upgrade.shown(planned)];
+  });
+  if (lines.length === 0) screen.tell('no command to copy, because no endpoint is known');
+  else screen.tell(await screen.takeAway.copy(lines.join('\n')));
+}
+
+/** Refreshes the tab and the live view. */
+export function readAgain(screen: Screen): void {
+  screen.everyday.tabs.again();
+  screen.refresh();
+}
+
+/** Shows the log full screen. Leaving it returns to the tab. */
+export function showLog(screen: Screen, source: LogSource): void {
+  const tab = shownTab(screen);
+  closeAllPages(screen);
+  screen.view.setState({ pane: 'log' });
+  followAgain(screen);
+  changeLog(screen, { picked: [source], isFull: true });
+  changeNodeScreen(screen, { behindLog: tab });
+}
+
+/** Ends the full-screen log, and forgets the tab that opened it. */
+export function leaveLog(screen: Screen): void {
+  const { behindLog } = screen.view.getState().node;
+  changeLog(screen, behindLog === null ? { isFull: false } : { isFull: false, picked: null });
+  changeNodeScreen(screen, { behindLog: null });
+}
+
+/** The same, and returns to that tab at its old position. */
+export function backFromLog(screen: Screen): void {
+  const { behindLog } = screen.view.getState().node;
+  leaveLog(screen);
+  if (behindLog === null) return;
+  screen.view.setState({ pane: 'table' });
+  showTab(screen, behindLog);
+}

@@ -1,0 +1,96 @@
+import { keyOf } from '../../domain/own-keys.ts';
+import { displayWidth } from '../../text/width.ts';
+import {
+  type Detail,
+  linesOfDetail,
+  type Section,
+  type SheetRow,
+  type SheetTone,
+} from '../../views/sheet.ts';
+import { cellText, columnGap, type PlacedColumn, placeColumns } from '../text/columns.ts';
+import { commandLines, hanging, type Line, labelled, labelWidth, piece, type Tone } from '../text/lines.ts';
+
+export const tones: Readonly<Record<SheetTone, Tone>> = {
+  plain: 'plain',
+  dim: 'dim',
+  bold: 'bold',
+  good: 'passed',
+  warning: 'warning',
+  bad: 'blocked',
+};
+
+const textsOf = (cells: readonly string[], placed: readonly PlacedColumn[]): readonly string[] =>
+  placed.map((column, index) =>
+    index === placed.length - 1
+      ? cellText(cells, column)
+      : `${cellText(cells, column)}${' '.repeat(columnGap)}`,
+  );
+
+/** A section as lines that fit the width. */
+export interface SectionLines {
+  readonly titles: Line;
+  readonly rows: readonly Line[];
+}
+
+interface Made {
+  readonly room: number;
+  readonly lines: SectionLines;
+}
+
+/** A directory may have 20,000 entries, so measure them once per change instead of on every key. */
+const made = new WeakMap<Section, Made>();
+
+export function sectionLines(section: Section, room: number): SectionLines {
+  const before = made.get(section);
+  if (before?.room === room) return before.lines;
+  const lines = makeLines(section, room);
+  made.set(section, { room, lines });
+  return lines;
+}
+
+function makeLines(section: Section, room: number): SectionLines {
+  const titles = section.columns.map(({ title }) => title);
+  const placed = placeColumns(section.columns, [titles, ...section.rows.map(({ cells }) => cells)], room);
+  const hasTones = section.columns.some(({ hasTone }) => hasTone);
+  const lineOfRow = ({ cells, tone = 'plain', isOld }: SheetRow): Line => {
+    const texts = textsOf(cells, placed);
+    if (!hasTones) return [piece(texts.join(''), tones[tone])];
+    return texts.map((text, index) => {
+      const isToned = section.columns[placed[index]?.at ?? 0]?.hasTone;
+      return piece(text, isToned ? tones[tone] : isOld ? 'dim' : 'plain');
+    });
+  };
+  return {
+    titles: [piece(textsOf(titles, placed).join('').trimEnd(), 'dim')],
+    rows: section.rows.map(lineOfRow),
+  };
+}
+
+/** Maximum width of a label, to leave most of the line for the text. */
+const mostLabel = 24;
+
+/** @param most - lines of a value: `d` shows all of them */
+export function detailLines(
+  detail: Detail,
+  columns: number,
+  width: number = labelWidth,
+  most: number = Number.POSITIVE_INFINITY,
+): readonly Line[] {
+  const { label, text, kind, tone = 'plain' } = detail;
+  if (kind === 'command') return commandLines(text, columns);
+  if (label === null) {
+    // Further lines begin below the text, not below its mark.
+    const [mark = ''] = /^ *[✔▲✖…→+-] /.exec(text) ?? [];
+    return hanging(` ${mark}`, text.slice(mark.length), columns, tones[tone]);
+  }
+  const rest = (lines: number): string => `… ${lines} lines: ${keyOf('details', 'd')}`;
+  return linesOfDetail(detail, most, rest).flatMap((line, at) =>
+    labelled(at === 0 ? label : '', line, columns, tones[tone], width),
+  );
+}
+
+/** All details of a row, with full event times and field names, and aligned texts. */
+export function allDetailLines(details: readonly Detail[], columns: number): readonly Line[] {
+  const widest = details.reduce((so, { label }) => Math.max(so, displayWidth(label ?? '')), labelWidth);
+  return details.flatMap((detail) => detailLines(detail, columns, Math.min(widest, mostLabel)));
+}

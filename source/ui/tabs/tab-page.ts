@@ -1,0 +1,226 @@
+import type { Failure } from '../../domain/failure.ts';
+import { lastValue, loading } from '../../domain/loaded.ts';
+import type { NodeRecord } from '../../domain/node.ts';
+import { keyOf } from '../../domain/own-keys.ts';
+import type { PartReading } from '../../state/tabs/tab-store.ts';
+import { quoteForShell } from '../../text/shell-quote.ts';
+import { displayWidth, fitParts } from '../../text/width.ts';
+import type { Detail, Section, Sheet, SheetRow } from '../../views/sheet.ts';
+import { type TabName, tabNames, tabs } from '../../views/tabs/tabs.ts';
+import { askedText } from '../../views/tabs/wanted.ts';
+import { clockTime, nextStep } from '../../views/words.ts';
+import { fieldByKind, filterField, pageView } from '../pages/commands.ts';
+import type { PageContent, PageDefinition } from '../pages/page.ts';
+import { snapshotField } from '../recovery/snapshot.ts';
+import type { Screen } from '../screen.ts';
+import { commandLines, hanging, type Line, lineOf, piece, statusGlyphs } from '../text/lines.ts';
+import { hideSecretsAgain } from './commands.ts';
+import { pathField } from './files-bindings.ts';
+import { pageOfTab, type TabPage } from './node-view.ts';
+import { allDetailLines, detailLines, sectionLines } from './sheet-lines.ts';
+import { tabBar } from './tab-bar.ts';
+import { commandsOf, followedText, headingMark, sheetOf, shownNode } from './tab-state.ts';
+
+type Readings = Readonly<Record<string, PartReading<unknown>>>;
+
+/** False if there is nothing to count yet: still reading, or reading failed. */
+function isCounted(section: Section, readings: Readings, isFiltered: boolean): boolean {
+  const { from = [], rows } = section;
+  if (rows.length > 0) return true;
+  return (
+    failureOf(section, readings, isFiltered) === null &&
+    from.every((key) => (readings[key]?.loaded.status ?? 'loading') !== 'loading')
+  );
+}
+
+/** The line in place of missing rows: says why, unless everything was read. */
+function emptyLine(section: Section, readings: Readings, isFiltered: boolean): Line {
+  const { from = [], none = '' } = section;
+  const error = failureOf(section, readings, isFiltered);
+  if (error !== null) {
+    const { kind, message } = error;
+    if (kind === 'permission') return lineOf(`${statusGlyphs.skipped} not allowed: ${message}`, 'skipped');
+    if (kind === 'unimplemented') return lineOf(`${statusGlyphs.skipped} ${message}`, 'skipped');
+    return lineOf(`${statusGlyphs.blocked} could not be read: ${message}`, 'blocked');
+  }
+  if (from.some((key) => (readings[key]?.loaded.status ?? 'loading') === 'loading')) {
+    return lineOf(`${statusGlyphs.reading} loading`, 'reading');
+  }
+  return lineOf(isFiltered ? 'no rows match the filter' : none, 'dim');
+}
+
+/** The first part that failed. The rows come from the first part; others only add to them. */
+function failureOf({ from = [] }: Section, readings: Readings, isFiltered: boolean): Failure | null {
+  const [main = ''] = from;
+  if (isFiltered && lastValue(readings[main]?.loaded ?? loading) !== null) return null;
+  for (const key of from) {
+    const loaded = readings[key]?.loaded;
+    if (loaded?.status === 'failed') return loaded.error;
+  }
+  return null;
+}
+
+/** The full reason for missing rows and what to do, because the line in their place may be cut. */
+function failureDetails(
+  section: Section,
+  readings: Readings,
+  isFiltered: boolean,
+  node: NodeRecord,
+): readonly Detail[] {
+  const error = failureOf(section, readings, isFiltered);
+  if (error === null) return [];
+  const next = nextStep(error, node);
+  return [
+    { label: 'why', text: error.message },
+    ...(next === null ? [] : [{ label: 'what to do', text: next }]),
+  ];
+}
+
+/** If a node disappears, many parts become outdated, so do not list them all. */
+function someOf(names: readonly string[]): string {
+  const most = 3;
+  if (names.length <= most + 1) return names.join(', ');
+  return `${names.slice(0, most).join(', ')} and ${names.length - most} more`;
+}
+
+/** Outdated data: since when, and why it cannot be read now. */
+function staleLines(sections: readonly Section[], readings: Readings, columns: number): readonly Line[] {
+  const keys = [...new Set(sections.flatMap(({ from = [] }) => from))];
+  const stale = keys.flatMap((key) => {
+    const { loaded, at } = readings[key] ?? {};
+    if (loaded?.status !== 'stale' || lastValue(loaded) === null) return [];
+    return [{ name: askedText(key), at: at ?? null, message: loaded.error.message }];
+  });
+  return [...Map.groupBy(stale, ({ message }) => message)].flatMap(([message, same]) => {
+    const moments = same.flatMap(({ at }) => (at === null ? [] : [at]));
+    const since = moments.length === 0 ? '' : `, as of ${clockTime(Math.min(...moments))}`;
+    const text = `stale${since}: ${someOf(same.map(({ name }) => name))}: ${message}`;
+    return hanging(` ${statusGlyphs.warning} `, text, columns, 'warning');
+  });
+}
+
+const markWidth = 3;
+
+interface Row {
+  readonly key: string;
+  readonly line: Line;
+  /** null for headings and for the text of an empty section. */
+  readonly row: SheetRow | null;
+  readonly section: Section;
+}
+
+const headingKey = ({ key }: Section, what: string): string => `${headingMark}${what}:${key}`;
+
+function rowsOf(screen: Screen, tab: TabName, { sections }: Sheet, columns: number): readonly Row[] {
+  const { readings } = screen.everyday.tabs.getState();
+  const isFiltered = pageView(screen, pageOfTab(tab)).filter !== '';
+  const isOne = sections.length === 1;
+  return sections.flatMap((section): readonly Row[] => {
+    const { titles, rows } = sectionLines(section, columns - markWidth);
+    const hasTitles = section.columns.some(({ title }) => title !== '');
+    const count = hasTitles && isCounted(section, readings, isFiltered) ? ` · ${section.rows.length}` : '';
+    const heading = section.title ? `${section.title}${count}` : '';
+    const said = (what: string, line: Line): Row => ({
+      key: headingKey(section, what),
+      line,
+      row: null,
+      section,
+    });
+    return [
+      ...(isOne ? [] : [said('title', lineOf(heading, 'bold'))]),
+      ...(isOne || !hasTitles || rows.length === 0 ? [] : [said('columns', titles)]),
+      ...section.rows.map((row, at): Row => ({ key: row.key, line: rows[at] ?? [], row, section })),
+      ...(rows.length === 0 ? [said('none', emptyLine(section, readings, isFiltered))] : []),
+    ];
+  });
+}
+
+const paceText = (everyMs: number | null): string =>
+  everyMs === null ? 'r refreshes' : `every ${Math.round(everyMs / 1000)} s`;
+
+/** The commands that print the same data, and the refresh interval, as far as they fit. */
+function commandText(screen: Screen, tab: TabName, columns: number): string {
+  const [first, ...others] = commandsOf(screen, tab);
+  if (first === undefined) return fitParts(['', 'from the live view'], columns);
+  const more = others.length === 0 ? '' : ` and ${others.length} more`;
+  const pace = followedText(screen, tab) ?? paceText(tabs[tab].everyMs);
+  const whole = ` · talosctl ${quoteForShell(first)}${more} · ${pace}`;
+  return displayWidth(whole) <= columns ? whole : fitParts(['', pace], columns);
+}
+
+function headOf(screen: Screen, tab: TabName, sheet: Sheet, columns: number): readonly Line[] {
+  const { filter } = pageView(screen, pageOfTab(tab));
+  const { readings } = screen.everyday.tabs.getState();
+  const [section] = sheet.sections;
+  const isOne = sheet.sections.length === 1 && section !== undefined && section.rows.length > 0;
+  const filterText = filter === '' ? '' : ` · / ${filter}`;
+  const left = columns - displayWidth(` ${sheet.summary}${filterText}`);
+  return [
+    [piece(` ${sheet.summary}`), piece(filterText, 'bold'), piece(commandText(screen, tab, left), 'dim')],
+    ...sheet.notes.flatMap((note) => detailLines(note, columns)),
+    ...staleLines(sheet.sections, readings, columns),
+    ...(isOne && section.columns.some(({ title }) => title !== '')
+      ? [[piece(' '.repeat(markWidth)), ...sectionLines(section, columns - markWidth).titles]]
+      : []),
+  ];
+}
+
+/** Why a section is empty, and what to do. */
+function whyEmpty(screen: Screen, tab: TabName, at: Row | undefined, columns: number): readonly Line[] {
+  const node = shownNode(screen);
+  if (at === undefined || node === null || at.section.rows.length > 0) return [];
+  const { readings } = screen.everyday.tabs.getState();
+  const isFiltered = pageView(screen, pageOfTab(tab)).filter !== '';
+  return failureDetails(at.section, readings, isFiltered, node).flatMap((detail) =>
+    detailLines(detail, columns),
+  );
+}
+
+/** For a row without details, shows its commands. */
+function commandDetails(screen: Screen, tab: TabName, columns: number): readonly Line[] {
+  return commandsOf(screen, tab).flatMap((command) =>
+    commandLines(`talosctl ${quoteForShell(command)}`, columns),
+  );
+}
+
+/** The name of the row, without its tree branch. */
+export const titleOf = (row: SheetRow | null): string =>
+  row?.cells.map((cell) => cell.replace(/^[\s├└─]+/, '').trim()).find((cell) => cell !== '') ?? '';
+
+function contentOf(screen: Screen, tab: TabName, columns: number): PageContent {
+  const node = shownNode(screen);
+  const sheet = sheetOf(screen, tab);
+  const bar = tabBar(screen.nodeName(node?.address ?? '–'), tab, columns);
+  if (sheet === null) {
+    const gone = lineOf(` this node no longer exists; press ${keyOf('back', 'q')} to go back`);
+    return { head: [bar, gone], rows: [], keys: [], title: '', details: [] };
+  }
+  const rows = rowsOf(screen, tab, sheet, columns);
+  const { cursor } = pageView(screen, pageOfTab(tab));
+  const initial = rows.find(({ row }) => row !== null) ?? rows[0];
+  const at = rows.find(({ key }) => key === cursor) ?? initial;
+  const told = at?.row?.details?.() ?? [];
+  return {
+    head: [bar, ...headOf(screen, tab, sheet, columns)],
+    rows: rows.map(({ line }) => line),
+    keys: rows.map(({ key }) => key),
+    ...(initial ? { initial: initial.key } : {}),
+    title: titleOf(at?.row ?? null),
+    details:
+      told.length === 0
+        ? [...whyEmpty(screen, tab, at, columns), ...commandDetails(screen, tab, columns)]
+        : allDetailLines(told, columns),
+  };
+}
+
+function tabPage(tab: TabName): PageDefinition {
+  return {
+    content: (screen, columns) => contentOf(screen, tab, columns),
+    field: fieldByKind({ snapshot: snapshotField, path: pathField }, filterField(pageOfTab(tab))),
+    onClose: hideSecretsAgain,
+  };
+}
+
+export const tabPageDefinitions = Object.fromEntries(
+  tabNames.map((tab) => [`node-${tab}`, tabPage(tab)]),
+) as Record<TabPage, PageDefinition>;

@@ -1,0 +1,112 @@
+import type { NodeComparison } from '../../domain/drift/drift-state.ts';
+import { errorOf, isNotAllowed } from '../../domain/loaded.ts';
+import type { NodeRecord } from '../../domain/node.ts';
+import type { WantedTab } from '../../state/tabs/tab-reader.ts';
+import { readingOf } from '../../state/tabs/tab-store.ts';
+import { filterSheet, type Sheet, type SheetRow } from '../../views/sheet.ts';
+import type { TabInput } from '../../views/tabs/tab.ts';
+import { type TabName, tabs } from '../../views/tabs/tabs.ts';
+import { commandOf, partOf } from '../../views/tabs/wanted.ts';
+import { pageView } from '../pages/commands.ts';
+import type { Screen } from '../screen.ts';
+import { pageOfTab, tabOfPage } from './node-view.ts';
+
+/** The node whose screen is open; null if it has disappeared. */
+export function shownNode(screen: Screen): NodeRecord | null {
+  const { address } = screen.view.getState().node;
+  return address === null ? null : (screen.cluster().nodes.byId[address] ?? null);
+}
+
+/** How its configuration compares with the configuration folder. */
+const comparisonOf = (screen: Screen, address: string | null): NodeComparison | undefined =>
+  address === null ? undefined : screen.everyday.drift.getState().nodes[address];
+
+/** The current input for the tab of this node; null without a node. */
+function inputOf(screen: Screen): TabInput | null {
+  const node = shownNode(screen);
+  if (node === null) return null;
+  const cluster = screen.cluster();
+  const state = screen.everyday.tabs.getState();
+  // Never show data of the previous node while this one is still loading.
+  const own = state.address === node.address ? state : { readings: {} };
+  return {
+    node,
+    cluster,
+    choices: screen.view.getState().node.choices,
+    read: (part, words) => readingOf(own, part, words),
+    history: screen.everyday.tabs.history(node.address),
+    now: cluster.clock,
+    comparison: comparisonOf(screen, node.address),
+  };
+}
+
+interface Made {
+  readonly of: readonly unknown[];
+  readonly sheet: Sheet | null;
+}
+
+/** Cached until something in it changes. */
+const made = new WeakMap<Screen, Made>();
+
+/** The tab's sheet after applying the filter; null without a node. */
+export function sheetOf(screen: Screen, tab: TabName): Sheet | null {
+  const { filter } = pageView(screen, pageOfTab(tab));
+  const { node } = screen.view.getState();
+  const of = [
+    tab,
+    filter,
+    node,
+    screen.cluster(),
+    screen.everyday.tabs.getState(),
+    comparisonOf(screen, node.address),
+  ];
+  const before = made.get(screen);
+  if (before?.of.every((one, at) => one === of[at])) return before.sheet;
+  const input = inputOf(screen);
+  const sheet = input === null ? null : filterSheet(tabs[tab].sheet(input), filter);
+  made.set(screen, { of, sheet });
+  return sheet;
+}
+
+/** The talosctl commands behind the tab, as typed after `talosctl -n NODE`. */
+export function commandsOf(screen: Screen, tab: TabName): readonly (readonly string[])[] {
+  const input = inputOf(screen);
+  if (input === null) return [];
+  const { parts, live } = tabs[tab];
+  return [...(live?.(input) ?? []), ...parts(input.choices, input.node).map(commandOf)];
+}
+
+/** "live" for a tab that updates on its own, as long as it does; null for the others. */
+export function followedText(screen: Screen, tab: TabName): string | null {
+  const parts = tabs[tab].parts(screen.view.getState().node.choices, shownNode(screen));
+  const stream = parts.find(({ part }) => partOf(part).kind === 'stream');
+  if (stream === undefined) return null;
+  const { loaded } = readingOf(screen.everyday.tabs.getState(), stream.part, stream.words);
+  return errorOf(loaded) === null || isNotAllowed(loaded) ? 'live' : 'interrupted';
+}
+
+/** No row key starts with this character. */
+export const headingMark = '\u0000';
+
+/** The selected row; null if there is none. */
+export function rowAtCursor(screen: Screen, tab: TabName): SheetRow | null {
+  const rows = (sheetOf(screen, tab)?.sections ?? []).flatMap((section) => section.rows);
+  const { cursor } = pageView(screen, pageOfTab(tab));
+  if (cursor?.startsWith(headingMark)) return null;
+  return rows.find(({ key }) => key === cursor) ?? rows[0] ?? null;
+}
+
+/** The data to read for the visible tab; null if no tab is visible. */
+export function wantedTab(screen: Screen): WantedTab | null {
+  const { pages, dialog, node } = screen.view.getState();
+  const tab = tabOfPage(pages.at(-1));
+  if (tab === null || dialog !== 'none' || node.address === null) return null;
+  const { parts, everyMs, forgets } = tabs[tab];
+  const record = screen.cluster().nodes.byId[node.address] ?? null;
+  return {
+    address: node.address,
+    parts: parts(node.choices, record),
+    everyMs,
+    forgets: typeof forgets === 'function' ? forgets(node.choices) : (forgets ?? false),
+  };
+}

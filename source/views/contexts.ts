@@ -1,0 +1,131 @@
+import { certificateText, validityText } from '../domain/age.ts';
+import type { ContextCheck, ContextEntry } from '../domain/contexts/types.ts';
+import { counted } from '../domain/words.ts';
+import type { ClusterState } from '../state/cluster.ts';
+import type { ContextsState } from '../state/contexts/context-list.ts';
+import { selectClusterVerdict, selectTalosVersions } from '../state/selectors.ts';
+import { sanitizeLine } from '../text/sanitize.ts';
+import type { Detail, SheetRow, SheetTone } from './sheet.ts';
+import type { View } from './view.ts';
+import { unknown } from './words.ts';
+
+/** The live view knows its own cluster best. */
+function checkOf(cluster: ClusterState, { isCurrent, check }: ContextEntry): ContextCheck {
+  if (!isCurrent) return check;
+  const { health, reasons } = selectClusterVerdict(cluster);
+  const summary = reasons[0] ?? health;
+  return { kind: 'checked', health, summary, versions: selectTalosVersions(cluster.nodes) };
+}
+
+const looks = {
+  healthy: ['●', 'plain'],
+  degraded: ['▲', 'warning'],
+  unhealthy: ['✖', 'bad'],
+  unknown: ['○', 'plain'],
+} as const;
+
+const toneOf = (check: ContextCheck): SheetTone =>
+  check.kind === 'checked' ? looks[check.health][1] : 'plain';
+
+function healthCell(check: ContextCheck): string {
+  if (check.kind === 'checking') return '… checking';
+  const health = check.kind === 'checked' ? check.health : 'unknown';
+  return `${looks[health][0]} ${health}`;
+}
+
+function versionsCell(check: ContextCheck): string {
+  const { versions } = check.kind === 'checked' ? check : { versions: [] };
+  return versions.length > 1 ? 'mixed' : (versions[0] ?? unknown);
+}
+
+const marksCell = ({ production, readOnly }: ContextEntry): string =>
+  [production ? 'production' : '', readOnly ? 'read-only' : ''].filter(Boolean).join(', ');
+
+function certificateDetail({ certificateNotAfter: notAfter }: ContextEntry, now: number): Detail {
+  const label = 'certificate';
+  if (notAfter === null) return { label, text: 'expiry date unknown' };
+  const day = new Date(notAfter).toISOString().slice(0, 10);
+  const text = `${notAfter <= now ? 'expired on' : 'valid until'} ${day}`;
+  return certificateText(notAfter, now) === null ? { label, text } : { label, text, tone: 'warning' };
+}
+
+function detailsOf(entry: ContextEntry, check: ContextCheck, now: number): readonly Detail[] {
+  const { problem, endpoints, nodes } = entry;
+  const told =
+    check.kind === 'checked'
+      ? check.summary
+      : check.kind === 'unknown'
+        ? `unknown: ${check.why}`
+        : 'checking';
+  const versions = check.kind === 'checked' ? check.versions.join(', ') : '';
+  return [
+    ...(problem === null ? [] : [{ label: null, text: sanitizeLine(problem), tone: 'bad' } as const]),
+    { label: 'health', text: sanitizeLine(told), tone: toneOf(check) },
+    { label: 'Talos', text: versions || 'unknown' },
+    certificateDetail(entry, now),
+    { label: 'endpoints', text: sanitizeLine(endpoints.join(', ')) || 'none' },
+    { label: 'nodes', text: sanitizeLine(nodes.join(', ')) || 'as discovered' },
+  ];
+}
+
+function rowOf(cluster: ClusterState, entry: ContextEntry, hasMarks: boolean): SheetRow {
+  const { name, isCurrent, nodes, endpoints, certificateNotAfter } = entry;
+  const check = checkOf(cluster, entry);
+  // A talosconfig may have no nodes.
+  const addresses = sanitizeLine((nodes.length > 0 ? nodes : endpoints).join(', '));
+  return {
+    key: name,
+    cells: [
+      `${isCurrent ? '*' : ' '} ${sanitizeLine(name)}`,
+      healthCell(check),
+      versionsCell(check),
+      ...(hasMarks ? [marksCell(entry)] : []),
+      validityText(certificateNotAfter, cluster.clock),
+      addresses || unknown,
+    ],
+    words: endpoints.join(' '),
+    tone: toneOf(check),
+    details: () => detailsOf(entry, check, cluster.clock),
+  };
+}
+
+/** All clusters of the talosconfig, by name, as talosctl lists them. */
+export const contextsView: View<ContextEntry, ContextsState> = {
+  title: 'Contexts',
+  isOfAll: true,
+  key: 'C',
+  keyName: 'contexts',
+  description: 'contexts: show all clusters of the talosconfig, and switch to another',
+  refresh: 'read the talosconfig and check all clusters again',
+  filter: 'filter by name or address',
+  rows: ({ own: { entries } }) => (entries ?? []).toSorted((a, b) => (a.name < b.name ? -1 : 1)),
+  keyOf: ({ name }) => name,
+  nodesOf: () => [],
+  titleOf: ({ name }) => sanitizeLine(name),
+  isInitial: ({ isCurrent }) => isCurrent,
+  none: 'no context selected',
+  waiting: () => [],
+  verdict: ({ own: { entries } }) => ({
+    text: entries === null ? 'reading the talosconfig' : counted(entries.length, 'context'),
+    gravity: 'plain',
+  }),
+  remarks: ({ own: { failure } }) =>
+    failure === null ? [] : [{ label: null, text: `✖ ${sanitizeLine(failure)}`, tone: 'bad' }],
+  table(input) {
+    const rows = contextsView.rows(input);
+    const hasMarks = rows.some(({ production, readOnly }) => production || readOnly);
+    return {
+      key: 'contexts',
+      columns: [
+        { title: '  CONTEXT', most: 26 },
+        { title: 'HEALTH' },
+        { title: 'TALOS', leaves: 2 },
+        ...(hasMarks ? [{ title: 'MARK' }] : []),
+        { title: 'CERTIFICATE', leaves: 1 },
+        { title: 'NODES', grows: true, leaves: 3 },
+      ],
+      rows: rows.map((entry) => rowOf(input.cluster, entry, hasMarks)),
+    };
+  },
+  actions: [],
+};

@@ -1,0 +1,269 @@
+import { timeSince } from '../domain/age.ts';
+import type { Diagnosis, Group } from '../domain/doctor/diagnose.ts';
+import { type Check, commandsOf, type Finding, readerOf } from '../domain/doctor/finding.ts';
+import { type Change, started } from '../domain/doctor/history.ts';
+import { counted, listed } from '../domain/words.ts';
+import type { ClusterState } from '../state/cluster.ts';
+import type { DoctorState } from '../state/doctor/doctor.ts';
+import { diagnosisOf } from '../state/doctor/select-diagnosis.ts';
+import { memoize, selectClusterVerdict, selectNodeNames, selectNodes } from '../state/selectors.ts';
+import { exitCodes } from '../text/errors.ts';
+import type { Column, Detail, Section, SheetRow } from './sheet.ts';
+import { findingDetails, findingTones, glyphs } from './tabs/diagnostics-tab.ts';
+import type { Report, Verdict, View, ViewInput } from './view.ts';
+
+type Input = ViewInput<DoctorState>;
+
+/** A trouble, or something that follows from it. */
+export interface DoctorRow {
+  readonly key: string;
+  readonly group: Group;
+  readonly finding: Finding;
+  readonly nodes: readonly string[];
+  readonly addresses: readonly string[];
+  readonly isCause: boolean;
+}
+
+/** The page asks for it several times. */
+const diagnosisFor = memoize((cluster: ClusterState) =>
+  memoize((own: DoctorState) => diagnosisOf(cluster, own)),
+);
+
+const examined = ({ cluster, own }: Input): Diagnosis => diagnosisFor(cluster)(own);
+
+/** Those about the wanted nodes, and about the whole cluster. */
+function groupsOf(input: Input): readonly Group[] {
+  const { groups } = examined(input);
+  const wanted = new Set(input.nodes);
+  return wanted.size === 0
+    ? groups
+    : groups.filter(({ addresses }) => addresses.length === 0 || addresses.some((one) => wanted.has(one)));
+}
+
+function rowsOf(input: Input): readonly DoctorRow[] {
+  return groupsOf(input).flatMap((group) => [
+    { ...group, group, finding: group.cause, isCause: true },
+    ...group.follows.map(({ finding, nodes, addresses }) => ({
+      key: `${group.key} ${finding.key} ${nodes.join()}`,
+      group,
+      finding,
+      nodes,
+      addresses,
+      isCause: false,
+    })),
+  ]);
+}
+
+/** "lab-2: its clock is 2 h behind". */
+const sentence = ({ finding, nodes }: Pick<DoctorRow, 'finding' | 'nodes'>): string =>
+  nodes.length === 0 ? finding.text : `${listed(nodes)}: ${finding.text}`;
+
+const sinceText = ({ since }: Finding, now: number): string => (since == null ? '' : timeSince(since, now));
+
+/** "2 h ago: ryzen started", "2 h ago: ryzen, reboot --mode=force". */
+function changeText({ at, node, what, hasFailed }: Change, input: Input): string {
+  const who = node === null ? '' : `${selectNodeNames(input.cluster)(node)}${what === started ? ' ' : ', '}`;
+  return `${timeSince(at, input.now)} ago: ${who}${what}${hasFailed ? ' (failed)' : ''}`;
+}
+
+/** In characters: as long an end of a sentence is no chance. */
+const sameEnd = 30;
+
+function detailsOf({ finding, group, isCause }: DoctorRow, input: Input): readonly Detail[] {
+  // The last event of a service is mostly its sentence again.
+  const evidence = finding.evidence?.filter(({ text }) => !finding.text.endsWith(text.slice(-sameEnd)));
+  return [
+    ...(isCause
+      ? []
+      : [{ label: 'follows from', text: sentence({ finding: group.cause, nodes: group.nodes }) }]),
+    ...findingDetails({ ...finding, ...(evidence && { evidence }) }, input.now, input.own.asTyped),
+    ...(isCause ? group.before.map((change) => ({ label: 'before', text: changeText(change, input) })) : []),
+  ];
+}
+
+const columns: readonly Column[] = [
+  { title: 'TROUBLE', grows: true, least: 40 },
+  { title: 'SINCE', align: 'right', leaves: 1 },
+];
+
+function sheetRow(row: DoctorRow, input: Input, details: typeof detailsOf): SheetRow {
+  const { key, finding, isCause } = row;
+  const mark = isCause ? glyphs[finding.gravity] : '  ↳';
+  return {
+    key,
+    cells: [`${mark} ${sentence(row)}`, sinceText(finding, input.now)],
+    tone: isCause ? findingTones[finding.gravity] : 'dim',
+    ...(isCause ? {} : { depth: 1 }),
+    opens: finding.opens,
+    details: () => details(row, input),
+  };
+}
+
+function table(input: Input, details = detailsOf): Section {
+  const rows = rowsOf(input);
+  const isDated = rows.some(({ finding }) => finding.since != null);
+  return {
+    key: 'troubles',
+    title: null,
+    columns: isDated ? columns : columns.slice(0, 1),
+    rows: rows.map((row) => {
+      const shown = sheetRow(row, input, details);
+      return isDated ? shown : { ...shown, cells: shown.cells.slice(0, 1) };
+    }),
+    from: [],
+    none: 'nothing is wrong',
+  };
+}
+
+/** All looks of one kind. */
+interface Looked {
+  readonly name: string;
+  readonly command: string;
+  readonly read: number;
+  readonly reading: number;
+  readonly notRead: number;
+  /** Why some could not be read; null if all could. */
+  readonly error: string | null;
+}
+
+function lookedAt({ checks }: Diagnosis): readonly Looked[] {
+  return [...Map.groupBy(checks, ({ name }) => name)].map(([name, all]) => {
+    const count = (state: Check['state']): number => all.filter((one) => one.state === state).length;
+    return {
+      name,
+      command: all[0]?.command ?? '',
+      read: count('read'),
+      reading: count('reading'),
+      notRead: count('not read'),
+      error: all.find(({ error }) => error !== null)?.error?.message ?? null,
+    };
+  });
+}
+
+/** "links, volumes: timed out": one line for each reason. */
+const unreadDetails = (unread: readonly Looked[]): readonly Detail[] =>
+  [...Map.groupBy(unread, ({ error }) => error)].map(([error, all]) => {
+    const names = all.map(({ name }) => name).join(', ');
+    return { label: 'not read', text: error === null ? names : `${names}: ${error}` };
+  });
+
+/** What was checked, what could not be, and what the user does not want to see. */
+function scope(input: Input): readonly Detail[] {
+  const diagnosis = examined(input);
+  const looked = lookedAt(diagnosis);
+  const open = looked.filter(({ reading }) => reading > 0 && input.own.readAt === null);
+  const muted = Object.entries(diagnosis.muted).map(([name, count]) => `${name} (${count})`);
+  const nodes = counted(selectNodes(input.cluster.nodes).length, 'node');
+  const done = looked.filter(({ read }) => read > 0).map(({ name }) => name);
+  return [
+    { label: 'checked', text: `${nodes}: ${done.join(', ')}` },
+    ...(open.length === 0 ? [] : [{ label: 'reading', text: counted(open.length, 'more check') }]),
+    ...unreadDetails(looked.filter(({ notRead }) => notRead > 0)),
+    ...(diagnosis.starting.length === 0
+      ? []
+      : [{ label: 'starting', text: `${listed(diagnosis.starting)}: a few minutes of waiting are normal` }]),
+    ...(muted.length === 0 ? [] : [{ label: 'muted', text: muted.join(', ') }]),
+  ];
+}
+
+function verdict(input: Input): Verdict {
+  const groups = groupsOf(input);
+  if (groups.length === 0) {
+    if (input.own.readAt === null) return { text: 'looking …', gravity: 'not known' };
+    const { length } = examined(input).starting;
+    return length === 0
+      ? { text: 'nothing is wrong', gravity: 'fine' }
+      : {
+          text: `too early to judge ${counted(length, 'node')}; nothing else is wrong`,
+          gravity: 'not known',
+        };
+  }
+  const isGrave = groups.some(({ cause }) => cause.gravity === 'bad');
+  return { text: counted(groups.length, 'trouble'), gravity: isGrave ? 'grave' : 'warning' };
+}
+
+/** What is wrong with the cluster, why, and what to do. */
+export const doctorView: View<DoctorRow, DoctorState> = {
+  title: 'doctor',
+  key: 'h',
+  keyName: 'health',
+  description: 'what is wrong, why, and what to do',
+  isWanted: (cluster) => ['degraded', 'unhealthy'].includes(selectClusterVerdict(cluster).health),
+  refresh: 'look again',
+  rows: rowsOf,
+  keyOf: ({ key }) => key,
+  nodesOf: ({ group }) => group.addresses,
+  titleOf: ({ finding }) => finding.text,
+  table: (input) => table(input),
+  verdict,
+  remarks: (input) => (groupsOf(input).length === 0 ? [] : scope(input).slice(1)),
+  none: 'nothing is wrong',
+  waiting: scope,
+  actions: [],
+};
+
+const told = ({ evidence = [], since, ...finding }: Finding, { asTyped }: DoctorState) => ({
+  name: finding.name,
+  gravity: finding.gravity,
+  text: finding.text,
+  next: finding.next,
+  run: finding.run === undefined ? undefined : commandsOf(finding, asTyped).join('\n'),
+  id: finding.key,
+  since: since == null ? null : new Date(since).toISOString(),
+  evidence,
+  command: readerOf(finding, asTyped),
+});
+
+/** What `↵` opens, as a command; null if there is none. */
+function moreCommand({ opens }: Finding, [address]: readonly string[]): string | null {
+  if ('tab' in opens && opens.tab === 'etcd') return 'talos-tui etcd';
+  if (address === undefined) return null;
+  if ('log' in opens) return `talos-tui logs ${address} -s ${opens.log}`;
+  if ('type' in opens) return `talos-tui get ${opens.type} ${opens.id} --nodes ${address}`;
+  // There is no command for events, and a silent machine has no overview.
+  return ['events', 'overview'].includes(opens.tab) ? null : `talos-tui ${opens.tab} ${address}`;
+}
+
+/** The details of a cause. What follows needs no remedy of its own. */
+function printedDetails(row: DoctorRow, input: Input): readonly Detail[] {
+  if (!row.isCause) return [];
+  const more = moreCommand(row.finding, row.addresses);
+  return [
+    ...detailsOf(row, input),
+    ...(more === null ? [] : [{ label: 'see more', text: input.own.asTyped(more), kind: 'value' } as const]),
+  ];
+}
+
+/** The same for `talos-tui doctor`. */
+export const doctorReport: Report<DoctorState> = {
+  head(input) {
+    const isOpen = input.own.readAt === null && groupsOf(input).length === 0;
+    return [`doctor: ${isOpen ? 'nothing found so far' : verdict(input).text}`];
+  },
+  warnings: ({ own }) =>
+    own.readAt === null ? ['not everything could be read in time, so more may be wrong'] : [],
+  sections(input) {
+    // The head tells if there is nothing.
+    return [{ ...table(input, printedDetails), isList: true, none: '' }];
+  },
+  foot: (input) => scope(input).map(({ label, text }) => `${label}: ${text}`),
+  json: (input) => ({
+    troubles: groupsOf(input).map(({ cause, nodes, addresses, follows, before }) => ({
+      ...told(cause, input.own),
+      nodes: addresses,
+      names: nodes,
+      follows: follows.map((one) => ({ ...told(one.finding, input.own), names: one.nodes })),
+      before: before.map((change) => ({ ...change, at: new Date(change.at).toISOString() })),
+    })),
+    muted: examined(input).muted,
+    starting: examined(input).starting,
+    checks: lookedAt(examined(input)),
+  }),
+  exitCode(input) {
+    const isAnswered = selectNodes(input.cluster.nodes).some(({ contact }) => contact.state === 'answering');
+    if (!isAnswered) return exitCodes.nothingRead;
+    // What was not read in time may be wrong.
+    const isWell = groupsOf(input).length === 0 && input.own.readAt !== null;
+    return isWell ? exitCodes.healthy : exitCodes.notHealthy;
+  },
+};

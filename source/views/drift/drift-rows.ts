@@ -1,0 +1,226 @@
+import { type Difference, placeText, sharedDifferences } from '../../domain/drift/difference.ts';
+import {
+  type DriftState,
+  type DriftWord,
+  driftWord,
+  type FolderMistake,
+  type FolderNote,
+  type FolderView,
+  type MissingPart,
+  type NodeComparison,
+} from '../../domain/drift/drift-state.ts';
+import type { Pending } from '../../domain/drift/node-drift.ts';
+import { keyOf } from '../../domain/own-keys.ts';
+import { counted } from '../../domain/words.ts';
+
+/** What a row of the page is about. */
+export type Finding =
+  | { readonly kind: 'difference'; readonly difference: Difference }
+  | { readonly kind: 'pending'; readonly pending: Pending }
+  | { readonly kind: 'no file' }
+  | { readonly kind: 'other cluster' }
+  | { readonly kind: 'ambiguous'; readonly files: readonly string[] }
+  | { readonly kind: 'unread'; readonly reason: string }
+  | { readonly kind: 'part'; readonly missing: MissingPart }
+  | { readonly kind: 'old form'; readonly documents: readonly string[] }
+  | { readonly kind: 'mistake'; readonly mistake: FolderMistake }
+  | { readonly kind: 'note'; readonly note: FolderNote }
+  | { readonly kind: 'unmatched'; readonly file: string };
+
+/** "nodes/ryzen.yaml:12: a tab stands where YAML wants spaces". */
+const mistakeText = ({ file, line, reason }: FolderMistake): string =>
+  `${file}${line === null ? '' : `:${line}`}: ${reason}`;
+
+/** Where the difference is, or what is wrong, for the first column. */
+export function placeOf(finding: Finding): string {
+  switch (finding.kind) {
+    case 'difference':
+      return placeText(finding.difference);
+    case 'pending':
+      return finding.pending === 'trial' ? '▲ on trial: it will revert' : '▲ staged for the next reboot';
+    case 'no file':
+      return '▲ no file in the folder';
+    case 'other cluster':
+      return '▲ the file is of another cluster';
+    case 'ambiguous':
+      return `▲ ${finding.files.length} files: ${finding.files.join(', ')}`;
+    case 'unread':
+      return `▲ not compared: ${finding.reason}`;
+    case 'part':
+      return `▲ in part: ${finding.missing.reason}`;
+    case 'old form':
+      return `▲ old form of ${finding.documents.length === 1 ? finding.documents[0] : counted(finding.documents.length, 'document')}`;
+    case 'mistake':
+      return `✖ ${mistakeText(finding.mistake)}`;
+    case 'note':
+      return `▲ ${mistakeText(finding.note)}`;
+    case 'unmatched':
+      return `▲ ${finding.file}: no node for it`;
+  }
+}
+
+/** What a finding means and what to do next, a sentence each. For differences, see `meaningOf`. */
+export function adviceOf(
+  finding: Exclude<Finding, { readonly kind: 'difference' }>,
+  isAdmin: boolean,
+): readonly string[] {
+  switch (finding.kind) {
+    case 'pending':
+      return finding.pending === 'trial'
+        ? [
+            'The configuration in use is not the one on disk: it was applied with --mode=try.',
+            'It reverts by itself, or at the next reboot. To keep it, apply its file without --mode=try.',
+            'Do not patch the node before that: a patch makes the whole trial permanent.',
+          ]
+        : [
+            'The configuration on disk is newer than the one in use.',
+            `Reboot the node to use it: ${keyOf('reboot', 'R')} in the list of nodes checks first.`,
+            'Do not patch the node before that: a patch drops what is staged.',
+          ];
+    case 'no file':
+      return [
+        'A file is for a node if it has its host name or address, or is named after it, e.g. ryzen.yaml. A file without a machine is for all nodes of its type.',
+        'Add one, or correct the host name in the file.',
+      ];
+    case 'other cluster':
+      return [
+        'Cluster ID and certificate authority are not those of this node.',
+        'Correct the file, or the host name in it.',
+      ];
+    case 'ambiguous':
+      return [
+        `Each of these files could be for it: ${finding.files.join(', ')}.`,
+        'Set the host name in each file, or remove the old ones.',
+      ];
+    case 'unread':
+      return [
+        finding.reason,
+        isAdmin
+          ? `Press ${keyOf('refresh', 'r')} to try again.`
+          : 'Use a talosconfig with the role os:admin.',
+      ];
+    case 'part':
+      return [finding.missing.reason, finding.missing.next];
+    case 'old form':
+      return [
+        `The node has these settings in the form from before Talos 1.14, with the same values: ${finding.documents.join(', ')}.`,
+        `${keyOf('apply', 'A')} gives it the new form. Reboot it then: only a reboot proves that all is as before.`,
+      ];
+    case 'mistake':
+      return [
+        mistakeText(finding.mistake),
+        finding.mistake.next ?? `Correct it there; ${keyOf('open-file', 'o')} opens the file.`,
+      ];
+    case 'note':
+      return [mistakeText(finding.note), finding.note.next];
+    case 'unmatched':
+      return [
+        'The file is for a machine that is not in this cluster now.',
+        'Remove it if the machine is gone for good; otherwise check the host name in it.',
+      ];
+  }
+}
+
+export interface DriftRow {
+  readonly key: string;
+  readonly finding: Finding;
+  /** The nodes that it is about; none for a file. */
+  readonly addresses: readonly string[];
+}
+
+/** Why a node is not compared, or what to know beside its differences. */
+function findingsOf(comparison: NodeComparison | undefined): readonly Finding[] {
+  if (comparison === undefined || comparison.kind === 'reading') return [];
+  if (comparison.kind !== 'compared') return [comparison];
+  const { missing, drift, oldForm } = comparison;
+  if (!drift.isThisCluster) return [{ kind: 'other cluster' }];
+  return [
+    ...(drift.pending !== null
+      ? [{ kind: 'pending', pending: drift.pending } as const]
+      : missing
+        ? [{ kind: 'part', missing } as const]
+        : []),
+    ...(oldForm ? [{ kind: 'old form', documents: oldForm } as const] : []),
+  ];
+}
+
+/** Whether another line says already what is missing: as the program to allow, a mistake or a note. */
+const isSaid = (
+  { asks, mistakes, notes = [] }: Extract<FolderView, { readonly kind: 'read' }>,
+  finding: Finding,
+): boolean =>
+  finding.kind === 'part' &&
+  (asks !== undefined ||
+    [...mistakes, ...notes].some(
+      ({ reason, next }) => next === finding.missing.next || finding.missing.reason.includes(reason),
+    ));
+
+const rowOf = (finding: Finding, addresses: readonly string[] = []): DriftRow => ({
+  key: JSON.stringify(finding),
+  finding,
+  addresses,
+});
+
+function nodeRows(nodes: DriftState['nodes'], addresses: readonly string[]): readonly DriftRow[] {
+  const found = addresses.flatMap((address) =>
+    findingsOf(nodes[address]).map((finding) => ({ address, ...rowOf(finding) })),
+  );
+  return [...Map.groupBy(found, ({ key }) => key).values()].flatMap((same) =>
+    same[0]
+      ? rowOf(
+          same[0].finding,
+          same.map(({ address }) => address),
+        )
+      : [],
+  );
+}
+
+/** Whether every configuration of the folder is of another cluster: one sentence is enough then. */
+export function isOtherCluster({ nodes }: DriftState): boolean {
+  const compared = Object.values(nodes).filter(({ kind }) => kind === 'compared');
+  return compared.length > 0 && compared.every((one) => driftWord(one) === 'other cluster');
+}
+
+/** Mistakes and reasons why nodes are not compared come first. */
+export function driftRows(state: DriftState, addresses: readonly string[]): readonly DriftRow[] {
+  const { folder, nodes } = state;
+  if (folder.kind !== 'read') return [];
+  return [
+    ...folder.mistakes.map((mistake) => rowOf({ kind: 'mistake', mistake })),
+    ...nodeRows(nodes, addresses).filter(({ finding }) => !isSaid(folder, finding)),
+    ...sharedDifferences(nodes, addresses).map(
+      ({ key, difference, addresses: own }): DriftRow => ({
+        key,
+        finding: { kind: 'difference', difference },
+        addresses: own,
+      }),
+    ),
+    ...(folder.notes ?? []).map((note) => rowOf({ kind: 'note', note })),
+    ...folder.unmatched.map((file) => rowOf({ kind: 'unmatched', file })),
+  ];
+}
+
+const countedAs: Readonly<Record<DriftWord, string>> = {
+  'in step': 'in step',
+  'in part': 'compared in part',
+  differs: 'differ',
+  staged: 'staged',
+  'on trial': 'on trial',
+  'no file': 'without a file',
+  'several files': 'with several files',
+  'other cluster': 'of another cluster',
+  'not read': 'not compared',
+};
+
+/** "3 nodes: 1 in step, 2 differ". */
+export function countsText({ nodes }: DriftState, addresses: readonly string[]): string {
+  const words = addresses.map((address) => {
+    const comparison = nodes[address];
+    const isOpen = comparison === undefined || comparison.kind === 'reading';
+    return isOpen ? 'being read' : countedAs[driftWord(comparison)];
+  });
+  const counts = [...Map.groupBy(words, (word) => word)].map(([word, same]) =>
+    same.length === 1 && word === 'differ' ? '1 differs' : `${same.length} ${word}`,
+  );
+  return `${counted(addresses.length, 'node')}: ${counts.join(', ')}`;
+}

@@ -1,0 +1,425 @@
+import { type Difference, placeText, type Step, sharedDifferences } from '../../domain/drift/difference.ts';
+import {
+  askedCommand,
+  type DriftState,
+  driftWord,
+  type FolderPlace,
+  type FolderView,
+  placeIn,
+} from '../../domain/drift/drift-state.ts';
+import { behindOf, effectOf, meaningOf } from '../../domain/drift/meaning.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import type { NodeRecord } from '../../domain/node.ts';
+import { keyOf } from '../../domain/own-keys.ts';
+import { counted } from '../../domain/words.ts';
+import type { ClusterState } from '../../state/cluster.ts';
+import { selectNodeNames } from '../../state/selectors.ts';
+import { exitCodes } from '../../text/errors.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import { quoteForShell } from '../../text/shell-quote.ts';
+import { displayWidth, someOf } from '../../text/width.ts';
+import type { Detail, SheetRow, SheetTone } from '../sheet.ts';
+import { shortValues, valueLines } from '../value-lines.ts';
+import type { Report, View, ViewInput } from '../view.ts';
+import { clockTime } from '../words.ts';
+import { adviceOf, countsText, type DriftRow, driftRows, isOtherCluster, placeOf } from './drift-rows.ts';
+
+type DriftInput = ViewInput<DriftState>;
+
+const say = (text: string, tone: SheetTone = 'plain'): Detail => ({
+  label: null,
+  text: sanitizeLine(text),
+  tone,
+});
+
+/** Characters that a terminal does not show would hide a part of the command. */
+const unseen = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu;
+
+/** The program that renders the folder, each character of it; null if none waits to be allowed. */
+export function untrustedCommand(folder: FolderView): string | null {
+  const command = askedCommand(folder);
+  if (command === null) return null;
+  return quoteForShell(command).replace(
+    unseen,
+    (character) => `\\u{${character.codePointAt(0)?.toString(16)}}`,
+  );
+}
+
+/** The program that makes the configurations, and what allowing it means. */
+export function programDetails(folder: FolderView): readonly Detail[] {
+  const command = untrustedCommand(folder) ?? '';
+  const path = 'path' in folder ? folder.path : '';
+  return [
+    say(`A program is needed to read the configurations in ${path}. talos-tui would run:`),
+    say(''),
+    { label: null, text: command, kind: 'command' },
+    ...(command.includes('{node}') ? [say('{node} stands for the name of each node.')] : []),
+    ...(command.includes('{output}')
+      ? [say('{output} stands for a private folder, which is deleted right after it is read.')]
+      : []),
+    say(''),
+    say(
+      '▲ This runs code from that folder, with your rights. Allow it only if you trust the folder.',
+      'warning',
+    ),
+    say(`Press ${keyOf('allow', 't')} to allow it.`),
+  ];
+}
+
+/** Why there is no folder to compare with, and what to do. */
+function whyNoFolder(folder: Exclude<FolderView, { readonly kind: 'read' }>): readonly Detail[] {
+  switch (folder.kind) {
+    case 'reading':
+      return [say('… Looking for a folder with machine configurations.', 'dim')];
+    case 'none':
+      return [
+        say('No folder with machine configurations found.'),
+        say('Set it in config.json, or when you start talos-tui:'),
+        { label: null, text: '"configDirectory": "PATH"', kind: 'command' },
+        { label: null, text: 'talos-tui --folder PATH', kind: 'command' },
+        say('Otherwise, talos-tui searches from the working directory up to the top of its git repository.'),
+      ];
+    case 'failed':
+      return [
+        say(`✖ ${folder.path}: ${folder.error.message}`, 'bad'),
+        ...(folder.error.hint === null
+          ? []
+          : [{ label: null, text: `  → ${sanitizeLine(folder.error.hint)}` }]),
+      ];
+    case 'untrusted':
+      return programDetails(folder);
+  }
+}
+
+/** Shown if there are no rows. */
+function waiting({ own, nodes: addresses, cluster }: DriftInput): readonly Detail[] {
+  const { folder, nodes } = own;
+  if (folder.kind !== 'read') return whyNoFolder(folder);
+  if (isOtherCluster(own)) {
+    return [
+      say(
+        `▲ ${folder.path} has the configuration of another cluster, so it is not compared. Set the right one with --folder PATH or configDirectory in config.json.`,
+        'warning',
+      ),
+    ];
+  }
+  const done = addresses.filter((address) => (nodes[address]?.kind ?? 'reading') !== 'reading');
+  const count = counted(addresses.length, 'node');
+  if (done.length < addresses.length) {
+    return [say(`… comparing: ${done.length} of ${count} done, no difference so far`, 'dim')];
+  }
+  if (addresses.some((address) => driftWord(nodes[address]) === 'in part')) {
+    const text = '▲ No difference in what can be compared without the program of the folder.';
+    return [say(text, 'warning')];
+  }
+  const [only = ''] = addresses;
+  const who =
+    addresses.length === 1 ? `${selectNodeNames(cluster)(only)} is` : `All ${addresses.length} nodes are`;
+  const when = folder.comparedAt === null ? '' : `, compared at ${clockTime(folder.comparedAt)}`;
+  return [say(`✔ ${who} in step with the folder${when}.`, 'good')];
+}
+
+/** What a cluster on Talos 1.14 still has to convert. */
+function oldFormText({ oldForm }: DriftState): string | null {
+  if (!oldForm || oldForm.files + oldForm.byHand === 0) return null;
+  const { files, byHand } = oldForm;
+  const how =
+    files === 0
+      ? 'to see what to write there, run: talos-tui convert --dry-run'
+      : `press ${keyOf('convert', 'D')} to convert ${files === 1 ? 'it' : 'them'}`;
+  return `▲ ${counted(files || byHand, 'file')} in the form from before Talos 1.14: ${how}`;
+}
+
+function remarks({ own }: DriftInput): readonly Detail[] {
+  const { folder, nodes } = own;
+  if (folder.kind !== 'read' || isOtherCluster(own)) return [];
+  const { path, comparedAt, given, mistakes, asks } = folder;
+  const isPart = Object.values(nodes).some((one) => one.kind === 'compared' && one.isPart);
+  const when =
+    comparedAt === null ? 'comparing' : `compared at ${clockTime(comparedAt)}${isPart ? ' in part' : ''}`;
+  const oldForm = oldFormText(own);
+  return [
+    say(`folder ${path} · ${when}`, 'dim'),
+    ...(oldForm === null ? [] : [say(oldForm)]),
+    ...(own.proofs ?? []).map(({ text, isSame }) =>
+      isSame ? say(`✔ ${text}`, 'good') : say(`▲ ${text}`, 'warning'),
+    ),
+    ...(given.length === 0 ? [] : [say(`not in the folder, taken from the nodes: ${given.join(', ')}`)]),
+    ...(asks
+      ? [
+          say(
+            `▲ only a part is compared: press ${keyOf('allow', 't')} to allow ${asks[0]} for the rest`,
+            'warning',
+          ),
+        ]
+      : []),
+    ...(mistakes.length === 0
+      ? []
+      : [say(`✖ ${counted(mistakes.length, 'mistake')} in its files, listed first`, 'bad')]),
+  ];
+}
+
+const mostFiles = 3;
+const filesText = (files: readonly string[]): string => sanitizeLine(someOf([...new Set(files)], mostFiles));
+
+/** The files that these nodes are compared with. */
+const filesOf = ({ nodes }: DriftState, addresses: readonly string[]): string =>
+  filesText(
+    addresses.flatMap((address) => {
+      const comparison = nodes[address];
+      return comparison?.kind === 'compared' ? comparison.file : [];
+    }),
+  );
+
+/** Where the folder says it, if that is known: nodes may have it from several patches. */
+const placesOf = ({ nodes }: DriftState, addresses: readonly string[], one: Difference): string =>
+  filesText(
+    addresses.flatMap((address) => {
+      const place = placeIn(nodes[address], one);
+      return place ? `${place.file}:${place.line}` : [];
+    }),
+  );
+
+const valueDetail = (label: string, value: unknown): Detail =>
+  value === undefined
+    ? { label, text: 'does not have it', tone: 'dim' }
+    : { label, text: valueLines(value).join('\n'), kind: 'value' };
+
+const talosOf = (node: NodeRecord | undefined): string | null =>
+  node ? (lastValue(node.facts.version)?.talosVersion ?? null) : null;
+
+/** @param file - if the place of the value is unknown; empty if it is said elsewhere */
+function differenceDetails(
+  { own, cluster }: DriftInput,
+  addresses: readonly string[],
+  one: Difference,
+  file: string,
+): readonly Detail[] {
+  const place = placesOf(own, addresses, one) || file;
+  const meaning = meaningOf(one, talosOf(cluster.nodes.byId[addresses[0] ?? ''])).join('; ');
+  return [
+    valueDetail('folder', one.folder),
+    valueDetail('node', one.node),
+    ...(place === '' ? [] : [{ label: 'file', text: place }]),
+    { label: 'meaning', text: meaning },
+  ];
+}
+
+/** More are counted. */
+const mostNames = 6;
+
+function detailsOf(input: DriftInput, { finding, addresses }: DriftRow): readonly Detail[] {
+  const { roles } = input.cluster;
+  const names = addresses.map(selectNodeNames(input.cluster));
+  return [
+    ...(finding.kind === 'difference'
+      ? differenceDetails(input, addresses, finding.difference, filesOf(input.own, addresses))
+      : adviceOf(finding, roles === null || roles.includes('os:admin')).map((text) => say(text))),
+    // The table has them by name, or their number.
+    ...(nodesText(names) === names.join(', ') ? [] : [{ label: 'nodes', text: someOf(names, mostNames) }]),
+  ];
+}
+
+/** In columns of the terminal. */
+const widestNames = 20;
+const widestValue = 24;
+
+/** The nodes of a row by name, or how many. */
+function nodesText(names: readonly string[]): string {
+  const text = names.slice(0, 3).join(', ');
+  return names.length > 1 && (names.length > 3 || displayWidth(text) > widestNames)
+    ? `${names.length} nodes`
+    : text;
+}
+
+function tableRow(input: DriftInput, row: DriftRow): SheetRow {
+  const { finding, addresses } = row;
+  const names = addresses.map(selectNodeNames(input.cluster));
+  const isDifference = finding.kind === 'difference';
+  const { folder, node } = isDifference ? finding.difference : {};
+  return {
+    key: row.key,
+    cells: [
+      sanitizeLine(placeOf(finding)),
+      nodesText(names),
+      ...(isDifference ? shortValues(folder, node, widestValue) : []),
+    ],
+    words: names.join(' '),
+    details: () => detailsOf(input, row),
+    ...(isDifference ? {} : { tone: finding.kind === 'mistake' ? 'bad' : 'warning' }),
+  };
+}
+
+const namesOf = ({ cluster }: DriftInput, addresses: readonly string[]): string =>
+  someOf(addresses.map(selectNodeNames(cluster)), 30);
+
+/** For the command: the differences that the same nodes share, below the names of these. */
+function groupedRows(input: DriftInput): readonly SheetRow[] {
+  const shared = sharedDifferences(input.own.nodes, input.nodes);
+  return [...Map.groupBy(shared, ({ addresses }) => addresses.join(' '))].flatMap(([key, same]) => {
+    const addresses = same[0]?.addresses ?? [];
+    const title = `${namesOf(input, addresses)} (${filesOf(input.own, addresses)})`;
+    return [
+      { key, cells: [title] },
+      ...same.map(({ key: own, difference }) => ({
+        key: own,
+        cells: [sanitizeLine(placeText(difference))],
+        depth: 1,
+        details: () => differenceDetails(input, addresses, difference, ''),
+      })),
+    ];
+  });
+}
+
+const stepText = (step: Step): string => (typeof step === 'string' ? step : step.label);
+
+function differenceJson(one: Difference, talos: string | null, from: FolderPlace | null | undefined): object {
+  const { kind, name, path, folder, node, isSecret } = one;
+  return {
+    place: placeText(one),
+    kind,
+    name,
+    path: path.map(stepText),
+    folder: folder ?? null,
+    node: node ?? null,
+    isSecret,
+    effect: effectOf(one, talos),
+    older: behindOf(one),
+    ...(from && { from }),
+  };
+}
+
+function nodeJson(node: NodeRecord, { nodes }: DriftState): object {
+  const comparison = nodes[node.address];
+  const isRead = comparison?.kind === 'compared';
+  return {
+    address: node.address,
+    hostname: lastValue(node.facts.hostname) ?? node.announced.hostname,
+    state: driftWord(comparison),
+    files: comparison?.kind === 'ambiguous' ? comparison.files : isRead ? [comparison.file] : [],
+    reason: comparison?.kind === 'unread' ? comparison.reason : null,
+    differences: isRead
+      ? comparison.drift.differences.map((one, index) =>
+          differenceJson(one, talosOf(node), comparison.places?.[index]),
+        )
+      : null,
+    ...(isRead && comparison.oldForm && { oldForm: comparison.oldForm }),
+    ...(isRead && comparison.isPart && { isPart: true, missing: comparison.missing }),
+  };
+}
+
+function folderJson(folder: FolderView): object | null {
+  if (folder.kind === 'none' || folder.kind === 'reading') return null;
+  const { path } = folder;
+  const empty = { path, error: null, command: null, mistakes: [], notes: [], unmatched: [], notInFolder: [] };
+  if (folder.kind === 'failed') return { ...empty, error: folder.error };
+  if (folder.kind === 'untrusted') return { ...empty, command: folder.command };
+  const { mistakes, notes = [], unmatched, given, asks: command = null } = folder;
+  return { ...empty, command, mistakes, notes, unmatched, notInFolder: given };
+}
+
+const howToName = 'set it with --folder PATH, or configDirectory in config.json';
+
+/** What is wrong with the folder or its files. */
+function warnings({ own: { folder } }: DriftInput): readonly string[] {
+  switch (folder.kind) {
+    case 'reading':
+      return ['the folder of machine configurations was not read in time'];
+    case 'none':
+      return [`no folder with machine configurations found\n→ ${howToName}`];
+    case 'failed':
+      return [`${folder.path}: ${folder.error.message}\n→ ${folder.error.hint ?? howToName}`];
+    case 'untrusted':
+      return [
+        `${folder.path}: its configurations are printed by a program that is not allowed yet: ${quoteForShell(folder.command)}\n→ to allow it, run talos-tui trust --folder`,
+      ];
+    case 'read':
+      return [
+        ...(folder.asks
+          ? [
+              `${folder.path}: compared in part: the rest is made by a program that is not allowed yet: ${quoteForShell(folder.asks)}\n→ to allow it, run talos-tui trust --folder`,
+            ]
+          : []),
+        ...[...folder.mistakes, ...(folder.notes ?? [])].map(
+          ({ file, line, reason, next }) =>
+            `${file}${line === null ? '' : `:${line}`}: ${reason}${next === undefined ? '' : `\n→ ${next}`}`,
+        ),
+        ...folder.unmatched.map((file) => `${file}: no node for it`),
+      ];
+  }
+}
+
+const clusterOf = (cluster: ClusterState): string => lastValue(cluster.clusterName) ?? cluster.context;
+
+/** Like that of `diff`: what could not be compared weighs more than a difference. */
+function exitCode({ own: { folder, nodes }, nodes: addresses }: DriftInput): number {
+  const words = addresses.map((address) => {
+    const comparison = nodes[address];
+    // What only the folder's own program can make was not compared.
+    return comparison?.kind === 'compared' && comparison.isPart ? 'in part' : driftWord(comparison);
+  });
+  const isCompared = words.every((word) => ['in step', 'differs', 'staged', 'on trial'].includes(word));
+  if (folder.kind !== 'read' || words.length === 0 || !isCompared) return exitCodes.nothingRead;
+  return words.every((word) => word === 'in step') ? exitCodes.healthy : exitCodes.notHealthy;
+}
+
+/** Where the nodes differ from the folder with their configurations. */
+export const driftView: View<DriftRow, DriftState> & Report<DriftState> = {
+  title: 'Configuration',
+  key: 'c',
+  keyName: 'compare',
+  description: 'compare the configuration of the marked nodes, or of all, with your folder',
+  refresh: 'read the folder and the nodes again',
+  filter: 'filter the differences by place or node',
+  rows: ({ own, nodes }) => (isOtherCluster(own) ? [] : driftRows(own, nodes)),
+  keyOf: ({ key }) => key,
+  nodesOf: ({ addresses }) => addresses,
+  titleOf: ({ finding }) => sanitizeLine(placeOf(finding)),
+  none: 'no differences',
+  waiting,
+  verdict: ({ own, nodes }) => ({
+    text: own.folder.kind !== 'read' || isOtherCluster(own) ? '' : countsText(own, nodes),
+    gravity: 'plain',
+  }),
+  remarks,
+  table: (input) => ({
+    key: 'drift',
+    columns: [
+      { title: 'DIFFERENCE', grows: true, least: 38 },
+      { title: 'NODES', most: widestNames },
+      { title: 'IN FOLDER', leaves: 1 },
+      { title: 'ON NODE', leaves: 2 },
+    ],
+    rows: driftView.rows(input).map((row) => tableRow(input, row)),
+  }),
+  actions: [],
+  warnings,
+  head({ own: { folder }, cluster }) {
+    if (folder.kind !== 'read') return [];
+    const given = folder.given.join(', ');
+    return [
+      `${clusterOf(cluster)}, compared with ${folder.path}`,
+      ...(given === '' ? [] : [`Not in the folder, taken from the nodes: ${given}`]),
+    ];
+  },
+  sections: (input) => [{ key: 'differences', columns: [], rows: groupedRows(input), isList: true }],
+  foot(input) {
+    const { own, nodes } = input;
+    if (own.folder.kind !== 'read') return [];
+    const notes = driftRows(own, nodes).flatMap(({ finding, addresses }) =>
+      finding.kind === 'difference' || addresses.length === 0
+        ? []
+        : [`${namesOf(input, addresses)}: ${placeOf(finding).replace(/^\S /, '')}`],
+    );
+    return [...notes, ...(notes.length === 0 ? [] : ['']), countsText(own, nodes)];
+  },
+  json: ({ own, nodes, cluster }) => ({
+    cluster: { name: clusterOf(cluster), context: cluster.context },
+    folder: folderJson(own.folder),
+    nodes: nodes.flatMap((address) => {
+      const node = cluster.nodes.byId[address];
+      return node ? [nodeJson(node, own)] : [];
+    }),
+  }),
+  exitCode,
+};

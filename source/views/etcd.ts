@@ -1,0 +1,394 @@
+import type { ActionRequest } from '../domain/actions/types.ts';
+import { timeSince } from '../domain/age.ts';
+import { bytesText } from '../domain/bytes.ts';
+import {
+  fragmentationOf,
+  type MemberStanding,
+  type MemberView,
+  memberToAsk,
+} from '../domain/etcd-members.ts';
+import { alarmAdvice, etcdWords, statusNotAllowed } from '../domain/etcd-words.ts';
+import { lastValue } from '../domain/loaded.ts';
+import { type EtcdStatus, roleOfNode } from '../domain/node.ts';
+import type { ClusterState } from '../state/cluster.ts';
+import { selectEtcd, selectMembers } from '../state/selectors.ts';
+import { exitCodes } from '../text/errors.ts';
+import type { Column, Detail, Section, SheetRow, SheetTone } from './sheet.ts';
+import type { TabDefinition } from './tabs/tab.ts';
+import type { Report, ReportSection, View } from './view.ts';
+import { unknown } from './words.ts';
+
+/** Glyph, colour and word all say the same, so each works without the others. */
+const standings: Readonly<Record<MemberStanding, readonly [glyph: string, tone: SheetTone]>> = {
+  healthy: ['✔', 'good'],
+  unhealthy: ['✖', 'bad'],
+  'not known': ['?', 'warning'],
+  'not allowed': ['–', 'dim'],
+  reading: ['…', 'dim'],
+};
+
+const percentText = (share: number): string => `${Math.round(share * 100)} %`;
+
+/** The reason without the member's name before it. */
+const aloneOf = (reason: string | null): string | null => reason?.replace(/^is /, '') ?? null;
+
+const hasAlarm = ({ standing, alarms }: MemberView): boolean => standing === 'healthy' && alarms.length > 0;
+
+/** "✖ does not respond, 12 min". @param clock - the coarse one */
+function stateText(view: MemberView, clock: number): string {
+  const { standing, reason, silentSince, alarms } = view;
+  const age = silentSince === null || standing === 'healthy' ? '' : `, ${timeSince(silentSince, clock)}`;
+  if (hasAlarm(view)) return `▲ alarm ${alarms.join(', ')}`;
+  return `${standings[standing][0]} ${aloneOf(reason) ?? 'healthy'}${age}`;
+}
+
+function inUseText(status: EtcdStatus): string {
+  if (status.inUseBytes === null) return unknown;
+  const idle = fragmentationOf(status);
+  return `${bytesText(status.inUseBytes)}${idle === null ? '' : ` ${percentText(1 - idle)}`}`;
+}
+
+const columns: readonly Column[] = [
+  { title: 'MEMBER', most: 24, isName: true },
+  { title: 'NODE', leaves: 8 },
+  { title: 'ROLE' },
+  { title: 'STATE', grows: true, least: 34, hasTone: true },
+  { title: 'DB SIZE', align: 'right', leaves: 1 },
+  { title: 'IN USE', align: 'right', leaves: 5 },
+  { title: 'FRAG', align: 'right', leaves: 2 },
+  { title: 'LAG', align: 'right', leaves: 3 },
+  { title: 'TERM', align: 'right', leaves: 6 },
+  { title: 'ETCD', leaves: 7 },
+];
+
+/** In the order of the columns. */
+function cellsOf(view: MemberView, clock: number): readonly string[] {
+  const { name, address, role, status, lag } = view;
+  const idle = status && fragmentationOf(status);
+  return [
+    name,
+    address ?? unknown,
+    role,
+    stateText(view, clock),
+    status && status.dbBytes !== null ? bytesText(status.dbBytes) : unknown,
+    status ? inUseText(status) : unknown,
+    idle === null ? unknown : percentText(idle),
+    lag === null ? unknown : String(lag),
+    status ? String(status.raftTerm) : unknown,
+    status?.protocolVersion ?? unknown,
+  ];
+}
+
+function sizeText(status: EtcdStatus): string | null {
+  const { dbBytes, inUseBytes } = status;
+  const idle = fragmentationOf(status);
+  if (dbBytes === null) return null;
+  if (inUseBytes === null || idle === null) return bytesText(dbBytes);
+  const back = `defragmenting frees about ${bytesText(dbBytes - inUseBytes)}`;
+  return `about ${bytesText(dbBytes)}, ${percentText(1 - idle)} of it in use; ${back}`;
+}
+
+function raftText({ raftTerm, raftIndex, raftAppliedIndex }: EtcdStatus, lag: number | null): string {
+  const index = raftIndex === null ? '' : `, index ${raftIndex}`;
+  const behind = lag === null ? '' : `, ${lag} behind the most advanced member`;
+  return `term ${raftTerm}${index}, applied ${raftAppliedIndex}${behind}`;
+}
+
+function versionText({ protocolVersion, storageVersion }: EtcdStatus): string | null {
+  if (protocolVersion === null || storageVersion === null) return protocolVersion;
+  return `${protocolVersion}, storage ${storageVersion}`;
+}
+
+/** What is wrong with a member, and how to fix it. */
+function troubles(view: MemberView, clock: number): readonly Detail[] {
+  const { standing, reason, status, alarms, silentSince } = view;
+  const since = silentSince === null ? '' : `; last seen ${timeSince(silentSince, clock)} ago`;
+  const others = status?.errors.filter((error) => error !== reason) ?? [];
+  const [glyph, tone] = standings[standing];
+  const said = (text: string, of: SheetTone = 'plain'): Detail => ({ label: null, text, tone: of });
+  return [
+    ...(standing === 'not allowed' ? [said(`– ${statusNotAllowed}`)] : []),
+    ...(standing === 'healthy' || standing === 'not allowed'
+      ? []
+      : [said(`${glyph} ${aloneOf(reason) ?? ''}${since}`, tone)]),
+    ...others.map((error) => said(`✖ ${error}`, 'bad')),
+    ...alarms.flatMap((alarm) => [said(`▲ alarm ${alarm}`, 'warning'), said(`  → ${alarmAdvice(alarm)}`)]),
+  ];
+}
+
+/** All details of a member, problems first. */
+function detailsOf(view: MemberView, clock: number): readonly Detail[] {
+  const { id, status, lag, peerHosts, clientHosts } = view;
+  const facts: readonly (readonly [string, string | null])[] = [
+    ['member id', id],
+    ['database', status && sizeText(status)],
+    ['raft', status && raftText(status, lag)],
+    ['etcd', status && versionText(status)],
+    ['peers', peerHosts.join(', ') || null],
+    ['clients', clientHosts.join(', ') || null],
+  ];
+  return [
+    ...troubles(view, clock),
+    ...facts.flatMap(([label, text]) => (text === null ? [] : [{ label, text }])),
+  ];
+}
+
+/** @param own - address of the node whose tab it is */
+function statusSection(members: readonly MemberView[], clock: number, own?: string): Section {
+  const rowOf = (view: MemberView): SheetRow => {
+    const [name = '', ...others] = cellsOf(view, clock);
+    return {
+      key: view.key,
+      cells: [view.address === own ? `${name} (this node)` : name, ...others],
+      tone: hasAlarm(view) ? 'warning' : standings[view.standing][1],
+      ...(view.silentSince === null ? {} : { isOld: true }),
+      details: () => detailsOf(view, clock),
+    };
+  };
+  return { key: 'status', columns, rows: members.map(rowOf) };
+}
+
+/** A table for the command alone. */
+const table = (
+  key: string,
+  titles: readonly string[],
+  rows: readonly (readonly string[])[],
+): ReportSection => ({
+  key,
+  columns: titles.map((title) => ({ title })),
+  rows: rows.map((cells, at) => ({ key: String(at), cells })),
+});
+
+function memberList(members: readonly MemberView[]): ReportSection {
+  return table(
+    'members',
+    ['MEMBER ID', 'MEMBER', 'ROLE', 'PEERS', 'CLIENTS'],
+    members.map(({ id, name, role, peerHosts, clientHosts }) => [
+      id ?? unknown,
+      name,
+      role,
+      peerHosts.join(',') || unknown,
+      clientHosts.join(',') || unknown,
+    ]),
+  );
+}
+
+function alarmList(cluster: ClusterState, members: readonly MemberView[]): ReportSection {
+  const { alarms } = selectEtcd(cluster);
+  const rows = (alarms ?? []).map(({ memberId, alarm }) => [
+    memberId,
+    members.find(({ id }) => id === memberId)?.name ?? unknown,
+    alarm,
+  ]);
+  const kinds = [...new Set(alarms?.map(({ alarm }) => alarm))];
+  return {
+    ...table('alarms', ['MEMBER ID', 'MEMBER', 'ALARM'], rows),
+    none: alarms === null ? 'alarms: unknown' : 'no alarms',
+    footnotes: kinds.map((alarm) => `→ ${alarm}: ${alarmAdvice(alarm)}`),
+    isAlone: true,
+  };
+}
+
+const unreadList = 'member list not readable; there may be more members';
+
+/** The leader, the alarms, and read errors. */
+function remark(cluster: ClusterState): Detail {
+  const etcd = selectEtcd(cluster);
+  if (etcd.notAllowed) return { label: null, text: 'only the member list is available', tone: 'dim' };
+  const members = selectMembers(cluster);
+  const leader = members.find(({ role }) => role === 'leader');
+  const alarms = members.flatMap((view) => view.alarms.map((alarm) => `${alarm} on ${view.name}`));
+  const words = [
+    leader
+      ? `${leader.name} ${leader.silentSince === null ? 'is leader' : 'was leader when last seen'}`
+      : 'leader unknown',
+    etcd.alarms === null
+      ? 'alarms unknown'
+      : alarms.length === 0
+        ? 'no alarms'
+        : `alarms: ${alarms.join(', ')}`,
+    ...(etcd.list === 'failed' ? [unreadList] : []),
+  ];
+  const isGood = leader !== undefined && alarms.length === 0 && etcd.list !== 'failed';
+  return { label: null, text: words.join(' · '), tone: isGood ? 'plain' : 'warning' };
+}
+
+function memberJson(view: MemberView, now: number): object {
+  const { id, name, address, role, standing, reason, status, silentSince, lag } = view;
+  const fragmentation = status && fragmentationOf(status);
+  return {
+    id,
+    name,
+    node: address,
+    role,
+    state: standing,
+    reason,
+    dbBytes: status?.dbBytes ?? null,
+    inUseBytes: status?.inUseBytes ?? null,
+    fragmentation: fragmentation === null ? null : Math.round(fragmentation * 10_000) / 10_000,
+    raftTerm: status?.raftTerm ?? null,
+    raftIndex: status?.raftIndex ?? null,
+    raftAppliedIndex: status?.raftAppliedIndex ?? null,
+    lag,
+    protocolVersion: status?.protocolVersion ?? null,
+    storageVersion: status?.storageVersion ?? null,
+    peerHosts: view.peerHosts,
+    clientHosts: view.clientHosts,
+    errors: status?.errors ?? null,
+    alarms: view.alarms,
+    silentMs: silentSince === null ? null : Math.max(0, now - silentSince),
+  };
+}
+
+function etcdJson(cluster: ClusterState, now: number): object {
+  const { leaderId, alarms, quorum, ...etcd } = selectEtcd(cluster);
+  const members = selectMembers(cluster);
+  const nodeOf = (memberId: string) => members.find(({ id }) => id === memberId)?.address ?? null;
+  return {
+    cluster: lastValue(cluster.clusterName),
+    context: cluster.context,
+    etcd: {
+      members: etcd.memberCount,
+      healthy: etcd.healthyVoters,
+      learners: etcd.learners,
+      quorum: quorum?.needed ?? null,
+      hasQuorum: quorum?.held ?? null,
+      tolerates: quorum?.tolerates ?? null,
+      leader: leaderId && { memberId: leaderId, node: nodeOf(leaderId) },
+      alarms: alarms?.map(({ memberId, alarm }) => ({ memberId, node: nodeOf(memberId), alarm })) ?? null,
+      notAllowed: etcd.notAllowed,
+      error: etcd.error,
+    },
+    members: members.map((view) => memberJson(view, now)),
+  };
+}
+
+function defragmentAll(cluster: ClusterState): ActionRequest | string {
+  const { etcdMembers } = cluster;
+  // A dead machine is still known by its id after its member was removed.
+  const isMember = (id: string | null): boolean =>
+    id !== null && (etcdMembers.status !== 'ok' || etcdMembers.value.some((one) => one.id === id));
+  const addresses = selectMembers(cluster).flatMap(({ id, address }) =>
+    isMember(id) ? (address ?? []) : [],
+  );
+  return addresses.length === 0 ? etcdView.none : { kind: 'defragment', addresses };
+}
+
+/** A request to the node of this member. */
+function at({ name, address }: MemberView, make: (address: string) => ActionRequest): ActionRequest | string {
+  return address === null ? `the node of ${name} is unknown` : make(address);
+}
+
+function handOver(view: MemberView, cluster: ClusterState): ActionRequest | string {
+  if (view.role === 'leader') return at(view, (address) => ({ kind: 'forfeit leadership', address }));
+  const leader = selectMembers(cluster).find(({ role }) => role === 'leader');
+  return `${view.name} is not the leader; ${leader ? `${leader.name} is` : 'the leader is unknown'}`;
+}
+
+export const etcdView: View<MemberView> & Report = {
+  title: 'etcd',
+  key: 'e',
+  keyName: 'etcd',
+  description: 'open etcd: members, databases, alarms, snapshots and maintenance',
+  refresh: 'refresh now',
+  rows: ({ cluster }) => selectMembers(cluster),
+  keyOf: ({ key }) => key,
+  nodesOf: ({ address }) => (address === null ? [] : [address]),
+  titleOf: ({ name, address, role }) => [...new Set([name, address, role])].filter(Boolean).join(' · '),
+  none: 'no etcd members found yet',
+  waiting: () => [{ label: null, text: 'Waiting for etcd status from a control plane.', tone: 'dim' }],
+  verdict: ({ cluster }) => etcdWords(selectEtcd(cluster)),
+  remarks: ({ cluster }) => [remark(cluster)],
+  table: ({ cluster, now }) => statusSection(selectMembers(cluster), now),
+  head({ cluster }) {
+    const etcd = selectEtcd(cluster);
+    const { notAllowed, list } = etcd;
+    const leader = selectMembers(cluster).find(({ role }) => role === 'leader');
+    return [
+      `etcd of ${lastValue(cluster.clusterName) ?? cluster.context}: ${etcdWords(etcd).text}`,
+      `leader: ${leader?.name ?? 'unknown'}`,
+      ...(notAllowed ? [statusNotAllowed] : []),
+      ...(list === 'failed' ? [unreadList] : []),
+    ];
+  },
+  sections({ cluster, now }) {
+    const members = selectMembers(cluster);
+    return [statusSection(members, now), memberList(members), alarmList(cluster, members)];
+  },
+  json: ({ cluster, now }) => etcdJson(cluster, now),
+  exitCode({ cluster }) {
+    const isTold = selectMembers(cluster).some(({ status }) => status !== null);
+    if (lastValue(cluster.etcdMembers) === null && !isTold) return exitCodes.nothingRead;
+    return etcdWords(selectEtcd(cluster)).gravity === 'fine' ? exitCodes.healthy : exitCodes.notHealthy;
+  },
+  actions: [
+    {
+      key: 'f',
+      name: 'defragment',
+      footer: 'defragment',
+      description: 'defragment this member',
+      needs: 'etcd defragment',
+      request: (view) => at(view, (address) => ({ kind: 'defragment', addresses: [address] })),
+    },
+    {
+      key: 'A',
+      name: 'defragment-all',
+      footer: 'all',
+      description: 'defragment all members, one at a time, the leader last',
+      needs: 'etcd defragment',
+      request: (_, cluster) => defragmentAll(cluster),
+    },
+    {
+      key: 'o',
+      name: 'hand-over',
+      footer: 'hand over',
+      description: 'move leadership to another member',
+      needs: 'etcd forfeit leadership',
+      request: handOver,
+    },
+    {
+      key: 'm',
+      name: 'disarm',
+      footer: 'disarm',
+      description: 'disarm the alarms',
+      needs: 'etcd disarm',
+      request(view, cluster) {
+        const address = memberToAsk(selectMembers(cluster), view)?.address ?? null;
+        return address === null ? 'no etcd member responds' : { kind: 'disarm', address };
+      },
+    },
+    {
+      key: 'x',
+      name: 'remove-member',
+      footer: 'remove',
+      description: 'remove this dead member from etcd',
+      needs: 'etcd remove member',
+      request: ({ id, name }) =>
+        id === null ? `${name} is not an etcd member` : { kind: 'remove member', memberId: id },
+    },
+  ],
+  log: 'etcd',
+  tab: 'etcd',
+};
+
+/** The same members on the screen of a node, its own first. */
+export const etcdTab: TabDefinition = {
+  everyMs: null,
+  parts: () => [],
+  live: () => [
+    ['etcd', 'members'],
+    ['etcd', 'status'],
+  ],
+  sheet({ node, cluster }) {
+    const members = selectMembers(cluster).toSorted(
+      (a, b) => Number(b.address === node.address) - Number(a.address === node.address),
+    );
+    const { text } = etcdWords(selectEtcd(cluster));
+    const section = statusSection(members, cluster.clock, node.address);
+    return {
+      summary: roleOfNode(node) === 'worker' ? `workers do not run etcd; ${text}` : text,
+      sections: [{ ...section, none: 'waiting for etcd status from a control plane' }],
+      notes: [],
+    };
+  },
+};

@@ -1,0 +1,171 @@
+import { type Difference, pathText, type Step } from '../../domain/drift/difference.ts';
+import type { NodeComparison } from '../../domain/drift/drift-state.ts';
+import { meaningOf } from '../../domain/drift/meaning.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { keyOf as userKey } from '../../domain/own-keys.ts';
+import { type ConfigurationText, hiddenMark } from '../../domain/tabs/secrets.ts';
+import { memoize } from '../../state/selectors.ts';
+import { createLineFinder } from '../../talosctl/parse/configuration-documents.ts';
+import type { Detail, SheetRow } from '../sheet.ts';
+import { shortValues, valueText } from '../value-lines.ts';
+import type { TabDefinition, TabInput } from './tab.ts';
+import { keyOf, want } from './wanted.ts';
+
+/** By line number, starting at 1. */
+type Marks = ReadonlyMap<number, readonly Difference[]>;
+
+/** Parsed once per text, however often it is marked. */
+const finderOf = memoize((lines: readonly string[]) => createLineFinder(lines.join('\n')));
+
+/** Finds a list entry by its value, otherwise by the field that identifies it. */
+function stepOf(step: Step, isLast: boolean, node: unknown): string | { readonly text: string } {
+  if (typeof step === 'string') return step;
+  return { text: isLast && typeof node !== 'object' ? String(node) : step.label };
+}
+
+/**
+ * Lines of a node's configuration that differ from the configuration folder. If something is missing there, marks the
+ * part it belongs to.
+ */
+function marksOf(lines: readonly string[], differences: readonly Difference[]): Marks {
+  const found = differences.flatMap((difference) => {
+    const { kind, path, node } = difference;
+    if (kind === 'running') return [];
+    const there = node === undefined ? path.slice(0, -1) : path;
+    const steps = there.map((step, at) => stepOf(step, at === there.length - 1, node));
+    const line = finderOf(lines)(difference, steps);
+    return line === null ? [] : [{ line, difference }];
+  });
+  return new Map(
+    [...Map.groupBy(found, ({ line }) => line)].map(([line, same]) => [
+      line,
+      same.map(({ difference }) => difference),
+    ]),
+  );
+}
+
+/** In terminal columns. The line itself matters more. */
+const mostValue = 20;
+
+/** The text after the line. */
+function markText(differences: readonly Difference[]): string {
+  const [first, ...others] = differences;
+  if (!first) return '';
+  if (others.length > 0) return `▲ ${differences.length} differ`;
+  if (first.folder === undefined) return '▲ not in the folder';
+  if (first.node === undefined) return '▲ folder has more';
+  return `▲ folder: ${shortValues(first.folder, first.node, mostValue)[0]}`;
+}
+
+function markDetails(differences: readonly Difference[], talosVersion: string | null): readonly Detail[] {
+  return differences.flatMap((difference) => [
+    {
+      label: 'folder',
+      text:
+        difference.folder === undefined
+          ? `does not have ${pathText(difference.path)}`
+          : `${pathText(difference.path)}: ${valueText(difference.folder)}`,
+      tone: 'warning',
+    },
+    { label: 'meaning', text: meaningOf(difference, talosVersion).join('; ') },
+  ]);
+}
+
+/** How the configuration compares with the configuration folder, for the title; empty if there is nothing to say. */
+function comparisonWords(comparison: NodeComparison | undefined): string {
+  if (comparison?.kind !== 'compared') return '';
+  const { pending, isThisCluster, differences } = comparison.drift;
+  if (!isThisCluster) return '';
+  if (pending !== null)
+    return pending === 'trial' ? ', on trial' : ', another one is staged for the next reboot';
+  if (differences.length === 0)
+    return comparison.isPart ? ', partly compared with the folder' : ', same as in the folder';
+  return `, ${differences.length} ${differences.length === 1 ? 'difference' : 'differences'} from the folder: ${userKey('compare', 'c')} lists them`;
+}
+
+const secretsHidden: Detail = {
+  label: null,
+  get text() {
+    return `secrets and comments are hidden; ${userKey('secrets', 'v')} shows them`;
+  },
+  tone: 'dim',
+};
+const secretsShown: Detail = {
+  label: null,
+  get text() {
+    return `▲ secrets are visible; ${userKey('secrets', 'v')} hides them`;
+  },
+  tone: 'warning',
+};
+const notReadable: Detail = {
+  label: null,
+  get text() {
+    return `▲ hidden, because this is not valid YAML or is too long, so its secrets cannot be found; ${userKey('secrets', 'v')} shows everything`;
+  },
+  tone: 'warning',
+};
+
+function shownLines({ choices, read }: TabInput): readonly string[] {
+  const configuration = lastValue(read('machineConfiguration').loaded);
+  if (configuration === null) return [];
+  return choices.configuration.showsSecrets ? configuration.whole : (configuration.hidden ?? []);
+}
+
+function notesOf(configuration: ConfigurationText | null, isShown: boolean): readonly Detail[] {
+  if (configuration === null) return [];
+  if (isShown) return [secretsShown];
+  return [configuration.hidden === null ? notReadable : secretsHidden];
+}
+
+/** Lines that differ from the configuration folder. If a pending configuration exists, the comparison uses that one. */
+function marksOfTab({ comparison }: TabInput, lines: readonly string[]): Marks {
+  if (comparison?.kind !== 'compared' || comparison.drift.pending !== null) return new Map();
+  return marksOf(lines, comparison.drift.differences);
+}
+
+function rowOf(line: string, at: number, marks: Marks, talosVersion: string | null): SheetRow {
+  const differences = marks.get(at + 1) ?? [];
+  const tone = differences.length > 0 ? 'warning' : line.includes(hiddenMark) ? 'dim' : 'plain';
+  return {
+    key: `line:${at}`,
+    cells: marks.size === 0 ? [line] : [line, markText(differences)],
+    depth: line.length - line.trimStart().length,
+    ...(tone === 'plain' ? {} : { tone }),
+    details: () => [{ label: null, text: line.trim() || ' ' }, ...markDetails(differences, talosVersion)],
+  };
+}
+
+/** The machine configuration in use. */
+export const configurationTab: TabDefinition = {
+  title: 'config',
+  everyMs: 120_000,
+  forgets: true,
+  parts: () => [want('machineConfiguration')],
+  sheet(input) {
+    const { choices, read, node, comparison } = input;
+    const lines = shownLines(input);
+    const marks = marksOfTab(input, lines);
+    const version = lastValue(node.facts.version)?.talosVersion ?? null;
+    const configuration = lastValue(read('machineConfiguration').loaded);
+    return {
+      summary:
+        configuration === null
+          ? 'machine configuration'
+          : `machine configuration, ${lines.length} lines${comparisonWords(comparison)}`,
+      sections: [
+        {
+          key: 'configuration',
+          columns: [{ title: '', grows: true }, ...(marks.size === 0 ? [] : [{ title: '' }])],
+          rows: lines.map((line, at) => rowOf(line, at, marks, version)),
+          from: [keyOf('machineConfiguration')],
+          none: 'hidden, because its secrets cannot be found',
+        },
+      ],
+      notes: notesOf(configuration, choices.configuration.showsSecrets),
+    };
+  },
+  json(input) {
+    const lines = shownLines(input);
+    return { machineConfiguration: lines.length === 0 ? null : `${lines.join('\n')}\n` };
+  },
+};

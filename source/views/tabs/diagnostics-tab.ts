@@ -1,0 +1,186 @@
+import { timeSince } from '../../domain/age.ts';
+import { checksOfNode } from '../../domain/doctor/diagnose.ts';
+import type { AsTyped, Check, Finding } from '../../domain/doctor/finding.ts';
+import { byGravity, commandsOf, findingsOf, readerOf } from '../../domain/doctor/finding.ts';
+import { isSilent } from '../../domain/node.ts';
+import { counted } from '../../domain/words.ts';
+import { selectEtcd, selectMembers } from '../../state/selectors.ts';
+import type { Detail, Opens, SheetRow, SheetTone } from '../sheet.ts';
+import type { TabDefinition, TabInput } from './tab.ts';
+import { keyOf, want } from './wanted.ts';
+
+const parts = ['diagnostics', 'mounts', 'volumes', 'links', 'timeStatus', 'timeCheck'] as const;
+
+const checksOf = ({ node, cluster, now, read }: TabInput): readonly Check[] =>
+  checksOfNode({
+    node,
+    now,
+    // A part of this name has the value of this name.
+    exam: (part) => read(part).loaded as never,
+    member: selectMembers(cluster).find(({ address }) => address === node.address),
+    etcd: selectEtcd(cluster),
+  });
+
+/** Conditions that another finding describes better. */
+const saidBetter: Readonly<Record<string, string>> = {
+  'condition:time': 'clock:sync',
+  'condition:nodeReady': 'kubernetes',
+};
+
+/** Most severe first, without duplicates. */
+function problemsOf(checks: readonly Check[]): readonly Finding[] {
+  const all = findingsOf(checks);
+  const keys = new Set(all.map(({ key }) => key));
+  return all.filter(({ key }) => !keys.has(saidBetter[key] ?? '')).toSorted(byGravity);
+}
+
+export const glyphs = { bad: '✖', warning: '▲', notice: '–' } as const;
+export const findingTones = { bad: 'bad', warning: 'warning', notice: 'plain' } as const satisfies Record<
+  string,
+  SheetTone
+>;
+
+/** E.g. "log of kubelet", "disks". */
+function opensText(opens: Opens): string {
+  if ('tab' in opens) return opens.tab;
+  return 'log' in opens ? `${opens.log} log` : 'the resource';
+}
+
+/** What to do about a finding, and what was read. A command stays on one line, so that it can be copied. */
+export const findingDetails = (
+  { next, run, since, evidence = [], ...finding }: Finding,
+  now: number,
+  asTyped: AsTyped = (line) => line,
+): readonly Detail[] => [
+  { label: 'what to do', text: next },
+  ...commandsOf({ run }, asTyped).map(
+    (text, at): Detail => ({
+      label: at === 0 ? 'command' : '',
+      text,
+      kind: 'value',
+    }),
+  ),
+  ...(since == null ? [] : [{ label: 'since', text: `${timeSince(since, now)} ago` }]),
+  ...evidence,
+  { label: 'read from', text: readerOf(finding, asTyped) ?? '', kind: 'value' },
+];
+
+function findingRow(found: Finding, now: number): SheetRow {
+  const { key, gravity, text, opens, command } = found;
+  return {
+    key: `problem:${key}`,
+    cells: [`${glyphs[gravity]} ${text}`, opensText(opens), `talosctl ${command}`],
+    tone: findingTones[gravity],
+    opens,
+    details: () => [
+      { label: null, text: `${glyphs[gravity]} ${text}`, tone: findingTones[gravity] },
+      ...findingDetails(found, now),
+    ],
+  };
+}
+
+/** What a check says if it found nothing: the result, or why there is none. */
+function resultOf({ state, fine, error, findings }: Check, input: TabInput): Omit<Detail, 'label'> {
+  const wrong = findings.filter(({ gravity }) => gravity !== 'notice').length;
+  const age = fine === null || error === null ? '' : `, last known state: ${error.message}`;
+  if (wrong > 0) return { text: `▲ ${counted(wrong, 'problem')}${age}`, tone: 'warning' };
+  if (fine !== null)
+    return state === 'not read' && error === null
+      ? { text: `– ${fine}`, tone: 'dim' }
+      : { text: `✔ ${fine}${age}` };
+  if (isSilent(input.node)) return { text: '– the node is not responding', tone: 'dim' };
+  if (error?.kind === 'permission') return { text: `– not allowed: ${error.message}`, tone: 'dim' };
+  if (error?.kind === 'unimplemented') return { text: `– ${error.message}`, tone: 'dim' };
+  return error === null
+    ? { text: '… loading', tone: 'dim' }
+    : { text: `✖ could not be read: ${error.message}`, tone: 'bad' };
+}
+
+function checkRow(check: Check, input: TabInput): SheetRow {
+  const { name, command } = check;
+  const { text, tone } = resultOf(check, input);
+  return {
+    key: `check:${name}`,
+    cells: [name, text, `talosctl ${command}`],
+    ...(tone === undefined ? {} : { tone }),
+    details: () => [
+      { label: name, text, ...(tone === undefined ? {} : { tone }) },
+      { label: 'read from', text: `talosctl ${command}` },
+    ],
+  };
+}
+
+const nothing = 'no problems found';
+
+/** The summary: the number of problems, and which checks are missing. */
+function verdictOf(checks: readonly Check[], found: readonly Finding[]): string {
+  const wrong = found.filter(({ gravity }) => gravity !== 'notice').length;
+  const count = (wanted: Check['state']): number => checks.filter(({ state }) => state === wanted).length;
+  const all = counted(checks.length, 'check');
+  const [reading, unread] = [count('reading'), count('not read')];
+  const rest = [
+    ...(reading === 0 ? [] : [`${reading} of ${all} still running`]),
+    ...(unread === 0 ? [] : [`${unread} of ${all} could not run`]),
+  ];
+  if (wrong === 0 && count('read') === 0) return ['no data', ...rest].join('; ');
+  const fine = rest.length === 0 ? nothing : `${nothing} in the available data`;
+  return [wrong === 0 ? fine : counted(wrong, 'problem'), ...rest].join('; ');
+}
+
+/** All problems of the machine from every source, and the checks behind them. */
+export const diagnosticsTab: TabDefinition = {
+  everyMs: 30_000,
+  parts: () => parts.map((part) => want(part)),
+  live: () => [['get', 'machinestatus'], ['service'], ['get', 'nodestatus'], ['etcd', 'status'], ['memory']],
+  sheet(input) {
+    const checks = checksOf(input);
+    const found = problemsOf(checks);
+    const verdict = verdictOf(checks, found);
+    return {
+      summary: verdict,
+      sections: [
+        {
+          key: 'problems',
+          title: 'Problems',
+          columns: [
+            { title: 'PROBLEM', most: 100 },
+            { title: '↵ OPENS', leaves: 1 },
+            { title: 'READ FROM', leaves: 2 },
+          ],
+          rows: found.map((one) => findingRow(one, input.now)),
+          from: [],
+          none: verdict === nothing ? `✔ ${nothing}` : verdict,
+        },
+        {
+          key: 'checks',
+          title: 'Checks',
+          columns: [{ title: 'CHECK' }, { title: 'RESULT', most: 100 }, { title: 'READ FROM', leaves: 1 }],
+          rows: checks.map((check) => checkRow(check, input)),
+          from: parts.map((part) => keyOf(part)),
+          none: '',
+        },
+      ],
+      notes: [],
+    };
+  },
+  json(input) {
+    const checks = checksOf(input);
+    return {
+      problems: problemsOf(checks).map(({ key, gravity, text, next, command, evidence = [] }) => ({
+        id: key,
+        gravity,
+        text,
+        next,
+        details: evidence.map((one) => one.text),
+        readFrom: command,
+      })),
+      checks: checks.map((check) => ({
+        name: check.name,
+        state: check.state,
+        // The glyph is only for people.
+        result: resultOf(check, input).text.replace(/^\S /, ''),
+        readFrom: check.command,
+      })),
+    };
+  },
+};

@@ -1,0 +1,231 @@
+import { bytesText } from '../../domain/bytes.ts';
+import {
+  type DiskHealth,
+  type DiskView,
+  type DiskVolume,
+  isTroubled,
+  unpartitioned,
+  type VolumeStatus,
+} from '../../domain/disks.ts';
+import type { FileSystem, Fullness } from '../../domain/file-systems.ts';
+import type { Column, Detail, SheetRow, SheetTone } from '../sheet.ts';
+import { shortHashes, unknown } from '../words.ts';
+
+export const sizeText = (bytes: number | null): string => (bytes === null ? unknown : bytesText(bytes));
+
+interface Mark {
+  readonly glyph: string;
+  readonly words: string;
+  readonly tone: SheetTone;
+}
+
+export const marksOfFullness: Readonly<Record<NonNullable<Fullness>, Mark>> = {
+  filling: { glyph: '▲', words: 'is filling up', tone: 'warning' },
+  full: { glyph: '✖', words: 'is nearly full', tone: 'bad' },
+};
+
+export const percentText = ({ usedPercent }: FileSystem): string =>
+  usedPercent === null ? unknown : `${Math.round(usedPercent)} %`;
+
+/** "50 %", "▲ 87 %". */
+export function usedText(fileSystem: FileSystem): string {
+  const { fullness } = fileSystem;
+  return `${fullness === null ? '' : `${marksOfFullness[fullness].glyph} `}${percentText(fileSystem)}`;
+}
+
+/** E.g. "/var"; "/var +12" if it has twelve more mount points. */
+export function placesText([first = unknown, ...more]: readonly string[]): string {
+  return more.length === 0 ? shortHashes(first) : `${shortHashes(first)} +${more.length}`;
+}
+
+/** E.g. "500 GB of 998 GB are free". */
+export const roomText = ({ totalBytes, availableBytes }: FileSystem): string =>
+  `${sizeText(availableBytes)} of ${sizeText(totalBytes)} free`;
+
+/** For `SheetRow.path`. */
+export function pathOf(fileSystem: FileSystem | null): { readonly path?: string } {
+  const path = fileSystem?.places[0];
+  return path === undefined ? {} : { path };
+}
+
+export const diskColumns: readonly Column[] = [
+  { title: 'DEVICE' },
+  { title: 'SIZE', align: 'right' },
+  { title: 'USED', align: 'right' },
+  { title: 'TYPE', most: 24 },
+  { title: 'MODEL, LABEL', grows: true },
+  { title: 'MOUNTED ON', leaves: 1, most: 40 },
+];
+
+/** "nvme, system", "sata hdd, read-only", "of sda and 3 more". */
+function typeText({ transport, rotational, isSystem, readOnly, madeOf }: DiskView): string {
+  const own = [transport, rotational === true ? 'hdd' : null].filter((word) => word !== null).join(' ');
+  const more = madeOf.length > 1 ? ` and ${madeOf.length - 1} more` : '';
+  const kind = madeOf.length === 0 ? own : `of ${madeOf[0]}${more}`;
+  const words = [kind, isSystem ? 'system' : '', readOnly ? 'read-only' : ''].filter((word) => word !== '');
+  return words.join(', ') || unknown;
+}
+
+const told = (label: string, text: string | null): readonly Detail[] =>
+  text === null ? [] : [{ label, text }];
+
+/** Partitions are aligned, which leaves small gaps between them. In bytes. */
+const worthTelling = 1e9;
+
+/** E.g. "healthy, 38 °C, 12 % worn, on for 410 d". */
+function healthText({ isHealthy, message, temperature, wornPercent, hoursOn }: DiskHealth): string {
+  return [
+    isHealthy ? 'healthy' : '✖ failing',
+    ...(message === null ? [] : [message]),
+    ...(temperature === null ? [] : [`${temperature} °C`]),
+    ...(wornPercent === null ? [] : [`${wornPercent} % worn`]),
+    ...(hoursOn === null
+      ? []
+      : [`on for ${hoursOn < 48 ? `${hoursOn} h` : `${Math.round(hoursOn / 24)} d`}`]),
+  ].join(', ');
+}
+
+function diskDetails(disk: DiskView, whyNoVolumes: string): readonly Detail[] {
+  const { path, bytes, model, serial, wwid, busPath, isSystem, volumes } = disk;
+  const free = unpartitioned(disk);
+  const kind = isSystem ? ', the system disk' : '';
+  return [
+    { label: 'disk', text: `${path}, ${sizeText(bytes)}, ${typeText(disk)}${kind}` },
+    ...told('health', disk.health ? healthText(disk.health) : null),
+    ...told('model', model),
+    ...told('serial', serial),
+    ...told('WWID', wwid),
+    ...told('bus', busPath),
+    ...told('made of', disk.madeOf.join(', ') || null),
+    ...(free === null || free < worthTelling
+      ? []
+      : [{ label: 'left', text: `${sizeText(free)} not partitioned` }]),
+    ...told('on it', volumes === null ? whyNoVolumes : null),
+  ];
+}
+
+function volumeDetails({ path, name, phase, content, bytes, fileSystem }: DiskVolume): readonly Detail[] {
+  return [
+    { label: 'partition', text: `${path}, ${sizeText(bytes)}` },
+    ...told('label', name),
+    ...told('holds', content),
+    ...told('volume', phase === null ? null : `${phase}, as reported by Talos`),
+    ...(fileSystem === null
+      ? [{ label: 'mounted', text: 'no' }]
+      : [
+          { label: 'mounted', text: fileSystem.places.join(' ') },
+          { label: 'used', text: `${usedText(fileSystem)}, ${roomText(fileSystem)}` },
+        ]),
+  ];
+}
+
+function volumeRow(volume: DiskVolume, disk: DiskView, isLast: boolean): SheetRow {
+  const { path, name, phase, content, bytes, fileSystem } = volume;
+  const { fullness = null, places = [] } = fileSystem ?? {};
+  const isReady = phase === null || phase === 'ready';
+  const tone = fullness !== null ? marksOfFullness[fullness].tone : isReady ? null : 'warning';
+  return {
+    key: `partition ${path}`,
+    cells: [
+      `${isLast ? '└─' : '├─'} ${path === disk.path ? 'whole disk' : path.replace(/^\/dev\//, '')}`,
+      sizeText(bytes),
+      fileSystem === null ? '' : usedText(fileSystem),
+      content ?? unknown,
+      `${name ?? unknown}${isReady ? '' : ` ▲ ${phase}`}`,
+      fileSystem === null ? '' : placesText(places),
+    ],
+    depth: 1,
+    words: places.join(' '),
+    ...pathOf(fileSystem),
+    ...(tone === null ? {} : { tone }),
+    details: () => volumeDetails(volume),
+  };
+}
+
+/** The file system with the highest usage, because users want to look into that one. */
+function fullestOf(volumes: readonly DiskVolume[]): FileSystem | null {
+  const mounted = volumes.flatMap(({ fileSystem }) => fileSystem ?? []);
+  return mounted.toSorted((a, b) => (b.usedPercent ?? 0) - (a.usedPercent ?? 0))[0] ?? null;
+}
+
+/**
+ * Each disk, with its volumes below it.
+ * @param whyNoVolumes - the text if volumes were not reported
+ */
+export function diskRows(disks: readonly DiskView[], whyNoVolumes: string): readonly SheetRow[] {
+  return disks.flatMap((disk) => {
+    const { path, id, bytes, model, volumes } = disk;
+    const on = volumes ?? [];
+    return [
+      {
+        key: `disk ${path}`,
+        cells: [id, sizeText(bytes), '', typeText(disk), model ?? unknown, ''],
+        tone: disk.health?.isHealthy === false ? 'bad' : 'bold',
+        ...pathOf(fullestOf(on)),
+        details: () => diskDetails(disk, whyNoVolumes),
+      },
+      ...on.map((volume, at) => volumeRow(volume, disk, at === on.length - 1)),
+    ];
+  });
+}
+
+export const volumeColumns: readonly Column[] = [
+  { title: 'VOLUME' },
+  { title: 'PHASE' },
+  { title: 'SIZE', align: 'right' },
+  { title: 'ENCRYPTED' },
+  { title: 'TYPE', leaves: 1 },
+  { title: 'LOCATION', grows: true },
+];
+
+/** Directories and volumes in memory cannot be encrypted by Talos. */
+const encryptable: readonly (string | null)[] = ['partition', 'disk', null];
+
+/** "luks2", "no"; empty if the volume does not exist or cannot be encrypted. */
+function encryptionText({ encryption, phase, type }: VolumeStatus): string {
+  if (encryption !== null) return encryption;
+  return phase === 'ready' && encryptable.includes(type) ? 'no' : unknown;
+}
+
+export const troubleMark = ({ phase, error }: VolumeStatus): '✖' | '▲' =>
+  phase === 'failed' || error !== null ? '✖' : '▲';
+
+export const troubleTone = (volume: VolumeStatus): 'bad' | 'warning' =>
+  troubleMark(volume) === '✖' ? 'bad' : 'warning';
+
+function detailsOf(volume: VolumeStatus): readonly Detail[] {
+  const { name, phase, type, path, device, bytes, error } = volume;
+  const size = bytes === null ? '' : `, ${sizeText(bytes)}`;
+  return [
+    { label: 'volume', text: `${name}${type === null ? '' : `, a ${type}`}${size}` },
+    { label: 'phase', text: phase },
+    ...(error === null ? [] : [{ label: 'why', text: error, tone: 'bad' as const }]),
+    { label: 'location', text: path ?? 'none' },
+    ...(device === null || device === path ? [] : [{ label: 'mounted', text: `as ${device}` }]),
+    { label: 'encrypted', text: encryptionText(volume) },
+  ];
+}
+
+function rowOf(volume: VolumeStatus): SheetRow {
+  const { name, phase, type, path, bytes, error } = volume;
+  const isWell = !isTroubled(volume);
+  return {
+    key: `volume ${name}`,
+    cells: [
+      name,
+      isWell ? phase : `${troubleMark(volume)} ${phase}`,
+      sizeText(bytes),
+      encryptionText(volume),
+      type ?? unknown,
+      error ?? path ?? unknown,
+    ],
+    ...(isWell ? {} : { tone: troubleTone(volume) }),
+    details: () => detailsOf(volume),
+  };
+}
+
+/** Problems first, then volumes on a disk, then directories. */
+export function volumeRows(volumes: readonly VolumeStatus[]): readonly SheetRow[] {
+  const rank = (volume: VolumeStatus): number => (isTroubled(volume) ? 0 : volume.path === null ? 2 : 1);
+  return volumes.toSorted((a, b) => rank(a) - rank(b)).map(rowOf);
+}

@@ -1,0 +1,193 @@
+import { type DiskView, isTroubled, type VolumeStatus, viewDisks } from '../../domain/disks.ts';
+import { type FileSystem, fileSystemsOf, whyNotJudged } from '../../domain/file-systems.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { isFrom } from '../../domain/minors.ts';
+import type { NodeRecord } from '../../domain/node.ts';
+import { counted } from '../../domain/words.ts';
+import type { Column, Detail, Section, SheetRow } from '../sheet.ts';
+import { whyNot } from '../words.ts';
+import {
+  diskColumns,
+  diskRows,
+  marksOfFullness,
+  pathOf,
+  percentText,
+  placesText,
+  roomText,
+  sizeText,
+  troubleMark,
+  troubleTone,
+  usedText,
+  volumeColumns,
+  volumeRows,
+} from './disk-rows.ts';
+import type { TabDefinition, TabInput } from './tab.ts';
+import { keyOf, type WantedPart, want } from './wanted.ts';
+
+const mountColumns: readonly Column[] = [
+  { title: 'MOUNTED ON', grows: true },
+  { title: 'USED', align: 'right' },
+  { title: 'SIZE', align: 'right' },
+  { title: 'AVAILABLE', align: 'right' },
+  { title: 'FILESYSTEM', leaves: 1, most: 40 },
+];
+
+const whyWords = {
+  image: 'Read-only images are always full.',
+  overlay: 'An overlay shares the space of the file system below it.',
+} as const;
+
+function rowOf(fileSystem: FileSystem): SheetRow {
+  const { device, places, totalBytes, availableBytes, fullness } = fileSystem;
+  const why = whyNotJudged(fileSystem);
+  const tone = fullness !== null ? marksOfFullness[fullness].tone : why === null ? null : 'dim';
+  return {
+    key: `mount ${device} ${places[0] ?? ''}`,
+    cells: [placesText(places), usedText(fileSystem), sizeText(totalBytes), sizeText(availableBytes), device],
+    words: places.join(' '),
+    ...pathOf(fileSystem),
+    ...(tone === null ? {} : { tone }),
+    details: () => [
+      { label: 'mounted', text: places.join(' ') },
+      { label: 'device', text: device },
+      { label: 'used', text: `${usedText(fileSystem)}, ${roomText(fileSystem)}` },
+      ...(why === null ? [] : [{ label: null, text: whyWords[why] }]),
+    ],
+  };
+}
+
+const mountRows = (fileSystems: readonly FileSystem[]): readonly SheetRow[] => fileSystems.map(rowOf);
+
+interface Told {
+  /** null if not reported. */
+  readonly disks: readonly DiskView[] | null;
+  readonly volumes: readonly VolumeStatus[] | null;
+  readonly fileSystems: readonly FileSystem[] | null;
+}
+
+function toldOf({ read }: TabInput): Told {
+  const mounts = lastValue(read('mounts').loaded);
+  const table = lastValue(read('diskTable').loaded);
+  const disks = lastValue(read('disks').loaded) ?? table?.disks ?? null;
+  const volumes = lastValue(read('volumes').loaded);
+  const fileSystems = mounts && fileSystemsOf(mounts);
+  const systemDisk = lastValue(read('systemDisk').loaded) ?? table?.systemDisk ?? null;
+  const partitions = lastValue(read('partitions').loaded);
+  const health = lastValue(read('diskHealth').loaded);
+  return {
+    disks: disks && viewDisks({ disks, systemDisk, partitions, volumes, fileSystems, health }),
+    volumes,
+    fileSystems,
+  };
+}
+
+const asResources = [want('disks'), want('systemDisk'), want('partitions'), want('volumes')];
+const asTable = [want('diskTable')];
+
+/** Talos before 1.8 only has a simple table of disks. If the version is unknown, request both. */
+function diskParts(node: NodeRecord | null): readonly WantedPart[] {
+  const version = (node && lastValue(node.facts.version)?.talosVersion) ?? null;
+  const hasResources = isFrom('1.8', version);
+  if (hasResources === null) return [...asResources, ...asTable];
+  if (isFrom('1.15', version)) return [...asResources, want('diskHealth')];
+  return hasResources ? asResources : asTable;
+}
+
+/** E.g. "/var 50 % used, 500 GB of 998 GB are free". */
+function summaryOf({ disks, fileSystems }: Told): string {
+  // Skip composed devices, which have no space of their own, and drives without a medium.
+  const real = disks?.filter(({ madeOf, bytes }) => madeOf.length === 0 && bytes !== 0) ?? [];
+  const total = real.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
+  const own = disks === null ? [] : [`${counted(real.length, 'disk')}, ${sizeText(total)}`];
+  const ephemeral = fileSystems?.find(({ places }) => places[0] === '/var');
+  const room = ephemeral ? [`/var ${percentText(ephemeral)} used, ${roomText(ephemeral)}`] : [];
+  return [...own, ...room].join(' · ') || 'disks';
+}
+
+/** If there are more, they are only shown at the top of their tables. */
+const namedAtMost = 3;
+
+function fillingNote(fileSystem: FileSystem): readonly Detail[] {
+  const { fullness, places } = fileSystem;
+  if (fullness === null) return [];
+  const { glyph, words, tone } = marksOfFullness[fullness];
+  const room = `${percentText(fileSystem)} used, ${roomText(fileSystem)}`;
+  return [{ label: null, text: `${glyph} ${places[0]} ${words}: ${room}`, tone }];
+}
+
+function failingNote({ id, health }: DiskView): Detail {
+  const why = health?.message ? `: ${health.message}` : '';
+  return { label: null, text: `✖ disk ${id} reports that it is failing (SMART)${why}`, tone: 'bad' };
+}
+
+function troubleNote(volume: VolumeStatus): Detail {
+  const { name, phase, error } = volume;
+  const why = error === null ? '' : `, ${error}`;
+  return {
+    label: null,
+    text: `${troubleMark(volume)} volume ${name}: ${phase}${why}`,
+    tone: troubleTone(volume),
+  };
+}
+
+/** Problems to show first: failing disks, file systems filling up and volumes that are not ready. */
+function notesOf({ disks, fileSystems, volumes }: Told): readonly Detail[] {
+  const failing = (disks ?? []).filter(({ health }) => health?.isHealthy === false).map(failingNote);
+  const filling = (fileSystems ?? []).flatMap(fillingNote);
+  const troubled = (volumes ?? []).filter(isTroubled).map(troubleNote);
+  return [
+    ...failing.slice(0, namedAtMost),
+    ...filling.slice(0, namedAtMost),
+    ...troubled.slice(0, namedAtMost),
+  ];
+}
+
+const volumeSection = (volumes: readonly VolumeStatus[]): Section => ({
+  key: 'volumes',
+  title: 'Talos volumes',
+  columns: volumeColumns,
+  rows: volumeRows(volumes),
+  from: [keyOf('volumes')],
+  none: 'no volumes',
+});
+
+function sectionsOf({ disks, volumes, fileSystems }: Told, { node, read }: TabInput): readonly Section[] {
+  const parts = diskParts(node);
+  const whyNoVolumes =
+    parts === asTable
+      ? 'not reported before Talos 1.8; see the mounts below'
+      : whyNot(read('partitions').loaded, node).text;
+  return [
+    {
+      key: 'disks',
+      title: 'Disks',
+      columns: diskColumns,
+      rows: diskRows(disks ?? [], whyNoVolumes),
+      from: parts.map(({ part }) => keyOf(part)),
+      none: 'no disks',
+    },
+    {
+      key: 'mounts',
+      title: 'Mounts',
+      columns: mountColumns,
+      rows: mountRows(fileSystems ?? []),
+      from: [keyOf('mounts')],
+      none: 'nothing is mounted',
+    },
+    ...(parts === asTable ? [] : [volumeSection(volumes ?? [])]),
+  ];
+}
+
+/** Disks with their content, mounted file systems with their usage, and Talos' volumes. */
+export const disksTab: TabDefinition = {
+  everyMs: 30_000,
+  parts: (_, node) => [want('mounts'), ...diskParts(node)],
+  sheet(input) {
+    const told = toldOf(input);
+    return { summary: summaryOf(told), sections: sectionsOf(told, input), notes: notesOf(told) };
+  },
+  json(input) {
+    const { disks, volumes, fileSystems } = toldOf(input);
+    return { disks, troubledVolumes: volumes?.filter(isTroubled) ?? null, volumes, mounts: fileSystems };
+  },
+};

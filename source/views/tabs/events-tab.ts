@@ -1,0 +1,66 @@
+import { errorOf, isNotAllowed, lastValue } from '../../domain/loaded.ts';
+import { eventKind, eventWeight, type MachineEvent } from '../../domain/tabs/events.ts';
+import type { Column, SheetRow } from '../sheet.ts';
+import { momentText } from '../words.ts';
+import type { TabDefinition } from './tab.ts';
+import { keyOf, want } from './wanted.ts';
+
+const columns: readonly Column[] = [
+  { title: 'TIME' },
+  { title: 'TYPE', leaves: 1 },
+  { title: 'SUBJECT', most: 24 },
+  { title: 'DETAILS', grows: true },
+];
+
+/** talosctl writes stages and actions in capitals. Show them as words, with a glyph for problems. */
+const glyphs = { bad: '✖ ', warning: '▲ ', plain: '' } as const;
+
+function rowOf(event: MachineEvent, now: number): SheetRow {
+  const { id, at, kind, subject, message } = event;
+  const weight = eventWeight(event);
+  return {
+    key: id,
+    cells: [momentText(at, now), eventKind(event), subject, glyphs[weight] + message],
+    tone: weight,
+    words: kind,
+    details: () => [
+      { label: subject, text: message, tone: weight },
+      { label: 'event', text: `${kind} ${id}, sent ${momentText(at, now)} (node clock)` },
+    ],
+  };
+}
+
+/** The node's last hundred events, and new ones while the tab is open. */
+export const eventsTab: TabDefinition = {
+  everyMs: null,
+  parts: () => [want('events')],
+  sheet({ read, now }) {
+    const { loaded } = read('events');
+    const told = lastValue(loaded);
+    const events = told?.events ?? [];
+    // Without permission there is no retry, and the empty table already says why.
+    const isBroken = errorOf(loaded) !== null && !isNotAllowed(loaded);
+    return {
+      summary: `${told === null ? '' : `${events.length} `}events, newest first`,
+      sections: [
+        {
+          key: 'events',
+          columns,
+          rows: events.map((event) => rowOf(event, now)).toReversed(),
+          from: [keyOf('events')],
+          none: 'no events since boot',
+        },
+      ],
+      notes: isBroken
+        ? [
+            {
+              label: null,
+              text: '▲ the event stream has ended; retrying every few seconds',
+              tone: 'warning',
+            },
+          ]
+        : [],
+    };
+  },
+  json: ({ read }) => ({ events: lastValue(read('events').loaded)?.events ?? null }),
+};

@@ -1,0 +1,111 @@
+import { bytesText } from '../../domain/bytes.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import {
+  type FileEntry,
+  type FileKind,
+  type FolderUsage,
+  mayHoldSecrets,
+  pathFrom,
+  pathIn,
+  type SizedEntry,
+  sortEntries,
+  usageOf,
+} from '../../domain/tabs/files.ts';
+import type { Detail } from '../sheet.ts';
+import { clockTime, dayText, unknown } from '../words.ts';
+import type { TabInput } from './tab.ts';
+
+/** E.g. "2026-12-18 01:33" in local time. */
+export function momentText(at: number | null): string {
+  return at === null ? unknown : `${dayText(at)} ${clockTime(at)}`;
+}
+
+/** "lib/" for a directory, "localtime → /usr/share/zoneinfo/UTC" for a link. */
+export function nameText({ name, kind, target }: FileEntry): string {
+  if (kind === 'folder') return `${name}/`;
+  return target === null ? name : `${name} → ${target}`;
+}
+
+export const kindWords: Readonly<Record<FileKind, string>> = {
+  folder: 'directory',
+  file: 'file',
+  link: 'link',
+  device: 'device',
+  pipe: 'pipe',
+  socket: 'socket',
+  other: 'special file',
+};
+
+/** Unique per row: different names may look the same after removing characters. */
+export const keyOfEntry = ({ name, isWhole }: FileEntry, at: number): string =>
+  isWhole ? keyOfName(name) : `${at}:${name}`;
+
+/** The key of the row with this name. */
+export const keyOfName = (name: string): string => `/${name}`;
+
+/** Why Enter does not open it; null if it does. */
+export function whyNotOpened({ isWhole, kind }: FileEntry): string | null {
+  if (!isWhole) return 'its name has characters that cannot be shown, so it cannot be opened';
+  if (kind === 'folder' || kind === 'file' || kind === 'link') return null;
+  return `a ${kindWords[kind]} has no content to read`;
+}
+
+/** The path that Enter opens for an entry. Links are followed, so that users see their target. */
+export const pathOfEntry = (folder: string, { name, target }: FileEntry): string =>
+  target === null ? pathIn(folder, name) : pathFrom(folder, target);
+
+const enterWords = (entry: FileEntry, path: string): string => {
+  const why = whyNotOpened(entry);
+  if (why !== null) return why;
+  if (entry.kind === 'folder') return '↵ opens it';
+  if (entry.kind === 'link') return '↵ follows the link';
+  return mayHoldSecrets(path) ? '↵ opens it in $PAGER; it may hold secrets' : '↵ opens it in $PAGER';
+};
+
+const exact = (bytes: number): string => (bytes < 1000 ? '' : ` (${bytes.toLocaleString('en')} bytes)`);
+
+/**
+ * Details of an entry.
+ *
+ * @param bytes - including everything below it; null if unknown
+ * @param inside - more details for a directory's size
+ */
+export function entryDetails(
+  path: string,
+  entry: FileEntry,
+  bytes: number | null,
+  inside: readonly Detail[] = [],
+): readonly Detail[] {
+  const { mode, userId, groupId, modifiedAt, label, target } = entry;
+  return [
+    { label: 'path', text: path },
+    {
+      label: 'kind',
+      text: `${kindWords[entry.kind]}, ${mode}, user ${userId}, group ${groupId}`,
+    },
+    ...(target === null ? [] : [{ label: 'points to', text: target }]),
+    ...(bytes === null ? [] : [{ label: 'size', text: `${bytesText(bytes)}${exact(bytes)}` }]),
+    ...inside,
+    { label: 'changed', text: momentText(modifiedAt) },
+    ...(label === null ? [] : [{ label: 'label', text: label }]),
+    { label: null, text: enterWords(entry, path), tone: 'dim' },
+  ];
+}
+
+/** The usage of a directory, from its own reading or a parent's; null before it is read. */
+export function shownUsage({ choices, read }: TabInput, path = choices.files.path): FolderUsage | null {
+  const measured = choices.files.measured ?? choices.files.path;
+  const usage = lastValue(read('usage', [measured]).loaded);
+  return usage && usageOf(usage, measured, path);
+}
+
+/** Entries of the current directory in the chosen order; with usage, directories have their total size. */
+export function sizedEntries(input: TabInput): readonly SizedEntry[] {
+  const { path, mode, sort } = input.choices.files;
+  const known = mode === 'usage' ? shownUsage(input)?.folders : undefined;
+  const sized = (lastValue(input.read('list', [path]).loaded)?.entries ?? []).map((entry) => ({
+    entry,
+    bytes: entry.kind === 'file' ? entry.bytes : (known?.get(entry.name) ?? null),
+  }));
+  return sortEntries(sized, sort);
+}

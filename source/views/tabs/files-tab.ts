@@ -1,0 +1,263 @@
+import { bytesText } from '../../domain/bytes.ts';
+import { fileSystemsOf, type Mount } from '../../domain/file-systems.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import {
+  type FileEntry,
+  type FileSort,
+  type FolderUsage,
+  mountOf,
+  pathIn,
+  type SizedEntry,
+} from '../../domain/tabs/files.ts';
+import type { Column, Detail, Sheet, SheetRow } from '../sheet.ts';
+import { unknown } from '../words.ts';
+import {
+  entryDetails,
+  keyOfEntry,
+  kindWords,
+  momentText,
+  nameText,
+  shownUsage,
+  sizedEntries,
+} from './file-entries.ts';
+import type { TabChoices, TabDefinition, TabInput } from './tab.ts';
+import { keyOf, type WantedPart, want } from './wanted.ts';
+
+function entryJson({ entry, bytes }: SizedEntry): unknown {
+  const { isWhole: _, modifiedAt, ...rest } = entry;
+  return { ...rest, bytes, modifiedAt: modifiedAt === null ? null : new Date(modifiedAt).toISOString() };
+}
+
+/** For `talos-tui files --json` and `usage --json`. */
+function filesJson(input: TabInput): unknown {
+  const { choices, read } = input;
+  const { path, mode } = choices.files;
+  const isRead = lastValue(read('list', [path]).loaded) !== null;
+  const told = { path, entries: isRead ? sizedEntries(input).map(entryJson) : null };
+  if (mode === 'list') return told;
+  const disk = mountOf(path, lastValue(read('mounts').loaded) ?? []);
+  return { ...told, totalBytes: shownUsage(input)?.totalBytes ?? null, disk };
+}
+
+const folderColumns: readonly Column[] = [
+  { title: 'NAME', grows: true },
+  { title: 'SIZE', align: 'right' },
+  { title: 'LASTMOD', leaves: 1 },
+  { title: 'MODE', leaves: 2 },
+  { title: 'UID', align: 'right', leaves: 3 },
+  { title: 'GID', align: 'right', leaves: 4 },
+];
+
+const sortWords: Readonly<Record<FileSort, string>> = {
+  name: 'by name',
+  size: 'largest first',
+  time: 'newest first',
+};
+
+function folderRow(path: string, { entry, bytes }: SizedEntry, at: number): SheetRow {
+  const { kind, mode, userId, groupId, modifiedAt, label } = entry;
+  return {
+    key: keyOfEntry(entry, at),
+    cells: [
+      nameText(entry),
+      bytes === null ? unknown : bytesText(bytes),
+      momentText(modifiedAt),
+      mode,
+      String(userId),
+      String(groupId),
+    ],
+    ...(label === null ? {} : { words: label }),
+    ...(kind === 'folder' ? { tone: 'bold' as const } : {}),
+    details: () => entryDetails(path, entry, bytes),
+  };
+}
+
+/** Files can disappear while a directory is being read. */
+const notAll: Detail = {
+  label: null,
+  text: '▲ incomplete; files that disappeared while reading are skipped',
+  tone: 'warning',
+};
+
+/** The content of a directory, or a single file if the path is not a directory. */
+function folderSheet(input: TabInput): Sheet {
+  const { choices, read } = input;
+  const { path, sort } = choices.files;
+  const folder = lastValue(read('list', [path]).loaded);
+  const entries = folder?.entries ?? [];
+  // If the path is not a directory, its only entry is the path itself.
+  const pathOf = ({ name }: FileEntry): string => (folder?.isFolder === false ? path : pathIn(path, name));
+  const words =
+    folder === null
+      ? [path]
+      : folder.isFolder
+        ? [path, entries.length === 1 ? '1 entry' : `${entries.length} entries`, sortWords[sort]]
+        : [path, kindWords[entries[0]?.kind ?? 'other']];
+  return {
+    summary: words.join(', '),
+    sections: [
+      {
+        key: 'folder',
+        columns: folderColumns,
+        rows: sizedEntries(input).map((one, at) => folderRow(pathOf(one.entry), one, at)),
+        from: [keyOf('list', path)],
+        none: 'the directory is empty',
+      },
+    ],
+    notes: folder?.mayLack ? [notAll] : [],
+  };
+}
+
+const usageColumns: readonly Column[] = [
+  { title: 'NAME', grows: true },
+  { title: 'SIZE', align: 'right' },
+  { title: 'SHARE', align: 'right' },
+  { title: '', leaves: 1 },
+  { title: 'OF DISK', align: 'right', leaves: 2 },
+];
+
+const barWidth = 12;
+
+const percentOf = (part: number | null, whole: number | null | undefined): number | null =>
+  part === null || !whole ? null : (100 * part) / whole;
+
+const percentText = (percent: number | null): string =>
+  percent === null ? unknown : `${percent.toFixed(1)} %`;
+
+function bar(percent: number | null): string {
+  const filled = Math.min(barWidth, Math.round(((percent ?? 0) * barWidth) / 100));
+  return percent === null ? '' : `${'█'.repeat(filled)}${'░'.repeat(barWidth - filled)}`;
+}
+
+interface Shown {
+  readonly usage: FolderUsage | null;
+  readonly mount: Mount | null;
+}
+
+/** At most this many subdirectories are listed with a directory. */
+const mostInside = 6;
+
+/** The largest subdirectories, so that users see where the size comes from before opening it. */
+function insideDetails(input: TabInput, path: string): readonly Detail[] {
+  const inside = shownUsage(input, path);
+  if (inside === null) return [];
+  if (inside.totalBytes === null)
+    return [{ label: 'holds', text: 'Talos does not report the size of this directory' }];
+  const largest = [...inside.folders].toSorted(([, a], [, b]) => b - a).slice(0, mostInside);
+  return largest.map(([name, bytes], at) => ({
+    label: at === 0 ? 'holds' : '',
+    text: `${bytesText(bytes)} in ${name}/`,
+  }));
+}
+
+function usageRow(
+  input: TabInput,
+  { entry, bytes }: SizedEntry,
+  at: number,
+  { usage, mount }: Shown,
+): SheetRow {
+  const share = percentOf(bytes, usage?.totalBytes);
+  const isFolder = entry.kind === 'folder';
+  const path = pathIn(input.choices.files.path, entry.name);
+  return {
+    key: keyOfEntry(entry, at),
+    cells: [
+      nameText(entry),
+      bytes !== null ? bytesText(bytes) : isFolder && usage === null ? '…' : unknown,
+      percentText(share),
+      bar(share),
+      percentText(percentOf(bytes, mount?.totalBytes)),
+    ],
+    details: () => entryDetails(path, entry, bytes, isFolder ? insideDetails(input, path) : []),
+  };
+}
+
+/** How full the directory's file system is. */
+function mountNote(mount: Mount | null): readonly Detail[] {
+  const [fileSystem] = mount ? fileSystemsOf([mount]) : [];
+  const { totalBytes, availableBytes, usedPercent, fullness } = fileSystem ?? {};
+  if (!totalBytes || typeof availableBytes !== 'number' || typeof usedPercent !== 'number') return [];
+  const taken = `${mount?.place}: ${percentText(usedPercent)} of ${bytesText(totalBytes)} used`;
+  const text = `${fullness ? '▲ ' : ''}${taken}, ${bytesText(availableBytes)} free`;
+  return [{ label: 'disk', text, tone: fullness ? 'warning' : 'plain' }];
+}
+
+/** The state of a slow usage reading: in progress or failed. */
+function usageNotes({ read }: TabInput, path: string): readonly Detail[] {
+  const { loaded } = read('usage', [path]);
+  if (loaded.status === 'loading') {
+    const text = `… Talos is adding up all files below ${path}; a large directory takes minutes`;
+    return [{ label: null, text }];
+  }
+  if (loaded.status === 'failed') {
+    const { kind, message } = loaded.error;
+    const why = kind === 'permission' ? 'not allowed' : 'could not be calculated';
+    return [{ label: null, text: `✖ ${why}: ${message}`, tone: 'bad' }];
+  }
+  return lastValue(loaded)?.mayLack ? [notAll] : [];
+}
+
+/** Disk usage by directory. */
+function usageSheet(input: TabInput): Sheet {
+  const { read, choices } = input;
+  const { path, sort, measured } = choices.files;
+  const usage = shownUsage(input);
+  const mount = mountOf(path, lastValue(read('mounts').loaded) ?? []);
+  const total = usage?.totalBytes ?? null;
+  const words = [path, ...(total === null ? [] : [`${bytesText(total)} total`]), sortWords[sort]];
+  return {
+    summary: words.join(', '),
+    sections: [
+      {
+        key: 'usage',
+        columns: usageColumns,
+        rows: sizedEntries(input).map((one, at) => usageRow(input, one, at, { usage, mount })),
+        from: [keyOf('list', path), keyOf('usage', measured ?? path)],
+        none: 'the directory is empty',
+      },
+    ],
+    notes: [...mountNote(mount), ...usageNotes(input, measured ?? path)],
+  };
+}
+
+const askedAgain = (path: string): Detail => ({
+  label: null,
+  text: `▲ ${path} may hold secrets. It is copied to this machine for the pager; only you can read the copy, and it is deleted afterwards. Press ↵ again to open it`,
+  tone: 'warning',
+});
+
+function partsOf({ files: { path, mode, measured } }: TabChoices): readonly WantedPart[] {
+  if (mode === 'list') return [want('list', path)];
+  return [want('usage', measured ?? path), want('list', path), want('mounts')];
+}
+
+function makeSheet(input: TabInput): Sheet {
+  const { path, mode, asked } = input.choices.files;
+  const isFile = lastValue(input.read('list', [path]).loaded)?.isFolder === false;
+  const sheet = mode === 'usage' && !isFile ? usageSheet(input) : folderSheet(input);
+  return asked === null ? sheet : { ...sheet, notes: [askedAgain(asked), ...sheet.notes] };
+}
+
+let made: { readonly of: readonly unknown[]; readonly sheet: Sheet } | null = null;
+
+/**
+ * A directory may have 20,000 entries, so rebuild its sheet only if its own data changes, not with every update of the
+ * cluster.
+ */
+function sheetOf(input: TabInput): Sheet {
+  const { choices, read } = input;
+  const of = [choices.files, ...partsOf(choices).map(({ part, words }) => read(part, words).loaded)];
+  if (made?.of.length !== of.length || !made.of.every((one, at) => one === of[at])) {
+    made = { of, sheet: makeSheet(input) };
+  }
+  return made.sheet;
+}
+
+/** Files and disk usage of the node. */
+export const filesTab: TabDefinition = {
+  // Every navigation reads again anyway, and calculating disk usage is expensive.
+  everyMs: null,
+  parts: partsOf,
+  sheet: sheetOf,
+  json: filesJson,
+};

@@ -1,0 +1,90 @@
+import { bytesText } from '../../domain/bytes.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { type Image, type ImageSort, imagesOf, nameOf, sortImages } from '../../domain/tabs/containers.ts';
+import { counted } from '../../domain/words.ts';
+import type { Column, Detail, SheetRow } from '../sheet.ts';
+import { dayText, shortHashes, unknown } from '../words.ts';
+import type { TabChoices, TabDefinition, TabInput } from './tab.ts';
+import { keyOf, want } from './wanted.ts';
+
+const columns: readonly Column[] = [
+  { title: 'IMAGE', grows: true, least: 44 },
+  { title: 'SIZE', align: 'right' },
+  { title: 'CONTAINERS', align: 'right', leaves: 1 },
+  { title: 'CREATED', leaves: 2 },
+];
+
+/** The image namespaces, each with the part of the tab that lists its containers. */
+const namespaces = {
+  cri: { of: 'Kubernetes', containers: 'pods' },
+  system: { of: 'Talos', containers: 'talosContainers' },
+} as const;
+
+const sortWords: Readonly<Record<ImageSort, string>> = { size: 'largest first', name: 'by name' };
+
+function detailsOf(image: Image): readonly Detail[] {
+  const { names, digest, bytes, createdAt, labels, usedBy } = image;
+  return [
+    ...names.map((text, at) => ({ label: at === 0 ? 'image' : 'also', text })),
+    { label: 'digest', text: digest || unknown },
+    { label: 'size', text: `${bytes === null ? unknown : bytesText(bytes)}, compressed` },
+    { label: 'pulled', text: dayText(createdAt) },
+    ...(labels === null ? [] : [{ label: 'labels', text: labels }]),
+    ...(usedBy.length === 0 ? [] : [{ label: 'used by', text: usedBy.join(', ') }]),
+  ];
+}
+
+function rowOf(image: Image): SheetRow {
+  const { names, digest, bytes, createdAt, usedBy } = image;
+  return {
+    key: digest || nameOf(image),
+    cells: [
+      shortHashes(nameOf(image)),
+      bytes === null ? unknown : bytesText(bytes),
+      usedBy.length === 0 ? '' : String(usedBy.length),
+      dayText(createdAt),
+    ],
+    words: [...names, digest].join(' '),
+    details: () => detailsOf(image),
+  };
+}
+
+function toldOf({ read, choices }: TabInput): readonly Image[] | null {
+  const { namespace, sort } = choices.images;
+  const listed = lastValue(read('images', [namespace]).loaded);
+  const containers = lastValue(read(namespaces[namespace].containers).loaded) ?? [];
+  return listed && sortImages(imagesOf(listed, containers), sort);
+}
+
+function summaryOf(images: readonly Image[] | null, { namespace, sort }: TabChoices['images']): string {
+  const { of } = namespaces[namespace];
+  if (images === null) return `images of ${of}, ${sortWords[sort]}`;
+  const total = images.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
+  return `${counted(images.length, 'image')} of ${of}, ${bytesText(total)}, ${sortWords[sort]}`;
+}
+
+/** Pulled images, for Kubernetes or Talos itself, and the containers that use them. */
+export const imagesTab: TabDefinition = {
+  everyMs: 30_000,
+  parts: ({ images: { namespace } }) => [want('images', namespace), want(namespaces[namespace].containers)],
+  sheet(input) {
+    const { images: chosen } = input.choices;
+    const told = toldOf(input);
+    const section = {
+      key: 'images',
+      columns,
+      rows: (told ?? []).map(rowOf),
+      from: [keyOf('images', chosen.namespace)],
+      none: 'no images',
+    };
+    return { summary: summaryOf(told, chosen), sections: [section], notes: [] };
+  },
+  json: (input) => ({
+    namespace: input.choices.images.namespace,
+    images:
+      toldOf(input)?.map(({ createdAt, ...rest }) => ({
+        ...rest,
+        createdAt: createdAt === null ? null : new Date(createdAt).toISOString(),
+      })) ?? null,
+  }),
+};

@@ -1,0 +1,268 @@
+import { lastValue } from '../../domain/loaded.ts';
+import {
+  type Connection,
+  type ConnectionGroup,
+  countStates,
+  type Endpoint,
+  groupByPeer,
+  groupByPort,
+  isListening,
+  isUnanswered,
+  listenedPorts,
+  type PeerGroup,
+  type PortGroup,
+  type ServedPort,
+  servedPort,
+  sortConnections,
+} from '../../domain/tabs/connections.ts';
+import { listed } from '../../domain/words.ts';
+import { selectNodeNames } from '../../state/selectors.ts';
+import type { Column, Detail, Section, SheetRow } from '../sheet.ts';
+import { unknown } from '../words.ts';
+import type { TabChoices, TabInput } from './tab.ts';
+import { keyOf, type WantedPart, want } from './wanted.ts';
+
+/** "88 ESTABLISHED, 12 LISTEN". */
+export const statesText = (connections: readonly Connection[]): string =>
+  countStates(connections)
+    .map(([state, count]) => `${count} ${state}`)
+    .join(', ');
+
+const endText = ({ address, port }: Endpoint): string => `${address}:${port ?? '*'}`;
+const isLoopback = (address: string): boolean => /^(127\.|::1$)/.test(address);
+
+const programsOf = (connections: readonly Connection[]): readonly string[] => [
+  ...new Set(connections.flatMap(({ program }) => (program === null ? [] : [program.name]))),
+];
+
+/** Maps an address to a name: the node's name if it belongs to the cluster. */
+type Naming = (address: string) => string;
+
+function namingOf({ cluster, node }: TabInput): Naming {
+  const nameOf = selectNodeNames(cluster);
+  return (address) => (isLoopback(address) || address === node.address ? 'this node' : nameOf(address));
+}
+
+const unansweredText = ({ unanswered }: ConnectionGroup): string =>
+  unanswered === 0 ? '' : `▲ ${unanswered} unanswered · `;
+
+/** A machine may have thousands of peers, so show only a few. */
+const mostPeers = 12;
+
+function peersText(connections: readonly Connection[], naming: Naming): string {
+  const peers = [...Map.groupBy(connections, ({ remote }) => naming(remote.address))].toSorted(
+    ([, some], [, others]) => others.length - some.length,
+  );
+  const told = peers.slice(0, mostPeers).map(([name, same]) => `${name} ${same.length}`);
+  const more = peers.length - told.length;
+  return `${told.join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+}
+
+/** Details of a group of connections. */
+function groupDetails(
+  { connections, listeners, unanswered }: ConnectionGroup,
+  naming: Naming,
+): readonly Detail[] {
+  const programs = programsOf([...listeners, ...connections]);
+  const silent = peersText(connections.filter(isUnanswered), naming);
+  const facts: readonly Detail[] = [
+    { label: 'unanswered', text: unanswered === 0 ? '' : `▲ by ${silent}`, tone: 'warning' },
+    { label: 'listens on', text: listeners.map(({ local }) => endText(local)).join(', ') },
+    { label: 'states', text: statesText(connections) },
+    { label: 'programs', text: programs.join(', ') },
+  ];
+  return facts.filter(({ text }) => text !== '');
+}
+
+const purposeText = ({ purpose, protocol, port }: ServedPort): string =>
+  purpose ?? `${protocol} ${port ?? 'without a port'}`;
+
+const toneOf = ({ unanswered }: ConnectionGroup) => (unanswered === 0 ? {} : { tone: 'warning' as const });
+
+const portText = ({ protocol, port }: ServedPort): string => `${protocol} ${port ?? '*'}`;
+
+/** The remote machines, or those that could connect. */
+function peersOf({ connections, listeners }: PortGroup, names: readonly string[]): string {
+  if (connections.length > 0) return listed(names);
+  return listeners.every(({ local }) => isLoopback(local.address)) ? 'local only' : 'nobody';
+}
+
+/** For a port: who connects to it, or where its connections go. */
+function portRow(group: PortGroup, naming: Naming): SheetRow {
+  const { key, way, purpose, connections, listeners } = group;
+  const addresses = [...new Set(connections.map(({ remote }) => remote.address))];
+  const names = [...new Set(addresses.map(naming))];
+  const who = way === 'in' ? 'incoming' : 'outgoing';
+  return {
+    key: `port:${key}`,
+    cells: [
+      portText(group),
+      way,
+      String(connections.length),
+      purpose ?? unknown,
+      `${unansweredText(group)}${peersOf(group, names)}`,
+      programsOf([...listeners, ...connections]).join(', ') || unknown,
+    ],
+    words: [...addresses, ...names].join(' '),
+    ...toneOf(group),
+    details: () => [
+      { label: portText(group), text: `${purpose ?? 'purpose unknown'}: ${who}` },
+      ...(connections.length === 0 ? [] : [{ label: 'with', text: peersText(connections, naming) }]),
+      ...groupDetails(group, naming),
+    ],
+  };
+}
+
+/** For a remote machine. */
+function peerRow(group: PeerGroup, naming: Naming): SheetRow {
+  const { key, address, ports, connections } = group;
+  const name = naming(address);
+  const machine = name === address ? address : `${name} (${address})`;
+  return {
+    key: `machine:${key}`,
+    cells: [
+      machine,
+      String(connections.length),
+      `${unansweredText(group)}${[...new Set(ports.map(purposeText))].join(' · ')}`,
+      statesText(connections),
+      programsOf(connections).join(', ') || unknown,
+    ],
+    words: ports.map(portText).join(' '),
+    ...toneOf(group),
+    details: () => [
+      { label: 'machine', text: machine },
+      { label: 'ports', text: ports.map((port) => `${port.way} ${portText(port)}`).join(', ') },
+      ...groupDetails(group, naming),
+    ],
+  };
+}
+
+function eachDetails(one: Connection, purpose: string | null, naming: Naming): readonly Detail[] {
+  const { protocol, local, remote, state, receiveQueue, sendQueue, program } = one;
+  const end = ({ address, port }: Connection['local']): string => {
+    const name = naming(address);
+    return `${endText({ address, port })}${name === address ? '' : `, ${name}`}`;
+  };
+  return [
+    { label: 'from', text: end(local) },
+    { label: 'to', text: isListening(one) ? 'listens' : end(remote) },
+    { label: protocol, text: [state, purpose].filter(Boolean).join(', ') || unknown },
+    {
+      label: 'waiting',
+      text: `${receiveQueue} bytes received but not read, ${sendQueue} bytes sent but not acknowledged`,
+    },
+    ...(program === null ? [] : [{ label: 'program', text: `${program.name}, PID ${program.pid}` }]),
+  ];
+}
+
+function eachRow(one: Connection, key: string, { purpose }: ServedPort, naming: Naming): SheetRow {
+  const { protocol, local, remote, state, receiveQueue, sendQueue, program } = one;
+  return {
+    key,
+    cells: [
+      protocol,
+      String(receiveQueue),
+      String(sendQueue),
+      endText(local),
+      endText(remote),
+      state ?? '',
+      purpose ?? unknown,
+      program === null ? unknown : `${program.pid}/${program.name}`,
+    ],
+    ...(isUnanswered(one) ? { tone: 'warning' as const } : {}),
+    details: () => eachDetails(one, purpose, naming),
+  };
+}
+
+/** One row per connection. Several sockets can listen on the same port, so each gets a number. */
+function connectionRows(connections: readonly Connection[], naming: Naming): readonly SheetRow[] {
+  const listened = listenedPorts(connections);
+  const counts = new Map<string, number>();
+  return connections.map((one) => {
+    const ends = `${one.protocol} ${endText(one.local)} ${endText(one.remote)}`;
+    const count = counts.get(ends) ?? 0;
+    counts.set(ends, count + 1);
+    return eachRow(one, `connection:${ends} ${count}`, servedPort(one, listened), naming);
+  });
+}
+
+type Choice = TabChoices['network'];
+
+/** Arguments for `netstat`. */
+const netstatWords = ({ hasPrograms }: Choice): readonly string[] => (hasPrograms ? ['--programs'] : []);
+
+/**
+ * Reads connections with and without programs, because talosctl may crash if a node does not name a process
+ * (cmd/talosctl/cmd/talos/netstat.go).
+ */
+export const connectionParts = (choice: Choice): readonly WantedPart[] => [
+  want('connections'),
+  ...(choice.hasPrograms ? [want('connections', ...netstatWords(choice))] : []),
+];
+
+/** Shows connections without programs until the programs are known. */
+export function connectionsOf({ read, choices }: TabInput): readonly Connection[] {
+  const told = lastValue(read('connections', netstatWords(choices.network)).loaded);
+  return told ?? lastValue(read('connections').loaded) ?? [];
+}
+
+/** Last, because it is empty unless requested. */
+const program: Column = { title: 'PROGRAM', most: 24, leaves: 4 };
+
+const columns: Readonly<Record<Choice['connections'], readonly Column[]>> = {
+  port: [
+    { title: 'PORT' },
+    { title: 'WAY', leaves: 2 },
+    { title: 'COUNT', align: 'right' },
+    { title: 'FOR', most: 24 },
+    { title: 'WITH', grows: true, leaves: 1 },
+    program,
+  ],
+  machine: [
+    { title: 'MACHINE', most: 48 },
+    { title: 'COUNT', align: 'right' },
+    { title: 'FOR', grows: true },
+    { title: 'STATES', leaves: 1, most: 40 },
+    program,
+  ],
+  each: [
+    { title: 'PROTO', leaves: 3 },
+    { title: 'RECV-Q', align: 'right', leaves: 5 },
+    { title: 'SEND-Q', align: 'right', leaves: 6 },
+    { title: 'LOCAL ADDRESS' },
+    { title: 'FOREIGN ADDRESS', grows: true },
+    { title: 'STATE', leaves: 1 },
+    { title: 'FOR', leaves: 2, most: 24 },
+    program,
+  ],
+};
+
+const titles: Readonly<Record<Choice['connections'], string>> = {
+  port: 'Connections by port',
+  machine: 'Connections by machine',
+  each: 'Connections',
+};
+
+function rowsOf(input: TabInput): readonly SheetRow[] {
+  const connections = connectionsOf(input);
+  const kind = input.choices.network.connections;
+  const naming = namingOf(input);
+  if (kind === 'each') return connectionRows(sortConnections(connections), naming);
+  return kind === 'port'
+    ? groupByPort(connections).map((group) => portRow(group, naming))
+    : groupByPeer(connections).map((group) => peerRow(group, naming));
+}
+
+/** A machine may have thousands of connections: show them by port, by machine or one by one. */
+export function connectionsSection(input: TabInput): Section {
+  const { network } = input.choices;
+  const shown = columns[network.connections].slice(0, network.hasPrograms ? undefined : -1);
+  return {
+    key: 'connections',
+    title: titles[network.connections],
+    columns: shown,
+    rows: rowsOf(input).map((row) => ({ ...row, cells: row.cells.slice(0, shown.length) })),
+    from: connectionParts(network).map(({ part, words }) => keyOf(part, ...words)),
+    none: 'no connections',
+  };
+}

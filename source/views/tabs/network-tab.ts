@@ -1,0 +1,341 @@
+import type { LinkAddress } from '../../domain/address.ts';
+import { bytesText } from '../../domain/bytes.ts';
+import { errorOf, lastValue } from '../../domain/loaded.ts';
+import { isFrom } from '../../domain/minors.ts';
+import { keyOf as keyNow } from '../../domain/own-keys.ts';
+import type {
+  DeviceCounters,
+  DeviceRate,
+  Link,
+  Neighbor,
+  PlacedLink,
+  Route,
+} from '../../domain/tabs/network.ts';
+import {
+  deviceRates,
+  dropsOf,
+  errorsOf,
+  isLinkUp,
+  isVirtualLink,
+  placeLinks,
+  sortAddresses,
+  sortRoutes,
+} from '../../domain/tabs/network.ts';
+import { counted } from '../../domain/words.ts';
+import type { PartReading } from '../../state/tabs/tab-store.ts';
+import type { Column, Detail, Section, SheetRow } from '../sheet.ts';
+import { linkStateText, rateText, speedText, unknown, whyNot } from '../words.ts';
+import { connectionParts, connectionsOf, connectionsSection, statesText } from './network-connections.ts';
+import type { TabDefinition, TabInput } from './tab.ts';
+import { keyOf, want } from './wanted.ts';
+
+const columns: readonly Column[] = [
+  { title: 'LINK' },
+  { title: 'STATE' },
+  { title: 'SPEED', align: 'right', leaves: 2 },
+  { title: 'RECEIVES', align: 'right' },
+  { title: 'SENDS', align: 'right' },
+  { title: 'ERRORS', align: 'right', leaves: 1 },
+  { title: 'DROPS', align: 'right', leaves: 3 },
+  { title: 'MTU', align: 'right', leaves: 5 },
+  { title: 'MAC', leaves: 4 },
+  { title: 'KIND', grows: true, leaves: 6 },
+];
+
+/** Total traffic of a link and its current rate. */
+interface Moved {
+  readonly counters: DeviceCounters | undefined;
+  readonly rate: DeviceRate | undefined;
+  /** At the other end of its cable. */
+  readonly neighbors: readonly Neighbor[];
+}
+
+/** "▲ +3 of 120" if some are new, otherwise the total. */
+function countText(all: number | undefined, added: number | null | undefined): string {
+  if (all === undefined) return unknown;
+  return added ? `▲ +${added} of ${all}` : String(all);
+}
+
+const kindOf = ({ kind, product, driver, type }: Link): string => product ?? (kind || (driver ?? type));
+
+const partsOf = (link: Link, all: readonly Link[]): readonly string[] =>
+  all.filter(({ masterIndex }) => masterIndex !== null && masterIndex === link.index).map(({ name }) => name);
+
+function movedDetails({ counters, rate }: Moved): readonly Detail[] {
+  if (!counters) return [];
+  const side = (label: string, { bytes, packets, errors, drops }: DeviceCounters['sent'], now: string) => ({
+    label,
+    text: `${now}; ${bytesText(bytes)} in ${packets} packets since it came up, ${errors} errors, ${drops} dropped`,
+  });
+  const now = (bytes: number | null | undefined): string =>
+    rate === undefined ? 'rate known after the next refresh' : `${rateText(bytes)} now`;
+  return [
+    side('received', counters.received, now(rate?.received)),
+    side('sent', counters.sent, now(rate?.sent)),
+  ];
+}
+
+/** E.g. "sw-1, port Ethernet12, VLANs 30, 40". */
+function neighborText({ name, port, vlans }: Neighbor): string {
+  const tagged = vlans.length === 0 ? [] : [`VLANs ${vlans.toSorted((a, b) => a - b).join(', ')}`];
+  return [name, ...(port === '' ? [] : [`port ${port}`]), ...tagged].join(', ');
+}
+
+function detailsOf(link: Link, all: readonly Link[], moved: Moved): readonly Detail[] {
+  const { operationalState, hasCarrier, duplex, mtu, mac, driver, masterIndex } = link;
+  const master = all.find(({ index }) => masterIndex !== null && index === masterIndex);
+  const parts = partsOf(link, all);
+  const carrier = hasCarrier === null ? '' : `, ${hasCarrier ? 'carrier' : 'no carrier'}`;
+  const speed = speedText(link);
+  const words = [speed && duplex ? `${speed} ${duplex}` : speed, mtu === null ? '' : `MTU ${mtu}`, mac ?? ''];
+  return [
+    { label: link.name, text: [kindOf(link), driver].filter(Boolean).join(', driver ') },
+    {
+      label: 'state',
+      text: `${operationalState || 'unknown'}${carrier}`,
+    },
+    { label: 'link', text: words.filter(Boolean).join(' · ') || unknown },
+    ...moved.neighbors.map((neighbor) => ({ label: 'switch', text: neighborText(neighbor) })),
+    ...(master ? [{ label: 'part of', text: master.name }] : []),
+    ...(parts.length === 0 ? [] : [{ label: 'made of', text: parts.join(', ') }]),
+    ...movedDetails(moved),
+  ];
+}
+
+function rowOf({ link, depth }: PlacedLink, all: readonly Link[], moved: Moved): SheetRow {
+  const { counters, rate } = moved;
+  const isLosing = Boolean(rate?.newErrors || rate?.newDrops);
+  return {
+    key: `link:${link.name}`,
+    cells: [
+      `${depth === 0 ? '' : `${'  '.repeat(depth - 1)}└─ `}${link.name}`,
+      linkStateText(link),
+      speedText(link) || unknown,
+      rateText(rate?.received),
+      rateText(rate?.sent),
+      countText(counters && errorsOf(counters), rate?.newErrors),
+      countText(counters && dropsOf(counters), rate?.newDrops),
+      link.mtu === null ? unknown : String(link.mtu),
+      link.mac ?? unknown,
+      kindOf(link),
+    ],
+    depth,
+    ...(isLosing || isLinkUp(link) === false ? { tone: 'warning' as const } : {}),
+    details: () => detailsOf(link, all, moved),
+  };
+}
+
+function ratesOf({ loaded, at, previous }: PartReading<readonly DeviceCounters[]>) {
+  const value = lastValue(loaded);
+  return value === null || at === null ? new Map<string, DeviceRate>() : deviceRates({ value, at }, previous);
+}
+
+/** @param shown - the links to include */
+function linksSection({ read }: TabInput, shown: readonly Link[]): Section {
+  const reading = read('deviceCounters');
+  const rates = ratesOf(reading);
+  const neighbors = lastValue(read('neighbors').loaded) ?? [];
+  const counters = new Map((lastValue(reading.loaded) ?? []).map((one) => [one.device, one]));
+  return {
+    key: 'links',
+    title: 'Links',
+    columns,
+    rows: placeLinks(shown).map((placed) => {
+      const { name } = placed.link;
+      return rowOf(placed, shown, {
+        counters: counters.get(name),
+        rate: rates.get(name),
+        neighbors: neighbors.filter(({ link }) => link === name),
+      });
+    }),
+    from: [keyOf('links'), keyOf('deviceCounters')],
+    none: 'no links',
+  };
+}
+
+function addressRow({ address, link, scope, family, flags }: LinkAddress): SheetRow {
+  return {
+    key: `address:${link}:${address}`,
+    cells: [address, link, scope || unknown, flags.join(', ')],
+    details: () => [
+      { label: address, text: `on ${link}` },
+      { label: 'scope', text: [scope, family, ...flags].filter(Boolean).join(', ') },
+    ],
+  };
+}
+
+/** @param isShown - whether to include the link */
+function addressesSection({ read }: TabInput, isShown: (link: string) => boolean): Section {
+  const addresses = lastValue(read('addresses').loaded) ?? [];
+  return {
+    key: 'addresses',
+    title: 'Addresses',
+    columns: [
+      { title: 'ADDRESS' },
+      { title: 'LINK' },
+      { title: 'SCOPE', leaves: 1 },
+      { title: 'FLAGS', grows: true, leaves: 2 },
+    ],
+    rows: sortAddresses(addresses.filter(({ link }) => isShown(link))).map(addressRow),
+    from: [keyOf('addresses')],
+    none: 'no addresses',
+  };
+}
+
+/** "default", "default, IPv6", "10.244.0.0/24". */
+const destinationText = ({ destination, family }: Route): string =>
+  destination ?? (family === 'inet6' ? 'default, IPv6' : 'default');
+
+function routeRow(route: Route): SheetRow {
+  const { id, gateway, link, metric, table, source, protocol, scope, type } = route;
+  const destination = destinationText(route);
+  const way = [gateway === null ? '' : `through ${gateway}`, link === null ? 'no link' : `over ${link}`];
+  return {
+    key: `route:${id}`,
+    cells: [
+      destination,
+      gateway ?? unknown,
+      link ?? unknown,
+      metric === null ? unknown : String(metric),
+      table,
+      source ?? unknown,
+      protocol,
+    ],
+    details: () => [
+      { label: destination, text: way.filter(Boolean).join(' ') },
+      { label: 'kind', text: [type, `scope ${scope}`, `table ${table}`, `set by ${protocol}`].join(', ') },
+      ...(source === null ? [] : [{ label: 'from', text: source }]),
+    ],
+  };
+}
+
+/** @param isShown - whether to include the route */
+function routesSection({ read }: TabInput, isShown: (route: Route) => boolean): Section {
+  const routes = lastValue(read('routes').loaded) ?? [];
+  return {
+    key: 'routes',
+    title: 'Routes',
+    columns: [
+      { title: 'DESTINATION' },
+      { title: 'GATEWAY' },
+      { title: 'LINK' },
+      { title: 'METRIC', align: 'right', leaves: 1 },
+      { title: 'TABLE', leaves: 3 },
+      { title: 'SOURCE', leaves: 2 },
+      { title: 'PROTOCOL', leaves: 4 },
+    ],
+    rows: sortRoutes(routes.filter(isShown)).map(routeRow),
+    from: [keyOf('routes')],
+    none: 'no routes',
+  };
+}
+
+/** The machine's DNS and time servers. */
+function resolversSection({ read }: TabInput): Section {
+  const { servers, searchDomains } = lastValue(read('resolvers').loaded) ?? {
+    servers: [],
+    searchDomains: [],
+  };
+  const timeServers = lastValue(read('timeServers').loaded) ?? [];
+  const row = (kind: string, text: string): SheetRow => ({ key: `${kind}:${text}`, cells: [text, kind] });
+  return {
+    key: 'resolvers',
+    title: 'DNS and time servers',
+    columns: [{ title: 'SERVER' }, { title: 'FOR', grows: true }],
+    rows: [
+      ...servers.map((server) => row('DNS server', server)),
+      ...searchDomains.map((domain) => row('search domain', domain)),
+      ...timeServers.map((server) => row('time server (NTP)', server)),
+    ],
+    from: [keyOf('resolvers'), keyOf('timeServers')],
+    none: 'no servers',
+  };
+}
+
+/** Which links to show: all, or only the machine's own. */
+interface Shown {
+  readonly links: readonly Link[];
+  readonly hidden: number;
+  isShown(link: string): boolean;
+}
+
+function shownOf({ read, choices }: TabInput): Shown {
+  const all = lastValue(read('links').loaded) ?? [];
+  if (choices.network.isWhole) return { links: all, hidden: 0, isShown: () => true };
+  const links = all.filter((link) => !isVirtualLink(link));
+  const byName = new Map(all.map((link) => [link.name, link]));
+  return {
+    links,
+    hidden: all.length - links.length,
+    isShown: (name) => !isVirtualLink(byName.get(name) ?? { name, type: '', kind: '' }),
+  };
+}
+
+/** What is hidden, and why there are no rates: only os:admin may read files. */
+function notesOf({ read, node, choices }: TabInput, { hidden }: Shown): readonly Detail[] {
+  const programs = read('connections', ['--programs']).loaded;
+  const isNameless = choices.network.hasPrograms && programs.status === 'failed';
+  const { loaded } = read('deviceCounters');
+  const isMissing = loaded.status === 'failed';
+  const isDenied = errorOf(loaded)?.kind === 'permission';
+  const why = isDenied ? '– need the role os:admin' : whyNot(loaded, node).text;
+  return [
+    ...(isMissing ? [{ label: 'rates', text: why, tone: 'dim' as const }] : []),
+    ...(isNameless ? [{ label: 'programs', text: whyNot(programs, node).text, tone: 'dim' as const }] : []),
+    ...(hidden === 0
+      ? []
+      : [
+          {
+            label: null,
+            text: `${keyNow('all-links', 'v')} shows ${counted(hidden, 'more link')} made by Kubernetes and the kernel`,
+            tone: 'dim' as const,
+          },
+        ]),
+  ];
+}
+
+function summaryOf(input: TabInput, { links }: Shown): string {
+  const connections = connectionsOf(input);
+  const up = links.filter((link) => isLinkUp(link) !== false).length;
+  const words = [
+    links.length === 0 ? 'network' : `${up} of ${counted(links.length, 'link')} up`,
+    ...(connections.length === 0
+      ? []
+      : [`${counted(connections.length, 'socket')}: ${statesText(connections)}`]),
+  ];
+  return words.join(', ');
+}
+
+/** Links with their traffic, addresses, routes, DNS and time servers, and connections. */
+export const networkTab: TabDefinition = {
+  everyMs: 10_000,
+  hasRates: true,
+  parts: ({ network }, node) => [
+    want('links'),
+    want('deviceCounters'),
+    ...(isFrom('1.15', (node && lastValue(node.facts.version)?.talosVersion) ?? null)
+      ? [want('neighbors')]
+      : []),
+    want('addresses'),
+    want('routes'),
+    want('resolvers'),
+    want('timeServers'),
+    ...connectionParts(network),
+  ],
+  sheet(input) {
+    const shown = shownOf(input);
+    const isRouteShown = ({ link, table }: Route): boolean =>
+      input.choices.network.isWhole || (table !== 'local' && (link === null || shown.isShown(link)));
+    return {
+      summary: summaryOf(input, shown),
+      sections: [
+        linksSection(input, shown.links),
+        addressesSection(input, shown.isShown),
+        routesSection(input, isRouteShown),
+        resolversSection(input),
+        connectionsSection(input),
+      ],
+      notes: notesOf(input, shown),
+    };
+  },
+};

@@ -1,0 +1,308 @@
+import type { LinkAddress } from '../../domain/address.ts';
+import { bootTime, timeSince, uptime } from '../../domain/age.ts';
+import { bytesText } from '../../domain/bytes.ts';
+import { isDown } from '../../domain/health.ts';
+import { isNotAllowed, lastValue } from '../../domain/loaded.ts';
+import {
+  type FactName,
+  type Facts,
+  type FactValues,
+  type NodeRecord,
+  roleOfNode,
+  type Service,
+  type Source,
+} from '../../domain/node.ts';
+import type { DeviceRate, Link } from '../../domain/tabs/network.ts';
+import { deviceRates, isLinkUp, isVirtualLink, sortAddresses, sortLinks } from '../../domain/tabs/network.ts';
+import type { ClusterState } from '../../state/cluster.ts';
+import { selectVerdict } from '../../state/selectors.ts';
+import type { Detail, Section, SheetRow } from '../sheet.ts';
+import {
+  clockTime,
+  contactText,
+  factRow,
+  linkStateText,
+  momentText,
+  pairs,
+  rateText,
+  speedText,
+  stepOfSilence,
+  type Told,
+  unknown,
+  whyNot,
+} from '../words.ts';
+import { hardwareSection, loadSection } from './overview-load.ts';
+import type { TabDefinition, TabInput } from './tab.ts';
+import { keyOf, want } from './wanted.ts';
+
+/** Where a node comes from, as text. */
+const sourceTexts: Readonly<Record<Source, string>> = {
+  configuration: 'config.json or the command line',
+  talosconfig: 'the talosconfig’s nodes',
+  endpoint: 'the talosconfig’s endpoints',
+  members: 'Talos discovery (members)',
+  etcd: 'the etcd members',
+  kubernetes: 'the Kubernetes nodes',
+};
+
+const tones = { healthy: 'good', degraded: 'warning', unhealthy: 'bad', unknown: 'dim' } as const;
+const glyphs = { healthy: '●', degraded: '▲', unhealthy: '✖', unknown: '?' } as const;
+
+/** The node's health, one reason per line, problems first. */
+function conditionRows(node: NodeRecord): readonly SheetRow[] {
+  const { health, reasons } = selectVerdict(node);
+  const contact = contactText(node);
+  const cordoned = lastValue(node.facts.kubernetes)?.cordoned === true;
+  const words = contact === null ? reasons : [contact];
+  const next = stepOfSilence(node);
+  const more = (): readonly Detail[] => (next === null ? [] : [{ label: 'what to do', text: next }]);
+  const lines = words.length === 0 ? [health] : words;
+  const tone = tones[health];
+  return [
+    ...lines.map((text, at) =>
+      factRow(at === 0 ? 'health' : '', { text: `${glyphs[health]} ${text}`, tone }, `health:${at}`, more),
+    ),
+    ...(cordoned
+      ? [
+          factRow('scheduling', {
+            text: '▲ cordoned; no new pods are scheduled here',
+            tone: 'warning',
+          }),
+        ]
+      : []),
+  ];
+}
+
+/**
+ * A value from the live view. Why values are missing is said once, above all of them, except for missing permissions.
+ */
+function factOf<K extends FactName>(
+  facts: Facts,
+  name: K,
+  words: (value: NonNullable<FactValues[K]>) => Told | string,
+  none: string = unknown,
+): Told {
+  const loaded = facts[name];
+  const value = lastValue(loaded);
+  if (value === null || value === undefined) {
+    if (isNotAllowed(loaded)) return { text: '– not allowed', tone: 'dim' };
+    return { text: loaded.status === 'ok' || loaded.status === 'stale' ? none : unknown };
+  }
+  const told = words(value);
+  return typeof told === 'string' ? { text: told } : told;
+}
+
+/** "11 of 11 up", "10 of 11 up: kubelet Failed". */
+function servicesTold(services: readonly Service[]): Told {
+  const counted = services.filter(({ state }) => state !== 'Finished' && state !== 'Skipped');
+  const down = counted.filter(isDown);
+  const up = `${counted.length - down.length} of ${counted.length} up`;
+  if (down.length === 0) return { text: up };
+  return { text: `▲ ${up}: ${down.map(({ id, state }) => `${id} ${state}`).join(', ')}`, tone: 'warning' };
+}
+
+/** "leader · database 59 MB · member 00000000000000a1". */
+function etcdTold({ facts }: NodeRecord, id: string): Told {
+  const status = lastValue(facts.etcdStatus);
+  if (status === null) return { text: `member ${id}` };
+  const alarms = status.alarms.filter(({ memberId }) => memberId === id).map(({ alarm }) => alarm);
+  const role = status.learner
+    ? 'learner'
+    : status.leaderId === null
+      ? '▲ no leader'
+      : status.leaderId === id
+        ? 'leader'
+        : 'follower';
+  const words = [
+    ...alarms.map((alarm) => `▲ alarm ${alarm}`),
+    role,
+    ...(status.dbBytes === null ? [] : [`database ${bytesText(status.dbBytes)}`]),
+    `member ${id}`,
+  ];
+  const isWrong = alarms.length > 0 || status.leaderId === null;
+  return { text: words.join(' · '), ...(isWrong ? { tone: 'warning' as const } : {}) };
+}
+
+function uptimeText(marker: string | null, clock: number): string {
+  const bootedAt = bootTime(marker);
+  const up = uptime(bootedAt, clock);
+  return up === null ? unknown : `${up}, since ${momentText(bootedAt, clock)}`;
+}
+
+function roleText(node: NodeRecord): string {
+  const role = roleOfNode(node);
+  return role === null ? unknown : role === 'controlplane' ? 'control plane' : 'worker';
+}
+
+/** What discovery reports about a node that has not responded yet. */
+function announcedRows({ announced, facts }: NodeRecord): readonly SheetRow[] {
+  const { hostname, addresses } = announced;
+  const words = [hostname, ...addresses].filter((word) => word !== null);
+  if (lastValue(facts.version) !== null || words.length === 0) return [];
+  return [factRow('announced as', { text: words.join(', ') })];
+}
+
+/** Everything known about the node from the live view. */
+function factRows(node: NodeRecord, { answeredAt, clock }: ClusterState): readonly SheetRow[] {
+  const { facts } = node;
+  const at = answeredAt[node.address];
+  const talos = factOf(facts, 'version', ({ talosVersion, architecture, platform }) =>
+    [talosVersion, architecture, platform].filter(Boolean).join(' · '),
+  );
+  const extensions = factOf(facts, 'extensions', ({ list }) =>
+    list.length === 0 ? 'none' : list.map(({ name, version }) => `${name} ${version}`).join(', '),
+  );
+  return [
+    factRow('last seen', {
+      text: at === undefined ? 'never' : `${clockTime(at)}, ${timeSince(at, clock)} ago`,
+    }),
+    factRow('role', { text: roleText(node) }),
+    factRow(
+      'stage',
+      factOf(facts, 'machineStatus', ({ stage, ready }) => `${stage}, ${ready ? 'ready' : 'not ready'}`),
+    ),
+    factRow(
+      'uptime',
+      factOf(facts, 'machineStatus', ({ bootMarker }) => uptimeText(bootMarker, clock)),
+    ),
+    factRow('Talos', talos),
+    factRow('services', factOf(facts, 'services', servicesTold)),
+    factRow(
+      'kubelet',
+      factOf(facts, 'kubernetesVersion', (version) => version),
+    ),
+    factRow(
+      'Kubernetes',
+      factOf(
+        facts,
+        'kubernetes',
+        ({ name, ready }) => `${ready ? 'Ready' : '▲ NotReady'}, as ${name}`,
+        'not registered',
+      ),
+    ),
+    factRow(
+      'etcd',
+      factOf(facts, 'etcdMemberId', (id) => etcdTold(node, id), 'no member on this node'),
+    ),
+    factRow(
+      'schematic',
+      factOf(facts, 'extensions', ({ schematic }) => schematic ?? 'none; not an Image Factory image'),
+    ),
+    factRow('extensions', extensions),
+    ...announcedRows(node),
+    factRow('listed by', { text: node.sources.map((source) => sourceTexts[source]).join(', ') }),
+  ];
+}
+
+interface Known {
+  readonly link: Link;
+  readonly addresses: readonly string[];
+  readonly rate: DeviceRate | undefined;
+  /** Why there are no counters; null if there are. */
+  readonly whyNoRate: string | null;
+}
+
+function linkDetails({ link, addresses, rate, whyNoRate }: Known): readonly Detail[] {
+  const { duplex, mtu, mac, product } = link;
+  const speed = speedText(link);
+  const words = [
+    linkStateText(link),
+    speed === '' || duplex === null ? speed : `${speed} ${duplex}`,
+    mtu === null ? '' : `MTU ${mtu}`,
+    mac ?? '',
+    product ?? '',
+  ];
+  const rates = `receives ${rateText(rate?.received)}, sends ${rateText(rate?.sent)}`;
+  return [
+    { label: link.name, text: words.filter((word) => word !== '').join(' · ') },
+    { label: 'addresses', text: addresses.join(', ') || 'none' },
+    { label: 'rates', text: whyNoRate ?? (rate === undefined ? 'known after the next refresh' : rates) },
+  ];
+}
+
+function linkRow(known: Known): SheetRow {
+  const { link, addresses, rate } = known;
+  return {
+    key: `link:${link.name}`,
+    cells: [
+      link.name,
+      linkStateText(link),
+      rateText(rate?.received),
+      rateText(rate?.sent),
+      addresses.join(', '),
+    ],
+    ...(isLinkUp(link) === false ? { tone: 'warning' as const } : {}),
+    details: () => linkDetails(known),
+  };
+}
+
+/** Addresses that other machines can use; if there are none, all of them. */
+function addressesOf(link: Link, sorted: readonly LinkAddress[]): readonly string[] {
+  const own = sorted.filter((one) => one.link === link.name);
+  const global = own.filter(({ scope }) => scope === 'global');
+  return (global.length === 0 ? own : global).map(({ address }) => address);
+}
+
+/** A summary of the machine's own links. The network tab has the details. */
+function linksSection({ read, node }: TabInput): Section {
+  const own = sortLinks((lastValue(read('links').loaded) ?? []).filter((link) => !isVirtualLink(link)));
+  const sorted = sortAddresses(lastValue(read('addresses').loaded) ?? []);
+  const { loaded, at, previous } = read('deviceCounters');
+  const value = lastValue(loaded);
+  const rates = value === null || at === null ? null : deviceRates({ value, at }, previous);
+  const whyNoRate = value === null ? whyNot(loaded, node).text : null;
+  return {
+    key: 'links',
+    title: 'Links',
+    columns: [
+      { title: 'LINK' },
+      { title: 'STATE' },
+      { title: 'RECEIVES', align: 'right', leaves: 2 },
+      { title: 'SENDS', align: 'right', leaves: 1 },
+      { title: 'ADDRESSES', grows: true },
+    ],
+    rows: own.map((link) =>
+      linkRow({ link, addresses: addressesOf(link, sorted), rate: rates?.get(link.name), whyNoRate }),
+    ),
+    from: [keyOf('links'), keyOf('addresses'), keyOf('deviceCounters')],
+    none: 'no physical links',
+  };
+}
+
+const stateSection = ({ node, cluster }: TabInput): Section => ({
+  key: 'state',
+  title: 'State',
+  columns: pairs,
+  rows: [...conditionRows(node), ...factRows(node, cluster)],
+});
+
+/** An overview of the machine on one page. */
+export const overviewTab: TabDefinition = {
+  everyMs: 15_000,
+  hasRates: true,
+  parts: () => [
+    want('systemInformation'),
+    want('processors'),
+    want('memoryModules'),
+    want('timeStatus'),
+    want('timeCheck'),
+    want('loadAverage'),
+    want('links'),
+    want('addresses'),
+    want('deviceCounters'),
+  ],
+  live: () => [
+    ['version'],
+    ['service'],
+    ['get', 'machinestatus'],
+    ['get', 'cpustat'],
+    ['memory'],
+    ['get', 'nodestatus'],
+    ['get', 'extensions'],
+  ],
+  sheet: (input) => ({
+    summary: `${input.node.address}, ${selectVerdict(input.node).health}`,
+    sections: [stateSection(input), loadSection(input), linksSection(input), hardwareSection(input)],
+    notes: [],
+  }),
+};

@@ -1,0 +1,158 @@
+import { bytesText } from '../../domain/bytes.ts';
+import { errorOf, lastValue } from '../../domain/loaded.ts';
+import {
+  type Placed,
+  type Process,
+  type ProcessSort,
+  processorShares,
+  processTree,
+  sortProcesses,
+} from '../../domain/tabs/processes.ts';
+import { counted } from '../../domain/words.ts';
+import type { PartReading } from '../../state/tabs/tab-store.ts';
+import type { Column, Detail, SheetRow } from '../sheet.ts';
+import { twoOf, unknown } from '../words.ts';
+import type { TabDefinition, TabInput } from './tab.ts';
+import { keyOf, want } from './wanted.ts';
+
+const columnsOf = (hasLabels: boolean): readonly Column[] => [
+  { title: 'PID', align: 'right' },
+  { title: 'STATE', leaves: 3 },
+  { title: 'THREADS', align: 'right', leaves: 4 },
+  { title: 'CPU', align: 'right' },
+  { title: 'CPU-TIME', align: 'right', leaves: 2 },
+  { title: 'MEM', align: 'right', leaves: 1 },
+  { title: 'RESMEM', align: 'right' },
+  { title: 'VIRTMEM', align: 'right', leaves: 5 },
+  ...(hasLabels ? [{ title: 'LABEL', leaves: 6, most: 30 }] : []),
+  { title: 'COMMAND', grows: true },
+];
+
+/** From /proc/PID/stat: proc(5). */
+const stateWords: Readonly<Record<string, string>> = {
+  R: 'running',
+  S: 'sleeping',
+  D: 'waiting for I/O',
+  Z: 'zombie',
+  T: 'stopped',
+  t: 'stopped by a debugger',
+  I: 'idle kernel thread',
+};
+
+const sortWords: Readonly<Record<ProcessSort, string>> = {
+  cpu: 'by CPU',
+  memory: 'by memory',
+  pid: 'by PID',
+  command: 'by command',
+};
+
+const bytesOf = (bytes: number | null): string => (bytes === null ? unknown : bytesText(bytes));
+
+interface Rest {
+  readonly shares: ReadonlyMap<number, number>;
+  readonly totalBytes: number | null;
+  readonly hasLabels: boolean;
+}
+
+const memoryShare = ({ residentBytes }: Process, { totalBytes }: Rest): string =>
+  residentBytes === null || !totalBytes ? unknown : `${((100 * residentBytes) / totalBytes).toFixed(1)} %`;
+
+function shareText(pid: number, { shares }: Rest): string {
+  const share = shares.get(pid);
+  return share === undefined ? unknown : `${share.toFixed(1)} %`;
+}
+
+function detailsOf(process: Process, rest: Rest): readonly Detail[] {
+  const { pid, state, threads, cpuSeconds, virtualBytes, residentBytes, label, command } = process;
+  const word = stateWords[state];
+  return [
+    { label: 'command', text: command },
+    { label: 'PID', text: `${pid} · ${counted(threads, 'thread')}` },
+    { label: 'state', text: word === undefined ? state : `${state}: ${word}` },
+    {
+      label: 'CPU',
+      text: `${shareText(pid, rest)} of one core now, ${cpuSeconds.toFixed(2)} s since its start`,
+    },
+    {
+      label: 'memory',
+      text: `${bytesOf(residentBytes)} resident (${memoryShare(process, rest)} of the node), ${bytesOf(virtualBytes)} virtual`,
+    },
+    ...(label === null ? [] : [{ label: 'label', text: label }]),
+  ];
+}
+
+function rowOf({ process, depth }: Placed, rest: Rest): SheetRow {
+  const { pid, state, threads, cpuSeconds, residentBytes, virtualBytes, label, command } = process;
+  // Hanging and zombie processes deserve attention.
+  const tone = state === 'D' || state === 'Z' ? 'warning' : null;
+  return {
+    key: String(pid),
+    cells: [
+      String(pid),
+      state === 'D' || state === 'Z' ? `▲ ${state}` : state,
+      String(threads),
+      shareText(pid, rest),
+      cpuSeconds.toFixed(2),
+      memoryShare(process, rest),
+      bytesOf(residentBytes),
+      bytesOf(virtualBytes),
+      ...(rest.hasLabels ? [label ?? ''] : []),
+      `${depth === 0 ? '' : `${'  '.repeat(depth - 1)}└─ `}${command}`,
+    ],
+    depth,
+    ...(tone === null ? {} : { tone }),
+    details: () => detailsOf(process, rest),
+  };
+}
+
+/** "tree", and how complete it is. */
+function treeWords({ read }: TabInput): string {
+  const { loaded } = read('processParents');
+  if (errorOf(loaded)?.kind === 'permission') return 'the tree needs the role os:admin';
+  const parents = lastValue(loaded);
+  const known = parents === null ? 0 : Object.keys(parents.byPid).length;
+  if (parents !== null && known >= parents.all) return 'tree';
+  return `tree: parents known for ${known} of ${parents?.all ?? '–'}`;
+}
+
+function placedOf(sorted: readonly Process[], { choices, read }: TabInput): readonly Placed[] {
+  const parents = choices.processes.isTree ? lastValue(read('processParents').loaded) : null;
+  return parents === null ? sorted.map((process) => ({ process, depth: 0 })) : processTree(sorted, parents);
+}
+
+function sharesOf(reading: PartReading<readonly Process[]>): ReadonlyMap<number, number> {
+  const two = twoOf(reading);
+  return two === null ? new Map() : processorShares(two);
+}
+
+export const processesTab: TabDefinition = {
+  everyMs: 5000,
+  hasRates: true,
+  parts: ({ processes }) => [want('processes'), ...(processes.isTree ? [want('processParents')] : [])],
+  sheet(input) {
+    const { read, choices, node } = input;
+    const reading = read('processes');
+    const told = lastValue(reading.loaded);
+    const processes = told ?? [];
+    const { sort, isTree } = choices.processes;
+    const shares = sharesOf(reading);
+    const rest: Rest = {
+      shares,
+      totalBytes: lastValue(node.facts.memory)?.totalBytes ?? null,
+      hasLabels: processes.some(({ label }) => label !== null),
+    };
+    const section = {
+      key: 'processes',
+      columns: columnsOf(rest.hasLabels),
+      rows: placedOf(sortProcesses(processes, sort, shares), input).map((placed) => rowOf(placed, rest)),
+      from: [keyOf('processes')],
+      none: 'no processes',
+    };
+    const words = [
+      told === null ? 'processes' : `${told.length} process${told.length === 1 ? '' : 'es'}`,
+      sortWords[sort],
+      ...(isTree ? [treeWords(input)] : []),
+    ];
+    return { summary: words.join(', '), sections: [section], notes: [] };
+  },
+};

@@ -1,0 +1,142 @@
+import { lastValue } from '../../domain/loaded.ts';
+import { keyOf as userKey } from '../../domain/own-keys.ts';
+import {
+  isSecretKey,
+  isSecretText,
+  isSensitiveName,
+  isWord,
+  type ResourceTable,
+  type ResourceType,
+} from '../../domain/tabs/resources.ts';
+import { hiddenMark } from '../../domain/tabs/secrets.ts';
+import type { Column, Detail, Sheet, SheetRow } from '../sheet.ts';
+import type { TabInput } from './tab.ts';
+import { keyOf } from './wanted.ts';
+
+/** The definition of the shown type; null if only its name is known. */
+export function shownType({ read, choices }: TabInput): ResourceType | null {
+  const types = lastValue(read('resourceTypes').loaded) ?? [];
+  const { type } = choices.resources;
+  if (type === null) return null;
+  const [found, another] = types.filter(
+    ({ name, aliases }) => name === type || name.startsWith(`${type}.`) || aliases.includes(type),
+  );
+  // Several types may share an alias; then the type is unknown.
+  return another === undefined ? (found ?? null) : null;
+}
+
+/**
+ * Whether all values of the shown type stay hidden until the user asks for them.
+ * @param told - the type in its YAML
+ */
+export function isSensitive(input: TabInput, told: string | null = null): boolean {
+  const { type } = input.choices.resources;
+  return (
+    shownType(input)?.isSensitive === true ||
+    [type, told].some((name) => name !== null && isSensitiveName(name))
+  );
+}
+
+/** Every type has these. They say little, so drop them first if space is short. */
+const common: Readonly<Record<string, number>> = { NAMESPACE: 98, TYPE: 99, VERSION: 97 };
+const commonColumns = 4;
+
+export const secretsShown: Detail = {
+  label: null,
+  get text() {
+    return `▲ secrets are visible; ${userKey('secrets', 'v')} hides them`;
+  },
+  tone: 'warning',
+};
+export const secretsHidden: Detail = {
+  label: null,
+  get text() {
+    return `secrets are hidden; ${userKey('secrets', 'v')} shows them`;
+  },
+  tone: 'dim',
+};
+
+/** talosctl's columns from NAMESPACE on; the last one grows. */
+function tableColumns(titles: readonly string[]): readonly Column[] {
+  return titles.map((title, at): Column => {
+    const isOwn = at >= commonColumns;
+    const leaves = isOwn ? (at > commonColumns ? at : undefined) : common[title];
+    return {
+      title,
+      ...(leaves === undefined ? {} : { leaves }),
+      ...(at === titles.length - 1 ? { grows: true } : isOwn ? { most: 40 } : {}),
+    };
+  });
+}
+
+/** Moves the ID to the front and keeps talosctl's order otherwise. */
+function idFirst<T>(cells: readonly T[], id: number): readonly T[] {
+  const [own] = cells.slice(id, id + 1);
+  return own === undefined || id === -1 ? cells : [own, ...cells.toSpliced(id, 1)];
+}
+
+/** The key of a row that can be opened. It contains the unmodified ID. */
+export const rowKey = (id: string): string => `id:${id}`;
+
+/** The key of a change, which opens the changed resource. */
+export const changeKey = (number: number, id: string): string =>
+  isWord(id) ? `change:${number}:${rowKey(id)}` : `change:${number}`;
+
+/** The ID in a row's key; null if the row has none. */
+export const idOfRow = (key: string): string | null => /^(?:change:\d+:)?id:(.*)$/s.exec(key)?.[1] ?? null;
+
+/** Unique row keys. IDs that are duplicates or not valid as an argument cannot be opened. */
+export function rowKeys(ids: readonly string[]): readonly string[] {
+  const seen = new Set<string>();
+  return ids.map((id, at) => {
+    const isOwn = isWord(id) && !seen.has(id);
+    seen.add(id);
+    return isOwn ? rowKey(id) : `row:${at}`;
+  });
+}
+
+/** The table without secrets, and whether it has any. */
+export function shownTable(
+  input: TabInput,
+  { columns, rows }: ResourceTable,
+): ResourceTable & { readonly hasSecrets: boolean } {
+  const isWhole = isSensitive(input);
+  const isSecret = columns.map((title, at) => at >= commonColumns && (isWhole || isSecretKey(title)));
+  const hidden = rows.map((cells) =>
+    cells.map((cell, at) => ((isSecret[at] && cell !== '') || isSecretText(cell) ? hiddenMark : cell)),
+  );
+  const hasSecrets = hidden.some((cells) => cells.includes(hiddenMark));
+  return { columns, rows: input.choices.resources.showsSecrets ? rows : hidden, hasSecrets };
+}
+
+function detailsOf(columns: readonly string[], cells: readonly string[]): readonly Detail[] {
+  return columns.map((title, at) => ({ label: title.toLowerCase(), text: cells[at] || '–' }));
+}
+
+/** `get TYPE`, with talosctl's own columns. */
+export function resourceTableSheet(input: TabInput, type: string): Sheet {
+  const told = lastValue(input.read('resourceTable', [type]).loaded);
+  const { columns, rows, hasSecrets } = shownTable(input, told ?? { columns: [], rows: [] });
+  const id = columns.indexOf('ID');
+  const keys = rowKeys(rows.map((cells) => cells[id] ?? ''));
+  const note = input.choices.resources.showsSecrets ? secretsShown : secretsHidden;
+  return {
+    summary: told === null ? type : `${type}: ${rows.length}`,
+    sections: [
+      {
+        key: 'resources',
+        columns: idFirst(tableColumns(columns), id),
+        rows: rows.map(
+          (cells, at): SheetRow => ({
+            key: keys[at] ?? '',
+            cells: idFirst(cells, id),
+            details: () => detailsOf(columns, cells),
+          }),
+        ),
+        from: [keyOf('resourceTable', type)],
+        none: `this node has no ${type}`,
+      },
+    ],
+    notes: hasSecrets ? [note] : [],
+  };
+}

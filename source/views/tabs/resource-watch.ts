@@ -1,0 +1,180 @@
+import { lastValue } from '../../domain/loaded.ts';
+import { compareNames } from '../../domain/order.ts';
+import {
+  type FieldChange,
+  isSecretField,
+  newChanges,
+  noWatch,
+  type PrintColumn,
+  type ResourceChange,
+  type ResourceField,
+  type ResourceWatch,
+  type WatchedResource,
+} from '../../domain/tabs/resources.ts';
+import { hiddenMark } from '../../domain/tabs/secrets.ts';
+import type { Column, Detail, Section, Sheet, SheetRow, SheetTone } from '../sheet.ts';
+import { momentText } from '../words.ts';
+import { changeKey, isSensitive, rowKeys, secretsHidden, secretsShown, shownType } from './resource-table.ts';
+import type { TabInput } from './tab.ts';
+import { keyOf } from './wanted.ts';
+
+const changeColumns: readonly Column[] = [
+  { title: 'TIME' },
+  { title: 'EVENT' },
+  { title: 'ID', most: 40 },
+  { title: 'CHANGE', grows: true },
+];
+
+const eventTones: Readonly<Record<ResourceChange['event'], SheetTone>> = {
+  created: 'good',
+  updated: 'warning',
+  destroyed: 'bad',
+};
+
+const eventWords: Readonly<Record<ResourceChange['event'], string>> = {
+  created: '+ created',
+  updated: '▲ updated',
+  destroyed: '- destroyed',
+};
+
+/** A value as it may be shown. */
+type Show = (field: ResourceField) => string;
+
+function changeText({ path, before, after }: FieldChange, show: Show): string {
+  const shown = (text: string | null): string => (text === null ? '–' : show({ path, text }));
+  return `${path || 'value'}: ${shown(before)} → ${shown(after)}`;
+}
+
+const whatOf = ({ changes }: ResourceChange, show: Show): string =>
+  changes.map((change) => changeText(change, show)).join(', ');
+
+function changeRow(change: ResourceChange, show: Show, now: number): SheetRow {
+  const { number, event, id, version, at, changes } = change;
+  return {
+    key: changeKey(number, id),
+    cells: [momentText(at, now), eventWords[event], id, whatOf(change, show)],
+    tone: eventTones[event],
+    details: () => [
+      { label: event, text: `${id}, version ${version}, ${momentText(at, now)} (node clock)` },
+      ...changes.map((one): Detail => ({ label: null, text: changeText(one, show) })),
+    ],
+  };
+}
+
+/** The cell for one of talosctl's own columns. */
+function cellOf({ fields }: WatchedResource, { path }: PrintColumn, show: Show): string {
+  if (path === null) return '–';
+  const field = fields.find((one) => one.path === path);
+  return field === undefined ? '' : show(field);
+}
+
+/** For a type without its own columns: its first fields. */
+const specText = ({ fields }: WatchedResource, show: Show): string =>
+  fields
+    .slice(0, 8)
+    .map((field) => `${field.path || 'value'}: ${show(field)}`)
+    .join(', ');
+
+interface Rows {
+  readonly own: readonly PrintColumn[];
+  readonly show: Show;
+  readonly changes: readonly ResourceChange[];
+}
+
+function resourceRows({ resources }: ResourceWatch, { own, show, changes }: Rows): readonly SheetRow[] {
+  const all = [...resources.values()].toSorted((a, b) => compareNames(a.id, b.id));
+  const keys = rowKeys(all.map(({ id }) => id));
+  const last = new Map(changes.toReversed().map((change) => [change.id, change]));
+  return all.map((resource, at): SheetRow => {
+    const { id, version, fields, namespace, phase } = resource;
+    const change = last.get(id);
+    return {
+      key: keys[at] ?? '',
+      cells: [
+        id,
+        version,
+        change === undefined ? '' : eventWords[change.event],
+        ...(own.length === 0
+          ? [specText(resource, show)]
+          : own.map((column) => cellOf(resource, column, show))),
+      ],
+      ...(change === undefined ? {} : { tone: eventTones[change.event] }),
+      details: () => [
+        {
+          label: 'resource',
+          text: `${id}, version ${version}, phase ${phase || '–'}, namespace ${namespace || '–'}`,
+        },
+        ...fields.map((field): Detail => ({ label: null, text: `${field.path || 'value'}: ${show(field)}` })),
+      ],
+    };
+  });
+}
+
+function resourceColumns(own: readonly PrintColumn[]): readonly Column[] {
+  return [
+    { title: 'ID' },
+    { title: 'VERSION', align: 'right', leaves: 99 },
+    { title: 'CHANGE' },
+    ...(own.length === 0 ? [{ title: 'SPEC', grows: true } as const] : []),
+    ...own.map(
+      ({ title }, at): Column => ({
+        title,
+        ...(at > 0 ? { leaves: at } : {}),
+        ...(at === own.length - 1 ? { grows: true } : { most: 40 }),
+      }),
+    ),
+  ];
+}
+
+/** The watched resources without hidden secrets. */
+function shower(input: TabInput): {
+  readonly show: Show;
+  readonly isHidden: (field: ResourceField) => boolean;
+} {
+  const isWhole = isSensitive(input);
+  const isHidden = (field: ResourceField): boolean => isWhole || isSecretField(field);
+  const { showsSecrets } = input.choices.resources;
+  return { isHidden, show: (field) => (isHidden(field) && !showsSecrets ? hiddenMark : field.text) };
+}
+
+/** `get TYPE --watch`: changes since the watch started, and all existing resources. */
+export function resourceWatchSheet(input: TabInput, type: string): Sheet {
+  const watch = lastValue(input.read('resourceWatch', [type]).loaded)?.watch ?? noWatch;
+  const { show, isHidden } = shower(input);
+  const table = lastValue(input.read('resourceTable', [type]).loaded);
+  const [id, version] = ['ID', 'VERSION'].map((title) => table?.columns.indexOf(title) ?? -1);
+  const known = table && new Set(table.rows.map((cells) => `${cells[id ?? -1]} ${cells[version ?? -1]}`));
+  const changes = newChanges(watch, known);
+  const own = shownType(input)?.columns ?? [];
+  const hasSecrets = [...watch.resources.values()].some(({ fields }) => fields.some(isHidden));
+  const from = [keyOf('resourceWatch', type)];
+  const section = (
+    key: string,
+    title: string,
+    rest: Pick<Section, 'columns' | 'rows' | 'none'>,
+  ): Section => ({
+    key,
+    title,
+    from,
+    ...rest,
+  });
+  return {
+    summary: `${type}: ${watch.resources.size}, watched`,
+    sections: [
+      section('changes', 'Changes, newest first', {
+        columns: changeColumns,
+        rows: changes.map((change) => changeRow(change, show, input.now)),
+        none: 'no changes since you started watching',
+      }),
+      section('resources', 'Current state', {
+        columns: resourceColumns(own),
+        rows: resourceRows(watch, { own, show, changes }),
+        none: `this node has no ${type}`,
+      }),
+    ],
+    notes: [
+      ...(watch.isCut ? [{ label: null, text: '▲ more than 2,000; only the first 2,000 are shown' }] : []),
+      ...(hasSecrets ? [input.choices.resources.showsSecrets ? secretsShown : secretsHidden] : []),
+    ],
+  };
+}

@@ -1,0 +1,299 @@
+import { isPair, isScalar, isSeq, parseDocument, type Scalar, visit } from 'yaml';
+import { lastValue } from '../../domain/loaded.ts';
+import { compareNames } from '../../domain/order.ts';
+import { keyOf as userKey } from '../../domain/own-keys.ts';
+import {
+  isSecretFlag,
+  isSecretKey,
+  isSecretText,
+  isSensitiveName,
+  isWord,
+  type ResourceText,
+  type ResourceType,
+} from '../../domain/tabs/resources.ts';
+import { hiddenMark } from '../../domain/tabs/secrets.ts';
+import { counted } from '../../domain/words.ts';
+import type { Column, Section, Sheet, SheetRow } from '../sheet.ts';
+import {
+  isSensitive,
+  resourceTableSheet,
+  secretsHidden,
+  secretsShown,
+  shownTable,
+} from './resource-table.ts';
+import { resourceWatchSheet } from './resource-watch.ts';
+import type { TabChoices, TabDefinition, TabInput } from './tab.ts';
+import { keyOf, type WantedPart, want } from './wanted.ts';
+
+const columns: readonly Column[] = [
+  { title: 'TYPE', most: 50 },
+  { title: 'NAMESPACE', leaves: 2 },
+  { title: 'SECRET', leaves: 1 },
+  { title: 'ALIASES', grows: true },
+];
+
+/** The most useful types, listed first in this order. Older nodes do not have all of them. */
+const often = [
+  'machinestatuses.runtime.talos.dev',
+  'members.cluster.talos.dev',
+  'nodestatuses.kubernetes.talos.dev',
+  'staticpodstatuses.kubernetes.talos.dev',
+  'volumestatuses.block.talos.dev',
+  'extensionstatuses.runtime.talos.dev',
+  'timestatuses.v1alpha1.talos.dev',
+  'kernelparamstatuses.runtime.talos.dev',
+];
+
+function typeRow({ name, title, aliases, namespace, isSensitive, columns: own }: ResourceType): SheetRow {
+  return {
+    key: name,
+    cells: [name, namespace, isSensitive ? 'secret' : '', aliases.join(' ')],
+    words: title,
+    details: () => [
+      { label: 'type', text: `${title}, in the namespace ${namespace}` },
+      { label: 'aliases', text: aliases.join(' ') || '–' },
+      { label: 'columns', text: own.map((column) => column.title).join(', ') || 'none' },
+      ...(isSensitive
+        ? [
+            {
+              label: 'secret',
+              text: `may contain secrets, so its values are hidden until you press ${userKey('secrets', 'v')}`,
+            },
+          ]
+        : []),
+    ],
+  };
+}
+
+/** All types to choose from. */
+function resourceTypesSheet({ read }: TabInput): Sheet {
+  const told = lastValue(read('resourceTypes').loaded);
+  const byName = new Map((told ?? []).map((type) => [type.name, type]));
+  const first = often.flatMap((name) => byName.get(name) ?? []);
+  const others = [...byName.values()]
+    .filter(({ name }) => !often.includes(name))
+    .toSorted((a, b) => compareNames(a.name, b.name));
+  const section = (key: string, title: string, rows: readonly ResourceType[]): Section => ({
+    key,
+    title,
+    columns,
+    rows: rows.map(typeRow),
+    from: [keyOf('resourceTypes')],
+    none: 'no types',
+  });
+  return {
+    summary: `${told === null ? '' : `${byName.size} `}resource types`,
+    sections: [
+      ...(first.length === 0 ? [] : [section('often', 'Common types', first)]),
+      section('types', first.length === 0 ? 'All types' : 'All other types', others),
+    ],
+    notes: [],
+  };
+}
+
+/** Whether to hide the value below these keys. */
+type HidesValue = (keys: readonly string[], value: unknown) => boolean;
+
+/** Hides values that are secret by name or appearance, in resources of any type. */
+export const hidesSecret: HidesValue = (keys, value) =>
+  keys.some(isSecretKey) || (typeof value === 'string' && isSecretText(value));
+
+/** Hides every value of the spec except booleans. */
+export const hidesSpec: HidesValue = ([first], value) => first === 'spec' && typeof value !== 'boolean';
+
+/** Whether it follows `--token` in a list. */
+function isBehindSecretFlag(at: unknown, list: unknown): boolean {
+  const before = isSeq(list) && typeof at === 'number' ? list.items[at - 1] : null;
+  return isScalar(before) && isSecretFlag(before.value);
+}
+
+interface Cut {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** Positions of the values to hide; null if that is uncertain. */
+function cutsOf(text: string, hides: HidesValue): readonly Cut[] | null {
+  // Not silent, because then several documents would be no error and only the first would be checked.
+  const document = parseDocument(text, { logLevel: 'error', prettyErrors: false });
+  const cuts: Cut[] = [];
+  let isSure = document.errors.length === 0 && document.comment === null && document.commentBefore === null;
+  visit(document, {
+    // An alias repeats a value under other keys, and a comment may repeat anything.
+    Alias() {
+      isSure = false;
+      return visit.BREAK;
+    },
+    Scalar(role, node: Scalar, path) {
+      if (node.comment || node.commentBefore || node.anchor) isSure = false;
+      if (role === 'key' || node.value === null || node.value === '' || !node.range) return;
+      const keys = path.flatMap((one) => (isPair(one) && isScalar(one.key) ? [String(one.key.value)] : []));
+      if (hides(keys, node.value) || isBehindSecretFlag(role, path.at(-1)))
+        cuts.push({ from: node.range[0], to: node.range[1] });
+    },
+    Collection(_, node) {
+      if (node.comment || node.commentBefore || node.anchor) isSure = false;
+    },
+  });
+  return isSure ? cuts : null;
+}
+
+function without(text: string, cuts: readonly Cut[]): string {
+  let left = '';
+  let at = 0;
+  for (const { from, to } of cuts) {
+    // A multi-line text includes the end of its last line.
+    left += text.slice(at, from) + hiddenMark + (text.slice(from, to).endsWith('\n') ? '\n' : '');
+    at = to;
+  }
+  return left + text.slice(at);
+}
+
+/** A resource's YAML with hidden secrets. Hides the whole spec if the YAML is not as expected. */
+export function hideValues(text: string, hides: HidesValue): string {
+  let cuts: readonly Cut[] | null = null;
+  try {
+    cuts = cutsOf(text, hides);
+  } catch {
+    // Nested too deeply to parse.
+  }
+  if (cuts !== null) return without(text, cuts);
+  const at = text.search(/^spec:/m);
+  return at === -1 ? hiddenMark : `${text.slice(0, at)}spec: ${hiddenMark}`;
+}
+
+/** talosctl prints a text spec as a YAML block, so indent it the same way. */
+const indent = '    ';
+
+/** Everything above the spec. */
+const headOf = (text: string): string => text.slice(0, Math.max(0, text.search(/^spec:/m)));
+
+const unfolded = (head: string, spec: string): string =>
+  `${head}spec: |\n${spec.replaceAll(/^(?=.)/gm, indent)}`;
+
+function hiddenText({ text, hiddenSpecText }: ResourceText, isWhole: boolean): string {
+  if (hiddenSpecText !== null) return unfolded(hideValues(headOf(text), hidesSecret), hiddenSpecText);
+  return hideValues(
+    text,
+    isWhole ? (keys, value) => hidesSpec(keys, value) || hidesSecret(keys, value) : hidesSecret,
+  );
+}
+
+interface Shown {
+  readonly hidden: string;
+  readonly whole: string;
+}
+
+/** Cached per text, because parsing is expensive. */
+const made = new WeakMap<ResourceText, Map<boolean, Shown>>();
+
+/** The text, with or without its secrets. */
+function textsOf(resource: ResourceText, isWhole: boolean): Shown {
+  const known = made.get(resource) ?? new Map<boolean, Shown>();
+  made.set(resource, known);
+  const { text, specText } = resource;
+  const shown = known.get(isWhole) ?? {
+    hidden: hiddenText(resource, isWhole),
+    whole: specText === null ? text : unfolded(headOf(text), specText),
+  };
+  known.set(isWhole, shown);
+  return shown;
+}
+
+/** The lines that may be shown, and whether there are secrets in the text. */
+function shownLines(
+  input: TabInput,
+  resource: ResourceText,
+): { readonly lines: readonly string[]; readonly hasSecrets: boolean } {
+  const { hidden, whole } = textsOf(resource, isSensitive(input, resource.type) && !resource.isRedacted);
+  const text = input.choices.resources.showsSecrets ? whole : hidden;
+  return { lines: text.split('\n'), hasSecrets: hidden !== whole };
+}
+
+function lineRow(line: string, at: number): SheetRow {
+  return {
+    key: `line:${at}`,
+    cells: [line],
+    depth: line.length - line.trimStart().length,
+    ...(line.includes(hiddenMark) ? { tone: 'dim' } : {}),
+    details: () => [{ label: null, text: line.trim() }],
+  };
+}
+
+const notAllowed = 'secrets are hidden by Talos; they need the role os:admin';
+
+/** `get TYPE ID -o yaml`, one row per line. */
+function resourceTextSheet(input: TabInput, type: string, id: string): Sheet {
+  const resource = lastValue(input.read('resource', [type, id]).loaded);
+  const { lines, hasSecrets } =
+    resource === null ? { lines: [], hasSecrets: false } : shownLines(input, resource);
+  const note = input.choices.resources.showsSecrets ? secretsShown : secretsHidden;
+  return {
+    summary: `${type} ${id}${resource === null ? '' : `: ${counted(lines.length, 'line')}`}`,
+    sections: [
+      {
+        key: 'lines',
+        columns: [{ title: '', grows: true }],
+        rows: lines.map(lineRow),
+        from: [keyOf('resource', type, id)],
+        none: 'nothing',
+      },
+    ],
+    notes: [
+      ...(resource?.isRedacted ? [{ label: null, text: notAllowed, tone: 'dim' } as const] : []),
+      ...(hasSecrets ? [note] : []),
+    ],
+  };
+}
+
+/** Never request a name that talosctl could take for a flag. */
+const isRefused = ({ type, id }: TabChoices['resources']): boolean =>
+  [type, id].some((word) => word !== null && !isWord(word));
+
+const refused: Sheet = {
+  summary: 'resources',
+  sections: [],
+  notes: [{ label: null, text: '✖ this is not a valid name', tone: 'bad' }],
+};
+
+function partsOf({ resources }: TabChoices): readonly WantedPart[] {
+  const { type, id, isWatched } = resources;
+  if (isRefused(resources)) return [];
+  if (type === null) return [want('resourceTypes')];
+  if (id !== null) return [want('resource', type, id)];
+  // Watching reads JSON, which has no column titles, so get them from the type's definition.
+  return isWatched ? [want('resourceWatch', type), want('resourceTypes')] : [want('resourceTable', type)];
+}
+
+function sheetOf(input: TabInput): Sheet {
+  const { type, id, isWatched } = input.choices.resources;
+  if (isRefused(input.choices.resources)) return refused;
+  if (type === null) return resourceTypesSheet(input);
+  if (id !== null) return resourceTextSheet(input, type, id);
+  return isWatched ? resourceWatchSheet(input, type) : resourceTableSheet(input, type);
+}
+
+/** As shown, without the hidden secrets. */
+function jsonOf(input: TabInput): unknown {
+  const { type, id } = input.choices.resources;
+  if (isRefused(input.choices.resources)) return null;
+  if (type === null) return { types: lastValue(input.read('resourceTypes').loaded) };
+  if (id !== null) {
+    const resource = lastValue(input.read('resource', [type, id]).loaded);
+    return { type, id, yaml: resource && shownLines(input, resource).lines.join('\n') };
+  }
+  const table = lastValue(input.read('resourceTable', [type]).loaded);
+  const shown = table && shownTable(input, table);
+  return { type, columns: shown?.columns ?? null, rows: shown?.rows ?? null };
+}
+
+/** All resource types of Talos: a list of types, one type as a table or watched, or one resource as YAML. */
+export const resourcesTab: TabDefinition = {
+  everyMs: 30_000,
+  // The content may be secret, except for the list of types and most tables.
+  forgets: ({ resources: { type, id, isWatched } }) =>
+    type !== null && (id !== null || isWatched || isSensitiveName(type)),
+  parts: partsOf,
+  sheet: sheetOf,
+  json: jsonOf,
+};

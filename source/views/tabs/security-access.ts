@@ -1,0 +1,207 @@
+import { certificateText } from '../../domain/age.ts';
+import { type NodeRecord, roleOfNode } from '../../domain/node.ts';
+import {
+  type Allowed,
+  type GuardedCommand,
+  oneOf,
+  roleRules,
+  talosRoles,
+  whyNotAllowed,
+} from '../../domain/roles.ts';
+import { newTalosconfig, talosconfigFromSecrets } from '../../domain/talosconfig.ts';
+import type { ClusterState } from '../../state/cluster.ts';
+import { selectNodes } from '../../state/selectors.ts';
+import type { Detail, Section, SheetRow } from '../sheet.ts';
+import type { Told } from '../words.ts';
+import {
+  bad,
+  good,
+  lineColumns,
+  lineRow,
+  means,
+  notTold,
+  type SecurityLine,
+  todo,
+  warning,
+} from './security-machine.ts';
+import type { TabInput } from './tab.ts';
+
+const from = 'talosconfig';
+
+/** Only a control plane can create a talosconfig. */
+const controlPlane = ({ nodes }: ClusterState): string =>
+  selectNodes(nodes).find((node) => roleOfNode(node) === 'controlplane')?.address ?? 'CONTROL-PLANE';
+
+function connectionLine({ roles, context }: ClusterState): SecurityLine {
+  const told =
+    roles === null
+      ? notTold('no readable client certificate in the talosconfig')
+      : good('mutual TLS, with a client certificate');
+  return {
+    what: 'connection',
+    told,
+    from,
+    details: [
+      means(
+        roles === null
+          ? 'talosctl may authenticate in another way, e.g. with Omni'
+          : `anyone with the talosconfig of ${context} has access; Talos has no passwords and no shell`,
+      ),
+    ],
+  };
+}
+
+function rolesTold(roles: readonly string[] | null): Told {
+  if (roles === null) return notTold('unknown');
+  return roles.length === 0
+    ? warning('none; Talos refuses almost every request')
+    : { text: roles.join(', ') };
+}
+
+function roleLine(cluster: ClusterState): SecurityLine {
+  const isAdmin = cluster.roles?.includes('os:admin') === true;
+  return {
+    what: 'role',
+    told: rolesTold(cluster.roles),
+    from,
+    details: [
+      means('what this talosconfig may do; the table below lists each role’s rights'),
+      ...(isAdmin
+        ? [
+            todo(
+              `for read-only access, os:reader is enough: ${newTalosconfig('os:reader', controlPlane(cluster))}`,
+            ),
+          ]
+        : []),
+    ],
+  };
+}
+
+const dayAndTime = (at: number): string => `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+
+function certificateTold(notAfter: number | null, now: number): Told {
+  if (notAfter === null) return notTold('expiry unknown');
+  if (notAfter <= now) return bad(`expired on ${dayAndTime(notAfter)}`);
+  const soon = certificateText(notAfter, now);
+  const until = `valid until ${dayAndTime(notAfter)}`;
+  return soon === null ? good(until) : warning(`${soon.replace('certificate ', '')}: ${until}`);
+}
+
+function certificateLine(cluster: ClusterState, now: number): SecurityLine {
+  const { certificateNotAfter: notAfter } = cluster;
+  const isOver = notAfter !== null && notAfter <= now;
+  return {
+    what: 'client certificate',
+    told: certificateTold(notAfter, now),
+    from,
+    details: [
+      means('Talos does not renew it; once it expires, no node responds'),
+      todo(
+        isOver
+          ? talosconfigFromSecrets
+          : `renew it while it is valid, as os:admin: ${newTalosconfig('os:admin', controlPlane(cluster))}`,
+      ),
+    ],
+  };
+}
+
+/** Shows the certificate on a port. Talos, Kubernetes and etcd present theirs to anyone who connects. */
+function endCommand({ address }: NodeRecord, port: number): string {
+  const host = address.includes(':') ? `[${address}]` : address;
+  return `openssl s_client -connect ${host}:${port} </dev/null | openssl x509 -noout -enddate`;
+}
+
+/**
+ * The resources with a machine's certificates also contain the private keys, so do not read them just for a date. Who
+ * renews what: "How to manage certificate lifetimes with Talos Linux" in the documentation.
+ */
+function machineCertificatesLine(node: NodeRecord): SecurityLine {
+  const own: readonly (readonly [string, number])[] = [
+    ['Talos API', 50_000],
+    ['kubelet', 10_250],
+    ...(roleOfNode(node) === 'controlplane'
+      ? ([
+          ['Kubernetes', 6443],
+          ['etcd', 2379],
+        ] as const)
+      : []),
+  ];
+  return {
+    what: 'node’s certificates',
+    told: notTold('not read, because the private keys are stored with them'),
+    from: null,
+    details: [
+      means('Talos renews them, but the kubelet must restart once a year, e.g. with a reboot or upgrade'),
+      todo('to see when one expires, run:'),
+      ...own.map(([label, port]): Detail => ({ label, text: endCommand(node, port) })),
+    ],
+  };
+}
+
+/** How this program authenticates, and until when. */
+export function accessSection({ cluster, node, now }: TabInput): Section {
+  return {
+    key: 'access',
+    title: 'Access',
+    columns: lineColumns,
+    rows: [
+      connectionLine(cluster),
+      roleLine(cluster),
+      certificateLine(cluster, now),
+      machineCertificatesLine(node),
+    ].map(lineRow),
+    isOfAll: true,
+  };
+}
+
+const guarded = Object.keys(roleRules) as readonly GuardedCommand[];
+
+/** Whether this program allows the action. */
+function ownCell(allowed: Allowed, what: GuardedCommand): string {
+  if (whyNotAllowed(allowed, what) !== null) return '–';
+  return allowed.roles === null ? '?' : '✔';
+}
+
+function rowOf(allowed: Allowed, what: GuardedCommand): SheetRow {
+  const { noun, roles } = roleRules[what];
+  const why = whyNotAllowed(allowed, what);
+  return {
+    key: `role:${what}`,
+    cells: [noun, ownCell(allowed, what), ...talosRoles.map((role) => (roles.includes(role) ? '✔' : '–'))],
+    ...(why === null ? {} : { tone: 'dim' as const }),
+    details: () => [
+      { label: 'needs', text: oneOf(roles) },
+      {
+        label: 'you',
+        text: why ?? (allowed.roles === null ? 'your roles are unknown; Talos decides' : 'may'),
+      },
+    ],
+  };
+}
+
+/** What each role may do, and what this talosconfig may do here. */
+export function rolesSection({ readOnly, roles }: Allowed): Section {
+  return {
+    key: 'roles',
+    title: 'What each role may do (Talos 1.10.1 and newer)',
+    columns: [
+      { title: 'ACTION' },
+      { title: 'YOU' },
+      ...talosRoles.map((role, at) => ({
+        title: `${role.toUpperCase()}${roles?.includes(role) === true ? ' (YOU)' : ''}`,
+        leaves: talosRoles.length - at,
+      })),
+    ],
+    rows: guarded.map((what) => rowOf({ readOnly, roles }, what)),
+    isOfAll: true,
+  };
+}
+
+/** By command: whether this talosconfig may run it; null if its roles are unknown. */
+export const mayDo = (allowed: Allowed): Readonly<Record<string, boolean | null>> =>
+  Object.fromEntries(
+    guarded.map((what) => {
+      const isAllowed = whyNotAllowed(allowed, what) === null;
+      return [what, isAllowed && allowed.roles === null ? null : isAllowed];
+    }),
+  );

@@ -1,0 +1,284 @@
+import { type Loaded, lastValue } from '../../domain/loaded.ts';
+import { isFrom } from '../../domain/minors.ts';
+import type { NodeRecord } from '../../domain/node.ts';
+import {
+  cameWith,
+  type KernelProtection,
+  type SecurityState,
+  type VolumeEncryption,
+  weakeningArguments,
+  withLeftOut,
+} from '../../domain/tabs/security.ts';
+import type { Column, Detail, Section, SheetRow } from '../sheet.ts';
+import { type Told, toldOf, whyNot } from '../words.ts';
+import type { TabInput } from './tab.ts';
+import { keyOf, type WantedPart, want } from './wanted.ts';
+
+export const lineColumns: readonly Column[] = [
+  { title: 'ITEM' },
+  { title: 'STATE', grows: true, least: 60 },
+  { title: 'READ FROM', leaves: 1 },
+];
+
+/** Something that protects the machine, or fails to. */
+export interface SecurityLine {
+  readonly what: string;
+  readonly told: Told;
+  /** Where the value comes from: a talosctl command without its name, or the talosconfig; null if it is not read. */
+  readonly from: string | null;
+  /** What it means, and what to do about it. */
+  readonly details: readonly Detail[];
+}
+
+export function lineRow({ what, told: { text, tone }, from, details }: SecurityLine): SheetRow {
+  const own = tone === undefined ? {} : { tone };
+  return {
+    key: `line:${what}`,
+    cells: [what, text, from ?? '–'],
+    ...own,
+    details: () => [
+      { label: 'state', text, ...own },
+      ...details,
+      ...(from === null ? [] : [{ label: 'read from', text: from }]),
+    ],
+  };
+}
+
+export const means = (text: string): Detail => ({ label: 'means', text });
+export const todo = (text: string): Detail => ({ label: 'to do', text });
+
+export const good = (text: string): Told => ({ text: `✔ ${text}`, tone: 'good' });
+export const warning = (text: string): Told => ({ text: `▲ ${text}`, tone: 'warning' });
+export const bad = (text: string): Told => ({ text: `✖ ${text}`, tone: 'bad' });
+/** Unknown, so nothing is claimed. */
+export const notTold = (text: string): Told => ({ text: `– ${text}`, tone: 'dim' });
+
+const from = 'get securitystate';
+
+interface Stated {
+  readonly state: SecurityState;
+  /** null if unknown. */
+  readonly talosVersion: string | null;
+}
+
+/** The node's security state, completed for its version; null before it is read. */
+export function stateOf({ read, node }: TabInput): SecurityState | null {
+  const state = lastValue(read('securityState').loaded);
+  return state && withLeftOut(state, versionOf(node));
+}
+
+const versionOf = ({ facts }: NodeRecord): string | null => lastValue(facts.version)?.talosVersion ?? null;
+
+/** A field that older Talos versions do not report, so there it is unknown. */
+function fieldTold<K extends keyof typeof cameWith>(
+  { state, talosVersion }: Stated,
+  field: K,
+  words: (value: NonNullable<SecurityState[K]>) => Told,
+): Told {
+  const value = state[field];
+  if (value !== null) return words(value);
+  const since = cameWith[field];
+  return notTold(
+    isFrom(since, talosVersion) === false
+      ? `not reported by Talos ${talosVersion}; new in ${since}`
+      : 'unknown',
+  );
+}
+
+const secureBootLine = ({ state: { secureBoot } }: Stated): SecurityLine => ({
+  what: 'secure boot',
+  told: secureBoot ? good('on') : { text: 'off' },
+  from,
+  details: [
+    means(
+      secureBoot
+        ? 'the firmware boots only images signed with a trusted key'
+        : 'the firmware boots anything on the disk, even if an attacker put it there',
+    ),
+    ...(secureBoot ? [] : [todo('reinstall from a SecureBoot image, and enable it in the firmware')]),
+  ],
+});
+
+const bootLine = (stated: Stated): SecurityLine => ({
+  what: 'booted from',
+  told: fieldTold(stated, 'bootedWithUki', (isUki) => ({
+    text: isUki ? 'a UKI, through systemd-boot' : 'a separate kernel, through GRUB',
+  })),
+  from,
+  details: [means('a UKI (Unified Kernel Image) is one file, signed as a whole')],
+});
+
+const modulesLine = (stated: Stated): SecurityLine => ({
+  what: 'kernel modules',
+  told: fieldTold(stated, 'moduleSignatureEnforced', (isEnforced) =>
+    isEnforced ? good('only signed ones are loaded') : warning('unsigned ones can be loaded too'),
+  ),
+  from,
+  details: [
+    means('a module can do anything the kernel can; the modules of Talos are signed'),
+    todo('to allow only signed modules, set the kernel argument module.sig_enforce=1'),
+  ],
+});
+
+/** "enabled, permissive" is Talos' default (documentation, "SELinux"). */
+const selinuxLine = (stated: Stated): SecurityLine => ({
+  what: 'SELinux',
+  told: fieldTold(stated, 'selinux', (state) =>
+    state.includes('enforcing') ? good(state) : { text: state },
+  ),
+  from,
+  details: [
+    means('isolates workloads from Talos; in permissive mode it only logs what it would deny'),
+    todo('to enforce it, set the kernel argument enforcing=1; some CNIs and CSIs do not work with it'),
+  ],
+});
+
+const fipsLine = (stated: Stated): SecurityLine => ({
+  what: 'FIPS 140-3',
+  told: fieldTold(stated, 'fips', (state) => (state.startsWith('enabled') ? good(state) : { text: state })),
+  from,
+  details: [means('whether Talos uses only cryptography approved for US authorities; few need this')],
+});
+
+function keyLine(what: string, fingerprint: string | null, meaning: string): SecurityLine {
+  return {
+    what,
+    told: fingerprint === null ? notTold('none reported') : { text: fingerprint },
+    from,
+    details: [means(meaning)],
+  };
+}
+
+function stateLines(stated: Stated): readonly SecurityLine[] {
+  const { pcrSigningKey, ukiSigningKey } = stated.state;
+  return [
+    secureBootLine(stated),
+    bootLine(stated),
+    modulesLine(stated),
+    selinuxLine(stated),
+    fipsLine(stated),
+    keyLine(
+      'PCR signing key',
+      pcrSigningKey,
+      'the TPM releases disk keys only to images signed with this key',
+    ),
+    // Talos has the field but does not set it (siderolabs/talos pull request 7550).
+    ...(ukiSigningKey === null
+      ? []
+      : [keyLine('UKI signing key', ukiSigningKey, 'the key that signed the image')]),
+  ];
+}
+
+function kernelTold({ weakening, lockdown }: KernelProtection): Told {
+  const locked = lockdown === null ? '' : `, lockdown=${lockdown}`;
+  return weakening.length === 0
+    ? good(`none that weaken security${locked}`)
+    : warning(`${weakening.join(' ')}${locked}`);
+}
+
+function kernelLine(loaded: Loaded<KernelProtection>, node: NodeRecord, source: string): SecurityLine {
+  const protection = lastValue(loaded);
+  return {
+    what: 'kernel arguments',
+    told: toldOf(loaded, node, kernelTold),
+    from: source,
+    details: [
+      ...(protection?.weakening ?? []).map(
+        (word): Detail => ({ label: null, text: `${word}: ${weakeningArguments[word]}`, tone: 'warning' }),
+      ),
+      means(`checked for:  ${Object.keys(weakeningArguments).join(' ')}`),
+    ],
+  };
+}
+
+/**
+ * How the machine boots, and how its kernel is protected.
+ * @param kernel - the part with the kernel arguments
+ */
+export function machineSection(input: TabInput, { part }: WantedPart): Section {
+  const { read, node } = input;
+  const state = stateOf(input);
+  const isFile = part === 'kernelProtectionFile';
+  const kernel = isFile ? read('kernelProtectionFile') : read('kernelProtection');
+  return {
+    key: 'machine',
+    title: 'Boot and kernel',
+    columns: lineColumns,
+    rows: [
+      ...(state === null
+        ? [{ what: 'security state', told: whyNot(read('securityState').loaded, node), from, details: [] }]
+        : stateLines({ state, talosVersion: versionOf(node) })),
+      kernelLine(kernel.loaded, node, isFile ? 'read /proc/cmdline' : 'get cmdline'),
+    ].map(lineRow),
+    from: [keyOf('securityState'), keyOf(part)],
+  };
+}
+
+export const kernelResource = want('kernelProtection');
+export const kernelFile = want('kernelProtectionFile');
+
+/** What Talos' own volumes contain (documentation, "Disk Encryption"). */
+const contents: Readonly<Record<string, string>> = {
+  STATE: 'holds the machine configuration, keys and certificates',
+  EPHEMERAL: 'holds /var: images, logs and pod data; on a control plane also etcd with its Secrets',
+};
+
+/** What each kind of key protects against (same source). */
+const keyWords: Readonly<Record<string, string>> = {
+  static: 'a passphrase in the machine configuration; the weakest kind',
+  nodeid: 'derived from the machine’s UUID; protects a removed disk, but not a stolen machine',
+  kms: 'sealed by a key server on the network; the machine cannot boot without it',
+  tpm: 'kept in the machine’s TPM, which releases it only to a trusted boot',
+};
+
+function toldOfVolume({ provider, keys, failedKeys, isReady }: VolumeEncryption): Told {
+  if (provider === null)
+    return isReady ? { text: 'not encrypted' } : notTold('unknown, because the volume is not ready');
+  const text = `encrypted: ${[provider, ...keys].join(', ')}`;
+  return failedKeys.length === 0 ? good(text) : warning(`${text}; a key could not be added`);
+}
+
+function volumeLine(volume: VolumeEncryption, from: string): SecurityLine {
+  const { name, provider, keys, failedKeys } = volume;
+  return {
+    what: name,
+    told: toldOfVolume(volume),
+    from,
+    details: [
+      means(contents[name] ?? 'a volume defined in the machine configuration'),
+      ...keys.flatMap((key): readonly Detail[] => {
+        const words = keyWords[key.toLowerCase()];
+        return words === undefined ? [] : [{ label: key, text: words }];
+      }),
+      ...failedKeys.map((text): Detail => ({ label: 'key', text, tone: 'warning' })),
+      ...(provider === null
+        ? [todo('anyone with the disk can read it; Talos encrypts only empty volumes, e.g. after a reset')]
+        : []),
+    ],
+  };
+}
+
+/** Talos' own volumes first, because STATE has the most valuable data. */
+const firstNames = ['STATE', 'EPHEMERAL'];
+const placeOf = ({ name }: VolumeEncryption): number =>
+  firstNames.includes(name) ? firstNames.indexOf(name) : firstNames.length;
+
+export const volumesOf = ({ read }: TabInput): readonly VolumeEncryption[] | null =>
+  lastValue(read('encryption').loaded) ?? lastValue(read('mountEncryption').loaded);
+
+/** @param part - the part with the volumes */
+export function volumesSection(input: TabInput, { part }: WantedPart): Section {
+  const from = part === 'encryption' ? 'get volumestatus' : 'get mounts';
+  const volumes = (volumesOf(input) ?? []).toSorted((a, b) => placeOf(a) - placeOf(b));
+  return {
+    key: 'encryption',
+    title: 'Disk encryption',
+    columns: lineColumns,
+    rows: volumes.map((volume) => lineRow(volumeLine(volume, from))),
+    from: [keyOf(part)],
+    none: 'this node has no volumes that can be encrypted',
+  };
+}
+
+export const volumeResource = want('encryption');
+export const mountResource = want('mountEncryption');

@@ -1,0 +1,85 @@
+import { lastValue } from '../../domain/loaded.ts';
+import { isFrom } from '../../domain/minors.ts';
+import type { NodeRecord } from '../../domain/node.ts';
+import { counted } from '../../domain/words.ts';
+import type { Detail, Section } from '../sheet.ts';
+import { accessSection, mayDo, rolesSection } from './security-access.ts';
+import {
+  kernelFile,
+  kernelResource,
+  machineSection,
+  mountResource,
+  stateOf,
+  volumeResource,
+  volumesOf,
+  volumesSection,
+} from './security-machine.ts';
+import type { TabDefinition, TabInput } from './tab.ts';
+import { type WantedPart, want } from './wanted.ts';
+
+/** Older Talos minors report the same through a different command. */
+function partsOf(node: NodeRecord | null): { readonly kernel: WantedPart; readonly volumes: WantedPart } {
+  const version = (node && lastValue(node.facts.version)?.talosVersion) ?? null;
+  return {
+    kernel: isFrom('1.11', version) === false ? kernelFile : kernelResource,
+    volumes: isFrom('1.8', version) === false ? mountResource : volumeResource,
+  };
+}
+
+function summaryOf(input: TabInput): string {
+  const { roles } = input.cluster;
+  const state = lastValue(input.read('securityState').loaded);
+  const volumes = volumesOf(input);
+  const encrypted = (volumes ?? []).filter(({ provider }) => provider !== null);
+  return [
+    roles === null ? 'role unknown' : `as ${roles.join(', ') || 'nobody'}`,
+    ...(state === null ? [] : [`secure boot ${state.secureBoot ? 'on' : 'off'}`]),
+    ...(volumes === null ? [] : [`${encrypted.length} of ${counted(volumes.length, 'volume')} encrypted`]),
+  ].join(' · ');
+}
+
+/** Problems come first. */
+const notesOf = (sections: readonly Section[]): readonly Detail[] =>
+  sections.flatMap(({ rows }) =>
+    rows.flatMap(({ cells: [what, text], tone }) =>
+      tone === 'warning' || tone === 'bad'
+        ? [{ label: null, text: `${text?.slice(0, 1)} ${what}: ${text?.slice(2)}`, tone }]
+        : [],
+    ),
+  );
+
+/** What protects the machine and what does not, each with its source. */
+export const securityTab: TabDefinition = {
+  everyMs: 60_000,
+  live: () => [['config', 'info']],
+  parts(_, node) {
+    const { kernel, volumes } = partsOf(node);
+    return [want('securityState'), kernel, volumes];
+  },
+  sheet(input) {
+    const { kernel, volumes } = partsOf(input.node);
+    const told = [accessSection(input), machineSection(input, kernel), volumesSection(input, volumes)];
+    return {
+      summary: summaryOf(input),
+      sections: [...told, rolesSection(input.cluster)],
+      notes: notesOf(told),
+    };
+  },
+  json(input) {
+    const { roles, certificateNotAfter } = input.cluster;
+    const { kernel } = partsOf(input.node);
+    const protection =
+      kernel === kernelFile ? input.read('kernelProtectionFile') : input.read('kernelProtection');
+    return {
+      talosconfig: {
+        roles,
+        certificateNotAfter:
+          certificateNotAfter === null ? null : new Date(certificateNotAfter).toISOString(),
+        may: mayDo(input.cluster),
+      },
+      securityState: stateOf(input),
+      kernelArguments: lastValue(protection.loaded),
+      volumes: volumesOf(input),
+    };
+  },
+};

@@ -1,0 +1,178 @@
+import { timeSince } from '../../domain/age.ts';
+import type { Failure } from '../../domain/failure.ts';
+import { countServices, isDown } from '../../domain/health.ts';
+import { errorOf, isNotAllowed, lastValue } from '../../domain/loaded.ts';
+import { type NodeRecord, nodeName, type Service } from '../../domain/node.ts';
+import { counted } from '../../domain/words.ts';
+import { exitCodes } from '../../text/errors.ts';
+import type { Column, Detail, SheetRow, SheetTone } from '../sheet.ts';
+import type { Report, ViewInput } from '../view.ts';
+import { clockTime, contactText, momentText, stepOfSilence, whyNot } from '../words.ts';
+import type { TabDefinition, TabInput } from './tab.ts';
+import { want } from './wanted.ts';
+
+const columns: readonly Column[] = [
+  { title: 'SERVICE' },
+  { title: 'STATE' },
+  { title: 'HEALTH' },
+  { title: 'SINCE', leaves: 1 },
+  { title: 'LAST EVENT', grows: true, leaves: 2 },
+];
+
+const healthWords = { OK: '✔ healthy', Fail: '✖ unhealthy', '?': '– not checked' } as const;
+
+/** Finished, or not needed on this node. */
+const isOver = ({ state }: Service): boolean => state === 'Finished' || state === 'Skipped';
+
+function toneOf(service: Service): SheetTone {
+  if (isOver(service)) return 'dim';
+  if (!isDown(service)) return 'plain';
+  return service.state === 'Failed' ? 'bad' : 'warning';
+}
+
+function stateText(service: Service): string {
+  const glyph = isOver(service) ? '○' : service.state === 'Failed' ? '✖' : isDown(service) ? '▲' : '●';
+  return `${glyph} ${service.state}`;
+}
+
+/** Events of the opened service. Other services get theirs when opened. */
+function eventDetails({ read, choices, now }: TabInput, { id }: Service): readonly Detail[] {
+  if (choices.services.opened !== id) {
+    return [{ label: null, text: '↵ shows all its events', tone: 'dim' }];
+  }
+  const { loaded } = read('serviceEvents', [id]);
+  const error = errorOf(loaded);
+  const events = lastValue(loaded);
+  return [
+    ...(error
+      ? [{ label: 'events', text: `could not be read: ${error.message}`, tone: 'warning' as const }]
+      : []),
+    ...(events === null && !error ? [{ label: 'events', text: '… loading' }] : []),
+    ...(events ?? []).map(({ state, message, at }) => ({
+      label: at === null ? '' : momentText(at, now),
+      text: `${state}: ${message}`,
+    })),
+  ];
+}
+
+function rowOf(service: Service, input: TabInput): SheetRow {
+  const { id, state, health, message, changedAt } = service;
+  const since = timeSince(changedAt, input.now);
+  return {
+    key: id,
+    cells: [id, stateText(service), state === 'Running' ? healthWords[health] : '–', since, message],
+    tone: toneOf(service),
+    details: () => [
+      { label: 'service', text: id },
+      {
+        label: 'state',
+        text: `${stateText(service)}, ${healthWords[health]}, for ${since}`,
+        tone: toneOf(service),
+      },
+      { label: 'last event', text: message || '–' },
+      ...eventDetails(input, service),
+    ],
+  };
+}
+
+/** Notes if the list is outdated or may not be read. */
+function notesOf(node: NodeRecord): readonly Detail[] {
+  const { services } = node.facts;
+  const contact = contactText(node);
+  const error = errorOf(services);
+  if (contact !== null) {
+    const next = stepOfSilence(node);
+    return [
+      { label: null, text: `▲ ${contact}`, tone: 'warning' },
+      ...(next === null ? [] : [{ label: 'what to do', text: next }]),
+    ];
+  }
+  if (isNotAllowed(services)) {
+    return [
+      { label: null, text: '– not allowed: this talosconfig’s role cannot read services', tone: 'dim' },
+    ];
+  }
+  if (!error) return [];
+  const since = services.status === 'stale' ? `stale since ${clockTime(services.at)}` : 'could not be read';
+  return [{ label: null, text: `▲ ${since}: ${error.message}`, tone: 'warning' }];
+}
+
+/** Why its services could not be read; null if they were. */
+function failureOf({ contact, facts }: NodeRecord): Failure | null {
+  if (facts.services.status === 'ok') return null;
+  const unanswered: Failure = { kind: 'timeout', message: 'timed out', hint: null };
+  return errorOf(facts.services) ?? contact.error ?? unanswered;
+}
+
+const recordsOf = ({ cluster, nodes }: ViewInput): readonly NodeRecord[] =>
+  nodes.flatMap((address) => cluster.nodes.byId[address] ?? []);
+
+/** `talos-tui services`: a line a service, in the words of talosctl. */
+export const servicesReport: Report = {
+  head: () => [],
+  sections: (input) => [
+    {
+      key: 'services',
+      columns: [{ title: 'NODE' }, ...columns],
+      rows: recordsOf(input).flatMap((node) =>
+        (lastValue(node.facts.services) ?? []).map(({ id, state, health, changedAt, message }) => ({
+          key: `${node.address} ${id}`,
+          cells: [nodeName(node), id, state, health, timeSince(changedAt, input.now), message],
+        })),
+      ),
+    },
+  ],
+  foot: (input) =>
+    recordsOf(input).flatMap((node) => {
+      const failure = failureOf(node);
+      return failure ? [`${nodeName(node)}: could not be read: ${failure.message}`] : [];
+    }),
+  json: (input) => ({
+    nodes: recordsOf(input).map((node) => ({
+      address: node.address,
+      hostname: lastValue(node.facts.hostname) ?? node.announced.hostname,
+      services:
+        lastValue(node.facts.services)?.map(({ id, state, health, message, changedAt }) => ({
+          id,
+          state,
+          health,
+          message,
+          changedAt: changedAt === null ? null : new Date(changedAt).toISOString(),
+        })) ?? null,
+      error: failureOf(node),
+    })),
+  }),
+  exitCode(input) {
+    const failures = recordsOf(input).map(failureOf);
+    if (!failures.includes(null)) return exitCodes.nothingRead;
+    return failures.every((failure) => failure === null) ? exitCodes.healthy : exitCodes.notHealthy;
+  },
+};
+
+/** The node's services, problems first. Actions on them use the same code as the services pane. */
+export const servicesTab: TabDefinition = {
+  everyMs: 10_000,
+  parts: ({ services: { opened } }) => (opened === null ? [] : [want('serviceEvents', opened)]),
+  live: () => [['service']],
+  sheet(input) {
+    const { node } = input;
+    const services = lastValue(node.facts.services) ?? [];
+    const ordered = [...services.filter(isDown), ...services.filter((one) => !isDown(one))];
+    const { up, total } = countServices(services);
+    return {
+      summary: services.length === 0 ? 'services' : `${up} of ${counted(total, 'service')} up`,
+      sections: [
+        {
+          key: 'services',
+          columns,
+          rows: ordered.map((service) => rowOf(service, input)),
+          none:
+            node.facts.services.status === 'ok'
+              ? 'no services found yet'
+              : whyNot(node.facts.services, node).text,
+        },
+      ],
+      notes: notesOf(node),
+    };
+  },
+};

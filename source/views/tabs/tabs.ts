@@ -1,0 +1,40 @@
+import { etcdTab } from '../etcd.ts';
+import { configurationTab } from './configuration-tab.ts';
+import { containersTab } from './containers-tab.ts';
+import { diagnosticsTab } from './diagnostics-tab.ts';
+import { disksTab } from './disks-tab.ts';
+import { eventsTab } from './events-tab.ts';
+import { filesTab } from './files-tab.ts';
+import { imagesTab } from './images-tab.ts';
+import { networkTab } from './network-tab.ts';
+import { overviewTab } from './overview-tab.ts';
+import { processesTab } from './processes-tab.ts';
+import { resourcesTab } from './resources-tab.ts';
+import { securityTab } from './security-tab.ts';
+import { servicesTab } from './services-tab.ts';
+
+/** The tabs of the node screen, in order. */
+export const tabs = {
+  overview: overviewTab,
+  services: servicesTab,
+  disks: disksTab,
+  processes: processesTab,
+  containers: containersTab,
+  etcd: etcdTab,
+  network: networkTab,
+  configuration: configurationTab,
+  files: filesTab,
+  images: imagesTab,
+  diagnostics: diagnosticsTab,
+  resources: resourcesTab,
+  events: eventsTab,
+  security: securityTab,
+} as const;
+
+export type TabName = keyof typeof tabs;
+export const tabNames = Object.keys(tabs) as readonly TabName[];
+
+/** As the tab bar has them. */
+export const tabTitles = Object.fromEntries(
+  tabNames.map((name) => [name, tabs[name].title ?? name]),
+) as Readonly<Record<TabName, string>>;

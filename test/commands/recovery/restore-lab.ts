@@ -1,0 +1,173 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { onTestFinished, vi } from 'vitest';
+import { restoreEtcd } from '../../../source/commands/recovery/guided-restore.ts';
+import { beginRestore } from '../../../source/commands/recovery/restore-job.ts';
+import { openActions } from '../../../source/program/actions/actions.ts';
+import type { Engine } from '../../../source/program/engine.ts';
+import type { Found } from '../../../source/program/find.ts';
+import { openSnapshot } from '../../../source/program/recovery/snapshots.ts';
+import type { Scenario } from '../../../source/simulator/practice.ts';
+import { openAudit } from '../../../source/state/audit.ts';
+import { createSurvey } from '../../../source/state/preflight/survey.ts';
+import { createSurveyStore } from '../../../source/state/preflight/survey-store.ts';
+import { auditedRunner } from '../../../source/talosctl/audited-runner.ts';
+import { createClient } from '../../../source/talosctl/client.ts';
+import { type FeedLab, standardPoll, startLab } from '../../helpers/feed-lab.ts';
+
+const realImmediate = setImmediate;
+const hour = 3_600_000;
+/** How far the clock goes before files are read and written, in ms. */
+const stepMs = 1000;
+
+/** The dialogue reads all that it needs itself. */
+const rarely = { ...standardPoll, machineStatus: hour, services: hour, kubernetes: hour, etcd: hour };
+
+/** One talos-tui that restores etcd. */
+export interface Session {
+  /** All that it has printed, and what was asked. */
+  readonly said: string[];
+  /** The exit code; null while it runs, or if it was killed. */
+  exitCode: number | null;
+  isKilled: boolean;
+}
+
+export interface RestoreLab extends FeedLab {
+  readonly folder: string;
+  /** Saves what etcd has now. @returns the file */
+  save(): Promise<string>;
+  /**
+   * Restores a snapshot. The user confirms everything, and wants what `wants` types.
+   *
+   * @param killedAfter - so many lines and questions
+   * @param meanwhile - is told each of them
+   */
+  restore(
+    file: string,
+    how?: {
+      readonly killedAfter?: number;
+      readonly wants?: string | null;
+      readonly meanwhile?: (words: string) => void;
+    },
+  ): Promise<Session>;
+  /** The changes of talosctl so far, e.g. "reset 192.168.1.101". */
+  changes(): readonly string[];
+}
+
+/** The practice cluster and `talos-tui etcd restore` in simulated time. */
+export async function openRestoreLab(scenario: Partial<Scenario> = {}): Promise<RestoreLab> {
+  vi.useFakeTimers({ now: Date.UTC(2026, 11, 21, 3) });
+  const folder = mkdtempSync(path.join(tmpdir(), 'talos-tui-restore-'));
+  const nodes = scenario.nodes?.map(({ address }) => address);
+  const feedLab = startLab({ scenario, poll: rarely, writesFiles: true, ...(nodes && { nodes }) });
+  const { runner, store, feed } = feedLab;
+  const stops: (() => Promise<void>)[] = [];
+  const found = {
+    stateFolder: folder,
+    settings: { context: 'homelab', talosctlPath: 'talosctl', upgrade: { drainTimeout: 60 } },
+    way: { identity: {} },
+  } as unknown as Found;
+
+  async function pass(isOver: () => boolean, what: string): Promise<void> {
+    for (let past = 0; !isOver(); past += stepMs) {
+      if (past > 4 * 3_600_000) throw new Error(`never ${what}`);
+      await vi.advanceTimersByTimeAsync(stepMs);
+      // Files are read and written meanwhile.
+      await new Promise((resolve) => realImmediate(resolve));
+    }
+  }
+
+  function openEngine() {
+    const first: (() => Promise<void>)[] = [];
+    const audit = openAudit(folder);
+    const client = createClient(auditedRunner(runner, (call) => audit.note({ cluster: 'homelab', ...call })));
+    const surveyStore = createSurveyStore([{ path: 'talosctl', minor: null }]);
+    const survey = createSurvey({
+      survey: surveyStore,
+      cluster: store,
+      client,
+      channel: feed,
+      readProgramVersion: async () => ({ value: 'v1.13.3' }),
+      readKubernetes: async () => ({ nodes: [], evictable: {}, blocked: [] }),
+    });
+    const beforeStop: Engine['beforeStop'] = (run) => void first.push(run);
+    const engine = { store, feed, client, audit, survey, surveyStore, beforeStop } as unknown as Engine;
+    const stop = async (): Promise<void> => {
+      survey.stop();
+      await Promise.all(first.map((run) => run()));
+    };
+    stops.push(stop);
+    return { engine, stop };
+  }
+
+  onTestFinished(async () => {
+    const stopped = Promise.all(stops.map((stop) => stop()));
+    feed.stop();
+    await runner.stop();
+    await vi.advanceTimersByTimeAsync(10_000);
+    await stopped;
+    vi.useRealTimers();
+    rmSync(folder, { recursive: true, force: true });
+  });
+  await vi.advanceTimersByTimeAsync(5000);
+
+  return {
+    ...feedLab,
+    folder,
+    changes: () =>
+      runner.calls
+        .flatMap(({ text }) => {
+          const [, what, node] = /^(reset|bootstrap|service \S+ restart) .*-n (\S+)/.exec(text) ?? [];
+          return what === undefined ? [] : [`${what} ${node}`];
+        })
+        // It is tried again while the machine is starting.
+        .filter((change, at, all) => change !== all[at - 1]),
+    async save() {
+      const file = path.join(folder, 'backup.db');
+      await runner.supervise(['etcd', 'snapshot', file, '-n', '192.168.1.101'], null, () => {});
+      return file;
+    },
+    async restore(
+      typed,
+      { killedAfter = Number.POSITIVE_INFINITY, wants = null, meanwhile = () => {} } = {},
+    ) {
+      const session: Session = { said: [], exitCode: null, isKilled: false };
+      const { engine, stop } = openEngine();
+      const ending = new AbortController();
+      engine.beforeStop(async () => ending.abort());
+      async function tell(words: string): Promise<void> {
+        if (session.isKilled) return new Promise<never>(() => {});
+        session.said.push(words);
+        meanwhile(words);
+        if (session.said.length < killedAfter) return;
+        session.isKilled = true;
+        void stop();
+        return new Promise<never>(() => {});
+      }
+      const voice = {
+        say: (lines: readonly string[]) => tell(lines.join('\n')),
+        saidAt: Date.now,
+        setStanding: () => {},
+        confirm: (name: string, purpose: string) => tell(`Type ${name} to ${purpose}`),
+        async request(wanted: string, without: string) {
+          await tell(`Type 1 to ${without}, or ${wanted}`);
+          return wants;
+        },
+      };
+      const snapshot = await openSnapshot(engine, found, { typed, ageIdentity: null }, ending.signal);
+      if ('problem' in snapshot) throw new Error(snapshot.problem);
+      const actions = openActions(engine, found, () => null);
+      const job = { engine, found, voice, actions, warnings: [], left: 'it stays', conclude: () => {} };
+      void restoreEtcd(beginRestore(job, snapshot, ending.signal)).then((code) => {
+        session.exitCode = code;
+      });
+      await pass(
+        () => session.exitCode !== null || session.isKilled,
+        `over: ${session.said.slice(-5).join('\n')}`,
+      );
+      if (!session.isKilled) await stop();
+      return session;
+    },
+  };
+}

@@ -1,0 +1,137 @@
+import { readFileSync, rmSync } from 'node:fs';
+import { afterEach, describe, expect, it } from 'vitest';
+import { createStore } from 'zustand/vanilla';
+import { offerVersions } from '../../../source/commands/run/update-folder.ts';
+import type { Question } from '../../../source/commands/shared/question.ts';
+import type { DriftState } from '../../../source/domain/drift/drift-state.ts';
+import { driftSource } from '../../../source/program/drift/drift-source.ts';
+import { copyOf, expectedOf, openCompared } from '../../helpers/folders.ts';
+
+let copy: ReturnType<typeof copyOf> | null = null;
+const open = (name: string) => {
+  copy = copyOf(name);
+  return copy;
+};
+afterEach(() => copy?.remove());
+
+const untrusted = { trust: { isTrusted: async () => false, add: async () => {} } };
+
+/** As a node is after an upgrade of Kubernetes: that leaves the image of kube-proxy alone. */
+const upgraded = (text: string): string => text.replaceAll(/(?<!kube-proxy:)v1\.36\.1/g, 'v1.36.2');
+
+/** Answers the question, if there is one, and returns what was said, with the texts of the question. */
+async function offer(top: string, onNode: (node: string) => string, answer = 0, written?: string) {
+  const { compare, folder } = openCompared(top, onNode, untrusted);
+  const store = createStore<DriftState>(() => ({ folder: { kind: 'reading' }, nodes: {} }));
+  const read = async () => store.setState((await compare()).state);
+  const source = driftSource({ store, read } as never, async () => folder);
+  const said: string[] = [];
+  const dialogue = {
+    say: async (lines: readonly string[]) => void said.push(...lines),
+    ask: async ({ text }: Question) => {
+      said.push(...text);
+      return { kind: 'option', index: answer } as const;
+    },
+  };
+  const writeVersions = written === undefined ? source.writeVersions : async () => written;
+  await offerVersions(dialogue, { ...source, writeVersions, read });
+  return said.map((line) => line.replaceAll(top, 'FOLDER'));
+}
+
+const machines = ['ryzen', 'intel', 'm1mac'] as const;
+
+describe('the folder after an upgrade of Kubernetes', () => {
+  it.each([
+    ['talhelper', ['talenv.yaml:4: kubernetesVersion: v1.36.1 → kubernetesVersion: v1.36.2']],
+    ['topf', ['topf.yaml:4: kubernetesVersion: 1.36.1 → kubernetesVersion: 1.36.2']],
+    ['talm', ['Chart.yaml:13: kubernetesVersion: 1.36.1 → kubernetesVersion: 1.36.2']],
+    ['talstomize', ['talstomize.yaml:5: kubernetesVersion: v1.36.1 → kubernetesVersion: v1.36.2']],
+    ['just-jinja', ['.env:2: KUBERNETES_VERSION=v1.36.1 → KUBERNETES_VERSION=v1.36.2']],
+  ])('of %s gets the version in its one place', async (name, lines) => {
+    const { top } = open(name);
+    const node = (machine: string) => upgraded(expectedOf(name === 'topf' ? 'plain-patches' : name, machine));
+    expect(await offer(top, node)).toEqual([
+      'FOLDER has the versions from before the upgrade. These lines get the new ones:',
+      ...lines,
+      `written: ${lines[0]?.split(':')[0]}`,
+    ]);
+    expect(await offer(top, node)).toEqual([]);
+  });
+
+  it('of whole configurations gets four images for each machine, and nothing else changes', async () => {
+    const { top, text } = open('whole-configurations');
+    const before = Object.fromEntries(machines.map((machine) => [machine, text(`${machine}.yaml`)]));
+    const node = (machine: string) => upgraded(before[machine] ?? '');
+    expect(await offer(top, node, 1)).toHaveLength(13);
+    expect(text('ryzen.yaml')).toBe(before.ryzen);
+    expect((await offer(top, node)).at(-1)).toBe('written: ryzen.yaml, intel.yaml, m1mac.yaml');
+    for (const machine of machines) expect(text(`${machine}.yaml`)).toBe(node(machine));
+  });
+
+  it('of documents of Talos 1.14 gets the images there', async () => {
+    const { top, put, text } = open('whole-configurations');
+    for (const machine of machines) rmSync(`${top}/${machine}.yaml`);
+    const sample = readFileSync('test/fixtures/configurations/v1.14.0-rc.1/controlplane.yaml', 'utf8');
+    put('controlplane.yaml', sample);
+    const node = sample.replaceAll(/(?<!kube-proxy:)v1\.37\.0-rc\.0/g, 'v1.37.2');
+    expect(node).not.toBe(sample);
+    expect((await offer(top, () => node)).at(-1)).toBe('written: controlplane.yaml');
+    expect(text('controlplane.yaml')).toBe(node);
+  });
+
+  it('that names no images is told that other tools would take them back', async () => {
+    const { top, put, text } = open('whole-configurations');
+    const whole = text('ryzen.yaml');
+    put('ryzen.yaml', whole.replace(/^ *image: registry.k8s.io\/kube-scheduler.*\n/m, ''));
+    const node = (machine: string) => (machine === 'ryzen' ? whole : text(`${machine}.yaml`));
+    expect(await offer(top, node)).toEqual([
+      expect.stringMatching(/^FOLDER does not name the images of kube-scheduler\. /),
+      expect.stringMatching(/^To add them, press c /),
+    ]);
+  });
+
+  it('that cannot be written is not blamed for its lines', async () => {
+    const { top } = open('talhelper');
+    const node = (machine: string) => upgraded(expectedOf('talhelper', machine));
+    expect((await offer(top, node, 0, 'not written: permission denied')).slice(-3)).toEqual([
+      'not written: permission denied',
+      'FOLDER still has older versions: make it writable, then run this again',
+      'talenv.yaml:4: 1.36.1 → 1.36.2',
+    ]);
+  });
+
+  it('is not taken for up to date if a node could not be read', async () => {
+    const { top } = open('talhelper');
+    const { compare, folder } = openCompared(top, (machine) => expectedOf('talhelper', machine), untrusted);
+    const { state } = await compare();
+    const nodes = { ...state.nodes, '10.0.0.9': { kind: 'unread', reason: 'not responding' } as const };
+    const store = createStore<DriftState>(() => ({ ...state, nodes }));
+    const read = async () => {};
+    const said: string[] = [];
+    const dialogue = {
+      say: async (lines: readonly string[]) => void said.push(...lines),
+      ask: () => Promise.reject(new Error('nothing to ask')),
+    };
+    await offerVersions(dialogue, { ...driftSource({ store, read } as never, async () => folder), read });
+    expect(said).toEqual([`${top} could not be compared with 1 node: not responding`]);
+  });
+
+  it('keeps lines that are signed, and lines for nodes that are not upgraded yet: they are named', async () => {
+    const { top, put, text } = open('whole-configurations');
+    const whole = Object.fromEntries(machines.map((machine) => [machine, text(`${machine}.yaml`)]));
+    put('intel.yaml', `${whole.intel}\nsops:\n  mac: x\n`);
+    const said = await offer(top, (machine) => upgraded(whole[machine] ?? ''));
+    expect(said.slice(-5)).toEqual([
+      'FOLDER still has older versions: these lines cannot be changed safely: change them by hand',
+      ...['12', '60', '86', '90'].map((line) => `intel.yaml:${line}: 1.36.1 → 1.36.2`),
+    ]);
+    copy?.remove();
+    const shared = open('talhelper');
+    const first = (machine: string) =>
+      machine === 'ryzen' ? upgraded(expectedOf('talhelper', machine)) : expectedOf('talhelper', machine);
+    expect(await offer(shared.top, first)).toEqual([
+      expect.stringMatching(/still has older versions: not all nodes run 1\.36\.2 yet/),
+      'talenv.yaml:4: 1.36.1 → 1.36.2',
+    ]);
+  });
+});

@@ -1,0 +1,221 @@
+import { describe, expect, it } from 'vitest';
+import { talosChecks } from '../../../source/domain/health/talos-checks.ts';
+import type { HealthCheck } from '../../../source/domain/health/types.ts';
+import { loading } from '../../../source/domain/loaded.ts';
+import type { ClusterState } from '../../../source/state/cluster.ts';
+import { selectEtcd, selectNodes } from '../../../source/state/selectors.ts';
+import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { denied, etcdStatusOf, failingContact, homelabNode, member, readAt } from '../../helpers/nodes.ts';
+import { states } from '../../helpers/states.ts';
+
+const day = 86_400_000;
+
+function checksOf(state: ClusterState): readonly HealthCheck[] {
+  return talosChecks({
+    now: state.clock,
+    nodes: selectNodes(state.nodes),
+    etcd: selectEtcd(state),
+    trouble: state.trouble,
+    certificateNotAfter: state.certificateNotAfter,
+  });
+}
+
+const stateOf = (name: string): ClusterState => {
+  const state = states[name];
+  if (!state) throw new Error(name);
+  return state;
+};
+const shown = (state: ClusterState): readonly string[] =>
+  checksOf(state).map((check) => `${check.state}: ${check.title}${check.summary && `: ${check.summary}`}`);
+const checkOf = (state: ClusterState, id: string): HealthCheck => {
+  const check = checksOf(state).find((one) => one.id === id);
+  if (!check) throw new Error(id);
+  return check;
+};
+
+describe('the checks of Talos alone', () => {
+  it('pass for a cluster that is well', () => {
+    expect(shown(clusterOf(homelabNodes))).toEqual([
+      'passed: talosconfig certificate: until 2027-11-23',
+      'passed: nodes respond: 3 of 3',
+      'passed: machines are ready: 3 of 3',
+      'passed: services are up: on 3 nodes',
+      'passed: etcd members are healthy: 3 members',
+      'passed: etcd quorum: 3 healthy, 2 needed: tolerates 1',
+      'passed: etcd leader: ryzen',
+      'passed: etcd alarms: none',
+      'passed: Talos version: v1.13.1',
+    ]);
+  });
+
+  it('do not look at Kubernetes', () => {
+    const kubernetes = { name: 'ryzen', ready: false, cordoned: true };
+    const state = clusterOf([homelabNode('ryzen', { kubernetes }), ...homelabNodes.slice(1)]);
+    expect(shown(state)).toEqual(shown(clusterOf(homelabNodes)));
+  });
+
+  it('name the service that has failed, and lead to its log', () => {
+    const services = checkOf(stateOf('degraded'), 'services');
+    expect(services).toMatchObject({
+      state: 'failed',
+      summary: 'ryzen: kubelet failed: exit code 1',
+      findings: [{ lookAt: { kind: 'log', address: '192.168.1.101', service: 'kubelet' } }],
+    });
+    expect(checkOf(stateOf('degraded'), 'stage')).toMatchObject({
+      state: 'failed',
+      summary: 'ryzen: not ready (services: kubelet not running)',
+      findings: [{ lookAt: { kind: 'node', address: '192.168.1.101' } }],
+    });
+  });
+
+  it('lead to the service where it has not started: its log tells nothing yet', () => {
+    const etcd = {
+      id: 'etcd',
+      state: 'Preparing',
+      health: '?',
+      message: 'Running pre state',
+      changedAt: null,
+    } as const;
+    const state = clusterOf([homelabNode('ryzen', { services: [etcd] })]);
+    expect(checkOf(state, 'services').findings).toMatchObject([
+      { lookAt: { kind: 'service', address: '192.168.1.101', service: 'etcd' } },
+    ]);
+  });
+
+  it('say of a node that does not answer that nothing is known of it', () => {
+    expect(shown(stateOf('a dead node'))).toEqual([
+      'passed: talosconfig certificate: until 2027-11-23',
+      'failed: nodes respond: m1mac: not responding: dial tcp 192.168.1.103:50000: connect: no route to host',
+      'warning: machines are ready: m1mac: unknown, because it is not responding',
+      'warning: services are up: m1mac: unknown, because it is not responding',
+      'failed: etcd members are healthy: m1mac: is not responding',
+      'passed: etcd quorum: 2 healthy, 2 needed: tolerates 0',
+      'passed: etcd leader: ryzen',
+      'passed: etcd alarms: none',
+      'passed: Talos version: v1.13.1',
+    ]);
+    expect(checkOf(stateOf('a dead node'), 'etcd-members').findings).toMatchObject([
+      { lookAt: { kind: 'node', address: '192.168.1.103' } },
+    ]);
+  });
+
+  it('fail where the quorum is lost', () => {
+    const dead = { contact: failingContact(2) };
+    const others = [homelabNode('intel', {}, dead), homelabNode('m1mac', {}, dead)];
+    const unheard = others.map((node) => ({ ...node, facts: { ...node.facts, machineStatus: loading } }));
+    expect(checkOf(clusterOf([homelabNode('ryzen'), ...unheard]), 'etcd-quorum')).toMatchObject({
+      state: 'warning',
+      summary: 'only 1 of 3 etcd members could be read',
+    });
+    const state = clusterOf([member('ryzen', { leaderId: null }), ...others]);
+    expect(checkOf(state, 'etcd-quorum')).toMatchObject({
+      state: 'failed',
+      summary: 'etcd has no quorum: 0 of 3 healthy, 2 needed',
+      findings: [{ lookAt: { kind: 'etcd' } }],
+    });
+    expect(checkOf(state, 'etcd-members').summary).toBe('ryzen: sees no leader, and 2 more');
+  });
+
+  it('tell alarms with what to do about them, and learners', () => {
+    const alarms = [{ memberId: '00000000000000a2', alarm: 'NOSPACE' }];
+    const state = clusterOf([
+      member('ryzen', { alarms }),
+      homelabNode('intel'),
+      member('m1mac', { learner: true }),
+    ]);
+    expect(checkOf(state, 'etcd-alarms')).toMatchObject({
+      state: 'failed',
+      summary: 'intel: alarm NOSPACE',
+      findings: [{ remedy: expect.stringMatching(/talosctl -n 192\.168\.1\.102 etcd defrag$/) }],
+    });
+    expect(checkOf(state, 'etcd-members')).toMatchObject({ state: 'warning' });
+    expect(checkOf(state, 'etcd-quorum').summary).toBe('etcd has two members and stops if either is down');
+  });
+
+  it('fail without a leader', () => {
+    const leaderless = homelabNodes.map((node, index) =>
+      homelabNode((['ryzen', 'intel', 'm1mac'] as const)[index] ?? 'ryzen', {
+        etcdStatus: { ...etcdStatusOf('ryzen'), memberId: `00000000000000a${index + 1}`, leaderId: null },
+        hostname: node.address,
+      }),
+    );
+    expect(checkOf(clusterOf(leaderless), 'etcd-leader')).toMatchObject({
+      state: 'failed',
+      summary: 'etcd has no leader',
+    });
+  });
+
+  it('have not passed while they are read', () => {
+    expect(shown(stateOf('unread'))).toEqual([
+      'passed: talosconfig certificate: until 2027-11-23',
+      'reading: nodes respond: reading 2 nodes',
+      'reading: machines are ready: reading 2 nodes',
+      'reading: services are up: reading 2 nodes',
+      'reading: etcd members are healthy: reading etcd',
+      'reading: etcd quorum: reading etcd',
+      'reading: etcd leader: reading etcd',
+      'reading: etcd alarms: reading etcd',
+      'reading: Talos version: reading versions',
+    ]);
+    const services = clusterOf([homelabNode('ryzen', { services: loading }), ...homelabNodes.slice(1)]);
+    expect(checkOf(services, 'services')).toMatchObject({ state: 'reading', summary: 'reading ryzen' });
+  });
+
+  it('are not allowed to a reader where they are not, and fail for nobody', () => {
+    const checks = checksOf(stateOf('role reader'));
+    expect(checks.map(({ id, state }) => [id, state])).toEqual([
+      ['certificate', 'passed'],
+      ['answers', 'passed'],
+      ['stage', 'passed'],
+      ['services', 'not allowed'],
+      ['etcd-members', 'not allowed'],
+      ['etcd-quorum', 'not allowed'],
+      ['etcd-leader', 'not allowed'],
+      ['etcd-alarms', 'not allowed'],
+      ['versions', 'passed'],
+    ]);
+    expect(denied.status).toBe('failed');
+  });
+
+  it('have one reason where the certificate has expired', () => {
+    const checks = checksOf(stateOf('the view lost'));
+    expect(checks.slice(0, 2)).toMatchObject([
+      { state: 'failed', summary: 'the talosconfig’s certificate has expired' },
+      {
+        state: 'failed',
+        summary: 'remote error: tls: expired certificate',
+        findings: [{ remedy: 'renew it' }],
+      },
+    ]);
+    expect(checks.filter(({ state }) => state === 'passed')).toEqual([]);
+  });
+
+  it.each([
+    [null, 'warning', 'expiry date unknown'],
+    [readAt + 12 * day, 'warning', 'the talosconfig’s certificate ends in 12 days'],
+    [readAt - 1, 'failed', 'the talosconfig’s certificate has expired'],
+    [readAt + 90 * day, 'passed', 'until 2027-02-21'],
+  ])('of a certificate that ends at %s are %s', (certificateNotAfter, state, summary) => {
+    const check = checkOf(clusterOf(homelabNodes, { certificateNotAfter }), 'certificate');
+    expect(check).toMatchObject({ state, summary });
+  });
+
+  it('warn of several versions', () => {
+    expect(checkOf(stateOf('mixed versions'), 'versions')).toMatchObject({
+      state: 'warning',
+      summary: 'v1.12.11 (intel), v1.13.1 (m1mac), v1.13.3 (ryzen)',
+    });
+  });
+
+  it('pass nowhere without a node', () => {
+    const checks = checksOf(stateOf('empty'));
+    expect(checks.filter(({ id, state }) => id !== 'certificate' && state === 'passed')).toEqual([]);
+  });
+
+  it('that could not be read have failed', () => {
+    expect(checkOf(stateOf('no etcd answer'), 'etcd-quorum')).toMatchObject({
+      state: 'failed',
+      summary: 'the etcd status is unknown: failed to create etcd client',
+    });
+  });
+});

@@ -1,0 +1,142 @@
+import { describe, expect, it } from 'vitest';
+import type { EtcdSummary, MemberCondition } from '../../../source/domain/etcd.ts';
+import type { NodeRecord, Role } from '../../../source/domain/node.ts';
+import { meanwhile } from '../../../source/domain/preflight/availability.ts';
+import type { KubernetesReport } from '../../../source/domain/preflight/survey.ts';
+import { quorumOf } from '../../../source/domain/quorum.ts';
+import { failingContact, makeNode } from '../../helpers/nodes.ts';
+
+type Fault = 'lost' | 'learner' | 'lost learner';
+
+const voters = (count: number): Fault[] => Array<Fault>(count);
+
+/** etcd with so many members, named m1, m2, …; a hole is a healthy voter. */
+function etcdOf(faults: readonly (Fault | undefined)[]): EtcdSummary {
+  const members = Array.from(faults, (fault, index): MemberCondition => {
+    const name = `m${index + 1}`;
+    const healthy = !fault?.startsWith('lost');
+    const reason = healthy ? null : 'is not responding';
+    return { id: name, name, address: name, learner: fault?.endsWith('learner') ?? false, healthy, reason };
+  });
+  const voting = members.filter(({ learner }) => !learner);
+  const healthyVoters = voting.filter(({ healthy }) => healthy).length;
+  return {
+    members,
+    memberCount: members.length,
+    learners: members.length - voting.length,
+    healthyVoters,
+    quorum: quorumOf(voting.length, healthyVoters),
+    alarms: [],
+    leaderId: 'm1',
+    notAllowed: false,
+    error: null,
+    isPending: false,
+    list: 'read',
+  };
+}
+
+const unknown: EtcdSummary = { ...etcdOf([]), members: null, memberCount: null, quorum: null };
+const controlPlane = (id: string | null = 'm1') => ({ role: 'controlplane' as Role | null, memberId: id });
+const worker = { role: 'worker', memberId: null } as const;
+
+describe('meanwhile', () => {
+  const nodeOf = (address: string, role: Role, rest: Partial<NodeRecord> = {}) =>
+    makeNode(
+      address,
+      { machineType: role, kubernetes: { name: address, ready: true, cordoned: false } },
+      rest,
+    );
+  const names = (count: number, letter: string) =>
+    Array.from({ length: count }, (_, index) => `${letter}${index + 1}`);
+  const clusterOf = (controlPlanes: number, workers: number) => [
+    ...names(controlPlanes, 'm').map((name) => nodeOf(name, 'controlplane')),
+    ...names(workers, 'w').map((name) => nodeOf(name, 'worker')),
+  ];
+  const m1 = { ...controlPlane(), address: 'm1' };
+  const w1 = { ...worker, address: 'w1' };
+
+  it.each([
+    [1, ['etcd 0/1, no quorum', 'no control plane is up: the Kubernetes API is down']],
+    [2, ['etcd 1/2, no quorum', '1 of 2 control planes']],
+    [3, ['etcd 2/3, tolerates 0', '2 of 3 control planes']],
+    [5, ['etcd 4/5, tolerates 1', '4 of 5 control planes']],
+  ])('of %i control planes without one', (count, expected) => {
+    expect(meanwhile(etcdOf(voters(count)), m1, clusterOf(count, 0), null)).toEqual(expected);
+  });
+
+  it('a worker leaves etcd as it is', () => {
+    expect(meanwhile(etcdOf(voters(3)), w1, clusterOf(3, 2), null)).toEqual(['1 of 2 workers']);
+  });
+
+  it('a learner takes no vote with it', () => {
+    const etcd = etcdOf(['learner', ...voters(3)]);
+    expect(meanwhile(etcd, m1, clusterOf(4, 0), null)[0]).toBe('etcd 3/3, tolerates 1');
+  });
+
+  it('nodes that do not answer are not up', () => {
+    const nodes = [...clusterOf(2, 0), nodeOf('m3', 'controlplane', { contact: failingContact(2) })];
+    const etcd = etcdOf([...voters(2), 'lost']);
+    expect(meanwhile(etcd, m1, nodes, null)).toEqual(['etcd 1/3, no quorum', '1 of 3 control planes']);
+  });
+
+  it.each([
+    ['etcd', unknown, 'm1'],
+    ['its member', etcdOf(voters(3)), null],
+    ['the list of members', { ...etcdOf(voters(1)), list: 'failed' }, 'm1'],
+  ] as const)('is not known where %s is not', (_, etcd, id) => {
+    const down = { ...controlPlane(id), address: 'm1' };
+    expect(meanwhile(etcd, down, clusterOf(3, 0), null)[0]).toBe('unknown how many etcd members stay up');
+  });
+
+  it('says nothing of a role that is not known', () => {
+    const down = { role: null, memberId: 'm1', address: 'm1' };
+    expect(meanwhile(etcdOf(voters(3)), down, clusterOf(3, 0), null)).toEqual(['etcd 2/3, tolerates 0']);
+  });
+
+  describe('the pods', () => {
+    type Reported = KubernetesReport['nodes'][number];
+    const reportOf = (
+      pods: number,
+      changes: Readonly<Record<string, Partial<Reported>>>,
+    ): KubernetesReport => ({
+      nodes: ['w1', 'w2', 'w3'].map((name) => ({ name, ready: true, cordoned: false, ...changes[name] })),
+      evictable: { w1: pods },
+      blocked: [],
+    });
+
+    it.each([
+      [12, {}, ['12 pods to evict, 2 nodes can take them']],
+      [1, { w2: { ready: false } }, ['1 pod to evict, 1 node can take it']],
+      [12, { w2: { cordoned: true } }, ['12 pods to evict, 1 node can take them']],
+      [1, {}, ['1 pod to evict, 2 nodes can take it']],
+      [12, { w2: { cordoned: true }, w3: { ready: false } }, ['12 pods that cannot run elsewhere']],
+      [2, { w1: { cordoned: true } }, ['2 pods on it, even though it is cordoned']],
+      [0, {}, []],
+    ])('%i, %j', (pods, changes, expected) => {
+      const texts = meanwhile(etcdOf(voters(3)), w1, clusterOf(3, 3), reportOf(pods, changes));
+      expect(texts).toEqual(['2 of 3 workers', ...expected]);
+    });
+
+    it('go only where taints let them', () => {
+      const told = (places: KubernetesReport['places']) =>
+        meanwhile(etcdOf(voters(3)), w1, clusterOf(3, 3), { ...reportOf(12, {}), ...(places && { places }) });
+      expect(told({ w1: { nodes: 0, stuck: 12 } }).at(-1)).toBe('12 pods that cannot run elsewhere');
+      expect(told({ w1: { nodes: 3, stuck: 4 } }).at(-1)).toBe(
+        '12 pods to evict, 3 nodes can take them, but 4 cannot run elsewhere',
+      );
+    });
+
+    it('stay where the only control plane goes down: there is nobody to move them', () => {
+      const report = { ...reportOf(3, {}), evictable: { m1: 3 } };
+      const texts = meanwhile(etcdOf(voters(1)), m1, clusterOf(1, 2), report);
+      expect(texts.at(-1)).toBe('3 pods that cannot run elsewhere');
+      const several = meanwhile(etcdOf(voters(3)), m1, clusterOf(3, 2), report);
+      expect(several.at(-1)).toBe('3 pods to evict, 3 nodes can take them');
+    });
+
+    it('are not known of a node that is not in Kubernetes', () => {
+      const nodes = [makeNode('w1', { machineType: 'worker', kubernetes: null })];
+      expect(meanwhile(etcdOf(voters(3)), w1, nodes, reportOf(3, {}))).toEqual(['no other worker is up']);
+    });
+  });
+});

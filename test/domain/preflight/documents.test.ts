@@ -1,0 +1,46 @@
+import { expect, it } from 'vitest';
+import { loading } from '../../../source/domain/loaded.ts';
+import {
+  configurationAgainst,
+  documentsAgainst,
+  unknownDocuments,
+} from '../../../source/domain/preflight/documents.ts';
+import { nodeConfigurations } from '../../helpers/configurations.ts';
+import { denied } from '../../helpers/nodes.ts';
+
+const kindsOf = (version: string): readonly string[] =>
+  (nodeConfigurations(version, 'configuration').persistent?.documents ?? []).flatMap(({ kind }) =>
+    kind === 'v1alpha1' ? [] : kind,
+  );
+
+it('knows which Talos knows the documents that a fresh node has', () => {
+  const [old, current] = [kindsOf('v1.13.3'), kindsOf('v1.14.0-rc.1')];
+  expect(old).toEqual(['HostnameConfig']);
+  expect(unknownDocuments(old, 'v1.12.0')).toEqual([]);
+  expect(unknownDocuments(old, 'v1.11.6')).toEqual(['HostnameConfig']);
+  expect(unknownDocuments(current, 'v1.14.0-rc.1')).toEqual([]);
+  expect(unknownDocuments(current, 'v1.13.14')).toContain('KubeletConfig');
+  expect(unknownDocuments(current, 'v1.13.14')).not.toContain('ResolverConfig');
+});
+
+it('takes a kind that it has never heard of for a newer one', () => {
+  expect(unknownDocuments(['DiskSMARTConfig'], 'v1.14.8')).toEqual(['DiskSMARTConfig']);
+  expect(unknownDocuments(['DiskSMARTConfig'], 'v1.15.0')).toEqual([]);
+  expect(unknownDocuments(['DiskSMARTConfig'], null)).toEqual([]);
+});
+
+it('says what would happen', () => {
+  expect(documentsAgainst('ryzen', ['VolumeConfig'], 'v1.13.3')).toBeNull();
+  expect(documentsAgainst('ryzen', ['VolumeConfig', 'KubeletConfig'], 'v1.13.3')).toBe(
+    'Talos 1.13 would never respond again on ryzen: it does not know KubeletConfig',
+  );
+});
+
+it('counts on no configuration that was not read, if the node goes back to an older minor', () => {
+  const against = (configuration: typeof loading, to: string) =>
+    configurationAgainst('ryzen', configuration, 'v1.14.1', to);
+  const unknown = 'unknown whether Talos 1.13 can read the configuration of ryzen';
+  expect(against(loading, 'v1.13.3')).toBe(`${unknown}: it is not read yet`);
+  expect(against(denied, 'v1.13.3')).toContain(`${unknown}: `);
+  expect(against(loading, 'v1.14.0')).toBeNull();
+});

@@ -1,0 +1,66 @@
+import { describe, expect, it } from 'vitest';
+import { type GuardedCommand, whyNotAllowed } from '../../source/domain/roles.ts';
+
+const all: readonly GuardedCommand[] = [
+  'service',
+  'etcd defragment',
+  'etcd forfeit leadership',
+  'etcd disarm',
+  'etcd remove member',
+  'etcd snapshot',
+  'kubeconfig',
+  'reboot',
+  'shutdown',
+  'rollback',
+  'reset',
+  'support',
+  'delete node',
+  'cordon',
+  'drain',
+  'uncordon',
+];
+
+const allowed = (roles: readonly string[] | null, readOnly = false) =>
+  all.filter((what) => whyNotAllowed({ readOnly, roles }, what) === null);
+
+describe('what a role may', () => {
+  it('an administrator, and whoever cannot be told, may all', () => {
+    expect(allowed(['os:admin'])).toEqual(all);
+    expect(allowed(null)).toEqual(all);
+  });
+
+  it('an operator', () => {
+    expect(allowed(['os:operator'])).toEqual([
+      'service',
+      'etcd defragment',
+      'etcd disarm',
+      'etcd snapshot',
+      'reboot',
+      'shutdown',
+      'support',
+    ]);
+  });
+
+  it('a reader, one for backups, and nobody', () => {
+    expect(allowed(['os:reader'])).toEqual(['support']);
+    expect(allowed(['os:etcd:backup'])).toEqual(['etcd snapshot']);
+    expect(allowed([])).toEqual([]);
+    expect(allowed(['os:reader', 'os:operator'])).toContain('reboot');
+  });
+});
+
+it('read-only leaves what changes nothing', () => {
+  expect(allowed(['os:admin'], true)).toEqual(['etcd snapshot', 'kubeconfig', 'support']);
+});
+
+it('says what is missing', () => {
+  const reader = { readOnly: false, roles: ['os:reader'] };
+  expect(whyNotAllowed(reader, 'reboot')).toBe(
+    'the talosconfig has os:reader, a reboot needs os:operator or os:admin',
+  );
+  expect(whyNotAllowed(reader, 'reset')).toBe('the talosconfig has os:reader, a reset needs os:admin');
+  expect(whyNotAllowed({ readOnly: false, roles: [] }, 'etcd snapshot')).toBe(
+    'the talosconfig has no role, an etcd snapshot needs os:etcd:backup, os:operator or os:admin',
+  );
+  expect(whyNotAllowed({ readOnly: true, roles: ['os:reader'] }, 'reset')).toBe('this context is read-only');
+});

@@ -1,0 +1,207 @@
+import { describe, expect, it } from 'vitest';
+import { releases } from '../../../source/domain/releases.ts';
+import type { StaticPod } from '../../../source/domain/tabs/containers.ts';
+import {
+  againstStep,
+  type ControlPlanePods,
+  goesBack,
+  imageChanges,
+  type KubernetesPart,
+  kubernetesParts,
+  kubernetesTarget,
+  lacksOf,
+  manifestsAfter,
+} from '../../../source/domain/upgrade-k8s/images.ts';
+
+const main = (machine: object, cluster: object = {}) => ({
+  kind: 'v1alpha1',
+  name: null,
+  value: { machine, cluster },
+});
+const kubelet = (image: string) => main({ kubelet: { image } });
+const pod = (part: string, version: string, isReady = true): StaticPod => ({
+  id: `kube-system/${part}-intel`,
+  phase: 'Running',
+  isReady,
+  unmet: [],
+  restarts: 0,
+  images: [`registry.k8s.io/${part}:${version}`],
+});
+const pods = (server: string, isReady = true) => [
+  pod('kube-apiserver', server, isReady),
+  pod('kube-controller-manager', 'v1.36.1'),
+];
+
+describe('the new images', () => {
+  it('keep their registry and variant', () => {
+    const documents = [kubelet('mirror.lan:5000/kubelet:v1.36.1-fat')];
+    expect(imageChanges(documents, 'worker', { to: 'v1.36.3' })).toEqual([
+      {
+        kind: 'v1alpha1',
+        name: null,
+        path: ['machine', 'kubelet', 'image'],
+        value: 'mirror.lan:5000/kubelet:v1.36.3-fat',
+      },
+    ]);
+  });
+
+  it('go into the document of their part, if there is one', () => {
+    const own = {
+      kind: 'KubeAPIServerConfig',
+      name: null,
+      value: { image: 'registry.k8s.io/kube-apiserver:v1.36.1' },
+    };
+    const changes = imageChanges([kubelet('ghcr.io/siderolabs/kubelet:v1.36.1'), own], 'controlplane', {
+      to: 'v1.36.3',
+      part: 'kube-apiserver',
+    });
+    expect(changes).toMatchObject([{ kind: 'KubeAPIServerConfig', path: ['image'] }]);
+  });
+
+  it('are set where Talos runs its default, unless that is new enough', () => {
+    const documents = [kubelet('ghcr.io/siderolabs/kubelet:v1.36.1')];
+    expect(imageChanges(documents, 'controlplane', { to: 'v1.36.1' })).toEqual([]);
+    expect(imageChanges(documents, 'controlplane', { to: 'v1.36.3' })).toHaveLength(4);
+  });
+
+  it('follow what runs where the configuration names no version, and only the kubelet has variants', () => {
+    const bare = [main({})];
+    const values = (documents: Parameters<typeof imageChanges>[0], running: string | null) => {
+      const changes = imageChanges(documents, 'controlplane', { to: 'v1.36.3' }, running);
+      return 'reason' in changes ? changes.reason : changes.map(({ value }) => value);
+    };
+    expect(values(bare, 'v1.36.1')).toHaveLength(4);
+    expect(values(bare, 'v1.34.1')).toMatch(/cannot skip a minor version/);
+    expect(values(bare, null)).toMatch(/is unknown/);
+    expect(values([kubelet('ghcr.io/siderolabs/kubelet:v1.36.1-fat')], null)).toEqual([
+      'registry.k8s.io/kube-apiserver:v1.36.3',
+      'registry.k8s.io/kube-controller-manager:v1.36.3',
+      'registry.k8s.io/kube-scheduler:v1.36.3',
+      'ghcr.io/siderolabs/kubelet:v1.36.3-fat',
+    ]);
+  });
+
+  it.each([
+    ['v1.34.1', /cannot skip a minor version/],
+    ['v1.37.0', /is newer than v1\.36\.3/],
+    [`v1.36.1@sha256:${'a'.repeat(64)}`, /names a digest/],
+    ['latest', /has no version/],
+  ])('are refused for %s', (tag, reason) => {
+    const changes = imageChanges([kubelet(`ghcr.io/siderolabs/kubelet:${tag}`)], 'worker', { to: 'v1.36.3' });
+    expect(changes).toMatchObject({ reason: expect.stringMatching(reason) });
+  });
+});
+
+describe('a step of an upgrade', () => {
+  const upgrade = { to: 'v1.36.3', part: 'kube-apiserver' } as const;
+
+  it('is not done while the status is still that of the old container', () => {
+    const lacks = (server: string, isReady?: boolean) =>
+      lacksOf(upgrade, { pods: pods(server, isReady), kubelet: 'v1.36.1' });
+    expect(lacks('v1.36.1')).toEqual(['kube-apiserver does not run v1.36.3 yet']);
+    expect(lacks('v1.36.3', false)).toEqual(['not ready: kube-apiserver-intel']);
+    expect(lacks('v1.36.3')).toEqual([]);
+    expect(lacks('v1.36.30')).toHaveLength(1);
+  });
+
+  it('is done with a variant of the kubelet, too', () => {
+    const lacks = (kubelet: string) => lacksOf({ to: 'v1.36.3', part: 'kubelet' }, { pods: [], kubelet });
+    expect(lacks('v1.36.3-fat')).toEqual([]);
+    expect(lacks('v1.36.1-fat')).toHaveLength(1);
+  });
+
+  it('never goes back, and skips no minor, whatever the configuration says', () => {
+    expect(againstStep(upgrade, [['intel', pods('v1.37.0')]])).toEqual([
+      'intel: kube-apiserver is newer than v1.36.3: v1.37.0',
+    ]);
+    expect(againstStep(upgrade, [['intel', pods('v1.34.1')]])).toHaveLength(1);
+    expect(againstStep(upgrade, [])).toEqual(['no control plane is known']);
+  });
+
+  it('does not start while another API server is not ready or cannot be read', () => {
+    expect(againstStep(upgrade, [['intel', pods('v1.36.1')]])).toEqual([]);
+    expect(
+      againstStep(upgrade, [
+        ['intel', pods('v1.36.1', false)],
+        ['ryzen', undefined],
+      ]),
+    ).toEqual(['not ready on intel: kube-apiserver-intel', 'the static pods of ryzen cannot be read']);
+  });
+
+  it('never makes a kubelet newer than an API server', () => {
+    const against = againstStep({ to: 'v1.36.3', part: 'kubelet' }, [['intel', pods('v1.36.1')]]);
+    expect(against).toEqual(['the API server of intel does not run v1.36.3, and kubelet must not be newer']);
+  });
+});
+
+describe('the way back to an older patch', () => {
+  const server = (isReady: boolean) => [
+    pod('kube-apiserver', 'v1.36.3', isReady),
+    pod('kube-scheduler', 'v1.36.3', false),
+  ];
+  const back = (part: KubernetesPart) => ({ to: 'v1.36.1', part });
+
+  it('is open though the bad images are ill, and their kubelet tells nothing', () => {
+    const all: ControlPlanePods = [
+      ['intel', server(true)],
+      ['ryzen', server(false)],
+      ['m1mac', undefined],
+    ];
+    for (const part of kubernetesParts) expect(againstStep(back(part), all, 'ryzen')).toEqual([]);
+    expect(againstStep(back('kube-apiserver'), all, 'intel')).toEqual([
+      expect.stringMatching(/^only the API server of intel is ready: skip it/),
+    ]);
+    expect(againstStep(back('kube-apiserver'), [['intel', server(true)]], 'intel')).toEqual([]);
+  });
+
+  it('is known by the images that it changes', () => {
+    const change = (from: string, to: string) => ({
+      kind: 'v1alpha1',
+      name: null,
+      path: ['machine', 'kubelet', 'image'],
+      node: `ghcr.io/siderolabs/kubelet:${from}`,
+      folder: `ghcr.io/siderolabs/kubelet:${to}`,
+      isSecret: false,
+    });
+    expect(goesBack([change('v1.36.3', 'v1.36.1')])).toBe(true);
+    expect(goesBack([change('v1.36.1', 'v1.36.3')])).toBe(false);
+  });
+
+  it('waits for its own part alone, until the others are taken back', () => {
+    const lacks = (scheduler: string) =>
+      lacksOf(back('kubelet'), { pods: [pod('kube-scheduler', scheduler, false)], kubelet: 'v1.36.1' });
+    expect(lacks('v1.36.3')).toEqual([]);
+    expect(lacks('v1.36.1')).toEqual(['not ready: kube-scheduler-intel']);
+  });
+});
+
+it('an older patch takes a bad one back', () => {
+  expect(
+    imageChanges([kubelet('ghcr.io/siderolabs/kubelet:v1.36.3')], 'worker', { to: 'v1.36.1' }),
+  ).toMatchObject([{ value: 'ghcr.io/siderolabs/kubelet:v1.36.1' }]);
+});
+
+describe('the version to upgrade to', () => {
+  it('is the newest patch of the minor that runs, or of the one that was typed', () => {
+    expect(kubernetesTarget(null, ['v1.36.1', null, 'v1.36.0'], releases)).toEqual({ to: 'v1.36.3' });
+    expect(kubernetesTarget('1.37', ['v1.36.1'], releases)).toEqual({ to: 'v1.37.1' });
+    expect(kubernetesTarget('1.36.2', [], releases)).toEqual({ to: 'v1.36.2' });
+    expect(kubernetesTarget(null, ['v1.36.9'], releases)).toEqual({ to: 'v1.36.9' });
+    expect(kubernetesTarget('1.99', [], releases)).toHaveProperty('problem');
+  });
+});
+
+describe('the command for the manifests', () => {
+  it('names the images that are no default, and is missing for a digest', () => {
+    const proxy = (image: string) => [main({}, { proxy: { image } })];
+    expect(manifestsAfter(proxy('mirror.lan/kube-proxy:v1.36.1'), 'v1.36.3')).toEqual({
+      command: [
+        ...['upgrade-k8s', '--from', '1.36.3', '--to', '1.36.3', '--upgrade-kubelet=false'],
+        '--pre-pull-images=false',
+        ...['--proxy-image', 'mirror.lan/kube-proxy', '--with-docs=false', '--with-examples=false'],
+      ],
+    });
+    const digest = `registry.k8s.io/kube-proxy:v1.36.1@sha256:${'a'.repeat(64)}`;
+    expect(manifestsAfter(proxy(digest), 'v1.36.3')).toHaveProperty('problem');
+  });
+});

@@ -1,0 +1,170 @@
+import { describe, expect, it } from 'vitest';
+import type { Pending } from '../../../source/domain/drift/node-drift.ts';
+import { releases } from '../../../source/domain/releases.ts';
+import { withRemedy } from '../../../source/domain/upgrade-k8s/images.ts';
+import {
+  imagesOfTalos,
+  manifestChanges,
+  manifestLines,
+  olderImages,
+} from '../../../source/domain/upgrade-k8s/manifests.ts';
+import { endOf } from '../../../source/talosctl/action-client.ts';
+import { failureOfEnding } from '../../../source/talosctl/runner.ts';
+import { documentsOf } from '../../helpers/configurations.ts';
+import { on } from '../../helpers/fault-actions.ts';
+import { simulate } from '../../helpers/simulate.ts';
+
+const node = (
+  name: string,
+  proxy: string,
+  pending: Pending | null = null,
+  running: string | null = null,
+) => ({
+  name,
+  pending,
+  proxy: running,
+  documents: documentsOf(`cluster: { proxy: { image: "${proxy}" } }`),
+});
+const old = 'registry.k8s.io/kube-proxy:v1.35.4';
+
+const lines = (
+  nodes: readonly ReturnType<typeof node>[],
+  talosctl = 'v1.14.8',
+  unread: readonly string[] = [],
+  hasFailed = false,
+  older: readonly string[] = [],
+  talos = 'v1.12.4',
+) =>
+  manifestLines({
+    talos,
+    hasFailed,
+    older,
+    controlPlanes: nodes,
+    unread,
+    version: 'v1.36.3',
+    talosctl,
+    releases,
+    shown: (words) => `talosctl ${words.join(' ')}`,
+  });
+
+describe('the manifests after an upgrade of Kubernetes', () => {
+  it('have a command that keeps images from other registries, after one that shows what goes', () => {
+    const said = lines([node('intel', 'mirror.lan/kube-proxy:v1.35.4')]);
+    expect(said[2]).toMatch(/^talosctl upgrade-k8s .*--proxy-image mirror\.lan\/kube-proxy .*--dry-run$/);
+    expect(`${said[4]} --dry-run`).toBe(said[2]);
+  });
+
+  it('are left alone while a configuration is staged or on trial anywhere', () => {
+    const nodes = [node('intel', old), node('m1mac', old, 'trial'), node('mini', old, 'staged')];
+    const said = lines(nodes, 'v1.14.8', ['ryzen']).join('\n');
+    expect(said).toMatch(
+      /Do not run .* on trial on m1mac would stay .* staged on mini would be lost; unknown .* ryzen/,
+    );
+    expect(said).not.toMatch(/--pre-pull-images/);
+  });
+
+  it('wait for a talosctl that knows this Kubernetes', () => {
+    expect(lines([node('intel', old)], 'v1.12.4').join(' ')).toMatch(
+      /v1\.12\.4 knows Kubernetes up to 1\.35/,
+    );
+  });
+
+  it('wait for a talosctl that knows this Talos', () => {
+    const said = lines([node('intel', old)], 'v1.13.9', [], false, [], 'v1.14.8');
+    expect(said.join(' ')).toMatch(
+      /v1\.13\.9 cannot do this for Talos v1\.14\.8: install talosctl 1\.14 first/,
+    );
+  });
+
+  it('are updated by hand if one command cannot be right for all control planes', () => {
+    const digest = `${old}@sha256:${'a'.repeat(64)}`;
+    expect(lines([node('intel', digest)]).at(-1)).toMatch(/by hand, because .* digest/);
+    const other = node('m1mac', 'mirror.lan/kube-proxy:v1.35.4');
+    expect(lines([node('intel', old), other]).at(-1)).toMatch(/by hand, because .* different registries/);
+  });
+
+  const updated = 'registry.k8s.io/kube-proxy:v1.36.3';
+
+  it('need nothing once talosctl has updated them', () => {
+    expect(lines([node('intel', updated)])).toEqual([]);
+    expect(lines([node('intel', updated, null, updated)])).toEqual([]);
+  });
+
+  it('are still to do if talosctl failed after it had written the image of kube-proxy', () => {
+    expect(lines([node('intel', updated)], 'v1.14.8', [], true)[1]).toMatch(/can update them now/);
+    const half = node('intel', updated, null, old);
+    expect(lines([half])[1]).toMatch(/can update them now/);
+    // Its pods are somebody else's then.
+    const own = documentsOf(`cluster: { proxy: { disabled: true, image: "${updated}" } }`);
+    expect(lines([{ ...half, documents: own }])).toEqual([]);
+  });
+
+  it('are due once Talos brings a newer CoreDNS or Flannel, though kube-proxy is current', () => {
+    const named = imagesOfTalos({
+      coreDNSEnabled: true,
+      coreDNSImage: 'registry.k8s.io/coredns/coredns:v1.14.6',
+      flannelEnabled: true,
+      flannelImage: 'ghcr.io/siderolabs/flannel:0.28.9',
+    });
+    const running = ['mirror.lan/coredns/coredns:v1.14.6', 'ghcr.io/siderolabs/flannel:v0.27.4', updated];
+    const older = olderImages([named, named], running);
+    expect(older).toEqual(['Flannel v0.27.4 → 0.28.9']);
+    const said = lines([node('intel', updated)], 'v1.14.8', [], false, older);
+    expect(said.slice(0, 2)).toEqual([
+      'This Talos has newer manifests than Kubernetes: Flannel v0.27.4 → 0.28.9.',
+      expect.stringMatching(/can update them now/),
+    ]);
+    // An upgrade of Talos is not finished, or the network is somebody else's.
+    expect(olderImages([named, []], running)).toEqual([]);
+    expect(olderImages([imagesOfTalos({ flannelEnabled: false, flannelImage: '' })], running)).toEqual([]);
+  });
+
+  it('are shown without their diffs, deletions first', () => {
+    const printed = [
+      'updating manifests (dry run)',
+      ' < configured Secret/kube-system/bootstrap-token-a1b2c3',
+      '-  token-secret: b2xk',
+      '+  token-secret: bmV3',
+      ' < unchanged DaemonSet/kube-system/kube-flannel',
+      ' < deleted ConfigMap/kube-system/kubeconfig-in-cluster',
+      '',
+    ];
+    expect(manifestChanges(printed.join('\n'))).toEqual([
+      'deletes ConfigMap/kube-system/kubeconfig-in-cluster',
+      'changes Secret/kube-system/bootstrap-token-a1b2c3',
+    ]);
+    const before113 = [
+      ' > processing manifest DaemonSet/kube-proxy',
+      '-        image: a',
+      ' < dry run, change skipped',
+      ' > processing manifest Service/kube-dns',
+      ' < no changes',
+    ];
+    expect(manifestChanges(before113.join('\r\n'))).toEqual(['changes DaemonSet/kube-proxy']);
+  });
+});
+
+/** What talosctl says if it cannot update them, and what helps. */
+const failures = [
+  ['manifests-conflict', /conflict with "kubectl-edit".*\. Somebody else has changed .* Undo that change/],
+  ['manifests-immutable', /"kube-proxy" is invalid: .*: field is immutable\. .* Delete the object/],
+  ['manifests-dns-address', /may not change once set\. .*serviceSubnets.* do not delete the Service/],
+  ['manifests-old-talosctl', /unsupported upgrade path 1\.34->1\.34 .*\. .* Install a newer one/],
+  ['manifests-unexpected', /unexpected object ClusterRole.*\. .* Install its newest patch/],
+] as const;
+
+it.each(failures)('%s names the cause and the way out', async (name, words) => {
+  const { stdout, stderr, exitCode } = await simulate('upgrade-k8s -n 192.168.1.101 --to 1.34.1', {
+    actions: [on(name)],
+  });
+  const end = endOf({ stdout, stderr, exitCode: Number(exitCode), durationMs: 0, failure: null });
+  expect(end.kind === 'refused' && withRemedy(end.failure.message)).toMatch(words);
+});
+
+it('a talosctl that waits for ever is named as such once its time is up', async () => {
+  const lab = { actions: [on('manifests-hang')] };
+  expect((await simulate('upgrade-k8s -n 192.168.1.101 --to 1.34.1', lab)).exitCode).toBe('never ends');
+  expect(withRemedy(failureOfEnding('timeout', 1_800_000).message)).toMatch(
+    /lost its connection to Kubernetes.* Run it again/,
+  );
+});

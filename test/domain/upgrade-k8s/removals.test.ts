@@ -1,0 +1,85 @@
+import { describe, expect, it } from 'vitest';
+import { releases } from '../../../source/domain/releases.ts';
+import { lastKnownRemovals, removedText, removedUses } from '../../../source/domain/upgrade-k8s/removals.ts';
+import { documentsOf } from '../../helpers/configurations.ts';
+
+const uses = (text: string, from: string, to: string) =>
+  removedUses(documentsOf(text), from, to).map(removedText);
+
+const old = `
+machine:
+  type: controlplane
+  kubelet:
+    extraArgs:
+      cloud-config: /etc/cloud.conf
+      feature-gates: GracefulNodeShutdown=true,AppArmor=true
+    extraConfig:
+      featureGates: { LegacySidecarContainers: true }
+cluster:
+  apiServer:
+    extraArgs:
+      cloud-config: /etc/cloud.conf
+      enable-admission-plugins: NodeRestriction,SecurityContextDeny
+      feature-gates: [AppArmor=true, MutatingAdmissionPolicy=true]
+  inlineManifests:
+    - name: flows
+      contents: |
+        apiVersion: v1
+        kind: Namespace
+        metadata: { name: a }
+        ---
+        apiVersion: flowcontrol.apiserver.k8s.io/v1beta3
+        kind: "FlowSchema"
+`;
+
+describe('what a new minor of Kubernetes has removed', () => {
+  it('is found wherever the old form of a configuration has it', () => {
+    expect(uses(old, '1.32', '1.33')).toEqual([
+      'kube-apiserver 1.33 does not know this flag: cluster.apiServer.extraArgs.cloud-config',
+      'kube-apiserver 1.33 does not know the feature gate AppArmor: cluster.apiServer.extraArgs.feature-gates',
+      'kubelet 1.33 does not know the feature gate AppArmor: machine.kubelet.extraArgs.feature-gates',
+    ]);
+    expect(uses(old, '1.33', '1.34')).toEqual([
+      'kubelet 1.34 does not know this flag: machine.kubelet.extraArgs.cloud-config',
+      'kubelet 1.34 does not know this feature gate: machine.kubelet.extraConfig.featureGates.LegacySidecarContainers',
+    ]);
+    expect(uses(old, '1.31', '1.32')).toEqual([
+      'Kubernetes 1.32 does not know flowcontrol.apiserver.k8s.io/v1beta3 FlowSchema: cluster.inlineManifests[flows]',
+    ]);
+    expect(uses(old, '1.29', '1.30')).toEqual([
+      'kube-apiserver 1.30 does not know the admission plugin SecurityContextDeny: cluster.apiServer.extraArgs.enable-admission-plugins',
+    ]);
+  });
+
+  it('is found in the documents of Talos 1.14', () => {
+    const documents = `
+apiVersion: v1alpha1
+kind: KubeletConfig
+extraArgs: { container-hints: /etc/hints }
+config:
+  featureGates: { GangScheduling: true }
+---
+apiVersion: v1alpha1
+kind: KubeInlineManifestConfig
+name: groups
+manifest: |
+  apiVersion: scheduling.k8s.io/v1alpha2
+  kind: PodGroup
+`;
+    expect(uses(documents, '1.36', '1.37')).toEqual([
+      'kubelet 1.37 does not know this flag: KubeletConfig: extraArgs.container-hints',
+      'kubelet 1.37 does not know this feature gate: KubeletConfig: config.featureGates.GangScheduling',
+      'Kubernetes 1.37 does not know scheduling.k8s.io/v1alpha2 PodGroup: KubeInlineManifestConfig groups',
+    ]);
+  });
+
+  it('does not matter within a minor, or once it is past', () => {
+    expect(uses(old, '1.33', '1.33')).toEqual([]);
+    expect(uses(old, '1.35', '1.36')).toEqual([]);
+  });
+
+  it('is known up to the newest Kubernetes of the releases', () => {
+    const stable = releases.releases.filter(({ latest }) => !latest.includes('-'));
+    expect(lastKnownRemovals).toBe(stable.at(-1)?.kubernetesRange?.newest);
+  });
+});

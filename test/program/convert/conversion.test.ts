@@ -1,0 +1,113 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeEach, expect, it, onTestFinished } from 'vitest';
+import { createStore } from 'zustand/vanilla';
+import type { DriftState } from '../../../source/domain/drift/drift-state.ts';
+import { openConversions } from '../../../source/program/convert/conversion.ts';
+import type { Engine } from '../../../source/program/engine.ts';
+import type { Found } from '../../../source/program/find.ts';
+import { upgradedScenario } from '../../../source/simulator/clusters.ts';
+import { configurationFiles } from '../../../source/simulator/machine-configuration.ts';
+import { clusterOf } from '../../helpers/cluster.ts';
+import { documentsOf } from '../../helpers/configurations.ts';
+import { compared, folderRead } from '../../helpers/drift.ts';
+import { homelabNode } from '../../helpers/nodes.ts';
+
+let folder = '';
+let file = '';
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'conversion-'));
+  file = join(folder, 'ryzen.yaml');
+  writeFileSync(file, configurationFiles(upgradedScenario(0)).get('ryzen.yaml') ?? '');
+});
+
+const version = { talosVersion: 'v1.14.8', architecture: 'amd64', platform: 'metal' } as const;
+const booted = (bootMarker: string) => {
+  const machineStatus = { stage: 'running', ready: true, unmetConditions: [], bootMarker };
+  return clusterOf([homelabNode('ryzen', { version, machineStatus })]);
+};
+
+/** A folder in the form from before, and a node that has what `kept` says. */
+function opened() {
+  const configuration = { kept: 'machine: {type: controlplane}' };
+  const reading = (value: unknown) => ({
+    values: new Map([['192.168.1.101', value]]),
+    errors: new Map(),
+    endpointFailure: null,
+  });
+  const client = {
+    readConfigurations: async () => {
+      const own = { documents: documentsOf(configuration.kept), updatedAt: 0 };
+      return reading({ active: own, disk: own });
+    },
+    readPart: async () => reading([{ id: 'kubelet', spec: { image: 'kubelet:v1' } }]),
+  };
+  const cluster = createStore(() => booted('2026-12-20T10:00:00Z'));
+  const stops: (() => Promise<void>)[] = [];
+  const engine = {
+    client,
+    store: cluster,
+    feed: { askAll: (nodes: readonly string[], read: (nodes: readonly string[]) => unknown) => read(nodes) },
+    beforeStop: (stop: () => Promise<void>) => stops.push(stop),
+  } as unknown as Engine;
+  // A talosctl that accepts everything.
+  const found = {
+    settings: { jumpHost: null, talosctlPerMinor: {} },
+    program: { file: 'true', leadingArguments: [], environment: {} },
+    stateFolder: join(folder, 'state'),
+  } as unknown as Found;
+  const store = createStore<DriftState>(() => ({ folder: { ...folderRead, path: folder }, nodes: {} }));
+  let readings = 0;
+  const read = async () => {
+    readings += 1;
+  };
+  const conversion = openConversions(engine, found, { store, read });
+  onTestFinished(async () => {
+    for (const stop of stops) await stop();
+    rmSync(folder, { recursive: true, force: true });
+  });
+  return { conversion, store, cluster, configuration, readings: () => readings };
+}
+
+it('finds files in the old form, shows what becomes of them, and writes them', async () => {
+  const { conversion, store, readings } = opened();
+  conversion.open();
+  await expect.poll(() => store.getState().oldForm, { timeout: 20_000 }).toEqual({ files: 1, byHand: 0 });
+  expect(await conversion.find()).toBeNull();
+  const [first = '', ...lines] = store.getState().conversion ?? [];
+  expect(first).toContain('cannot go back to Talos 1.13');
+  expect(lines).toContain('  moves  sysctls → SysctlConfig');
+  expect(lines).toContain('talosctl accepts the new configuration of ryzen');
+  expect(await conversion.write()).toMatch(/^1 file written; apply to one node first/);
+  expect(readFileSync(file, 'utf8')).toContain('kind: SysctlConfig');
+  expect([store.getState().oldForm, readings()]).toEqual([null, 1]);
+  expect(await conversion.write()).toBe('nothing to write');
+});
+
+it('says in words why nothing was written', async () => {
+  const { conversion } = opened();
+  expect(await conversion.find()).toBeNull();
+  writeFileSync(file, `${readFileSync(file, 'utf8')}# mine\n`);
+  expect(await conversion.write()).toBe(
+    'not written: ryzen.yaml was changed meanwhile, so nothing was written.',
+  );
+  expect(readFileSync(file, 'utf8')).not.toContain('SysctlConfig');
+  expect(await conversion.find()).toBeNull();
+  rmSync(file);
+  expect(await conversion.write()).toBe('not written: no such file or directory');
+});
+
+it('says what a node makes of its new configuration once it has rebooted with it', async () => {
+  const { conversion, store, cluster, configuration } = opened();
+  await conversion.find();
+  await conversion.write();
+  configuration.kept = 'machine: {type: controlplane, token: new}';
+  const same = compared(configuration.kept, configuration.kept);
+  store.setState({ nodes: { '192.168.1.101': same } });
+  cluster.setState(booted('2026-12-20T10:00:00Z'));
+  expect(store.getState().proofs).toBeUndefined();
+  cluster.setState(booted('2026-12-20T12:00:00Z'));
+  const text = 'ryzen: rebooted with its new configuration, and makes the same of it as before';
+  await expect.poll(() => store.getState().proofs, { timeout: 20_000 }).toEqual([{ text, isSame: true }]);
+});

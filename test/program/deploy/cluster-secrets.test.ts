@@ -1,0 +1,25 @@
+import { afterEach, expect, it } from 'vitest';
+import { findSecretsOf, secretsSentence } from '../../../source/program/deploy/cluster-secrets.ts';
+import type { Found } from '../../../source/program/find.ts';
+import { copyOf } from '../../helpers/folders.ts';
+
+const copy = copyOf('plain-patches');
+afterEach(copy.remove);
+
+it('a snapshot says whether the folder has the secrets of its cluster', async () => {
+  copy.put('talosconfig', 'context: home\ncontexts:\n  home:\n    ca: Q0E=\n');
+  const talosconfig = { path: `${copy.top}/talosconfig`, contextName: 'home' };
+  const found = { settings: { configDirectory: copy.top, talosconfig, jumpHost: null } } as unknown as Found;
+  const sentenceWith = async (authority: string) => {
+    copy.put(
+      'secrets.yaml',
+      `certs:\n  os:\n    crt: ${authority}\n    key: S0VZ\ntrustdinfo:\n  token: t\n`,
+    );
+    return secretsSentence(await findSecretsOf({ ...found, practiceConfiguration: null }));
+  };
+  expect(await sentenceWith('Q0E=')).toMatch(
+    /needs the secrets of the cluster: .*secrets\.yaml\. Keep a copy/,
+  );
+  expect(await sentenceWith('T1RIRVI=')).toMatch(/secrets\.yaml belong to another cluster/);
+  expect(secretsSentence(null)).toContain('none were found');
+});

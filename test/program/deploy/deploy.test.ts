@@ -1,0 +1,51 @@
+import { writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { expect, it } from 'vitest';
+import { explainingFiles, isNewFolder, openDeployment } from '../../../source/program/deploy/deploy.ts';
+import type { Found } from '../../../source/program/find.ts';
+import { openSandbox } from '../../helpers/sandbox.ts';
+
+it('says at once that talosctl is missing, not that no machine responds', async () => {
+  const found = { settings: { readOnly: false }, program: { file: '/nowhere/talosctl' } };
+  await expect(openDeployment(found as unknown as Found, { deploy: [] })).rejects.toMatchObject({
+    message: 'talosctl was not found: /nowhere/talosctl',
+    hint: expect.stringContaining('--talosctl PATH'),
+  });
+});
+
+it('says why a folder cannot be written, and how to choose another', async () => {
+  const file = path.join(openSandbox().workingDirectory, 'talos');
+  writeFileSync(file, '');
+  const write = async (): Promise<void> => writeFileSync(path.join(file, 'cluster.yaml'), '');
+  await expect(explainingFiles(file, write)).rejects.toMatchObject({
+    message: `${path.join(file, 'cluster.yaml')}: part of the path is a file, not a directory`,
+    hint: expect.stringContaining('--folder DIR'),
+  });
+});
+
+it('makes a cluster in a new repository, too', () => {
+  expect(isNewFolder(['.git', '.gitignore', 'README.md', 'LICENSE'])).toBe(true);
+  expect(isNewFolder(['README.md', 'talconfig.yaml'])).toBe(false);
+});
+
+it('is open in one window only: two would bootstrap two machines', async () => {
+  const { workingDirectory, temporary } = openSandbox();
+  const found = {
+    settings: {
+      ...{
+        readOnly: false,
+        talosconfig: null,
+        context: null,
+        configDirectory: path.join(workingDirectory, 'talos'),
+      },
+      upgrade: { imageFactory: 'https://factory.lan', releases: [] },
+    },
+    program: { file: process.execPath, leadingArguments: [], environment: {} },
+    ...{ practiceConfiguration: null, practiceFingerprint: () => null, faults: null, stateFolder: temporary },
+  } as unknown as Found;
+  const open = () => openDeployment(found, { deploy: [] });
+  const first = await open();
+  await expect(open()).rejects.toThrow(`pid ${process.pid}`);
+  first.stop();
+  (await open()).stop();
+});

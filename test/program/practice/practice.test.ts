@@ -1,0 +1,41 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { contextsOf } from '../../../source/config/talosconfig.ts';
+import { readKubernetes } from '../../../source/kubernetes/read-kubernetes.ts';
+import { openWorld } from '../../../source/program/practice/practice.ts';
+import { failureOf } from '../../kubernetes/lab.ts';
+
+describe('a practice cluster', () => {
+  it('has a Kubernetes API as long as it is there', async () => {
+    const { first, of, remove } = await openWorld('homelab', ['cordoned:intel']);
+    onTestFinished(remove);
+    const { practice, openApi } = of(first);
+    await Promise.all([openApi(), openApi()]);
+    const kubeconfig = readFileSync(join(practice.directory, 'kubeconfig'), 'utf8');
+    const read = () =>
+      readKubernetes(kubeconfig, { signal: new AbortController().signal, timeoutMs: 15_000 });
+    const { nodes } = await read();
+    expect(nodes.map(({ name, cordoned }) => [name, cordoned])).toEqual([
+      ['ryzen', false],
+      ['intel', true],
+      ['m1mac', false],
+    ]);
+    remove();
+    expect(existsSync(practice.directory)).toBe(false);
+    expect((await failureOf(read())).kind).toBe('refused');
+    remove();
+  });
+
+  it('has neighbours in the same talosconfig, which are made when they are wanted', async () => {
+    const world = await openWorld('homelab', []);
+    onTestFinished(world.remove);
+    const { practice } = world.of('shop');
+    const text = readFileSync(practice.talosconfigPath, 'utf8');
+    expect(contextsOf(text)).toEqual(['shop', 'homelab', 'branch']);
+    expect(world.of('shop').practice).toBe(practice);
+    world.remove();
+    expect(existsSync(practice.directory)).toBe(false);
+    expect(() => world.of('branch')).toThrow('no such practice cluster');
+  });
+});

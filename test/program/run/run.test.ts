@@ -1,0 +1,54 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { openRun } from '../../../source/program/run/run.ts';
+import { createSurveyStore, updateSurvey } from '../../../source/state/preflight/survey-store.ts';
+import { createClusterStore } from '../../../source/state/store.ts';
+import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { denied } from '../../helpers/nodes.ts';
+
+it('an unfinished run is looked for although the first control plane refuses to tell the cluster ID', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const stateFolder = mkdtempSync(path.join(tmpdir(), 'run-'));
+  onTestFinished(() => rmSync(stateFolder, { recursive: true }));
+  const surveyStore = createSurveyStore([]);
+  const refusing = homelabNodes[0].address;
+  const stops: (() => Promise<void>)[] = [];
+  const engine = {
+    store: createClusterStore(clusterOf(homelabNodes)),
+    surveyStore,
+    survey: {
+      start: () =>
+        updateSurvey(surveyStore, (survey) => ({
+          ...survey,
+          cluster: { ...survey.cluster, clusterId: denied },
+        })),
+    },
+    client: {},
+    feed: {
+      ask: async (address: string) => ({
+        values: new Map(address === refusing ? [] : [[address, 'the id']]),
+      }),
+    },
+    audit: { note() {} },
+    beforeStop: (stop: () => Promise<void>) => void stops.push(stop),
+  };
+  const settings = { talosconfig: { path: 'talosconfig' }, upgrade: {}, readOnly: false };
+  const options = {
+    engine,
+    settings,
+    way: {},
+    releases: [],
+    stateFolder,
+    folder: () => expect.unreachable(),
+  };
+  const { run } = openRun(options as unknown as Parameters<typeof openRun>[0]);
+  run.open();
+  expect(run.getState().kind).toBe('looking');
+  await vi.advanceTimersByTimeAsync(4000);
+  expect(run.getState().kind).toBe('none');
+  await Promise.all(stops.map((stop) => stop()));
+  expect(vi.getTimerCount()).toBe(0);
+});

@@ -1,0 +1,65 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { lastValue } from '../../../source/domain/loaded.ts';
+import { askClusterId, openOnce } from '../../../source/program/run/unfinished-run.ts';
+import { createSurveyStore, updateSurvey } from '../../../source/state/preflight/survey-store.ts';
+import { createClusterStore } from '../../../source/state/store.ts';
+import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+
+it('the cluster ID is asked of the next node if the first refuses to tell it', async () => {
+  const surveyStore = createSurveyStore([]);
+  const asked: string[] = [];
+  const engine = {
+    store: createClusterStore(clusterOf(homelabNodes)),
+    surveyStore,
+    client: { readClusterId: () => expect.unreachable() },
+    feed: {
+      async ask(address: string) {
+        asked.push(address);
+        return { values: new Map(asked.length === 1 ? [] : [[address, 'the id']]) };
+      },
+    },
+  };
+  await askClusterId(engine as unknown as Parameters<typeof askClusterId>[0]);
+  expect(asked).toEqual(['192.168.1.101', '192.168.1.102']);
+  expect(lastValue(surveyStore.getState().cluster.clusterId)).toBe('the id');
+});
+
+it('opens an unfinished run as soon as a node tells the cluster ID, though none did at first', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const surveyStore = createSurveyStore([]);
+  const error = { kind: 'permission', message: 'not authorized', hint: null } as const;
+  let isAllowed = false;
+  let asked = 0;
+  const engine = {
+    store: createClusterStore(clusterOf(homelabNodes.slice(0, 1))),
+    surveyStore,
+    survey: {
+      start: () =>
+        updateSurvey(surveyStore, (survey) => ({
+          ...survey,
+          cluster: { ...survey.cluster, clusterId: { status: 'failed', error, at: 0 } },
+        })),
+    },
+    client: {},
+    feed: {
+      async ask(address: string) {
+        asked += 1;
+        return { values: new Map(isAllowed ? [[address, 'the id']] : []) };
+      },
+    },
+    beforeStop: () => {},
+  };
+  const open = vi.fn();
+  const openRun = openOnce(engine as unknown as Parameters<typeof openOnce>[0], { open });
+  openRun();
+  openRun();
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(asked).toBe(3);
+  expect(open).not.toHaveBeenCalled();
+  isAllowed = true;
+  await vi.advanceTimersByTimeAsync(3000);
+  expect(open.mock.calls).toEqual([['the id']]);
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(asked).toBe(4);
+});

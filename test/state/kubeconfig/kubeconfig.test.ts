@@ -1,0 +1,348 @@
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { createFile, replaceFile } from '../../../source/config/private-file.ts';
+import { newNode } from '../../../source/domain/node.ts';
+import { openOffer } from '../../../source/kubernetes/kubeconfig-merge.ts';
+import {
+  createKubeconfigFiles,
+  type KubeconfigOptions,
+  type KubeconfigRequest,
+} from '../../../source/state/kubeconfig/kubeconfig.ts';
+import { createClusterStore } from '../../../source/state/store.ts';
+import { fileWords } from '../../../source/text/file-words.ts';
+import { kubeconfigOf } from '../../helpers/api-server.ts';
+import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { failingContact } from '../../helpers/nodes.ts';
+
+const secret = 'bm90LWEtc2VjcmV0';
+const server = 'https://192.168.1.101:6443';
+const text = kubeconfigOf({ server, client: null, authority: null, token: secret });
+const now = Date.parse('2026-11-23T05:50:00Z');
+
+let folder = '';
+beforeEach(() => {
+  folder = mkdtempSync(path.join(tmpdir(), 'talos-tui-test-'));
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+const at = (name: string): string => path.join(folder, name);
+const read = (name: string): string => readFileSync(at(name), 'utf8');
+const modeOf = (name: string): number => statSync(at(name)).mode & 0o777;
+
+function filesWith(changes: Partial<KubeconfigOptions> = {}) {
+  return createKubeconfigFiles({
+    cluster: createClusterStore(clusterOf(homelabNodes)),
+    survey: { programVersion: async () => 'v1.13.3', readKubeconfig: async () => ({ value: text }) },
+    openOffer,
+    writers: { createFile, replaceFile },
+    listed: [],
+    fileWords,
+    now: () => now,
+    ...changes,
+  });
+}
+
+function request(name: string, wishes: Partial<KubeconfigRequest> = {}): KubeconfigRequest {
+  const standard = { way: 'merge', contextName: null, makesCurrent: false, overwrites: false } as const;
+  return { ...standard, path: at(name), ...wishes };
+}
+
+/** Read, looked at and written. */
+async function write(
+  name: string,
+  wishes: Partial<KubeconfigRequest> = {},
+  changes: Partial<KubeconfigOptions> = {},
+) {
+  const files = filesWith(changes);
+  await files.open();
+  await files.look(request(name, wishes));
+  const { look } = files.getState();
+  return { look, result: await files.write(), files };
+}
+
+const other = 'clusters:\n- name: work\n  cluster: {server: s}\n';
+
+it('is written once, however often that is asked for: two keys in a hurry are told the same', async () => {
+  const files = filesWith();
+  await files.open();
+  await files.look(request('config'));
+  const [first, second] = await Promise.all([files.write(), files.write()]);
+  expect(first).toMatchObject({ path: at('config'), backup: null });
+  expect(second).toEqual(first);
+  expect(readdirSync(folder)).toEqual(['config']);
+});
+
+describe('what is written', () => {
+  it('is a new file for its user alone, in a folder that is made', async () => {
+    const { result } = await write('kube/config');
+    expect(result).toMatchObject({ path: at('kube/config'), backup: null });
+    expect(openOffer(read('kube/config')).offered.context).toBe('admin@homelab');
+    expect([modeOf('kube'), modeOf('kube/config')]).toEqual([0o700, 0o600]);
+    expect(readdirSync(at('kube'))).toEqual(['config']);
+  });
+
+  it('goes beside what is there, and nothing is kept where nothing was replaced', async () => {
+    writeFileSync(at('config'), other, { mode: 0o644 });
+    const { result } = await write('config');
+    expect(result).toMatchObject({ backup: null });
+    expect(read('config')).toContain('name: work');
+    expect(modeOf('config')).toBe(0o600);
+    expect(readdirSync(folder)).toEqual(['config']);
+  });
+
+  it('keeps the file as it was where something is replaced', async () => {
+    writeFileSync(at('config'), `${other}users:\n- name: admin@homelab\n  user: {token: old}\n`);
+    const { result } = await write('config', { overwrites: true });
+    const backup = 'config.bak-2026-11-23T05-50-00.000Z';
+    expect(result).toMatchObject({ backup: at(backup) });
+    expect(read(backup)).toContain('token: old');
+    expect(modeOf(backup)).toBe(0o600);
+    expect(read('config')).toContain(secret);
+  });
+
+  it('is added to a file that Windows saved, whose copy stays as it was', async () => {
+    const before = Buffer.from(
+      `\ufeff${other}users:\n- name: admin@homelab\n  user: {token: old}\n`,
+      'utf16le',
+    );
+    writeFileSync(at('config'), before);
+    const { result } = await write('config', { overwrites: true });
+    expect(read('config')).toMatch(/^clusters:.*name: work.*name: admin@homelab/s);
+    expect(readFileSync((result as { backup: string }).backup)).toEqual(before);
+  });
+
+  it('is a whole file where that is wanted, and what was there is beside it', async () => {
+    writeFileSync(at('config'), 'no: [yaml');
+    expect((await write('config', { way: 'own' })).result).toMatchObject({
+      problem: expect.stringContaining('the file already exists'),
+    });
+    const { result } = await write('config', { way: 'own', overwrites: true });
+    expect(openOffer(read('config')).offered.context).toBe('admin@homelab');
+    expect(result).toMatchObject({ backup: expect.stringContaining('.bak-') });
+  });
+
+  it('goes to where a symbolic link leads', async () => {
+    mkdirSync(at('real'));
+    writeFileSync(at('real/config'), other);
+    symlinkSync(at('real/config'), at('config'));
+    const { look, result } = await write('config');
+    expect(look?.path).toBe(at('real/config'));
+    expect(result).toMatchObject({ path: at('real/config') });
+    expect(read('real/config')).toContain('admin@homelab');
+    expect(readdirSync(folder)).toEqual(['config', 'real']);
+  });
+});
+
+describe('several files that kubectl reads as one', () => {
+  const work = `${other}contexts:\n- name: work\n  context: {cluster: work, user: kim}\ncurrent-context: work\n`;
+
+  it('keep their current context, and a cluster of another file is not hidden', async () => {
+    writeFileSync(at('work'), `${work}users:\n- name: admin@homelab\n  user: {token: old}\n`);
+    const { look, result } = await write('config', {}, { listed: [at('config'), at('gone'), at('work')] });
+    expect(look?.plan).toMatchObject({ currentBefore: 'work', currentAfter: 'work' });
+    expect(result).not.toHaveProperty('problem');
+    expect(read('config')).toContain('current-context: ""');
+    expect(read('config')).toContain('name: admin@homelab-1');
+  });
+
+  it('are each told by name where one blocks or cannot be read', async () => {
+    const taken = `contexts:\n- name: admin@homelab\n  context: {cluster: c, user: u}\n`;
+    writeFileSync(at('work'), taken);
+    const options = { listed: [at('config'), at('work')] };
+    const { result } = await write('config', { overwrites: true }, options);
+    expect(result).toEqual({
+      problem: `${at('work')} already has a context admin@homelab: write to that file to replace it, or use another name, e.g. admin@homelab-1`,
+    });
+    writeFileSync(at('work'), 'a: [');
+    expect((await write('config', {}, options)).look?.problem).toContain(`${at('work')} in KUBECONFIG: `);
+    expect(existsSync(at('config'))).toBe(false);
+    expect((await write('elsewhere', {}, options)).result).not.toHaveProperty('problem');
+  });
+});
+
+it('an empty file gets a current context', async () => {
+  writeFileSync(at('config'), '');
+  const { look } = await write('config');
+  expect(look?.plan).toMatchObject({ currentBefore: null, currentAfter: 'admin@homelab' });
+  expect(read('config')).toContain('current-context: admin@homelab');
+});
+
+describe('what is left alone', () => {
+  it.each([
+    ['a link that leads nowhere', () => symlinkSync(at('gone'), at('config')), 'is a broken symbolic link'],
+    ['a folder', () => mkdirSync(at('config')), 'the path is a directory'],
+    [
+      'what is no text',
+      () => writeFileSync(at('config'), Buffer.from([0xff, 0xfe, 0])),
+      'is not valid UTF-16',
+    ],
+    [
+      'what is too big',
+      () => writeFileSync(at('config'), Buffer.alloc(5 * 1024 * 1024)),
+      'larger than 4 MiB',
+    ],
+    ['what is broken', () => writeFileSync(at('config'), `a: [${secret}`), 'is not valid YAML'],
+  ])('%s', async (_, make, why) => {
+    make();
+    const { look, result, files } = await write('config');
+    expect(look).toMatchObject({ plan: null, problem: expect.stringContaining(why) });
+    expect(JSON.stringify([look, result, files.getState()])).not.toContain(secret);
+    expect(result).toHaveProperty('problem');
+    expect(existsSync(at('gone'))).toBe(false);
+  });
+
+  it('a file that has changed since it was looked at', async () => {
+    writeFileSync(at('config'), other);
+    const files = filesWith();
+    await files.open();
+    await files.look(request('config'));
+    writeFileSync(at('config'), `${other}# later\n`);
+    expect(await files.write()).toMatchObject({ problem: expect.stringContaining('has changed since') });
+    expect(read('config')).toBe(`${other}# later\n`);
+  });
+
+  it('a file that kubectl is changing', async () => {
+    writeFileSync(at('config.lock'), '');
+    const { result } = await write('config');
+    expect(result).toMatchObject({ problem: expect.stringContaining('another program is changing') });
+    expect(readdirSync(folder)).toEqual(['config.lock']);
+  });
+
+  it('when the disk is full: it is as it was, and nothing else is left', async () => {
+    writeFileSync(at('config'), other);
+    const full: typeof replaceFile = (file, fill) =>
+      replaceFile(file, async (handle) => {
+        await fill(handle);
+        throw Object.assign(new Error('write'), { code: 'ENOSPC' });
+      });
+    const { result } = await write('config', {}, { writers: { createFile, replaceFile: full } });
+    expect(result).toMatchObject({ problem: expect.stringContaining('the disk is full') });
+    expect(read('config')).toBe(other);
+    expect(readdirSync(folder)).toEqual(['config']);
+  });
+
+  it('where nothing may be written', async () => {
+    const denied = () => Promise.reject(Object.assign(new Error('open'), { code: 'EACCES' }));
+    const writers = { createFile: denied, replaceFile: denied };
+    const { result } = await write('config', {}, { writers });
+    expect(result).toMatchObject({ problem: expect.stringContaining('permission denied') });
+    expect(readdirSync(folder)).toEqual([]);
+  });
+
+  it.skipIf(process.getuid?.() === 0)('in a folder that is only read', async () => {
+    mkdirSync(at('kube'));
+    chmodSync(at('kube'), 0o500);
+    const { result } = await write('kube/config');
+    expect(result).toMatchObject({ problem: expect.stringContaining('permission denied') });
+  });
+});
+
+describe('what the cluster says', () => {
+  it('is why there is none', async () => {
+    const failure = { kind: 'permission', message: 'not authorized', hint: null } as const;
+    const survey = {
+      programVersion: async () => 'v1.13.3',
+      readKubeconfig: async () => ({ error: failure }),
+    };
+    const { files, result } = await write('config', {}, { survey });
+    expect(files.getState()).toMatchObject({ offered: null, failure });
+    expect(result).toHaveProperty('problem');
+    expect(readdirSync(folder)).toEqual([]);
+  });
+
+  it('may be no kubeconfig: nothing of it is told', async () => {
+    const survey = {
+      programVersion: async () => 'v1.13.3',
+      readKubeconfig: async () => ({ value: `token: ${secret}` }),
+    };
+    const { files } = await write('config', {}, { survey });
+    const { failure } = files.getState();
+    expect(failure?.message).toContain('has a wrong format');
+    expect(JSON.stringify(files.getState())).not.toContain(secret);
+  });
+
+  it('is waited for until it is known who can be asked, and how', async () => {
+    const order: string[] = [];
+    const survey = {
+      programVersion: vi.fn(async () => {
+        order.push('version');
+        return null;
+      }),
+      readKubeconfig: vi.fn(async (tellers: readonly string[]) => {
+        order.push(`kubeconfig of ${tellers[0]}`);
+        return { value: text };
+      }),
+    };
+    await write('config', {}, { survey });
+    expect(order).toEqual(['version', 'kubeconfig of 192.168.1.101']);
+  });
+
+  it('comes from a control plane that answers, however the others fail', async () => {
+    const [reset, ...others] = homelabNodes;
+    const [intel, m1mac] = others.map((node) => node.address);
+    const trouble = { kind: 'refused', message: 'no endpoint answers', hint: null } as const;
+    const early = others.map((node) => ({ ...node, contact: newNode(node.address, []).contact }));
+    const cluster = createClusterStore(
+      clusterOf([{ ...reset, contact: failingContact(1) }, ...early], { trouble }),
+    );
+    const asked: (readonly string[])[] = [];
+    const failure = { kind: 'unavailable', message: 'going down', hint: null } as const;
+    const survey = {
+      programVersion: async () => 'v1.13.3',
+      async readKubeconfig(tellers: readonly string[]) {
+        asked.push(tellers);
+        if (asked.length > 1) return { value: text };
+        cluster.setState(clusterOf([reset, ...others]));
+        return { error: failure };
+      },
+    };
+    const files = filesWith({ cluster, survey });
+    const opened = files.open();
+    cluster.setState(clusterOf([reset, ...early]));
+    await opened;
+    expect(files.getState()).toMatchObject({ failure: null, offered: { cluster: 'homelab' } });
+    expect(asked).toEqual([[reset.address], [intel, m1mac]]);
+  });
+
+  it('is forgotten at the end, and what comes later is not kept', async () => {
+    const { promise, resolve } = Promise.withResolvers<{ readonly value: string }>();
+    const survey = { programVersion: async () => 'v1.13.3', readKubeconfig: () => promise };
+    const files = filesWith({ survey });
+    const opened = files.open();
+    files.close();
+    resolve({ value: text });
+    await opened;
+    expect(files.getState()).toMatchObject({ offered: null, isReading: false });
+    expect(files.print(null)).toBeNull();
+  });
+});
+
+it('is printed with another context where that is wanted', async () => {
+  const { files } = await write('config');
+  expect(openOffer(files.print('lab') ?? '').offered.context).toBe('lab');
+});
+
+it('keeps no secret in what the screen sees', async () => {
+  const { files, look } = await write('config');
+  expect(JSON.stringify([files.getState(), look])).not.toContain(secret);
+});
+
+it('has errors of our own come through', async () => {
+  const broken = () => {
+    throw new TypeError('ours');
+  };
+  await expect(write('config', {}, { openOffer: broken })).rejects.toThrow('ours');
+});

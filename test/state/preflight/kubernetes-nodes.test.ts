@@ -1,0 +1,111 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import type { KubernetesMachine } from '../../../source/domain/kubernetes-nodes.ts';
+import { fleetScenario } from '../../../source/simulator/clusters.ts';
+import {
+  createKubernetesNodes,
+  type KubernetesNodes,
+} from '../../../source/state/preflight/kubernetes-nodes.ts';
+import { selectNodes, selectWhyUncertain } from '../../../source/state/selectors.ts';
+import { AppError } from '../../../source/text/errors.ts';
+import { type Addresses, createAddresses } from '../../helpers/addresses.ts';
+import { type FeedLab, startLab } from '../../helpers/feed-lab.ts';
+
+beforeEach(() => vi.useFakeTimers({ now: Date.parse('2026-11-23T05:00:00Z') }));
+afterEach(() => vi.useRealTimers());
+
+const scenario = fleetScenario(5, Date.parse('2026-11-23T05:00:00Z'));
+const workers = scenario.nodes.slice(3);
+const machines = scenario.nodes.map(
+  ({ hostname, address, role }): KubernetesMachine => ({
+    name: hostname,
+    role,
+    ready: true,
+    addresses: [address],
+  }),
+);
+
+let lab: FeedLab;
+let kubernetesNodes: KubernetesNodes;
+let asked: number;
+let odd: Addresses;
+afterEach(() => {
+  kubernetesNodes.stop();
+  lab.feed.stop();
+});
+
+/** A cluster whose discovery lists control planes only. */
+function start(list: () => readonly KubernetesMachine[], roles = ['os:admin']): void {
+  odd = createAddresses();
+  for (const { address } of workers) odd.listed.set(address, null);
+  const { endpoints } = scenario;
+  lab = startLab({ scenario, endpoints, nodes: endpoints, source: 'endpoint', addresses: odd });
+  lab.store.setState({ roles });
+  asked = 0;
+  kubernetesNodes = createKubernetesNodes({
+    cluster: lab.store,
+    feed: lab.feed,
+    survey: { programVersion: async () => 'v1.14.0', readKubeconfig: async () => ({ value: 'kubeconfig' }) },
+    async listMachines(kubeconfig) {
+      expect(kubeconfig).toBe('kubeconfig');
+      asked += 1;
+      return list();
+    },
+    fixedNodes: false,
+  });
+  kubernetesNodes.keepUp();
+}
+
+const pass = (seconds: number) => vi.advanceTimersByTimeAsync(seconds * 1000);
+const answering = () =>
+  selectNodes(lab.state().nodes)
+    .filter(({ contact }) => contact.state === 'answering')
+    .map(({ address }) => address);
+
+it('adds the workers that discovery does not list, and reads the list seldom', async () => {
+  start(() => machines);
+  await pass(30);
+  expect(answering()).toEqual(scenario.nodes.map(({ address }) => address));
+  expect(selectWhyUncertain(lab.state())).toBeNull();
+  const first = asked;
+  expect(first).toBeLessThanOrEqual(2);
+  await pass(540);
+  expect(asked).toBe(first);
+  await pass(120);
+  expect(asked).toBe(first + 1);
+});
+
+it('tries again where the API did not answer, and says meanwhile that nodes may be missing', async () => {
+  let isThere = false;
+  start(() => {
+    if (isThere) return machines;
+    throw new AppError('refused', 'the Kubernetes API refused the connection');
+  });
+  await pass(30);
+  expect(answering()).toEqual(scenario.endpoints);
+  expect(selectWhyUncertain(lab.state())).toMatch(/lists no workers/);
+  isThere = true;
+  lab.feed.refresh();
+  await pass(30);
+  expect(answering()).toHaveLength(5);
+  expect(selectWhyUncertain(lab.state())).toBeNull();
+});
+
+it('does not ask with a role that may not get a kubeconfig', async () => {
+  start(() => machines, ['os:reader']);
+  await pass(700);
+  expect(asked).toBe(0);
+  expect(selectWhyUncertain(lab.state())).toMatch(/lists no workers/);
+});
+
+it('finds a worker that comes back with another address, by the list of Kubernetes', async () => {
+  const [before, now] = [workers[0]?.address ?? '', '10.64.9.9'];
+  let listed = machines;
+  start(() => listed);
+  await pass(30);
+  odd.holders.set(before, null).set(now, before);
+  listed = machines.map((one) => (one.addresses[0] === before ? { ...one, addresses: [now] } : one));
+  await pass(120);
+  expect(answering()).toContain(now);
+  expect(lab.state().nodes.ids).toHaveLength(5);
+  expect(lab.state().moved).toEqual({ [before]: now });
+});

@@ -1,0 +1,70 @@
+import { expect, it } from 'vitest';
+import { lastValue, loading } from '../../../source/domain/loaded.ts';
+import { initialSurvey } from '../../../source/domain/preflight/survey.ts';
+import { planInput } from '../../../source/state/preflight/plan-input.ts';
+import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';
+import { releases } from '../../helpers/releases.ts';
+import { choices } from '../../helpers/upgrade.ts';
+
+const survey = initialSurvey([{ path: 'talosctl', minor: null }]);
+
+it('what a plan follows from is the cluster as it is known', () => {
+  const members = ok([{ nodeId: 'a', hostname: 'a', role: 'worker' as const, addresses: ['10.0.0.1'] }]);
+  const input = planInput(clusterOf(homelabNodes, { members }), survey, choices, releases, readAt);
+  expect(input).toMatchObject({
+    now: readAt,
+    clusterName: 'homelab',
+    endpoint: '192.168.1.101',
+    memberAddresses: [['10.0.0.1']],
+    roles: ['os:admin'],
+    readOnly: false,
+    trouble: null,
+    choices,
+  });
+  expect(input.nodes.map(({ address }) => address)).toEqual([
+    '192.168.1.101',
+    '192.168.1.102',
+    '192.168.1.103',
+  ]);
+  expect(input.etcd.members).toHaveLength(3);
+});
+
+it('what is not known stands for nothing', () => {
+  const trouble = { kind: 'no-route', message: 'no endpoint answers', hint: 'look at the network' } as const;
+  const cluster = clusterOf([], { clusterName: loading, trouble, context: 'prod', roles: null });
+  expect(planInput(cluster, survey, choices, releases, readAt)).toMatchObject({
+    clusterName: 'prod',
+    memberAddresses: [],
+    nodes: [],
+    roles: null,
+    trouble,
+  });
+});
+
+it("a cordon that an interrupted run has left is not an administrator's", () => {
+  const kubernetes = { name: 'k8s-intel', ready: true, cordoned: true };
+  const nodes = [homelabNode('ryzen'), homelabNode('intel', { kubernetes })];
+  const addresses = nodes.map(({ address }) => address);
+  const inputWith = (ownCordons: readonly string[]) =>
+    planInput(clusterOf(nodes), { ...survey, ownCordons }, choices, releases, readAt);
+  const cordons = ({ nodes: now }: ReturnType<typeof inputWith>) =>
+    now.map(({ facts }) => lastValue(facts.kubernetes)?.cordoned);
+  expect(cordons(inputWith([]))).toEqual([false, true]);
+  // That of ryzen is gone meanwhile.
+  const input = inputWith(addresses);
+  expect(cordons(input)).toEqual([false, false]);
+  expect(input.survey.ownCordons).toEqual(addresses.slice(1));
+});
+
+it('a machine that hangs counts as silent after 5 seconds, long before its request has timed out', () => {
+  const error = { kind: 'timeout', message: 'no answer yet', hint: null } as const;
+  const contactAfter = (since: number) => {
+    const contact = { state: 'waiting', failures: 0, error, since } as const;
+    const cluster = clusterOf([homelabNode('ryzen'), { ...homelabNode('intel'), contact }]);
+    const { nodes } = planInput(cluster, survey, choices, releases, readAt);
+    return nodes.map((node) => node.contact.failures);
+  };
+  expect(contactAfter(readAt - 4000)).toEqual([0, 0]);
+  expect(contactAfter(readAt - 5000)).toEqual([0, 2]);
+});

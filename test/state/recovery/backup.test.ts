@@ -1,0 +1,226 @@
+import { createHash } from 'node:crypto';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { backupName, unfinishedName } from '../../../source/domain/recovery/snapshots.ts';
+import { type BackupJob, findNewest, noteNewest, takeBackup } from '../../../source/state/recovery/backup.ts';
+import type { Reading } from '../../../source/talosctl/reading.ts';
+import type { SavedSnapshot } from '../../../source/talosctl/run-client.ts';
+import { snapshotFile } from '../../helpers/etcd-snapshot.ts';
+
+const node = '192.168.1.101';
+const content = snapshotFile();
+const now = Date.UTC(2026, 11, 21, 2, 30);
+const day = 24 * 60 * 60_000;
+const sha256 = (data: Buffer): string => createHash('sha256').update(data).digest('hex');
+const nameOf = (daysAgo: number, revision: number): string =>
+  backupName('homelab', { at: now - daysAgo * day, revision }, false);
+
+let top = '';
+let folder = '';
+beforeEach(() => {
+  top = mkdtempSync(path.join(tmpdir(), 'backup-'));
+  folder = path.join(top, 'backups');
+  mkdirSync(folder);
+});
+afterEach(() => rmSync(top, { recursive: true }));
+
+/** talosctl writes these bytes. */
+const writes = (data: Buffer, revision = 1199): BackupJob['take'] =>
+  async function take(file) {
+    writeFileSync(file, data);
+    const info = { hash: 'c608b7a3', revision, keys: 201 };
+    const values = new Map([[node, { bytes: data.length, info }]]);
+    return { values, errors: new Map() } as unknown as Reading<SavedSnapshot>;
+  };
+
+const take = (changes: Partial<BackupJob> = {}) =>
+  takeBackup({
+    node,
+    target: { folder },
+    cluster: 'homelab',
+    keep: null,
+    encrypt: null,
+    privateFolder: path.join(top, 'private'),
+    expectedBytes: null,
+    now,
+    signal: new AbortController().signal,
+    take: writes(content),
+    ...changes,
+  });
+
+const damaged = Buffer.from(content);
+damaged[17] = 0;
+
+/** What stands for age: the real one has a test of its own. */
+const backwards: BackupJob['encrypt'] = async (from, to) => {
+  const data = readFileSync(from).reverse();
+  writeFileSync(to, data, { mode: 0o600 });
+  return { path: to, bytes: data.length, sha256: sha256(data) };
+};
+
+describe('into a folder', () => {
+  it('a snapshot has its date and revision in its name', async () => {
+    const file = path.join(folder, 'etcd-homelab-2026-12-21T02-30-00Z-r1199.db');
+    expect(await take()).toEqual({
+      snapshot: { path: file, bytes: 544, sha256: sha256(content) },
+      info: { hash: 'c608b7a3', revision: 1199, keys: 201 },
+      decrypted: null,
+      deleted: [],
+      earlier: [],
+      notDeleted: [],
+    });
+    expect(readdirSync(folder)).toEqual([path.basename(file)]);
+    expect(statSync(file).mode & 0o777).toBe(0o600);
+  });
+
+  it('that is not there yet', async () => {
+    const target = { folder: path.join(top, 'new', 'newer') };
+    expect(await take({ target })).toHaveProperty('snapshot');
+    expect(statSync(target.folder).mode & 0o777).toBe(0o700);
+  });
+
+  it('that cannot be written to', async () => {
+    writeFileSync(path.join(top, 'file'), '');
+    const target = { folder: path.join(top, 'file', 'folder') };
+    expect(await take({ target })).toEqual({
+      refused: expect.stringMatching(/cannot be saved: (it already exists|part of the path is a file)/),
+    });
+  });
+
+  it('what a killed job has left goes away', async () => {
+    const old = unfinishedName('homelab', now - day);
+    const current = unfinishedName('homelab', now - 60_000);
+    for (const name of [old, `${old}.unverified.part`, current])
+      writeFileSync(path.join(folder, name), 'half');
+    await take();
+    expect(readdirSync(folder)).toEqual([current, nameOf(0, 1199)].sort());
+  });
+});
+
+describe('what this machine cannot write is no fault of the control plane', () => {
+  /** As talosctl says it, of the file that it writes to. */
+  const fails =
+    (why: string): BackupJob['take'] =>
+    async (file) => {
+      const message = `error reading: write ${file}.part: ${why}`;
+      return {
+        values: new Map(),
+        errors: new Map([[node, { message }]]),
+      } as unknown as Reading<SavedSnapshot>;
+    };
+  const full = fails('no space left on device');
+  const huge = 2 ** 60;
+
+  it.each<[string, Partial<BackupJob>, RegExp]>([
+    ['a full disk', { take: full }, /^the disk of \S+backups is full$/],
+    [
+      'and how much it lacks',
+      { take: full, expectedBytes: huge },
+      /backups is full: the snapshot needs about 1152922 TB, and [\d.]+ \wB are free$/,
+    ],
+    [
+      'twice as much to encrypt it on the same disk',
+      { take: full, expectedBytes: huge, encrypt: backwards },
+      /private is full: the snapshot needs about 2305843 TB/,
+    ],
+    ['a quota', { take: fails('disk quota exceeded'), expectedBytes: 1 }, /the snapshot needs about 1 B$/],
+    ['a lost right', { take: fails('permission denied') }, /backups cannot be saved: permission denied$/],
+  ])('%s', async (_, changes, words) => {
+    expect(await take(changes)).toEqual({ refused: expect.stringMatching(words) });
+  });
+
+  it('but a full disk of the control plane is', async () => {
+    const message = 'rpc error: code = Unknown desc = write /var/lib/etcd/tmp: no space left on device';
+    const errors = new Map([[node, { message }]]);
+    const answer = { values: new Map(), errors } as unknown as Reading<SavedSnapshot>;
+    expect(await take({ take: async () => answer })).toHaveProperty('problem');
+  });
+});
+
+describe('--keep', () => {
+  const others = ['etcd.db', 'secrets.yaml', 'etcd-other-2026-12-01T02-30-00Z-r5.db'];
+  const old = [nameOf(3, 900), nameOf(2, 1000), nameOf(1, 1100)];
+  beforeEach(() => {
+    for (const name of [...others, ...old]) writeFileSync(path.join(folder, name), 'old');
+  });
+
+  it('deletes the oldest of its own files', async () => {
+    expect(await take({ keep: 2 })).toMatchObject({ deleted: old.slice(0, 2), notDeleted: [] });
+    expect(readdirSync(folder)).toEqual([...others, ...old.slice(2), nameOf(0, 1199)].sort());
+  });
+
+  it.each<[string, string, Partial<BackupJob>]>([
+    ['is damaged', 'problem', { take: writes(damaged) }],
+    [
+      'cannot be encrypted',
+      'refused',
+      {
+        encrypt: async (_, to) => {
+          writeFileSync(to, 'half');
+          throw new Error('ENOSPC: no space left on device');
+        },
+      },
+    ],
+  ])('deletes nothing if the new one %s', async (_, how, changes) => {
+    expect(await take({ keep: 1, ...changes })).toHaveProperty(how);
+    expect(readdirSync(folder)).toEqual([...others, ...old].sort());
+    if (changes.encrypt) expect(readdirSync(path.join(top, 'private'))).toEqual([]);
+  });
+
+  it('keeps what was there before etcd lost its data', async () => {
+    expect(await take({ keep: 1, take: writes(content, 7) })).toMatchObject({ deleted: [], earlier: old });
+    expect(readdirSync(folder)).toHaveLength(7);
+  });
+});
+
+describe('encrypted', () => {
+  it('only the encrypted file reaches the folder', async () => {
+    const seen: string[] = [];
+    const encrypt: BackupJob['encrypt'] = async (from, to, signal) => {
+      seen.push(path.dirname(from), ...readdirSync(folder));
+      return backwards(from, to, signal);
+    };
+    const taken = await take({ encrypt });
+    const name = 'etcd-homelab-2026-12-21T02-30-00Z-r1199.db.age';
+    expect(taken).toMatchObject({
+      snapshot: { path: path.join(folder, name), sha256: sha256(Buffer.from(content).reverse()) },
+      decrypted: { bytes: 544, sha256: sha256(content) },
+    });
+    expect(seen).toEqual([path.join(top, 'private')]);
+    expect([readdirSync(folder), readdirSync(path.join(top, 'private'))]).toEqual([[name], []]);
+  });
+
+  it('to a path of its own, but never over a file', async () => {
+    const target = { file: path.join(folder, 'mine.age') };
+    expect(await take({ target, encrypt: backwards })).toHaveProperty('snapshot.path', target.file);
+    expect(await take({ target, encrypt: backwards })).toEqual({
+      refused: `the file already exists: ${target.file}`,
+    });
+  });
+});
+
+describe('the newest one', () => {
+  const job = { privateFolder: '', cluster: 'homelab' };
+  beforeEach(() => {
+    job.privateFolder = path.join(top, 'private');
+  });
+
+  it('is unknown before one was saved, and once it is deleted', async () => {
+    expect(await findNewest(job)).toBeNull();
+    noteNewest(job, { path: path.join(folder, 'gone.db'), at: now });
+    expect(await findNewest(job)).toBeNull();
+    expect(await findNewest({ ...job, cluster: 'other' })).toBeNull();
+  });
+
+  it('is the one that was saved last, or a newer one that another machine wrote there', async () => {
+    const saved = { path: path.join(folder, 'mine.db'), at: now };
+    writeFileSync(saved.path, '');
+    writeFileSync(path.join(folder, nameOf(1, 5)), '');
+    noteNewest(job, saved);
+    expect(await findNewest(job)).toEqual(saved);
+    writeFileSync(path.join(folder, nameOf(-1, 9)), '');
+    expect(await findNewest(job)).toEqual({ path: path.join(folder, nameOf(-1, 9)), at: now + day });
+  });
+});

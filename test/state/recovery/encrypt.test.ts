@@ -1,0 +1,55 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { Decrypter, generateX25519Identity, identityToRecipient } from 'age-encryption';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { decryptFile, encryptFile, recipientProblem } from '../../../source/state/recovery/encrypt.ts';
+
+const { signal } = new AbortController();
+let folder = '';
+beforeEach(() => {
+  folder = mkdtempSync(path.join(tmpdir(), 'encrypt-'));
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+it.each([0, 100, 300_000])('each recipient can decrypt a file of %i bytes', async (bytes) => {
+  const [from, to] = [path.join(folder, 'a'), path.join(folder, 'b')];
+  const data = Buffer.alloc(bytes, 'etcd');
+  writeFileSync(from, data);
+  const keys = await Promise.all([generateX25519Identity(), generateX25519Identity()]);
+  const recipients = await Promise.all(keys.map(identityToRecipient));
+  expect(recipients.map(recipientProblem)).toEqual([null, null]);
+  const written = await encryptFile(recipients, from, to, signal);
+  expect(written).toMatchObject({ path: to, bytes: statSync(to).size });
+  for (const key of keys) {
+    const decrypter = new Decrypter();
+    decrypter.addIdentity(key);
+    expect(Buffer.from(await decrypter.decrypt(readFileSync(to)))).toEqual(data);
+  }
+});
+
+it('a recipient with a typing mistake is noticed', () => {
+  const recipient = 'age1zvkyg2lqzraa2lnjvqej32nkuu0ues2s82hzrye869xeexvn73equnujwj';
+  expect(recipientProblem(recipient)).toBeNull();
+  expect(recipientProblem(recipient.replace('zvk', 'zvl'))).toContain('is mistyped');
+});
+
+it('an encrypted file is decrypted by its key file alone', async () => {
+  const [plain, locked, keys, out] = ['a', 'a.age', 'keys.txt', 'out'].map((name) =>
+    path.join(folder, name),
+  ) as [string, string, string, string];
+  writeFileSync(plain, 'etcd');
+  const [own, other] = await Promise.all([generateX25519Identity(), generateX25519Identity()]);
+  await encryptFile([await identityToRecipient(own)], plain, locked, signal);
+  const open = (text: string) => {
+    writeFileSync(keys, text);
+    return decryptFile(keys, locked, out, signal);
+  };
+  expect(await open('# empty\n')).toContain('has no age key');
+  expect(await open(`${own.slice(0, -2)}\n`)).toBe(`an age key in ${keys} is incomplete`);
+  expect(await open(`${other}\n`)).toContain('cannot be decrypted');
+  expect(existsSync(out)).toBe(false);
+  expect(await open(`# created: today\r\n# public key: age1\r\n${other}\r\n${own}\r\n`)).toBeNull();
+  expect([readFileSync(out, 'utf8'), statSync(out).mode & 0o777]).toEqual(['etcd', 0o600]);
+  expect(await decryptFile(path.join(folder, 'none'), locked, `${out}2`, signal)).toContain('no such file');
+});

@@ -1,0 +1,289 @@
+import { existsSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { zipOf } from '../../../source/simulator/checksums.ts';
+import { createChannel } from '../../../source/state/channel.ts';
+import { createEndpoints } from '../../../source/state/endpoints.ts';
+import {
+  collectBundle,
+  createSupportFiles,
+  encryptsBundles,
+} from '../../../source/state/support/support-bundle.ts';
+import { createClient } from '../../../source/talosctl/client.ts';
+import type { Answer, Call } from '../../../source/talosctl/runner.ts';
+import { answer } from '../../helpers/fake-runner.ts';
+
+const intel = '192.168.1.102';
+const m1mac = '192.168.1.103';
+
+let folder = '';
+beforeEach(() => {
+  folder = mkdtempSync(path.join(tmpdir(), 'talos-tui-test-'));
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+const table = `Processed with errors:
+   SOURCE          ERROR
+   ${intel}   rpc error: code = PermissionDenied desc = not authorized
+              on two lines
+   cluster         no kubeconfig
+Support bundle is written to x
+`;
+
+const archive = zipOf([{ name: 'dmesg.log', text: 'up' }]);
+
+/** A talosctl that does this at its one call, or at each, through endpoints in turn. */
+function talosctl(run: (call: Call) => Answer | Promise<Answer>, endpoints: readonly string[] = ['e']) {
+  const calls: Call[] = [];
+  const client = createClient({
+    async run(call) {
+      calls.push(call);
+      return run(call);
+    },
+    follow: () => Promise.reject(new Error('no stream')),
+    stop: async () => {},
+  });
+  const unheard = { onAnswer: () => {}, onTrouble: () => {} };
+  const channel = createChannel(client, createEndpoints(endpoints), unheard);
+  return { calls, options: { client, channel } };
+}
+
+const fileOf = ({ command }: Call): string => command[2] ?? '';
+const at = (name: string): string => path.join(folder, name);
+
+function job(changes: Partial<Parameters<typeof collectBundle>[1]> = {}) {
+  const { signal } = new AbortController();
+  return { address: intel, file: at('b.zip'), isPlain: false, signal, tell: () => {}, ...changes };
+}
+
+describe('a bundle', () => {
+  it('is a private file, with its progress and what it lacks', async () => {
+    const { calls, options } = talosctl((call) => {
+      writeFileSync(fileOf(call), archive, { mode: 0o644 });
+      call.onOutput?.('   1s [=>------]   9% 192.168.1.102: collect dme');
+      call.onOutput?.('sg.log\n\u001b[1A\u001b[2K   2s [====] 100% 192.168.1.102: done\n');
+      return answer({ stderr: table });
+    });
+    const told: string[] = [];
+    const collected = await collectBundle(options, job({ tell: (words) => told.push(words) }));
+    expect(collected).toEqual({
+      bundle: {
+        file: at('b.zip'),
+        bytes: archive.length,
+        entries: [{ name: 'dmesg.log', size: 2 }],
+        problems: [
+          {
+            source: intel,
+            message: 'rpc error: code = PermissionDenied desc = not authorized on two lines',
+          },
+          { source: 'cluster', message: 'no kubeconfig' },
+        ],
+      },
+    });
+    expect(told).toEqual(['100 % · 192.168.1.102: done']);
+    expect(statSync(at('b.zip')).mode & 0o777).toBe(0o600);
+    expect(calls[0]).toMatchObject({ nodes: [intel], timeoutMs: 600_000 });
+  });
+
+  it('is never written over a file that is there', async () => {
+    writeFileSync(at('b.zip'), 'mine');
+    const { calls, options } = talosctl(() => answer({}));
+    expect(await collectBundle(options, job())).toEqual({
+      problem: `the file already exists: ${at('b.zip')}`,
+    });
+    expect(calls).toEqual([]);
+  });
+
+  it('goes through another endpoint where one fails: talosctl finds no file of the first try', async () => {
+    const { calls, options } = talosctl(
+      (call) => {
+        expect(existsSync(fileOf(call))).toBe(false);
+        writeFileSync(fileOf(call), 'PK');
+        const dial =
+          'transport: Error while dialing: dial tcp 192.168.1.101:50000: connect: no route to host';
+        const stderr = `error: rpc error: code = Unavailable desc = connection error: desc = "${dial}"\n`;
+        return call.endpoint === '192.168.1.101' ? answer({ exitCode: 1, stderr }) : answer({});
+      },
+      ['192.168.1.101', '192.168.1.103'],
+    );
+    expect(await collectBundle(options, job())).toHaveProperty('bundle');
+    expect(calls.map(({ endpoint }) => endpoint)).toEqual(['192.168.1.101', '192.168.1.103']);
+  });
+
+  it('is none where talosctl wrote none, or nothing', async () => {
+    const failed = talosctl(() => answer({ exitCode: 1, stderr: 'error: full\n' }));
+    expect(await collectBundle(failed.options, job())).toEqual({ problem: expect.stringContaining('full') });
+    const empty = talosctl((call) => {
+      writeFileSync(fileOf(call), '');
+      return answer({});
+    });
+    expect(await collectBundle(empty.options, job())).toHaveProperty('problem');
+    expect(readdirSync(folder)).toEqual([]);
+  });
+
+  it('is none where the archive is without a file, as that of a node which does not answer', async () => {
+    const { options } = talosctl((call) => {
+      writeFileSync(fileOf(call), zipOf([]));
+      return answer({ stderr: table.replace(/^ {3}cluster .*\n/m, '$&$&') });
+    });
+    expect(await collectBundle(options, job())).toEqual({
+      problem: 'not authorized on two lines; no kubeconfig',
+    });
+    expect(readdirSync(folder)).toEqual([]);
+  });
+
+  it('says once why a node does not answer, as talosctl 1.14 repeats it', async () => {
+    const dial = 'dial tcp 10.0.0.4:50000: connect: no route to host';
+    const why = `rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: ${dial}"`;
+    const rows = [why, `failed to create kubernetes client: ${why}`, `error creating collectors: ${why}`];
+    const { options } = talosctl((call) => {
+      writeFileSync(fileOf(call), zipOf([]));
+      return answer({
+        stderr: `Processed with errors:\n   SOURCE   ERROR\n${rows.map((row) => `   10.0.0.4   ${row}\n`).join('')}`,
+      });
+    });
+    expect(await collectBundle(options, job())).toEqual({ problem: dial });
+  });
+
+  /** As talosctl 1.14 writes it, with so many bytes in it. */
+  const encrypted = (bytes: number) =>
+    Buffer.concat([
+      Buffer.from(
+        `age-encryption.org/v1\n-> X25519 ${'A'.repeat(43)}\n${'B'.repeat(43)}\n--- ${'C'.repeat(43)}\n`,
+      ),
+      Buffer.alloc(16 + bytes + 16),
+    ]);
+  const withoutKubernetes = answer({
+    exitCode: 1,
+    stderr: 'Support bundle is written to b.zip\nfailed to create kubernetes client: no route to host\n',
+  });
+
+  it.each([
+    ['open', archive],
+    ['encrypted', encrypted(archive.length)],
+  ])('is kept where talosctl 1.14 fails for want of Kubernetes alone: %s', async (_, content) => {
+    const { options } = talosctl((call) => {
+      writeFileSync(fileOf(call), content);
+      return withoutKubernetes;
+    });
+    expect(await collectBundle(options, job())).toMatchObject({
+      bundle: { bytes: content.length, problems: [{ source: 'cluster' }] },
+    });
+  });
+
+  it.each([
+    ['encrypted without a file', encrypted(zipOf([]).length)],
+    ['cut off', archive.subarray(0, -10)],
+  ])('is not kept where it is %s', async (_, content) => {
+    const { options } = talosctl((call) => {
+      writeFileSync(fileOf(call), content);
+      return withoutKubernetes;
+    });
+    expect(await collectBundle(options, job())).toEqual({ problem: expect.stringContaining('kubernetes') });
+    expect(readdirSync(folder)).toEqual([]);
+  });
+
+  it('is none where talosctl failed and what it wrote is no whole archive', async () => {
+    const failure = { kind: 'timeout', message: 'no answer within 600 s', hint: null } as const;
+    const { options } = talosctl((call) => {
+      writeFileSync(fileOf(call), 'PK, and then nothing');
+      return answer({ exitCode: null, failure });
+    });
+    expect(await collectBundle(options, job())).toEqual({ problem: 'no answer within 600 s' });
+    expect(readdirSync(folder)).toEqual([]);
+  });
+
+  it('leaves no half file when it is given up', async () => {
+    const ending = new AbortController();
+    const { options } = talosctl((call) => {
+      writeFileSync(fileOf(call), 'half');
+      ending.abort();
+      return answer({ exitCode: null, failure: { kind: 'cancelled', message: 'ended', hint: null } });
+    });
+    expect(await collectBundle(options, job({ signal: ending.signal }))).toHaveProperty('problem');
+    expect(readdirSync(folder)).toEqual([]);
+  });
+
+  it('is told to be plain where that is known to talosctl', async () => {
+    expect([null, 'v1.13.9', 'v1.14.0'].map(encryptsBundles)).toEqual([false, false, true]);
+    const { calls, options } = talosctl(() => answer({}));
+    await collectBundle(options, job({ isPlain: true }));
+    expect(calls[0]?.command).toEqual(['support', '-O', at('b.zip'), '-w', '4', '--no-encryption']);
+  });
+
+  it('cannot go where a file is in the place of its folder', async () => {
+    writeFileSync(at('x'), '');
+    const { options } = talosctl(() => answer({}));
+    expect(await collectBundle(options, job({ file: at('x/b.zip') }))).toHaveProperty('problem');
+  });
+});
+
+describe('bundles of several nodes', () => {
+  const targets = [intel, m1mac].map((address) => ({ address, name: address, file: '' }));
+  const withFiles = () => targets.map((target) => ({ ...target, file: at(`${target.address}.zip`) }));
+  const survey = (version: string | null) => ({ programVersion: async () => version });
+
+  it('come one after another, each from its node alone', async () => {
+    let running = 0;
+    const { calls, options } = talosctl(async (call) => {
+      running += 1;
+      expect(running).toBe(1);
+      await Promise.resolve();
+      writeFileSync(fileOf(call), archive);
+      running -= 1;
+      return call.nodes[0] === intel ? answer({}) : answer({ exitCode: 1, stderr: 'error: away\n' });
+    });
+    const files = createSupportFiles({ ...options, survey: survey('v1.14.0') });
+    const states: string[] = [];
+    files.subscribe(() =>
+      states.push(
+        files
+          .getState()
+          .parts.map(({ state }) => state)
+          .join(' '),
+      ),
+    );
+    await files.start({ targets: withFiles(), encrypts: false });
+    expect(calls.map(({ nodes }) => nodes)).toEqual([[intel], [m1mac]]);
+    expect(calls.every(({ command }) => command.includes('--no-encryption'))).toBe(true);
+    expect([...new Set(states)]).toEqual([
+      'waiting waiting',
+      'collecting waiting',
+      'done waiting',
+      'done collecting',
+      'done done',
+    ]);
+    const [first, second] = files.getState().parts;
+    expect(first?.collected).toMatchObject({ bundle: { problems: [] } });
+    expect(second?.collected).toMatchObject({
+      bundle: { problems: [{ message: expect.stringContaining('away') }] },
+    });
+    expect(files.getState()).toMatchObject({ isRunning: false, version: 'v1.14.0' });
+  });
+
+  it('are encrypted as this talosctl does, unless that is asked for otherwise', async () => {
+    const { calls, options } = talosctl(() => answer({}));
+    const files = createSupportFiles({ ...options, survey: survey('v1.14.0') });
+    await files.start({ targets: withFiles(), encrypts: true });
+    expect(calls.some(({ command }) => command.includes('--no-encryption'))).toBe(false);
+  });
+
+  it('are ended with the page: nothing more is begun, and no half file is left', async () => {
+    const begun = Promise.withResolvers<void>();
+    const { calls, options } = talosctl(async (call) => {
+      writeFileSync(fileOf(call), 'half');
+      begun.resolve();
+      await new Promise<void>((resolve) => call.signal?.addEventListener('abort', () => resolve()));
+      return answer({ exitCode: null, failure: { kind: 'cancelled', message: 'ended', hint: null } });
+    });
+    const files = createSupportFiles({ ...options, survey: survey(null) });
+    const work = files.start({ targets: withFiles(), encrypts: false });
+    await begun.promise;
+    await files.close();
+    await work;
+    expect(calls).toHaveLength(1);
+    expect(readdirSync(folder)).toEqual([]);
+    expect(files.getState()).toEqual({ version: null, parts: [], isRunning: false });
+  });
+});

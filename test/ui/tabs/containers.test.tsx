@@ -1,0 +1,41 @@
+import { afterEach, expect, it } from 'vitest';
+import { keyOf } from '../../../source/views/tabs/wanted.ts';
+import { expectAtEverySize } from '../../helpers/pictures.ts';
+import { unmountAllFrames } from '../../helpers/render.tsx';
+import { notTold, recordedReadings, renderTab, stale } from '../../helpers/tabs.tsx';
+
+afterEach(unmountAllFrames);
+
+const readings = recordedReadings('v1.13.3', 'containers');
+
+it('containers fit at every size', async () => {
+  await expectAtEverySize(async (size) => (await renderTab('containers', readings, size)).lastFrame());
+});
+
+it('say of each part why it is not there', async () => {
+  const app = await renderTab('containers', {
+    ...readings,
+    [keyOf('pods')]: notTold('permission', 'not authorized'),
+    [keyOf('staticPods')]: notTold('unavailable', 'connection refused'),
+    [keyOf('talosStats')]: stale(readings[keyOf('talosStats')] ?? notTold('other', ''), 'no answer'),
+  });
+  expect(app.lastFrame()).toContain('– not allowed: not authorized');
+  expect(app.lastFrame()).toContain('✖ could not be read: connection refused');
+  expect(app.lastFrame()).toMatch(/▲ stale, as of .*: stats: no answer/);
+});
+
+it('lead to the log of a container, and back', async () => {
+  const app = await renderTab('containers', readings);
+  expect(app.lastFrame()).not.toContain('↵ log');
+  await app.press('j');
+  await app.press('\r');
+  expect(app.logs.at(-1)).toBe('192.168.1.101 default/web-6d4cf56db6-00000:web:202d70e72101');
+  expect(app.tabs.asked.at(-1)).toBe('nothing');
+  await app.press('q');
+  expect(app.lastFrame()).toMatch(/▸ └─ web/);
+  await app.press('/');
+  await app.press('apid');
+  await app.press('\r');
+  await app.press('L');
+  expect(app.logs.at(-1)).toBe('192.168.1.101 apid');
+});

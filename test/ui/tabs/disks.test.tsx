@@ -1,0 +1,70 @@
+import { afterEach, describe, expect, it } from 'vitest';
+import type { Mount } from '../../../source/domain/file-systems.ts';
+import { keyOf } from '../../../source/views/tabs/wanted.ts';
+import { expectAtEverySize } from '../../helpers/pictures.ts';
+import { unmountAllFrames } from '../../helpers/render.tsx';
+import { notTold, recordedReadings, renderTab, stale, told } from '../../helpers/tabs.tsx';
+
+afterEach(unmountAllFrames);
+
+const readings = recordedReadings('v1.13.3', 'disks');
+const mounts = keyOf('mounts');
+
+it('disks fit at every size', async () => {
+  await expectAtEverySize(async (size) => (await renderTab('disks', readings, size)).lastFrame());
+});
+
+const filling: readonly Mount[] = [
+  { device: '/dev/nvme0n1p4', place: '/var', totalBytes: 1e12, availableBytes: 4e10, usedPercent: 96 },
+  { device: '/dev/rbd0', place: '/var/mnt/数据库', totalBytes: 1e11, availableBytes: 1e10, usedPercent: 90 },
+];
+
+it('what fills up is named on a small screen too, and wide names align', async () => {
+  const app = await renderTab('disks', { ...readings, [mounts]: told(filling) }, { columns: 80, rows: 24 });
+  expect(app.lastFrame()).toMatchSnapshot();
+});
+
+describe('what is not there', () => {
+  const shown = async (more: typeof readings) =>
+    (await renderTab('disks', more, { columns: 100, rows: 50 })).lastFrame();
+
+  it('is told apart from what is', async () => {
+    const frame = await shown({
+      ...readings,
+      [mounts]: notTold('permission', 'not authorized'),
+      [keyOf('volumes')]: notTold('timeout', 'no answer within 25 s'),
+    });
+    expect(frame).toContain('└─ nvme0n1p4');
+    expect(frame).toContain('– not allowed: not authorized');
+    expect(frame).toContain('✖ could not be read: no answer within 25 s');
+    expect(await shown({})).toContain('… loading');
+    expect(await shown({ ...readings, [mounts]: told([]) })).toContain('nothing is mounted');
+  });
+
+  it('stays from before, with its age', async () => {
+    const before = readings[mounts] ?? notTold('other', '');
+    const frame = await shown({ ...readings, [mounts]: stale(before, 'no answer within 25 s') });
+    expect(frame).toMatch(/▲ stale, as of \d\d:\d\d:?\d*: mounts: no answer within 25 s/);
+    expect(frame).toContain('/system/state');
+  });
+});
+
+it('a partition is named without its branch of the tree above what is told of it', async () => {
+  const app = await renderTab('disks', readings);
+  await app.press('j');
+  expect(app.lastFrame()).toContain('▸ ├─ nvme0n1p1');
+  expect(app.lastFrame()).toContain('─ nvme0n1p1 ─');
+  expect(app.lastFrame()).not.toContain('─ ├─');
+});
+
+it('↵ leads to what takes the room', async () => {
+  const app = await renderTab('disks', readings);
+  await app.press('j');
+  await app.press('\r');
+  expect(app.lastFrame()).toContain('only mounts have disk usage');
+  await app.press('k');
+  await app.press('\r');
+  expect(app.lastFrame()).toContain('▸9 files');
+  expect(app.tabs.asked.at(-1)).toContain('usage');
+  expect(app.lastFrame()).toMatch(/talosctl usage .*\/var /);
+});

@@ -1,0 +1,49 @@
+import { afterEach, expect, it } from 'vitest';
+import type { ImageName } from '../../../source/domain/tabs/containers.ts';
+import { keyOf } from '../../../source/views/tabs/wanted.ts';
+import { readAt } from '../../helpers/nodes.ts';
+import { expectAtEverySize } from '../../helpers/pictures.ts';
+import { unmountAllFrames } from '../../helpers/render.tsx';
+import { notTold, recordedReadings, renderTab, stale, told } from '../../helpers/tabs.tsx';
+
+afterEach(unmountAllFrames);
+
+const key = keyOf('images', 'cri');
+const image = (name: string, digit: string, bytes: number): ImageName => ({
+  ...{ name, digest: `sha256:${digit.repeat(64)}`, bytes, createdAt: readAt, labels: null },
+});
+const images = [
+  image('registry.k8s.io/pause:3.10', 'a', 3e5),
+  image('registry.example.com/数据库/postgres:17', 'b', 1.5e8),
+  image('docker.io/library/nginx:1.29', 'c', 7e7),
+];
+const readings = { ...recordedReadings('v1.13.3', 'images'), [key]: told(images) };
+
+it('images fit at every size', async () => {
+  await expectAtEverySize(async (size) => (await renderTab('images', readings, size)).lastFrame());
+});
+
+it('say why they are not there', async () => {
+  const shown = async (reading: ReturnType<typeof told>) =>
+    (await renderTab('images', { [key]: reading })).lastFrame();
+  expect(await shown(told([]))).toContain('no image');
+  expect(await shown(notTold('permission', 'not authorized'))).toContain('– not allowed: not authorized');
+  expect(await shown(notTold('timeout', 'no answer'))).toContain('✖ could not be read: no answer');
+  const frame = await shown(stale(told(images), 'no answer'));
+  expect(frame).toMatch(/▲ stale, as of \d\d:\d\d:?\d*: image list --namespace cri: no answer/);
+  expect(frame).toContain('nginx');
+});
+
+it('keys sort them, and show those of Talos', async () => {
+  const app = await renderTab('images', readings);
+  expect(app.lastFrame()).toContain('▸ registry.example.com');
+  await app.press('s');
+  expect(app.lastFrame()).toContain('3 images of Kubernetes, 220 MB, by name');
+  await app.press('g');
+  expect(app.lastFrame()).toContain('▸ docker.io/library/nginx');
+  await app.press('n');
+  expect(app.lastFrame()).toContain('images of Talos');
+  expect(app.tabs.asked.at(-1)).toBe('images talosContainers');
+  await app.press('n');
+  expect(app.lastFrame()).toContain('nginx');
+});

@@ -1,0 +1,170 @@
+import { afterEach, expect, it } from 'vitest';
+import type { ClusterState } from '../../../source/state/cluster.ts';
+import { keyOf } from '../../../source/views/tabs/wanted.ts';
+import { clusterOf } from '../../helpers/cluster.ts';
+import { failingContact, homelabNode, readAt } from '../../helpers/nodes.ts';
+import { expectAtEverySize } from '../../helpers/pictures.ts';
+import { unmountAllFrames } from '../../helpers/render.tsx';
+import { states } from '../../helpers/states.ts';
+import {
+  fakeTabs,
+  notTold,
+  type Readings,
+  recordedReadings,
+  renderTab,
+  stale,
+  told,
+} from '../../helpers/tabs.tsx';
+
+afterEach(unmountAllFrames);
+
+const link = {
+  name: 'eth0',
+  index: 2,
+  type: 'ether',
+  kind: '',
+  operationalState: 'up',
+  hasCarrier: true,
+  mtu: 1500,
+  mac: 'aa:bb:cc:dd:ee:ff',
+  speedMegabits: 1000,
+  duplex: 'Full',
+  driver: 'igc',
+  product: 'Ethernet Controller I225-V',
+  masterIndex: null,
+};
+
+const counters = (bytes: number) => {
+  const traffic = { bytes, packets: 0, errors: 0, drops: 0 };
+  return [{ device: 'eth0', received: traffic, sent: traffic }];
+};
+
+/** What was recorded, and what else a machine tells. */
+const readings: Readings = {
+  ...recordedReadings('v1.13.3', 'overview'),
+  [keyOf('processors')]: told([
+    {
+      socket: 'CPU-0',
+      product: 'AMD Ryzen 9 5950X 16-Core Processor',
+      cores: 16,
+      threads: 32,
+      maxMegahertz: 4900,
+    },
+  ]),
+  [keyOf('timeCheck')]: told({ server: 'time.cloudflare.com', aheadMs: 3.2 }),
+  [keyOf('links')]: told([link]),
+  [keyOf('addresses')]: told([
+    { address: '192.168.1.101/24', link: 'eth0', family: 'inet4', scope: 'global', flags: [] },
+    { address: 'fd00::101/64', link: 'eth0', family: 'inet6', scope: 'global', flags: [] },
+  ]),
+  [keyOf('deviceCounters')]: {
+    ...told(counters(2_000_000), readAt + 10_000),
+    previous: { value: counters(0), at: readAt },
+  },
+};
+
+/** Half an hour of a load that goes up and down. */
+const samples = Array.from({ length: 31 }, (_, at) => ({
+  at: readAt + at * 60_000,
+  percent: 40 + 35 * Math.sin(at / 4),
+}));
+const history = { cpu: samples, memory: samples.map(({ at }) => ({ at, percent: 25 })) };
+const tabs = () => ({ tabs: fakeTabs(readings, history).source });
+const state = clusterOf([
+  homelabNode('ryzen', {}, { cpuPercent: 43 }),
+  homelabNode('intel'),
+  homelabNode('m1mac'),
+]);
+
+it('the overview and its end fit at every size', async () => {
+  await expectAtEverySize(async (size) => {
+    const app = await renderTab('overview', readings, { ...size, state, everyday: tabs() });
+    const start = app.lastFrame();
+    await app.press('G');
+    return [start, app.lastFrame()];
+  });
+});
+
+it('has the last minutes whole below, where there is no room in the row', async () => {
+  const app = await renderTab('overview', readings, { columns: 60, rows: 30, state, everyday: tabs() });
+  await app.press('/');
+  await app.press('CPU');
+  await app.press('\r');
+  expect(app.lastFrame()).toMatch(/before +[▁-█]{16} {3}5 % to 75 % in 30 min/);
+});
+
+it('while nothing was told yet says so', async () => {
+  const app = await renderTab('overview', {}, { columns: 80, rows: 50 });
+  expect(app.lastFrame()).toMatchSnapshot();
+});
+
+it('of a silent node has all that is known of it', async () => {
+  const [first, ...others] = [homelabNode('ryzen', {}, { contact: failingContact(3) }), homelabNode('intel')];
+  const away = notTold('no-route', 'dial tcp 192.168.1.101:50000: connect: no route to host');
+  const silent = Object.fromEntries(
+    Object.entries(readings).map(([key, reading], at) => [
+      key,
+      at % 3 > 0 ? stale(reading, 'no route') : away,
+    ]),
+  );
+  const app = await renderTab('overview', silent, {
+    columns: 100,
+    rows: 50,
+    state: clusterOf([first, ...others]),
+  });
+  expect(app.lastFrame()).toMatchSnapshot();
+});
+
+it('says of each part why it is not there, and of what age the rest is', async () => {
+  const app = await renderTab('overview', {
+    ...readings,
+    [keyOf('links')]: notTold('timeout', 'no answer within 25 s'),
+    [keyOf('timeStatus')]: stale(readings[keyOf('timeStatus')] ?? notTold('other', ''), 'no answer'),
+  });
+  expect(app.lastFrame()).toContain('✖ could not be read: no answer within 25 s');
+  expect(app.lastFrame()).toMatch(/▲ stale, as of .*: get timestatus: no answer/);
+});
+
+it('of a name in wide characters stays in its columns', async () => {
+  const node = homelabNode('ryzen', { hostname: '名前の長いノード' }, { contact: failingContact(3) });
+  const app = await renderTab('overview', {}, { state: clusterOf([node]), columns: 60, rows: 20 });
+  expect(app.lastFrame()).toMatchSnapshot();
+});
+
+it('goes on to the next node on the same tab, and keeps the table on it', async () => {
+  const app = await renderTab('overview', readings);
+  expect(app.lastFrame()).toContain('192.168.1.101, healthy');
+  await app.press(']');
+  expect(app.lastFrame()).toContain('192.168.1.102, healthy');
+  await app.press('[[');
+  expect(app.lastFrame()).toContain('192.168.1.103, healthy');
+  await app.press('q');
+  expect(app.lastFrame()).toMatch(/▸ m1mac/);
+});
+
+it('goes from tab to tab, each with its own place and filter', async () => {
+  const app = await renderTab('overview', readings);
+  await app.press('jjjjj');
+  expect(app.lastFrame()).toMatch(/▸ Talos +v1\.13/);
+  await app.press('\t');
+  expect(app.lastFrame()).toContain('▸2 services');
+  await app.press('\u001b[Z');
+  expect(app.lastFrame()).toMatch(/▸ Talos +v1\.13/);
+  await app.press('/');
+  await app.press('kubelet');
+  await app.press('\r');
+  await app.press('\u001b[C');
+  await app.press('1');
+  expect(app.lastFrame()).toContain('/ kubelet');
+  await app.press('\u001b');
+  expect(app.lastFrame()).not.toContain('/ kubelet');
+});
+
+it('says when the node is gone', async () => {
+  const app = await renderTab('overview', readings, { state: states.healthy as ClusterState });
+  app.show(clusterOf([homelabNode('intel')]));
+  await app.press('');
+  expect(app.lastFrame()).toContain('this node no longer exists');
+  await app.press('q');
+  expect(app.lastFrame()).toContain('intel');
+});

@@ -1,0 +1,112 @@
+import { afterEach, describe, expect, it } from 'vitest';
+import type { ClusterState } from '../../../source/state/cluster.ts';
+import { keyOf } from '../../../source/views/tabs/wanted.ts';
+import { clusterOf } from '../../helpers/cluster.ts';
+import { denied, failingContact, homelabNode } from '../../helpers/nodes.ts';
+import { expectAtEverySize } from '../../helpers/pictures.ts';
+import { readRecordings } from '../../helpers/recordings.ts';
+import { unmountAllFrames } from '../../helpers/render.tsx';
+import { states } from '../../helpers/states.ts';
+import { notTold, partValue, renderTab, told } from '../../helpers/tabs.tsx';
+import { fakeActions } from '../etcd/etcd-states.ts';
+
+afterEach(unmountAllFrames);
+
+const degraded = states.degraded as ClusterState;
+
+it('services fit at every size', async () => {
+  await expectAtEverySize(async (size) =>
+    (await renderTab('services', {}, { state: degraded, ...size })).lastFrame(),
+  );
+});
+
+describe('what is not known', () => {
+  const frame = async (node: Parameters<typeof clusterOf>[0][number]) =>
+    (await renderTab('services', {}, { state: clusterOf([node]) })).lastFrame();
+
+  it('is said, with why', async () => {
+    expect(await frame(homelabNode('ryzen', { services: denied }))).toContain(
+      '– not allowed: this talosconfig’s role cannot read services',
+    );
+    const silent = await frame(homelabNode('ryzen', {}, { contact: failingContact(3) }));
+    expect(silent).toMatch(/▲ dial tcp .* since/);
+    expect(silent).toContain('kubelet');
+  });
+
+  it('is not being read for ever of a node that does not answer', async () => {
+    const nothing = { services: { status: 'loading' } } as const;
+    const silent = await frame(homelabNode('ryzen', nothing, { contact: failingContact(3) }));
+    expect(silent).toContain('▸ – the node is not responding');
+    expect(silent).toMatch(/what to do +Check its power/);
+  });
+});
+
+describe('events of a service', () => {
+  const recording = readRecordings('v1.13.3', 'healthy').find(({ argv }) =>
+    argv.join(' ').startsWith('service etcd'),
+  );
+  const key = keyOf('serviceEvents', 'kubelet');
+  const events = told(partValue({ part: 'serviceEvents', words: ['etcd'] }, recording?.stdout ?? ''));
+
+  it('are read once they are asked for', async () => {
+    const app = await renderTab('services', {}, { state: degraded });
+    expect(app.lastFrame()).toContain('↵ shows all its events');
+    await app.press('\r');
+    expect(app.tabs.asked.at(-1)).toBe('serviceEvents');
+    expect(app.lastFrame()).toContain('… loading');
+    app.tabs.tell({ [key]: events });
+    await app.press('');
+    expect(app.lastFrame()).toMatch(/ \d\d-\d\d \d\d:\d\d:\d\d +Running: Health check successful/);
+    expect(app.lastFrame()).not.toContain('SERVICE ');
+    await app.press('q');
+    expect(app.lastFrame()).toContain('SERVICE ');
+  });
+
+  it('may not be there', async () => {
+    const app = await renderTab('services', {}, { state: degraded });
+    await app.press('\r');
+    app.tabs.tell({ [key]: notTold('timeout', 'no answer') });
+    await app.press('');
+    expect(app.lastFrame()).toContain('could not be read: no answer');
+  });
+});
+
+describe('keys', () => {
+  it('restart the service under the cursor, of this node only', async () => {
+    const actions = fakeActions();
+    const app = await renderTab('services', {}, { state: degraded, everyday: { actions } });
+    app.screen.view.setState({ marked: ['192.168.1.102'], markedServices: ['apid'] });
+    await app.press('R');
+    expect(actions.begun).toEqual([
+      { kind: 'service', verb: 'restart', targets: [{ address: '192.168.1.101', service: 'kubelet' }] },
+    ]);
+  });
+
+  it('do not stop what Talos does not let be stopped, and say so; nor anything read-only', async () => {
+    const app = await renderTab('services', {}, { state: degraded });
+    await app.press('x');
+    expect(app.lastFrame()).toMatch(/x: .*(cannot be stopped|not|only)/);
+    const readOnly = await renderTab('services', {}, { state: { ...degraded, readOnly: true } });
+    await readOnly.press('R');
+    expect(readOnly.lastFrame()).toContain('R: this context is read-only');
+  });
+
+  it('show the log of the service, and come back', async () => {
+    const app = await renderTab('services', {}, { state: degraded });
+    await app.press('L');
+    expect(app.logs.at(-1)).toBe('192.168.1.101 kubelet');
+    await app.press('q');
+    expect(app.lastFrame()).toContain('▸2 services');
+  });
+
+  it('stand in the help with those of all tabs behind them, and none that does something else here', async () => {
+    const app = await renderTab('services', {}, { state: degraded, rows: 400 });
+    await app.press('?');
+    const lines = app.lastFrame().split('\n');
+    const headings = lines.filter((line) => /^ [a-z][a-z: ]*$/.test(line)).map((line) => line.trim());
+    expect(headings.slice(0, 5)).toEqual(['node: services', 'node', 'pages', 'everywhere', 'nodes']);
+    const keysOfTab = lines.filter((line) => /^ {2}Tab\b/.test(line));
+    expect(keysOfTab[0]).toContain('go to the next tab');
+    expect(keysOfTab.join('\n')).not.toContain('the next pane');
+  });
+});

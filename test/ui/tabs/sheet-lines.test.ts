@@ -1,0 +1,66 @@
+import { describe, expect, it } from 'vitest';
+import { displayWidth } from '../../../source/text/width.ts';
+import { sectionLines } from '../../../source/ui/tabs/sheet-lines.ts';
+import { textOf } from '../../../source/ui/text/lines.ts';
+import type { Column, Section } from '../../../source/views/sheet.ts';
+
+const section = (columns: readonly Column[], ...rows: readonly (readonly string[])[]): Section => ({
+  key: 'one',
+  title: null,
+  columns,
+  rows: rows.map((cells, at) => ({ key: String(at), cells })),
+  from: [],
+  none: 'none',
+});
+
+const shown = (given: Section, room: number): readonly string[] => {
+  const { titles, rows } = sectionLines(given, room);
+  return [titles, ...rows].map((line) => textOf(line).trimEnd());
+};
+
+const processes = section(
+  [
+    { title: 'PID', align: 'right' },
+    { title: 'STATE', leaves: 2 },
+    { title: 'THREADS', leaves: 3 },
+    { title: 'COMMAND', grows: true },
+  ],
+  ['1', 'S', '4', '/sbin/init with arguments'],
+  ['4312', 'R', '16', 'kubelet'],
+);
+
+describe('the lines of a section', () => {
+  it('are as wide as they need to be, numbers to the right', () => {
+    expect(shown(processes, 80)).toEqual([
+      ' PID  STATE  THREADS  COMMAND',
+      '   1  S      4        /sbin/init with arguments',
+      '4312  R      16       kubelet',
+    ]);
+  });
+
+  it('lose what is worth least first, and cut what grows last', () => {
+    expect(shown(processes, 32)[1]).toBe('   1  S      /sbin/init with ar…');
+    expect(shown(processes, 24)).toEqual([' PID  COMMAND', '   1  /sbin/init with a…', '4312  kubelet']);
+  });
+
+  it('never are wider than there is room, whatever stands in them', () => {
+    const wide = section(
+      [{ title: 'NAME' }, { title: 'MORE', leaves: 1, most: 6 }, { title: 'REST', grows: true }],
+      ['名前', 'more than six', '日本語のテキスト'],
+      ['é'.repeat(3), '', '👩‍👩‍👧‍👦 family'],
+    );
+    for (let room = 1; room < 60; room++) {
+      const { titles, rows } = sectionLines(wide, room);
+      const widths = rows.map((line) => displayWidth(textOf(line)));
+      // What cannot leave is cut by the page.
+      if (room >= 8) expect(Math.max(...widths)).toBeLessThanOrEqual(room);
+      expect(rows).toHaveLength(2);
+      expect(titles.length).toBeGreaterThan(0);
+    }
+  });
+
+  it('cut the last column where none grows', () => {
+    const plain = section([{ title: 'A' }, { title: 'B' }], ['one', 'a long text that does not fit']);
+    expect(shown(plain, 20)[1]).toBe('one  a long text th…');
+  });
+});

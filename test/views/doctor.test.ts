@@ -1,0 +1,96 @@
+import { describe, expect, it } from 'vitest';
+import { reportText } from '../../source/commands/views/run.ts';
+import { doctorReport, doctorView } from '../../source/views/doctor.ts';
+import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
+import { addresses, type Case, doctorInput } from '../helpers/doctor.ts';
+import { failingContact, homelabNode, readAt } from '../helpers/nodes.ts';
+
+const inputOf = (wanted: Case, nodes: readonly string[] = []) => ({
+  ...doctorInput(wanted),
+  nodes,
+  now: readAt,
+});
+
+const dead = clusterOf([
+  homelabNode('ryzen'),
+  homelabNode('intel'),
+  homelabNode('m1mac', {}, { contact: failingContact(3) }),
+]);
+const peer = { name: 'm1mac', state: 'down', handshakeAt: readAt };
+
+describe('the page of the doctor', () => {
+  it('is short if nothing is wrong, and says what was checked', () => {
+    const input = inputOf({});
+    expect(doctorView.verdict(input)).toEqual({ text: 'nothing is wrong', gravity: 'fine' });
+    expect(doctorView.rows(input)).toEqual([]);
+    expect(doctorView.waiting(input)[0]?.text).toMatch(/^3 nodes: .*services/);
+  });
+
+  it('does not call a cluster well while it waits for a machine that restarts', () => {
+    const contact = { ...failingContact(3), since: readAt - 120_000 };
+    const cluster = clusterOf([
+      homelabNode('ryzen'),
+      homelabNode('intel'),
+      homelabNode('m1mac', {}, { contact }),
+    ]);
+    const input = inputOf({
+      cluster,
+      changes: [{ at: readAt - 180_000, node: addresses.m1mac, what: 'reboot' }],
+    });
+    const { text } = reportText(doctorReport, input);
+    expect(text).toMatch(/^doctor: too early to judge 1 node; nothing else is wrong$/m);
+    expect(text).toMatch(/^starting: m1mac: /m);
+    expect(doctorReport.exitCode(input)).toBe(0);
+  });
+
+  it('has what follows below its cause', () => {
+    const { rows } = doctorView.table(inputOf({ cluster: dead, read: { ryzen: { kubeSpanPeers: [peer] } } }));
+    expect(rows.map(({ cells }) => cells[0])).toEqual([
+      expect.stringMatching(/^✖ m1mac: not responding/),
+      '  ↳ ryzen: KubeSpan has no connection to m1mac',
+    ]);
+  });
+});
+
+describe('the command', () => {
+  it('ends with 0, 1 and 2', () => {
+    expect(doctorReport.exitCode(inputOf({}))).toBe(0);
+    expect(doctorReport.exitCode(inputOf({ cluster: dead }))).toBe(1);
+    const nobody = clusterOf(homelabNodes.map((node) => ({ ...node, contact: failingContact(3) })));
+    expect(doctorReport.exitCode(inputOf({ cluster: nobody }))).toBe(2);
+  });
+
+  it('does not call a cluster healthy that was not read to the end', () => {
+    const input = inputOf({});
+    const cut = { ...input, own: { ...input.own, readAt: null } };
+    expect(doctorReport.exitCode(cut)).toBe(1);
+    expect(doctorReport.warnings?.(cut)).toHaveLength(1);
+    expect(doctorReport.warnings?.(input)).toEqual([]);
+  });
+
+  it('says once that nothing is wrong', () => {
+    for (const nodes of [[], ['192.168.1.101']]) {
+      const { text } = reportText(doctorReport, inputOf({}, nodes));
+      expect(text.match(/nothing is wrong/g)).toHaveLength(1);
+    }
+  });
+
+  it('has an event without a time', () => {
+    const message = 'pods "web" is forbidden: violates PodSecurity "baseline:latest"';
+    const event = { namespace: 'media', object: 'ReplicaSet/web', reason: 'FailedCreate', message, at: null };
+    const input = inputOf({ warnings: { status: 'ok', value: [event], at: readAt } });
+    expect(JSON.stringify(doctorReport.json(input))).toContain('"since":null');
+  });
+
+  it('only prints what concerns the named nodes', () => {
+    const all = inputOf({ cluster: dead }, ['192.168.1.101']);
+    expect(doctorReport.sections(all)[0]?.rows).toEqual([]);
+  });
+
+  it('has everything as JSON', () => {
+    const json = JSON.parse(JSON.stringify(doctorReport.json(inputOf({ cluster: dead }))));
+    expect(json.troubles).toMatchObject([
+      { name: 'not-responding', nodes: ['192.168.1.103'], names: ['m1mac'] },
+    ]);
+  });
+});

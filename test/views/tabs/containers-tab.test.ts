@@ -1,0 +1,103 @@
+import { describe, expect, it } from 'vitest';
+import { lastValue } from '../../../source/domain/loaded.ts';
+import type { Container, ContainerUse } from '../../../source/domain/tabs/containers.ts';
+import { keyOf } from '../../../source/views/tabs/wanted.ts';
+import { clusterOf } from '../../helpers/cluster.ts';
+import { homelabNode, ok } from '../../helpers/nodes.ts';
+import { isOfNewerLab, recordedVersions } from '../../helpers/recordings.ts';
+import { recordedReadings, ryzen, sheetOf, sheetText, told } from '../../helpers/tabs.tsx';
+
+describe.each(recordedVersions())('containers of talosctl %s', (version) => {
+  it('are tables: of Kubernetes, static pods, of Talos', () => {
+    expect(sheetText(sheetOf('containers', recordedReadings(version, 'containers')))).toMatchSnapshot();
+  });
+
+  it('tell what each uses now', () => {
+    const readings = recordedReadings(version, 'containers');
+    const key = keyOf('podStats');
+    const before = (readings[key] && (lastValue(readings[key].loaded) as readonly ContainerUse[])) ?? [];
+    const now = before.map((use) => ({ ...use, cpuSeconds: use.cpuSeconds + 2.5 }));
+    const at = readings[key]?.at ?? 0;
+    const later = { ...told(now, at + 10_000), previous: { value: before, at } };
+    const rows = sheetOf('containers', { ...readings, [key]: later }).sections[0]?.rows ?? [];
+    expect(rows).toHaveLength(isOfNewerLab(version) ? 14 : 12);
+    expect(rows.every(({ cells }) => cells[2] === '25.0 %')).toBe(true);
+  });
+});
+
+describe('a container', () => {
+  const container: Container = {
+    namespace: 'k8s.io',
+    id: 'default/web:web:123',
+    name: 'default/web:web:123',
+    isInPod: true,
+    image: '',
+    pid: null,
+    status: 'CONTAINER_EXITED',
+  };
+
+  it('that has ended says so, and how many have', () => {
+    const pod = {
+      ...container,
+      id: 'default/web',
+      name: 'default/web',
+      isInPod: false,
+      status: 'SANDBOX_NOTREADY',
+    };
+    const sheet = sheetOf('containers', { [keyOf('pods')]: told([pod, container]) });
+    // Those of Talos were not told: there are not none of them.
+    expect(sheet.summary).toBe('1 pod, 1 container, 1 not running');
+    expect(sheet.sections[0]?.rows.map(({ cells, tone }) => [cells[0], cells[1], tone])).toEqual([
+      ['default/web', '▲ not ready', 'warning'],
+      ['└─ web', '▲ ended', 'dim'],
+    ]);
+  });
+
+  it('that cannot start leaves its pod without any, though the sandbox is ready', () => {
+    const pod = (name: string) => ({ ...container, id: name, name, isInPod: false, status: 'SANDBOX_READY' });
+    const running = { ...container, id: 'a/b:b:1', name: 'a/b:b:1', status: 'CONTAINER_RUNNING' };
+    const pods = [
+      pod('a/b'),
+      running,
+      pod('default/web'),
+      container,
+      pod('kube-system/kube-apiserver-ryzen'),
+    ];
+    const rows = sheetOf('containers', { [keyOf('pods')]: told(pods) }).sections[0]?.rows ?? [];
+    expect(rows.filter(({ depth }) => depth === 0).map(({ cells }) => cells.slice(0, 2))).toEqual([
+      ['a/b', 'ready'],
+      ['default/web', '▲ no container runs'],
+      ['kube-system/kube-apiserver-ryzen', '▲ no container runs'],
+    ]);
+  });
+
+  it('of Talos’ own pods is expected on a control plane only', () => {
+    const none = (role: 'controlplane' | 'worker') => {
+      const node = { ...homelabNode('ryzen'), address: ryzen };
+      const state = clusterOf([{ ...node, facts: { ...node.facts, machineType: ok(role) } }]);
+      return sheetOf('containers', { [keyOf('staticPods')]: told([]) }, { state }).sections[1]?.none;
+    };
+    expect(none('controlplane')).toContain('has not reported any static pods');
+    expect(none('worker')).toBe('no static pods');
+  });
+
+  it('that is not ready says why', () => {
+    const unmet = ['not Ready: ContainersNotReady'];
+    const staticPod = {
+      id: 'kube-system/etcd',
+      phase: 'Running',
+      isReady: false,
+      unmet,
+      restarts: 3,
+      images: [],
+    };
+    const rows = sheetOf('containers', { [keyOf('staticPods')]: told([staticPod]) }).sections[1]?.rows;
+    expect(rows?.[0]?.cells).toEqual([
+      'kube-system/etcd',
+      'Running',
+      '▲ not ready',
+      '3',
+      'not Ready: ContainersNotReady',
+    ]);
+  });
+});

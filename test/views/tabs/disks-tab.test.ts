@@ -1,0 +1,180 @@
+import { describe, expect, it } from 'vitest';
+import type { VolumeStatus } from '../../../source/domain/disks.ts';
+import type { Mount } from '../../../source/domain/file-systems.ts';
+import { readDiskHealth } from '../../../source/talosctl/parse/disks.ts';
+import { disksTab } from '../../../source/views/tabs/disks-tab.ts';
+import { keyOf, want } from '../../../source/views/tabs/wanted.ts';
+import { clusterOf } from '../../helpers/cluster.ts';
+import { homelabNode } from '../../helpers/nodes.ts';
+import { recordedVersions } from '../../helpers/recordings.ts';
+import {
+  notTold,
+  partValue,
+  type Readings,
+  recordedReadings,
+  sheetOf,
+  sheetText,
+  tabInput,
+  told,
+} from '../../helpers/tabs.tsx';
+
+const stateOf = (talosVersion: string) =>
+  clusterOf([homelabNode('ryzen', { version: { talosVersion, architecture: 'amd64', platform: 'metal' } })]);
+
+describe.each(recordedVersions())('disks of talosctl %s', (version) => {
+  const state = stateOf(version);
+  const readings = recordedReadings(version, 'disks', { state });
+
+  it('are a tree, with what is mounted', () => {
+    expect(sheetText(sheetOf('disks', readings, { state }))).toMatchSnapshot();
+  });
+
+  it('are whole as JSON', () => {
+    const json = disksTab.json?.(tabInput(readings, { state }));
+    const isOld = version === 'v1.6.4';
+    expect(json).toMatchObject({
+      disks: [{ id: 'nvme0n1', isSystem: true, volumes: isOld ? null : [{}, {}, {}, { name: 'EPHEMERAL' }] }],
+      troubledVolumes: isOld ? null : [],
+      mounts: [{ device: expect.any(String), places: ['/var'], fullness: null }, {}, {}, {}],
+    });
+  });
+});
+
+describe('what is read', () => {
+  const partsOf = (talosVersion: string) =>
+    disksTab
+      .parts(tabInput({}).choices, stateOf(talosVersion).nodes.byId['192.168.1.101'] ?? null)
+      .map(({ part }) => part);
+
+  it('is what this Talos knows; both where nobody knows', () => {
+    expect(partsOf('v1.7.9')).toEqual(['mounts', 'diskTable']);
+    expect(partsOf('v1.8.0')).toEqual(['mounts', 'disks', 'systemDisk', 'partitions', 'volumes']);
+    expect(disksTab.parts(tabInput({}).choices, null)).toHaveLength(6);
+  });
+});
+
+describe('what needs a look', () => {
+  const mounts: readonly Mount[] = [
+    { device: '/dev/sda4', place: '/var', totalBytes: 1e11, availableBytes: 1.3e10, usedPercent: 87.2 },
+    { device: 'tmpfs', place: '/tmp', totalBytes: 1e9, availableBytes: 1e7, usedPercent: 99 },
+  ];
+  const volume = { type: 'partition', path: null, device: null, bytes: null, encryption: null } as const;
+  const volumes: readonly VolumeStatus[] = [
+    { ...volume, name: 'EPHEMERAL', phase: 'ready', path: '/dev/sda4', encryption: 'luks2', error: null },
+    { ...volume, name: 'u-data', phase: 'failed', error: 'no disk matches' },
+    { ...volume, name: 'u-more', phase: 'waiting', error: null },
+  ];
+  const sheet = sheetOf('disks', { [keyOf('mounts')]: told(mounts), [keyOf('volumes')]: told(volumes) });
+
+  it('stands above all, the worst first', () => {
+    expect(sheet.notes.map(({ text, tone }) => [text, tone])).toEqual([
+      ['✖ /tmp is nearly full: 99 % used, 10 MB of 1.0 GB free', 'bad'],
+      ['▲ /var is filling up: 87 % used, 13 GB of 100 GB free', 'warning'],
+      ['✖ volume u-data: failed, no disk matches', 'bad'],
+      ['▲ volume u-more: waiting', 'warning'],
+    ]);
+    expect(sheet.summary).toBe('/var 87 % used, 13 GB of 100 GB free');
+  });
+
+  it('comes first among the volumes', () => {
+    const rows = sheet.sections.find(({ key }) => key === 'volumes')?.rows ?? [];
+    expect(rows.map(({ cells }) => cells.join(' '))).toEqual([
+      'u-data ✖ failed – – partition no disk matches',
+      'u-more ▲ waiting – – partition –',
+      'EPHEMERAL ready – luks2 partition /dev/sda4',
+    ]);
+  });
+});
+
+it('the health of disks is shown from Talos 1.15 on, a failing one above all', () => {
+  const state = stateOf('v1.15.0');
+  const [node = null] = Object.values(state.nodes.byId);
+  expect(disksTab.parts(tabInput({}).choices, node)).toContainEqual(want('diskHealth'));
+  const disk = {
+    path: '/dev/sda',
+    model: 'SSD',
+    serial: null,
+    wwid: null,
+    busPath: null,
+    bytes: 1e12,
+    transport: 'sata',
+    rotational: false,
+    readOnly: false,
+    madeOf: [],
+  };
+  const spec = { device_type: 'sata', healthy: true, temperature: 38, power_on_hours: 9840 };
+  const resourceOf = (id: string, changes: object) => ({
+    metadata: { id, version: 1 },
+    spec: { ...spec, ...changes },
+  });
+  const health = readDiskHealth([
+    resourceOf('sda', {}),
+    resourceOf('sdb', { healthy: false, message: 'Reallocated_Sector_Ct is failing', percent_used: 'n/a' }),
+    resourceOf('sdc', { healthy: 'unknown' }),
+  ]);
+  const disks = [
+    { ...disk, id: 'sda' },
+    { ...disk, id: 'sdb' },
+  ];
+  const sheet = sheetOf(
+    'disks',
+    { [keyOf('disks')]: told(disks), [keyOf('diskHealth')]: told(health) },
+    { state },
+  );
+  expect(sheet.notes.map(({ text }) => text)).toEqual([
+    '✖ disk sdb reports that it is failing (SMART): Reallocated_Sector_Ct is failing',
+  ]);
+  const rows = sheet.sections.find(({ key }) => key === 'disks')?.rows ?? [];
+  const texts = rows.map((row) => row.details?.().find(({ label }) => label === 'health')?.text);
+  expect(texts).toEqual([
+    'healthy, 38 °C, on for 410 d',
+    '✖ failing, Reallocated_Sector_Ct is failing, 38 °C, on for 410 d',
+  ]);
+});
+
+it('of what was not told nothing is said', () => {
+  const sheet = sheetOf('disks', { [keyOf('disks')]: notTold('permission', 'not authorized') });
+  expect(sheet).toMatchObject({ summary: 'disks', notes: [] });
+});
+
+it('what is on a disk is being read, not allowed, or unknown to an old Talos: each in its words', () => {
+  const onDisk = (talosVersion: string, more: Readings = {}) => {
+    const spec = { dev_path: '/dev/sda', size: 5 };
+    const disk = JSON.stringify({ node: '192.168.1.101', metadata: { id: 'sda', version: 1 }, spec });
+    const disks = partValue(want('disks'), disk);
+    const readings = { [keyOf('disks')]: told(disks), ...more };
+    const [row] = sheetOf('disks', readings, { state: stateOf(talosVersion) }).sections[0]?.rows ?? [];
+    return row?.details?.().find(({ label }) => label === 'on it')?.text;
+  };
+  const refused = { [keyOf('partitions')]: notTold('permission', 'not authorized') };
+  expect(onDisk('v1.13.1')).toBe('… loading');
+  expect(onDisk('v1.13.1', refused)).toBe('– not allowed: not authorized');
+  expect(onDisk('v1.7.9')).toContain('before Talos 1.8');
+});
+
+it('hostile text is one clean line', () => {
+  const stdout = JSON.stringify({
+    node: '192.168.1.101',
+    metadata: { id: 'sd\u0007b', version: 1 },
+    spec: { dev_path: '/dev/sdb', model: 'a\u001b[31m\nb', size: 5, rotational: true },
+  });
+  expect(partValue(want('disks'), stdout)).toMatchObject([{ id: 'sdb', model: 'a b', rotational: true }]);
+  const table = 'NODE   FILESYSTEM   SIZE(GB)   MOUNTED ON\nx      \u001b[1mtmpfs   many       /a\u0007b\n';
+  expect(partValue(want('mounts'), table)).toMatchObject([{ totalBytes: null, usedPercent: null }]);
+});
+
+it('counts no room twice: a RAID is on disks that are there, too', () => {
+  const disk = (id: string, more: object) => ({
+    ...{ id, path: `/dev/${id}`, model: null, serial: null, wwid: null, busPath: null, bytes: 4e12 },
+    ...{ transport: 'sata', rotational: true, readOnly: false, madeOf: [], ...more },
+  });
+  const disks = [
+    disk('sda', {}),
+    disk('sdb', {}),
+    disk('md0', { transport: null, rotational: false, madeOf: ['sda', 'sdb'] }),
+    disk('sr0', { bytes: 0 }),
+  ];
+  const sheet = sheetOf('disks', { [keyOf('disks')]: told(disks) });
+  expect(sheet.summary).toBe('2 disks, 8.0 TB');
+  expect(sheetText(sheet)).toContain('md0 | 4.0 TB |  | of sda and 1 more | –');
+});

@@ -1,0 +1,121 @@
+import { describe, expect, it } from 'vitest';
+import { filesTab } from '../../../source/views/tabs/files-tab.ts';
+import { fileChoices, fileReadings, printed } from '../../helpers/files.ts';
+import { notTold, sheetOf, sheetText, tabInput, told } from '../../helpers/tabs.tsx';
+
+const usage = fileChoices({ mode: 'usage', sort: 'size' });
+
+describe('a folder', () => {
+  it('is a table, in the order that was chosen', async () => {
+    const readings = await fileReadings('/var/mnt/data');
+    const text = (sort: 'name' | 'size' | 'time') =>
+      sheetText(sheetOf('files', readings, { choices: fileChoices({ path: '/var/mnt/data', sort }) }));
+    expect(text('name')).toMatchSnapshot();
+    expect(text('size').split('\n')[2]).toContain('two  blanks.txt');
+    expect(text('time')).toContain('newest first');
+  });
+
+  it('tells all of what is in it, and what Enter does', async () => {
+    const readings = await fileReadings('/var/mnt/data');
+    const { sections } = sheetOf('files', readings, { choices: fileChoices({ path: '/var/mnt/data' }) });
+    const details = sections[0]?.rows.map((row) => row.details?.().map(({ text }) => text));
+    expect(details?.[0]).toEqual([
+      '/var/mnt/data/-rf',
+      'file, -rw-------, user 0, group 0',
+      '12 B',
+      '2026-11-21 01:00',
+      'system_u:object_r:ephemeral_t:s0',
+      '↵ opens it in $PAGER',
+    ]);
+    expect(details?.map((texts) => texts?.at(-1))).toEqual([
+      '↵ opens it in $PAGER',
+      '↵ opens it',
+      '↵ follows the link',
+      '↵ opens it in $PAGER',
+      '↵ opens it in $PAGER',
+    ]);
+  });
+
+  it('may be a file, lack something, or ask again', async () => {
+    const file = await fileReadings('/etc/hosts');
+    const hosts = sheetOf('files', file, { choices: fileChoices({ path: '/etc/hosts' }) });
+    expect(hosts.summary).toBe('/etc/hosts, file');
+    expect(hosts.sections[0]?.rows[0]?.details?.()[0]?.text).toBe('/etc/hosts');
+    const lacking = { [printed.list('/var')]: told({ isFolder: true, entries: [], mayLack: true }) };
+    expect(sheetOf('files', lacking).notes[0]?.text).toContain('incomplete; files that disappeared');
+    const asked = sheetOf('files', file, { choices: fileChoices({ asked: '/etc/x.key' }) });
+    expect(asked.notes[0]?.text).toContain('/etc/x.key may hold secrets');
+  });
+});
+
+describe('what fills a folder', () => {
+  it('is told with shares of the folder and of the disk, largest first', async () => {
+    const readings = await fileReadings('/var');
+    expect(sheetText(sheetOf('files', readings, { choices: usage }))).toMatchSnapshot();
+    const [lib] = sheetOf('files', readings, { choices: usage }).sections[0]?.rows ?? [];
+    expect(lib?.details?.().filter(({ text }) => text.includes(' in '))).toMatchObject([
+      { label: 'holds', text: expect.stringMatching(/^\d+ GB in containerd\/$/) },
+      { label: '', text: expect.stringContaining('in etcd/') },
+      { label: '', text: expect.stringContaining('in kubelet/') },
+    ]);
+  });
+
+  it('is known of the folders below, too', async () => {
+    const readings = { ...(await fileReadings('/var')), ...(await fileReadings('/var/lib', ['list'])) };
+    const choices = fileChoices({ path: '/var/lib', mode: 'usage', sort: 'size', measured: '/var' });
+    const { sections, summary } = sheetOf('files', readings, { choices });
+    expect(summary).toMatch(/^\/var\/lib, \d+ GB total/);
+    expect(sections[0]?.rows.map(({ cells }) => cells.slice(0, 2).join(' '))).toEqual([
+      expect.stringMatching(/^containerd\/ \d+ GB$/),
+      expect.stringMatching(/^etcd\/ \d+ MB$/),
+      expect.stringMatching(/^kubelet\/ \d+ kB$/),
+      // Talos passes over it: it is empty, and another folder follows.
+      'cni/ –',
+    ]);
+  });
+
+  it('takes long, and may fail: what is in the folder is there meanwhile', async () => {
+    const list = await fileReadings('/var', ['list']);
+    const waiting = sheetOf('files', list, { choices: usage });
+    expect(waiting.notes[0]?.text).toContain('Talos is adding up all files below /var');
+    expect(waiting.sections[0]?.rows[0]?.cells.slice(0, 3)).toEqual(['lib/', '…', '–']);
+    const failed = { ...list, [printed.usage('/var')]: notTold('timeout', 'no answer within 900 s') };
+    expect(sheetOf('files', failed, { choices: usage }).notes[0]?.text).toBe(
+      '✖ could not be calculated: no answer within 900 s',
+    );
+  });
+
+  it('warns of a disk that is nearly full', async () => {
+    const mounts = [{ device: 'a', place: '/var', totalBytes: 1e12, availableBytes: 2e10, usedPercent: 98 }];
+    const readings = { ...(await fileReadings('/var')), [printed.mounts]: told(mounts) };
+    expect(sheetOf('files', readings, { choices: usage }).notes[0]).toEqual({
+      label: 'disk',
+      text: '▲ /var: 98.0 % of 1.0 TB used, 20 GB free',
+      tone: 'warning',
+    });
+  });
+});
+
+it('has its own JSON: times as elsewhere, and what is not known is null', async () => {
+  const readings = await fileReadings('/var');
+  const json = (more = {}) => filesTab.json?.(tabInput(readings, { choices: fileChoices(more) }));
+  expect(json()).toMatchObject({
+    path: '/var',
+    entries: [
+      { name: 'lib', kind: 'folder', bytes: null, modifiedAt: '2026-11-21T01:00:05.000Z' },
+      { name: 'log' },
+      { name: 'mnt' },
+      { name: 'run', kind: 'link', target: '/run' },
+    ],
+  });
+  expect(json({ mode: 'usage', sort: 'size' })).toMatchObject({
+    totalBytes: expect.any(Number),
+    disk: { place: '/var' },
+    entries: [{ name: 'lib', bytes: expect.any(Number) }, {}, {}, {}],
+  });
+  expect(json({ path: '/nope' })).toEqual({ path: '/nope', entries: null });
+});
+
+it('is never read again by itself', () => {
+  expect(filesTab.everyMs).toBeNull();
+});

@@ -1,0 +1,94 @@
+import { describe, expect, it } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { hiddenMark } from '../../../source/domain/tabs/secrets.ts';
+import { hidesSecret, hidesSpec, hideValues } from '../../../source/views/tabs/resources-tab.ts';
+
+const resource = (spec: string): string =>
+  `node: 192.168.1.101\nmetadata:\n    id: a\n    type: Configs.talos.dev\n${spec}`;
+
+/** The same numbers each time. */
+function* numbers(seed: number): Generator<number> {
+  for (let state = seed; ; ) {
+    state = (state * 1_103_515_245 + 12_345) % 2_147_483_648;
+    yield state;
+  }
+}
+
+describe('secrets in the YAML of a resource', () => {
+  it('are hidden by their names, whatever their form; the rest stays as it is', () => {
+    const text = resource(
+      `spec:
+    hostname: ryzen
+    token: s3cret-1
+    privateKey: "s3cret-2"
+    password: 's3cret-3'
+    nested:
+        secret: |
+            s3cret-4
+            s3cret-5
+        presharedKey: >-
+            s3cret-6
+    list:
+        - {name: a, token: s3cret-7}
+        - passphrase: [s3cret-8, s3cret-9]
+    credentials:
+        user: s3cret-10
+    port: 443`,
+    );
+    const hidden = hideValues(text, hidesSecret);
+    expect(hidden).not.toContain('s3cret');
+    expect(parse(hidden)).toMatchObject({
+      spec: { hostname: 'ryzen', token: hiddenMark, port: 443, list: [{ name: 'a', token: hiddenMark }, {}] },
+    });
+  });
+
+  it('are hidden by their look', () => {
+    const pem = '-----BEGIN EC PRIVATE KEY-----\nAAAA\n-----END EC PRIVATE KEY-----\n';
+    const text = resource(stringify({ spec: { a: pem, b: btoa(pem), c: 'open' } }));
+    const hidden = hideValues(text, hidesSecret);
+    expect(parse(hidden).spec).toEqual({ a: hiddenMark, b: hiddenMark, c: 'open' });
+  });
+
+  it('of a sensitive type every value of the spec is hidden but a switch', () => {
+    const text = resource('spec:\n    a: x\n    b: 17\n    c: true\n    d: [y, {e: z}]\n    f: ""');
+    expect(parse(hideValues(text, hidesSpec)).spec).toEqual({
+      a: hiddenMark,
+      b: hiddenMark,
+      c: true,
+      d: [hiddenMark, { e: hiddenMark }],
+      f: '',
+    });
+    expect(hideValues(resource('spec: x'), hidesSpec)).toBe(resource(`spec: ${hiddenMark}`));
+  });
+
+  it.each([
+    ['that cannot be read', 'spec:\n  token: "s3cret\n   - : ['],
+    ['with an alias', 'spec:\n    open: &a s3cret\n    token: *a'],
+    ['with a comment', 'spec:\n    # token: s3cret\n    a: b'],
+    ['with a comment behind a value', 'spec:\n    a: b # s3cret'],
+    ['of several documents', 'spec:\n    a: b\n---\ntoken: s3cret'],
+  ])('YAML %s is hidden whole from its spec on', (_, spec) => {
+    expect(hideValues(resource(spec), hidesSecret)).toBe(resource(`spec: ${hiddenMark}`));
+    expect(hideValues('- [', hidesSecret)).toBe(hiddenMark);
+  });
+
+  it('never stand in what is shown, whatever they are', () => {
+    const next = numbers(9);
+    const pick = <T>(list: readonly T[]): T => list[(next.next().value ?? 0) % list.length] as T;
+    const names = ['token', 'clientSecret', 'password', 'private_key', 'key', 'encryptionSalt'];
+    const around = ['', '\n', ' # ', ': ', '"', "'", '{', ']', '\t', '|', '\\', 'é', '\r\n', '- '];
+    for (let round = 0; round < 400; round++) {
+      const mark = `s3cret${round}`;
+      const value = `${pick(around)}${mark}${pick(around)}${pick(around)}${mark}${pick(around)}`;
+      const document = {
+        node: 'n',
+        spec: { open: 'shown', list: [{ [pick(names)]: value, other: 'seen' }] },
+      };
+      const type = pick(['PLAIN', 'QUOTE_DOUBLE', 'QUOTE_SINGLE', 'BLOCK_LITERAL', 'BLOCK_FOLDED'] as const);
+      const text = stringify(document, { defaultStringType: type, defaultKeyType: 'PLAIN', indent: 4 });
+      const hidden = hideValues(text, hidesSecret);
+      expect(hidden).not.toContain(mark);
+      expect(parse(hidden).spec).toMatchObject({ open: expect.stringContaining('shown') });
+    }
+  });
+});

@@ -1,0 +1,22 @@
+import { expect, it } from 'vitest';
+import type { FailureKind } from '../../../source/domain/failure.ts';
+import { nextStep } from '../../../source/views/words.ts';
+import { failingContact, makeNode } from '../../helpers/nodes.ts';
+
+const answering = makeNode('m1mac');
+const silent = makeNode('m1mac', {}, { contact: failingContact(3) });
+const failure = (kind: FailureKind, message = '') => ({ kind, message, hint: null });
+
+it.each([
+  ['no-route', '', answering, /port 50000/],
+  ['timeout', '', silent, /port 50000/],
+  ['name', 'lookup m1mac on 10.0.0.1:53: no such host', silent, /^The endpoint cannot resolve/],
+  ['name', 'lookup cp.example.com: no such host', silent, /^This is an endpoint name/],
+] as const)('%s %s: what to do is said', (kind, message, node, next) => {
+  expect(nextStep(failure(kind, message), node)).toMatch(next);
+});
+
+it('one that answers otherwise has only taken long; talosctl’s own hint is better than ours', () => {
+  expect(nextStep(failure('timeout'), answering)).toBeNull();
+  expect(nextStep({ ...failure('timeout'), hint: 'wait' }, silent)).toBe('wait');
+});

@@ -1,0 +1,13 @@
+import { expect, it } from 'vitest';
+import type { TabName } from '../../../source/views/tabs/tabs.ts';
+import { sheetOf } from '../../helpers/tabs.tsx';
+
+it.each<[TabName, string]>([
+  ['processes', 'processes, by CPU'],
+  ['containers', 'containers'],
+  ['images', 'images of Kubernetes, largest first'],
+  ['resources', 'resource types'],
+  ['events', 'events, newest first'],
+])('%s that were not told are not counted', (tab, summary) => {
+  expect(sheetOf(tab, {}).summary).toBe(summary);
+});

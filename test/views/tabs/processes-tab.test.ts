@@ -1,0 +1,71 @@
+import { describe, expect, it } from 'vitest';
+import { lastValue } from '../../../source/domain/loaded.ts';
+import type { Process } from '../../../source/domain/tabs/processes.ts';
+import { keyOf } from '../../../source/views/tabs/wanted.ts';
+import { recordedVersions } from '../../helpers/recordings.ts';
+import { notTold, type Readings, recordedReadings, sheetOf, sheetText, told } from '../../helpers/tabs.tsx';
+
+const list = { processes: { sort: 'pid', isTree: false } } as const;
+const tree = { processes: { sort: 'pid', isTree: true } } as const;
+const key = keyOf('processes');
+
+/** The recorded processes, and again two seconds later, when the etcd has worked for one of them. */
+function twice(version: string): Readings {
+  const readings = recordedReadings(version, 'processes');
+  const first = readings[key];
+  const before = (first && (lastValue(first.loaded) as readonly Process[])) ?? [];
+  const now = before.map((one) =>
+    one.command.includes('etcd') ? { ...one, cpuSeconds: one.cpuSeconds + 1 } : one,
+  );
+  const at = first?.at ?? 0;
+  return { [key]: { ...told(now, at + 2000), previous: { value: before, at } } };
+}
+
+describe.each(recordedVersions())('processes of talosctl %s', (version) => {
+  it('are a table', () => {
+    expect(
+      sheetText(sheetOf('processes', recordedReadings(version, 'processes'), { choices: list })),
+    ).toMatchSnapshot();
+  });
+
+  it('tell what each uses now, the busiest first', () => {
+    const [first, second] = sheetOf('processes', twice(version)).sections[0]?.rows ?? [];
+    expect(first?.cells).toContain('50.0 %');
+    expect(first?.cells.at(-1)).toContain('etcd');
+    expect(second?.cells).toContain('0.0 %');
+  });
+});
+
+describe('the tree', () => {
+  const readings = recordedReadings('v1.13.3', 'processes');
+  const summary = (more: Readings): string =>
+    sheetOf('processes', { ...readings, ...more }, { choices: tree }).summary;
+
+  it('says how far it is known', () => {
+    expect(summary({})).toBe('13 processes, by PID, tree: parents known for 0 of –');
+    const some = told({ byPid: { 1: null, 432: 1 }, all: 13 });
+    expect(summary({ [keyOf('processParents')]: some })).toContain('tree: parents known for 2 of 13');
+    const { sections } = sheetOf(
+      'processes',
+      { ...readings, [keyOf('processParents')]: some },
+      { choices: tree },
+    );
+    expect(sections[0]?.rows.slice(0, 2).map(({ cells, depth }) => [cells.at(-1), depth])).toEqual([
+      ['/sbin/init', 0],
+      ['└─ /usr/bin/containerd', 1],
+    ]);
+  });
+
+  it('says who may see it', () => {
+    const denied = notTold('permission', 'not authorized');
+    expect(summary({ [keyOf('processParents')]: denied })).toContain('the tree needs the role os:admin');
+  });
+});
+
+it('points at what hangs', () => {
+  const hanging = { pid: 9, state: 'D', threads: 1, cpuSeconds: 1, command: 'dd' };
+  const value = [{ ...hanging, virtualBytes: null, residentBytes: null, label: 'a:b' }];
+  const [row] = sheetOf('processes', { [key]: told(value) }).sections[0]?.rows ?? [];
+  expect([row?.cells[1], row?.tone]).toEqual(['▲ D', 'warning']);
+  expect(row?.details?.().map(({ text }) => text)).toContain('D: waiting for I/O');
+});

@@ -1,0 +1,276 @@
+import { describe, expect, it } from 'vitest';
+import { resourcesTab } from '../../../source/views/tabs/resources-tab.ts';
+import { initialChoices, type TabChoices } from '../../../source/views/tabs/tab.ts';
+import { commandOf, keyOf } from '../../../source/views/tabs/wanted.ts';
+import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
+import {
+  partValue,
+  type Readings,
+  recordedReadings,
+  sheetOf,
+  sheetText,
+  tabInput,
+  told,
+} from '../../helpers/tabs.tsx';
+
+type Choice = TabChoices['resources'];
+
+const choose = (choice: Partial<Choice>): TabChoices => ({
+  ...initialChoices,
+  resources: { ...initialChoices.resources, ...choice },
+});
+
+const recorded = (version: string, choice: Partial<Choice>): Readings =>
+  recordedReadings(version, 'resources', { choices: choose(choice) });
+
+const textOf = (readings: Readings, choice: Partial<Choice>): string =>
+  sheetText(sheetOf('resources', readings, { choices: choose(choice) }));
+
+const yaml = (text: string): unknown => partValue({ part: 'resource', words: ['x', 'y'] }, text);
+
+describe.each(recordedVersions())('the resources of talosctl %s', (version) => {
+  it('all types', () => {
+    expect(textOf(recorded(version, {}), {})).toMatchSnapshot();
+  });
+
+  it('one as a table', () => {
+    const choice = { type: 'members' };
+    expect(textOf(recorded(version, choice), choice)).toMatchSnapshot();
+  });
+
+  it('one watched', () => {
+    const choice = { type: 'services', isWatched: true };
+    expect(textOf(recorded(version, choice), choice)).toMatchSnapshot();
+  });
+});
+
+it('a resource that Talos 1.15 gives os:reader without its secrets shows all but them', () => {
+  const choice = { type: 'linkspecs.net.talos.dev', id: 'wg0' };
+  const text = `node: 192.168.1.101
+metadata:
+    type: LinkSpecs.net.talos.dev
+    id: wg0
+    annotations:
+        talos.dev/redacted: "true"
+spec:
+    mtu: 1420
+    wireguard:
+        privateKey: REDACTED
+        proxy: https://user:REDACTED@proxy:3128
+`;
+  const shown = textOf({ [keyOf('resource', choice.type, choice.id)]: told(yaml(text)) }, choice);
+  expect(shown).toContain('mtu: 1420');
+  expect(shown).toContain('privateKey: ●●● hidden');
+  expect(shown).toContain('they need the role os:admin');
+  expect(shown).not.toContain('REDACTED');
+});
+
+describe('a resource as YAML', () => {
+  const text =
+    'node: 192.168.1.101\nmetadata:\n    type: Members.cluster.talos.dev\n    id: ryzen\nspec:\n    hostname: ryzen\n    addresses:\n        - 192.168.1.101\n';
+  const choice = { type: 'members.cluster.talos.dev', id: 'ryzen' };
+  const readings = { [keyOf('resource', choice.type, choice.id)]: told(yaml(text)) };
+
+  it('is a row a line, as deep as it is indented', () => {
+    const [section] = sheetOf('resources', readings, { choices: choose(choice) }).sections;
+    expect(section?.rows.map(({ cells, depth }) => [depth, cells[0]])).toEqual(
+      text
+        .trimEnd()
+        .split('\n')
+        .map((line) => [line.search(/\S/), line]),
+    );
+  });
+
+  it('says nothing of secrets where there is none', () => {
+    expect(sheetOf('resources', readings, { choices: choose(choice) }).notes).toEqual([]);
+  });
+
+  it('of a sensitive type hides its values, by the name that it has itself', () => {
+    const secret = 'metadata:\n    type: OSRootSecrets.secrets.talos.dev\nspec:\n    issuingCA: s3cret\n';
+    const asked = { type: 'osroot', id: 'os' };
+    const own = { [keyOf('resource', 'osroot', 'os')]: told(yaml(secret)) };
+    expect(textOf(own, asked)).not.toContain('s3cret');
+    expect(textOf(own, asked)).toContain('secrets are hidden');
+    expect(textOf(own, { ...asked, showsSecrets: true })).toContain('s3cret');
+    expect(JSON.stringify(resourcesTab.json?.(tabInput(own, { choices: choose(asked) })))).not.toContain(
+      's3cret',
+    );
+  });
+
+  it('is the machine configuration without its secrets', () => {
+    const choice = { type: 'machineconfig', id: 'v1alpha1' };
+    const readings = recorded('v1.13.3', choice);
+    const stdout =
+      readRecordings('v1.13.3', 'healthy').find(({ argv }) => argv.join(' ').includes('machineconfig'))
+        ?.stdout ?? '';
+    const secrets = [...stdout.matchAll(/(?:token|secret|key|Secret): ([^\s\\]{8,})/g)].map(
+      ([, value = '']) => value,
+    );
+    expect(secrets.length).toBeGreaterThan(5);
+    const hidden = textOf(readings, choice);
+    expect(secrets.filter((one) => hidden.includes(one))).toEqual([]);
+    const shown = textOf(readings, { ...choice, showsSecrets: true });
+    expect(secrets.filter((one) => !shown.includes(one))).toEqual([]);
+  });
+
+  it('is a machine configuration without what may be secret, with comments or without', () => {
+    const spec = [
+      'machine:',
+      '  type: worker',
+      '  files:',
+      '    - path: /a',
+      '      content: s3cret-1',
+      '  env:',
+      '    TS_AUTHKEY: s3cret-2',
+      '---',
+      'kind: ExtensionServiceConfig',
+      'environment:',
+      '  - SETUP=s3cret-3',
+    ];
+    const choice = { type: 'machineconfig', id: 'v1alpha1' };
+    for (const text of [spec, spec.slice(0, 7), [...spec, '# s3cret-4']]) {
+      const printed = `metadata:\n    type: MachineConfigs.config.talos.dev\nspec: ${JSON.stringify(text.join('\n'))}\n`;
+      const readings = { [keyOf('resource', choice.type, choice.id)]: told(yaml(printed)) };
+      expect(textOf(readings, choice)).not.toContain('s3cret');
+      expect(textOf(readings, choice)).toContain('type: worker');
+    }
+  });
+
+  it.each([
+    ['extensionserviceconfigs', 'files:\n        - content: MONITOR s3cret'],
+    ['extensionserviceconfigs', 'environment:\n        - TS_AUTHKEY=s3cret'],
+    ['environments', 'variables:\n        - SETUP=s3cret'],
+    ['metakeys', 'value: s3cret'],
+    ['etcfilespecs', 'contents: s3cret'],
+    ['kernelcmdlines', 'cmdline: talos.platform=metal siderolink.api=grpc://a.b?jointoken=s3cret'],
+    ['staticpods', 'command:\n        - cloudflared\n        - --token\n        - s3cret'],
+    ['staticpods', 'env:\n        - name: A\n          value: s3cret'],
+  ])('hides what %s may hold, though Talos does not call them sensitive', (type, spec) => {
+    const asked = { type, id: 'x' };
+    const own = { [keyOf('resource', type, 'x')]: told(yaml(`metadata:\n    id: x\nspec:\n    ${spec}\n`)) };
+    expect(textOf(own, asked)).not.toContain('s3cret');
+    expect(textOf(own, { ...asked, showsSecrets: true })).toContain('s3cret');
+  });
+});
+
+describe('a table with secrets', () => {
+  const table = (columns: readonly string[], cells: readonly string[]) =>
+    told({
+      columns: ['NAMESPACE', 'TYPE', 'ID', 'VERSION', ...columns],
+      rows: [['runtime', 'T', 'x', '1', ...cells]],
+    });
+
+  it('hides the columns that are called so', () => {
+    const readings = {
+      [keyOf('resourceTable', 'things')]: table(['NAME', 'JOIN TOKEN'], ['open', 's3cret']),
+    };
+    const text = textOf(readings, { type: 'things' });
+    expect(text).toContain('open');
+    expect(text).not.toContain('s3cret');
+    expect(textOf(readings, { type: 'things', showsSecrets: true })).toContain('s3cret');
+    const json = resourcesTab.json?.(tabInput(readings, { choices: choose({ type: 'things' }) }));
+    expect(JSON.stringify(json)).not.toContain('s3cret');
+  });
+
+  it('hides a cell that looks like one', () => {
+    const cmdline = 'talos.platform=metal siderolink.api=grpc://a.b?jointoken=s3cret';
+    const readings = { [keyOf('resourceTable', 'cmdline')]: table(['CMDLINE'], [cmdline]) };
+    expect(textOf(readings, { type: 'cmdline' })).not.toContain('s3cret');
+    expect(textOf(readings, { type: 'cmdline' })).toContain('secrets are hidden');
+    expect(textOf(readings, { type: 'cmdline', showsSecrets: true })).toContain('s3cret');
+  });
+
+  it('hides the values of META by any name of the type', () => {
+    for (const type of ['meta', 'mk', 'metakeys.runtime.talos.dev']) {
+      const readings = { [keyOf('resourceTable', type)]: table(['VALUE'], ['s3cret']) };
+      expect(textOf(readings, { type })).not.toContain('s3cret');
+    }
+  });
+
+  it('hides all columns of a type that Talos calls sensitive', () => {
+    const type = {
+      name: 'things',
+      title: 'Thing',
+      aliases: [],
+      namespace: 'n',
+      isSensitive: true,
+      columns: [],
+    };
+    const readings = {
+      [keyOf('resourceTypes')]: told([type]),
+      [keyOf('resourceTable', 'things')]: table(['NAME'], ['s3cret']),
+    };
+    expect(textOf(readings, { type: 'things' })).not.toContain('s3cret');
+  });
+});
+
+describe('what is watched', () => {
+  const piece = (event: string, id: string, spec: unknown) =>
+    `${JSON.stringify({ event, metadata: { id, version: 2, updated: '2026-11-23T05:00:00Z' }, spec }, null, 4)}\n`;
+  const watched = (stdout: string): Readings => ({
+    [keyOf('resourceWatch', 'things')]: told(partValue({ part: 'resourceWatch', words: ['things'] }, stdout)),
+  });
+  const choice = { type: 'things', isWatched: true };
+
+  it('tells what has changed, and marks it', () => {
+    const stdout = piece('created', 'a', { on: true }) + piece('updated', 'a', { on: false });
+    expect(textOf(watched(stdout), choice)).toMatchInlineSnapshot(`
+      "things: 1, watched
+      ## Changes, newest first
+      TIME | EVENT | ID | CHANGE
+      11-23 05:00:00 | ▲ updated | a | on: true → false   [warning]
+      ## Current state
+      ID | VERSION | CHANGE | SPEC
+      a | 2 | ▲ updated | on: false   [warning]"
+    `);
+  });
+
+  it('hides variables, files and addresses with a token', () => {
+    const spec = {
+      environment: ['TS_AUTHKEY=s3cret'],
+      files: [{ content: 's3cret' }],
+      cmdline: 'siderolink.api=grpc://a.b?jointoken=s3cret',
+      args: ['--join-token=s3cret'],
+      command: ['cloudflared', '--token', 's3cret'],
+    };
+    const sheet = sheetOf('resources', watched(piece('created', 'a', spec)), { choices: choose(choice) });
+    const details = sheet.sections.flatMap(({ rows }) => rows.flatMap((row) => row.details?.() ?? []));
+    expect(`${sheetText(sheet)}${JSON.stringify(details)}`).not.toContain('s3cret');
+  });
+
+  it('hides secrets in changes and fields', () => {
+    const stdout =
+      piece('created', 'a', { token: 's3cret-1' }) + piece('updated', 'a', { token: 's3cret-2' });
+    const sheet = sheetOf('resources', watched(stdout), { choices: choose(choice) });
+    const details = sheet.sections.flatMap(({ rows }) => rows.flatMap((row) => row.details?.() ?? []));
+    expect(`${sheetText(sheet)}${JSON.stringify(details)}`).not.toContain('s3cret');
+    expect(textOf(watched(stdout), { ...choice, showsSecrets: true })).toContain('s3cret-1 → s3cret-2');
+  });
+});
+
+describe('what is asked for', () => {
+  const commands = (choice: Partial<Choice>) =>
+    resourcesTab.parts(choose(choice), null).map((part) => commandOf(part).join(' '));
+
+  it('is the type by the name it has, and nothing that is a flag', () => {
+    expect(commands({})).toEqual(['get rd -o json']);
+    expect(commands({ type: 'members.cluster.talos.dev' })).toEqual(['get members.cluster.talos.dev']);
+    expect(commands({ type: 'a.b', id: 'eth0/10.0.0.1/24' })).toEqual(['get a.b eth0/10.0.0.1/24 -o yaml']);
+    expect(commands({ type: 'a.b', isWatched: true })).toEqual(['get a.b -o json --watch', 'get rd -o json']);
+    for (const bad of ['-n', '--nodes=x', 'a\nb', '']) {
+      expect(commands({ type: bad })).toEqual([]);
+      expect(commands({ type: 'a.b', id: bad })).toEqual([]);
+      expect(textOf({}, { type: bad })).toContain('this is not a valid name');
+    }
+  });
+
+  it('is forgotten where it may hold secrets', () => {
+    const forgets = (choice: Partial<Choice>): boolean =>
+      typeof resourcesTab.forgets === 'function' && resourcesTab.forgets(choose(choice));
+    expect(forgets({})).toBe(false);
+    expect(forgets({ type: 'members.cluster.talos.dev' })).toBe(false);
+    expect(forgets({ type: 'uniquemachinetokens.runtime.talos.dev' })).toBe(true);
+    expect(forgets({ type: 'members.cluster.talos.dev', id: 'a' })).toBe(true);
+    expect(forgets({ type: 'members.cluster.talos.dev', isWatched: true })).toBe(true);
+  });
+});

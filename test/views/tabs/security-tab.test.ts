@@ -1,0 +1,274 @@
+import { describe, expect, it } from 'vitest';
+import { tabText } from '../../../source/commands/tabs/output.ts';
+import type { ClusterState } from '../../../source/state/cluster.ts';
+import { securityTab } from '../../../source/views/tabs/security-tab.ts';
+import { initialChoices } from '../../../source/views/tabs/tab.ts';
+import { commandOf, keyOf, type WantedPart, want } from '../../../source/views/tabs/wanted.ts';
+import { clusterOf } from '../../helpers/cluster.ts';
+import { homelabNode, readAt } from '../../helpers/nodes.ts';
+import { recordedVersions } from '../../helpers/recordings.ts';
+import {
+  notTold,
+  partValue,
+  type Readings,
+  recordedReadings,
+  ryzen,
+  sheetOf,
+  sheetText,
+  tabInput,
+  told,
+} from '../../helpers/tabs.tsx';
+
+const onTalos = (talosVersion: string, changes: Partial<ClusterState> = {}): ClusterState =>
+  clusterOf(
+    [homelabNode('ryzen', { version: { talosVersion, architecture: 'amd64', platform: 'metal' } })],
+    changes,
+  );
+
+type Listed = readonly [id: string, spec: object];
+
+/** What `get` prints of such resources. */
+const resources = (...list: readonly Listed[]): string =>
+  list
+    .map(([id, spec]) => `${JSON.stringify({ metadata: { id, version: 1 }, node: ryzen, spec }, null, 4)}\n`)
+    .join('');
+
+const read = (part: WantedPart, stdout: string): Readings => ({
+  [keyOf(part.part)]: told(partValue(part, stdout)),
+});
+const stateOf = (spec: object): Readings =>
+  read(want('securityState'), resources(['securitystate', { secureBoot: false, ...spec }]));
+
+/** The line of this name, as "glyph and words [tone]". */
+function lineOf(what: string, readings: Readings, state: ClusterState = onTalos('v1.13.1')): string {
+  const rows = sheetOf('security', readings, { state }).sections.flatMap((section) => section.rows);
+  const row = rows.find(({ cells }) => cells[0] === what);
+  return row === undefined ? 'none' : `${row.cells[1]}${row.tone ? ` [${row.tone}]` : ''}`;
+}
+
+function detailsOf(what: string, readings: Readings, state: ClusterState = onTalos('v1.13.1')): string {
+  const rows = sheetOf('security', readings, { state }).sections.flatMap((section) => section.rows);
+  const details = rows.find(({ cells }) => cells[0] === what)?.details?.() ?? [];
+  return details.map(({ label, text }) => `${label ?? ''}: ${text}`).join('\n');
+}
+
+describe.each(recordedVersions())('the security of a machine with talosctl %s', (version) => {
+  it('is told, each line with where it was read', () => {
+    const state = onTalos(version);
+    const readings = recordedReadings(version, 'security', { state });
+    expect(sheetText(sheetOf('security', readings, { state }))).toMatchSnapshot();
+  });
+});
+
+describe('what Talos tells of the boot', () => {
+  it('is false where it is left out by a Talos that knows it, and not told by an older one', () => {
+    expect(lineOf('kernel modules', stateOf({}), onTalos('v1.12.0'))).toBe(
+      '▲ unsigned ones can be loaded too [warning]',
+    );
+    expect(lineOf('kernel modules', stateOf({}), onTalos('v1.11.6'))).toBe(
+      '– not reported by Talos v1.11.6; new in 1.12 [dim]',
+    );
+    expect(lineOf('booted from', stateOf({}), onTalos('v1.10.0'))).toBe('a separate kernel, through GRUB');
+    expect(lineOf('booted from', stateOf({}), onTalos('v1.9.5'))).toContain('new in 1.10');
+    expect(lineOf('SELinux', stateOf({}), onTalos('v1.10.0'))).toBe('disabled');
+    expect(lineOf('FIPS 140-3', stateOf({}), onTalos('v1.10.0'))).toContain('new in 1.11');
+    expect(lineOf('FIPS 140-3', stateOf({}), onTalos('main'))).toBe('– unknown [dim]');
+  });
+
+  it('is told as it stands there, whatever the version', () => {
+    const all = {
+      secureBoot: true,
+      bootedWithUKI: true,
+      moduleSignatureEnforced: true,
+      selinuxState: 'enabled, enforcing',
+      fipsState: 'enabled, strict',
+      pcrSigningKeyFingerprint: 'AB:CD',
+      ukiSigningKeyFingerprint: 'EF:01\u001b[31m',
+    };
+    const old = onTalos('v1.6.4');
+    expect(lineOf('secure boot', stateOf(all), old)).toBe('✔ on [good]');
+    expect(lineOf('booted from', stateOf(all), old)).toBe('a UKI, through systemd-boot');
+    expect(lineOf('kernel modules', stateOf(all), old)).toBe('✔ only signed ones are loaded [good]');
+    expect(lineOf('SELinux', stateOf(all), old)).toBe('✔ enabled, enforcing [good]');
+    expect(lineOf('SELinux', stateOf({ selinuxState: 'enabled, permissive' }))).toBe('enabled, permissive');
+    expect(lineOf('FIPS 140-3', stateOf(all), old)).toBe('✔ enabled, strict [good]');
+    expect(lineOf('PCR signing key', stateOf(all), old)).toBe('AB:CD');
+    expect(lineOf('UKI signing key', stateOf(all), old)).toMatch(/^EF:01[^\u001b]*$/);
+    expect(lineOf('UKI signing key', stateOf({}))).toBe('none');
+  });
+
+  it('is said to lack where it may not be read, and nothing is claimed', () => {
+    const denied = { [keyOf('securityState')]: notTold('permission', 'not authorized') };
+    expect(lineOf('security state', denied)).toBe('– not allowed: not authorized [dim]');
+    expect(lineOf('secure boot', denied)).toBe('none');
+    expect(sheetOf('security', denied).summary).toBe('as os:admin');
+  });
+});
+
+describe('the arguments of the kernel', () => {
+  const cmdline = (text: string): Readings =>
+    read(want('kernelProtection'), resources(['cmdline', { cmdline: text }]));
+
+  it('are named where they weaken it, the last of two', () => {
+    const weak = cmdline('pti=on mitigations=off nokaslr module.sig_enforce=0 module.sig_enforce=1');
+    expect(lineOf('kernel arguments', weak)).toBe('▲ mitigations=off nokaslr [warning]');
+    expect(detailsOf('kernel arguments', weak)).toContain(
+      'mitigations=off: the kernel does not mitigate processor flaws',
+    );
+    expect(sheetOf('security', weak).notes.map(({ text }) => text)).toEqual([
+      '▲ kernel arguments: mitigations=off nokaslr',
+    ]);
+    expect(lineOf('kernel arguments', cmdline('lockdown=confidentiality pti=on'))).toBe(
+      '✔ none that weaken security, lockdown=confidentiality [good]',
+    );
+  });
+
+  it('are not kept: there may be a token in them', () => {
+    const readings = cmdline(
+      'siderolink.api=grpc://a.b?jointoken=s3cret lockdown=s3cret toString constructor',
+    );
+    expect(JSON.stringify(readings)).not.toContain('s3cret');
+    expect(lineOf('kernel arguments', readings)).toContain('none that weaken security');
+  });
+
+  it('stand in a file before Talos 1.11, for os:admin only', () => {
+    const state = onTalos('v1.10.9');
+    const commands = (node: ClusterState) =>
+      securityTab
+        .parts(initialChoices, node.nodes.byId[ryzen] ?? null)
+        .map((part) => commandOf(part).join(' '));
+    expect(commands(state)).toContain('read /proc/cmdline');
+    expect(commands(onTalos('v1.11.0'))).toContain('get cmdline -o json');
+    expect(lineOf('kernel arguments', read(want('kernelProtectionFile'), 'nopti\n'), state)).toContain(
+      '▲ nopti',
+    );
+    const denied = { [keyOf('kernelProtectionFile')]: notTold('permission', 'not authorized') };
+    expect(lineOf('kernel arguments', denied, state)).toBe('– not allowed: not authorized [dim]');
+  });
+});
+
+describe('the encryption of disks', () => {
+  const volume = (spec: object) => ({ type: 'partition', phase: 'ready', ...spec });
+  const volumes = (...list: readonly Listed[]): Readings => read(want('encryption'), resources(...list));
+
+  it('is told of each volume, STATE first, and not of what never is encrypted', () => {
+    const readings = volumes(
+      ['EFI', volume({})],
+      ['/var/log', { type: 'directory', phase: 'ready' }],
+      ['u-data', volume({ phase: 'waiting' })],
+      ['EPHEMERAL', volume({})],
+      ['STATE', volume({ encryptionProvider: 'luks2', configuredEncryptionKeys: ['tpm', 'nodeID'] })],
+      ['META', volume({})],
+    );
+    const section = sheetOf('security', readings).sections.find(({ key }) => key === 'encryption');
+    expect(section?.rows.map(({ cells }) => cells.slice(0, 2))).toEqual([
+      ['STATE', '✔ encrypted: luks2, tpm, nodeID'],
+      ['EPHEMERAL', 'not encrypted'],
+      ['u-data', '– unknown, because the volume is not ready'],
+    ]);
+    expect(detailsOf('STATE', readings)).toContain('nodeID: derived from the machine’s UUID');
+    expect(detailsOf('EPHEMERAL', readings)).toContain('encrypts only empty volumes');
+    expect(sheetOf('security', readings).summary).toContain('1 of 3 volumes encrypted');
+    expect(sheetOf('security', readings).notes).toEqual([]);
+  });
+
+  it('warns of a key that is not in place', () => {
+    const failed = { encryptionProvider: 'luks2', encryptionFailedSyncs: ['error updating slot 1'] };
+    const readings = volumes(['STATE', volume(failed)]);
+    expect(lineOf('STATE', readings)).toMatch(/^▲ encrypted: luks2; a key could not be added/);
+    expect(detailsOf('STATE', readings)).toContain('key: error updating slot 1');
+  });
+
+  it('is told by the mounts before Talos 1.8', () => {
+    const mount = { source: '/dev/dm-1', target: '/var', filesystemType: 'xfs', options: [] };
+    const readings = read(
+      want('mountEncryption'),
+      resources(
+        ['EPHEMERAL', { ...mount, encrypted: true, encryptionProviders: ['luks2'] }],
+        ['STATE', { ...mount, encrypted: false }],
+      ),
+    );
+    expect(lineOf('EPHEMERAL', readings, onTalos('v1.6.4'))).toBe('✔ encrypted: luks2 [good]');
+    expect(lineOf('STATE', readings, onTalos('v1.6.4'))).toBe('not encrypted');
+  });
+});
+
+describe('access', () => {
+  const day = 86_400_000;
+  const certificate = (notAfter: number | null): string =>
+    lineOf('client certificate', {}, onTalos('v1.13.1', { certificateNotAfter: notAfter }));
+
+  it('tells how long the client certificate holds, and how it is renewed', () => {
+    expect(certificate(readAt + 300 * day)).toMatch(
+      /^✔ valid until 20\d\d-\d\d-\d\d \d\d:\d\d UTC \[good\]$/,
+    );
+    expect(certificate(readAt + 12.5 * day)).toMatch(/^▲ ends in 12 days: valid until .* \[warning\]$/);
+    expect(certificate(readAt - day)).toMatch(/^✖ expired on .* \[bad\]$/);
+    expect(certificate(null)).toBe('– expiry unknown [dim]');
+    expect(detailsOf('client certificate', {})).toContain(
+      `as os:admin: talosctl -n ${ryzen} config new --roles os:admin`,
+    );
+    const expired = onTalos('v1.13.1', { certificateNotAfter: readAt - day });
+    expect(detailsOf('client certificate', {}, expired)).toContain('talos-tui talosconfig');
+  });
+
+  it('claims no certificate where there is none', () => {
+    const without = onTalos('v1.13.1', { roles: null, certificateNotAfter: null });
+    expect(lineOf('connection', {}, without)).toBe(
+      '– no readable client certificate in the talosconfig [dim]',
+    );
+    expect(lineOf('role', {}, without)).toBe('– unknown [dim]');
+    expect(lineOf('a reboot', {}, without)).toBe('?');
+    expect(lineOf('role', {}, onTalos('v1.13.1', { roles: [] }))).toContain('▲ none');
+  });
+
+  it('says of the certificates of the machine that they were not read, and how to see when they end', () => {
+    expect(lineOf('node’s certificates', {})).toBe(
+      '– not read, because the private keys are stored with them [dim]',
+    );
+    expect(detailsOf('node’s certificates', {})).toContain(
+      `openssl s_client -connect ${ryzen}:50000 </dev/null | openssl x509 -noout -enddate`,
+    );
+  });
+});
+
+describe('what a role may do', () => {
+  it('is marked for ours, without what a read-only context takes away', () => {
+    const reader = onTalos('v1.13.1', { roles: ['os:reader'] });
+    const section = sheetOf('security', {}, { state: reader }).sections.at(-1);
+    expect(section?.columns.map(({ title }) => title)).toContain('OS:READER (YOU)');
+    expect(lineOf('a reboot', {}, reader)).toBe('– [dim]');
+    expect(detailsOf('a reboot', {}, reader)).toContain('needs: os:operator or os:admin');
+    expect(lineOf('a support bundle', {}, reader)).toBe('✔');
+    const readOnly = onTalos('v1.13.1', { readOnly: true });
+    expect(lineOf('a reboot', {}, readOnly)).toBe('– [dim]');
+    expect(detailsOf('a reboot', {}, readOnly)).toContain('this context is read-only');
+    expect(lineOf('the kubeconfig', {}, readOnly)).toBe('✔');
+  });
+});
+
+describe('without the screen', () => {
+  it('has JSON with what is told, and null for what is not', () => {
+    const input = tabInput({ ...stateOf({}) }, { state: onTalos('v1.10.0') });
+    expect(securityTab.json?.(input)).toMatchObject({
+      talosconfig: { roles: ['os:admin'], may: { reboot: true } },
+      securityState: { secureBoot: false, bootedWithUki: false, fips: null },
+      kernelArguments: null,
+      volumes: null,
+    });
+  });
+
+  it('prints once what is the same of every node', () => {
+    const nodes = [homelabNode('ryzen'), homelabNode('intel')];
+    const cluster = clusterOf(nodes);
+    const { text } = tabText(
+      nodes.map((node) => ({ node, state: { address: node.address, readings: stateOf({}) } })),
+      { tab: 'security', section: null, choices: initialChoices, nodes: [] },
+      cluster,
+      readAt,
+    );
+    expect(text.match(/^role +os:admin/gm)).toHaveLength(1);
+    expect(text.match(/^a reboot/gm)).toHaveLength(1);
+    expect(text.match(/^(ryzen|intel) +secure boot +off/gm)).toHaveLength(2);
+  });
+});
