@@ -1,6 +1,6 @@
 import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { type BuildOptions, build, type Plugin } from 'esbuild';
-import { pages } from '../source/commands/docs/command.ts';
+import { manualPages } from '../source/commands/docs/command.ts';
 import { forNode, joinStages } from './join-stages.ts';
 import { keptCleanTexts, keptTexts } from './kept-frames.ts';
 import { manPage } from './man-page.ts';
@@ -100,7 +100,7 @@ const { metafile: others } = await build({
   ],
 });
 // Installations have no docs/: `talos-tui docs` prints the pages.
-const manual = Object.fromEntries(pages.map((name) => [name, readFileSync(`docs/${name}.md`, 'utf8')]));
+const manual = Object.fromEntries(manualPages.map((name) => [name, readFileSync(`docs/${name}.md`, 'utf8')]));
 writeFileSync('dist/manual.js', `export default ${JSON.stringify(manual)};`);
 /** esbuild leaves only regular expressions with other characters. One of them, and V8 keeps the whole file with two bytes each. */
 for (const file of globSync('dist/*.js')) {

@@ -117,3 +117,18 @@ it.each(['domain', 'state', 'commands'])(
     expect(inCircles(new Map([...topics].map(([topic, own]) => [topic, own.flatMap(neededBy)])))).toEqual([]);
   },
 );
+
+/** The practice cluster is a program of its own, which names things as Talos does. */
+it.each([
+  ['talos-tui', files.filter((file) => topOf(file) !== 'simulator')],
+  ['the practice cluster', files.filter((file) => topOf(file) === 'simulator')],
+])('no two files of %s export the same name', (_, own) => {
+  const exported = own.flatMap((file) => {
+    const declared = readFileSync(join('source', file), 'utf8').matchAll(
+      /^export (?:async )?(?:const|function\*?|type|interface|class) (\w+)/gm,
+    );
+    return [...new Set([...declared].map(([, name]) => name))].map((name) => ({ name, file }));
+  });
+  const shared = [...Map.groupBy(exported, ({ name }) => name)].filter(([, places]) => places.length > 1);
+  expect(shared.map(([name, places]) => `${name}: ${places.map(({ file }) => file).join(', ')}`)).toEqual([]);
+});

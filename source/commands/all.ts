@@ -11,7 +11,7 @@ import { logs } from './logs/command.ts';
 import { nodes } from './nodes/command.ts';
 import { replace } from './recovery/command.ts';
 import { support } from './support/command.ts';
-import { tabs } from './tabs/command.ts';
+import { tabCommandList } from './tabs/command.ts';
 import { talosconfig } from './talosconfig/command.ts';
 import { trust } from './trust/command.ts';
 import { upgrade } from './upgrade/command.ts';
@@ -34,7 +34,7 @@ export const commands: readonly AnyCommand[] = [
   support,
   ...nodeChanges,
   replace,
-  ...tabs,
+  ...tabCommandList,
   deploy,
   talosconfig,
   trust,

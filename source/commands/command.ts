@@ -32,7 +32,7 @@ export interface SharedValues {
 }
 
 /** The headings of the help. */
-export type Group = 'cluster' | 'change' | 'machine' | 'setup';
+export type CommandGroup = 'cluster' | 'change' | 'machine' | 'setup';
 
 /**
  * A command: its name, its options with their help, and what it does. Its `command.ts` has everything that
@@ -40,7 +40,7 @@ export type Group = 'cluster' | 'change' | 'machine' | 'setup';
  */
 export interface Command<T extends Options, Request> {
   readonly name: string;
-  readonly group: Group;
+  readonly group: CommandGroup;
   /** What may follow the name, e.g. `[NODE…]`. */
   readonly words?: string;
   /** Words that may follow the name: the shell offers them. */

@@ -1,6 +1,6 @@
 import { wrapWords } from '../text/width.ts';
 import { commands } from './all.ts';
-import type { AnyCommand, Group, Option, Options } from './command.ts';
+import type { AnyCommand, CommandGroup, Option, Options } from './command.ts';
 import { sharedOptions } from './options.ts';
 import { view } from './view/command.ts';
 
@@ -33,14 +33,14 @@ function optionRow([name, option]: readonly [string, Option]): string {
 
 const optionRows = (options: Options): readonly string[] => Object.entries(options).map(optionRow);
 
-const titles: Readonly<Record<Group, string>> = {
+const titles: Readonly<Record<CommandGroup, string>> = {
   cluster: 'Cluster',
   change: 'Change one node; asks for its name first (talos-tui docs commands)',
   machine: 'A machine (talos-tui docs node); without a NODE, all of them',
   setup: 'Setup',
 };
 
-function commandRows(group: Group): readonly string[] {
+function commandRows(group: CommandGroup): readonly string[] {
   const own = commands.filter((one) => one.group === group);
   return [
     titles[group],

@@ -9,7 +9,7 @@ import { contextsOf } from './talosconfig.ts';
 const serviceAccountPath = '/var/run/secrets/talos.dev/config';
 
 /** A place without a talosconfig. */
-export interface Looked {
+export interface TalosconfigSearch {
   /** A flag, a variable or a path. */
   readonly place: string;
   /** E.g. "no such file". */
@@ -17,13 +17,13 @@ export interface Looked {
 }
 
 /** For the user to read. */
-export const lookedText = ({ place, found }: Looked): string => `${place}: ${found}`;
+export const lookedText = ({ place, found }: TalosconfigSearch): string => `${place}: ${found}`;
 
 export interface FoundTalosconfig {
   /** Absolute; null when there is none anywhere. */
   readonly file: { readonly path: string; readonly text: string } | null;
   /** The searched places, in order, for the screen that lists them. */
-  readonly lookedFor: readonly Looked[];
+  readonly lookedFor: readonly TalosconfigSearch[];
 }
 
 /** What may name a talosconfig; paths in the configuration are absolute already. */
@@ -43,7 +43,7 @@ export interface TalosconfigNames {
  * @throws AppError `configuration` for a named file that does not exist, or one that cannot be read.
  */
 export async function findTalosconfig(places: Places, names: TalosconfigNames): Promise<FoundTalosconfig> {
-  const lookedFor: Looked[] = [];
+  const lookedFor: TalosconfigSearch[] = [];
   const named: [string, string | null | undefined, string][] = [
     ['--talosconfig', names.flag, 'not given'],
     ['TALOSCONFIG', variable(places, 'TALOSCONFIG'), 'not set'],
@@ -83,7 +83,7 @@ function usualPaths(places: Places, configDirectory: string | undefined): string
   return configDirectory === undefined ? usual : [...usual, join(configDirectory, 'talosconfig')];
 }
 
-async function readNamed(places: Places, name: string, by: string, before: readonly Looked[]) {
+async function readNamed(places: Places, name: string, by: string, before: readonly TalosconfigSearch[]) {
   const path = expandPath(name, places.workingDirectory, places.homeDirectory);
   const text = await readConfigurationFile(path, 'talosconfig');
   if (text !== null) return { path, text };

@@ -41,7 +41,7 @@ function xdgFolder(places: Places, name: string, standard: string): string {
 }
 
 /** Where this process finds its files. */
-export function placesOf(): Places {
+export function userPlaces(): Places {
   return {
     environment: process.env,
     workingDirectory: process.cwd(),

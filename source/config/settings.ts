@@ -1,4 +1,4 @@
-import type { Looked } from './find-talosconfig.ts';
+import type { TalosconfigSearch } from './find-talosconfig.ts';
 import type { Config } from './schema.ts';
 import type { Talosconfig } from './talosconfig.ts';
 
@@ -109,5 +109,5 @@ export interface Settings {
   /** When the client certificate ends, in ms since the epoch; null when it is not known. */
   readonly certificateNotAfter: number | null;
   /** Where there was no talosconfig, in order. */
-  readonly lookedFor: readonly Looked[];
+  readonly lookedFor: readonly TalosconfigSearch[];
 }

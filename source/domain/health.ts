@@ -7,7 +7,7 @@ import { isSilent } from './node.ts';
 /** docs/health.md explains these rules to users; every row there has a test. */
 export type Health = 'healthy' | 'degraded' | 'unhealthy' | 'unknown';
 
-export interface Verdict {
+export interface HealthVerdict {
   readonly health: Health;
   /** Reasons, most severe first; empty if healthy. */
   readonly reasons: readonly string[];
@@ -131,7 +131,7 @@ function unreadReasons({ contact, facts }: NodeRecord): string[] {
 }
 
 /** The node's health from the data read. Age does not matter: stale data already shows up as a read error. */
-export function assessNode(node: NodeRecord): Verdict {
+export function assessNode(node: NodeRecord): HealthVerdict {
   const { contact, facts } = node;
   if (isSilent(node)) {
     const isOurs = contact.error !== null && isOfTheView(contact.error);

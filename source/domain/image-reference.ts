@@ -85,7 +85,7 @@ export function factoryOf({ registry, repository }: ImageReference): string {
 export const publicFactory = 'factory.talos.dev';
 
 /** The target of the upgrade. At least one of the two is set. */
-export interface Target {
+export interface UpgradeTarget {
   /** With the leading v, e.g. "v1.13.9"; null if only an image without a version is given. */
   readonly version: string | null;
   /** An image given by the user (`--image`, config.json); null: derived from what each node runs. */

@@ -9,7 +9,7 @@ import {
 } from './kubernetes-nodes.ts';
 import { lastValue } from './loaded.ts';
 import { identityOf } from './machine.ts';
-import { type NodeRecord, newNode, type Role, type Source, triesUntilUnhealthy } from './node.ts';
+import { type NodeRecord, type NodeSource, newNode, type Role, triesUntilUnhealthy } from './node.ts';
 import { compareNames } from './order.ts';
 
 /** One row of `get members`: a machine known to Talos discovery. */
@@ -34,7 +34,7 @@ export interface Lists {
 
 /** Addresses are normalised hosts (address.ts). */
 interface Announcement {
-  readonly source: Source;
+  readonly source: NodeSource;
   readonly hostname: string | null;
   readonly role: Role | null;
   readonly addresses: readonly string[];
@@ -194,7 +194,7 @@ function hasLeft(
   );
 }
 
-const listSources: readonly Source[] = ['members', 'etcd', 'kubernetes'];
+const listSources: readonly NodeSource[] = ['members', 'etcd', 'kubernetes'];
 
 /** The Node object of a machine that left discovery may stay forever. */
 function mayBeOf(node: NodeRecord | undefined, { source }: Announcement): boolean {

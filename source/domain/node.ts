@@ -8,7 +8,7 @@ export type Role = 'controlplane' | 'worker';
  * Where a node comes from. `configuration` is config.json or the command line; `endpoint` is an endpoint used because
  * no node was named, until the cluster has listed its members.
  */
-export type Source = 'configuration' | 'talosconfig' | 'endpoint' | 'members' | 'etcd' | 'kubernetes';
+export type NodeSource = 'configuration' | 'talosconfig' | 'endpoint' | 'members' | 'etcd' | 'kubernetes';
 
 /** What a machine waits for, e.g. "time" because "time is not synced". */
 export interface UnmetCondition {
@@ -176,7 +176,7 @@ export interface Remembered {
 export interface NodeRecord {
   /** As passed to `-n`: the key of the node everywhere. */
   readonly address: string;
-  readonly sources: readonly Source[];
+  readonly sources: readonly NodeSource[];
   /** What `get members` or etcd report about it, for a node that never responded. */
   readonly announced: {
     readonly hostname: string | null;
@@ -233,7 +233,7 @@ export function hasBooted(before: NodeRecord | undefined, now: NodeRecord | unde
 
 export const unasked: Contact = { state: 'unasked', failures: 0, error: null, since: null };
 
-export function newNode(address: string, sources: readonly Source[]): NodeRecord {
+export function newNode(address: string, sources: readonly NodeSource[]): NodeRecord {
   const facts = Object.fromEntries(factNames.map((name) => [name, loading])) as unknown as Facts;
   return {
     address,

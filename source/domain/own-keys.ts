@@ -74,4 +74,4 @@ export function setOwnKeys(own: OwnKeys): void {
 }
 
 /** The key of an action for a text like "press s to sort". @param standard - its key in the key table */
-export const keyOf = (name: string, standard: string): string => keyLabel(chosen[name] ?? standard);
+export const userKey = (name: string, standard: string): string => keyLabel(chosen[name] ?? standard);

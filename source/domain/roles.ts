@@ -88,11 +88,11 @@ export function whyNotAllowed({ readOnly, roles }: Allowed, what: GuardedCommand
   if (readOnly && rule.changes) return 'this context is read-only';
   if (roles === null || roles.some((role) => rule.roles.includes(role))) return null;
   const own = roles.length === 0 ? 'no role' : roles.join(', ');
-  return `the talosconfig has ${own}, ${rule.noun} needs ${oneOf(rule.roles)}`;
+  return `the talosconfig has ${own}, ${rule.noun} needs ${rolesText(rule.roles)}`;
 }
 
 /** E.g. "os:etcd:backup, os:operator or os:admin". */
-export function oneOf(roles: readonly string[]): string {
+export function rolesText(roles: readonly string[]): string {
   const [last, ...others] = roles.toReversed();
   return others.length === 0 ? `${last}` : `${others.toReversed().join(', ')} or ${last}`;
 }

@@ -4,7 +4,13 @@ import { expandPath, type Places, stateFolder } from '../config/paths.ts';
 import { createFile, isThere, makePrivateFolder, replaceFile } from '../config/private-file.ts';
 import { clipboardSequence } from '../terminal/clipboard.ts';
 import { fileWords, shownPath } from '../text/file-words.ts';
-import { createOpener, type Lines, type OpenerOptions, type ProgramKind, writeLines } from './open-lines.ts';
+import {
+  createOpener,
+  type ExportedLines,
+  type OpenerOptions,
+  type ProgramKind,
+  writeLines,
+} from './open-lines.ts';
 
 const countLines = (count: number): string => `${count} line${count === 1 ? '' : 's'}`;
 
@@ -16,7 +22,7 @@ type SaveResult = { readonly sentence: string } | { readonly problem: string };
  *
  * @param typed as the user wrote it: from the working directory, or with `~/`; blanks around it do not count
  */
-async function saveLines(places: Places, typed: string, lines: Lines): Promise<SaveResult> {
+async function saveLines(places: Places, typed: string, lines: ExportedLines): Promise<SaveResult> {
   const name = typed.trim();
   if (name === '') return { problem: 'not saved: type a file name' };
   const path = expandPath(name, places.workingDirectory, places.homeDirectory);
@@ -80,7 +86,7 @@ async function copyText(
 }
 
 /** Copies, saves and opens lines. */
-export interface TakeAway {
+export interface Exporter {
   /** Where files are saved whose path is not absolute, e.g. "~/talos". */
   readonly folder: string;
   /**
@@ -89,13 +95,13 @@ export interface TakeAway {
    */
   copy(text: string, what?: string): Promise<string>;
   /** Writes the lines to a new file, whole or not at all. They are asked for as the disk takes them. */
-  save(path: string, lines: Lines): Promise<SaveResult>;
+  save(path: string, lines: ExportedLines): Promise<SaveResult>;
   /**
    * $PAGER (else less, else more) or $VISUAL, $EDITOR (else vi, nano) on these lines, with the terminal handed over.
    * `at`: the number of the line it should begin at, from 1; asked for when all lines are written.
    * Resolves when the program has ended: to null, or to a sentence about what went wrong.
    */
-  open(program: ProgramKind, lines: Lines, title: string, at: () => number): Promise<string | null>;
+  open(program: ProgramKind, lines: ExportedLines, title: string, at: () => number): Promise<string | null>;
   /**
    * Opens a file of the user's own, at this line, in the same editor. Resolves when the editor has ended: to null, or to a
    * sentence about what went wrong.
@@ -110,7 +116,7 @@ interface TakeAwayOptions extends OpenerOptions {
   readonly write: (sequence: string) => void;
 }
 
-export function createTakeAway(options: TakeAwayOptions): TakeAway {
+export function createExporter(options: TakeAwayOptions): Exporter {
   const { places, write } = options;
   const opener = createOpener(options);
   return {

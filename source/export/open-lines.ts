@@ -6,7 +6,7 @@ import { sanitizeLine } from '../text/sanitize.ts';
 import type { ForegroundProgram, ProgramEnd, StartProgram } from './foreground-program.ts';
 
 /** From memory, or as they are found. */
-export type Lines = Iterable<string> | AsyncIterable<string>;
+export type ExportedLines = Iterable<string> | AsyncIterable<string>;
 
 /** In characters. Small enough that putting it together holds up no key. */
 const batchLength = 65_536;
@@ -16,7 +16,7 @@ const batchLength = 65_536;
  *
  * @returns how many there were
  */
-export async function writeLines(file: FileHandle, lines: Lines): Promise<number> {
+export async function writeLines(file: FileHandle, lines: ExportedLines): Promise<number> {
   let count = 0;
   let batch: string[] = [];
   let length = 0;
@@ -75,7 +75,7 @@ export interface OpenerOptions {
 
 interface Opener {
   /** @returns null, or a sentence about what went wrong */
-  open(program: ProgramKind, lines: Lines, title: string, at: () => number): Promise<string | null>;
+  open(program: ProgramKind, lines: ExportedLines, title: string, at: () => number): Promise<string | null>;
   /** Opens a file of the user's own in the editor, at this line. @returns null, or a sentence about what went wrong */
   edit(path: string, line: number): Promise<string | null>;
   /** Stops the running program and deletes its file. */
@@ -131,7 +131,7 @@ export function createOpener({ places, temporaryFolder, handOver, start }: Opene
     return isClosed ? null : problem;
   };
 
-  const write = async (lines: Lines, title: string): Promise<string> => {
+  const write = async (lines: ExportedLines, title: string): Promise<string> => {
     folder = await mkdtemp(join(temporaryFolder, 'talos-tui-'));
     const path = join(folder, fileName(title));
     const file = await open(path, 'wx', 0o600);
@@ -159,7 +159,7 @@ export function createOpener({ places, temporaryFolder, handOver, start }: Opene
   const openWanted = async (
     program: ProgramKind,
     wanted: Wanted,
-    lines: Lines,
+    lines: ExportedLines,
     title: string,
     at: () => number,
   ) => {

@@ -4,8 +4,8 @@ import { factsOf } from '../domain/drift/facts-of.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { quoteForShell } from '../text/shell-quote.ts';
 import { listFiles } from './list-files.ts';
-import { stateOf } from './read-files.ts';
-import { type Renderer, whyIncomplete } from './renderer.ts';
+import { fileStampOf } from './read-files.ts';
+import { type Renderer, whyAnswerIncomplete } from './renderer.ts';
 import type { RunningCluster, RunningNode } from './running.ts';
 import { type Entries, withoutDocuments } from './whole.ts';
 
@@ -21,7 +21,7 @@ async function stateOfFolder(folder: string, signal: AbortSignal): Promise<strin
   // Too many to check each time: only a refresh by the user runs the command again.
   if ('problem' in list) return '';
   const hash = createHash('sha256');
-  for (const { path } of list.files) hash.update(`${path} ${await stateOf(path)}\n`);
+  for (const { path } of list.files) hash.update(`${path} ${await fileStampOf(path)}\n`);
   return hash.digest('hex');
 }
 
@@ -46,7 +46,7 @@ export function createCommandFolder(command: readonly string[], renderer: Render
     if (name === '' || name.startsWith('-')) return fail('the command needs the host name of the node');
     const program = { file, arguments: words, folder, timeoutMs };
     const rendered = await renderer.render(
-      { program, state: String(edition), whyFailed: whyIncomplete },
+      { program, state: String(edition), whyFailed: whyAnswerIncomplete },
       signal,
     );
     if (!('documents' in rendered)) return fail(rendered.reason);

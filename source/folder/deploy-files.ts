@@ -7,11 +7,11 @@ import { createFile, replaceFile } from '../config/private-file.ts';
 import {
   type DeployChoices,
   endpointUrl,
+  type JoinedCluster,
   type MachineChoices,
-  type RunningCluster,
 } from '../domain/deploy/choices.ts';
 import { type WantedImage, wantedImage } from '../domain/deploy/extensions.ts';
-import type { Machine, NamedPatch } from '../domain/deploy/machine.ts';
+import type { BareMachine, NamedPatch } from '../domain/deploy/machine.ts';
 import {
   controlPlanePatch,
   type DeployFile,
@@ -29,7 +29,7 @@ const idOf = (text: string): string => createHash('sha256').update(text).digest(
 
 /** The image that a machine installs. */
 export interface MachineImage extends WantedImage {
-  readonly machine: Machine;
+  readonly machine: BareMachine;
   readonly hostname: string;
   readonly extensions: readonly string[];
   /** Of its schematic. */
@@ -39,7 +39,7 @@ export interface MachineImage extends WantedImage {
 /** The images of the chosen machines. */
 export const machineImages = (
   choices: DeployChoices,
-  machines: readonly Machine[],
+  machines: readonly BareMachine[],
 ): readonly MachineImage[] =>
   choices.machines.flatMap(({ address, hostname, extensions }) => {
     const machine = machines.find((one) => one.address === address);
@@ -116,7 +116,7 @@ function ignoreText(before: string | null, ignored: readonly string[]): string {
  */
 async function sharedPatches(
   folder: string,
-  { isInFolder, shared, contract }: RunningCluster,
+  { isInFolder, shared, contract }: JoinedCluster,
 ): Promise<readonly (readonly [string, string])[]> {
   if (isInFolder || !shared) return [];
   const wanted = [
@@ -154,14 +154,14 @@ export interface PlanOptions {
   /** The host of the Image Factory, as in "factory.talos.dev". */
   readonly factory: string;
   /** The cluster that the machines may join. */
-  readonly running: RunningCluster | null;
+  readonly running: JoinedCluster | null;
 }
 
 /** The folder of a cluster, without its secrets. @throws what the file system says */
 export async function planFiles(
   folder: string,
   choices: DeployChoices,
-  machines: readonly Machine[],
+  machines: readonly BareMachine[],
   { factory, running }: PlanOptions,
 ): Promise<readonly DeployFile[]> {
   const { name, contract, kubernetes, joins } = choices.cluster;

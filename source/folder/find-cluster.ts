@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { parse } from 'yaml';
 import { hostOf } from '../domain/address.ts';
-import type { RunningCluster } from '../domain/deploy/choices.ts';
+import type { JoinedCluster } from '../domain/deploy/choices.ts';
 import { sharedSettings } from '../domain/deploy/shared-settings.ts';
 import type { ConfigurationDocument } from '../domain/drift/difference.ts';
 import { valueAt } from '../domain/drift/facts-of.ts';
@@ -16,7 +16,7 @@ import { writtenContract } from './deploy-files.ts';
 import { givenBy } from './given.ts';
 
 /** The cluster of the talosconfig, as one of its control planes reports it. */
-export interface FoundCluster extends RunningCluster {
+export interface FoundCluster extends JoinedCluster {
   /** The machine configuration of that control plane, with all secrets; its parts that 1.14 moved elsewhere included. */
   readonly configuration: string;
 }

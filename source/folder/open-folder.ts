@@ -8,7 +8,7 @@ import { type CommandFolder, createCommandFolder } from './by-command.ts';
 import { findFolder, findUsualFolder } from './find-folder.ts';
 import { isFormFolder, readFormFolder } from './forms/read-form.ts';
 import { listFiles } from './list-files.ts';
-import { targetOf } from './patches.ts';
+import { patchTargetOf } from './patches.ts';
 import { type PlainFolder, plainFolder } from './plain.ts';
 import { createFileReader, type FileReader } from './read-files.ts';
 import { renderPlain } from './render-plain.ts';
@@ -107,7 +107,7 @@ async function hasConfigurations(
 /** Complete configurations beside patches: most are what `gen config` wrote once. */
 function oldOutput({ entries }: Entries): readonly FolderNote[] {
   const [first, ...others] = entries.filter(
-    ({ file, problem }) => problem === undefined && targetOf(file) === undefined,
+    ({ file, problem }) => problem === undefined && patchTargetOf(file) === undefined,
   );
   if (!first) return [];
   const more = others.length === 0 ? '' : `, and ${counted(others.length, 'more file')} like it`;

@@ -3,15 +3,15 @@ import { type Difference, fixOf } from '../domain/drift/difference.ts';
 import type { FolderMistake, MissingPart } from '../domain/drift/drift-state.ts';
 import { valueAt } from '../domain/drift/facts-of.ts';
 import { type Fields, isFields } from '../domain/fields.ts';
-import { keyOf } from '../domain/own-keys.ts';
+import { userKey } from '../domain/own-keys.ts';
 import type { GoodFile } from './read-files.ts';
-import { isCalled, type RunningNode } from './running.ts';
+import { isRunningNodeCalled, type RunningNode } from './running.ts';
 
 /** Which nodes a patch is for. */
-export type Target = 'all' | 'controlplane' | 'worker' | { readonly node: string };
+export type PatchTarget = 'all' | 'controlplane' | 'worker' | { readonly node: string };
 
 export interface PatchFile extends GoodFile {
-  readonly target: Target;
+  readonly target: PatchTarget;
   /** Why it cannot be read. */
   readonly problem?: string;
   /** Decrypted, if it is encrypted. */
@@ -20,7 +20,7 @@ export interface PatchFile extends GoodFile {
   readonly closed?: MissingPart;
 }
 
-const roles: Readonly<Record<string, Target>> = {
+const roles: Readonly<Record<string, PatchTarget>> = {
   all: 'all',
   controlplane: 'controlplane',
   'control-plane': 'controlplane',
@@ -31,7 +31,7 @@ const roles: Readonly<Record<string, Target>> = {
  * Which nodes a file is for: `patches/all.yaml`, `patches/worker.yaml` and `patches/nodes/NAME.yaml`; a folder of such a name may hold
  * several. undefined: not a patch. null: unknown.
  */
-export function targetOf(file: string): Target | null | undefined {
+export function patchTargetOf(file: string): PatchTarget | null | undefined {
   const [top, ...rest] = file.replace(/(?:\.sops)?\.ya?ml$/i, '').split(/[\\/]/);
   const [first, second] = rest;
   if (top !== 'patches' || first === undefined) return undefined;
@@ -40,13 +40,14 @@ export function targetOf(file: string): Target | null | undefined {
 }
 
 /** The same for a patch beside complete configurations, which may have any name; null if that does not say it. */
-export function likelyTarget(file: string): Target | null {
+export function likelyTarget(file: string): PatchTarget | null {
   const [, controlPlane, worker] = /(?:(control-?plane)|(worker))[^\\/]*$/i.exec(file) ?? [];
-  return targetOf(file) ?? (controlPlane ? 'controlplane' : worker ? 'worker' : null);
+  return patchTargetOf(file) ?? (controlPlane ? 'controlplane' : worker ? 'worker' : null);
 }
 
 /** Whether a folder or file that could not be listed may have patches. */
-export const mayHavePatches = ({ file }: FolderMistake): boolean => targetOf(`${file}/any`) !== undefined;
+export const mayHavePatches = ({ file }: FolderMistake): boolean =>
+  patchTargetOf(`${file}/any`) !== undefined;
 
 export const unknownTarget = (file: string): FolderMistake => ({
   file,
@@ -57,11 +58,11 @@ export const unknownTarget = (file: string): FolderMistake => ({
 });
 
 const isForNode = ({ target }: PatchFile, node: RunningNode): boolean =>
-  typeof target === 'object' && isCalled(node, target.node);
+  typeof target === 'object' && isRunningNodeCalled(node, target.node);
 
 /** The patches for a node, in the order in which they are applied: those for all, for its type, and its own. */
 export function patchesFor(patches: readonly PatchFile[], node: RunningNode): readonly PatchFile[] {
-  const of = (wanted: Target | null): readonly PatchFile[] =>
+  const of = (wanted: PatchTarget | null): readonly PatchFile[] =>
     patches.filter(({ target }) => target === wanted);
   return [...of('all'), ...of(node.role), ...patches.filter((patch) => isForNode(patch, node))];
 }
@@ -132,13 +133,13 @@ export function patchText(difference: Difference): { readonly text: string } | {
   return { text: stringify(fix, { lineWidth: 0 }) };
 }
 
-const openFile = (): string => `${keyOf('open-file', 'o')} opens the file`;
+const openFile = (): string => `${userKey('open-file', 'o')} opens the file`;
 
 /** The patch that gives the folder what a node has; or why there is none. */
 export function patchForFolder(difference: Difference): { readonly text: string } | { readonly why: string } {
   const { kind, folder, node, isSecret } = difference;
   if (kind === 'running')
-    return { why: `this is a version: ${keyOf('write-versions', 'v')} writes it into the folder` };
+    return { why: `this is a version: ${userKey('write-versions', 'v')} writes it into the folder` };
   if (isSecret) return { why: 'this is a secret: it is not copied' };
   if (node === undefined) return { why: `the node does not have it: ${openFile()}, to remove it there` };
   const patch = patchText({ ...difference, folder: node, node: folder });
@@ -182,7 +183,7 @@ function nextStep(words: string): string | undefined {
 }
 
 /** @param reason - in the words of talosctl */
-export function refusalOf(patch: PatchFile, reason: string): FolderMistake {
+export function refusedPatch(patch: PatchFile, reason: string): FolderMistake {
   const words = reason.replace(/^error parsing config JSON patch: /, '');
   const next = nextStep(words);
   return {

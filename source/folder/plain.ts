@@ -4,7 +4,7 @@ import type { RunProgram } from '../talosctl/child.ts';
 import { readDocuments } from '../talosctl/parse/configuration-documents.ts';
 import type { Given } from './given.ts';
 import { listFiles } from './list-files.ts';
-import { mayHavePatches, type PatchFile, targetOf, unknownTarget } from './patches.ts';
+import { mayHavePatches, type PatchFile, patchTargetOf, unknownTarget } from './patches.ts';
 import { createFileReader, type GoodFile, isGood, type ReadFile } from './read-files.ts';
 import type { Renderer } from './renderer.ts';
 import { decrypt, hasSignature } from './sops.ts';
@@ -68,7 +68,7 @@ export function plainFolder(
   const patches: PatchFile[] = [];
   const lost = unlisted.filter(mayHavePatches);
   for (const file of files) {
-    const target = targetOf(file.file);
+    const target = patchTargetOf(file.file);
     if (target) patches.push({ ...withProblem(file), target });
     else if (target === null && !isGood(file)) lost.push(file.mistake);
     else if (target === null && isGood(file) && file.documents.some(isOfTalos))
@@ -77,7 +77,7 @@ export function plainFolder(
   const secrets = files.find(isSecrets) ?? (patches.length > 0 ? brokenSecrets(files) : undefined);
   if (!secrets) return null;
   const { file: valuesFile, values: written, mistakes: wrong } = readValues(files);
-  const broken = files.flatMap((file) => (targetOf(file.file) && !isGood(file) ? file.mistake : []));
+  const broken = files.flatMap((file) => (patchTargetOf(file.file) && !isGood(file) ? file.mistake : []));
   const mistakes = [...wrong, ...broken, ...lost.filter((one) => !unlisted.includes(one))];
   const own = isGood(secrets) ? secrets : { ...withProblem(secrets), problem: secrets.mistake.reason };
   return { path, secrets: own, patches, lost: lost[0] ?? null, mistakes, written, valuesFile };
@@ -93,7 +93,7 @@ export function missingPatch({ lost }: PlainFolder, own: readonly PatchFile[]): 
 export const isEncrypted = ({ secrets }: PlainFolder): boolean => hasSignature(secrets.documents);
 
 /** The arguments that have talosctl print one configuration. */
-export function commandOf(
+export function generateCommand(
   { secrets }: PlainFolder,
   patches: readonly PatchFile[],
   role: 'controlplane' | 'worker',

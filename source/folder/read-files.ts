@@ -5,7 +5,7 @@ import type { FolderMistake } from '../domain/drift/drift-state.ts';
 import { type LineFinder, lazyLineFinder, readDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { withPlainLines } from '../talosctl/parse/editable-configuration.ts';
 import type { ListedFile } from './list-files.ts';
-import { readJsonPatch, targetOf } from './patches.ts';
+import { patchTargetOf, readJsonPatch } from './patches.ts';
 
 export interface GoodFile extends ListedFile {
   /** Changes with the file. */
@@ -31,7 +31,7 @@ const mark = /^(?:machine|cluster):|^["']?version["']?: *["']?v1alpha1\b/m;
 
 /** The folder may be a whole repository: most of its files are for Kubernetes, and some of those are long. */
 const isOurs = (file: string, text: string): boolean =>
-  !/[\\/]/.test(file) || targetOf(file) !== undefined || text.includes('machine');
+  !/[\\/]/.test(file) || patchTargetOf(file) !== undefined || text.includes('machine');
 
 async function readFile(listed: ListedFile, state: string): Promise<ReadFile | null> {
   const { file, path } = listed;
@@ -47,7 +47,7 @@ async function readFile(listed: ListedFile, state: string): Promise<ReadFile | n
     const lineOf = lazyLineFinder(text);
     return { ...listed, state, documents: read.documents, lineOf, isJsonPatch: false };
   }
-  const patch = targetOf(file) === undefined ? null : readJsonPatch(text);
+  const patch = patchTargetOf(file) === undefined ? null : readJsonPatch(text);
   if (patch) return { ...listed, state, ...patch, isJsonPatch: true };
   return { ...listed, mistake: { file, ...read }, isLikely: mark.test(text) };
 }
@@ -56,7 +56,7 @@ async function readFile(listed: ListedFile, state: string): Promise<ReadFile | n
 export type FileReader = (list: readonly ListedFile[], signal: AbortSignal) => Promise<readonly ReadFile[]>;
 
 /** Changes when the file is written or replaced; null if it is gone. */
-export async function stateOf(path: string): Promise<string | null> {
+export async function fileStampOf(path: string): Promise<string | null> {
   const found = await stat(path).catch(() => null);
   return found && `${found.ino} ${found.size} ${found.mtimeMs} ${found.ctimeMs}`;
 }
@@ -67,7 +67,7 @@ export function createFileReader(): FileReader {
     const now: typeof known = new Map();
     for (const listed of list) {
       if (signal.aborted) return [];
-      const state = await stateOf(listed.path);
+      const state = await fileStampOf(listed.path);
       const before = known.get(listed.path);
       const read = state === null || before?.state === state ? before?.read : await readFile(listed, state);
       if (state !== null && read) now.set(listed.path, { state, read });

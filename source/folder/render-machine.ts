@@ -8,9 +8,9 @@ import { AppError } from '../text/errors.ts';
 import type { Given } from './given.ts';
 import { listFiles } from './list-files.ts';
 import { type PatchFile, patchesFor } from './patches.ts';
-import { commandOf, missingPatch, type PlainFolder, plainFolder } from './plain.ts';
+import { generateCommand, missingPatch, type PlainFolder, plainFolder } from './plain.ts';
 import { createFileReader } from './read-files.ts';
-import { whyFailed, withTexts } from './renderer.ts';
+import { whyRendererFailed, withTexts } from './renderer.ts';
 import type { RunningNode } from './running.ts';
 import { decrypted, hasSignature } from './sops.ts';
 
@@ -42,7 +42,7 @@ async function runTalosctl(
     timeoutMs,
     signal,
   });
-  const why = whyFailed(answer);
+  const why = whyRendererFailed(answer);
   if (why !== null) throw new AppError('other', `${what}: ${why}`);
   return answer.stdout;
 }
@@ -154,7 +154,7 @@ export async function withRendered<T>(
   const make = (plain: PlainFolder): Promise<string> => {
     const missing = missingPatch(plain, plain.patches);
     if (missing) throw new AppError('configuration', missing.reason, missing.next);
-    const args = commandOf(plain, plain.patches, machine.role, givenIn(plain));
+    const args = generateCommand(plain, plain.patches, machine.role, givenIn(plain));
     return runTalosctl(args, `the configuration of ${machine.hostname} cannot be made`, tools);
   };
   const text = await withSecrets(folder, tools, make, (all) => patchesFor(all, machine));

@@ -14,9 +14,9 @@ import type { Program } from '../talosctl/commands.ts';
 import { documentsText, readDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { type Subject, subjectOf, wantedWith, withV } from './forms/layer.ts';
 import { contractNotes, contractOf, type Given, givenBy, givenWords, withWritten } from './given.ts';
-import { findRefused, forNobody, type PatchFile, patchesFor, refusalOf } from './patches.ts';
+import { findRefused, forNobody, type PatchFile, patchesFor, refusedPatch } from './patches.ts';
 import {
-  commandOf,
+  generateCommand,
   missingPatch,
   openPatches,
   openSecrets,
@@ -25,7 +25,7 @@ import {
   type SecretTools,
 } from './plain.ts';
 import { generateSecrets } from './render-machine.ts';
-import { type Rendered, whyFailed } from './renderer.ts';
+import { type Rendered, whyRendererFailed } from './renderer.ts';
 import type { NodeAnswer, RunningCluster, RunningNode } from './running.ts';
 import { withoutSignature } from './sops.ts';
 import { type Entries, missingBy, placeInPatches, withoutDocuments } from './whole.ts';
@@ -149,13 +149,13 @@ function createRender(
       {
         program: {
           file: talosctl.file,
-          arguments: [...talosctl.leadingArguments, ...commandOf(folder, own, role, given)],
+          arguments: [...talosctl.leadingArguments, ...generateCommand(folder, own, role, given)],
           environment: talosctl.environment,
           folder: folder.path,
           timeoutMs,
         },
         state: [state, ...own.map((patch) => patch.state)].join(),
-        whyFailed: (answer) => whyFailed(answer, hidden),
+        whyFailed: (answer) => whyRendererFailed(answer, hidden),
         decrypted: [{ path, text: secrets.text }, ...own].flatMap(({ path: file, text }) =>
           typeof text === 'string' ? [{ path: file, text }] : [],
         ),
@@ -242,7 +242,7 @@ export async function renderPlain(
     const patch = rendered.isRefusal ? await findRefused(own, isRefused) : null;
     if (!patch) return fail(rendered.reason);
     const others = own.filter((one) => one !== patch);
-    const refused = refusalOf(patch, rendered.reason);
+    const refused = refusedPatch(patch, rendered.reason);
     return { entry: inPart(others, missingBy(refused), patch), refused };
   }
 

@@ -197,7 +197,10 @@ export const passphraseNeeded =
   'it asks for a passphrase, which it cannot read here: unlock the key first, e.g. with an agent';
 
 /** Why a program did not print a configuration; null if it succeeded. */
-export function whyFailed({ failure, exitCode, stderr }: Answer, secrets?: readonly string[]): string | null {
+export function whyRendererFailed(
+  { failure, exitCode, stderr }: Answer,
+  secrets?: readonly string[],
+): string | null {
   if (failure) return failure.message;
   if (exitCode === 0) return null;
   if (noTerminal.test(stderr)) return passphraseNeeded;
@@ -205,5 +208,5 @@ export function whyFailed({ failure, exitCode, stderr }: Answer, secrets?: reado
 }
 
 /** The same for a pipe: part of a template may be missing although the last program succeeded. */
-export const whyIncomplete = (answer: Answer): string | null =>
-  whyFailed(answer) ?? (/^error:/im.test(answer.stderr) ? firstWords(answer.stderr) : null);
+export const whyAnswerIncomplete = (answer: Answer): string | null =>
+  whyRendererFailed(answer) ?? (/^error:/im.test(answer.stderr) ? firstWords(answer.stderr) : null);

@@ -28,5 +28,5 @@ export interface RunningCluster {
 }
 
 /** Whether a file or a patch of this name is for the node. */
-export const isCalled = ({ hostname, address }: RunningNode, name: string): boolean =>
+export const isRunningNodeCalled = ({ hostname, address }: RunningNode, name: string): boolean =>
   name === address || (hostname !== null && firstLabel(hostname) === name.toLowerCase());

@@ -9,10 +9,10 @@ import type {
 } from '../domain/drift/drift-state.ts';
 import { type ConfigurationFacts, factsOf, valueAt } from '../domain/drift/facts-of.ts';
 import { withLayers } from '../domain/drift/layers.ts';
-import { keyOf } from '../domain/own-keys.ts';
-import { likelyTarget, mayHavePatches, type Target, targetOf } from './patches.ts';
+import { userKey } from '../domain/own-keys.ts';
+import { likelyTarget, mayHavePatches, type PatchTarget, patchTargetOf } from './patches.ts';
 import { type BrokenFile, type GoodFile, isGood, type ReadFile } from './read-files.ts';
-import { isCalled } from './running.ts';
+import { isRunningNodeCalled } from './running.ts';
 import { hasSignature, withoutSignature } from './sops.ts';
 
 /** The documents of a file, and how to find their lines. */
@@ -85,10 +85,10 @@ export const mistakeText = ({ file, line, reason }: FolderMistake): string =>
 export const correctIt = 'Correct it there.';
 
 /** What to do once a cause outside the folder is gone, on the screen and for a command. */
-export const thenAgain = (): string => `press ${keyOf('refresh', 'r')}, or run the command again.`;
+export const thenAgain = (): string => `press ${userKey('refresh', 'r')}, or run the command again.`;
 
 /** The keys that lead to the question whether the folder's program may run. */
-export const allowKeys = (): string => `${keyOf('compare', 'c')}, then ${keyOf('allow', 't')}`;
+export const allowKeys = (): string => `${userKey('compare', 'c')}, then ${userKey('allow', 't')}`;
 
 export const allowIt = (program: string): string =>
   `Allow ${program}: press ${allowKeys()}, or run talos-tui trust --folder.`;
@@ -147,7 +147,7 @@ function withType(file: ReadFile): ReadFile {
 /** Why a folder has no configuration at all, and what to do: it says what comes closest to one. */
 export function whyNone(files: readonly ReadFile[]): readonly [message: string, hint: string] {
   const good = files.filter(isGood);
-  const patch = good.find(({ file }) => targetOf(file));
+  const patch = good.find(({ file }) => patchTargetOf(file));
   if (patch) {
     return [
       `${patch.file} is a patch, and there is no secrets.yaml to make whole configurations with`,
@@ -177,7 +177,7 @@ const notice = 'secrets that are encrypted with SOPS';
 export function wholeConfigurations(listed: readonly ReadFile[]): Entries {
   let isEncrypted = false;
   const files = listed.map(withType);
-  const isPatch = ({ file }: ReadFile): boolean => targetOf(file) !== undefined;
+  const isPatch = ({ file }: ReadFile): boolean => patchTargetOf(file) !== undefined;
   const broken = files.filter(
     (file): file is BrokenFile => !isGood(file) && (file.isLikely || isPatch(file)),
   );
@@ -197,12 +197,15 @@ export function wholeConfigurations(listed: readonly ReadFile[]): Entries {
 }
 
 /** Whether a patch may be for a machine with this file. Nobody knows whom patches with other names are for. */
-function mayBeFor(target: Target | null, { file, hostname, role, addresses }: FolderConfiguration): boolean {
+function mayBeFor(
+  target: PatchTarget | null,
+  { file, hostname, role, addresses }: FolderConfiguration,
+): boolean {
   if (typeof target !== 'object') return target === 'all' || target === role;
   const name = hostname ?? path.parse(file).name;
   const isShared = /^(?:controlplane|worker)$/.test(name);
   const [address = ''] = addresses;
-  return target === null || isShared || isCalled({ hostname: name, address, role }, target.node);
+  return target === null || isShared || isRunningNodeCalled({ hostname: name, address, role }, target.node);
 }
 
 /**

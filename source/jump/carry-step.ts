@@ -10,7 +10,7 @@ import { constants } from 'node:os';
 import { asSent } from '../talosctl/early-child.ts';
 import { dialThrough, openConnectProxy } from './dial.ts';
 import { sshFailure } from './failures.ts';
-import { type Carried, sessionArguments, standingControlPath, type Wire } from './jump-host.ts';
+import { type Carried, type SshTarget, sessionArguments, standingControlPath } from './jump-host.ts';
 import { behindMark, createMarkFilter, fileLines } from './scripts.ts';
 import { runThere, talosconfigText } from './session.ts';
 import { beginLine, createFrameReader, endLine, followLine, forgetLine } from './step-scripts.ts';
@@ -33,11 +33,11 @@ type RemoteStep = Extract<Carried, { mode: 'remote' }>;
  * that is refused, it needs a password, and more tries could lock the account; then it waits for the
  * connection of a talos-tui.
  */
-function createAccess(wire: Wire) {
+function createAccess(wire: SshTarget) {
   let isRefused = false;
   return {
     /** Null: there is none. */
-    wire(): Wire | null {
+    wire(): SshTarget | null {
       const standing = standingControlPath(wire.controlPath);
       if (standing === null && isRefused) return null;
       return { ...wire, controlPath: standing ?? wire.controlPath, isOnlyShared: isRefused };

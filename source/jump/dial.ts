@@ -3,7 +3,7 @@ import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Duplex } from 'node:stream';
-import { throughArguments, type Wire } from './jump-host.ts';
+import { type SshTarget, throughArguments } from './jump-host.ts';
 
 /** Of the output of ssh, in characters. */
 const kept = 1024;
@@ -14,7 +14,7 @@ const kept = 1024;
  *
  * @param to - "host:port", with an IPv6 address in brackets
  */
-export function dialThrough(wire: Wire, to: string): Duplex {
+export function dialThrough(wire: SshTarget, to: string): Duplex {
   const ssh = spawn('ssh', throughArguments(wire, to), { detached: true, stdio: ['pipe', 'pipe', 'pipe'] });
   let said = '';
   // Not `Duplex.from`: it drops what was received when the other side closes first, as servers do.

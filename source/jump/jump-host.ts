@@ -3,7 +3,7 @@ import { existsSync, lstatSync, mkdtempSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 
 /** How all our ssh commands find the shared connection. */
-export interface Wire {
+export interface SshTarget {
   readonly host: {
     /** What ssh connects to: "user@host", or a Host of the user's ssh configuration. */
     readonly destination: string;
@@ -37,7 +37,7 @@ const settings = [
 const asOptions = (options: readonly string[]): readonly string[] =>
   options.flatMap((option) => ['-o', option]);
 
-const destinationOf = ({ destination, port }: Wire['host']): readonly string[] => [
+const destinationOf = ({ destination, port }: SshTarget['host']): readonly string[] => [
   ...(port === null ? [] : ['-p', String(port)]),
   '--',
   destination,
@@ -48,7 +48,7 @@ const destinationOf = ({ destination, port }: Wire['host']): readonly string[] =
  *
  * @param isAsking - it may ask on the terminal for a password, a passphrase or trust in a new host
  */
-export function masterArguments({ host, controlPath }: Wire, isAsking: boolean): readonly string[] {
+export function masterArguments({ host, controlPath }: SshTarget, isAsking: boolean): readonly string[] {
   const own = isAsking ? [] : ['BatchMode=yes', 'LogLevel=ERROR'];
   return [
     ...asOptions([
@@ -66,14 +66,17 @@ export function masterArguments({ host, controlPath }: Wire, isAsking: boolean):
 const idleSeconds = 60;
 
 /** Like `masterArguments`, for a connection without commands. It goes into the background once connected. */
-export function bareArguments({ host, controlPath }: Wire, isAsking: boolean): readonly string[] {
+export function bareArguments({ host, controlPath }: SshTarget, isAsking: boolean): readonly string[] {
   const own = isAsking ? [] : ['BatchMode=yes', 'LogLevel=ERROR'];
   const shared = ['ControlMaster=yes', `ControlPersist=${idleSeconds}`, `ControlPath=${controlPath}`];
   return [...asOptions([...settings, ...own, ...shared]), '-N', ...destinationOf(host)];
 }
 
 /** Ends the background connection: at once, or as soon as nobody uses it. */
-export function controlArguments({ host, controlPath }: Wire, order: 'exit' | 'stop'): readonly string[] {
+export function controlArguments(
+  { host, controlPath }: SshTarget,
+  order: 'exit' | 'stop',
+): readonly string[] {
   return [...asOptions([`ControlPath=${controlPath}`]), '-O', order, ...destinationOf(host)];
 }
 
@@ -81,7 +84,7 @@ export function controlArguments({ host, controlPath }: Wire, order: 'exit' | 's
  * The arguments of another session on it; a command line follows. Without the shared connection, it opens its
  * own.
  */
-export function sessionArguments({ host, controlPath, isOnlyShared = false }: Wire): readonly string[] {
+export function sessionArguments({ host, controlPath, isOnlyShared = false }: SshTarget): readonly string[] {
   const own = ['BatchMode=yes', 'LogLevel=ERROR', 'ControlMaster=no', `ControlPath=${controlPath}`];
   const noOther = isOnlyShared ? ['ProxyCommand=false'] : [];
   return [...asOptions([...settings, ...own, ...noOther]), ...destinationOf(host)];
@@ -91,7 +94,7 @@ export function sessionArguments({ host, controlPath, isOnlyShared = false }: Wi
  * The arguments of a connection from there to this address, on standard input and output. @param to -
  * "host:port"
  */
-export function throughArguments({ host, controlPath }: Wire, to: string): readonly string[] {
+export function throughArguments({ host, controlPath }: SshTarget, to: string): readonly string[] {
   const own = ['BatchMode=yes', 'LogLevel=ERROR', 'ControlMaster=no', `ControlPath=${controlPath}`];
   // `-W` is a forwarding itself.
   const options = settings.filter((option) => !option.startsWith('ClearAllForwardings'));
@@ -105,7 +108,7 @@ const random = 6;
  * A private directory for the socket of a connection. Its name depends on the host, so that a step that
  * outlives one talos-tui finds the connection of the next. @throws what the file system says
  */
-export function makeControlFolder(parent: string, host: Wire['host']): string {
+export function makeControlFolder(parent: string, host: SshTarget['host']): string {
   const hash = createHash('sha256')
     .update(JSON.stringify([host.destination, host.port]))
     .digest('hex');
@@ -143,7 +146,7 @@ export type Carried =
   /** talosctl runs there, and continues if the connection is lost. */
   | {
       readonly mode: 'remote';
-      readonly wire: Wire;
+      readonly wire: SshTarget;
       /** The name of the step: letters and digits. */
       readonly step: string;
       readonly program: string;
@@ -156,7 +159,7 @@ export type Carried =
   /** talosctl runs here, and its connections go through there. */
   | {
       readonly mode: 'forward';
-      readonly wire: Wire;
+      readonly wire: SshTarget;
       readonly program: string;
       readonly arguments: readonly string[];
       /** It reads a file that we have open as descriptor 3. */

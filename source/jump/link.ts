@@ -3,15 +3,15 @@ import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { Failure } from '../domain/failure.ts';
 import type { Jump } from '../state/cluster.ts';
 import { sshFailure } from './failures.ts';
-import type { Wire } from './jump-host.ts';
+import type { SshTarget } from './jump-host.ts';
 import { isBareOnly, type Master, type MasterEvents, startBareMaster, startMaster } from './master.ts';
 
 /** The state of the connection to the jump host. */
 export type LinkState = Jump['state'];
 
 /** The shared connection to the jump host. It reconnects automatically until it is closed. */
-export interface Link extends Pick<StoreApi<LinkState>, 'getState' | 'subscribe'> {
-  readonly wire: Wire;
+export interface SshLink extends Pick<StoreApi<LinkState>, 'getState' | 'subscribe'> {
+  readonly wire: SshTarget;
   /** A private folder there, while the connection stands; always the same. */
   readonly folder: string;
   /**
@@ -63,7 +63,7 @@ function waitForUp(
 }
 
 /** @param runsThere - commands must run there; else connections are only forwarded */
-export function createLink(wire: Wire, runsThere: boolean): Link {
+export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
   const store = createStore<LinkState>()(() => ({ kind: 'connecting' }));
   const { getState, subscribe } = store;
   const set = (state: LinkState): void => store.setState(state, true);

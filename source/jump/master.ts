@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { existsSync, type FSWatcher, watch } from 'node:fs';
 import path from 'node:path';
-import { bareArguments, controlArguments, masterArguments, type Wire } from './jump-host.ts';
+import { bareArguments, controlArguments, masterArguments, type SshTarget } from './jump-host.ts';
 import { behindMark, fileLines, keeperLine, mark } from './scripts.ts';
 import { runThere } from './session.ts';
 
@@ -37,7 +37,7 @@ const cannotStart = (message: string): string => `cannot start ssh: ${message}`;
  * @param isAsking - it may use the terminal for questions and messages; nothing else uses it until then
  */
 export function startMaster(
-  wire: Wire,
+  wire: SshTarget,
   folder: string,
   isAsking: boolean,
   { onAnswer, onEnd }: MasterEvents,
@@ -107,7 +107,7 @@ export const isBareOnly = (said: string): boolean =>
  * A connection that only forwards other connections and runs no commands. ssh goes into the background after
  * the login, and ends a minute after its last use, even if talos-tui is gone.
  */
-export function startBareMaster(wire: Wire, isAsking: boolean, events: MasterEvents): Master {
+export function startBareMaster(wire: SshTarget, isAsking: boolean, events: MasterEvents): Master {
   const ssh = spawn('ssh', bareArguments(wire, isAsking), {
     stdio: ['ignore', 'ignore', 'pipe'],
     detached: !isAsking,

@@ -9,7 +9,7 @@ import {
   type Runner,
   type StreamCall,
   type StreamEnd,
-  stoppable,
+  stoppableRunner,
   streamErrorLimit,
 } from '../talosctl/runner.ts';
 import type { Worker, Workers } from './workers.ts';
@@ -131,5 +131,5 @@ export function createRunnerThere(
     return { ...end, stderr: stderr.text() || end.stderr };
   }
 
-  return stoppable({ run, follow }, stopping);
+  return stoppableRunner({ run, follow }, stopping);
 }

@@ -71,7 +71,7 @@ export const asSentThere = Object.entries(asSent)
   .join('\n');
 
 /** Reads a file from standard input, as `fileLines` sends it. */
-export const readLines = `while IFS= read -r l && [ "$l" != . ]; do printf '%s\\n' "\${l#?}"; done`;
+export const readLinesScript = `while IFS= read -r l && [ "$l" != . ]; do printf '%s\\n' "\${l#?}"; done`;
 
 /**
  * A text in the format of `readLines`: each line after a space, then ".", so that a missing end is noticed.
@@ -101,7 +101,7 @@ tidy() { [ "$(cat "$d/keeper" 2>/dev/null)" = $$ ] && rm -rf "$d"; exit 0; }
 trap tidy HUP INT TERM PIPE
 while IFS= read -r l; do
   if [ "$l" = talosconfig ]; then
-    { ${readLines} >"$d/new" && mv "$d/new" "$d/talosconfig"; } 2>/dev/null || {
+    { ${readLinesScript} >"$d/new" && mv "$d/new" "$d/talosconfig"; } 2>/dev/null || {
       echo "no room for the talosconfig in $1" >&2
       [ -O "$1" ] && rm -rf "$1"
       exit 1
@@ -159,7 +159,7 @@ export const requestLine = (mark: string, words: readonly string[]): string =>
 
 /** Writes a private file there, from lines as of `fileLines`. */
 export const storeLine = (file: string): string =>
-  scriptLine(`umask 077\n${readLines} >"$1"\n[ "$l" = . ]`, [file]);
+  scriptLine(`umask 077\n${readLinesScript} >"$1"\n[ "$l" = . ]`, [file]);
 
 /** Takes a file away there. */
 export const removeLine = (file: string): string => scriptLine('rm -f "$1"', [file]);
@@ -175,4 +175,4 @@ printf '%s\\n' "$f"
 cat "$f"`;
 
 /** Prints the whole path of a file of the user's there, and then the file. */
-export const readLine = (file: string): string => scriptLine(readFile, [file]);
+export const readFileLine = (file: string): string => scriptLine(readFile, [file]);

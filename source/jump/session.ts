@@ -2,7 +2,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { promises, type Readable, type Writable } from 'node:stream';
 import { decodeText } from '../text/decode.ts';
-import { sessionArguments, type Wire } from './jump-host.ts';
+import { type SshTarget, sessionArguments } from './jump-host.ts';
 import { behindMark, createMarkFilter } from './scripts.ts';
 
 /** The result of a short command there. */
@@ -33,12 +33,12 @@ function write(output: Readable, into: Writable): Promise<string | null> {
 }
 
 /** Starts a line there (scripts.ts). In a session of its own no Ctrl+C reaches it. */
-export const startThere = (wire: Wire, line: string): ChildProcessWithoutNullStreams =>
+export const startThere = (wire: SshTarget, line: string): ChildProcessWithoutNullStreams =>
   spawn('ssh', [...sessionArguments(wire), line], { detached: true });
 
 /** Runs a short command there. Never rejects. */
 export function runThere(
-  wire: Wire,
+  wire: SshTarget,
   line: string,
   { into, input }: SessionOptions = {},
 ): Promise<SessionEnd> {

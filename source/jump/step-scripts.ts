@@ -1,4 +1,4 @@
-import { asSentThere, readLines, scriptLine } from './scripts.ts';
+import { asSentThere, readLinesScript, scriptLine } from './scripts.ts';
 
 /**
  * A step that changes something, on a jump host that need not have a Node: in a session of its own, output and exit code
@@ -36,9 +36,9 @@ t=$2
 shift 2
 umask 077
 mkdir -m 700 "$d" 2>/dev/null || [ -O "$d" ] || exit 1
-${readLines} >"$d/talosconfig"
+${readLinesScript} >"$d/talosconfig"
 [ "$l" = . ] || exit 1
-${readLines} >"$d/input"
+${readLinesScript} >"$d/input"
 [ "$l" = . ] || exit 1
 mkdir "$d/begun" 2>/dev/null || exit 0
 : >"$d/out"
@@ -114,14 +114,14 @@ export const endLine = (step: string): string => scriptLine(end, [folderOf(step)
 export const forgetLine = (step: string): string => scriptLine('rm -rf "$1"', [folderOf(step)]);
 
 /** What a step on the jump host reports (step-scripts.ts). */
-export type Told =
+export type StepReply =
   | { readonly kind: 'out' | 'err'; readonly bytes: Buffer }
   | { readonly kind: 'exit'; readonly code: number }
   /** It ran, but its result was not recorded. */
   | { readonly kind: 'gone' };
 
 /** Parses frames from pieces of any length. @throws Error for anything else */
-export function createFrameReader(tell: (told: Told) => void): (piece: Buffer) => void {
+export function createFrameReader(tell: (told: StepReply) => void): (piece: Buffer) => void {
   let head = '';
   let open: { readonly kind: 'out' | 'err'; readonly left: number } | null = null;
 

@@ -7,7 +7,7 @@ import { fileArgument } from '../talosctl/private-file.ts';
 import type { Answer, Call, Runner, StreamCall } from '../talosctl/runner.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { sshFailure } from './failures.ts';
-import type { Link } from './link.ts';
+import type { SshLink } from './link.ts';
 import { fetchLine, fileLines, removeLine, storeLine } from './scripts.ts';
 import { runThere } from './session.ts';
 
@@ -49,7 +49,7 @@ const notFetched = (why: string): Failure => {
 };
 
 /** Copies a file from there to this machine, readable only by its user. */
-async function fetchFile({ wire }: Link, from: string, to: string): Promise<Failure | null> {
+async function fetchFile({ wire }: SshLink, from: string, to: string): Promise<Failure | null> {
   const into = createWriteStream(to, { mode: 0o600 });
   const { exitCode, stderr } = await runThere(wire, fetchLine(from), { into });
   return exitCode === 0 ? null : notFetched(stderr);
@@ -96,7 +96,7 @@ function createStreams(inner: Runner, apart: Runner, destination: string): Runne
  * @param inner - starts talosctl, there or here
  * @param apart - starts it there over a connection of its own; null where it is here
  */
-export function heldByLink(inner: Runner, link: Link, apart: Runner | null): Runner {
+export function heldByLink(inner: Runner, link: SshLink, apart: Runner | null): Runner {
   const limit = pLimit(callsAtOnce);
   const follow = apart ? createStreams(inner, apart, link.wire.host.destination) : inner.follow;
 
@@ -130,7 +130,7 @@ export function heldByLink(inner: Runner, link: Link, apart: Runner | null): Run
  * For a talosctl that runs there: copies the file that it writes to this machine. @param held - as from
  * `heldByLink`
  */
-export function bringingFiles(held: Runner, link: Link): Runner {
+export function bringingFiles(held: Runner, link: SshLink): Runner {
   /** @param file - here, as the command names it */
   async function askForFile(call: Call, file: string): Promise<Answer> {
     const there = nameThere();

@@ -6,14 +6,14 @@ import * as z from 'zod';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { answerFailure, apiFailure, changeFailure, connectionFailure, unreadable } from './failures.ts';
-import { type Connection, readKubeconfig } from './kubeconfig.ts';
+import { type ApiConnection, readKubeconfig } from './kubeconfig.ts';
 
 /** Connects to "host:port" in another way than this machine would. */
 export type Dial = (to: string) => Duplex;
 
 /** A connection to an API server. */
 export interface Api {
-  readonly connection: Connection;
+  readonly connection: ApiConnection;
   /**
    * One GET.
    *
@@ -87,7 +87,7 @@ function dialBy(agent: http.Agent, dial: Dial): void {
  * @param signal - ends all requests; an AppError as its reason is what they fail with.
  * @param dial - makes the connections; without, this machine does as usual
  */
-function openApi(connection: Connection, signal: AbortSignal, dial?: Dial): Api {
+function openApi(connection: ApiConnection, signal: AbortSignal, dial?: Dial): Api {
   const { url, tls, token } = connection;
   const pool = { keepAlive: true, maxSockets: connections };
   const agent = tls
@@ -190,7 +190,7 @@ function send(url: URL, options: RequestOptions, body?: string): Promise<Incomin
   });
 }
 
-async function textOf(connection: Connection, response: IncomingMessage): Promise<string> {
+async function textOf(connection: ApiConnection, response: IncomingMessage): Promise<string> {
   const pieces: Buffer[] = [];
   let size = 0;
   for await (const piece of response as AsyncIterable<Buffer>) {
@@ -202,7 +202,7 @@ async function textOf(connection: Connection, response: IncomingMessage): Promis
 }
 
 /** An answer beyond all limits. */
-export function tooMuch(connection: Connection): AppError {
+export function tooMuch(connection: ApiConnection): AppError {
   return apiFailure(
     connection,
     'output-limit',
@@ -219,7 +219,7 @@ function wordsOf(value: unknown): string {
 }
 
 function understood(
-  connection: Connection,
+  connection: ApiConnection,
   resource: string,
   { statusCode = 0, headers }: IncomingMessage,
   text: string,

@@ -1,7 +1,7 @@
 import type { FailureKind } from '../domain/failure.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import type { Connection } from './kubeconfig.ts';
+import type { ApiConnection } from './kubeconfig.ts';
 
 /** The longest part of a server's message that is shown, in characters. */
 const longest = 200;
@@ -10,13 +10,18 @@ const longest = 200;
  * Harmless text without the token: a server can repeat what it was sent, also with invisible characters in between,
  * so that it is looked for after the cleaning.
  */
-function clean({ token }: Connection, text: string): string {
+function clean({ token }: ApiConnection, text: string): string {
   const line = sanitizeLine(text);
   return token === null ? line : line.replaceAll(token, '…');
 }
 
 /** A failure of the API server, with its address; the message contains nothing that was sent. */
-export function apiFailure(connection: Connection, kind: FailureKind, what: string, hint: string): AppError {
+export function apiFailure(
+  connection: ApiConnection,
+  kind: FailureKind,
+  what: string,
+  hint: string,
+): AppError {
   return new AppError(kind, clean(connection, `the Kubernetes API at ${connection.url.host} ${what}`), hint);
 }
 
@@ -91,12 +96,12 @@ const expired = {
   hint: 'check the clock of this machine, and `.cluster.adminKubeconfig.certLifetime`: Talos issues a new one each time',
 } as const;
 
-function hasExpired({ certificateNotAfter }: Connection): boolean {
+function hasExpired({ certificateNotAfter }: ApiConnection): boolean {
   return certificateNotAfter !== null && certificateNotAfter <= Date.now();
 }
 
 /** What went wrong with a connection, by the code of its error. */
-export function connectionFailure(connection: Connection, error: unknown): AppError {
+export function connectionFailure(connection: ApiConnection, error: unknown): AppError {
   const code = String((error as { code?: unknown } | null)?.code ?? '');
   // A server that rejects a client certificate may close the connection with or without an alert.
   const isEnded = /^(ECONNRESET|EPIPE|ERR_SSL_.*ALERT.*)$/.test(code);
@@ -121,14 +126,14 @@ const broken = {
 } as const;
 
 /** The server's message after a colon; empty if there is none. */
-function saidBy(connection: Connection, words: string): string {
+function saidBy(connection: ApiConnection, words: string): string {
   const theirs = [...clean(connection, words)].slice(0, longest).join('');
   return theirs === '' ? '' : `: ${theirs}`;
 }
 
 /** What an answer other than 200 to a change means. @param resource - as in "the node intel". */
 export function changeFailure(
-  connection: Connection,
+  connection: ApiConnection,
   resource: string,
   status: number,
   words: string,
@@ -153,7 +158,7 @@ export function changeFailure(
  * @param words - the server's own; empty for none.
  */
 export function answerFailure(
-  connection: Connection,
+  connection: ApiConnection,
   resource: string,
   status: number,
   words: string,
@@ -181,7 +186,7 @@ export function answerFailure(
 }
 
 /** The failure for an unreadable answer. @param isPage - a web page. */
-export function unreadable(connection: Connection, resource: string, isPage: boolean): AppError {
+export function unreadable(connection: ApiConnection, resource: string, isPage: boolean): AppError {
   const what = isPage
     ? 'answered with a web page: something else answers at this address, such as a login or a proxy'
     : `sent an unreadable answer for ${resource}`;

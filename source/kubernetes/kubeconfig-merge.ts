@@ -11,7 +11,7 @@ import {
 } from 'yaml';
 import type { EntryPlan, KubeconfigOffer, KubeconfigPlan } from '../domain/kubeconfig/types.ts';
 import {
-  type Fields,
+  type KubeconfigFields,
   type Offer,
   parseFile,
   readFileContent,
@@ -76,7 +76,7 @@ function listIn(document: Document, kind: EntryPlan['kind']): YAMLSeq {
 }
 
 /** An entry as Talos has it: its name first. */
-function newEntry(document: Document, { kind, name }: EntryPlan, values: Fields): YAMLMap {
+function newEntry(document: Document, { kind, name }: EntryPlan, values: KubeconfigFields): YAMLMap {
   const entry = document.createNode({}) as YAMLMap;
   entry.items.push(new Pair(document.createNode('name'), document.createNode(name)));
   entry.items.push(new Pair(document.createNode(kind), document.createNode(values)));
@@ -84,14 +84,14 @@ function newEntry(document: Document, { kind, name }: EntryPlan, values: Fields)
 }
 
 /** The user's own fields (a proxy, a namespace) stay. */
-function renew(content: YAMLMap, kind: EntryPlan['kind'], values: Fields): void {
+function renew(content: YAMLMap, kind: EntryPlan['kind'], values: KubeconfigFields): void {
   for (const field of rivals[kind]) if (!Object.hasOwn(values, field)) content.delete(field);
   for (const [field, value] of Object.entries(values)) {
     if (rivals[kind].includes(field) || !content.has(field)) content.set(field, value);
   }
 }
 
-function write(document: Document, entry: EntryPlan, values: Fields): void {
+function write(document: Document, entry: EntryPlan, values: KubeconfigFields): void {
   const { kind, name, change } = entry;
   if (change === 'unchanged') return;
   const list = listIn(document, kind);

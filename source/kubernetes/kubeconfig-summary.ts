@@ -9,13 +9,13 @@ import { readKubeconfig } from './kubeconfig.ts';
 /** The kubeconfig of a cluster: the parts that may be shown, and the entries, which contain secrets. */
 export interface Offer {
   readonly offered: Offered;
-  readonly cluster: Fields;
-  readonly user: Fields;
-  readonly context: Fields;
+  readonly cluster: KubeconfigFields;
+  readonly user: KubeconfigFields;
+  readonly context: KubeconfigFields;
 }
 
 /** The content of an entry besides its name. */
-export type Fields = Readonly<Record<string, unknown>>;
+export type KubeconfigFields = Readonly<Record<string, unknown>>;
 
 const fields = z.record(z.string(), z.unknown());
 const named = z.looseObject({ name: z.string() });

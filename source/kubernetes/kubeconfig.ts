@@ -5,7 +5,7 @@ import * as z from 'zod';
 import { AppError } from '../text/errors.ts';
 
 /** Address and credentials of the API server. Kept in memory only. */
-export interface Connection {
+export interface ApiConnection {
   /** Of the server; a path in it comes before every request's. */
   readonly url: URL;
   /** null for `http:`, which is taken for this machine alone. */
@@ -54,7 +54,7 @@ const mostCharacters = 1024 * 1024;
  * @throws AppError `configuration` when it is none, or names a server that credentials may not be sent to. Nothing of
  *   its content gets into the message.
  */
-export function readKubeconfig(text: string): Connection {
+export function readKubeconfig(text: string): ApiConnection {
   const { cluster, user } = currentContext(parse(text));
   const url = serverOf(cluster);
   const token = tokenOf(user);

@@ -3,7 +3,7 @@ import { certificateRunner } from '../talosctl/certificate-runner.ts';
 import { type Client, createClient } from '../talosctl/client.ts';
 import { readProgramVersion } from '../talosctl/program-version.ts';
 import type { Runner } from '../talosctl/runner.ts';
-import type { Way } from './way.ts';
+import type { Transport } from './way.ts';
 
 /** The way to talosctl, and how it is left. */
 export interface OpenClient {
@@ -19,7 +19,7 @@ export interface OpenClient {
  * @param note - writes down a command that may change something; what it throws keeps the command from being run.
  */
 export function openClient(
-  way: Way,
+  way: Transport,
   talosctlPath: string,
   notAfter: () => number | null,
   note: (call: AuditedCall) => void,

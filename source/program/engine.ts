@@ -2,7 +2,7 @@ import { type Stats, unwatchFile, watchFile } from 'node:fs';
 import type { Settings } from '../config/settings.ts';
 import { createArchive, type LogArchive } from '../domain/logs/archive.ts';
 import { bootMarkerOf } from '../domain/node.ts';
-import type { Link, LinkState } from '../jump/link.ts';
+import type { LinkState, SshLink } from '../jump/link.ts';
 import { type Audit, openAudit, removedMember } from '../state/audit.ts';
 import { type ClusterState, initialCluster } from '../state/cluster.ts';
 import { createFeed, type Feed } from '../state/feed.ts';
@@ -25,7 +25,7 @@ import { sanitizeLine } from '../text/sanitize.ts';
 import { openClient } from './client.ts';
 import { openSurvey } from './preflight/survey.ts';
 import type { RememberedNodes } from './remembered.ts';
-import { dialled, startNodes, type Way } from './way.ts';
+import { dialled, startNodes, type Transport } from './way.ts';
 
 /** How often a watched file is looked at, in ms: a look is one system call. */
 const intervalMs = 5000;
@@ -127,7 +127,7 @@ function isSteady(before: LinkState | undefined, now: LinkState): boolean {
 }
 
 /** Keeps in the store how the connection to the jump host stands. */
-function showJump(store: ClusterStore, { getState, subscribe, wire }: Link): () => void {
+function showJump(store: ClusterStore, { getState, subscribe, wire }: SshLink): () => void {
   const destination = sanitizeLine(wire.host.destination);
   const show = (): void =>
     update(store, (cluster) => {
@@ -140,7 +140,7 @@ function showJump(store: ClusterStore, { getState, subscribe, wire }: Link): () 
 
 interface EngineOptions {
   readonly settings: Settings;
-  readonly way: Way;
+  readonly way: Transport;
   /** Private; journals, locks and the audit log are kept there. */
   readonly stateFolder: string;
   /** Settles the configuration again, for the same talosconfig and context. */

@@ -1,7 +1,7 @@
 import { accessSync, constants, existsSync } from 'node:fs';
 import path from 'node:path';
-import { type Looked, lookedText, ownTalosconfig } from '../config/find-talosconfig.ts';
-import { type Places, placesOf, stateFolder } from '../config/paths.ts';
+import { lookedText, ownTalosconfig, type TalosconfigSearch } from '../config/find-talosconfig.ts';
+import { type Places, stateFolder, userPlaces } from '../config/paths.ts';
 import { resolveSettings } from '../config/resolve.ts';
 import type { Settings } from '../config/settings.ts';
 import { hostOf, isAddress } from '../domain/address.ts';
@@ -15,7 +15,7 @@ import { type FoundByJump, findByJump, type HandOver } from './jump/find-by-jump
 import type { Addressed } from './machine-names.ts';
 import type { Demo, ProgramOptions } from './program-options.ts';
 import { readRemembered } from './remembered-file.ts';
-import { type Way, wayHere } from './way.ts';
+import { type Transport, wayHere } from './way.ts';
 
 function isExecutable(file: string): boolean {
   try {
@@ -41,12 +41,12 @@ export function lookForProgram(file: string, searchPath: string | undefined): re
 }
 
 /** What is needed to ask anything: whom, and with which program. */
-export interface Found {
+export interface ClusterSetup {
   /** With addresses in place of host names. */
   readonly settings: Settings;
   /** What the user has called these nodes, by address; empty if by their addresses. */
   readonly typedNames: ReadonlyMap<string, string>;
-  readonly way: Way;
+  readonly way: Transport;
   /** talosctl on this machine. */
   readonly program: Program;
   /** Connects to the jump host, also before there is a cluster; null without one. @throws AppError */
@@ -66,7 +66,7 @@ export interface Found {
   /** The folder with the machine configurations of the practice cluster; null with a real one. */
   readonly practiceConfiguration: string | null;
   /** The same again, with what the talosconfig has now: it may name another cluster. */
-  readonly reopen: () => Promise<Found>;
+  readonly reopen: () => Promise<ClusterSetup>;
   readonly others: OtherContexts;
   /** Ends the connection to the jump host before another context is opened. A practice cluster stays. */
   readonly leave: () => void | Promise<void>;
@@ -76,7 +76,7 @@ export interface Found {
 
 /** What is not there, and where it was looked for. */
 export interface Missing extends Failure {
-  readonly lookedFor: readonly Looked[];
+  readonly lookedFor: readonly TalosconfigSearch[];
 }
 
 export const practiceHint = 'No cluster at hand? `talos-tui --demo` starts a practice cluster.';
@@ -87,8 +87,12 @@ export const practiceHint = 'No cluster at hand? `talos-tui --demo` starts a pra
  * @param handOver - lends the terminal to ssh while it connects to a jump host
  * @throws AppError for a mistake in the configuration, and for a jump host that refuses.
  */
-export async function find(wanted: ProgramOptions, demo: Demo | null, handOver: HandOver): Promise<Found> {
-  const places = placesOf();
+export async function find(
+  wanted: ProgramOptions,
+  demo: Demo | null,
+  handOver: HandOver,
+): Promise<ClusterSetup> {
+  const places = userPlaces();
   const found =
     demo === null
       ? await findReal(wanted, places, handOver, null)
@@ -100,7 +104,7 @@ export async function find(wanted: ProgramOptions, demo: Demo | null, handOver: 
 }
 
 /** What looks names up is loaded only if a node has one. */
-async function addressed(settings: Settings, way: Way, places: Places): Promise<Addressed> {
+async function addressed(settings: Settings, way: Transport, places: Places): Promise<Addressed> {
   if (settings.nodes.every((node) => isAddress(hostOf(node)))) return { settings, typedNames: new Map() };
   const { withAddresses } = await import('./machine-names.ts');
   const remembered = readRemembered(stateFolder(places), settings).nodes;
@@ -113,7 +117,7 @@ async function findReal(
   places: Places,
   handOver: HandOver,
   origin: Origin | null,
-): Promise<Found> {
+): Promise<ClusterSetup> {
   const { flags } = wanted;
   const { settings: typed, way: byJump, settle, openLink } = await findByJump({ ...places, flags }, handOver);
   // With a jump host it may be the path of the talosctl there.
@@ -151,7 +155,7 @@ async function findReal(
 }
 
 /** Whether there is a talosconfig, and a talosctl that can be started; null when both are there. */
-export function whatIsMissing({ settings, way }: Found): Missing | null {
+export function whatIsMissing({ settings, way }: ClusterSetup): Missing | null {
   if (!settings.talosconfig) {
     const message = 'No talosconfig was found.';
     const hint = 'Lost it? `talos-tui talosconfig` makes a new one from the secrets of your cluster.';

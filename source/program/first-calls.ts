@@ -4,7 +4,7 @@ import { dialledMs } from '../state/channel.ts';
 import { createEndpoints } from '../state/endpoints.ts';
 import { askedFirst } from '../state/opening.ts';
 import type { Answer, Call, Runner } from '../talosctl/runner.ts';
-import { startNodes, type Way } from './way.ts';
+import { startNodes, type Transport } from './way.ts';
 
 /** What an engine with these settings asks first (state/opening.ts). */
 export function firstCalls(settings: Settings): readonly [Call, ...Call[]] {
@@ -64,18 +64,18 @@ export function startCalls(runner: Runner, calls: readonly [Call, ...Call[]]): S
 
 /** The way for one engine, and what the machines say of themselves. */
 export interface FirstAsked {
-  readonly way: Way;
+  readonly way: Transport;
   readonly machineStatus: Promise<Answer>;
 }
 
 /** Has talosctl work on the first questions while the rest of the program is loaded, which takes longer. */
-export async function askFirst(way: Way, settings: Settings): Promise<FirstAsked> {
+export async function askFirst(way: Transport, settings: Settings): Promise<FirstAsked> {
   const calls = firstCalls(settings);
   const { runner, firstAnswer } = startCalls(way.open(settings.talosctlPath), calls);
   let first: Runner | null = runner;
   // Each starts in a turn of its own.
   for (const _ of calls) await setImmediate();
-  const once: Way = {
+  const once: Transport = {
     ...way,
     open(path) {
       if (first === null || path !== settings.talosctlPath) return way.open(path);

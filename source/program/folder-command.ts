@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { loadConfig } from '../config/load.ts';
-import { expandPath, placesOf } from '../config/paths.ts';
+import { expandPath, userPlaces } from '../config/paths.ts';
 import type { Flags } from '../config/settings.ts';
 import { isCommandTrusted, trustCommand } from '../config/trust.ts';
 import { AppError } from '../text/errors.ts';
@@ -17,7 +17,7 @@ export interface FolderCommand {
 
 /** @throws AppError `configuration` if neither config.json nor the folder names one, or the folder is missing */
 export async function findFolderCommand(flags: Flags): Promise<FolderCommand> {
-  const places = placesOf();
+  const places = userPlaces();
   const { config, warnings } = await loadConfig(places, flags.config);
   const { workingDirectory, homeDirectory } = places;
   const named = flags.folder ? expandPath(flags.folder, workingDirectory, homeDirectory) : null;

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { type Places, stateFolder, variable } from '../config/paths.ts';
 import type { Flags } from '../config/settings.ts';
 import { hash } from '../domain/hash.ts';
-import { type KeptNodes, type RememberedNodes, readKept } from './remembered.ts';
+import { type KeptNodes, parseRemembered, type RememberedNodes } from './remembered.ts';
 
 /** What the last start with the same command line, in the same place, has asked first, and what it showed. */
 export interface LastStart {
@@ -32,7 +32,7 @@ const mostBytes = 200_000;
 /** What decides, with the flags, which configuration is read. */
 const variables = ['TALOS_TUI_CONFIG', 'TALOSCONFIG', 'TALOS_HOME', 'XDG_CONFIG_HOME', 'PATH'] as const;
 
-export function keyOf(at: Places, flags: Flags): string {
+export function startKey(at: Places, flags: Flags): string {
   const environment = variables.map((name) => variable(at, name));
   return JSON.stringify([flags, at.workingDirectory, at.homeDirectory, ...environment]);
 }
@@ -41,7 +41,7 @@ export const fileOf = (at: Places, key: string): string =>
   path.join(stateFolder(at), 'starts', `${hash(key) % places}.json`);
 
 /** Another one if the file has changed. */
-export function stateOf(file: string): string {
+export function startStampOf(file: string): string {
   const found = statSync(file, { throwIfNoEntry: false });
   return found ? [found.mtimeMs, found.size, found.ino].join(' ') : 'missing';
 }
@@ -52,16 +52,20 @@ const areTexts = (value: unknown): value is readonly string[] => Array.isArray(v
 /** Null if there was none, or if its configuration has changed since. */
 export function readLastStart(at: Places, flags: Flags): LastStart | null {
   try {
-    const key = keyOf(at, flags);
+    const key = startKey(at, flags);
     const file = fileOf(at, key);
     if (statSync(file).size > mostBytes) return null;
     const entry = JSON.parse(readFileSync(file, 'utf8')) as Partial<KeptStart>;
     const { format, sources = [], context, nodes, names, file: program, args } = entry;
-    if (format !== 1 || entry.key !== key || sources.some(([source, state]) => stateOf(source) !== state)) {
+    if (
+      format !== 1 ||
+      entry.key !== key ||
+      sources.some(([source, state]) => startStampOf(source) !== state)
+    ) {
       return null;
     }
     const isWhole = isText(context) && areTexts(nodes) && isText(program) && areTexts(args);
-    return isWhole ? { context, nodes, remembered: readKept(names), file: program, args } : null;
+    return isWhole ? { context, nodes, remembered: parseRemembered(names), file: program, args } : null;
   } catch {
     return null;
   }

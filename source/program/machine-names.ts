@@ -9,9 +9,9 @@ import { pause } from '../state/pause.ts';
 import { type Client, createClient } from '../talosctl/client.ts';
 import type { Reading, Via } from '../talosctl/reading.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { isCalled, listNodes, nearestName, onlyNode } from './node-names.ts';
+import { isCalled, nearestName, nodeNamesText, onlyNode } from './node-names.ts';
 import type { RememberedNodes } from './remembered.ts';
-import { dialled, type Way } from './way.ts';
+import { dialled, type Transport } from './way.ts';
 
 /** Another endpoint is asked, too, after this long without an answer. In ms. */
 const nextMs = 700;
@@ -23,7 +23,7 @@ const mostKnown = 3;
 
 export interface NameSources {
   readonly settings: Settings;
-  readonly way: Way;
+  readonly way: Transport;
   /** What the machines were called the last time. */
   readonly remembered: RememberedNodes;
 }
@@ -172,7 +172,7 @@ export async function withAddresses(sources: NameSources): Promise<Addressed> {
   const unknown = machines.length === 0 ? [] : settings.nodes.filter((name) => !addresses.has(name));
   const warnings = unknown.map((name) => {
     const meant = nearestName(name, machines.map(nodeName));
-    const help = meant === null ? `nodes: ${listNodes(machines)}` : `did you mean ${meant}?`;
+    const help = meant === null ? `nodes: ${nodeNamesText(machines)}` : `did you mean ${meant}?`;
     return `the cluster has no node ${JSON.stringify(sanitizeLine(name))}; ${help}`;
   });
   return {

@@ -14,7 +14,7 @@ function withAddress(node: NodeRecord): string {
 }
 
 /** E.g. "ryzen (10.0.0.1), intel (10.0.0.2)". */
-export function listNodes(nodes: readonly NodeRecord[]): string {
+export function nodeNamesText(nodes: readonly NodeRecord[]): string {
   return someOf(nodes.map(withAddress), mostNamed);
 }
 
@@ -40,7 +40,7 @@ export function onlyNode(name: string, called: readonly NodeRecord[]): NodeRecor
   if (exact || called.length < 2) return exact ?? called[0];
   const whole = called.filter((node) => namesOf(node).some(isExactly));
   if (whole.length === 1) return whole[0];
-  const message = `several nodes are called ${JSON.stringify(sanitizeLine(name))}: ${listNodes(called)}`;
+  const message = `several nodes are called ${JSON.stringify(sanitizeLine(name))}: ${nodeNamesText(called)}`;
   throw new AppError('configuration', message, 'use its IP address');
 }
 

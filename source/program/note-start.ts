@@ -4,10 +4,10 @@ import type { Flags, Settings } from '../config/settings.ts';
 import { trustedFolders, trustListPath } from '../config/trust.ts';
 import { buildArguments } from '../talosctl/commands.ts';
 import { firstCalls } from './first-calls.ts';
-import { fileOf, type KeptStart, keyOf, stateOf } from './last-start.ts';
+import { fileOf, type KeptStart, startKey, startStampOf } from './last-start.ts';
 import type { KeptNodes } from './remembered.ts';
 import { keepForNextStart } from './remembered-file.ts';
-import { startNodes, type Way } from './way.ts';
+import { startNodes, type Transport } from './way.ts';
 
 export interface NotedStart {
   readonly file: string;
@@ -16,7 +16,12 @@ export interface NotedStart {
 }
 
 /** What the next start with these flags can do before it has read its configuration; null by a jump host. */
-export function describeStart(at: Places, flags: Flags, settings: Settings, way: Way): NotedStart | null {
+export function describeStart(
+  at: Places,
+  flags: Flags,
+  settings: Settings,
+  way: Transport,
+): NotedStart | null {
   const { context, talosconfig, configFile } = settings;
   if (!talosconfig || context === null || way.link !== null) return null;
   const [call] = firstCalls(settings);
@@ -27,11 +32,13 @@ export function describeStart(at: Places, flags: Flags, settings: Settings, way:
     path.join(at.workingDirectory, 'config.json'),
     trustListPath(at, trustedFolders),
   ];
-  const key = keyOf(at, flags);
+  const key = startKey(at, flags);
   const kept = {
     format: 1,
     key,
-    sources: [...new Set(files)].flatMap((file) => (file === null ? [] : ([[file, stateOf(file)]] as const))),
+    sources: [...new Set(files)].flatMap((file) =>
+      file === null ? [] : ([[file, startStampOf(file)]] as const),
+    ),
     context,
     nodes: startNodes(settings).nodes,
     file: way.file,

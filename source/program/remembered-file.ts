@@ -3,7 +3,7 @@ import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { makePrivateFolder, replaceFile } from '../config/private-file.ts';
 import type { Settings } from '../config/settings.ts';
-import { type KeptNodes, type RememberedNodes, readKept } from './remembered.ts';
+import { type KeptNodes, parseRemembered, type RememberedNodes } from './remembered.ts';
 
 const mostBytes = 200_000;
 
@@ -31,7 +31,7 @@ export function readRemembered(stateFolder: string, settings: Settings): Remembe
     const file = fileOf(stateFolder, settings);
     if (statSync(file).size > mostBytes) return nothing;
     const kept = JSON.parse(readFileSync(file, 'utf8'));
-    return { nodes: readKept(kept), view: typeof kept.view === 'object' ? { ...kept.view } : {} };
+    return { nodes: parseRemembered(kept), view: typeof kept.view === 'object' ? { ...kept.view } : {} };
   } catch {
     return nothing;
   }

@@ -25,7 +25,7 @@ function readEntry(entry: unknown, at: number): readonly [string, Remembered] | 
 }
 
 /** @param kept - from a file: what is broken or not ours says nothing */
-export function readKept(kept: unknown): RememberedNodes {
+export function parseRemembered(kept: unknown): RememberedNodes {
   const { at, nodes } = (kept ?? {}) as Readonly<Record<string, unknown>>;
   if (typeof at !== 'number' || !(at <= Date.now()) || !Array.isArray(nodes)) return {};
   const entries = nodes.slice(0, mostNodes).map((entry) => readEntry(entry, at));

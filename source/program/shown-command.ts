@@ -4,7 +4,7 @@ import { buildArguments, type Identity } from '../talosctl/commands.ts';
 import { quoteForShell } from '../text/shell-quote.ts';
 
 /** The words of a command, the program first: exactly what is started. */
-export function wordsOf(
+export function shownWords(
   { program, command, endpoint, node }: PlannedCommand,
   identity: Identity,
 ): readonly string[] {
@@ -18,6 +18,6 @@ export function wordsOf(
 
 /** The exact command line, as one would type it into a shell. */
 export function shownCommand(command: PlannedCommand, identity: Identity): string {
-  const line = quoteForShell(wordsOf(command, identity));
+  const line = quoteForShell(shownWords(command, identity));
   return identity.by && command.program !== ownProgram ? quoteForShell([...identity.by, line]) : line;
 }

@@ -1,11 +1,11 @@
-import { keyOf } from '../domain/own-keys.ts';
+import { userKey } from '../domain/own-keys.ts';
 import { actions } from '../domain/run/kinds.ts';
 import { taskAt } from '../domain/run/turn.ts';
 import type { Condition } from '../domain/run/types.ts';
 import type { NewestBackup } from '../state/recovery/backup.ts';
 import type { RunView } from '../state/run/run-view.ts';
 import { createHistory } from '../state/tabs/history.ts';
-import { createFileReader } from '../state/tabs/node-file.ts';
+import { createNodeFileReader } from '../state/tabs/node-file.ts';
 import { createTabReader } from '../state/tabs/tab-reader.ts';
 import { runProgram } from '../talosctl/child.ts';
 import type { EverydaySources, FilesSource, TabsSource } from '../ui/data-sources.ts';
@@ -18,7 +18,7 @@ import { openConversions } from './convert/conversion.ts';
 import { openDoctor } from './doctor/doctor.ts';
 import { openDrift } from './drift/drift.ts';
 import type { Engine } from './engine.ts';
-import type { Found } from './find.ts';
+import type { ClusterSetup } from './find.ts';
 import { openKubeconfig } from './kubeconfig/kubeconfig.ts';
 import { openSnapshots, type Snapshots, snapshotSentences } from './recovery/snapshots.ts';
 import { openSupport } from './support/support.ts';
@@ -63,12 +63,12 @@ function openTabs(
     client,
     beforeStop,
   }: Pick<Engine, 'store' | 'feed' | 'client' | 'beforeStop'>,
-  { settings }: Pick<Found, 'settings'>,
+  { settings }: Pick<ClusterSetup, 'settings'>,
 ): TabsSource {
   const now = (): number => Date.now();
   const history = createHistory(cluster, now);
   const { store, want, again, stop } = createTabReader({ cluster, client, channel, now });
-  const files = createFileReader(channel.follow);
+  const files = createNodeFileReader(channel.follow);
   beforeStop(async () => {
     stop();
     files.stop();
@@ -118,7 +118,7 @@ function readNewest({ store }: Pick<Engine, 'store'>, snapshots: Pick<Snapshots,
 }
 
 /** Snapshots of etcd and support bundles, written to files of this machine. */
-function openFiles(engine: Engine, found: Found): FilesSource {
+function openFiles(engine: Engine, found: ClusterSetup): FilesSource {
   const snapshots = openSnapshots(engine, found);
   const newest = readNewest(engine, snapshots);
   return {
@@ -141,14 +141,14 @@ function whyBusy({ upgrade }: OpenUpgrade, address: string): string | null {
   const { plan, at } = view.run.state;
   const node = plan.nodes[at];
   return node?.address === address
-    ? `the ${actions[taskAt(plan, at).kind].noun} of ${node.name} is in progress; press ${keyOf('upgrade', 'u')} to see it`
+    ? `the ${actions[taskAt(plan, at).kind].noun} of ${node.name} is in progress; press ${userKey('upgrade', 'u')} to see it`
     : null;
 }
 
 /** What the daily commands work with. @param onContext - opens another cluster in place of this one */
 export function openEveryday(
   engine: Engine,
-  found: Found,
+  found: ClusterSetup,
   opened: OpenUpgrade,
   onContext: (context: string) => void,
 ): EverydaySources {

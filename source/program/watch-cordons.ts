@@ -2,7 +2,7 @@ import { lastValue } from '../domain/loaded.ts';
 import { uncordonedReport } from '../domain/run/cordons.ts';
 import { updateSurvey } from '../state/preflight/survey-store.ts';
 import { noteOwnCordons, ownCordons } from '../state/run/own-cordons.ts';
-import type { Runner } from '../state/run/runner.ts';
+import type { RunDriver } from '../state/run/runner.ts';
 import type { Engine } from './engine.ts';
 
 /**
@@ -13,7 +13,7 @@ import type { Engine } from './engine.ts';
  */
 export function watchCordons(
   { store, surveyStore }: Pick<Engine, 'store' | 'surveyStore'>,
-  runner: Pick<Runner, 'getState' | 'subscribe'>,
+  runner: Pick<RunDriver, 'getState' | 'subscribe'>,
   stateFolder: string,
 ): () => void {
   const clusterId = (): string | null => lastValue(surveyStore.getState().cluster.clusterId);

@@ -1,7 +1,7 @@
 import type { Settings } from '../config/settings.ts';
 import { hostOf } from '../domain/address.ts';
-import type { Source } from '../domain/node.ts';
-import type { Link } from '../jump/link.ts';
+import type { NodeSource } from '../domain/node.ts';
+import type { SshLink } from '../jump/link.ts';
 import type { Dial } from '../kubernetes/api.ts';
 import type { StepCommand } from '../run-step/step-state.ts';
 import { buildArguments, type Identity, type Program, type Target } from '../talosctl/commands.ts';
@@ -11,7 +11,7 @@ import { createProcessRunner } from '../talosctl/process-runner.ts';
 import type { Runner } from '../talosctl/runner.ts';
 
 /** The way to the cluster: talosctl on this machine, on a jump host, or through one. */
-export interface Way {
+export interface Transport {
   /** What is started on this machine; it may not be there. */
   readonly file: string;
   /** @throws Error without a talosconfig: look for that first. So do `open` and `step`. */
@@ -23,17 +23,17 @@ export interface Way {
   /** How the Kubernetes API is reached; null: directly. */
   readonly dial: Dial | null;
   /** The connection to the jump host; null without one. */
-  readonly link: Link | null;
+  readonly link: SshLink | null;
 }
 
 /** @throws Error without a talosconfig: look for that first. */
-export function identityOf({ talosconfig, context }: Settings): Identity {
+export function talosIdentityOf({ talosconfig, context }: Settings): Identity {
   if (!talosconfig || context === null) throw new Error('no talosconfig');
   return { talosconfig: talosconfig.path, context };
 }
 
 /** Whether the step reads a file that has no name. */
-export const inputOf = (command: readonly string[]): Pick<StepCommand, 'hasInput'> =>
+export const stepInputOf = (command: readonly string[]): Pick<StepCommand, 'hasInput'> =>
   command.includes(fileArgument) ? { hasInput: true } : {};
 
 /**
@@ -41,23 +41,23 @@ export const inputOf = (command: readonly string[]): Pick<StepCommand, 'hasInput
  *
  * @param program - what is started for the configured talosctl: a practice cluster has a stand-in
  */
-export function wayHere(settings: Settings, program: Program): Way {
+export function wayHere(settings: Settings, program: Program): Transport {
   const programAt = (path: string): Program =>
     path === settings.talosctlPath ? program : { file: path, leadingArguments: [], environment: {} };
   return {
     file: program.file,
     get identity() {
-      return identityOf(settings);
+      return talosIdentityOf(settings);
     },
-    open: (path) => createProcessRunner(programAt(path), identityOf(settings)),
+    open: (path) => createProcessRunner(programAt(path), talosIdentityOf(settings)),
     step(path, command, target) {
       const { file, leadingArguments, environment } = programAt(path);
-      const args = buildArguments(command, target, identityOf(settings));
+      const args = buildArguments(command, target, talosIdentityOf(settings));
       return {
         file,
         arguments: [...leadingArguments, ...args],
         environment: { ...asSent, ...environment },
-        ...inputOf(command),
+        ...stepInputOf(command),
       };
     },
     dial: null,
@@ -66,14 +66,14 @@ export function wayHere(settings: Settings, program: Program): Way {
 }
 
 /** Limits of a question to the Kubernetes API, with the way to it. */
-export function dialled<L extends object>({ dial }: Way, limits: L): L & { readonly dial?: Dial } {
+export function dialled<L extends object>({ dial }: Transport, limits: L): L & { readonly dial?: Dial } {
   return dial === null ? limits : { ...limits, dial };
 }
 
 /** Nodes the user named; else the endpoints stand in until the cluster tells its members. */
 export function startNodes(settings: Settings): {
   readonly nodes: readonly string[];
-  readonly source: Source;
+  readonly source: NodeSource;
 } {
   if (settings.nodesFrom === 'none') {
     return { nodes: [...new Set(settings.endpoints.map(hostOf))], source: 'endpoint' };

@@ -28,12 +28,12 @@ export function syncFolder(folder: string): void {
 }
 
 /** Makes the folder, with those above it; only its user sees into it (0700). @throws what the file system says */
-export function makePrivateFolder(folder: string): void {
+export function makePrivateFolderSync(folder: string): void {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
 }
 
 /** Whether anything has this name, including a broken symbolic link. @throws what the file system says */
-export function isThere(file: string): boolean {
+export function isThereSync(file: string): boolean {
   return lstatSync(file, { throwIfNoEntry: false }) !== undefined;
 }
 

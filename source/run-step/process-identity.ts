@@ -78,7 +78,7 @@ function thisMachine(): string {
 const startOf = (pid: number): string | 'gone' => startFromProc(pid) ?? askPs(pid);
 
 /** @returns null when it has ended already, or was never there */
-export function identityOf(pid: number): ProcessIdentity | null {
+export function processIdentityOf(pid: number): ProcessIdentity | null {
   const startedAt = startOf(pid);
   return startedAt === 'gone' ? null : { pid, startedAt, host: thisMachine() };
 }

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { makePrivateFolder, moveFile, syncFolder, writeJson } from './durable.ts';
+import { makePrivateFolderSync, moveFile, syncFolder, writeJson } from './durable.ts';
 import { type StepCommand, type StepFiles, type StepState, stateOfStep, stepFiles } from './step-state.ts';
 
 /** How often to check the directory until the supervisor has started, in ms. */
@@ -16,7 +16,7 @@ function supervisorProgram(): string {
 
 /** @throws file system errors; EEXIST if the step was started before */
 function layDown(folder: string, command: StepCommand): StepFiles {
-  makePrivateFolder(path.dirname(folder));
+  makePrivateFolderSync(path.dirname(folder));
   // Not `recursive`: each directory stands for exactly one start.
   mkdirSync(folder, { mode: 0o700 });
   const files = stepFiles(folder);

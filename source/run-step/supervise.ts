@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, writeSync } from 'node:fs';
 import { constants } from 'node:os';
 import { moveFile, readJson, reserveJson, writeJson } from './durable.ts';
-import { identityOf } from './process-identity.ts';
+import { processIdentityOf } from './process-identity.ts';
 import { type StepCommand, type StepExit, stepFiles } from './step-state.ts';
 
 /**
@@ -67,7 +67,7 @@ function run(command: StepCommand, outputs: readonly [number, number], write: { 
     return;
   }
   // Right after the start: without this record, talosctl would be hard to find if the supervisor is killed.
-  const identity = child.pid === undefined ? null : identityOf(child.pid);
+  const identity = child.pid === undefined ? null : processIdentityOf(child.pid);
   if (identity !== null) attempt(() => write.child(identity));
   child.on('error', (error) => {
     if (child.pid === undefined) end({ kind: 'not started', reason: error.message });
@@ -83,7 +83,7 @@ function supervise(folder: string): void {
   // Before the start, because the disk may be full when talosctl ends.
   const write = { child: reserveJson(files.child), exit: reserveJson(files.exit) };
   const outputs = [openSync(files.stdout, 'ax', 0o600), openSync(files.stderr, 'ax', 0o600)] as const;
-  writeJson(files.supervisor, identityOf(process.pid));
+  writeJson(files.supervisor, processIdentityOf(process.pid));
   if (moveFile(files.step, files.begun)) run(command, outputs, write);
 }
 

@@ -25,7 +25,7 @@ interface TrialEndAction {
 export type ConfigurationAction = ApplyAction | TrialEndAction;
 
 /** What a node is configured with from a moment on; null: what its scenario says. */
-export interface Standing {
+export interface ConfigurationStanding {
   readonly at: number;
   readonly active: ApplyAction | null;
   readonly disk: ApplyAction | null;
@@ -37,10 +37,10 @@ interface Trial {
   readonly before: ApplyAction | null;
 }
 
-const fromStart: Standing = { at: 0, active: null, disk: null };
+const fromStart: ConfigurationStanding = { at: 0, active: null, disk: null };
 
 interface Course {
-  readonly standings: readonly [Standing, ...Standing[]];
+  readonly standings: readonly [ConfigurationStanding, ...ConfigurationStanding[]];
   /** The trial whose time is running. */
   readonly trial: Trial | null;
 }
@@ -91,11 +91,11 @@ function after(course: Course, event: Event): Course {
   return { ...changed(course, at, { active: event }), trial };
 }
 
-function changed({ standings }: Course, at: number, changes: Partial<Standing>): Course {
+function changed({ standings }: Course, at: number, changes: Partial<ConfigurationStanding>): Course {
   return { standings: [...standings, { ...latest(standings), ...changes, at }], trial: null };
 }
 
-const latest = (standings: Course['standings']): Standing => standings.at(-1) ?? standings[0];
+const latest = (standings: Course['standings']): ConfigurationStanding => standings.at(-1) ?? standings[0];
 
 /** The node as the configuration in use makes it. */
 export function configuredWith(node: SimulatedNode, active: ApplyAction | null): SimulatedNode {

@@ -1,5 +1,5 @@
 import type { ConfigureAction, LifeCycleMoment } from './bare/configure.ts';
-import { type ApplyAction, cutsOff, type Standing, standingsOf } from './configurations.ts';
+import { type ApplyAction, type ConfigurationStanding, cutsOff, standingsOf } from './configurations.ts';
 import { declaredMembers, type Membership, membersAfter } from './etcd-members.ts';
 import {
   type Action,
@@ -25,7 +25,7 @@ function faultsOf(active: ApplyAction | null): readonly FaultName[] {
 }
 
 /** The faults that come and go with the configurations of a node. A boot clears some, and brings them back. */
-function effectsOf(node: string, standings: readonly Standing[]): readonly FaultAction[] {
+function effectsOf(node: string, standings: readonly ConfigurationStanding[]): readonly FaultAction[] {
   return standings.flatMap(({ at, active }, index) => {
     const now = faultsOf(active);
     const before = faultsOf(standings[index - 1]?.active ?? null);
@@ -47,7 +47,7 @@ export interface Period {
 }
 
 /** When the phases of the fault `rebooting` begin, in ms after it: away, booting, running again. */
-export const reboot = { away: 3000, booting: 20_000, running: 32_000 } as const;
+export const rebootPeriods = { away: 3000, booting: 20_000, running: 32_000 } as const;
 
 /** All periods up to `now`, the oldest first; the last one is the present. */
 export function periods(scenario: Scenario, actions: readonly Action[], now: number): readonly Period[] {
@@ -142,11 +142,11 @@ function course(scenario: Scenario, action: FaultAction): readonly FaultAction[]
   const { node } = resolved;
   const { at } = action;
   return [
-    { at: at + reboot.away, fault: 'node-down', node },
-    { at: at + reboot.booting, clear: 'node-down', node },
-    { at: at + reboot.booting, fault: 'booting', node },
-    { at: at + reboot.running, clear: 'booting', node },
-    { at: at + reboot.running, clear: 'rebooting', node },
+    { at: at + rebootPeriods.away, fault: 'node-down', node },
+    { at: at + rebootPeriods.booting, clear: 'node-down', node },
+    { at: at + rebootPeriods.booting, fault: 'booting', node },
+    { at: at + rebootPeriods.running, clear: 'booting', node },
+    { at: at + rebootPeriods.running, clear: 'rebooting', node },
   ];
 }
 

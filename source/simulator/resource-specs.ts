@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { configuredWith, type Standing } from './configurations.ts';
+import { type ConfigurationStanding, configuredWith } from './configurations.ts';
 import { holds } from './faults.ts';
 import { memoryUse, processorTime, reading } from './kernel.ts';
 import type { SimulatedNode } from './scenario.ts';
@@ -28,7 +28,7 @@ export function sinceBoot(state: NodeState, id: string | number, spec: unknown):
 /** When what `valueIn` finds last changed since the boot, by a configuration that came into use or onto the disk. */
 export function changeOf(
   { bootedAt, standings }: Pick<NodeState, 'bootedAt' | 'standings'>,
-  valueIn: (standing: Standing) => unknown,
+  valueIn: (standing: ConfigurationStanding) => unknown,
 ): Change {
   const moments = standings.flatMap((standing, at) => {
     const before = standings[at - 1];

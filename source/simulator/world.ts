@@ -1,5 +1,5 @@
 import { clusterAt } from './bare/cluster.ts';
-import { configuredWith, type Standing, standingsOf } from './configurations.ts';
+import { type ConfigurationStanding, configuredWith, standingsOf } from './configurations.ts';
 import { type EtcdState, etcdState, type Membership, restoredAt, unhealthyTimes } from './etcd-members.ts';
 import {
   type Action,
@@ -25,7 +25,7 @@ export interface NodeState {
   /** The same without what was applied to it. */
   readonly declared: SimulatedNode;
   /** What it was configured with up to now, the oldest first. */
-  readonly standings: readonly Standing[];
+  readonly standings: readonly ConfigurationStanding[];
   readonly releases: Releases;
   /** The scenario's, or a hostile one while the `garbage` fault holds. */
   readonly hostname: string;

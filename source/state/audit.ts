@@ -1,9 +1,9 @@
 import { closeSync, constants, fchmodSync, fstatSync, fsyncSync, openSync, readSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
-import type { Change } from '../domain/doctor/history.ts';
+import type { PastChange } from '../domain/doctor/history.ts';
 import { lastValue } from '../domain/loaded.ts';
-import { makePrivateFolder, writeAll } from '../run-step/durable.ts';
+import { makePrivateFolderSync, writeAll } from '../run-step/durable.ts';
 import { AppError } from '../text/errors.ts';
 import { whyFailed } from '../text/file-words.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
@@ -46,7 +46,7 @@ function isCut(descriptor: number): boolean {
 }
 
 function append(stateFolder: string, file: string, line: string): void {
-  makePrivateFolder(stateFolder);
+  makePrivateFolderSync(stateFolder);
   const descriptor = openSync(file, appending, 0o600);
   try {
     fchmodSync(descriptor, 0o600);
@@ -121,8 +121,8 @@ const commandIn = (what: readonly string[]): string =>
     .join(' ');
 
 /** What was changed in this cluster with this program, oldest first; empty if the log cannot be read. */
-export function readChanges(stateFolder: string, cluster: string): readonly Change[] {
-  const changes: Change[] = [];
+export function readChanges(stateFolder: string, cluster: string): readonly PastChange[] {
+  const changes: PastChange[] = [];
   for (const line of readEnd(path.join(stateFolder, 'audit.jsonl')).split('\n')) {
     const entry = lineSchema.safeParse(parsed(line)).data;
     if (entry?.cluster !== cluster) continue;

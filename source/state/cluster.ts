@@ -3,7 +3,7 @@ import type { Failure } from '../domain/failure.ts';
 import type { Member, Nodes } from '../domain/inventory.ts';
 import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
 import { type Loaded, loading } from '../domain/loaded.ts';
-import { type NodeRecord, newNode, type Remembered, type Source } from '../domain/node.ts';
+import { type NodeRecord, type NodeSource, newNode, type Remembered } from '../domain/node.ts';
 
 /** The connection through a jump host. */
 export interface Jump {
@@ -65,7 +65,7 @@ export interface Start {
   readonly endpoints: readonly string[];
   readonly nodes: readonly string[];
   /** Where the addresses in `nodes` come from. */
-  readonly source: Source;
+  readonly source: NodeSource;
   readonly roles: readonly string[] | null;
   readonly certificateNotAfter: number | null;
   /** In ms since the epoch. */

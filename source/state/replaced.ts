@@ -1,11 +1,15 @@
-import { bootMarkerOf, newNode, type Source } from '../domain/node.ts';
+import { bootMarkerOf, type NodeSource, newNode } from '../domain/node.ts';
 import type { ClusterState, Start } from './cluster.ts';
 import type { ClusterStore } from './store.ts';
 
 /** Applies a talosconfig that was replaced while the program runs. */
 type Replaced = Pick<Start, 'endpoints' | 'nodes' | 'source' | 'roles' | 'certificateNotAfter'>;
 
-function withNodes(state: ClusterState, addresses: readonly string[], source: Source): ClusterState['nodes'] {
+function withNodes(
+  state: ClusterState,
+  addresses: readonly string[],
+  source: NodeSource,
+): ClusterState['nodes'] {
   const added = addresses.filter((address) => state.nodes.byId[address] === undefined);
   if (added.length === 0) return state.nodes;
   const records = added.map((address) => [address, newNode(address, [source])]);

@@ -3,7 +3,7 @@ import { lateness } from '../domain/age.ts';
 import { type EtcdSummary, summarizeEtcd } from '../domain/etcd.ts';
 import { type MemberView, memberViews } from '../domain/etcd-members.ts';
 import { assessCluster } from '../domain/health/cluster.ts';
-import type { Verdict } from '../domain/health.ts';
+import type { HealthVerdict } from '../domain/health.ts';
 import { assessNode } from '../domain/health.ts';
 import { whyIncomplete, whyUncertain } from '../domain/incomplete-list.ts';
 import { lastValue } from '../domain/loaded.ts';
@@ -50,7 +50,7 @@ export function selectNodeNames({ nodes }: ClusterState): (address: string) => s
   return lookUp(namesOf(nodes));
 }
 
-export const selectVerdict: (node: NodeRecord) => Verdict = memoize(assessNode);
+export const selectVerdict: (node: NodeRecord) => HealthVerdict = memoize(assessNode);
 
 /** Two of the state's parts decide, so that the result is kept by both. */
 const etcdOf = memoize((nodes: ClusterState['nodes']) =>
@@ -70,7 +70,7 @@ const clusterVerdictOf = memoize((nodes: ClusterState['nodes']) =>
   ),
 );
 
-export function selectClusterVerdict(state: ClusterState): Verdict {
+export function selectClusterVerdict(state: ClusterState): HealthVerdict {
   return clusterVerdictOf(state.nodes)(selectEtcd(state));
 }
 

@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { createReadStream, mkdirSync } from 'node:fs';
 import { type FileHandle, link, open, rename, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
-import type { Snapshot } from '../domain/run/types.ts';
-import { isThere, syncFolder } from '../run-step/durable.ts';
+import type { RunSnapshot } from '../domain/run/types.ts';
+import { isThereSync, syncFolder } from '../run-step/durable.ts';
 import type { Reading, Via } from '../talosctl/reading.ts';
 import type { SavedSnapshot, SnapshotInfo } from '../talosctl/run-client.ts';
 import { whyFailed } from '../text/file-words.ts';
@@ -28,7 +28,7 @@ export interface SnapshotJob {
 
 /** A verified snapshot. */
 export interface VerifiedSnapshot {
-  readonly snapshot: Snapshot;
+  readonly snapshot: RunSnapshot;
   /** What talosctl reported about it; null if nothing. */
   readonly info: SnapshotInfo | null;
 }
@@ -40,8 +40,8 @@ export type NotTaken = { readonly problem: string } | { readonly refused: string
 async function whyNoFile(file: string, unverified: string): Promise<string | null> {
   try {
     mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
-    if (isThere(file)) return alreadyThere(file);
-    if (isThere(unverified)) {
+    if (isThereSync(file)) return alreadyThere(file);
+    if (isThereSync(unverified)) {
       return `${unverified} exists: another snapshot is in progress, or one was interrupted`;
     }
     return null;
@@ -169,14 +169,14 @@ async function verified(
 const withoutLinks: readonly unknown[] = ['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS'];
 
 /** Gives it its final name with a link, which never replaces another file, unlike a rename. */
-export async function keep(file: string, unverified: string): Promise<NotTaken | null> {
+export async function keepSnapshot(file: string, unverified: string): Promise<NotTaken | null> {
   try {
     await link(unverified, file);
     await rm(unverified);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     const hasNoLinks = withoutLinks.includes(code);
-    if (code === 'EEXIST' || (hasNoLinks && isThere(file))) return { refused: alreadyThere(file) };
+    if (code === 'EEXIST' || (hasNoLinks && isThereSync(file))) return { refused: alreadyThere(file) };
     if (!hasNoLinks) throw error;
     await rename(unverified, file);
   }
@@ -193,7 +193,7 @@ async function taken(job: SnapshotJob, unverified: string): Promise<VerifiedSnap
     return { problem: `could not take an etcd snapshot from ${node}: ${why}` };
   }
   const found = await verified(job, unverified, saved);
-  return 'snapshot' in found ? ((await keep(job.path, unverified)) ?? found) : found;
+  return 'snapshot' in found ? ((await keepSnapshot(job.path, unverified)) ?? found) : found;
 }
 
 /**

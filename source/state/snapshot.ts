@@ -7,9 +7,9 @@ import {
   type EtcdAlarm,
   factNames,
   type NodeRecord,
+  type NodeSource,
   type Role,
   roleOfNode,
-  type Source,
 } from '../domain/node.ts';
 import type { ClusterState } from './cluster.ts';
 import {
@@ -23,7 +23,7 @@ import {
 } from './selectors.ts';
 
 /** What `--json` prints: documented in docs/json.md. Unknown values are null, never made up. */
-export interface Snapshot {
+export interface JsonSnapshot {
   readonly schema: 1;
   readonly cluster: ClusterSnapshot;
   readonly nodes: readonly NodeSnapshot[];
@@ -93,7 +93,7 @@ export interface NodeSnapshot {
   readonly cpuPercentSinceBoot: number | null;
   readonly memory: { readonly usedBytes: number | null; readonly totalBytes: number | null };
   readonly bootMarker: string | null;
-  readonly sources: readonly Source[];
+  readonly sources: readonly NodeSource[];
   readonly error: Failure | null;
   readonly ageMs: number | null;
 }
@@ -191,7 +191,7 @@ function clusterSnapshot(state: ClusterState): ClusterSnapshot {
   };
 }
 
-type ReportedError = Snapshot['errors'][number];
+type ReportedError = JsonSnapshot['errors'][number];
 
 function nodeErrors(node: NodeRecord): ReportedError[] {
   const errors = [node.contact.error, ...factNames.map((fact) => errorOf(node.facts[fact]))];
@@ -206,7 +206,7 @@ function distinct(errors: readonly ReportedError[]): readonly ReportedError[] {
 }
 
 /** @param now - ms since the epoch, for `ageMs`. */
-export function snapshotOf(state: ClusterState, now: number): Snapshot {
+export function snapshotOf(state: ClusterState, now: number): JsonSnapshot {
   const nodes = selectNodes(state.nodes);
   const ofCluster = [
     state.trouble,
@@ -225,7 +225,7 @@ export function snapshotOf(state: ClusterState, now: number): Snapshot {
 }
 
 /** True if no node returned a value, so the health is unknown. */
-export function isNothingRead(snapshot: Snapshot): boolean {
+export function isNothingRead(snapshot: JsonSnapshot): boolean {
   return snapshot.nodes.every(
     ({ stage, talosVersion, services }) => stage === null && talosVersion === null && services.list === null,
   );

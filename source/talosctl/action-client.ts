@@ -57,7 +57,7 @@ function failureOf({ exitCode, stderr, failure }: Answer): Failure | null {
 }
 
 /** How the command has ended, by its answer. */
-export function endOf(answer: Answer): ActionEnd {
+export function actionEndOf(answer: Answer): ActionEnd {
   const failure = failureOf(answer);
   if (failure === null) return { kind: 'taken' };
   const isAnswered = answer.failure === null && answered.test(answer.stderr);
@@ -68,7 +68,7 @@ export function endOf(answer: Answer): ActionEnd {
 export function createActionClient({ runner, refusal }: ActionClientOptions): ActionClient {
   const actTold: ActionClient['actTold'] = async (node, command, via) => {
     const answer = await runner.run({ command, nodes: [node], ...via }).catch(refusal);
-    return { end: endOf(answer), printed: answer.stdout };
+    return { end: actionEndOf(answer), printed: answer.stdout };
   };
   return { actTold, act: async (...given) => (await actTold(...given)).end };
 }

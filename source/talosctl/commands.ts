@@ -80,7 +80,7 @@ const localCommands: readonly (readonly string[])[] = [
 const listContainers = ['containers', 'logs', 'restart', 'stats'];
 
 /** Whether the command is about the containers of Kubernetes, as `-k` says. */
-export const isOfKubernetes = ([name = '', ...words]: readonly string[]): boolean =>
+export const isKubernetesCommand = ([name = '', ...words]: readonly string[]): boolean =>
   listContainers.includes(name) && words.includes('-k');
 
 /** The same for talosctl 1.15 and newer, where `-k` is deprecated. */

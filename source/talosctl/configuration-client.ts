@@ -1,7 +1,7 @@
 import * as YAML from 'yaml';
 import * as z from 'zod';
 import type { NodeConfiguration, NodeConfigurations } from '../domain/drift/node-drift.ts';
-import { endOf } from './action-client.ts';
+import { actionEndOf } from './action-client.ts';
 import { readDocuments } from './parse/configuration-documents.ts';
 import { unquoted } from './parse/configuration-text.ts';
 import { withPlainLines } from './parse/editable-configuration.ts';
@@ -124,7 +124,7 @@ export function createConfigurationClient({
       // What follows are the differences, with secrets in them.
       const stderr = answer.stderr.split(/^diff:|Config diff:/m, 1)[0] ?? '';
       if (needsReboot.test(stderr)) return null;
-      const end = endOf({ ...answer, stderr: errorsInLine(stderr) });
+      const end = actionEndOf({ ...answer, stderr: errorsInLine(stderr) });
       return end.kind === 'taken' ? null : end.failure.message;
     },
   };

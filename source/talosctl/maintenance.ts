@@ -3,10 +3,10 @@ import type { Duplex } from 'node:stream';
 import { connect, type TLSSocket } from 'node:tls';
 import * as z from 'zod';
 import { extensionsIn, schematicText } from '../domain/deploy/extensions.ts';
-import { type BootedImage, guessArchitecture, type Machine } from '../domain/deploy/machine.ts';
+import { type BareMachine, type BootedImage, guessArchitecture } from '../domain/deploy/machine.ts';
 import { viewDisks } from '../domain/disks.ts';
 import type { WithoutCredentials } from '../domain/machine.ts';
-import { type ActionEnd, endOf } from './action-client.ts';
+import { type ActionEnd, actionEndOf } from './action-client.ts';
 import type { RunProgram } from './child.ts';
 import type { Program } from './commands.ts';
 import { classify, otherService } from './failures.ts';
@@ -25,7 +25,7 @@ const applyMs = 60_000;
 /** Machines in maintenance mode: they have no secrets yet, so nobody needs a certificate to ask them. */
 export interface MaintenanceClient {
   look(address: string, signal: AbortSignal): Promise<WithoutCredentials>;
-  read(address: string, signal: AbortSignal): Promise<Machine>;
+  read(address: string, signal: AbortSignal): Promise<BareMachine>;
   /**
    * Sends a machine its configuration: it installs Talos and restarts.
    *
@@ -176,7 +176,9 @@ export function createMaintenanceClient(program: Program, run: RunProgram): Main
     },
 
     configure: async (address, file, fingerprint, signal) =>
-      endOf(await start(insecurely(address, ['apply-config', '-f', file], fingerprint), signal, applyMs)),
+      actionEndOf(
+        await start(insecurely(address, ['apply-config', '-f', file], fingerprint), signal, applyMs),
+      ),
   };
 }
 

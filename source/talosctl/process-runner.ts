@@ -24,7 +24,7 @@ import {
   type Runner,
   type StreamCall,
   type StreamEnd,
-  stoppable,
+  stoppableRunner,
   streamErrorLimit,
 } from './runner.ts';
 
@@ -171,5 +171,5 @@ export function createProcessRunner(program: Program, identity: Identity): Runne
     return ended ? { ...ended, stderr } : notStarted;
   }
 
-  return stoppable({ run, follow }, stopping);
+  return stoppableRunner({ run, follow }, stopping);
 }

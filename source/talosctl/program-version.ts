@@ -1,7 +1,7 @@
 import type { Failure } from '../domain/failure.ts';
 import { compareVersions } from '../domain/versions.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { isOfKubernetes, withNamespace } from './commands.ts';
+import { isKubernetesCommand, withNamespace } from './commands.ts';
 import { essence } from './failures.ts';
 import type { Call, Runner } from './runner.ts';
 
@@ -49,7 +49,7 @@ export function namingKubernetes(runner: Runner): Runner {
   }
 
   async function named<C extends Pick<Call, 'command'>>(call: C): Promise<C> {
-    if (!isOfKubernetes(call.command)) return call;
+    if (!isKubernetesCommand(call.command)) return call;
     isNew ??= look();
     return (await isNew) ? { ...call, command: withNamespace(call.command) } : call;
   }

@@ -80,7 +80,7 @@ export function failureOfEnding(ending: Ending, timeoutMs: number): Failure {
 }
 
 /** A runner whose `stop` ends all its calls, and waits until they have ended. @param stopping - what they end with */
-export function stoppable({ run, follow }: Omit<Runner, 'stop'>, stopping: AbortController): Runner {
+export function stoppableRunner({ run, follow }: Omit<Runner, 'stop'>, stopping: AbortController): Runner {
   const running = new Set<Promise<unknown>>();
 
   async function tracked<T>(work: Promise<T>): Promise<T> {

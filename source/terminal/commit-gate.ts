@@ -1,10 +1,10 @@
 /** What is needed of a store; a zustand store is one. */
-export interface Source<S> {
+export interface GatedStore<S> {
   getState(): S;
   subscribe(listener: () => void): () => void;
 }
 
-export interface CommitGate<S> extends Source<S> {
+export interface CommitGate<S> extends GatedStore<S> {
   /** Stops publishing, and releases the source. */
   close(): void;
 }
@@ -24,7 +24,7 @@ export interface CommitGateOptions {
  * happened meanwhile comes as one: the newest state. The painter leaves out frames too; here it is the work of
  * drawing them that is spared.
  */
-export function createCommitGate<S>(source: Source<S>, options: CommitGateOptions): CommitGate<S> {
+export function createCommitGate<S>(source: GatedStore<S>, options: CommitGateOptions): CommitGate<S> {
   const listeners = new Set<() => void>();
   let published = source.getState();
   /** Set while the interval since the last published state runs. */

@@ -1,6 +1,6 @@
 import type { ReadStream, WriteStream } from 'node:tty';
 import { type Input, openInput } from './input.ts';
-import type { Output } from './output.ts';
+import type { TerminalOutput } from './output.ts';
 import { createPaintPace, type PaintPace } from './paint-pace.ts';
 import { createPainter, type Painter } from './painter/painter.ts';
 import { createQuestions } from './questions.ts';
@@ -32,7 +32,7 @@ export interface InkTerminal
 export interface InkTerminalOptions {
   readonly stdin: ReadStream;
   readonly stdout: WriteStream;
-  readonly output: Output;
+  readonly output: TerminalOutput;
   /** The most paints a second, where no key was pressed. */
   readonly framesPerSecond: number;
   readonly environment: Environment;

@@ -1,6 +1,6 @@
 import type { ReadStream, WriteStream } from 'node:tty';
 import { type MouseEvent, mouseEventOf, startMouse, stopMouse } from './mouse.ts';
-import { type Output, standIn } from './output.ts';
+import { standIn, type TerminalOutput } from './output.ts';
 import type { Questions } from './questions.ts';
 
 /** What the terminal reports, between the keys. */
@@ -94,7 +94,7 @@ type MouseListener = (event: MouseEvent) => void;
 interface InputOptions {
   readonly stdin: ReadStream;
   readonly stdout: WriteStream;
-  readonly output: Pick<Output, 'isDrained'>;
+  readonly output: Pick<TerminalOutput, 'isDrained'>;
   readonly questions: Questions;
   readonly reports: Pick<Reports, 'background' | 'synchronized'>;
   /** A key was pressed, or the mouse was used. */

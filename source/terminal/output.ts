@@ -7,7 +7,7 @@ import type { ReadStream, WriteStream } from 'node:tty';
  * and signals included. Here what the terminal does not take waits in memory. It stays small when the callers
  * put no new frames on it until it is drained.
  */
-export interface Output {
+export interface TerminalOutput {
   /** Whether the terminal has taken everything written so far. */
   isDrained(): boolean;
   /** Calls back once, as soon as the terminal has taken everything written before this call; never at once. */
@@ -32,7 +32,7 @@ interface BlockingHandle {
  * @param stdout a terminal, as `process.stdout` when it is a TTY. Standard error must not block either where
  *   it is a terminal: when the program exits, Ink's helpers show the cursor on it.
  */
-export function openOutput(stdout: WriteStream): Output {
+export function openOutput(stdout: WriteStream): TerminalOutput {
   const streams = [stdout, process.stderr];
   for (const stream of streams) keepFromBlocking(stream);
 

@@ -6,7 +6,7 @@ import { Header } from './components/header.tsx';
 import { NodeTable } from './components/node-table.tsx';
 import { Notice, noticeLines } from './components/notice.tsx';
 import { ErrorBoundary, Panes } from './components/panes.tsx';
-import type { Source } from './data-sources.ts';
+import type { DataSource } from './data-sources.ts';
 import { DeploySteps } from './deploy/steps.tsx';
 import { type Layout, layoutScreen } from './format/layout.ts';
 import { tableContent, tableLines } from './format/table-content.ts';
@@ -19,7 +19,7 @@ import { Quit } from './run/run-page.tsx';
 import { useRunWords } from './run/use-run.ts';
 import type { Screen } from './screen.ts';
 import { Help } from './screens/help.tsx';
-import { Faults, Rehearsal } from './screens/rehearsal.tsx';
+import { Rehearsal, RehearsalFaults } from './screens/rehearsal.tsx';
 import { useCluster, useView } from './stores.tsx';
 import { Wizard } from './upgrade/wizard.tsx';
 import { focusOf } from './view-state.ts';
@@ -47,7 +47,7 @@ function Body({ screen, columns, layout, colours }: BodyProps): ReactElement {
   const { page, table, panes } = layout;
   if (dialog === 'help') return <Help screen={screen} columns={columns} rows={page} />;
   if (dialog === 'quit') return <Quit screen={screen} columns={columns} rows={page} />;
-  if (dialog === 'faults') return <Faults columns={columns} rows={page} />;
+  if (dialog === 'faults') return <RehearsalFaults columns={columns} rows={page} />;
   if (dialog === 'rehearsal') return <Rehearsal screen={screen} columns={columns} rows={page} />;
   if (dialog === 'line') return <LogLinePage screen={screen} columns={columns} rows={page} />;
   if (dialog === 'sources') {
@@ -65,7 +65,7 @@ function Body({ screen, columns, layout, colours }: BodyProps): ReactElement {
   );
 }
 
-function useLayout(columns: number, rows: number, notice: number, drift: Source<DriftState>): Layout {
+function useLayout(columns: number, rows: number, notice: number, drift: DataSource<DriftState>): Layout {
   const pane = useView((view) => view.pane);
   const tableShare = useView((view) => view.tableShare);
   const filter = useView((view) => view.filter);

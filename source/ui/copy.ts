@@ -1,4 +1,4 @@
-import { keyOf } from '../domain/own-keys.ts';
+import { userKey } from '../domain/own-keys.ts';
 import { isSecretText } from '../domain/tabs/resources.ts';
 import { clip } from '../text/width.ts';
 import type { TabName } from '../views/tabs/tabs.ts';
@@ -8,13 +8,13 @@ import { targetNodes } from './actions/marks.ts';
 import type { Binding } from './binding.ts';
 import { commandsShown } from './certificate/certificate-page.ts';
 import { valueAtCursor as kubeconfigValue } from './kubeconfig/kubeconfig-page.ts';
-import { rowAtCursor as rehearsalRow } from './rehearsal/rehearsal-view.ts';
+import { faultAtCursor as rehearsalRow } from './rehearsal/rehearsal-view.ts';
 import type { Screen } from './screen.ts';
-import { valueAtCursor as supportValue } from './support/support-page.ts';
+import { supportValueAtCursor as supportValue } from './support/support-page.ts';
 import { pathAtCursor } from './tabs/files-bindings.ts';
 import { tabPages } from './tabs/node-view.ts';
-import { titleOf } from './tabs/tab-page.ts';
-import { rowAtCursor as tabRow } from './tabs/tab-state.ts';
+import { rowTitle } from './tabs/tab-page.ts';
+import { sheetRowAtCursor as tabRow } from './tabs/tab-state.ts';
 import { plannedNode } from './upgrade/nodes-page.ts';
 import { checkAtCursor } from './upgrade/preflight-page.ts';
 import { targetCursor, targetRows, targetText } from './upgrade/target-page.ts';
@@ -28,7 +28,7 @@ function ofTab(screen: Screen): string {
   const { tab } = screen.view.getState().node;
   if (tab === 'files') return pathAtCursor(screen) ?? '';
   const row = tabRow(screen, tab);
-  if (row === null || named.includes(tab)) return titleOf(row);
+  if (row === null || named.includes(tab)) return rowTitle(row);
   return row.cells.flatMap((cell) => cell.trim() || []).join('  ');
 }
 
@@ -56,7 +56,7 @@ function ofFault({ view }: Screen): string {
 function whySecret({ view }: Screen, text: string): string | null {
   const { configuration, resources } = view.getState().node.choices;
   if (configuration.showsSecrets || resources.showsSecrets) {
-    return `press ${keyOf('secrets', 'v')} to hide the secrets first`;
+    return `press ${userKey('secrets', 'v')} to hide the secrets first`;
   }
   // E.g. in the arguments of a process.
   return isSecretText(text) ? 'this may contain a secret, so it is not copied' : null;

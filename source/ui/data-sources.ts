@@ -16,13 +16,13 @@ import type { WantedTab } from '../state/tabs/tab-reader.ts';
 import type { TabsState } from '../state/tabs/tab-store.ts';
 
 /** A store whose values are ready to draw. */
-export interface Source<S> {
+export interface DataSource<S> {
   getState(): S;
   subscribe(listener: () => void): () => void;
 }
 
 /** Short commands that change something: services, etcd, Node objects. null if none was requested. */
-export interface ActionsSource extends Source<ActionState | null> {
+export interface ActionsSource extends DataSource<ActionState | null> {
   plan(request: ActionRequest): ActionPlan;
   /**
    * Starts with the first target: checks it, then asks for confirmation.
@@ -55,7 +55,7 @@ export interface PowerSource {
 }
 
 /** What the doctor reads beyond the live view, only while its page is open. */
-export interface DoctorSource extends Source<DoctorState> {
+export interface DoctorSource extends DataSource<DoctorState> {
   /** Reads now, then from time to time. */
   start(): void;
   stop(): void;
@@ -80,7 +80,7 @@ export interface KubeconfigWanted extends Wishes {
 }
 
 /** The cluster's admin kubeconfig. Its secrets only go into the file. */
-export interface KubeconfigSource extends Source<KubeconfigState> {
+export interface KubeconfigSource extends DataSource<KubeconfigState> {
   /** Suggested paths in short form: kubectl's own file, and a separate one. */
   paths(): { readonly merge: string; readonly own: string };
   /** Requests it from the cluster, then plans the changes. */
@@ -108,7 +108,7 @@ export interface SupportPlan extends SupportTarget {
 }
 
 /** Support bundles, collected one node at a time. */
-export interface SupportSource extends Source<SupportState> {
+export interface SupportSource extends DataSource<SupportState> {
   /** The suggested directory, in short form. */
   folder(): string;
   /** Whether this talosctl encrypts by default; null while its version is unknown. */
@@ -125,7 +125,7 @@ export interface SupportSource extends Source<SupportState> {
 export type Written = { readonly sentences: readonly string[] } | { readonly problem: string };
 
 /** Data for the tabs of the node screen, only read while visible. */
-export interface TabsSource extends Source<TabsState> {
+export interface TabsSource extends DataSource<TabsState> {
   /** Reads this tab from now on; null: none. If it is already being read, nothing changes. */
   want(wanted: WantedTab | null): void;
   /** Refreshes now. */
@@ -139,7 +139,7 @@ export interface TabsSource extends Source<TabsState> {
 }
 
 /** The client certificate of the talosconfig in use. */
-export interface CertificateSource extends Source<RenewalState> {
+export interface CertificateSource extends DataSource<RenewalState> {
   /** The path of the talosconfig, in short form. */
   readonly file: string;
   /** Why it cannot be renewed from here; null if it can. */
@@ -155,7 +155,7 @@ export interface CertificateSource extends Source<RenewalState> {
 }
 
 /** The clusters of the talosconfig, only checked while their page is open. */
-export interface ContextsSource extends Source<ContextsState> {
+export interface ContextsSource extends DataSource<ContextsState> {
   /** Reads them now and every minute. */
   start(): void;
   stop(): void;
@@ -219,7 +219,7 @@ export interface FolderPatch {
 }
 
 /** How the nodes compare with the configuration folder. */
-export interface DriftSource extends Source<DriftState> {
+export interface DriftSource extends DataSource<DriftState> {
   /** Reads the folder and the nodes now. */
   refresh(): void;
   /** The patch that makes a node match the folder, as YAML; or why there is none. */

@@ -1,4 +1,4 @@
-import { keyLabel, keyOf } from '../domain/own-keys.ts';
+import { keyLabel, userKey } from '../domain/own-keys.ts';
 import { pressAction } from './actions/actions-page.ts';
 import { isText, type Key } from './input/keys.ts';
 import { editText, isFieldKey, pasteText, type TextFieldState, textField } from './input/text-field.ts';
@@ -143,7 +143,7 @@ function handleOther(key: Key, focus: Focus, screen: Screen): void {
   if (focus === 'sources') typeQuery(screen, key);
   else if (focus === 'actions' && pressAction(screen, key)) return;
   else if (isText(key) && key.trim() !== '')
-    screen.tell(`${key} does nothing here; press ${keyOf('help', '?')} for the keys`);
+    screen.tell(`${key} does nothing here; press ${userKey('help', '?')} for the keys`);
 }
 
 /**

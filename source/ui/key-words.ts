@@ -41,10 +41,10 @@ export const groups = [
   'practice',
   'everywhere',
 ] as const;
-export type Group = (typeof groups)[number];
+export type KeyGroup = (typeof groups)[number];
 
 /** The help group with the keys of each focus. */
-export const groupOfFocus: Readonly<Record<Focus, Group>> = {
+export const groupOfFocus: Readonly<Record<Focus, KeyGroup>> = {
   table: 'nodes',
   services: 'services',
   log: 'log',
@@ -70,16 +70,19 @@ export const groupOfFocus: Readonly<Record<Focus, Group>> = {
   support: 'support',
   certificate: 'certificate',
   palette: 'pages',
-  ...(Object.fromEntries(deployPages.map((page) => [page, deployGroup(page)])) as Record<DeployPage, Group>),
-  ...(Object.fromEntries(viewNames.map((name) => [name, name])) as Record<ViewName, Group>),
+  ...(Object.fromEntries(deployPages.map((page) => [page, deployGroup(page)])) as Record<
+    DeployPage,
+    KeyGroup
+  >),
+  ...(Object.fromEntries(viewNames.map((name) => [name, name])) as Record<ViewName, KeyGroup>),
   ...(Object.fromEntries(tabNames.map((tab) => [`node-${tab}`, `node: ${tabTitles[tab]}`])) as Record<
     TabPage,
-    Group
+    KeyGroup
   >),
 };
 
 /** The help groups of a binding: one per place where it works, or `everywhere` if all places but one share it. */
-export function groupsOf({ focus, practice }: Binding): readonly Group[] {
+export function groupsOf({ focus, practice }: Binding): readonly KeyGroup[] {
   if (practice) return ['practice'];
   const isElsewhere = focus.includes('log') || focus.includes('dialog');
   if (focus.includes('table') && focus.includes('services') && isElsewhere) return ['everywhere'];
@@ -90,7 +93,7 @@ export function groupsOf({ focus, practice }: Binding): readonly Group[] {
   if (focus.includes('target') && focus.includes('preflight')) return ['upgrade'];
   // Keys of all node tabs.
   const isOfTabs = focus.includes('node-overview') && focus.includes('node-security');
-  const groupOf = (owner: Focus): Group =>
+  const groupOf = (owner: Focus): KeyGroup =>
     isOfTabs && owner.startsWith('node-') ? 'node' : groupOfFocus[owner];
   return [...new Set(focus.map(groupOf))];
 }

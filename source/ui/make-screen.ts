@@ -4,7 +4,7 @@ import type { LogSource } from '../domain/logs/source.ts';
 import { type OwnKeys, setOwnKeys, withOwnKeys } from '../domain/own-keys.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import { selectNodeNames, selectNodes } from '../state/selectors.ts';
-import { openAskedConfirm as openActionConfirm } from './actions/commands.ts';
+import { openAskedActionConfirm as openActionConfirm } from './actions/commands.ts';
 import { dropGoneMarks } from './actions/marks.ts';
 import { expiryNotice, withShortRemedy } from './certificate/certificate-page.ts';
 import { noticeLines, noticeOf } from './components/notice.tsx';
@@ -16,7 +16,7 @@ import { tableContent, tableLines } from './format/table-content.ts';
 import { bindingFor, bindings } from './keymap.ts';
 import { seekTyped } from './logs/fields.ts';
 import { logLineLines } from './logs/log-line.tsx';
-import { choicesOf, matching, type Picker } from './logs/picker.ts';
+import { logChoicesOf, matching, type Picker } from './logs/picker.ts';
 import { createLogReader } from './logs/reader.ts';
 import { createRetarget } from './logs/retarget.ts';
 import { logFormat, windowSize } from './logs/window.ts';
@@ -30,7 +30,7 @@ import { createUnfinished, onlyNodeAwayWords } from './run/notices.ts';
 import { nodeAtTurn } from './run/page-view.ts';
 import { quitLines } from './run/quit.ts';
 import { createSilence } from './run/silence.ts';
-import type { Faults, ReadContainers, Screen, TakeAway, UpgradeSource } from './screen.ts';
+import type { ExportSource, Faults, ReadContainers, Screen, UpgradeSource } from './screen.ts';
 import { helpLines } from './screens/help.tsx';
 import { orderServices } from './services.ts';
 import type { ClusterSource, LogsSource } from './stores.tsx';
@@ -87,7 +87,7 @@ export interface ScreenOptions {
   /** Called when the screen needs different logs. */
   readonly showLogs: (sources: readonly LogSource[]) => void;
   readonly readContainers: ReadContainers;
-  readonly takeAway: TakeAway;
+  readonly takeAway: ExportSource;
   readonly faults: Faults | null;
   readonly upgrade: UpgradeSource;
   readonly everyday: EverydaySources;
@@ -223,7 +223,7 @@ function followDeployment(
 
 /** The logs that match what is typed in the picker. */
 const choicesIn = ({ nodes }: ClusterState, selected: string | null, { containers, query }: Picker) =>
-  matching(choicesOf(selectNodes(nodes), selected, containers), query.text);
+  matching(logChoicesOf(selectNodes(nodes), selected, containers), query.text);
 
 /** Returns the most important thing to say above the nodes. */
 function createNoticeReader(

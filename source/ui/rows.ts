@@ -18,7 +18,7 @@ export interface Sort {
   readonly reversed: boolean;
 }
 
-export const listed: Sort = { column: 'listed', reversed: false };
+export const listedOrder: Sort = { column: 'listed', reversed: false };
 
 interface Rule {
   /** E.g. "by health". */
@@ -107,7 +107,7 @@ export function sortNodes(nodes: readonly NodeRecord[], { column, reversed }: So
 }
 
 /** The part of the view state that decides which nodes the table shows, and in which order. */
-export interface Choice {
+export interface RowChoice {
   readonly filter: string;
   readonly sort: Sort;
 }
@@ -130,10 +130,10 @@ function filtered(nodes: readonly NodeRecord[], filter: string): readonly NodeRe
 }
 
 /** The last result per node list, because every key press asks again without changing anything. */
-const lastShown = new WeakMap<Nodes, Choice & { readonly shown: readonly NodeRecord[] }>();
+const lastShown = new WeakMap<Nodes, RowChoice & { readonly shown: readonly NodeRecord[] }>();
 
 /** Nodes in the table, in order. A node's text must contain every word of the filter. */
-export function shownNodes(nodes: Nodes, { filter, sort }: Choice): readonly NodeRecord[] {
+export function shownNodes(nodes: Nodes, { filter, sort }: RowChoice): readonly NodeRecord[] {
   const last = lastShown.get(nodes);
   if (last?.filter === filter && last.sort === sort) return last.shown;
   const shown = sortNodes(filtered(selectNodes(nodes), filter), sort);

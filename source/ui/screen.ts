@@ -11,7 +11,7 @@ import type { EverydaySources } from './data-sources.ts';
 import type { Deploying } from './deploy/deploy-view.ts';
 import type { MeasuredLayout } from './format/layout.ts';
 import type { Key } from './input/keys.ts';
-import type { Choice, ContainerChoice } from './logs/picker.ts';
+import type { ContainerChoice, LogChoice } from './logs/picker.ts';
 import type { LogReader } from './logs/reader.ts';
 import type { WindowSize } from './logs/window.ts';
 import type { PageName } from './pages/page.ts';
@@ -26,7 +26,7 @@ export interface Faults {
 }
 
 /** Copies, saves or opens lines from the screen. Results are a single sentence. */
-export interface TakeAway {
+export interface ExportSource {
   /** Where files are saved whose path is not absolute, e.g. "~/talos". */
   readonly folder: string;
   /** @param what - names it in the sentence; by default the number of lines */
@@ -156,9 +156,9 @@ export interface Screen {
   /** The current size of the log window. */
   logSize(): WindowSize;
   /** The logs to choose from that match the typed text. */
-  choices(): readonly Choice[];
+  choices(): readonly LogChoice[];
   readonly readContainers: ReadContainers;
-  readonly takeAway: TakeAway;
+  readonly takeAway: ExportSource;
   /** The binding that has this key in this focus by default, with the user's keys; undefined if none has. */
   bindingOf(key: Key, focus: Focus): Binding | undefined;
   /** The whole key table, with the user's keys. */

@@ -7,7 +7,7 @@ import { clockTime } from '../views/words.ts';
 /** `over`: finished, or not needed on this node. */
 type Standing = 'up' | 'down' | 'over';
 
-export function standingOf(service: Service): Standing {
+export function serviceStanding(service: Service): Standing {
   const { up, total } = countServices([service]);
   if (total === 0) return 'over';
   return up === 1 ? 'up' : 'down';
@@ -15,8 +15,8 @@ export function standingOf(service: Service): Standing {
 
 /** Services in the order of their pane: those that are not up first, the rest as listed by talosctl. */
 export const orderServices = memoize((services: readonly Service[]): readonly Service[] => [
-  ...services.filter((service) => standingOf(service) === 'down'),
-  ...services.filter((service) => standingOf(service) !== 'down'),
+  ...services.filter((service) => serviceStanding(service) === 'down'),
+  ...services.filter((service) => serviceStanding(service) !== 'down'),
 ]);
 
 /**
@@ -28,7 +28,7 @@ export function serviceIndex(ordered: readonly Service[], chosen: string | null)
   if (!first) return -1;
   const at = ordered.findIndex(({ id }) => id === chosen);
   if (at >= 0) return at;
-  if (standingOf(first) === 'down') return 0;
+  if (serviceStanding(first) === 'down') return 0;
   return Math.max(
     0,
     ordered.findIndex(({ id }) => id === 'kubelet'),
@@ -44,7 +44,7 @@ const roomForEvents = 44;
 
 /** "● running, healthy", "✖ failed · exit code 1": glyph, state and last event. */
 export function stateText(service: Service, columns: number): string {
-  const standing = standingOf(service);
+  const standing = serviceStanding(service);
   const glyph = service.state === 'Failed' ? '✖' : glyphs[standing];
   const health = service.state === 'Running' ? healthWords[service.health] : '';
   const event = standing === 'down' || columns >= roomForEvents ? lastEventOf(service) : '';

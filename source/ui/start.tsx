@@ -5,17 +5,17 @@ import type { LogSource } from '../domain/logs/source.ts';
 import type { OwnKeys } from '../domain/own-keys.ts';
 import { createCommitGate } from '../terminal/commit-gate.ts';
 import type { InkTerminal } from '../terminal/ink-terminal.ts';
-import { type Output, onResized } from '../terminal/output.ts';
+import { onResized, type TerminalOutput } from '../terminal/output.ts';
 import { guardPaste } from '../terminal/paste-guard.ts';
 import { unmountInk } from '../terminal/restore.ts';
 import { createSuspension, type Suspension, suspensionEffects } from '../terminal/suspend.ts';
 import { App } from './app.tsx';
-import type { EverydaySources, Source } from './data-sources.ts';
+import type { DataSource, EverydaySources } from './data-sources.ts';
 import type { Deploying } from './deploy/deploy-view.ts';
 import { makeScreen } from './make-screen.ts';
 import { createMouseHandler } from './mouse/handle-mouse.ts';
 import { type RememberedView, readRememberedView, reopenPage, viewToRemember } from './remembered-view.ts';
-import type { Faults, ReadContainers, Screen, TakeAway, UpgradeSource } from './screen.ts';
+import type { ExportSource, Faults, ReadContainers, Screen, UpgradeSource } from './screen.ts';
 import { type ClusterSource, type LogsSource, StoresProvider } from './stores.tsx';
 
 /** New data is never rendered more often, and not more often than it is painted (terminal/paint-pace.ts). */
@@ -42,7 +42,7 @@ export interface StartOptions {
   readonly onShowLogs: (sources: readonly LogSource[]) => void;
   readonly readContainers: ReadContainers;
   /** Copies, saves or opens lines; `handOver` hands the terminal to another program for that. */
-  readonly takeAway: (handOver: HandOver) => TakeAway;
+  readonly takeAway: (handOver: HandOver) => ExportSource;
   /** null on a real cluster. */
   readonly faults: Faults | null;
   /** Plans for the wizard; the survey has no rate limit. */
@@ -50,7 +50,7 @@ export interface StartOptions {
   /** The data sources of the daily commands, without rate limit. */
   readonly everyday: EverydaySources;
   readonly terminal: InkTerminal;
-  readonly output: Output;
+  readonly output: TerminalOutput;
   readonly warnings: readonly string[];
   /** A deployment, instead of a cluster. */
   readonly deploy?: Deploying;
@@ -94,7 +94,7 @@ function createLogPace(archive: LogArchive, rows: () => number, usualMs: () => n
 }
 
 /** Hides the gate's own `close`, which means something else than a source's. */
-const sourceOf = <S,>({ getState, subscribe }: Source<S>): Source<S> => ({ getState, subscribe });
+const sourceOf = <S,>({ getState, subscribe }: DataSource<S>): DataSource<S> => ({ getState, subscribe });
 
 /** Limits how often each source is drawn, and pauses while the terminal accepts no output. */
 function openGates(options: StartOptions) {
@@ -103,7 +103,7 @@ function openGates(options: StartOptions) {
     onceOpen: options.output.onceDrained,
   };
   const intervalMs = (): number => Math.max(dataIntervalMs, options.terminal.paintIntervalMs());
-  const paced = <S,>(source: Source<S>, minimumIntervalMs = intervalMs) =>
+  const paced = <S,>(source: DataSource<S>, minimumIntervalMs = intervalMs) =>
     createCommitGate(source, { ...pace, minimumIntervalMs });
   const cluster = paced(options.cluster);
   const log = paced(

@@ -10,8 +10,8 @@ import type { PageName, PageView } from './pages/page.ts';
 import type { PowerView } from './power/plan.ts';
 import type { SnapshotProgress } from './recovery/snapshot.ts';
 import { initialRehearsal, type RehearsalView } from './rehearsal/rehearsal-view.ts';
-import { listed, type Sort } from './rows.ts';
-import { type Asked, notAsked } from './run/silence.ts';
+import { listedOrder, type Sort } from './rows.ts';
+import { notAsked, type SilenceQuestion } from './run/silence.ts';
 import { initialNodeScreen, type NodeScreenView } from './tabs/node-view.ts';
 import {
   initialUpgradeView,
@@ -91,7 +91,7 @@ export interface ViewState {
   readonly node: NodeScreenView;
   readonly deploy: DeployView;
   /** The question on the page of an action. */
-  readonly action: Asked;
+  readonly action: SilenceQuestion;
   /** True while the mouse is ours; otherwise the terminal uses it, e.g. to select text. */
   readonly hasMouse: boolean;
 }
@@ -106,7 +106,7 @@ export const initialView: ViewState = {
   helpField: null,
   filter: '',
   filterField: null,
-  sort: listed,
+  sort: listedOrder,
   pane: 'table',
   tableShare: 55,
   service: null,

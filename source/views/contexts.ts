@@ -119,10 +119,10 @@ export const contextsView: View<ContextEntry, ContextsState> = {
       columns: [
         { title: '  CONTEXT', most: 26 },
         { title: 'HEALTH' },
-        { title: 'TALOS', leaves: 2 },
+        { title: 'TALOS', dropOrder: 2 },
         ...(hasMarks ? [{ title: 'MARK' }] : []),
-        { title: 'CERTIFICATE', leaves: 1 },
-        { title: 'NODES', grows: true, leaves: 3 },
+        { title: 'CERTIFICATE', dropOrder: 1 },
+        { title: 'NODES', grows: true, dropOrder: 3 },
       ],
       rows: rows.map((entry) => rowOf(input.cluster, entry, hasMarks)),
     };

@@ -1,24 +1,24 @@
 import { timeSince } from '../domain/age.ts';
-import type { Diagnosis, Group } from '../domain/doctor/diagnose.ts';
-import { type Check, commandsOf, type Finding, readerOf } from '../domain/doctor/finding.ts';
-import { type Change, started } from '../domain/doctor/history.ts';
+import type { Diagnosis, FindingGroup } from '../domain/doctor/diagnose.ts';
+import { commandsOf, type DoctorCheck, type DoctorFinding, readerOf } from '../domain/doctor/finding.ts';
+import { type PastChange, started } from '../domain/doctor/history.ts';
 import { counted, listed } from '../domain/words.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { DoctorState } from '../state/doctor/doctor.ts';
 import { diagnosisOf } from '../state/doctor/select-diagnosis.ts';
 import { memoize, selectClusterVerdict, selectNodeNames, selectNodes } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';
-import type { Column, Detail, Section, SheetRow } from './sheet.ts';
-import { findingDetails, findingTones, glyphs } from './tabs/diagnostics-tab.ts';
-import type { Report, Verdict, View, ViewInput } from './view.ts';
+import type { Detail, Section, SheetColumn, SheetRow } from './sheet.ts';
+import { findingDetails, findingTones, gravityGlyphs } from './tabs/diagnostics-tab.ts';
+import type { Report, View, ViewInput, ViewVerdict } from './view.ts';
 
 type Input = ViewInput<DoctorState>;
 
 /** A trouble, or something that follows from it. */
 export interface DoctorRow {
   readonly key: string;
-  readonly group: Group;
-  readonly finding: Finding;
+  readonly group: FindingGroup;
+  readonly finding: DoctorFinding;
   readonly nodes: readonly string[];
   readonly addresses: readonly string[];
   readonly isCause: boolean;
@@ -32,7 +32,7 @@ const diagnosisFor = memoize((cluster: ClusterState) =>
 const examined = ({ cluster, own }: Input): Diagnosis => diagnosisFor(cluster)(own);
 
 /** Those about the wanted nodes, and about the whole cluster. */
-function groupsOf(input: Input): readonly Group[] {
+function groupsOf(input: Input): readonly FindingGroup[] {
   const { groups } = examined(input);
   const wanted = new Set(input.nodes);
   return wanted.size === 0
@@ -58,10 +58,11 @@ function rowsOf(input: Input): readonly DoctorRow[] {
 const sentence = ({ finding, nodes }: Pick<DoctorRow, 'finding' | 'nodes'>): string =>
   nodes.length === 0 ? finding.text : `${listed(nodes)}: ${finding.text}`;
 
-const sinceText = ({ since }: Finding, now: number): string => (since == null ? '' : timeSince(since, now));
+const sinceText = ({ since }: DoctorFinding, now: number): string =>
+  since == null ? '' : timeSince(since, now);
 
 /** "2 h ago: ryzen started", "2 h ago: ryzen, reboot --mode=force". */
-function changeText({ at, node, what, hasFailed }: Change, input: Input): string {
+function changeText({ at, node, what, hasFailed }: PastChange, input: Input): string {
   const who = node === null ? '' : `${selectNodeNames(input.cluster)(node)}${what === started ? ' ' : ', '}`;
   return `${timeSince(at, input.now)} ago: ${who}${what}${hasFailed ? ' (failed)' : ''}`;
 }
@@ -81,14 +82,14 @@ function detailsOf({ finding, group, isCause }: DoctorRow, input: Input): readon
   ];
 }
 
-const columns: readonly Column[] = [
+const columns: readonly SheetColumn[] = [
   { title: 'TROUBLE', grows: true, least: 40 },
-  { title: 'SINCE', align: 'right', leaves: 1 },
+  { title: 'SINCE', align: 'right', dropOrder: 1 },
 ];
 
 function sheetRow(row: DoctorRow, input: Input, details: typeof detailsOf): SheetRow {
   const { key, finding, isCause } = row;
-  const mark = isCause ? glyphs[finding.gravity] : '  ↳';
+  const mark = isCause ? gravityGlyphs[finding.gravity] : '  ↳';
   return {
     key,
     cells: [`${mark} ${sentence(row)}`, sinceText(finding, input.now)],
@@ -128,7 +129,7 @@ interface Looked {
 
 function lookedAt({ checks }: Diagnosis): readonly Looked[] {
   return [...Map.groupBy(checks, ({ name }) => name)].map(([name, all]) => {
-    const count = (state: Check['state']): number => all.filter((one) => one.state === state).length;
+    const count = (state: DoctorCheck['state']): number => all.filter((one) => one.state === state).length;
     return {
       name,
       command: all[0]?.command ?? '',
@@ -166,7 +167,7 @@ function scope(input: Input): readonly Detail[] {
   ];
 }
 
-function verdict(input: Input): Verdict {
+function verdict(input: Input): ViewVerdict {
   const groups = groupsOf(input);
   if (groups.length === 0) {
     if (input.own.readAt === null) return { text: 'looking …', gravity: 'not known' };
@@ -202,7 +203,7 @@ export const doctorView: View<DoctorRow, DoctorState> = {
   actions: [],
 };
 
-const told = ({ evidence = [], since, ...finding }: Finding, { asTyped }: DoctorState) => ({
+const told = ({ evidence = [], since, ...finding }: DoctorFinding, { asTyped }: DoctorState) => ({
   name: finding.name,
   gravity: finding.gravity,
   text: finding.text,
@@ -215,7 +216,7 @@ const told = ({ evidence = [], since, ...finding }: Finding, { asTyped }: Doctor
 });
 
 /** What `↵` opens, as a command; null if there is none. */
-function moreCommand({ opens }: Finding, [address]: readonly string[]): string | null {
+function moreCommand({ opens }: DoctorFinding, [address]: readonly string[]): string | null {
   if ('tab' in opens && opens.tab === 'etcd') return 'talos-tui etcd';
   if (address === undefined) return null;
   if ('log' in opens) return `talos-tui logs ${address} -s ${opens.log}`;

@@ -13,7 +13,7 @@ import { type EtcdStatus, roleOfNode } from '../domain/node.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import { selectEtcd, selectMembers } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';
-import type { Column, Detail, Section, SheetRow, SheetTone } from './sheet.ts';
+import type { Detail, Section, SheetColumn, SheetRow, SheetTone } from './sheet.ts';
 import type { TabDefinition } from './tabs/tab.ts';
 import type { Report, ReportSection, View } from './view.ts';
 import { unknown } from './words.ts';
@@ -48,17 +48,17 @@ function inUseText(status: EtcdStatus): string {
   return `${bytesText(status.inUseBytes)}${idle === null ? '' : ` ${percentText(1 - idle)}`}`;
 }
 
-const columns: readonly Column[] = [
+const columns: readonly SheetColumn[] = [
   { title: 'MEMBER', most: 24, isName: true },
-  { title: 'NODE', leaves: 8 },
+  { title: 'NODE', dropOrder: 8 },
   { title: 'ROLE' },
   { title: 'STATE', grows: true, least: 34, hasTone: true },
-  { title: 'DB SIZE', align: 'right', leaves: 1 },
-  { title: 'IN USE', align: 'right', leaves: 5 },
-  { title: 'FRAG', align: 'right', leaves: 2 },
-  { title: 'LAG', align: 'right', leaves: 3 },
-  { title: 'TERM', align: 'right', leaves: 6 },
-  { title: 'ETCD', leaves: 7 },
+  { title: 'DB SIZE', align: 'right', dropOrder: 1 },
+  { title: 'IN USE', align: 'right', dropOrder: 5 },
+  { title: 'FRAG', align: 'right', dropOrder: 2 },
+  { title: 'LAG', align: 'right', dropOrder: 3 },
+  { title: 'TERM', align: 'right', dropOrder: 6 },
+  { title: 'ETCD', dropOrder: 7 },
 ];
 
 /** In the order of the columns. */

@@ -3,12 +3,12 @@ import type { TabName } from './tabs/tabs.ts';
 /** The style of a row or a detail line. A glyph or word in it says the same. */
 export type SheetTone = 'plain' | 'dim' | 'bold' | 'good' | 'warning' | 'bad';
 
-export interface Column {
+export interface SheetColumn {
   /** In capitals, like in talosctl. */
   readonly title: string;
   readonly align?: 'right';
   /** Dropped on narrow screens, highest number first; without a number the column stays. */
-  readonly leaves?: number;
+  readonly dropOrder?: number;
   /** Takes the remaining width and is cut if there is too little; at most one per section. */
   readonly grows?: true;
   /** In terminal columns: other columns are dropped before the growing one gets narrower than this. Default: 16. */
@@ -73,7 +73,7 @@ export interface Section {
   readonly key: string;
   /** The heading if there are several sections, e.g. "Addresses". */
   readonly title?: string | null;
-  readonly columns: readonly Column[];
+  readonly columns: readonly SheetColumn[];
   readonly rows: readonly SheetRow[];
   /** Keys of the parts it is made of (`partKey`). Until they have data, the section shows why. */
   readonly from?: readonly string[];

@@ -42,7 +42,7 @@ export interface Report<Own = null> {
 }
 
 /** The state of the whole, in a sentence. */
-export interface Verdict {
+export interface ViewVerdict {
   readonly text: string;
   readonly gravity: 'fine' | 'warning' | 'grave' | 'not known' | 'plain';
 }
@@ -90,7 +90,7 @@ export interface View<Row, Own = null> {
   isInitial?(row: Row): boolean;
   /** The same rows as a table. */
   table(input: ViewInput<Own>): Section;
-  verdict(input: ViewInput<Own>): Verdict;
+  verdict(input: ViewInput<Own>): ViewVerdict;
   /** More about the whole, below the title of the page. */
   remarks(input: ViewInput<Own>): readonly Detail[];
   /** What keys say while there are no rows, e.g. "no etcd members found yet". */

@@ -6,7 +6,7 @@ import type { NodeRecord } from '../domain/node.ts';
 import { isLinkUp, type Link } from '../domain/tabs/network.ts';
 import type { Two } from '../domain/tabs/processes.ts';
 import type { PartReading } from '../state/tabs/tab-store.ts';
-import type { Column, Detail, SheetRow, SheetTone } from './sheet.ts';
+import type { Detail, SheetColumn, SheetRow, SheetTone } from './sheet.ts';
 
 /** "14:03" in local time. A time stays the same, while an age would keep changing. */
 export function clockTime(at: number): string {
@@ -59,7 +59,10 @@ const reachNode =
   'Check its power, its console, and whether its port 50000 is reachable. The other nodes are still refreshed.';
 
 /** What to do about a failed read; null if you can only retry. */
-export function nextStep({ kind, message, hint }: Failure, { address, contact }: NodeRecord): string | null {
+export function failureAdvice(
+  { kind, message, hint }: Failure,
+  { address, contact }: NodeRecord,
+): string | null {
   if (hint !== null) return hint;
   switch (kind) {
     case 'no-route':
@@ -83,7 +86,7 @@ export function nextStep({ kind, message, hint }: Failure, { address, contact }:
  */
 export function stepOfSilence(node: NodeRecord): string | null {
   const { state, error } = node.contact;
-  return state === 'failing' && error?.hint === null ? nextStep(error, node) : null;
+  return state === 'failing' && error?.hint === null ? failureAdvice(error, node) : null;
 }
 
 /** Bytes per second, e.g. "1.2 MB/s". */
@@ -114,7 +117,7 @@ export function twoOf<T>({ loaded, at, previous }: PartReading<T>): Two<T> | nul
   return { now, at, before: previous.value, beforeAt: previous.at };
 }
 
-export interface Told {
+export interface TonedText {
   readonly text: string;
   readonly tone?: SheetTone;
 }
@@ -122,12 +125,12 @@ export interface Told {
 export const unknown = '–';
 
 /** A label and its value. */
-export const pairs: readonly Column[] = [{ title: '' }, { title: '', grows: true }];
+export const pairs: readonly SheetColumn[] = [{ title: '' }, { title: '', grows: true }];
 
 /** @param more - additional details below the selected row */
 export function factRow(
   label: string,
-  { text, tone }: Told,
+  { text, tone }: TonedText,
   key: string = label,
   more: () => readonly Detail[] = () => [],
 ): SheetRow {
@@ -142,7 +145,7 @@ export function factRow(
 }
 
 /** Why a value is missing. Why the node is not responding is shown above all values. */
-export function whyNot(loaded: Loaded<unknown>, { contact }: NodeRecord): Told {
+export function whyNot(loaded: Loaded<unknown>, { contact }: NodeRecord): TonedText {
   const error = errorOf(loaded);
   if (error?.kind === 'permission') return { text: `– not allowed: ${error.message}`, tone: 'dim' };
   if (error?.kind === 'unimplemented') return { text: `– ${error.message}`, tone: 'dim' };
@@ -153,7 +156,11 @@ export function whyNot(loaded: Loaded<unknown>, { contact }: NodeRecord): Told {
 }
 
 /** The last value read; otherwise why there is none. */
-export function toldOf<T>(loaded: Loaded<T>, node: NodeRecord, words: (value: NonNullable<T>) => Told): Told {
+export function toldOf<T>(
+  loaded: Loaded<T>,
+  node: NodeRecord,
+  words: (value: NonNullable<T>) => TonedText,
+): TonedText {
   const value = lastValue(loaded);
   return value === null || value === undefined ? whyNot(loaded, node) : words(value);
 }

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { docs, pages } from '../../source/commands/docs/command.ts';
+import { docs, manualPages } from '../../source/commands/docs/command.ts';
 
 const read = (...words: readonly string[]) => docs.read({}, words);
 
@@ -12,7 +12,7 @@ it('takes a page by its name, or as the documentation links it', () => {
 });
 
 it('has the pages that messages name', () => {
-  expect(pages.filter((page) => !existsSync(`docs/${page}.md`))).toEqual([]);
+  expect(manualPages.filter((page) => !existsSync(`docs/${page}.md`))).toEqual([]);
   const messages = readdirSync('source', { recursive: true, encoding: 'utf8' })
     .filter((name) => /\.tsx?$/.test(name))
     .flatMap((name) => readFileSync(join('source', name), 'utf8').split('\n'))
@@ -21,7 +21,7 @@ it('has the pages that messages name', () => {
     [...line.matchAll(/talos-tui docs ([\w-]+)/g)].map(([, page]) => page),
   );
   expect(named.length).toBeGreaterThan(5);
-  expect(named.filter((page) => !pages.some((one) => one === page))).toEqual([]);
+  expect(named.filter((page) => !manualPages.some((one) => one === page))).toEqual([]);
   // An installation need not have the files.
   expect(messages.filter((line) => /docs\/[\w-]+\.md/.test(line))).toEqual([]);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { endpointTrouble, failureBehind } from '../../source/domain/endpoint-trouble.ts';
 import type { Failure } from '../../source/domain/failure.ts';
-import type { Source } from '../../source/domain/node.ts';
+import type { NodeSource } from '../../source/domain/node.ts';
 
 const refused: Failure = { kind: 'refused', message: 'connection refused', hint: null };
 const untrusted: Failure = { kind: 'certificate', message: 'x509: unknown authority', hint: 'compare them' };
@@ -36,7 +36,7 @@ describe('when no endpoint can be used', () => {
     expect(endpointTrouble(expired, ['a', 'b'], [])).toBe(expired);
   });
 
-  it.each<[string, Source, boolean]>([
+  it.each<[string, NodeSource, boolean]>([
     ['10.0.0.1', 'talosconfig', true],
     ['10.0.0.9', 'endpoint', true],
     ['10.0.0.9', 'talosconfig', false],

@@ -1,13 +1,13 @@
 import { readdirSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { Snapshot } from '../../source/state/snapshot.ts';
+import type { JsonSnapshot } from '../../source/state/snapshot.ts';
 import { cleanUp, openProgram, runProgram } from '../helpers/program.ts';
 import { openSandbox } from '../helpers/sandbox.ts';
 
 afterEach(cleanUp);
 
 /** What a rehearsal takes over. */
-const taken = ({ cluster, nodes }: Snapshot) => ({
+const taken = ({ cluster, nodes }: JsonSnapshot) => ({
   name: cluster.name,
   nodes: nodes.map(({ etcd, ...node }) => ({
     address: node.address,

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { chmod, mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
-import { createTakeAway } from '../../source/export/export.ts';
+import { createExporter } from '../../source/export/export.ts';
 import {
   type ProgramEnd,
   type StartProgram,
@@ -40,7 +40,7 @@ async function setUp({
     };
     return { ended: look(), end: async () => {} };
   };
-  const takeAway = createTakeAway({
+  const takeAway = createExporter({
     places,
     temporaryFolder,
     handOver,

@@ -9,7 +9,7 @@ import { App } from '../../source/ui/app.tsx';
 import type { EverydaySources } from '../../source/ui/data-sources.ts';
 import type { Deploying } from '../../source/ui/deploy/deploy-view.ts';
 import { makeScreen } from '../../source/ui/make-screen.ts';
-import type { Faults, ReadContainers, Screen, TakeAway, UpgradeSource } from '../../source/ui/screen.ts';
+import type { ExportSource, Faults, ReadContainers, Screen, UpgradeSource } from '../../source/ui/screen.ts';
 import { StoresProvider } from '../../source/ui/stores.tsx';
 import type { ViewState } from '../../source/ui/view-state.ts';
 import { fakeEveryday } from './everyday.ts';
@@ -44,7 +44,7 @@ export interface AppFrameOptions {
   readonly start?: Partial<ViewState>;
   readonly faults?: Faults;
   readonly readContainers?: ReadContainers;
-  readonly takeAway?: Partial<TakeAway>;
+  readonly takeAway?: Partial<ExportSource>;
   readonly memoryBytes?: number;
   readonly upgrade?: UpgradeSource;
   readonly everyday?: Partial<EverydaySources>;
@@ -59,7 +59,7 @@ async function gathered(lines: AsyncIterable<string>): Promise<readonly string[]
   return all;
 }
 
-function strictTakeAway(asked: string[]): TakeAway {
+function strictTakeAway(asked: string[]): ExportSource {
   return {
     folder: '~/a-long-name/of-a-folder/talos',
     copy: async (text, what) => {

@@ -1,6 +1,6 @@
 import { commandOf, type WantedPart } from '../../source/talosctl/tabs/parts.ts';
 import { initialChoices, type TabChoices } from '../../source/views/tabs/tab.ts';
-import { keyOf } from '../../source/views/tabs/wanted.ts';
+import { wantedKey } from '../../source/views/tabs/wanted.ts';
 import { simulate, start } from './simulate.ts';
 import { partValue, type Readings, ryzen, told } from './tabs.tsx';
 
@@ -10,9 +10,9 @@ export const fileChoices = (files: Partial<TabChoices['files']>): Pick<TabChoice
 
 /** The keys of what the files tab reads. */
 export const printed = {
-  list: (path: string) => keyOf('list', path),
-  usage: (path: string) => keyOf('usage', path),
-  mounts: keyOf('mounts'),
+  list: (path: string) => wantedKey('list', path),
+  usage: (path: string) => wantedKey('usage', path),
+  mounts: wantedKey('mounts'),
 };
 
 /** What the practice cluster tells of a folder of ryzen: nothing of it is recorded. */
@@ -25,7 +25,9 @@ export async function fileReadings(
       const wanted: WantedPart = { part, words: part === 'mounts' ? [] : [path] };
       const { stdout, exitCode } = await simulate(`${commandOf(wanted).join(' ')} -n ${ryzen}`);
       const isFile = part === 'usage' && exitCode === 0 && stdout.split('\n').length < 3;
-      return isFile ? [] : [[keyOf(part, ...wanted.words), told(partValue(wanted, stdout, start))] as const];
+      return isFile
+        ? []
+        : [[wantedKey(part, ...wanted.words), told(partValue(wanted, stdout, start))] as const];
     }),
   );
   return Object.fromEntries(readings.flat());

@@ -1,4 +1,4 @@
-import type { BootedImage, Machine } from '../../source/domain/deploy/machine.ts';
+import type { BareMachine, BootedImage } from '../../source/domain/deploy/machine.ts';
 import type { DiskView } from '../../source/domain/disks.ts';
 import { bareScenario, type Scenario } from '../../source/simulator/practice.ts';
 
@@ -41,7 +41,10 @@ export const imageOf = (change: Partial<BootedImage> = {}): BootedImage => ({
 });
 
 /** A machine that waits for its configuration. */
-export const machineOf = ({ address = '192.168.1.101', ...change }: Partial<Machine> = {}): Machine => ({
+export const machineOf = ({
+  address = '192.168.1.101',
+  ...change
+}: Partial<BareMachine> = {}): BareMachine => ({
   address,
   talos: 'v1.13.3',
   architecture: 'amd64',

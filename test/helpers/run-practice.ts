@@ -10,7 +10,7 @@ import {
   parseFault,
   type Scenario,
 } from '../../source/simulator/practice.ts';
-import { type RunRecord, readLines } from '../../source/state/run/journal.ts';
+import { type RunRecord, readJournalLines } from '../../source/state/run/journal.ts';
 import { cleanUp, type Ended, isRunning, openProgram, runProgram } from './program.ts';
 import type { Terminal, TerminalOptions } from './pty.ts';
 import { openSandbox, type Sandbox } from './sandbox.ts';
@@ -117,7 +117,7 @@ function journalOf(folder: string): Pick<RunPractice, 'journals' | 'journal' | '
     const path = join(folder, name);
     if (last?.name === name && last.bytes === statSync(path).size) return last.record;
     const text = readFileSync(path);
-    last = { name, bytes: text.length, record: readLines(name, text) };
+    last = { name, bytes: text.length, record: readJournalLines(name, text) };
     return last.record;
   };
   return { journals, journal, events: () => journal()?.entries.map(({ event }) => event.type) ?? [] };

@@ -4,7 +4,7 @@ import { expect, vi } from 'vitest';
 import { turnOf } from '../../source/domain/run/turn.ts';
 import type { Condition, RunState } from '../../source/domain/run/types.ts';
 import { type Fault, parseFault } from '../../source/simulator/practice.ts';
-import type { Snapshot } from '../../source/state/snapshot.ts';
+import type { JsonSnapshot } from '../../source/state/snapshot.ts';
 import { isRunning } from './program.ts';
 import type { Terminal } from './pty.ts';
 import { drive, expectNothingRuns, type RunDriver } from './run-driver.ts';
@@ -246,7 +246,7 @@ export async function endsWell(blows: readonly Blow[]): Promise<void> {
     state?.plan.nodes.map(() => ['done', 'upgraded']),
   );
   const after = await lab.run('--json');
-  const { nodes } = JSON.parse(after.stdout) as Snapshot;
+  const { nodes } = JSON.parse(after.stdout) as JsonSnapshot;
   expect(nodes.map((node) => [node.talosVersion, node.kubernetes?.cordoned])).toEqual(
     Array.from({ length: 3 }, () => ['v1.13.3', false]),
   );

@@ -10,7 +10,7 @@ import type { Sheet } from '../../source/views/sheet.ts';
 import { initialChoices, type TabChoices, type TabInput } from '../../source/views/tabs/tab.ts';
 import type { TabName } from '../../source/views/tabs/tabs.ts';
 import { tabs } from '../../source/views/tabs/tabs.ts';
-import { keyOf } from '../../source/views/tabs/wanted.ts';
+import { wantedKey } from '../../source/views/tabs/wanted.ts';
 import { type AppFrame, type AppFrameOptions, renderApp } from './app.tsx';
 import { fakeEveryday } from './everyday.ts';
 import { readAt } from './nodes.ts';
@@ -75,7 +75,7 @@ export function recordedReadings(
       const found = recordings.find(({ argv }) => withoutNodes(argv) === words);
       if (!found) return [];
       const value = partValue(one, found.stdout, readAt, nodesOf(found.argv));
-      return [[keyOf(one.part, ...one.words), told(value)]];
+      return [[wantedKey(one.part, ...one.words), told(value)]];
     }),
   );
 }

@@ -17,7 +17,7 @@ import type { Scenario } from '../../source/simulator/scenario.ts';
 import { servesKubernetes } from '../../source/simulator/static-pods.ts';
 import { openAudit } from '../../source/state/audit.ts';
 import { planInput } from '../../source/state/preflight/plan-input.ts';
-import { createRunner, type Runner } from '../../source/state/run/runner.ts';
+import { createRunner, type RunDriver } from '../../source/state/run/runner.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
 import { createWorld, exited, type World } from '../state/run/step-world.ts';
 import { type FeedLab, standardPoll, startLab } from './feed-lab.ts';
@@ -30,7 +30,7 @@ const options = { soak: 0, gateCommand: null, gateRetries: 0 };
 
 /** A talos-tui with all its parts. */
 export interface Program extends OpenHands {
-  readonly runner: Runner;
+  readonly runner: RunDriver;
   /** As a kill does: nothing more is done or said. */
   readonly close: () => Promise<void>;
 }

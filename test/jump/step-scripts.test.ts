@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { createFrameReader, type Told } from '../../source/jump/step-scripts.ts';
+import { createFrameReader, type StepReply } from '../../source/jump/step-scripts.ts';
 
 /** All that was told, pieces of one stream put together. */
 function read(pieces: readonly Buffer[]) {
   const text = { out: '', err: '' };
-  const ends: Told[] = [];
+  const ends: StepReply[] = [];
   const take = createFrameReader((told) => {
     if (told.kind === 'out' || told.kind === 'err') text[told.kind] += told.bytes.toString('latin1');
     else ends.push(told);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Link } from '../../source/jump/link.ts';
+import type { SshLink } from '../../source/jump/link.ts';
 import { heldByLink } from '../../source/jump/through-the-link.ts';
 import type { Runner, StreamEnd } from '../../source/talosctl/runner.ts';
 
@@ -7,7 +7,7 @@ const link = {
   wire: { host: { destination: 'kim@bastion', port: null }, controlPath: '/s' },
   getState: () => ({ kind: 'up', roundTripMs: 1 }),
   whenUp: async () => 'up',
-} as unknown as Link;
+} as unknown as SshLink;
 
 const refused: StreamEnd = {
   stderr: 'kim@bastion: Permission denied (publickey).',

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
 import { fleetScenario } from '../../source/simulator/clusters.ts';
-import type { Snapshot } from '../../source/state/snapshot.ts';
+import type { JsonSnapshot } from '../../source/state/snapshot.ts';
 import { answerPlainly } from '../helpers/answer-plainly.ts';
 import type { Terminal } from '../helpers/pty.ts';
 import { closeRunPractices, openRunPractice } from '../helpers/run-practice.ts';
@@ -55,7 +55,7 @@ it('a worker is drained for its kubelet after the only control plane', async () 
     [4, 'control-1'],
     [5, 'worker-001', 'y'],
   ]);
-  const after = JSON.parse((await lab.run('--json')).stdout) as Snapshot;
+  const after = JSON.parse((await lab.run('--json')).stdout) as JsonSnapshot;
   expect(after.nodes.map(({ kubernetes }) => kubernetes?.cordoned)).toEqual([false, false]);
   const changes = readFileSync(join(lab.stateFolder, 'audit.jsonl'), 'utf8');
   expect(changes).toMatch(/"POST","\/api\/v1\/namespaces\/[^"]*\/eviction"/);

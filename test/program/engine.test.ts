@@ -5,7 +5,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Settings } from '../../source/config/settings.ts';
 import { startEngine, whenWhole } from '../../source/program/engine.ts';
 import { lookForProgram } from '../../source/program/find.ts';
-import type { Way } from '../../source/program/way.ts';
+import type { Transport } from '../../source/program/way.ts';
 import { fleetScenario } from '../../source/simulator/clusters.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
 import { standardPoll } from '../helpers/feed-lab.ts';
@@ -48,7 +48,7 @@ it('has read the cluster for --once after 5 s, though two of four machines have 
   } as unknown as Settings;
   const engine = startEngine({
     settings,
-    way: { open: () => runner, dial: null, link: null } as unknown as Way,
+    way: { open: () => runner, dial: null, link: null } as unknown as Transport,
     stateFolder: mkdtempSync(path.join(tmpdir(), 'talos-tui-test-')),
     settleAgain: async () => settings,
     beforeKubernetes: async () => {},

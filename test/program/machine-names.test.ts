@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import type { Settings } from '../../source/config/settings.ts';
 import { type NameSources, withAddresses } from '../../source/program/machine-names.ts';
-import type { Way } from '../../source/program/way.ts';
+import type { Transport } from '../../source/program/way.ts';
 import type { Call, Runner } from '../../source/talosctl/runner.ts';
 import { answer, callText } from '../helpers/fake-runner.ts';
 
@@ -69,7 +69,7 @@ function cluster(
     talosconfig: {},
     roles: ['os:reader'],
   } as unknown as Settings;
-  const way = { open: () => runner, link: null, dial: null } as unknown as Way;
+  const way = { open: () => runner, link: null, dial: null } as unknown as Transport;
   return { calls, addressed: () => withAddresses({ settings, way, remembered: {}, ...changes }) };
 }
 

@@ -3,11 +3,17 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { describe, expect, it } from 'vitest';
-import { askPs, identityOf, presenceOf, readPs, toIdentity } from '../../source/run-step/process-identity.ts';
+import {
+  askPs,
+  presenceOf,
+  processIdentityOf,
+  readPs,
+  toIdentity,
+} from '../../source/run-step/process-identity.ts';
 
 describe('a process', () => {
   it('is told from another one by when it started, and where it runs', () => {
-    const own = identityOf(process.pid);
+    const own = processIdentityOf(process.pid);
     if (own === null) throw new Error('this very process is not seen');
     expect(presenceOf(own)).toBe('alive');
     expect(presenceOf({ ...own, startedAt: `${own.startedAt}1` })).toBe('gone');
@@ -15,7 +21,7 @@ describe('a process', () => {
   });
 
   it.runIf(existsSync('/etc/machine-id'))('is not taken for one of another machine of the same name', () => {
-    const own = identityOf(process.pid);
+    const own = processIdentityOf(process.pid);
     if (own === null) throw new Error('this very process is not seen');
     const [name = '', id = ''] = own.host.split('/');
     expect(name).toBe(hostname());
@@ -26,12 +32,12 @@ describe('a process', () => {
 
   it('is gone once it has ended', async () => {
     const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'ignore' });
-    const identity = identityOf(child.pid ?? 0);
+    const identity = processIdentityOf(child.pid ?? 0);
     if (identity === null) throw new Error('the child is not seen');
     child.kill('SIGKILL');
     await once(child, 'exit');
     expect(presenceOf(identity)).toBe('gone');
-    expect(identityOf(identity.pid)).toBeNull();
+    expect(processIdentityOf(identity.pid)).toBeNull();
     expect(askPs(identity.pid)).toBe('gone');
   });
 

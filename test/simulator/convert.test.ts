@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { changesOf, derivedFrom, derivedTypes } from '../../source/domain/convert/derived.ts';
+import { changesOf, comparedTypes, derivedFrom } from '../../source/domain/convert/derived.ts';
 import { convertFolder } from '../../source/folder/convert/convert-folder.ts';
 import { readSourceFolder } from '../../source/folder/convert/read-folder.ts';
 import { upgradedScenario } from '../../source/simulator/clusters.ts';
@@ -49,7 +49,7 @@ it('a practice cluster of Talos 1.14 takes its converted configuration, and make
   );
 
   const derived = async () => {
-    const all = Object.keys(derivedTypes).map(async (type) => {
+    const all = Object.keys(comparedTypes).map(async (type) => {
       const { stdout } = await bench.run(`get ${type} -n ${node} -o json`);
       return derivedFrom(type, documents<{ id: string; spec: unknown }>(stdout), (secret) => secret);
     });

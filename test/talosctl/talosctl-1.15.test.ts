@@ -8,7 +8,7 @@ import { readErrors } from '../../source/talosctl/failures.ts';
 import { parseResourceTable } from '../../source/talosctl/parse/any-resource.ts';
 import { createEventReader } from '../../source/talosctl/parse/events.ts';
 import { parseFolder } from '../../source/talosctl/parse/files.ts';
-import { unescaped } from '../../source/talosctl/parse/table.ts';
+import { unescapedCell } from '../../source/talosctl/parse/table.ts';
 import { type Parser, parseServices } from '../../source/talosctl/parsers.ts';
 import { createProcessRunner } from '../../source/talosctl/process-runner.ts';
 import { namingKubernetes } from '../../source/talosctl/program-version.ts';
@@ -30,7 +30,7 @@ describe('a cell in which talosctl 1.15 has escaped what cannot be printed', () 
     // Text of the node: nothing that can be printed is escaped.
     [String.raw`dev-disk-by\x2dlabel C:\users`, String.raw`dev-disk-by\x2dlabel C:\users`],
   ])('%s is what the node sent', (cell, sent) => {
-    expect(unescaped(cell)).toBe(sent);
+    expect(unescapedCell(cell)).toBe(sent);
   });
 
   const read = <T>(parse: Parser<T>, text: string) => parse(text, [node], () => true, now).values.get(node);

@@ -4,7 +4,7 @@ import { lastValue } from '../../source/domain/loaded.ts';
 import { noticeOf } from '../../source/ui/components/notice.tsx';
 import { headerTexts } from '../../source/ui/format/header.ts';
 import { tableContent } from '../../source/ui/format/table-content.ts';
-import { listed } from '../../source/ui/rows.ts';
+import { listedOrder } from '../../source/ui/rows.ts';
 import { stateText } from '../../source/ui/services.ts';
 import { noDrift } from '../helpers/everyday.ts';
 import { standardPoll, startLab } from '../helpers/feed-lab.ts';
@@ -16,7 +16,7 @@ it('says the same for ten minutes in which nothing changes, though everything is
   const lab = startLab({ poll: standardPoll });
   const texts = (): string => {
     const state = lab.state();
-    const { cells, below } = tableContent(state, { filter: '', sort: listed }, 120, noDrift);
+    const { cells, below } = tableContent(state, { filter: '', sort: listedOrder }, 120, noDrift);
     const services = Object.values(state.nodes.byId).flatMap((node) => lastValue(node.facts.services) ?? []);
     return JSON.stringify({
       header: headerTexts(state),

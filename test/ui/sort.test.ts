@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { NodeRecord } from '../../source/domain/node.ts';
 import {
   addressesOf,
-  listed,
+  listedOrder,
   nextSort,
   reversedSort,
   type Sort,
@@ -92,7 +92,7 @@ describe('the table sorted', () => {
 describe('the order', () => {
   it('goes round with one key, and is turned with the other', () => {
     const columns: SortColumn[] = [];
-    let sort: Sort = reversedSort(listed);
+    let sort: Sort = reversedSort(listedOrder);
     expect(sortText(sort)).toBe('as listed, reversed');
     do {
       sort = nextSort(sort);

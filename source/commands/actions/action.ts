@@ -2,18 +2,18 @@ import { logHint } from '../../domain/actions/judge.ts';
 import type { ActionRequest, ActionState } from '../../domain/actions/types.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { openActions } from '../../program/actions/actions.ts';
-import { readClusterId } from '../../program/run/unfinished-run.ts';
+import { findClusterId } from '../../program/run/unfinished-run.ts';
 import { shownCommand } from '../../program/shown-command.ts';
 import { unfinishedRun } from '../../state/run/find-run.ts';
 import { noteOwnCordons } from '../../state/run/own-cordons.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { ActionsSource } from '../../ui/data-sources.ts';
-import type { Change } from './command.ts';
-import { blockedBy, nothingToDo, previewOfStep } from './preview.ts';
-import type { Job } from './run.ts';
+import type { RequestedChange } from './command.ts';
+import { blockedPreview, nothingToDo, previewOfStep } from './preview.ts';
+import type { ActionJob } from './run.ts';
 
 /** What the live view does with the services and the Node object of a node. */
-type ShortChange = Exclude<Change, { readonly kind: 'reboot' }>;
+type ShortChange = Exclude<RequestedChange, { readonly kind: 'reboot' }>;
 
 function requestFor(change: ShortChange, address: string): ActionRequest {
   switch (change.kind) {
@@ -27,7 +27,7 @@ function requestFor(change: ShortChange, address: string): ActionRequest {
 }
 
 /** Why there is nothing to do; null if there is. Like kubectl, this is no error. */
-function alreadyWords({ kind }: ShortChange, { target, engine }: Job): string | null {
+function alreadyWords({ kind }: ShortChange, { target, engine }: ActionJob): string | null {
   const record = engine.store.getState().nodes.byId[target.address];
   const isCordoned = record && lastValue(record.facts.kubernetes)?.cordoned;
   if (kind === 'cordon' && isCordoned === true) return `${target.name} is already cordoned`;
@@ -73,7 +73,7 @@ function withoutKeys(words: string, change: ShortChange, name: string): string {
 }
 
 /** From now on the cordon of the node is the user's, and not that of an interrupted run. */
-function forgetOwnCordon({ found, target }: Job, clusterId: string | null): void {
+function forgetOwnCordon({ found, target }: ActionJob, clusterId: string | null): void {
   if (clusterId === null) return;
   try {
     noteOwnCordons(found.stateFolder, clusterId, { [target.address]: false });
@@ -83,7 +83,7 @@ function forgetOwnCordon({ found, target }: Job, clusterId: string | null): void
 }
 
 /** A run that was interrupted may have left the node as it is, or be at work on it in another talos-tui. */
-function unfinishedWords({ engine, found }: Job, clusterId: string | null): readonly string[] {
+function unfinishedWords({ engine, found }: ActionJob, clusterId: string | null): readonly string[] {
   const { clusterName, context } = engine.store.getState();
   const words = unfinishedRun(found.stateFolder, lastValue(clusterName) ?? context, clusterId);
   return words === null ? [] : [words];
@@ -96,7 +96,7 @@ const silenceMs = 60_000;
 function tellProgress(
   actions: ActionsSource,
   change: ShortChange,
-  { target: { name }, voice }: Job,
+  { target: { name }, voice }: ActionJob,
 ): () => void {
   const linesNow = (): readonly string[] => {
     const words = actions.getState()?.progress[0]?.words ?? null;
@@ -122,7 +122,7 @@ function tellProgress(
 
 /** Shows the step once it was checked, until it is confirmed. @returns the exit code if it is not done; else null */
 async function whenConfirmed(
-  { found, agree }: Job,
+  { found, agree }: ActionJob,
   actions: ActionsSource,
   warnings: readonly string[],
 ): Promise<number | null> {
@@ -132,7 +132,7 @@ async function whenConfirmed(
     if (!step) throw new Error('a request has a step');
     const isRefused = phaseOf(asked) === 'failed' && step.blocked.length === 0;
     const preview = isRefused
-      ? blockedBy(asked.progress[0]?.words ?? 'it cannot be done')
+      ? blockedPreview(asked.progress[0]?.words ?? 'it cannot be done')
       : previewOfStep(step, (command) => shownCommand(command, found.way.identity), warnings);
     const exitCode = await agree(preview);
     // If the check is too old by now, it is made again.
@@ -141,15 +141,15 @@ async function whenConfirmed(
 }
 
 /** Restarts a service; or cordons, drains or uncordons a node. @returns the exit code */
-export async function changeByAction(job: Job, change: ShortChange): Promise<number> {
+export async function changeByAction(job: ActionJob, change: ShortChange): Promise<number> {
   const { target, engine, found, onLeave, agree } = job;
   const already = alreadyWords(change, job);
   if (already !== null) return (await agree(nothingToDo(already))) ?? exitCodes.healthy;
   const actions = openActions(engine, found, () => null);
   const refusal = actions.begin(requestFor(change, target.address));
-  if (refusal !== null) return (await agree(blockedBy(refusal))) ?? exitCodes.notHealthy;
+  if (refusal !== null) return (await agree(blockedPreview(refusal))) ?? exitCodes.notHealthy;
   onLeave(() => leftWords(change, target.name, phaseOf(actions.getState())));
-  const clusterId = await readClusterId(engine);
+  const clusterId = await findClusterId(engine);
   const exitCode = await whenConfirmed(job, actions, unfinishedWords(job, clusterId));
   if (exitCode !== null) return exitCode;
   const stopTelling = tellProgress(actions, change, job);

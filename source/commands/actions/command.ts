@@ -25,13 +25,13 @@ const ofReboot = {
 } as const;
 
 /** What is done to the node. */
-export type Change =
+export type RequestedChange =
   | { readonly kind: 'reboot'; readonly mode: RebootMode; readonly drain: boolean }
   | { readonly kind: 'restart'; readonly service: string }
   | { readonly kind: 'cordon' | 'drain' | 'uncordon' };
 
 /** What typing the name of the node does. */
-export const purposes: Readonly<Record<Change['kind'], string>> = {
+export const purposes: Readonly<Record<RequestedChange['kind'], string>> = {
   reboot: 'reboot it',
   restart: 'restart the service',
   cordon: 'cordon it',
@@ -40,7 +40,7 @@ export const purposes: Readonly<Record<Change['kind'], string>> = {
 };
 
 export interface ChangeRequest {
-  readonly change: Change;
+  readonly change: RequestedChange;
   /** Its name or address, as typed. */
   readonly node: string;
   /** The name that confirms it; null: it is asked for. */
@@ -51,7 +51,12 @@ export interface ChangeRequest {
 type Typed = SharedValues & { readonly yes?: string | undefined; readonly 'dry-run'?: boolean | undefined };
 
 /** @param words - nodes; there may be more in `--nodes` */
-function requestOf(change: Change, values: Typed, words: readonly string[], example: string): ChangeRequest {
+function requestOf(
+  change: RequestedChange,
+  values: Typed,
+  words: readonly string[],
+  example: string,
+): ChangeRequest {
   const { yes = null, 'dry-run': dryRun = false } = values;
   const [node, ...others] = nodesOf([...words, ...(values.nodes ?? [])]);
   if (node === undefined) throw usage(`${change.kind} needs a node`, `run: talos-tui ${example}`);

@@ -2,7 +2,7 @@ import type { ActionStep } from '../../domain/actions/types.ts';
 import type { PowerPlan } from '../../domain/power/types.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import { jsonText } from '../shared/print.ts';
-import type { Change } from './command.ts';
+import type { RequestedChange } from './command.ts';
 
 interface Finding {
   readonly status: 'blocked' | 'warning';
@@ -77,7 +77,7 @@ export const nothingToDo = (reason: string): Preview => ({
   findings: [],
 });
 
-export const blockedBy = (reason: string, remedy: string | null = null): Preview => ({
+export const blockedPreview = (reason: string, remedy: string | null = null): Preview => ({
   verdict: 'blocked',
   command: null,
   does: [],
@@ -85,21 +85,21 @@ export const blockedBy = (reason: string, remedy: string | null = null): Preview
 });
 
 /** The node as it is called, and how it is reached. */
-export interface Target {
+export interface ActionTarget {
   readonly name: string;
   readonly address: string;
 }
 
 /** E.g. "restart kubelet on intel (192.168.1.102)". */
-function headingOf(change: Change, { name, address }: Target): string {
+function headingOf(change: RequestedChange, { name, address }: ActionTarget): string {
   const what = change.kind === 'restart' ? `restart ${change.service} on` : change.kind;
   return `${what} ${name}${name === address ? '' : ` (${address})`}`;
 }
 
 /** What happens, the exact command, and what blocks it or is risky. */
 export function previewLines(
-  change: Change,
-  target: Target,
+  change: RequestedChange,
+  target: ActionTarget,
   { verdict, command, does, findings }: Preview,
 ): readonly string[] {
   // A Node object is changed through the Kubernetes API, without kubectl.
@@ -115,7 +115,11 @@ export function previewLines(
 }
 
 /** One JSON object: docs/json.md lists the fields. */
-export function previewJson({ kind }: Change, { name, address }: Target, preview: Preview): string {
+export function previewJson(
+  { kind }: RequestedChange,
+  { name, address }: ActionTarget,
+  preview: Preview,
+): string {
   const { verdict, command, does, findings } = preview;
   return jsonText({ action: kind, verdict, node: { name, address }, command, does, findings });
 }

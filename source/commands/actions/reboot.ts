@@ -10,13 +10,13 @@ import { isAsked } from '../../state/run/hands/read.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { RunSource, UpgradeSource } from '../../ui/screen.ts';
 import { finishRun, type RunDialogue } from '../run/run-flow.ts';
-import type { Answer, Question } from '../shared/question.ts';
+import type { Question, TypedAnswer } from '../shared/question.ts';
 import { whenPlanned } from '../shared/when-planned.ts';
-import { type Change, purposes } from './command.ts';
-import { blockedBy, type Preview, previewOfPlan } from './preview.ts';
-import type { Job } from './run.ts';
+import { purposes, type RequestedChange } from './command.ts';
+import { blockedPreview, type Preview, previewOfPlan } from './preview.ts';
+import type { ActionJob } from './run.ts';
 
-type Reboot = Extract<Change, { readonly kind: 'reboot' }>;
+type Reboot = Extract<RequestedChange, { readonly kind: 'reboot' }>;
 
 /** True for the reboot of this node alone, if it has begun. */
 function isRebootOf({ plan, phase }: RunState, address: string): boolean {
@@ -37,7 +37,10 @@ async function whenIdentified({ surveyStore }: Engine): Promise<string | null> {
 }
 
 /** What an earlier talos-tui has left unfinished: this very reboot, or something that is in its way. */
-async function earlierRun({ engine, found, target }: Job, run: RunSource): Promise<'same' | Preview | null> {
+async function earlierRun(
+  { engine, found, target }: ActionJob,
+  run: RunSource,
+): Promise<'same' | Preview | null> {
   const { clusterName, context } = engine.store.getState();
   const words = run.unfinished(lastValue(clusterName) ?? context);
   if (words === null) return null;
@@ -48,7 +51,7 @@ async function earlierRun({ engine, found, target }: Job, run: RunSource): Promi
   if (earlier?.kind === 'none' || (earlier?.kind === 'run' && earlier.state.phase === 'ended')) return null;
   // By now it is known whether it is this cluster's.
   const whole = run.unfinished(lastValue(clusterName) ?? context) ?? words;
-  return blockedBy(whole, 'finish or watch it first: talos-tui upgrade --plain');
+  return blockedPreview(whole, 'finish or watch it first: talos-tui upgrade --plain');
 }
 
 /**
@@ -56,7 +59,7 @@ async function earlierRun({ engine, found, target }: Job, run: RunSource): Promi
  * something to say; and a failure ends the run, because nobody is asked what to do about it.
  */
 function answersOf(
-  { voice, target: { name } }: Job,
+  { voice, target: { name } }: ActionJob,
   run: RunSource,
   news: () => readonly string[],
 ): RunDialogue {
@@ -69,7 +72,7 @@ function answersOf(
 
   let key: string | null = null;
 
-  async function answerTo({ key: asked, typed, options }: Question): Promise<Answer | null> {
+  async function answerTo({ key: asked, typed, options }: Question): Promise<TypedAnswer | null> {
     if (asked.startsWith('confirm ')) {
       const lines = news();
       await voice.say(lines);
@@ -131,7 +134,7 @@ function leave(run: RunSource, name: string): readonly string[] {
 }
 
 /** Reboots a node as the live view does, with the journal and the supervisor of a run. @returns the exit code */
-export async function changeByRun(job: Job, { mode, drain }: Reboot): Promise<number> {
+export async function changeByRun(job: ActionJob, { mode, drain }: Reboot): Promise<number> {
   const { engine, found, target, voice, onLeave, agree } = job;
   const { upgrade, power } = openUpgrade(engine, found, null);
   const { run, shown, start } = upgrade;

@@ -1,7 +1,7 @@
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
 import { type GuardedCommand, whyNotAllowed } from '../../domain/roles.ts';
 import { type Engine, startEngine, whenWhole } from '../../program/engine.ts';
-import type { Found } from '../../program/find.ts';
+import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodes } from '../../state/selectors.ts';
@@ -15,12 +15,12 @@ import { option } from '../shared/question.ts';
 import { namedNodes, readDeadlineMs, whileAnswered } from '../shared/read-cluster.ts';
 import { usage } from '../usage.ts';
 import { changeByAction } from './action.ts';
-import { type Change, type ChangeRequest, purposes } from './command.ts';
-import { type Preview, previewJson, previewLines, type Target } from './preview.ts';
+import { type ChangeRequest, purposes, type RequestedChange } from './command.ts';
+import { type ActionTarget, type Preview, previewJson, previewLines } from './preview.ts';
 import { changeByRun } from './reboot.ts';
 
 /** Prints lines, and gets the confirmation. */
-export interface Voice extends Pick<Dialogue, 'say' | 'saidAt' | 'setStanding'> {
+export interface Prompter extends Pick<Dialogue, 'say' | 'saidAt' | 'setStanding'> {
   /**
    * Resolves once the name was typed, or at once if it was given with `--yes`.
    *
@@ -37,7 +37,7 @@ export interface Voice extends Pick<Dialogue, 'say' | 'saidAt' | 'setStanding'> 
 }
 
 /** Lines for a script: nobody is asked. */
-export function openQuietVoice(shutdown: Shutdown): Voice {
+export function openQuietVoice(shutdown: Shutdown): Prompter {
   const print = openPrint(shutdown);
   let saidAt = Date.now();
   return {
@@ -54,7 +54,7 @@ export function openQuietVoice(shutdown: Shutdown): Voice {
 }
 
 /** Lines and a question on a terminal. */
-export function openVoice(shutdown: Shutdown): Voice {
+export function openVoice(shutdown: Shutdown): Prompter {
   const dialogue = openDialogue(shutdown);
   // After the last words, which are registered later.
   shutdown.onCleanUp('processes', dialogue.stop);
@@ -89,18 +89,18 @@ export function openVoice(shutdown: Shutdown): Voice {
 }
 
 /** What a change works with. */
-export interface Job {
-  readonly target: Target;
+export interface ActionJob {
+  readonly target: ActionTarget;
   readonly engine: Engine;
-  readonly found: Found;
-  readonly voice: Voice;
+  readonly found: ClusterSetup;
+  readonly voice: Prompter;
   /** Sets what is said if the program is ended from now on: what continues, and how to look at it. */
   readonly onLeave: (words: () => readonly string[]) => void;
   /** Shows what would be done. @returns the exit code if that is all; null if it is to be done, and was confirmed */
   readonly agree: (preview: Preview) => Promise<number | null>;
 }
 
-const guarded: Readonly<Record<Change['kind'], GuardedCommand>> = {
+const guarded: Readonly<Record<RequestedChange['kind'], GuardedCommand>> = {
   reboot: 'reboot',
   restart: 'service',
   cordon: 'cordon',
@@ -116,7 +116,7 @@ function wordFor(node: NodeRecord, { nodes }: ClusterState): string {
 }
 
 /** @throws AppError `configuration` for a node that is not there, and for a confirmation of another one */
-function targetOf({ node, yes }: ChangeRequest, state: ClusterState): Target {
+function targetOf({ node, yes }: ChangeRequest, state: ClusterState): ActionTarget {
   const [record] = whileAnswered(state, () => namedNodes([node], state));
   if (!record) throw usage(`no node ${JSON.stringify(sanitizeLine(node))}`);
   const name = wordFor(record, state);
@@ -135,7 +135,7 @@ const exitCodeOf = ({ verdict }: Preview): number => {
 async function changeFound(
   program: ProgramOptions,
   request: ChangeRequest,
-  found: Found,
+  found: ClusterSetup,
   shutdown: Shutdown,
 ): Promise<number> {
   const { change, yes, dryRun } = request;
@@ -171,7 +171,7 @@ async function changeFound(
   const onLeave = (words: () => readonly string[]): void => {
     leftWords = words;
   };
-  const job: Job = { target, engine, found, voice, onLeave, agree };
+  const job: ActionJob = { target, engine, found, voice, onLeave, agree };
   const exitCode = await (change.kind === 'reboot' ? changeByRun(job, change) : changeByAction(job, change));
   isOver = true;
   return exitCode;

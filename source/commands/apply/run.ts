@@ -1,10 +1,10 @@
 import { lastValue } from '../../domain/loaded.ts';
-import type { Found } from '../../program/find.ts';
+import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { finishRun, whenLooked } from '../run/run-flow.ts';
-import type { Talk } from '../run/talk.ts';
+import type { PlainSession } from '../run/talk.ts';
 import { openTalk } from '../run/talk.ts';
 import { hasUpgraded, updateFolder } from '../run/update-folder.ts';
 import { withCluster } from '../shared/print.ts';
@@ -21,7 +21,7 @@ import { planLines, readPlan } from './plan.ts';
  * @returns the exit code if nothing was started; null if a run has begun
  */
 async function begin(
-  { engine, opened, dialogue, conclude }: Talk,
+  { engine, opened, dialogue, conclude }: PlainSession,
   wanted: ApplyRequest,
   isDone: boolean,
 ): Promise<number | null> {
@@ -62,7 +62,7 @@ async function begin(
  * @returns the exit code if another cannot begin now; else whether that was an upgrade that is complete
  */
 async function finishFirst(
-  { engine, opened, dialogue }: Talk,
+  { engine, opened, dialogue }: PlainSession,
   { nodes, upgrade: wanted }: ApplyRequest,
 ): Promise<number | boolean> {
   const { upgrade } = opened;
@@ -80,7 +80,7 @@ async function finishFirst(
   return run.getState().kind === 'none' ? isUpgraded : exitCode;
 }
 
-async function applyFound(found: Found, wanted: ApplyRequest, shutdown: Shutdown): Promise<number> {
+async function applyFound(found: ClusterSetup, wanted: ApplyRequest, shutdown: Shutdown): Promise<number> {
   const talk = openTalk(found, null, shutdown);
   const { upgrade } = talk.opened;
   upgrade.run.open();

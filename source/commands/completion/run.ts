@@ -1,4 +1,4 @@
-import { placesOf } from '../../config/paths.ts';
+import { userPlaces } from '../../config/paths.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { commands } from '../all.ts';
@@ -16,7 +16,7 @@ interface Candidate {
 }
 
 /** Names that files on this machine know. No cluster is asked. */
-export interface KnownNames {
+export interface CompletionNames {
   contexts(typed: Readonly<Record<string, unknown>>): Promise<readonly string[]>;
   nodes(typed: Readonly<Record<string, unknown>>): Promise<readonly string[]>;
 }
@@ -30,7 +30,7 @@ const services: readonly string[] = [
 /** What the help calls a value says what can stand there: `NODE,…`, `[NODE…]`. */
 async function namesFor(
   placeholder: string,
-  known: KnownNames,
+  known: CompletionNames,
   typed: Readonly<Record<string, unknown>>,
 ): Promise<readonly string[]> {
   switch (/^\[?([A-Z]+)/.exec(placeholder)?.[1]) {
@@ -66,7 +66,10 @@ const optionsOf = (command: AnyCommand | undefined): readonly Candidate[] =>
  * @param line - the words after `talos-tui`; the last one is incomplete, and may be empty
  * @returns none where only a file could stand: the shell knows those
  */
-export async function complete(line: readonly string[], known: KnownNames): Promise<readonly Candidate[]> {
+export async function complete(
+  line: readonly string[],
+  known: CompletionNames,
+): Promise<readonly Candidate[]> {
   const current = line.at(-1) ?? '';
   const { option, values, words } = parseUnfinished(line);
   const command = commands.find(({ name }) => name === words[0]);
@@ -132,7 +135,7 @@ complete -c talos-tui -f -a '(__talos_tui)'
 `,
 };
 
-type Typed = Parameters<KnownNames['nodes']>[0];
+type Typed = Parameters<CompletionNames['nodes']>[0];
 
 /** The options that name other files or another context. */
 function flagsOf(typed: Typed) {
@@ -141,14 +144,14 @@ function flagsOf(typed: Typed) {
 }
 
 /** Reading the configuration takes longer than all the rest. */
-const known: KnownNames = {
+const known: CompletionNames = {
   async contexts(typed) {
     const { contextNames } = await import('../../config/resolve.ts');
-    return contextNames(placesOf(), flagsOf(typed));
+    return contextNames(userPlaces(), flagsOf(typed));
   },
   async nodes(typed) {
     const { resolveSettings } = await import('../../config/resolve.ts');
-    return (await resolveSettings({ ...placesOf(), flags: flagsOf(typed) })).nodes;
+    return (await resolveSettings({ ...userPlaces(), flags: flagsOf(typed) })).nodes;
   },
 };
 

@@ -2,7 +2,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { changedIn, hasWork, isRefused, type ShownConversion } from '../../domain/convert/conversion.ts';
 import { conversionLines, keptLine, warningLines } from '../../domain/convert/lines.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { type OpenConversion, openConversion } from '../../program/convert/convert.ts';
 import { find } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
@@ -42,7 +42,7 @@ const nextLines = [
 /** The machines of a practice end with this command. */
 const practiceLines = (): readonly string[] => [
   'To practise the rest, up to the reboot that proves it: talos-tui --demo=1.14',
-  `There, ${keyOf('compare', 'c')} opens the page of differences, and ${keyOf('convert', 'D')} converts.`,
+  `There, ${userKey('compare', 'c')} opens the page of differences, and ${userKey('convert', 'D')} converts.`,
 ];
 
 /** Asks, and writes the files. @returns the exit code */

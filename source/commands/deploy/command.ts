@@ -1,4 +1,4 @@
-import { readAddresses } from '../../domain/deploy/addresses.ts';
+import { readTypedAddresses } from '../../domain/deploy/addresses.ts';
 import { defineCommand } from '../command.ts';
 import { needsCursor, needsTerminal, usage } from '../usage.ts';
 
@@ -15,7 +15,7 @@ export const deploy = defineCommand({
   read(values, words): readonly string[] {
     if (values.json) throw usage('--json does not work with deploy');
     if (words.length === 0) return [];
-    const read = readAddresses(words.join(' '));
+    const read = readTypedAddresses(words.join(' '));
     if ('problem' in read) throw usage(read.problem);
     return read.addresses;
   },
@@ -24,6 +24,6 @@ export const deploy = defineCommand({
     if (program.flags.readOnly) throw usage('--read-only forbids to deploy');
     needsTerminal('deploy needs a terminal');
     needsCursor('deploy needs a terminal that can move its cursor');
-    return (await import('../view/open.ts')).openView(program, { deploy: addresses }, shutdown);
+    return (await import('../view/open.ts')).openLiveView(program, { deploy: addresses }, shutdown);
   },
 });

@@ -3,7 +3,7 @@ import { defineCommand } from '../command.ts';
 import { refuseWords, usage } from '../usage.ts';
 
 /** The pages for users, in the order to read them. An installation has no docs/, so messages name this command. */
-export const pages = [
+export const manualPages = [
   'install',
   'practice',
   'keys',
@@ -27,23 +27,25 @@ export const pages = [
   'terminals',
 ] as const;
 
-export type PageName = (typeof pages)[number];
+export type ManualPage = (typeof manualPages)[number];
 
 export const docs = defineCommand({
   name: 'docs',
   group: 'setup',
   words: '[PAGE]',
-  choices: pages,
+  choices: manualPages,
   summary: 'print a page of the manual; without a PAGE, list them',
   options: {},
   refusesOnce: null,
-  read(_values, [name, ...words]): PageName | null {
+  read(_values, [name, ...words]): ManualPage | null {
     refuseWords('docs', words, ': it takes one page');
     if (name === undefined) return null;
-    const page = pages.find((one) => one === name.replace(/^docs\/|\.md$/g, ''));
+    const page = manualPages.find((one) => one === name.replace(/^docs\/|\.md$/g, ''));
     if (page) return page;
-    const meant = didYouMean(name, pages);
-    throw usage(`no such page; ${meant === null ? `use ${pages.join(', ')}` : `did you mean ${meant}?`}`);
+    const meant = didYouMean(name, manualPages);
+    throw usage(
+      `no such page; ${meant === null ? `use ${manualPages.join(', ')}` : `did you mean ${meant}?`}`,
+    );
   },
   run: async (_program, page, shutdown) => (await import('./run.ts')).printPage(page, shutdown),
 });

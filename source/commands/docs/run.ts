@@ -1,11 +1,11 @@
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { openPrint } from '../shared/print.ts';
-import type { PageName } from './command.ts';
+import type { ManualPage } from './command.ts';
 
 /** Written by scripts/build.ts, beside the bundle: also the executable has it. */
 const bundled = new URL('./manual.js', import.meta.url).href;
 
-export async function printPage(page: PageName | null, shutdown: Shutdown): Promise<void> {
+export async function printPage(page: ManualPage | null, shutdown: Shutdown): Promise<void> {
   const print = openPrint(shutdown);
   const manual: Readonly<Record<string, string>> = (await import(bundled)).default;
   const list = Object.entries(manual).map(([name, text]) => {

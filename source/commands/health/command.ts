@@ -13,5 +13,5 @@ export const health = defineCommand({
     return { talosOnly: talos };
   },
   run: async (program, { talosOnly }, shutdown) =>
-    (await import('./run.ts')).runHealth(program, talosOnly, shutdown),
+    (await import('./run.ts')).runHealthCommand(program, talosOnly, shutdown),
 });

@@ -87,7 +87,7 @@ function createSayer(
  *
  * @throws AppError `configuration` without a talosconfig.
  */
-export async function runHealth(
+export async function runHealthCommand(
   program: ProgramOptions,
   talosOnly: boolean,
   shutdown: Shutdown,

@@ -33,7 +33,7 @@ function read(values: Values<typeof options>, words: readonly string[]) {
 }
 
 /** Where `talos-tui kubeconfig` writes to, as typed. */
-export type KubeconfigWanted = Readonly<ReturnType<typeof read>>;
+export type KubeconfigFlags = Readonly<ReturnType<typeof read>>;
 
 export const kubeconfig = defineCommand({
   name: 'kubeconfig',

@@ -1,4 +1,4 @@
-import { expandPath, placesOf } from '../../config/paths.ts';
+import { expandPath, userPlaces } from '../../config/paths.ts';
 import type { KubeconfigPlan, Offered } from '../../domain/kubeconfig/types.ts';
 import {
   certificateWords,
@@ -9,7 +9,7 @@ import {
 } from '../../domain/kubeconfig/words.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import { type Engine, startEngine } from '../../program/engine.ts';
-import type { Found } from '../../program/find.ts';
+import type { ClusterSetup } from '../../program/find.ts';
 import { kubeconfigFiles, userKubeconfig } from '../../program/kubeconfig/kubeconfig.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { KubeconfigFiles, KubeconfigRequest } from '../../state/kubeconfig/kubeconfig.ts';
@@ -20,14 +20,14 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { quoteForShell } from '../../text/shell-quote.ts';
 import { jsonText, type Output, warn, withCluster } from '../shared/print.ts';
 import { usage } from '../usage.ts';
-import type { KubeconfigWanted } from './command.ts';
+import type { KubeconfigFlags } from './command.ts';
 
 const nothing = (exitCode: number): Output => ({ text: '', exitCode });
 
 /** @throws AppError `configuration` for a path that must be named */
-function requestOf(wanted: KubeconfigWanted, { faults }: Found): KubeconfigRequest {
+function requestOf(wanted: KubeconfigFlags, { faults }: ClusterSetup): KubeconfigRequest {
   const { path, merge, force, contextName } = wanted;
-  const places = placesOf();
+  const places = userPlaces();
   if (path === null && faults !== null) {
     throw usage('a practice cluster is not merged into your kubeconfig by default; give a path');
   }
@@ -103,8 +103,8 @@ function warnOf(engine: Engine, { server }: Offered): void {
 
 async function run(
   program: ProgramOptions,
-  wanted: KubeconfigWanted,
-  found: Found,
+  wanted: KubeconfigFlags,
+  found: ClusterSetup,
   shutdown: Shutdown,
 ): Promise<Output> {
   const request = wanted.print ? null : requestOf(wanted, found);
@@ -136,7 +136,7 @@ async function run(
  */
 export async function runKubeconfig(
   program: ProgramOptions,
-  wanted: KubeconfigWanted,
+  wanted: KubeconfigFlags,
   shutdown: Shutdown,
 ): Promise<void> {
   if (wanted.print && program.json)

@@ -2,7 +2,7 @@ import type { Settings } from '../../config/settings.ts';
 import { endpointTrouble } from '../../domain/endpoint-trouble.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import { openClient } from '../../program/client.ts';
-import type { Way } from '../../program/way.ts';
+import type { Transport } from '../../program/way.ts';
 import { type Channel, createChannel } from '../../state/channel.ts';
 import { createEndpoints } from '../../state/endpoints.ts';
 import type { Client } from '../../talosctl/client.ts';
@@ -34,7 +34,7 @@ export function explainedChannel(
 }
 
 /** A cluster that reads only what is requested, because each reading starts a talosctl, which takes time. */
-export interface Cluster {
+export interface LoggedCluster {
   readonly client: Client;
   /** Readings through whichever endpoint works. */
   readonly channel: Channel;
@@ -48,7 +48,7 @@ function refuse(): never {
 }
 
 /** @param named - the nodes that were named on the command line. */
-export function openCluster(settings: Settings, way: Way, named: readonly string[]): Cluster {
+export function openCluster(settings: Settings, way: Transport, named: readonly string[]): LoggedCluster {
   const { client, stop } = openClient(way, settings.talosctlPath, () => settings.certificateNotAfter, refuse);
   // The reading itself reports errors to the caller.
   const unheard = { onAnswer: () => {}, onTrouble: () => {} };

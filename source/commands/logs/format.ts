@@ -116,7 +116,7 @@ function columnFormat(sources: readonly LogSource[], style: LineStyle): LineForm
   };
 }
 
-export function formatOf(sources: readonly LogSource[], style: LineStyle): LineFormat {
+export function printedFormat(sources: readonly LogSource[], style: LineStyle): LineFormat {
   switch (style.kind) {
     case 'json':
       return jsonFormat(style.nodeNames);

@@ -6,18 +6,18 @@ import { logsWithoutService } from '../../domain/logs/source.ts';
 import { type NodeRecord, nodeName, type Role } from '../../domain/node.ts';
 import { withSharedNames } from '../../domain/same-names.ts';
 import { beginCluster } from '../../program/engine.ts';
-import { isCalled, listNodes, nearestName, onlyNode } from '../../program/node-names.ts';
+import { isCalled, nearestName, nodeNamesText, onlyNode } from '../../program/node-names.ts';
 import type { NodeFailure, Reading } from '../../talosctl/reading.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import type { Cluster } from './cluster.ts';
+import type { LoggedCluster } from './cluster.ts';
 
 /** The first nodes are control planes, the last ones workers: so many of each have all services there are. */
 const tellersOfEach = 4;
 
 /** The logs of services that there are, as some of the nodes tell; none if none of them answers. */
 export async function serviceNames(
-  { channel }: Cluster,
+  { channel }: LoggedCluster,
   nodes: readonly { readonly address: string }[],
 ): Promise<readonly string[]> {
   const tellers = new Set([...nodes.slice(0, tellersOfEach), ...nodes.slice(-tellersOfEach)]);
@@ -51,7 +51,7 @@ interface Known {
 
 /** The members as reported by the first node that responds, or why none did. */
 async function readMembers(
-  { channel, client }: Cluster,
+  { channel, client }: LoggedCluster,
   tellers: readonly string[],
 ): Promise<readonly Member[] | NodeFailure> {
   const readings: Reading<readonly Member[]>[] = [];
@@ -76,7 +76,7 @@ async function readMembers(
   );
 }
 
-async function readNodes(settings: Settings, cluster: Cluster, isFixed: boolean): Promise<Known> {
+async function readNodes(settings: Settings, cluster: LoggedCluster, isFixed: boolean): Promise<Known> {
   const { nodes } = beginCluster(settings);
   const read = await readMembers(cluster, nodes.ids);
   const members = 'kind' in read ? null : read;
@@ -88,7 +88,10 @@ async function readNodes(settings: Settings, cluster: Cluster, isFixed: boolean)
 }
 
 /** The nodes with their names: without discovery, only they know them. */
-async function withNames({ channel }: Cluster, nodes: readonly NodeRecord[]): Promise<readonly NodeRecord[]> {
+async function withNames(
+  { channel }: LoggedCluster,
+  nodes: readonly NodeRecord[],
+): Promise<readonly NodeRecord[]> {
   const unnamed = nodes.filter(({ announced }) => announced.hostname === null);
   if (unnamed.length === 0) return nodes;
   const { values } = await channel.readFact(
@@ -107,10 +110,14 @@ function whatThereIs(name: string, nodes: readonly NodeRecord[], services: reado
   if (services.includes(name)) return `; ${said} is a service: -s ${said}`;
   const meant = nearestName(name, nodes.map(nodeName));
   if (meant !== null) return `: did you mean ${meant}?`;
-  return `; nodes: ${listNodes(nodes)}`;
+  return `; nodes: ${nodeNamesText(nodes)}`;
 }
 
-async function unknownNode(name: string, { nodes, failure }: Known, cluster: Cluster): Promise<AppError> {
+async function unknownNode(
+  name: string,
+  { nodes, failure }: Known,
+  cluster: LoggedCluster,
+): Promise<AppError> {
   if (failure) {
     const message = `cannot find the node ${sanitizeLine(name)}: ${failure.message}`;
     return new AppError(failure.kind, message, failure.hint ?? 'use IP addresses for the nodes');
@@ -123,7 +130,7 @@ async function unknownNode(name: string, { nodes, failure }: Known, cluster: Clu
 async function findNamed(
   named: readonly string[],
   settings: Settings,
-  cluster: Cluster,
+  cluster: LoggedCluster,
 ): Promise<readonly NamedNode[]> {
   const direct = (name: string): string | null =>
     isIP(name) !== 0 ? name : (settings.nodes.find((node) => hostOf(node) === hostOf(name)) ?? null);
@@ -156,7 +163,7 @@ export async function resolveNodes(
   named: readonly string[],
   typedNames: ReadonlyMap<string, string> | null,
   settings: Settings,
-  cluster: Cluster,
+  cluster: LoggedCluster,
   warn: (text: string) => void,
 ): Promise<readonly NamedNode[]> {
   if (named.length > 0) {

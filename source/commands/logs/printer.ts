@@ -6,7 +6,7 @@ import { type LineFormat, sourceLabel } from './format.ts';
 import type { Entry, Merger } from './merger.ts';
 
 /** Standard output, as long as somebody reads it. */
-export interface Output {
+export interface LogOutput {
   /** Resolves once the text was written; waits for slow readers. False: write nothing more. */
   write(text: string): Promise<boolean>;
 }
@@ -19,7 +19,7 @@ export function createOutput(
   stdout: Pick<WriteStream, 'write' | 'on'>,
   signal: AbortSignal,
   onLost: (error: NodeJS.ErrnoException) => void,
-): Output {
+): LogOutput {
   let isLost = false;
   // The callback of the write still runs.
   stdout.on('error', () => {});
@@ -46,7 +46,7 @@ export interface Printer {
 interface PrinterOptions {
   readonly merger: Merger;
   readonly format: LineFormat;
-  readonly output: Output;
+  readonly output: LogOutput;
   readonly nodeNames: (address: string) => string;
   /** For standard error. */
   readonly note: (text: string) => void;

@@ -12,7 +12,7 @@ import {
   type ReadLogOptions,
   type Run,
   readLog,
-  runOnce,
+  readLogOnce,
   type Taking,
 } from './read-log.ts';
 
@@ -76,7 +76,7 @@ async function readGroup(takings: readonly Taking[], options: ReadLogOptions): P
   let told: Told = { whole: [], failed: [], absent: new Map() };
 
   async function read(_: string, { endpoint }: Via): Promise<Reading<true>> {
-    const run = await runOnce(takings, endpoint, groupSilence, options);
+    const run = await readLogOnce(takings, endpoint, groupSilence, options);
     told = toldOf(takings, endpoint, run);
     const values = new Map<string, true>(told.whole.map(({ source }) => [source.address, true]));
     const parse = () => ({ values, unreadable: new Map(), unnamed: false, garbage: false });

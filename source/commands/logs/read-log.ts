@@ -8,7 +8,7 @@ import { createTrack, type Track } from '../../state/logs/track.ts';
 import { attribute } from '../../talosctl/attribute.ts';
 import type { NodeFailure, Reading, Via } from '../../talosctl/reading.ts';
 import type { StreamEnd } from '../../talosctl/runner.ts';
-import type { Cluster } from './cluster.ts';
+import type { LoggedCluster } from './cluster.ts';
 
 /** talosctl prints without pauses: after this much silence, it or its network has stalled. In ms. */
 const silenceMs = 10_000;
@@ -99,12 +99,12 @@ export interface Run {
 }
 
 export interface ReadLogOptions extends TakingOptions {
-  readonly cluster: Cluster;
+  readonly cluster: LoggedCluster;
   readonly signal: AbortSignal;
 }
 
 /** One process, over one node or several: what it prints replaces what an earlier one has printed. */
-export async function runOnce(
+export async function readLogOnce(
   takings: readonly Taking[],
   endpoint: string,
   silence: Silence,
@@ -147,7 +147,7 @@ export async function readLog(
   let stalledSince: number | null = null;
 
   async function read(_: string, { endpoint }: Via): Promise<Reading<true>> {
-    const { end, silentSince } = await runOnce([taking], endpoint, silenceOf(kind), options);
+    const { end, silentSince } = await readLogOnce([taking], endpoint, silenceOf(kind), options);
     const { hasLines } = taking.track();
     const isEnough = kind === 'events' && silentSince !== null && hasLines;
     const isWhole = isEnough || (end.exitCode === 0 && !end.failure);

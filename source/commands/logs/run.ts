@@ -2,7 +2,7 @@ import type { Settings } from '../../config/settings.ts';
 import { createArchive } from '../../domain/logs/archive.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
 import { startEngine } from '../../program/engine.ts';
-import type { Found } from '../../program/find.ts';
+import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { openOutput } from '../../terminal/output.ts';
 import { onceHungUp } from '../../terminal/restore.ts';
@@ -10,17 +10,17 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { whyFailed } from '../../text/file-words.ts';
 import { findPlainly, warn } from '../shared/print.ts';
-import { type Cluster, openCluster } from './cluster.ts';
+import { type LoggedCluster, openCluster } from './cluster.ts';
 import type { LogsRequest } from './command.ts';
 import { failedOf, failureNotes } from './failures.ts';
 import { followAll } from './follow.ts';
-import { formatOf, type LineFormat } from './format.ts';
+import { type LineFormat, printedFormat } from './format.ts';
 import { createMerger } from './merger.ts';
 import { type NamedNode, resolveNodes, serviceNames } from './nodes.ts';
-import { createOutput, createPrinter, type Output } from './printer.ts';
+import { createOutput, createPrinter, type LogOutput } from './printer.ts';
 import { readAll } from './read-all.ts';
 import { nothingChosen, sourcesOf } from './sources.ts';
-import { readWanted, requestsHidden, type Wanted } from './wanted.ts';
+import { type LogsWanted, readWanted, requestsHidden } from './wanted.ts';
 
 /** Memory for lines that wait to be printed; while following it also is what new lines are joined up with. In megabytes. */
 const memory = { once: 256, follow: 64 } as const;
@@ -28,16 +28,16 @@ const bytesPerMegabyte = 1_000_000;
 
 /** What is printed, and how. */
 interface Job {
-  readonly wanted: Wanted;
+  readonly wanted: LogsWanted;
   readonly nodes: readonly NamedNode[];
   readonly sources: readonly LogSource[];
   readonly nodeNames: (address: string) => string;
   readonly format: LineFormat;
-  readonly output: Output;
+  readonly output: LogOutput;
   readonly signal: AbortSignal;
 }
 
-function openStandardOutput(shutdown: Shutdown, signal: AbortSignal): Output {
+function openStandardOutput(shutdown: Shutdown, signal: AbortSignal): LogOutput {
   const { stdout } = process;
   shutdown.onCleanUp('output', openOutput(stdout).close);
   process.stderr.on('error', () => {});
@@ -52,7 +52,7 @@ function openStandardOutput(shutdown: Shutdown, signal: AbortSignal): Output {
 }
 
 /** Reads each log once, and prints all of them as one. */
-async function printOnce(job: Job, cluster: Cluster): Promise<number> {
+async function printOnce(job: Job, cluster: LoggedCluster): Promise<number> {
   const { wanted, nodes, sources, nodeNames, format, output, signal } = job;
   const { test, since, until, tail } = wanted;
   const archive = createArchive(memory.once * bytesPerMegabyte);
@@ -72,12 +72,12 @@ async function printOnce(job: Job, cluster: Cluster): Promise<number> {
 }
 
 /** How much of the past is wanted of each log; -1 for all of it. */
-function pastLines({ tail, since }: Wanted, { logs }: Settings): number {
+function pastLines({ tail, since }: LogsWanted, { logs }: Settings): number {
   return tail ?? (since === null ? logs.tailLines : -1);
 }
 
 /** Prints existing and new lines, without end. */
-async function printOn(job: Job, found: Found, shutdown: Shutdown): Promise<void> {
+async function printOn(job: Job, found: ClusterSetup, shutdown: Shutdown): Promise<void> {
   const { wanted, nodes, sources, nodeNames, format, output, signal } = job;
   const lines = pastLines(wanted, found.settings);
   const settings: Settings = {
@@ -95,7 +95,12 @@ async function printOn(job: Job, found: Found, shutdown: Shutdown): Promise<void
   await followAll({ engine, sources, merger, printer, nodeNames, note: warn, signal });
 }
 
-async function prepare(program: ProgramOptions, wanted: Wanted, found: Found, cluster: Cluster) {
+async function prepare(
+  program: ProgramOptions,
+  wanted: LogsWanted,
+  found: ClusterSetup,
+  cluster: LoggedCluster,
+) {
   const typedNames = program.flags.nodes === undefined ? null : found.typedNames;
   const nodes = await resolveNodes(wanted.nodes, typedNames, found.settings, cluster, warn);
   const { services, containers, kernel, events } = wanted;
@@ -107,7 +112,12 @@ async function prepare(program: ProgramOptions, wanted: Wanted, found: Found, cl
   return { nodes, sources, isOne, nodeNames };
 }
 
-async function run(program: ProgramOptions, wanted: Wanted, found: Found, shutdown: Shutdown): Promise<void> {
+async function run(
+  program: ProgramOptions,
+  wanted: LogsWanted,
+  found: ClusterSetup,
+  shutdown: Shutdown,
+): Promise<void> {
   const ending = new AbortController();
   shutdown.onCleanUp('screen', () => ending.abort());
   const output = openStandardOutput(shutdown, ending.signal);
@@ -117,7 +127,7 @@ async function run(program: ProgramOptions, wanted: Wanted, found: Found, shutdo
   const isTerminal = process.stdout.isTTY === true;
   const colours = isTerminal && !process.env.NO_COLOR && process.env.TERM !== 'dumb';
   const kind = program.json ? 'json' : isTerminal && !wanted.raw ? 'columns' : 'raw';
-  const format = formatOf(sources, { nodeNames, kind, colours, isOne, clock: Date.now });
+  const format = printedFormat(sources, { nodeNames, kind, colours, isOne, clock: Date.now });
   const hidesRequests = requestsHidden(kind, wanted, sources);
   if (hidesRequests) warn('machined: requests to its API are hidden; --raw shows them');
   const job = {

@@ -11,10 +11,10 @@ import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { someOf } from '../../text/width.ts';
 import { usage } from '../usage.ts';
-import type { Cluster } from './cluster.ts';
+import type { LoggedCluster } from './cluster.ts';
 import { shortName } from './format.ts';
 import { type NamedNode, serviceNames } from './nodes.ts';
-import type { Wanted } from './wanted.ts';
+import type { LogsWanted } from './wanted.ts';
 
 /** At most this many containers are listed when one is unknown. */
 const mostNear = 5;
@@ -69,7 +69,7 @@ function unknownContainer(wanted: string, ids: readonly string[]): AppError {
 }
 
 async function readLists(
-  { channel, client }: Cluster,
+  { channel, client }: LoggedCluster,
   nodes: readonly NamedNode[],
   warn: (text: string) => void,
 ): Promise<readonly ContainerList[]> {
@@ -96,7 +96,7 @@ function listed(found: readonly LogSource[]): string {
  * @throws AppError `configuration` for a container that no node has.
  */
 async function containersOf(
-  cluster: Cluster,
+  cluster: LoggedCluster,
   nodes: readonly NamedNode[],
   wanted: readonly string[],
   warn: (text: string) => void,
@@ -120,7 +120,7 @@ async function containersOf(
 const controlPlaneServices: readonly string[] = ['etcd', 'trustd'];
 
 /** The error for a missing choice of logs, with the services that the nodes report. */
-export async function nothingChosen(cluster: Cluster, nodes: readonly NamedNode[]): Promise<AppError> {
+export async function nothingChosen(cluster: LoggedCluster, nodes: readonly NamedNode[]): Promise<AppError> {
   const services = await serviceNames(cluster, nodes);
   const what = 'choose what to print: --service NAME, --dmesg, --events or --container ID';
   const list = services.length === 0 ? '' : `; the services are ${services.join(', ')}`;
@@ -145,9 +145,9 @@ interface Sources {
  * @throws AppError `configuration` for a container that no node has.
  */
 export async function sourcesOf(
-  { services, kernel, events, containers }: Wanted,
+  { services, kernel, events, containers }: LogsWanted,
   nodes: readonly NamedNode[],
-  cluster: Cluster,
+  cluster: LoggedCluster,
   warn: (text: string) => void,
 ): Promise<Sources> {
   const inContainers = await containersOf(cluster, nodes, containers, warn);

@@ -8,7 +8,7 @@ import { usage } from '../usage.ts';
 import type { LogsRequest } from './command.ts';
 
 /** The parsed request. */
-export interface Wanted {
+export interface LogsWanted {
   /** Names or addresses. None: all nodes. */
   readonly nodes: readonly string[];
   readonly services: readonly string[];
@@ -30,7 +30,7 @@ export interface Wanted {
 /** Nobody reads the requests to machined's API in a terminal, unless they are searched for. */
 export const requestsHidden = (
   kind: 'json' | 'raw' | 'columns',
-  { test }: Wanted,
+  { test }: LogsWanted,
   sources: readonly LogSource[],
 ): boolean => kind === 'columns' && test.scan === null && sources.some(hasRequests);
 
@@ -71,7 +71,7 @@ function timeFrom(option: string, text: string | null, now: number): number | nu
   throw usage(`${option}: ${JSON.stringify(sanitizeLine(text))} is not a time; use e.g. ${times}`);
 }
 
-function spanFrom({ since, until, follow }: LogsRequest, now: number): Pick<Wanted, 'since' | 'until'> {
+function spanFrom({ since, until, follow }: LogsRequest, now: number): Pick<LogsWanted, 'since' | 'until'> {
   if (until !== null && follow) throw usage('--until does not work with --follow');
   const span = { since: timeFrom('--since', since, now), until: timeFrom('--until', until, now) };
   if (span.since === null || span.until === null || span.since <= span.until) return span;
@@ -89,7 +89,7 @@ function tailFrom(text: string | null, follow: boolean): number | null {
  * @param now - durations count back from it, in ms since the epoch.
  * @throws AppError `configuration` for what cannot be understood.
  */
-export function readWanted(typed: LogsRequest, now: number): Wanted {
+export function readWanted(typed: LogsRequest, now: number): LogsWanted {
   for (const name of typed.nodes) checkName('node', name);
   for (const name of typed.services) checkName('service', name);
   for (const name of typed.containers) checkName('container', name);

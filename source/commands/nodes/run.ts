@@ -17,9 +17,9 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { toWidth } from '../../text/width.ts';
 import { nodeCells, percent } from '../../ui/format/cells.ts';
-import { columnGap, contentWidths, placeColumns } from '../../ui/format/columns.ts';
+import { columnSpaces, contentWidths, placeNodeColumns } from '../../ui/format/columns.ts';
 import { headerTexts } from '../../ui/format/header.ts';
-import { listed } from '../../ui/rows.ts';
+import { listedOrder } from '../../ui/rows.ts';
 import { findPlainly, type Output, openPrint } from '../shared/print.ts';
 import { readCluster } from '../shared/read-cluster.ts';
 
@@ -50,13 +50,17 @@ export function tableOutput(state: ClusterState, now: number): Output {
     const cpu = lastValue(node.facts.cpu);
     return { ...nodeCells(node, surroundings), cpu: percent(cpu && cpuSinceBoot(cpu)) };
   });
-  const placed = placeColumns(contentWidths(rows, listed), Number.POSITIVE_INFINITY, listed).map((column) =>
+  const placed = placeNodeColumns(
+    contentWidths(rows, listedOrder),
+    Number.POSITIVE_INFINITY,
+    listedOrder,
+  ).map((column) =>
     column.name === 'cpu' ? { ...column, title: sinceBoot, width: sinceBoot.length } : column,
   );
   const line = (cell: (column: (typeof placed)[number]) => string): string =>
     placed
       .map((column) => toWidth(cell(column), column.width, column.align))
-      .join(columnGap)
+      .join(columnSpaces)
       .trimEnd();
   const { reasons } = selectClusterVerdict(state);
   const incomplete = selectWhyUncertain(state);

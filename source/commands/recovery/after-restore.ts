@@ -10,12 +10,20 @@ import { selectNodeNames, selectNodes } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { change } from './replace.ts';
 import { shownFor } from './restore.ts';
-import { brokenMs, isApartOn, look, type Restore, readVolumes, restartMs, wait } from './restore-job.ts';
+import {
+  brokenMs,
+  isApartOn,
+  lookAtRestore,
+  type Restore,
+  restartMs,
+  volumesOfNode,
+  wait,
+} from './restore-job.ts';
 
 /** It was off during the restore, and can only join without its old data. */
 async function sayOld(restore: Restore, node: NodeRecord): Promise<void> {
   const { found, voice } = restore.job;
-  const command = wipeEtcdCommand(isApartOn(node, await readVolumes(restore, node)) ?? false);
+  const command = wipeEtcdCommand(isApartOn(node, await volumesOfNode(restore, node)) ?? false);
   await voice.say([
     `etcd on ${nodeName(node)} has data from before the restore, so it cannot join. Start no other old control plane: together they would be a second cluster.`,
     'Wipe it in another terminal. This also deletes its local volumes and images:',
@@ -63,7 +71,7 @@ async function whenJoined(restore: Restore, address: string): Promise<boolean> {
   /** The user was told to wipe them. */
   const wiped = new Set<string>();
   for (;;) {
-    const { nodes } = await look(restore);
+    const { nodes } = await lookAtRestore(restore);
     const missing = missingIn(nodes, address, wiped);
     if (missing === null) return true;
     const { late, words } = missing;
@@ -94,7 +102,7 @@ export async function settle(
     return exitCodes.notHealthy;
   }
   for (;;) {
-    const { nodes } = await look(restore);
+    const { nodes } = await lookAtRestore(restore);
     const [node] = staleKubelets(nodes, restoredAt);
     if (!node) break;
     const targets = [{ address: node.address, service: 'kubelet' }];

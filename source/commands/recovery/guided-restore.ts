@@ -24,12 +24,12 @@ import {
   beginRestore,
   brokenMs,
   isApartOn,
-  look,
+  lookAtRestore,
   type Restore,
+  type RestoreSight,
   readUsage,
-  readVolumes,
   restartMs,
-  type Seen,
+  volumesOfNode,
   wait,
 } from './restore-job.ts';
 import { takeFrom } from './snapshot.ts';
@@ -137,7 +137,7 @@ async function choose(restore: Restore, { wipes }: RestoreOrders): Promise<void>
 
 /** It got the order, and did not carry it out. */
 async function sayNotWiped(restore: Restore, plane: NodeRecord, askedAt: number): Promise<void> {
-  const { nodes, orders } = await look(restore);
+  const { nodes, orders } = await lookAtRestore(restore);
   if ((orders.wipes.get(plane.address) ?? 0) < askedAt) return;
   const { voice, found } = restore.job;
   const name = nodeName(plane);
@@ -157,7 +157,7 @@ async function wipe(restore: Restore, planes: readonly NodeRecord[]): Promise<bo
   const [plane] = planes;
   if (!plane) return true;
   const name = nodeName(plane);
-  const volumes = await readVolumes(restore, plane);
+  const volumes = await volumesOfNode(restore, plane);
   const isApart = isApartOn(plane, volumes);
   if (isApart === null) {
     await job.voice.say([
@@ -226,7 +226,7 @@ async function recover(restore: Restore, plane: NodeRecord): Promise<boolean> {
   const askedAt = Date.now();
   restore.isRestored = await change(job, { kind: 'restore etcd', address: plane.address, file, isCopy });
   if (restore.isRestored) return true;
-  const { step, orders } = await look(restore);
+  const { step, orders } = await lookAtRestore(restore);
   const isOrdered = (orders.restore?.at ?? 0) >= askedAt;
   if (step.kind === 'wipe' && !isOrdered) {
     await job.voice.say([
@@ -242,7 +242,7 @@ async function recover(restore: Restore, plane: NodeRecord): Promise<boolean> {
 }
 
 /** Does the next step, or waits for a moment. @returns false if it failed */
-async function advance(restore: Restore, { nodes, step, orders }: Seen): Promise<boolean> {
+async function advance(restore: Restore, { nodes, step, orders }: RestoreSight): Promise<boolean> {
   const { lost } = restore;
   if (step.kind === 'has quorum') return true;
   const now = Date.now();
@@ -298,7 +298,7 @@ async function introduce(restore: Restore, nodes: readonly NodeRecord[]): Promis
 export async function restoreEtcd(restore: Restore): Promise<number> {
   const { voice } = restore.job;
   for (;;) {
-    const seen = await look(restore);
+    const seen = await lookAtRestore(restore);
     const { step, orders, nodes } = seen;
     const { restore: order } = orders;
     if (step.kind === 'has quorum') {

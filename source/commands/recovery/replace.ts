@@ -1,6 +1,6 @@
 import { logHint } from '../../domain/actions/judge.ts';
 import type { ActionRequest, ActionState } from '../../domain/actions/types.ts';
-import { readAddresses } from '../../domain/deploy/addresses.ts';
+import { readTypedAddresses } from '../../domain/deploy/addresses.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { type NodeRecord, nodeName, roleOfNode } from '../../domain/node.ts';
 import { nextReplacement, type Remains, type ReplacementStep } from '../../domain/recovery/replacement.ts';
@@ -8,10 +8,10 @@ import { snapshotSources } from '../../domain/recovery/snapshots.ts';
 import { type GuardedCommand, whyNotAllowed } from '../../domain/roles.ts';
 import { openActions } from '../../program/actions/actions.ts';
 import { type Engine, startEngine, whenWhole } from '../../program/engine.ts';
-import type { Found } from '../../program/find.ts';
+import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { openSnapshots, snapshotSentences } from '../../program/recovery/snapshots.ts';
-import { readClusterId } from '../../program/run/unfinished-run.ts';
+import { findClusterId } from '../../program/run/unfinished-run.ts';
 import { shownCommand } from '../../program/shown-command.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { isTooEarly } from '../../state/deploy/deployment.ts';
@@ -25,18 +25,18 @@ import { wrapWords } from '../../text/width.ts';
 import type { ActionsSource } from '../../ui/data-sources.ts';
 import { phaseOf, whenIn } from '../actions/action.ts';
 import { previewOfStep } from '../actions/preview.ts';
-import { openVoice, type Voice } from '../actions/run.ts';
+import { openVoice, type Prompter } from '../actions/run.ts';
 import { warn, withCluster } from '../shared/print.ts';
 import { namedNodes, readDeadlineMs, whileAnswered, withAllNodes } from '../shared/read-cluster.ts';
 import { usage } from '../usage.ts';
-import { openView } from '../view/open.ts';
+import { openLiveView } from '../view/open.ts';
 import { takeFrom } from './snapshot.ts';
 
 /** A dialogue about a cluster that changes it, one confirmed step after the other. */
-export interface Job {
+export interface RecoveryJob {
   readonly engine: Engine;
-  readonly found: Found;
-  readonly voice: Voice;
+  readonly found: ClusterSetup;
+  readonly voice: Prompter;
   readonly actions: ActionsSource;
   /** What a run of talos-tui may still do to the nodes. */
   readonly warnings: readonly string[];
@@ -47,14 +47,14 @@ export interface Job {
 }
 
 /** Sentences break between words. A command stays in one line, so that it can be copied. */
-function wrapping(voice: Voice): Voice {
+function wrapping(voice: Prompter): Prompter {
   const wrapped = (line: string): readonly string[] =>
     line === '' || line.startsWith('command: ') ? [line] : wrapWords(line, process.stdout.columns || 80);
   return { ...voice, say: (lines) => voice.say(lines.flatMap(wrapped)) };
 }
 
 /** Says what a step waits for, whenever that changes: a machine needs minutes to restart. @returns ends it */
-function tellProgress({ actions, voice }: Job): () => void {
+function tellProgress({ actions, voice }: RecoveryJob): () => void {
   let said = '';
   return actions.subscribe(() => {
     const state = actions.getState();
@@ -66,7 +66,7 @@ function tellProgress({ actions, voice }: Job): () => void {
 }
 
 /** Saves what etcd has before it is changed. @returns whether that went well */
-async function save({ engine, found, voice }: Job): Promise<boolean> {
+async function save({ engine, found, voice }: RecoveryJob): Promise<boolean> {
   const sources = snapshotSources(selectMembers(engine.store.getState()), []);
   const snapshots = openSnapshots(engine, found);
   await voice.say(['saving an etcd snapshot first']);
@@ -83,7 +83,7 @@ const mostTries = 60;
 const againMs = 2000;
 
 /** Shows a step with its command and its risks, and has its name typed. @returns false if it is blocked */
-async function agree({ found, voice, warnings }: Job, asked: ActionState): Promise<boolean> {
+async function agree({ found, voice, warnings }: RecoveryJob, asked: ActionState): Promise<boolean> {
   const [step] = asked.plan.steps;
   if (!step || phaseOf(asked) === 'failed') {
     const words = asked.progress[0]?.words ?? null;
@@ -109,7 +109,7 @@ const withoutKey = (words: string, { plan }: ActionState): string => {
 };
 
 /** Checks a step, and does it once its name was typed. @returns whether it was done */
-export async function change(job: Job, request: ActionRequest): Promise<boolean> {
+export async function change(job: RecoveryJob, request: ActionRequest): Promise<boolean> {
   const { voice, actions } = job;
   const refusal = actions.begin(request);
   if (refusal !== null) {
@@ -180,7 +180,7 @@ function whyUnknown({ store }: Engine): string {
 
 /** Says how it ended. @returns the exit code */
 async function end(
-  { voice, engine }: Job,
+  { voice, engine }: RecoveryJob,
   node: NodeRecord,
   step: Exclude<ReplacementStep, { readonly kind: 'clean up' }>,
 ): Promise<number> {
@@ -192,7 +192,7 @@ async function end(
   return exitCodes.notHealthy;
 }
 
-async function replaceNode(job: Job, node: NodeRecord): Promise<number> {
+async function replaceNode(job: RecoveryJob, node: NodeRecord): Promise<number> {
   const removed: string[] = [];
   for (;;) {
     const step = nextReplacement(await remainsOf(job.engine, node, removed));
@@ -222,7 +222,7 @@ export async function withJob(
   program: ProgramOptions,
   needed: GuardedCommand,
   shutdown: Shutdown,
-  work: (job: Job) => Promise<number>,
+  work: (job: RecoveryJob) => Promise<number>,
 ): Promise<void> {
   await withCluster(program, shutdown, async (given) => {
     const found = withAllNodes(given);
@@ -239,7 +239,7 @@ export async function withJob(
     else await whenWhole(engine, readDeadlineMs);
     const state = engine.store.getState();
     const actions = openActions(engine, found, () => null);
-    const clusterId = await readClusterId(engine);
+    const clusterId = await findClusterId(engine);
     const run = unfinishedRun(found.stateFolder, lastValue(state.clusterName) ?? state.context, clusterId);
     const warnings = run === null ? [] : [run];
     const voice = wrapping(openVoice(shutdown));
@@ -259,11 +259,11 @@ export async function withJob(
 }
 
 /** @returns the addresses of the new machine; none: it is added later. Practice machines have no successor */
-async function askForSuccessor({ voice, found }: Job): Promise<readonly string[]> {
+async function askForSuccessor({ voice, found }: RecoveryJob): Promise<readonly string[]> {
   while (found.faults === null) {
     const typed = await voice.request('the address of the new machine to add it now', 'add it later');
     if (typed === null) break;
-    const read = readAddresses(typed);
+    const read = readTypedAddresses(typed);
     if (!('problem' in read)) return read.addresses;
     await voice.say([read.problem]);
   }
@@ -288,7 +288,7 @@ export async function runReplace(program: ProgramOptions, typed: string, shutdow
     if (addresses.length === 0) return exitCode;
     await endDialogue();
     const replacesControlPlane = roleOfNode(node) === 'controlplane';
-    await openView(program, { deploy: addresses, replacesControlPlane }, shutdown);
+    await openLiveView(program, { deploy: addresses, replacesControlPlane }, shutdown);
     // From now on, the screen ends the program.
     return new Promise<never>(() => {});
   });

@@ -10,11 +10,11 @@ import type { OpenedSnapshot } from '../../program/recovery/snapshots.ts';
 import { readChanges } from '../../state/audit.ts';
 import { pause } from '../../state/pause.ts';
 import { selectEtcd, selectNodes } from '../../state/selectors.ts';
-import type { Job } from './replace.ts';
+import type { RecoveryJob } from './replace.ts';
 
 /** A dialogue that restores etcd. */
 export interface Restore {
-  readonly job: Job;
+  readonly job: RecoveryJob;
   readonly signal: AbortSignal;
   /** What etcd is restored from; the user may choose another one. */
   snapshot: OpenedSnapshot;
@@ -32,7 +32,7 @@ export interface Restore {
   waiting: { readonly words: string; readonly since: number } | null;
 }
 
-export const beginRestore = (job: Job, snapshot: OpenedSnapshot, signal: AbortSignal): Restore => ({
+export const beginRestore = (job: RecoveryJob, snapshot: OpenedSnapshot, signal: AbortSignal): Restore => ({
   job,
   signal,
   snapshot,
@@ -44,7 +44,7 @@ export const beginRestore = (job: Job, snapshot: OpenedSnapshot, signal: AbortSi
   waiting: null,
 });
 
-export interface Seen {
+export interface RestoreSight {
   readonly nodes: readonly NodeRecord[];
   readonly step: RestoreStep;
   readonly orders: RestoreOrders;
@@ -58,7 +58,7 @@ const lookMs = 3000;
 const usageMs = 60_000;
 
 /** Reads how all is now. */
-export async function look({ job: { engine, found }, signal }: Restore): Promise<Seen> {
+export async function lookAtRestore({ job: { engine, found }, signal }: Restore): Promise<RestoreSight> {
   await engine.feed.readNow(signal);
   // The program is ending: nothing more may be done or said.
   if (signal.aborted) return new Promise<never>(() => {});
@@ -93,7 +93,7 @@ async function readPart<T>(
 }
 
 /** The volumes of a machine; null if they cannot be read. */
-export const readVolumes = (restore: Restore, node: NodeRecord): Promise<readonly VolumeStatus[] | null> =>
+export const volumesOfNode = (restore: Restore, node: NodeRecord): Promise<readonly VolumeStatus[] | null> =>
   readPart(restore, node, ['volumes']);
 
 /** What takes how much in /var. Talos looks at every file, so that a large disk may be too slow: null. */

@@ -11,7 +11,7 @@ import {
 } from '../../domain/recovery/restore.ts';
 import { whyForeign } from '../../domain/recovery/snapshots.ts';
 import type { Engine } from '../../program/engine.ts';
-import type { Found } from '../../program/find.ts';
+import type { ClusterSetup } from '../../program/find.ts';
 import { type OpenedSnapshot, openSnapshot } from '../../program/recovery/snapshots.ts';
 import { shownCommand } from '../../program/shown-command.ts';
 import { readChanges } from '../../state/audit.ts';
@@ -26,7 +26,7 @@ type Shown = (node: NodeRecord, ...command: readonly string[]) => string;
 
 /** Without quorum there is no virtual IP, so each machine is asked itself. */
 export const shownFor =
-  ({ settings: { talosctlPath: program }, way }: Pick<Found, 'settings' | 'way'>): Shown =>
+  ({ settings: { talosctlPath: program }, way }: Pick<ClusterSetup, 'settings' | 'way'>): Shown =>
   ({ address }, ...command) => {
     const node = hostOf(address);
     return shownCommand({ program, command, endpoint: node, node }, way.identity);
@@ -123,7 +123,7 @@ function planJson(
 /** `talos-tui etcd restore FILE`: checks the snapshot, and says what comes next. It changes nothing. */
 export async function planRestore(
   engine: Engine,
-  found: Found,
+  found: ClusterSetup,
   typed: string,
   ageIdentity: string | null,
   isJson = false,

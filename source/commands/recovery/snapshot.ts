@@ -5,7 +5,7 @@ import { newTalosconfig } from '../../domain/talosconfig.ts';
 import { counted } from '../../domain/words.ts';
 import { findSecretsOf, secretsSentence } from '../../program/deploy/cluster-secrets.ts';
 import type { Engine } from '../../program/engine.ts';
-import type { Found } from '../../program/find.ts';
+import type { ClusterSetup } from '../../program/find.ts';
 import {
   type BackupWishes,
   openSnapshots,
@@ -26,7 +26,7 @@ export interface SnapshotWanted extends BackupWishes {
 }
 
 /** A scheduled job fails when its certificate ends: nobody looks at the header of a screen there. */
-function warnOfCertificate({ settings }: Found, node: string): void {
+function warnOfCertificate({ settings }: ClusterSetup, node: string): void {
   const { certificateNotAfter, roles, talosconfig } = settings;
   const soon = certificateText(certificateNotAfter, Date.now());
   if (soon === null) return;
@@ -64,7 +64,7 @@ export async function takeFrom(
 /** `talos-tui etcd snapshot`: saves one, and reports it in a line of JSON, or in sentences. */
 export async function saveSnapshot(
   engine: Engine,
-  found: Found,
+  found: ClusterSetup,
   { path, ...wishes }: SnapshotWanted,
   isJson: boolean,
 ): Promise<Output> {

@@ -5,9 +5,9 @@ import type { RunView } from '../../state/run/run-view.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { RunSource, UpgradeSource } from '../../ui/screen.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
-import type { Answer } from '../shared/question.ts';
+import type { TypedAnswer } from '../shared/question.ts';
 import { nextLines } from './next-lines.ts';
-import { type Intent, type RunQuestion, runQuestion, standOf, type Wanted } from './run-question.ts';
+import { type Intent, type RunChoiceWanted, type RunQuestion, runQuestion, standOf } from './run-question.ts';
 import { createTrialTeller, signOfLife, standingLines } from './standing-lines.ts';
 
 /** How a run is told, and who answers its questions. */
@@ -62,7 +62,7 @@ function endOf(view: RunView, isReportAwaited: boolean): RunEnd | null {
 export function followRun({ dialogue, run, shown, blockedEvictions, now }: RunFlowOptions): Promise<RunEnd> {
   return new Promise((resolve) => {
     let said: RunView = { kind: 'none' };
-    let wanted: Wanted | null = null;
+    let wanted: RunChoiceWanted | null = null;
     let isReportAwaited = true;
     let reportTimer: NodeJS.Timeout | null = null;
     const moment = () => ({ at: now(), blocked: blockedEvictions() });
@@ -76,7 +76,7 @@ export function followRun({ dialogue, run, shown, blockedEvictions, now }: RunFl
       resolve(end);
     };
 
-    const want = (next: Wanted | null): void => {
+    const want = (next: RunChoiceWanted | null): void => {
       wanted = next;
       show();
     };
@@ -118,7 +118,7 @@ export function followRun({ dialogue, run, shown, blockedEvictions, now }: RunFl
       }
     };
 
-    const answer = (asked: RunQuestion, given: Answer): void => {
+    const answer = (asked: RunQuestion, given: TypedAnswer): void => {
       const intent = given.kind === 'option' ? asked.options[given.index] : asked.typed;
       if (intent) act(intent);
     };

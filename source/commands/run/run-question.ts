@@ -7,7 +7,7 @@ import type { Choice, RunState } from '../../domain/run/types.ts';
 import { choiceWords, confirmWords } from '../../domain/run/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { choiceWord, isTyped } from '../../ui/run/page-view.ts';
-import { type Option, option, type Question } from '../shared/question.ts';
+import { option, type Question, type QuestionOption } from '../shared/question.ts';
 
 /** What an answer asks for. */
 export type Intent =
@@ -25,7 +25,7 @@ export interface RunQuestion {
 }
 
 /** A choice that waits for its confirmation; valid only while the run has not moved on. */
-export interface Wanted {
+export interface RunChoiceWanted {
   readonly choice: Choice;
   readonly stand: string;
 }
@@ -33,7 +33,7 @@ export interface Wanted {
 /** Changes when another node, another phase or another question has its turn. */
 export const standOf = ({ phase, at, ticket }: RunState): string => `${phase} ${at} ${ticket}`;
 
-type Offer = readonly [Option, Intent];
+type Offer = readonly [QuestionOption, Intent];
 
 const intentOf = (choice: Choice): Intent => ({
   kind: isTyped(choice) ? 'want' : 'choose',
@@ -150,7 +150,7 @@ function wordQuestion({ state, step }: RunProgress, choice: Choice): RunQuestion
   };
 }
 
-function ofRun(run: RunProgress, wanted: Wanted | null, shown: Shown): RunQuestion | null {
+function ofRun(run: RunProgress, wanted: RunChoiceWanted | null, shown: Shown): RunQuestion | null {
   const { state, trouble } = run;
   if (trouble !== null) return from('trouble', [], [[option('quit'), { kind: 'quit' }]]);
   const isWanted =
@@ -180,7 +180,7 @@ function ofRun(run: RunProgress, wanted: Wanted | null, shown: Shown): RunQuesti
  * @param wanted - the choice to confirm; ignored if the run has moved on
  * @param shown - a command as it is typed
  */
-export function runQuestion(view: RunView, wanted: Wanted | null, shown: Shown): RunQuestion | null {
+export function runQuestion(view: RunView, wanted: RunChoiceWanted | null, shown: Shown): RunQuestion | null {
   if (view.kind === 'ours') return ofRun(view.run, wanted, shown);
   if (view.kind !== 'theirs') return null;
   const text = ['You can only watch from here. Press Enter for the current state.'];

@@ -2,7 +2,7 @@ import { upgradeIn } from '../../domain/run/turn.ts';
 import { folderOpener } from '../../program/drift/drift.ts';
 import type { Engine } from '../../program/engine.ts';
 import { startEngine } from '../../program/engine.ts';
-import type { Found } from '../../program/find.ts';
+import type { ClusterSetup } from '../../program/find.ts';
 import type { WantedUpgrade } from '../../program/program-options.ts';
 import type { OpenUpgrade } from '../../program/upgrade/upgrade.ts';
 import { openUpgrade } from '../../program/upgrade/upgrade.ts';
@@ -33,7 +33,11 @@ export function leavingLines(view: RunView, left: readonly string[]): readonly s
 }
 
 /** Tells the user who looks elsewhere that a question waits, if the configuration wants that. */
-async function notify({ engine, opened, dialogue }: Talk, found: Found, shutdown: Shutdown): Promise<void> {
+async function notify(
+  { engine, opened, dialogue }: PlainSession,
+  found: ClusterSetup,
+  shutdown: Shutdown,
+): Promise<void> {
   const { notify: settings } = found.settings;
   if (settings === null) return;
   const { startNotifying } = await import('../shared/notify.ts');
@@ -56,7 +60,7 @@ async function notify({ engine, opened, dialogue }: Talk, found: Found, shutdown
 }
 
 /** A cluster, and a dialogue about its run. */
-export interface Talk {
+export interface PlainSession {
   readonly engine: Engine;
   readonly opened: OpenUpgrade;
   readonly dialogue: Dialogue;
@@ -70,7 +74,7 @@ export interface Talk {
  * @param typed - the upgrade that was asked for; null: none
  * @throws AppError `configuration` for a target that is none
  */
-export function openTalk(found: Found, typed: WantedUpgrade | null, shutdown: Shutdown): Talk {
+export function openTalk(found: ClusterSetup, typed: WantedUpgrade | null, shutdown: Shutdown): PlainSession {
   const engine = startEngine({ ...found, keepUp: true });
   shutdown.onCleanUp('processes', engine.stop);
   const opened = openUpgrade(engine, found, typed, folderOpener(found, true));

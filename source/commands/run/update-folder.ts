@@ -1,18 +1,18 @@
 import { placeText } from '../../domain/drift/difference.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { leftBehind } from '../../domain/drift/meaning.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { upgradeIn } from '../../domain/run/turn.ts';
 import { partsIn } from '../../domain/upgrade-k8s/images.ts';
 import { counted, listed } from '../../domain/words.ts';
 import { folderOpener, openDrift } from '../../program/drift/drift.ts';
-import type { Found } from '../../program/find.ts';
+import type { ClusterSetup } from '../../program/find.ts';
 import { readLive } from '../../state/preflight/read-live.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import type { DriftSource } from '../../ui/data-sources.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
 import { option } from '../shared/question.ts';
-import type { Talk } from './talk.ts';
+import type { PlainSession } from './talk.ts';
 
 /** What the folder still names, with file and line, each once. */
 function olderVersions({ nodes }: DriftState): readonly string[] {
@@ -70,7 +70,7 @@ export async function offerVersions(
   if (missing.length > 0) {
     await dialogue.say([
       `${folder.path} does not name the images of ${listed(missing)}. talos-tui apply leaves them as they are; other tools would take them back.`,
-      `To add them, press ${keyOf('compare', 'c')} in the live view, then ${keyOf('copy-for-folder', 'Y')} on each.`,
+      `To add them, press ${userKey('compare', 'c')} in the live view, then ${userKey('copy-for-folder', 'Y')} on each.`,
     ]);
   }
   if (olderVersions(source.getState()).length === 0) return;
@@ -118,7 +118,7 @@ export function hasUpgraded(view: RunView): boolean {
 }
 
 /** The same with the folder of this cluster. */
-export async function updateFolder({ engine, dialogue }: Talk, found: Found): Promise<void> {
+export async function updateFolder({ engine, dialogue }: PlainSession, found: ClusterSetup): Promise<void> {
   // Nobody waits for the folder: its program must not ask for a password now.
   const { reader, source } = openDrift(engine, folderOpener(found, false));
   await readLive(engine, new AbortController().signal);

@@ -1,5 +1,5 @@
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { type Answer, answerTo, promptOf, type Question, questionLines } from './question.ts';
+import { answerTo, promptOf, type Question, questionLines, type TypedAnswer } from './question.ts';
 
 /** Where lines come from: a terminal in its own line mode. */
 export interface LineSource {
@@ -110,12 +110,12 @@ export interface Dialogue {
   /** Prints lines; resolves once the terminal has received them. */
   say(lines: readonly string[]): Promise<void>;
   /** Asks; the question that was open is closed. */
-  open(question: Question, onAnswer: (answer: Answer) => void): void;
+  open(question: Question, onAnswer: (answer: TypedAnswer) => void): void;
   /** The key of the question that is open; null for none. */
   openKey(): string | null;
   close(): void;
   /** Asks, and resolves with the answer; never, if another question replaces it. */
-  ask(question: Question): Promise<Answer>;
+  ask(question: Question): Promise<TypedAnswer>;
   /** Sets what Enter on an empty line says. */
   setStanding(standing: () => readonly string[]): void;
   /** When a line was printed last, in ms. */
@@ -134,7 +134,7 @@ interface DialogueOptions {
 
 interface Open {
   readonly question: Question;
-  readonly onAnswer: (answer: Answer) => void;
+  readonly onAnswer: (answer: TypedAnswer) => void;
   /** True once it was printed to its end: only what is typed from then on is an answer. */
   isLive: boolean;
 }

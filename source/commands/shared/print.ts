@@ -1,5 +1,5 @@
 import {
-  type Found,
+  type ClusterSetup,
   find,
   type Missing,
   missingLines,
@@ -44,7 +44,7 @@ export function warn(text: string): void {
 export async function findPlainly(
   program: ProgramOptions,
   shutdown: Shutdown,
-): Promise<{ readonly found: Found; readonly missing: Missing | null }> {
+): Promise<{ readonly found: ClusterSetup; readonly missing: Missing | null }> {
   const found = await find(program, program.demo, (work) => work());
   shutdown.onCleanUp('files', found.remove);
   const jump = found.way.link?.getState();
@@ -96,7 +96,7 @@ export function openPrint(shutdown: Shutdown): Print {
 export async function withCluster(
   program: ProgramOptions,
   shutdown: Shutdown,
-  work: (found: Found) => Promise<Output | number>,
+  work: (found: ClusterSetup) => Promise<Output | number>,
 ): Promise<void> {
   const { found, missing } = await findPlainly(program, shutdown);
   const output = missing ? exitCodes.nothingRead : await work(found);

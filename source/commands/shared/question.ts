@@ -1,4 +1,4 @@
-export interface Option {
+export interface QuestionOption {
   /** E.g. "skip". */
   readonly label: string;
   /** What it does, in a sentence; null if the label says it. */
@@ -14,17 +14,17 @@ export interface Question {
   /** What is typed out, and the words that ask for it, e.g. "Type intel to continue"; null if nothing is. */
   readonly typed: { readonly word: string; readonly prompt: string } | null;
   /** Chosen by their numbers, from 1. */
-  readonly options: readonly Option[];
+  readonly options: readonly QuestionOption[];
   /** What else can be typed, e.g. "a version as v1.13.9"; null for nothing. */
   readonly other: string | null;
 }
 
-export type Answer =
+export type TypedAnswer =
   | { readonly kind: 'typed' }
   | { readonly kind: 'option'; readonly index: number }
   | { readonly kind: 'other'; readonly text: string };
 
-export const option = (label: string, words: string | null = null): Option => ({ label, words });
+export const option = (label: string, words: string | null = null): QuestionOption => ({ label, words });
 
 /** A node may be called "1": then the numbers of the options are "#1" and so on, for no name has a "#". */
 function numberOf({ typed }: Question, index: number): string {
@@ -59,7 +59,7 @@ export function questionLines(question: Question): readonly string[] {
 }
 
 /** What a line means as an answer; null for nothing. A confirmation must match exactly. */
-export function answerTo(question: Question, line: string): Answer | null {
+export function answerTo(question: Question, line: string): TypedAnswer | null {
   if (question.typed !== null && line === question.typed.word) return { kind: 'typed' };
   const text = line.trim();
   const index = question.options.findIndex((_, at) => numberOf(question, at) === text);

@@ -1,7 +1,7 @@
 import { hostOf } from '../../domain/address.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import { type Engine, startEngine, whenWhole } from '../../program/engine.ts';
-import type { Found } from '../../program/find.ts';
+import type { ClusterSetup } from '../../program/find.ts';
 import { findMachines } from '../../program/machine-names.ts';
 import { readRemembered } from '../../program/remembered-file.ts';
 import { addressOf } from '../../program/upgrade/choices.ts';
@@ -44,7 +44,7 @@ export function namedNodes(names: readonly string[], { nodes }: ClusterState): r
 }
 
 /** For what concerns the whole cluster: a fixed list of nodes in config.json would hide the others. */
-export const withAllNodes = (found: Found): Found => ({
+export const withAllNodes = (found: ClusterSetup): ClusterSetup => ({
   ...found,
   settings: { ...found.settings, nodesFrom: 'talosconfig' },
 });
@@ -55,7 +55,11 @@ export const readDeadlineMs = 45_000;
 type IsEnough = (state: ClusterState) => boolean;
 
 /** The engine, after everything was read once. @param isEnough - for less than that */
-export async function readCluster(found: Found, shutdown: Shutdown, isEnough?: IsEnough): Promise<Engine> {
+export async function readCluster(
+  found: ClusterSetup,
+  shutdown: Shutdown,
+  isEnough?: IsEnough,
+): Promise<Engine> {
   const engine = startEngine({ ...found, keepUp: false });
   shutdown.onCleanUp('processes', engine.stop);
   const whole = whenWhole(engine, readDeadlineMs);
@@ -71,7 +75,7 @@ interface ReadNodes {
 
 /** The addresses of these nodes; null if one may not be of this cluster, or if the user has set the only ones. */
 async function addressesOf(
-  { settings, way, stateFolder }: Found,
+  { settings, way, stateFolder }: ClusterSetup,
   names: readonly string[],
 ): Promise<readonly string[] | null> {
   if (names.length === 0 || settings.nodesFrom === 'configuration') return null;
@@ -90,7 +94,7 @@ async function addressesOf(
  * @throws AppError `configuration` for a name that no node has.
  */
 export async function readNodes(
-  found: Found,
+  found: ClusterSetup,
   names: readonly string[],
   shutdown: Shutdown,
   isWhole = false,

@@ -22,7 +22,7 @@ function read(values: Values<typeof options>, words: readonly string[]) {
 }
 
 /** What `talos-tui support` collects, as typed. */
-export type SupportWanted = Readonly<ReturnType<typeof read>>;
+export type SupportFlags = Readonly<ReturnType<typeof read>>;
 
 export const support = defineCommand({
   name: 'support',

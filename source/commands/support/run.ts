@@ -1,12 +1,12 @@
 import { statSync } from 'node:fs';
 import path from 'node:path';
-import { expandPath, placesOf } from '../../config/paths.ts';
+import { expandPath, userPlaces } from '../../config/paths.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import { beforeItIsGivenAway, onlyForSideroLabs } from '../../domain/support/about.ts';
 import { distinctNames } from '../../domain/support/distinct-names.ts';
 import { bundleWords } from '../../domain/support/words.ts';
 import { startEngine } from '../../program/engine.ts';
-import type { Found } from '../../program/find.ts';
+import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { supportFiles } from '../../program/support/support.ts';
 import {
@@ -23,7 +23,7 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { openCluster } from '../logs/cluster.ts';
 import { type NamedNode, resolveNodes } from '../logs/nodes.ts';
 import { jsonText, type Output, warn, withCluster } from '../shared/print.ts';
-import type { SupportWanted } from './command.ts';
+import type { SupportFlags } from './command.ts';
 
 function isFolder(file: string): boolean {
   return statSync(file, { throwIfNoEntry: false })?.isDirectory() ?? false;
@@ -42,7 +42,7 @@ function targetsOf(
   typed: string | null,
   isEncrypted: boolean,
 ): readonly SupportTarget[] {
-  const { workingDirectory, homeDirectory } = placesOf();
+  const { workingDirectory, homeDirectory } = userPlaces();
   const place = expandPath(typed ?? '.', workingDirectory, homeDirectory);
   const isPlace = typed === null || typed.endsWith('/') || isFolder(place);
   const at = Date.now();
@@ -102,8 +102,8 @@ function exitCodeOf(parts: readonly SupportPart[]): number {
 
 async function nodesOf(
   program: ProgramOptions,
-  wanted: SupportWanted,
-  found: Found,
+  wanted: SupportFlags,
+  found: ClusterSetup,
 ): Promise<readonly NamedNode[]> {
   const cluster = openCluster(found.settings, found.way, wanted.nodes);
   try {
@@ -116,8 +116,8 @@ async function nodesOf(
 
 async function run(
   program: ProgramOptions,
-  wanted: SupportWanted,
-  found: Found,
+  wanted: SupportFlags,
+  found: ClusterSetup,
   shutdown: Shutdown,
 ): Promise<Output> {
   const reason = whyNotAllowed({ readOnly: false, roles: found.settings.roles }, 'support');
@@ -148,7 +148,7 @@ async function run(
  */
 export async function runSupport(
   program: ProgramOptions,
-  wanted: SupportWanted,
+  wanted: SupportFlags,
   shutdown: Shutdown,
 ): Promise<void> {
   await withCluster(program, shutdown, (found) => run(program, wanted, found, shutdown));

@@ -73,7 +73,7 @@ const networkPart = (name: string, summary: string): AnyCommand =>
   tabCommand({ name, summary, tab: 'network', section: name });
 
 /** The tabs of the node screen as commands, and parts of them; services and etcd have commands of their own. */
-export const tabs: readonly AnyCommand[] = [
+export const tabCommandList: readonly AnyCommand[] = [
   tabCommand({ name: 'overview', summary: 'hardware, load, addresses, time and state', tab: 'overview' }),
   tabCommand({ name: 'disks', summary: 'disks, their contents and usage', tab: 'disks' }),
   tabCommand({

@@ -12,7 +12,7 @@ export const trust = defineCommand({
   read: (_values, words) => refuseWords('trust', words, ': it reads ./config.json'),
   run: async ({ flags }, _request, shutdown) => {
     let exitCode = 0;
-    if (flags.folder === undefined) await (await import('./run.ts')).trust();
+    if (flags.folder === undefined) await (await import('./run.ts')).runTrust();
     else exitCode = await (await import('./run.ts')).trustFolder(flags, hasTerminal());
     shutdown.begin({ kind: 'quit', exitCode, message: null });
   },

@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline';
 import { trustWorkingDirectory } from '../../config/applied-file.ts';
-import { placesOf } from '../../config/paths.ts';
+import { userPlaces } from '../../config/paths.ts';
 import type { Flags } from '../../config/settings.ts';
 import { findFolderCommand } from '../../program/folder-command.ts';
 import { exitCodes } from '../../text/errors.ts';
@@ -57,8 +57,8 @@ export async function trustFolder(flags: Flags, isTerminal: boolean): Promise<nu
 }
 
 /** `talos-tui trust`: remembers that ./config.json, as it is now, may run programs and name hosts. */
-export async function trust(): Promise<void> {
-  const { path, keys } = await trustWorkingDirectory(placesOf());
+export async function runTrust(): Promise<void> {
+  const { path, keys } = await trustWorkingDirectory(userPlaces());
   const what = keys.length > 0 ? `, with its ${keys.join(', ')}` : '';
   process.stdout.write(`${sanitizeText(`Trusted: ${path}${what}. When the file changes, it asks again.`)}\n`);
 }

@@ -15,14 +15,14 @@ import {
   oldManifests,
 } from '../../domain/upgrade-k8s/manifests.ts';
 import type { Engine } from '../../program/engine.ts';
-import type { Found } from '../../program/find.ts';
+import type { ClusterSetup } from '../../program/find.ts';
 import { pendingOn, readKept } from '../../state/apply/node-has.ts';
 import { readChanges } from '../../state/audit.ts';
 import { aimCommand } from '../../state/find-machine.ts';
 import { planInput } from '../../state/preflight/plan-input.ts';
 import { selectNodes, selectTalosVersions } from '../../state/selectors.ts';
 import { readDeployed } from '../../state/upgrade-k8s/deployed-images.ts';
-import type { Talk } from '../run/talk.ts';
+import type { PlainSession } from '../run/talk.ts';
 import { updateFolder } from '../run/update-folder.ts';
 import { option } from '../shared/question.ts';
 
@@ -58,7 +58,7 @@ async function readControlPlanes(engine: Engine) {
 }
 
 /** Whether the last update of the manifests from here failed, or was interrupted. */
-function hasFailed({ stateFolder, settings }: Found): boolean {
+function hasFailed({ stateFolder, settings }: ClusterSetup): boolean {
   const last = readChanges(stateFolder, settings.context ?? '').findLast(
     ({ what }) => what.startsWith('upgrade-k8s') && !what.includes('--dry-run'),
   );
@@ -66,7 +66,7 @@ function hasFailed({ stateFolder, settings }: Found): boolean {
 }
 
 /** By what the control planes have now; null while their parts have different versions: an upgrade is not finished. */
-async function readStanding({ engine, opened }: Talk, found: Found): Promise<Standing | null> {
+async function readStanding({ engine, opened }: PlainSession, found: ClusterSetup): Promise<Standing | null> {
   const { store, surveyStore, feed, client } = engine;
   const { upgrade } = opened;
   const { read, unread, older, teller } = await readControlPlanes(engine);
@@ -114,7 +114,7 @@ async function readStanding({ engine, opened }: Talk, found: Found): Promise<Sta
 const minute = 60_000;
 
 /** Shows what talosctl changes, and has it do so after a typed confirmation. What is staged meanwhile is noticed before each call. */
-async function update(talk: Talk, found: Found): Promise<void> {
+async function update(talk: PlainSession, found: ClusterSetup): Promise<void> {
   const { engine, dialogue } = talk;
   const { clusterName, context } = engine.store.getState();
   const word = lastValue(clusterName) ?? context;
@@ -166,8 +166,8 @@ async function update(talk: Talk, found: Found): Promise<void> {
  * @param after - of an upgrade of Talos only what that has brought is news
  */
 export async function finishManifests(
-  talk: Talk,
-  found: Found,
+  talk: PlainSession,
+  found: ClusterSetup,
   after: 'Kubernetes' | 'Talos' = 'Kubernetes',
 ): Promise<void> {
   const { dialogue } = talk;

@@ -75,6 +75,6 @@ export const upgrade = defineCommand({
     needsTerminal('upgrade needs a terminal; --dry-run prints the plan without one');
     if (request.plain) return (await import('./plain/run.ts')).runPlain(program, request, shutdown);
     needsCursor('this terminal cannot move its cursor; use upgrade --plain');
-    return (await import('../view/open.ts')).openView(program, { upgrade: request }, shutdown);
+    return (await import('../view/open.ts')).openLiveView(program, { upgrade: request }, shutdown);
   },
 });

@@ -1,8 +1,8 @@
 import type { Finding, ImageChoice, NodePlan, Plan, PlannedCommand } from '../../domain/preflight/plan.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
-import { shownCommand, wordsOf } from '../../program/shown-command.ts';
+import { shownCommand, shownWords } from '../../program/shown-command.ts';
 import type { Identity } from '../../talosctl/commands.ts';
-import { exitCodeOf, type Heading, type Outcome } from './plan-text.ts';
+import { exitCodeOf, type Heading, type PlanOutcome } from './plan-text.ts';
 
 function findingObject({ address, ...finding }: Finding) {
   const { status, reason, remedy, canOverride } = finding;
@@ -13,7 +13,7 @@ function commandObject(command: PlannedCommand, identity: Identity) {
   return {
     node: command.node,
     endpoint: command.endpoint,
-    argv: wordsOf(command, identity),
+    argv: shownWords(command, identity),
     shell: shownCommand(command, identity),
   };
 }
@@ -41,7 +41,7 @@ function nodeObject(node: NodePlan, identity: Identity) {
   };
 }
 
-function planObject({ plan, isAnswered }: Outcome, heading: Heading, releases: ReleaseTable) {
+function planObject({ plan, isAnswered }: PlanOutcome, heading: Heading, releases: ReleaseTable) {
   const { identity, clusterName, isPractice } = heading;
   const { path, step, nodes, checks, steps }: Plan = plan;
   return {
@@ -63,7 +63,7 @@ function planObject({ plan, isAnswered }: Outcome, heading: Heading, releases: R
 
 /** `--json`: one object, documented in docs/json.md. */
 export function planJson(
-  outcome: Outcome,
+  outcome: PlanOutcome,
   heading: Heading,
   releases: ReleaseTable,
 ): { text: string; exitCode: number } {

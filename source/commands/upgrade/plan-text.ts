@@ -14,17 +14,23 @@ import { exitCodes } from '../../text/errors.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import { roleText } from '../../ui/format/cells.ts';
 import { statusGlyphs, textOf } from '../../ui/text/lines.ts';
-import { countsText, findingLines, pathLines, pathText, verdictOf } from '../../ui/upgrade/plan-lines.ts';
+import {
+  countsText,
+  findingLines,
+  pathLines,
+  planVerdict,
+  upgradePathText,
+} from '../../ui/upgrade/plan-lines.ts';
 
 /** A plan of a dry run, and how sure it is. */
-export interface Outcome {
+export interface PlanOutcome {
   readonly plan: Plan;
   /** False when not one node responds: nothing in the plan is known then. */
   readonly isAnswered: boolean;
 }
 
 /** Timeouts block an upgrade, too. */
-export function exitCodeOf({ plan, isAnswered }: Outcome): number {
+export function exitCodeOf({ plan, isAnswered }: PlanOutcome): number {
   if (!isAnswered) return exitCodes.nothingRead;
   const isFine = plan.verdict === 'ready' || plan.verdict === 'nothing to do';
   return isFine ? exitCodes.healthy : exitCodes.notHealthy;
@@ -93,7 +99,11 @@ export interface Heading {
 
 function pathSection({ path, step }: Plan): readonly string[] {
   if (path.steps.length === 0) return [];
-  return [`Path: ${pathText(path, step)}`, ...pathLines(path, columns).map((line) => ` ${textOf(line)}`), ''];
+  return [
+    `Path: ${upgradePathText(path, step)}`,
+    ...pathLines(path, columns).map((line) => ` ${textOf(line)}`),
+    '',
+  ];
 }
 
 /** A check that has passed is one line; the others say what was found, and what to do. */
@@ -140,9 +150,9 @@ function commandsSection(plan: Plan, { identity, isPractice }: Heading): readonl
   ];
 }
 
-function verdictText({ plan, isAnswered }: Outcome): string {
+function verdictText({ plan, isAnswered }: PlanOutcome): string {
   if (!isAnswered) return '✖ no node responds';
-  if (plan.verdict !== 'reading') return verdictOf(plan).text;
+  if (plan.verdict !== 'reading') return planVerdict(plan).text;
   const unread = plan.checks.filter(({ status }) => status === 'reading').map(({ title }) => title);
   return `✖ timed out: ${unread.join(', ')}`;
 }
@@ -151,7 +161,7 @@ function verdictText({ plan, isAnswered }: Outcome): string {
 const oneLine = (line: string): string => sanitizeText(line).replaceAll('\n', ' ');
 
 /** The plan for a person to read; the last line has the verdict, like the exit code. */
-export function planText(outcome: Outcome, heading: Heading): { text: string; exitCode: number } {
+export function planText(outcome: PlanOutcome, heading: Heading): { text: string; exitCode: number } {
   const { plan } = outcome;
   const { version, image } = plan.target;
   const goal = [version, image].filter((part) => part !== null).join(' with ') || 'the newest release';

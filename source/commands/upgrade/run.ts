@@ -1,4 +1,4 @@
-import type { Target } from '../../domain/image-reference.ts';
+import type { UpgradeTarget } from '../../domain/image-reference.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import type { Choices } from '../../domain/preflight/plan.ts';
 import type { Survey } from '../../domain/preflight/survey.ts';
@@ -6,7 +6,7 @@ import { releases as knownReleases, type ReleaseTable, typedVersion } from '../.
 import { makePlan } from '../../domain/upgrade/make-plan.ts';
 import { defaultTarget } from '../../domain/upgrade/targets.ts';
 import { type Engine, startEngine, whenWhole } from '../../program/engine.ts';
-import type { Found } from '../../program/find.ts';
+import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions, WantedUpgrade } from '../../program/program-options.ts';
 import { choicesFrom, settleDeadlineMs } from '../../program/upgrade/choices.ts';
 import { readTarget } from '../../program/upgrade/target.ts';
@@ -20,7 +20,7 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { type Output, warn, withCluster } from '../shared/print.ts';
 import { isAnswered, whileAnswered } from '../shared/read-cluster.ts';
 import { planJson } from './plan-json.ts';
-import { type Heading, type Outcome, planText } from './plan-text.ts';
+import { type Heading, type PlanOutcome, planText } from './plan-text.ts';
 
 /** What takes longer than this is said, in ms: `talosctl health` waits for up to a minute where something is not well. */
 const longMs = 3000;
@@ -64,8 +64,8 @@ const surveyDeadlineMs = 180_000;
 
 interface Job {
   readonly upgrade: WantedUpgrade;
-  readonly found: Found;
-  readonly target: Target;
+  readonly found: ClusterSetup;
+  readonly target: UpgradeTarget;
   readonly releases: ReleaseTable;
 }
 
@@ -75,7 +75,7 @@ function choose({ upgrade, found, target }: Job, state: ClusterState): Choices {
   );
 }
 
-const isNamed = ({ version, image }: Target): boolean => version !== null || image !== null;
+const isNamed = ({ version, image }: UpgradeTarget): boolean => version !== null || image !== null;
 
 /** The default target, as in the wizard: the newest release that the cluster can reach. */
 function withTarget(job: Job, state: ClusterState): Job {
@@ -94,7 +94,7 @@ function withTarget(job: Job, state: ClusterState): Job {
   return { ...job, target: { version, image: null } };
 }
 
-async function readPlan(asked: Job, engine: Engine): Promise<Outcome> {
+async function readPlan(asked: Job, engine: Engine): Promise<PlanOutcome> {
   const { store, survey, surveyStore } = engine;
   const isSettled = await whenWhole(engine, settleDeadlineMs);
   const job = withTarget(asked, store.getState());
@@ -110,7 +110,7 @@ async function readPlan(asked: Job, engine: Engine): Promise<Outcome> {
   return { plan: makePlan(input), isAnswered: isAnswered(state) };
 }
 
-function headingOf({ way, faults }: Found, state: ClusterState): Heading {
+function headingOf({ way, faults }: ClusterSetup, state: ClusterState): Heading {
   return {
     clusterName: lastValue(state.clusterName) ?? state.context,
     identity: way.identity,
@@ -129,7 +129,7 @@ async function planned(job: Job, isJson: boolean, shutdown: Shutdown): Promise<O
 }
 
 /** What to plan. @throws AppError `configuration` if that is unclear. */
-async function jobOf(upgrade: WantedUpgrade, found: Found): Promise<Job> {
+async function jobOf(upgrade: WantedUpgrade, found: ClusterSetup): Promise<Job> {
   const configured = found.settings.upgrade;
   const { table: releases, list } = openReleases(found);
   if (list?.isAutomatic) warn(await list.update());

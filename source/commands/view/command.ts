@@ -29,6 +29,6 @@ export const view = defineCommand({
     if (program.once || !hasTerminal() || !hasCursor()) {
       return (await import('../nodes/run.ts')).runOnce(program, shutdown);
     }
-    return (await import('./open.ts')).openView(program, null, shutdown);
+    return (await import('./open.ts')).openLiveView(program, null, shutdown);
   },
 });

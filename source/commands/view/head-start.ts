@@ -1,4 +1,4 @@
-import { placesOf } from '../../config/paths.ts';
+import { userPlaces } from '../../config/paths.ts';
 import type { Flags } from '../../config/settings.ts';
 import { readLastStart } from '../../program/last-start.ts';
 import { startEarly } from '../../talosctl/early-child.ts';
@@ -25,7 +25,7 @@ export function drawPicture({ terminal, colours }: ViewTerminal, shown: Shown): 
  * @param take - takes the terminal, if there was a last start
  */
 export function giveHeadStart(flags: Flags, take: () => ViewTerminal): ViewTerminal | null {
-  const last = readLastStart(placesOf(), flags);
+  const last = readLastStart(userPlaces(), flags);
   if (!last) return null;
   startEarly(last.file, last.args);
   const taken = take();

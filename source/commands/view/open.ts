@@ -6,7 +6,7 @@ import { giveHeadStart } from './head-start.ts';
 import { takeTerminal } from './terminal.ts';
 
 /** Opens the screen. @param first - what is shown before the live view; null: that itself */
-export async function openView(
+export async function openLiveView(
   program: ProgramOptions,
   first: FirstPage | null,
   shutdown: Shutdown,

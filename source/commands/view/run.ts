@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import {
-  type Found,
+  type ClusterSetup,
   find,
   type Missing,
   missingLines,
@@ -13,7 +13,7 @@ import { endEarly } from '../../talosctl/early-child.ts';
 import type { InkTerminal } from '../../terminal/ink-terminal.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
-import type { Choice } from '../../ui/screens/welcome.tsx';
+import type { WelcomeChoice } from '../../ui/screens/welcome.tsx';
 import { ask, showClusters } from './show-clusters.ts';
 import { takeTerminal, type ViewTerminal } from './terminal.ts';
 
@@ -33,7 +33,7 @@ async function findAndKeep(
   program: ProgramOptions,
   demo: Demo | null,
   { shutdown, lend }: Lent,
-): Promise<Found> {
+): Promise<ClusterSetup> {
   const found = await find(program, demo, lend);
   shutdown.onCleanUp('files', found.remove);
   return found;
@@ -41,10 +41,10 @@ async function findAndKeep(
 
 /** Makes a cluster. @returns what is needed to show it; null if the user leaves */
 async function deploy(
-  found: Found,
+  found: ClusterSetup,
   wanted: WantedDeployment,
   screen: ViewTerminal & { readonly shutdown: Shutdown },
-): Promise<Found | null> {
+): Promise<ClusterSetup | null> {
   const { openDeployment } = await import('../../program/deploy/deploy.ts');
   const { askDeploy, lastDeployWords } = await import('../../ui/deploy/ask-deploy.tsx');
   const source = await openDeployment(found, wanted);
@@ -63,10 +63,10 @@ async function deploy(
  * Shows what is missing for the live view, and what can be done about it. @returns what the user has chosen
  */
 async function welcome(
-  found: Found,
+  found: ClusterSetup,
   missing: Missing,
   screen: { readonly terminal: InkTerminal; readonly shutdown: Shutdown },
-): Promise<Choice> {
+): Promise<WelcomeChoice> {
   const { askWelcome } = await import('../../ui/screens/welcome.tsx');
   const isWithoutCluster = found.settings.talosconfig === null;
   const choice = await askWelcome({ ...screen, missing: { ...missing, isWithoutCluster } });
@@ -83,10 +83,10 @@ async function welcome(
 /** What the live view is missing, until there is a cluster. @returns null if the user leaves */
 async function findCluster(
   program: ProgramOptions,
-  found: Found,
+  found: ClusterSetup,
   { missing, wanted }: { readonly missing: Missing | null; readonly wanted: WantedDeployment | null },
   screen: Parameters<typeof deploy>[2] & Lent,
-): Promise<Found | null> {
+): Promise<ClusterSetup | null> {
   const choice = missing ? await welcome(found, missing, screen) : 'deploy';
   if (choice === 'quit') return null;
   if (choice === 'practice') return findAndKeep(program, 'homelab', screen);

@@ -1,8 +1,8 @@
 import { tmpdir } from 'node:os';
 import { setTimeout as delay, setImmediate } from 'node:timers/promises';
-import { placesOf } from '../../config/paths.ts';
+import { userPlaces } from '../../config/paths.ts';
 import type { Engine } from '../../program/engine.ts';
-import type { Found } from '../../program/find.ts';
+import type { ClusterSetup } from '../../program/find.ts';
 import { askFirst, type FirstAsked } from '../../program/first-calls.ts';
 import type { FirstPage, ProgramOptions } from '../../program/program-options.ts';
 import { type RememberedNodes, toKeep } from '../../program/remembered.ts';
@@ -20,7 +20,7 @@ import { drawPicture } from './head-start.ts';
 import type { ViewTerminal } from './terminal.ts';
 
 interface Notified extends Pick<NotifyOptions, 'run' | 'actions'> {
-  readonly found: Found;
+  readonly found: ClusterSetup;
   readonly engine: Engine;
   readonly shutdown: Shutdown;
 }
@@ -66,7 +66,7 @@ interface Meanwhile {
  *
  * @returns to be called when the screen is there
  */
-async function showMeanwhile({ settings }: Found, meanwhile: Meanwhile): Promise<() => void> {
+async function showMeanwhile({ settings }: ClusterSetup, meanwhile: Meanwhile): Promise<() => void> {
   const { asked, remembered, taken, isDrawn } = meanwhile;
   const picture = { context: settings.context ?? '', nodes: startNodes(settings).nodes, remembered };
   if (!isDrawn) drawPicture(taken, { ...picture, states: new Map() });
@@ -84,7 +84,7 @@ async function showMeanwhile({ settings }: Found, meanwhile: Meanwhile): Promise
 }
 
 /** The first talosctl run while the rest of the program is loaded. Null by a jump host, which has its own pace. */
-export const ask = async ({ way, settings }: Found): Promise<FirstAsked | null> =>
+export const ask = async ({ way, settings }: ClusterSetup): Promise<FirstAsked | null> =>
   way.link === null ? askFirst(way, settings) : null;
 
 interface Surface {
@@ -95,7 +95,7 @@ interface Surface {
 
 /** A cluster that was found, on its way to the screen. */
 interface Showing {
-  readonly found: Found;
+  readonly found: ClusterSetup;
   /** The first questions, if they are asked already. */
   readonly asked: FirstAsked | null;
   readonly first: FirstPage | null;
@@ -120,7 +120,7 @@ const viewAtStart = (
 /** For the next start. */
 const keep = (
   { store }: Engine,
-  { stateFolder, settings }: Found,
+  { stateFolder, settings }: ClusterSetup,
   before: RememberedNodes,
   view: object,
 ): Promise<void> =>
@@ -136,7 +136,7 @@ async function begin(
   const way = asked?.way ?? found.way;
   const engine = startEngine({ ...found, way, remembered, keepUp: true });
   const isNoted = found.faults === null && !isSwitched;
-  const start = isNoted ? describeStart(placesOf(), program.flags, found.settings, found.way) : null;
+  const start = isNoted ? describeStart(userPlaces(), program.flags, found.settings, found.way) : null;
   engine.beforeStop(async () => {
     if (start) await noteStart(start, toKeep(engine.store.getState(), Date.now()));
   });
@@ -164,7 +164,7 @@ async function showCluster(
   const engine = await begin({ ...showing, asked }, remembered.nodes, surface);
   // What the nodes say is read between the parts.
   await setImmediate();
-  const { openUpgrade, openEveryday, createTakeAway, startForeground } = await import('./sources.ts');
+  const { openUpgrade, openEveryday, createExporter, startForeground } = await import('./sources.ts');
   await setImmediate();
   const { startScreen, lastWords } = await import('./screen.ts');
   const opened = openUpgrade(engine, found, first !== null && 'upgrade' in first ? first.upgrade : null);
@@ -179,8 +179,8 @@ async function showCluster(
     onShowLogs: engine.logTail.show,
     readContainers: engine.readContainers,
     takeAway: (handOver) => {
-      const takeAway = createTakeAway({
-        places: placesOf(),
+      const takeAway = createExporter({
+        places: userPlaces(),
         temporaryFolder: tmpdir(),
         start: startForeground,
         write: (sequence) => process.stdout.write(sequence),
@@ -222,7 +222,7 @@ async function showCluster(
 }
 
 /** Opens another cluster of the talosconfig; if that fails, the same one again, with the reason. @throws AppError */
-async function openOther({ others, settings }: Found, context: string): Promise<Showing> {
+async function openOther({ others, settings }: ClusterSetup, context: string): Promise<Showing> {
   const showing = { asked: null, first: null, picture: 'wanted', isSwitched: true, warnings: [] } as const;
   try {
     return { ...showing, found: await others.open(context) };

@@ -1,6 +1,6 @@
 /** What the screen works with beside the engine. In one place, so that it is loaded at once. */
 
-export { createTakeAway } from '../../export/export.ts';
+export { createExporter } from '../../export/export.ts';
 export { startForeground } from '../../export/foreground-program.ts';
 export { openEveryday } from '../../program/sources.ts';
 export { openUpgrade } from '../../program/upgrade/upgrade.ts';

@@ -1,12 +1,12 @@
 import type { ReadStream, WriteStream } from 'node:tty';
 import { type InkTerminal, openInkTerminal } from '../../terminal/ink-terminal.ts';
-import { type Output, openOutput } from '../../terminal/output.ts';
+import { openOutput, type TerminalOutput } from '../../terminal/output.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 
 /** The terminal of the live view. */
 export interface ViewTerminal {
   readonly terminal: InkTerminal;
-  readonly output: Output;
+  readonly output: TerminalOutput;
   readonly colours: boolean;
 }
 

@@ -5,7 +5,7 @@ import { nodesOf, usage } from '../usage.ts';
 import type { ReportName } from './run.ts';
 
 /** What a report is about, as typed. */
-export interface Wanted {
+export interface ReportWanted {
   /** Names or addresses; none: all nodes. */
   readonly nodes?: readonly string[];
   /** The only section to print; missing: all. */
@@ -27,10 +27,10 @@ function reportCommand(
     group: 'cluster',
     words: '[NODE…]',
     options: {},
-    read: (_values, words): Wanted => ({ nodes: nodesOf(words) }),
+    read: (_values, words): ReportWanted => ({ nodes: nodesOf(words) }),
     ...report,
     run: async (program, wanted, shutdown) =>
-      (await import('./run.ts')).runView(report.name, program, wanted as Wanted, shutdown),
+      (await import('./run.ts')).runView(report.name, program, wanted as ReportWanted, shutdown),
   };
 }
 
@@ -98,7 +98,7 @@ function checkOptions(part: string | undefined, values: object): void {
 }
 
 /** @throws AppError `configuration` for wrong usage. */
-export function readEtcd(words: readonly string[], values: Values<typeof etcdOptions> = {}): Wanted {
+export function readEtcd(words: readonly string[], values: Values<typeof etcdOptions> = {}): ReportWanted {
   const [part, path, ...more] = words;
   const { keep, 'age-recipient': recipients = [], 'age-identity': ageIdentity } = values;
   const { 'dry-run': isDryRun = false } = values;

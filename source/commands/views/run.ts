@@ -3,7 +3,7 @@ import { counted } from '../../domain/words.ts';
 import { openDoctor } from '../../program/doctor/doctor.ts';
 import { folderOpener, openDrift } from '../../program/drift/drift.ts';
 import type { Engine } from '../../program/engine.ts';
-import type { Found } from '../../program/find.ts';
+import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { DoctorState } from '../../state/doctor/doctor.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
@@ -20,7 +20,7 @@ import { canSave, saveSnapshot } from '../recovery/snapshot.ts';
 import { jsonText, type Output, warn, withCluster } from '../shared/print.ts';
 import { readNodes } from '../shared/read-cluster.ts';
 import { hasTerminal } from '../usage.ts';
-import type { Wanted } from './command.ts';
+import type { ReportWanted } from './command.ts';
 
 /** Of a terminal. Values are not wrapped: they can be copied. */
 const columns = 80;
@@ -82,7 +82,11 @@ export const reportJson = <Own>(report: Report<Own>, input: ViewInput<Own>): Out
 const doctorMs = { least: 60_000, perNode: 250 };
 
 /** The folder, and how the nodes compare with it. */
-async function readDrift(engine: Engine, found: Found, { nodes = [] }: Wanted): Promise<DriftState> {
+async function readDrift(
+  engine: Engine,
+  found: ClusterSetup,
+  { nodes = [] }: ReportWanted,
+): Promise<DriftState> {
   const { reader } = openDrift(engine, folderOpener(found, true));
   await reader.read();
   const { folder, nodes: compared } = reader.store.getState();
@@ -95,7 +99,7 @@ async function readDrift(engine: Engine, found: Found, { nodes = [] }: Wanted): 
 }
 
 /** What only the doctor reads. */
-async function readDoctor(engine: Engine, found: Found): Promise<DoctorState> {
+async function readDoctor(engine: Engine, found: ClusterSetup): Promise<DoctorState> {
   const doctor = openDoctor(engine, found);
   // On a slow way, the short limit for a snapshot may have ended the first try.
   const isListed = engine.store.getState().kubernetesNodes.status === 'ok';
@@ -111,7 +115,7 @@ async function readDoctor(engine: Engine, found: Found): Promise<DoctorState> {
 interface Entry<Own> {
   readonly report: Report<Own>;
   readonly isWhole: boolean;
-  read(engine: Engine, found: Found, wanted: Wanted): Promise<Own>;
+  read(engine: Engine, found: ClusterSetup, wanted: ReportWanted): Promise<Own>;
 }
 
 const reports = {
@@ -131,7 +135,7 @@ export type ReportName = keyof typeof reports;
 export async function runView(
   name: ReportName,
   program: ProgramOptions,
-  wanted: Wanted,
+  wanted: ReportWanted,
   shutdown: Shutdown,
 ): Promise<void> {
   if (wanted.restore !== undefined && !wanted.isDryRun && !program.json && hasTerminal()) {

@@ -1,7 +1,7 @@
 import { bytesText } from '../bytes.ts';
 import { durationText } from '../duration.ts';
 import type { Service } from '../node.ts';
-import { keyOf } from '../own-keys.ts';
+import { userKey } from '../own-keys.ts';
 import type { ServiceVerb } from '../service-verbs.ts';
 import { type Judgement, type Looked, never, notYet, so } from './sight.ts';
 import type { ActionRequest, ActionStep, ServiceTarget } from './types.ts';
@@ -64,7 +64,7 @@ function judgeRemoved(memberId: string, looked: Looked): Judgement {
 }
 
 /** How the live view opens the log of a service that has failed. */
-export const logHint = (): string => `press ${keyOf('service-log', 'l')} for its log`;
+export const logHint = (): string => `press ${userKey('service-log', 'l')} for its log`;
 
 /** A service without a health check counts as healthy after running this long, in ms. */
 const quietMs = 5000;
@@ -198,7 +198,7 @@ function judgeWiped(looked: Looked): Judgement {
   return notYet(eventText(service));
 }
 
-export function targetOf(request: ActionRequest, step: ActionStep): ServiceTarget | null {
+export function serviceTargetOf(request: ActionRequest, step: ActionStep): ServiceTarget | null {
   if (request.kind === 'wipe etcd' || request.kind === 'restore etcd') {
     return { address: request.address, service: 'etcd' };
   }
@@ -215,7 +215,7 @@ export function targetOf(request: ActionRequest, step: ActionStep): ServiceTarge
 export function judge(request: ActionRequest, step: ActionStep, looked: Looked): Judgement {
   switch (request.kind) {
     case 'service': {
-      const service = targetOf(request, step)?.service ?? '';
+      const service = serviceTargetOf(request, step)?.service ?? '';
       return judgeService(service, request.verb, looked);
     }
     case 'defragment':

@@ -27,7 +27,7 @@ export function isUnderWay(state: ActionState): boolean {
  *
  * @throws RangeError if two steps have the same key
  */
-export function begin(plan: ActionPlan): ActionAdvance {
+export function startAction(plan: ActionPlan): ActionAdvance {
   if (new Set(plan.steps.map(({ key }) => key)).size < plan.steps.length) {
     throw new RangeError('a step is in the plan twice');
   }
@@ -60,7 +60,7 @@ function isExpected(state: ActionState, event: ActionEvent): boolean {
  * The next state and effects after an event.
  * @param now - in ms since the epoch
  */
-export function advance(state: ActionState, event: ActionEvent, now: number): ActionAdvance {
+export function advanceAction(state: ActionState, event: ActionEvent, now: number): ActionAdvance {
   if (!isExpected(state, event)) return stay(state);
   switch (event.type) {
     case 'checked':

@@ -11,7 +11,9 @@ import { type GuardedCommand, whyNotAllowed } from '../roles.ts';
 import type { ActionStep } from './types.ts';
 
 /** A step with defaults for everything not given. */
-export function stepOf(step: Pick<ActionStep, 'key' | 'name' | 'word'> & Partial<ActionStep>): ActionStep {
+export function actionStep(
+  step: Pick<ActionStep, 'key' | 'name' | 'word'> & Partial<ActionStep>,
+): ActionStep {
   const empty = { address: null, about: null, command: null, machine: null, instead: null } as const;
   return { ...empty, does: [], blocked: [], warnings: [], ...step };
 }
@@ -77,7 +79,7 @@ export function nodeAt({ nodes }: PlanInput, address: string): NodeRecord | null
 
 /** The step for a node that is unknown or has gone. */
 export function unknownNode(key: string, what: string, address: string): ActionStep {
-  return stepOf({
+  return actionStep({
     key,
     address,
     name: `${what} ${address}`,

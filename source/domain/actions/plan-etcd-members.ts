@@ -5,6 +5,7 @@ import { type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { quorumOf } from '../quorum.ts';
 import {
+  actionStep,
   commandFor,
   conditionsText,
   forbidden,
@@ -13,7 +14,6 @@ import {
   nodeAt,
   ownMember,
   quorumText,
-  stepOf,
   unknownNode,
   wordFor,
 } from './part.ts';
@@ -62,7 +62,7 @@ export function planLeadership(input: PlanInput, address: string): ActionStep {
   const name = nodeName(node);
   const { own, blocked } = ownMember(input, node);
   const standing = own && standingOf(input, own.member.id);
-  return stepOf({
+  return actionStep({
     key,
     address,
     name: `etcd on ${name}`,
@@ -181,13 +181,13 @@ export function planRemoveMember(input: PlanInput, memberId: string): ActionStep
   const base = { key, name: `etcd member ${memberId}`, word: memberId };
   const denied = forbidden(input, 'etcd remove member');
   const known = knownEtcd(input);
-  if ('reason' in known) return stepOf({ ...base, blocked: [...denied, known.reason] });
+  if ('reason' in known) return actionStep({ ...base, blocked: [...denied, known.reason] });
   const member = known.members.find(({ id }) => id === memberId);
-  if (!member) return stepOf({ ...base, blocked: [...denied, `etcd has no member ${memberId}`] });
+  if (!member) return actionStep({ ...base, blocked: [...denied, `etcd has no member ${memberId}`] });
   const node = member.address === null ? null : nodeAt(input, member.address);
   const asked = askedNode(input, known, memberId);
   const nobody = asked === null ? ['no control plane with a healthy member responds'] : [];
-  return stepOf({
+  return actionStep({
     key,
     address: asked?.address ?? null,
     about: member.address,

@@ -5,13 +5,13 @@ import { type EtcdAlarm, type EtcdStatus, type NodeRecord, nodeName } from '../n
 import { leaderAddressOf, memberOn } from '../node-facts.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import {
+  actionStep,
   commandFor,
   conditionsText,
   forbidden,
   knownEtcd,
   nodeAt,
   ownMember,
-  stepOf,
   unknownNode,
   wordFor,
 } from './part.ts';
@@ -82,7 +82,7 @@ function planOne(input: PlanInput, address: string): ActionStep {
   const name = nodeName(node);
   const { own, blocked } = ownMember(input, node);
   const status = own?.status ?? null;
-  return stepOf({
+  return actionStep({
     key,
     address,
     name: `etcd on ${name}`,
@@ -152,7 +152,7 @@ export function planDisarm(input: PlanInput, address: string): ActionStep {
   const { etcd } = input;
   const alarms = etcd.alarms ?? [];
   const words = alarms.map(({ alarm, memberId }) => `${alarm} on ${nameOfMember(etcd, memberId)}`);
-  return stepOf({
+  return actionStep({
     key,
     address,
     name: `etcd alarms, through ${nodeName(node)}`,

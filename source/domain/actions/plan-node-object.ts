@@ -7,7 +7,7 @@ import type { KubernetesReport } from '../preflight/survey.ts';
 import { stuckFindings } from '../upgrade/checks/drain.ts';
 import { kubernetesName } from '../upgrade/checks/kubernetes.ts';
 import { counted } from '../words.ts';
-import { forbidden, nodeAt, stepOf, unknownNode } from './part.ts';
+import { actionStep, forbidden, nodeAt, unknownNode } from './part.ts';
 import type { ActionStep } from './types.ts';
 
 /* What is done to a Node object of Kubernetes: cordon, drain, uncordon, delete. */
@@ -32,7 +32,7 @@ export function planCordon(input: PlanInput, address: string): ActionStep {
   const node = nodeAt(input, address);
   if (node === null) return unknownNode(key, 'cordon of', address);
   const name = kubernetesName(input, { address, name: nodeName(node) });
-  return stepOf({
+  return actionStep({
     key,
     about: address,
     name,
@@ -64,7 +64,7 @@ export function planUncordon(input: PlanInput, address: string, isAnyones: boole
   if (node === null) return unknownNode(key, 'cordon of', address);
   const name = kubernetesName(input, { address, name: nodeName(node) });
   const isOwn = input.survey.ownCordons.includes(address);
-  return stepOf({
+  return actionStep({
     key,
     about: address,
     name,
@@ -132,7 +132,7 @@ export function planDrain(input: PlanInput, address: string): ActionStep {
   const name = kubernetesName(input, { address, name: nodeName(node) });
   const report = lastValue(input.survey.cluster.kubernetes);
   const force = report && unmanagedOn(report, name).length > 0 ? ' --force' : '';
-  return stepOf({
+  return actionStep({
     key,
     about: address,
     name,
@@ -183,7 +183,7 @@ function isListed(machine: NodeRecord | null, { memberAddresses }: PlanInput): b
 export function planDeleteNode(input: PlanInput, name: string): ActionStep {
   const machine = machineOf(input, name);
   const member = (input.etcd.members ?? []).find((one) => one.name === name);
-  return stepOf({
+  return actionStep({
     key: `delete node ${name}`,
     about: machine?.address ?? null,
     name: `Node ${name}`,

@@ -4,7 +4,7 @@ import { lastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName, nodeNames } from '../node.ts';
 import { isContainer } from '../node-facts.ts';
 import type { PlanInput } from '../preflight/plan.ts';
-import { commandFor, forbidden, nodeAt, notReachable, stepOf, unknownNode } from './part.ts';
+import { actionStep, commandFor, forbidden, nodeAt, notReachable, unknownNode } from './part.ts';
 import type { ActionRequest, ActionStep } from './types.ts';
 
 /* After etcd has lost its quorum for good. */
@@ -31,7 +31,7 @@ export function planWipeEtcd(input: PlanInput, { address, isApart }: Of<'wipe et
   const inContainer = isContainer(node)
     ? [`${name} runs in a container, which a reset only stops; delete its data of etcd where that is kept`]
     : [];
-  return stepOf({
+  return actionStep({
     key,
     address,
     name: `etcd on ${name}`,
@@ -64,7 +64,7 @@ export function planRestoreEtcd(input: PlanInput, { address, ...snapshot }: Of<'
   const name = nodeName(node);
   const { responding, silent } = planesOf(input.nodes);
   const others = responding.filter((one) => !isEtcdEmpty(one));
-  return stepOf({
+  return actionStep({
     key,
     address,
     name: `etcd on ${name}`,

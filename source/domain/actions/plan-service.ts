@@ -3,7 +3,7 @@ import { type NodeRecord, nodeName, roleOfNode, type Service } from '../node.ts'
 import type { PlanInput } from '../preflight/plan.ts';
 import type { ServiceVerb } from '../service-verbs.ts';
 import { whyTalosDoesNot } from '../service-verbs.ts';
-import { commandFor, forbidden, nodeAt, notReachable, stepOf, unknownNode, wordFor } from './part.ts';
+import { actionStep, commandFor, forbidden, nodeAt, notReachable, unknownNode, wordFor } from './part.ts';
 import type { ActionStep, ServiceTarget } from './types.ts';
 
 /** A stopped or exited service. Both start and restart bring it up. */
@@ -74,7 +74,7 @@ export function planService(input: PlanInput, target: ServiceTarget, verb: Servi
   const node = nodeAt(input, address);
   if (node === null) return unknownNode(key, `${service} on`, address);
   const name = nodeName(node);
-  return stepOf({
+  return actionStep({
     key,
     address,
     name: `${service} on ${name}`,

@@ -1,5 +1,5 @@
 import type { Difference } from '../drift/difference.ts';
-import type { Target } from '../image-reference.ts';
+import type { UpgradeTarget } from '../image-reference.ts';
 
 /**
  * How a new configuration reaches a node. `trial`: at once, and it reverts unless it is kept. `staged`: with a reboot. `written`: at
@@ -21,7 +21,7 @@ export interface NodeChange {
   readonly stays?: Stays | undefined;
   readonly method: Method;
   /** What an upgrade would install instead. */
-  readonly upgrade?: Target | undefined;
+  readonly upgrade?: UpgradeTarget | undefined;
 }
 
 /** After an upgrade of Kubernetes: the talosctl command that brings its manifests, or why there is none. */
@@ -35,7 +35,7 @@ export type ChangeStanding =
       readonly kind: 'left out';
       readonly reason: string;
       readonly stays?: Stays | undefined;
-      readonly upgrade?: Target | undefined;
+      readonly upgrade?: UpgradeTarget | undefined;
     }
   | {
       readonly kind: 'blocked';

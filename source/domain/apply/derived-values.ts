@@ -1,6 +1,6 @@
 import { type Fields, isFields } from '../fields.ts';
 import { hash } from '../hash.ts';
-import type { Field } from '../tabs/known-fields.ts';
+import type { KnownField } from '../tabs/known-fields.ts';
 import { isVirtualLink } from '../tabs/network.ts';
 import { hiddenMark, shownField } from '../tabs/secrets.ts';
 import type { Derived } from './derived.ts';
@@ -17,7 +17,7 @@ const mostValues = 5000;
 const longestText = 100;
 
 /** Judged field by field: by name, and by what the value looks like. The ID is a name, too, e.g. of a kernel parameter. */
-const anyField: Field = { rule: 'any', fields: null };
+const anyField: KnownField = { rule: 'any', fields: null };
 const withoutSecrets = ({ id, spec }: PrintedResource): PrintedResource => ({
   id,
   spec: shownField(anyField, id, spec),

@@ -1,10 +1,10 @@
 import { type ConfigurationDocument, type Difference, placeText } from '../drift/difference.ts';
 import { valueAt } from '../drift/facts-of.ts';
 import { behindOf, effectOf, versionIn } from '../drift/meaning.ts';
-import type { Target } from '../image-reference.ts';
+import type { UpgradeTarget } from '../image-reference.ts';
 import { formatImage, parseImage } from '../image-reference.ts';
 import { isVersion } from '../minors.ts';
-import { keyOf } from '../own-keys.ts';
+import { userKey } from '../own-keys.ts';
 import { listed } from '../words.ts';
 import type { Method } from './change.ts';
 
@@ -45,7 +45,7 @@ export function valueChanges(
 
 /** What only an upgrade brings to a node, with the next step. */
 interface NeededUpgrade {
-  readonly target: Target;
+  readonly target: UpgradeTarget;
   /** A sentence. */
   readonly note: string;
 }
@@ -80,7 +80,7 @@ export function neededUpgrade(
   const tag = image === null ? null : (parseImage(image)?.tag ?? null);
   return {
     target: { version: tag !== null && isVersion(tag) ? tag : null, image },
-    note: `needs an upgrade (${listed(changes)}): press ${keyOf('upgrade', 'u')}, or run ${command}`,
+    note: `needs an upgrade (${listed(changes)}): press ${userKey('upgrade', 'u')}, or run ${command}`,
   };
 }
 

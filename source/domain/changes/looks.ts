@@ -1,6 +1,6 @@
 import type { EtcdSummary } from '../etcd.ts';
 import { assessEtcd } from '../health/cluster.ts';
-import type { Health, Verdict } from '../health.ts';
+import type { Health, HealthVerdict } from '../health.ts';
 import { gravityOf } from '../health.ts';
 import { isNotAllowed, type Loaded, lastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
@@ -42,7 +42,7 @@ function withKey(look: Omit<HealthLook, keyof Look | 'healthKey'>): HealthLook {
 }
 
 /** null while nothing is known of it. */
-export function lookOfNode(node: NodeRecord, { health, reasons }: Verdict): HealthLook | null {
+export function lookOfNode(node: NodeRecord, { health, reasons }: HealthVerdict): HealthLook | null {
   if (!isKnown(node)) return null;
   const [first] = reasons;
   return withKey({
@@ -65,7 +65,7 @@ export function lookOfEtcd(etcd: EtcdSummary): HealthLook | null {
 }
 
 /** A change that has lasted. */
-export interface Change {
+export interface NoticedChange {
   /** null: it is new. */
   readonly before: HealthLook | null;
   /** null: it is gone. */
@@ -75,7 +75,7 @@ export interface Change {
 }
 
 /** The health of something known has changed, not only a reason or its version. */
-export const isOfHealth = ({ before, now }: Change): boolean =>
+export const isOfHealth = ({ before, now }: NoticedChange): boolean =>
   before !== null && now !== null && before.health !== now.health;
 
 const worstFirst: readonly Health[] = ['unhealthy', 'degraded', 'unknown', 'healthy'];
@@ -90,7 +90,7 @@ function groupWords(health: Health, looks: readonly HealthLook[]): string {
 }
 
 /** All changes of health in one line, e.g. "unhealthy: intel (not responding); healthy again: ryzen, m1mac". */
-export function healthWords(changes: readonly Change[]): string {
+export function healthWords(changes: readonly NoticedChange[]): string {
   const looks = changes.flatMap(({ now }) => now ?? []);
   return worstFirst
     .flatMap((health) => {

@@ -1,9 +1,9 @@
 import type { ConfigurationDocument } from '../drift/difference.ts';
 import { valueAt } from '../drift/facts-of.ts';
 import { type Fields, isFields } from '../fields.ts';
-import { openOldForm, pathOf, valueIn } from './old-form.ts';
+import { fieldPath, openOldForm, valueIn } from './old-form.ts';
 import { excludedBy, subsystems } from './rules.ts';
-import type { Context, NewDocument, Role, Subsystem } from './subsystem.ts';
+import type { Context, ConvertedRole, NewDocument, Subsystem } from './subsystem.ts';
 
 /** A file of the folder with configurations, or patches for them. */
 export interface FolderFile {
@@ -39,7 +39,7 @@ const othersIn = ({ name, takes }: Subsystem): readonly string[] =>
 export function placesIn(main: Fields, subsystem: Subsystem): readonly string[] {
   const others = othersIn(subsystem);
   return subsystem.takes.filter((place) => {
-    const value = valueIn(main, pathOf(place));
+    const value = valueIn(main, fieldPath(place));
     if (!isFields(value)) return value !== undefined;
     const names = Object.keys(value);
     return names.length === 0 || names.some((name) => !others.includes(`${place}.${name}`));
@@ -109,7 +109,7 @@ const isIn = (file: FolderFile, subsystem: Subsystem): boolean =>
  */
 export function attemptsFor(
   file: FolderFile,
-  role: Role | null,
+  role: ConvertedRole | null,
   earlier: readonly FolderFile[],
 ): readonly Attempt[] {
   const endpoint = endpointIn(file);

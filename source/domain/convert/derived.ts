@@ -1,7 +1,7 @@
 import { type PrintedResource, valuesWithout } from '../apply/derived-values.ts';
 
 /** What Talos makes of its configuration, by type of resource, in words (pkg/machinery/resources). */
-export const derivedTypes: Readonly<Record<string, string>> = {
+export const comparedTypes: Readonly<Record<string, string>> = {
   staticpods: 'static pods',
   kubeletspecs: 'kubelet',
   'nodelabelspecs.k8s.talos.dev': 'labels',
@@ -19,7 +19,7 @@ export const derivedTypes: Readonly<Record<string, string>> = {
 export type DerivedResource = PrintedResource;
 
 /** Each value by its place, e.g. "static pods kube-apiserver: … --profiling". Secrets are only a digest. */
-export type Derived = Readonly<Record<string, string>>;
+export type DerivedValues = Readonly<Record<string, string>>;
 
 /**
  * The values of resources of one type.
@@ -30,17 +30,17 @@ export const derivedFrom = (
   type: string,
   resources: readonly DerivedResource[],
   digest: (secret: string) => string,
-): Derived =>
+): DerivedValues =>
   Object.fromEntries(
     resources.flatMap((resource) =>
       valuesWithout(type, resource, (secret) => `hidden, ${digest(secret)}`).map(([place, value]) => [
-        `${derivedTypes[type] ?? type} ${resource.id}: ${place}`,
+        `${comparedTypes[type] ?? type} ${resource.id}: ${place}`,
         value,
       ]),
     ),
   );
 
-export interface Change {
+export interface DerivedChange {
   readonly place: string;
   /** null: it was not there. */
   readonly before: string | null;
@@ -54,7 +54,7 @@ const sameEffect = /^static pods kube-apiserver: .*--(?:anonymous-auth|authentic
 const routeFields = ['dst', 'gateway', 'outLinkName', 'table', 'priority', 'family'];
 
 /** The same with each route under what it is. */
-function withNamedRoutes(derived: Derived): Derived {
+function withNamedRoutes(derived: DerivedValues): DerivedValues {
   return Object.fromEntries(
     Object.entries(derived).map(([place, value]) => {
       const [, route, field] = /^(routes .+): (\S+)$/.exec(place) ?? [];
@@ -66,7 +66,7 @@ function withNamedRoutes(derived: Derived): Derived {
 }
 
 /** What is no longer as it was. */
-export function changesOf(first: Derived, last: Derived): readonly Change[] {
+export function changesOf(first: DerivedValues, last: DerivedValues): readonly DerivedChange[] {
   const [before, after] = [withNamedRoutes(first), withNamedRoutes(last)];
   const places = [...new Set([...Object.keys(before), ...Object.keys(after)])].toSorted();
   const changes = places

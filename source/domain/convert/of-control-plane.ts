@@ -1,5 +1,6 @@
-import { type OldForm, type Section, wordsOf } from './old-form.ts';
+import { fieldPathWords, type OldForm, type OldSection } from './old-form.ts';
 import {
+  contentText,
   document,
   enabledBy,
   group,
@@ -7,7 +8,6 @@ import {
   pemIn,
   type Subsystem,
   same,
-  textOf,
 } from './subsystem.ts';
 
 const apiServer = 'cluster.apiServer';
@@ -18,30 +18,30 @@ const elsewhere: readonly (readonly [argument: RegExp, kind: string])[] = [
   [/^authorization-/, 'KubeAuthorizerConfig'],
 ];
 
-function refuseArguments(old: OldForm, server: Section): void {
+function refuseArguments(old: OldForm, server: OldSection): void {
   for (const { path } of server.in('extraArgs').entries()) {
     const kind = elsewhere.find(([argument]) => argument.test(String(path.at(-1))))?.[1];
-    if (kind) old.refuse(`${wordsOf(path)} must be written as ${kind}`);
+    if (kind) old.refuse(`${fieldPathWords(path)} must be written as ${kind}`);
   }
 }
 
 /** People often delete the one that Talos has by default. */
-const pluginFor = (plugin: Section): readonly NewDocument[] =>
+const pluginFor = (plugin: OldSection): readonly NewDocument[] =>
   document(
     'KubeAdmissionControlConfig',
     plugin.read('$patch') === 'delete' ? { $patch: 'delete' } : same(plugin, 'configuration'),
-    textOf(plugin.take('name')) ?? '',
+    contentText(plugin.take('name')) ?? '',
   );
 
 /** In the old form, Talos adds the first two unless they are listed (controllers/k8s/control_plane.go). */
-function authorizersFor(server: Section, isFirst: boolean): readonly NewDocument[] {
+function authorizersFor(server: OldSection, isFirst: boolean): readonly NewDocument[] {
   const listed = server
     .in('authorizationConfig')
     .entries()
     .flatMap((one) =>
-      document('KubeAuthorizerConfig', same(one, 'type', 'webhook'), textOf(one.take('name')) ?? ''),
+      document('KubeAuthorizerConfig', same(one, 'type', 'webhook'), contentText(one.take('name')) ?? ''),
     );
-  const has = (type: string): boolean => listed.some(({ content }) => textOf(content.type) === type);
+  const has = (type: string): boolean => listed.some(({ content }) => contentText(content.type) === type);
   const usual = [
     ['Node', 'node'],
     ['RBAC', 'rbac'],
@@ -178,7 +178,7 @@ const ofManifests: Subsystem = {
         document(
           'KubeInlineManifestConfig',
           { manifest: one.take('contents') },
-          textOf(one.take('name')) ?? '',
+          contentText(one.take('name')) ?? '',
         ),
       );
     return [...external, ...inline];

@@ -1,4 +1,4 @@
-import type { OldForm, Section } from './old-form.ts';
+import type { OldForm, OldSection } from './old-form.ts';
 import { document, fieldsIn, group, type NewDocument, pemIn, type Subsystem, same } from './subsystem.ts';
 
 const ofControlPlane = 'node-role.kubernetes.io/control-plane';
@@ -127,7 +127,7 @@ function authorityFor(old: OldForm): NewDocument['content'] {
   };
 }
 
-const podName = (pod: Section): string => {
+const podName = (pod: OldSection): string => {
   const metadata = pod.in('metadata');
   const [namespace, name] = ['namespace', 'name'].map((key) => metadata.in(key).value ?? 'default');
   return `${namespace}-${name}`;

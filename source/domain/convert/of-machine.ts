@@ -1,12 +1,12 @@
-import { type Content, type OldForm, type Section, wordsOf } from './old-form.ts';
-import { document, group, type NewDocument, pemIn, type Subsystem, same, textOf } from './subsystem.ts';
+import { type Content, fieldPathWords, type OldForm, type OldSection } from './old-form.ts';
+import { contentText, document, group, type NewDocument, pemIn, type Subsystem, same } from './subsystem.ts';
 
 /** Files in /etc that Talos writes itself: EtcFileConfig refuses them (types/runtime/etc_file.go). */
 const managed =
   /^(?:resolv\.conf|hosts|machine-id|extensions\.yaml|localtime|os-release|xattr\.conf|(?:apparmor(?:\.d)?|ca-certificates|cni|cri|iscsi|kubernetes|lvm|nvme|pki|selinux|ssl)(?:\/.*)?)$/;
 const customization = '/etc/cri/conf.d/20-customization.part';
 
-function fileFor(old: OldForm, file: Section): readonly NewDocument[] {
+function fileFor(old: OldForm, file: OldSection): readonly NewDocument[] {
   const path = String(file.read('path') ?? '');
   const isWhole = ['create', 'overwrite', undefined].includes(file.read('op') as string | undefined);
   const contents = file.take('content');
@@ -19,15 +19,15 @@ function fileFor(old: OldForm, file: Section): readonly NewDocument[] {
   if (isWhole && name !== path && !managed.test(name)) {
     return document('EtcFileConfig', { mode: file.take('permissions'), contents }, name);
   }
-  old.refuse(`${wordsOf(file.path)} writes ${path}, which has no new place`);
+  old.refuse(`${fieldPathWords(file.path)} writes ${path}, which has no new place`);
   return [];
 }
 
-function mirrorFor(old: OldForm, mirror: Section): readonly NewDocument[] {
+function mirrorFor(old: OldForm, mirror: OldSection): readonly NewDocument[] {
   const overridePath = mirror.read('overridePath') === true ? true : undefined;
   const endpoints = mirror.in('endpoints').entries();
   if (overridePath && endpoints.length === 0) {
-    old.refuse(`${wordsOf(mirror.path)}.overridePath is for endpoints in another file`);
+    old.refuse(`${fieldPathWords(mirror.path)}.overridePath is for endpoints in another file`);
   }
   return document(
     'RegistryMirrorConfig',
@@ -41,7 +41,7 @@ function mirrorFor(old: OldForm, mirror: Section): readonly NewDocument[] {
   );
 }
 
-function registryFor(old: OldForm, registry: Section): readonly NewDocument[] {
+function registryFor(old: OldForm, registry: OldSection): readonly NewDocument[] {
   const name = String(registry.path.at(-1));
   const [auth, tls] = [registry.in('auth'), registry.in('tls')];
   const identity = tls.in('clientIdentity');
@@ -75,10 +75,10 @@ const types: Readonly<Record<string, string>> = {
 };
 
 /** The old selector as an expression, with the conditions that Talos adds to it. */
-function selectorFor(old: OldForm, selector: Section): string | undefined {
+function selectorFor(old: OldForm, selector: OldSection): string | undefined {
   if (selector.value === null) return undefined;
   if (selector.read('size') !== undefined)
-    old.refuse(`${wordsOf(selector.path)}.size must be written as an expression`);
+    old.refuse(`${fieldPathWords(selector.path)}.size must be written as an expression`);
   const type = selector.read('type');
   const found = Object.entries(patterns).flatMap(([name, field]) => {
     const pattern = selector.read(name);
@@ -151,7 +151,7 @@ const ofModules: Subsystem = {
       .at('machine.kernel.modules')
       .entries()
       .flatMap((module) =>
-        document('KernelModuleConfig', same(module, 'parameters'), textOf(module.take('name')) ?? ''),
+        document('KernelModuleConfig', same(module, 'parameters'), contentText(module.take('name')) ?? ''),
       ),
 };
 

@@ -1,18 +1,18 @@
-import { type OldForm, type Section, wordsOf } from './old-form.ts';
+import { fieldPathWords, type OldForm, type OldSection } from './old-form.ts';
 import { document, enabledBy, group, type NewDocument, type Subsystem, same } from './subsystem.ts';
 
 const network = 'machine.network';
 const everywhere = new Set<unknown>([null, '', '0.0.0.0/0', '::/0']);
 
 /** A default route has no destination in the new form. */
-function routeFor(route: Section) {
+function routeFor(route: OldSection) {
   const isDefault = everywhere.has(route.in('network').value);
   const destination = isDefault ? void route.read('network') : route.take('network');
   return { destination, ...same(route, 'gateway', 'source', 'metric', 'mtu') };
 }
 
 /** The addresses and routes of an interface or VLAN. */
-function linkFields(link: Section) {
+function linkFields(link: OldSection) {
   const routes = link.in('routes').entries();
   const addresses = link.in('addresses').entries();
   const cidr = link.take('cidr');
@@ -24,11 +24,11 @@ function linkFields(link: Section) {
   };
 }
 
-function dhcpFor(old: OldForm, link: Section, name: string): readonly NewDocument[] {
+function dhcpFor(old: OldForm, link: OldSection, name: string): readonly NewDocument[] {
   const options = link.in('dhcpOptions');
   const [ipv4, ipv6] = [options.read('ipv4') !== false, options.read('ipv6') === true];
   const metric = options.take('routeMetric');
-  if (options.read('duidv6')) old.refuse(`${wordsOf(options.path)}.duidv6 must be moved by hand`);
+  if (options.read('duidv6')) old.refuse(`${fieldPathWords(options.path)}.duidv6 must be moved by hand`);
   if (link.read('dhcp') !== true) return [];
   const fields = {
     ...(metric?.value !== 0 && { routeMetric: metric }),
@@ -41,7 +41,7 @@ function dhcpFor(old: OldForm, link: Section, name: string): readonly NewDocumen
   ];
 }
 
-function vipFor(link: Section, name: string): readonly NewDocument[] {
+function vipFor(link: OldSection, name: string): readonly NewDocument[] {
   const ip = link.in('vip').read('ip');
   const token = link.in('vip').in('hcloud').take('apiToken');
   if (typeof ip !== 'string' || ip === '') return [];
@@ -50,7 +50,7 @@ function vipFor(link: Section, name: string): readonly NewDocument[] {
     : document('Layer2VIPConfig', { link: name }, ip);
 }
 
-function vlanFor(old: OldForm, vlan: Section, parent: string): readonly NewDocument[] {
+function vlanFor(old: OldForm, vlan: OldSection, parent: string): readonly NewDocument[] {
   const id = vlan.take('vlanId');
   const name = `${parent}.${String(id?.value)}`;
   return [
@@ -60,13 +60,13 @@ function vlanFor(old: OldForm, vlan: Section, parent: string): readonly NewDocum
   ];
 }
 
-function interfaceFor(old: OldForm, link: Section): readonly NewDocument[] {
+function interfaceFor(old: OldForm, link: OldSection): readonly NewDocument[] {
   const name = link.read('interface');
   if (typeof name !== 'string' || name === '') {
-    old.refuse(`${wordsOf(link.path)} has no name: a selector must be written as LinkAliasConfig`);
+    old.refuse(`${fieldPathWords(link.path)} has no name: a selector must be written as LinkAliasConfig`);
     return [];
   }
-  if (link.read('ignore') === true) old.refuse(`${wordsOf(link.path)}.ignore has no new place`);
+  if (link.read('ignore') === true) old.refuse(`${fieldPathWords(link.path)}.ignore has no new place`);
   const kind = link.read('dummy') === true ? 'DummyLinkConfig' : 'LinkConfig';
   return [
     ...document(kind, { up: true, ...linkFields(link) }, name),

@@ -1,14 +1,14 @@
 import { type Fields, isFields } from '../fields.ts';
 
 /** Where a value is in the main document. */
-export type Path = readonly (string | number)[];
+export type FieldPath = readonly (string | number)[];
 
 /** A value that a new document has as it was written, with its comments and quotes. */
 export class Moved {
-  readonly path: Path;
+  readonly path: FieldPath;
   readonly value: unknown;
 
-  constructor(path: Path, value: unknown) {
+  constructor(path: FieldPath, value: unknown) {
     this.path = path;
     this.value = value;
   }
@@ -24,8 +24,8 @@ export type Content =
   | { readonly [field: string]: Content | undefined };
 
 /** A part of the main document. What is taken from it goes; what is not keeps the whole subsystem where it is. */
-export interface Section {
-  readonly path: Path;
+export interface OldSection {
+  readonly path: FieldPath;
   /** Whether the document has it, even without a value. */
   readonly isThere: boolean;
   /** null if it is missing or has no value. */
@@ -34,15 +34,15 @@ export interface Section {
   take(name: string): Moved | undefined;
   /** A field whose value is written differently, or goes; undefined if it is missing. */
   read(name: string): unknown;
-  in(name: string): Section;
+  in(name: string): OldSection;
   /** The entries of a list, or the fields of a map. */
-  entries(): readonly Section[];
+  entries(): readonly OldSection[];
   /** All of it. */
   whole(): Moved | undefined;
 }
 
 export interface OldForm {
-  at(place: string): Section;
+  at(place: string): OldSection;
   /** Keeps the subsystem in the old form, with a reason such as "machine.kubelet.extraMounts has no new place". */
   refuse(reason: string): void;
   readonly refusals: readonly string[];
@@ -52,19 +52,19 @@ export interface OldForm {
   left(places: readonly string[], others: readonly string[]): readonly string[];
 }
 
-const keyOf = (path: Path): string => JSON.stringify(path);
+const keyOf = (path: FieldPath): string => JSON.stringify(path);
 
 const childOf = (value: unknown, step: string | number): unknown =>
   typeof value === 'object' && value !== null
     ? (value as Readonly<Record<string | number, unknown>>)[step]
     : undefined;
 
-export const pathOf = (place: string): Path => place.split('.');
+export const fieldPath = (place: string): FieldPath => place.split('.');
 
-export const valueIn = (main: Fields, path: Path): unknown => path.reduce<unknown>(childOf, main);
+export const valueIn = (main: Fields, path: FieldPath): unknown => path.reduce<unknown>(childOf, main);
 
 /** As people write it, e.g. "machine.files[0].path". */
-export const wordsOf = (path: Path): string =>
+export const fieldPathWords = (path: FieldPath): string =>
   path
     .map((step) => (typeof step === 'number' ? `[${step}]` : `.${step}`))
     .join('')
@@ -82,7 +82,7 @@ export function openOldForm(main: Fields): OldForm {
   const taken = new Set<string>();
   const refusals: string[] = [];
 
-  function sectionAt(path: Path): Section {
+  function sectionAt(path: FieldPath): OldSection {
     const found = valueIn(main, path);
     const read = (name: string | number): unknown => {
       taken.add(keyOf([...path, name]));
@@ -109,17 +109,17 @@ export function openOldForm(main: Fields): OldForm {
     };
   }
 
-  function leftAt(path: Path, others: readonly string[], isTop = false): readonly string[] {
+  function leftAt(path: FieldPath, others: readonly string[], isTop = false): readonly string[] {
     const value = valueIn(main, path);
-    if (taken.has(keyOf(path)) || others.includes(wordsOf(path)) || isEmpty(value)) return [];
-    if (typeof value !== 'object' || value === null) return [wordsOf(path)];
+    if (taken.has(keyOf(path)) || others.includes(fieldPathWords(path)) || isEmpty(value)) return [];
+    if (typeof value !== 'object' || value === null) return [fieldPathWords(path)];
     const steps = Array.isArray(value) ? value.map((_, index) => index) : Object.keys(value);
     const below = steps.map((step) => leftAt([...path, step], others));
     // A field that nobody knows is named as a whole.
-    return !isTop && below.every((left) => left.length > 0) ? [wordsOf(path)] : below.flat();
+    return !isTop && below.every((left) => left.length > 0) ? [fieldPathWords(path)] : below.flat();
   }
 
-  function deletesAt(path: Path): boolean {
+  function deletesAt(path: FieldPath): boolean {
     const value = valueIn(main, path);
     if (typeof value !== 'object' || value === null) return false;
     if ('$patch' in value && !taken.has(keyOf([...path, '$patch']))) return true;
@@ -128,10 +128,10 @@ export function openOldForm(main: Fields): OldForm {
   }
 
   return {
-    deletes: (place) => deletesAt(pathOf(place)),
-    at: (place) => sectionAt(pathOf(place)),
+    deletes: (place) => deletesAt(fieldPath(place)),
+    at: (place) => sectionAt(fieldPath(place)),
     refuse: (reason) => void refusals.push(reason),
     refusals,
-    left: (places, others) => places.flatMap((place) => leftAt(pathOf(place), others, true)),
+    left: (places, others) => places.flatMap((place) => leftAt(fieldPath(place), others, true)),
   };
 }

@@ -3,12 +3,12 @@ import { unknownDocuments } from '../preflight/documents.ts';
 import { type Attempt, attemptsFor, type FolderFile } from './convert-file.ts';
 import { type Content, Moved } from './old-form.ts';
 import { companionsOf, excludedBy, neededBy } from './rules.ts';
-import type { NewDocument, Role } from './subsystem.ts';
+import type { ConvertedRole, NewDocument } from './subsystem.ts';
 
-export interface Machine {
+export interface ConvertedMachine {
   readonly name: string;
   /** null if unknown. */
-  readonly role: Role | null;
+  readonly role: ConvertedRole | null;
   /** The Talos that it runs; null if unknown. */
   readonly version: string | null;
   /** What its configuration is made of, in the order in which that is merged. */
@@ -49,13 +49,13 @@ interface Cause {
 const isWithin = (place: string, other: string): boolean => place === other || place.startsWith(`${other}.`);
 
 /** null if machines of both types use it, or of an unknown one. */
-function roleOf(users: readonly Machine[]): Role | null {
+function roleOf(users: readonly ConvertedMachine[]): ConvertedRole | null {
   const roles = new Set(users.map(({ role }) => role));
   return roles.size === 1 ? ([...roles][0] ?? null) : null;
 }
 
 /** Why the machines that use the file cannot have it in the new form. */
-function againstUsers({ subsystem, documents }: Attempt, users: readonly Machine[]): string | null {
+function againstUsers({ subsystem, documents }: Attempt, users: readonly ConvertedMachine[]): string | null {
   if (users.length === 0) return 'no machine uses this file, so the Talos version is unknown';
   const unknown = users.find(({ version }) => version === null);
   if (unknown) return `the Talos version of ${unknown.name} is unknown: --offline VERSION sets it`;
@@ -84,7 +84,7 @@ function againstWish({ subsystem }: Attempt, only: readonly string[] | null): st
 const stays = ({ cause }: Part): boolean => cause !== null;
 
 /** Old and new form exclude each other, so it stays in all files that are merged. */
-function againstOthers(part: Part, its: readonly Part[], { files }: Machine): Cause | null {
+function againstOthers(part: Part, its: readonly Part[], { files }: ConvertedMachine): Cause | null {
   const at = (one: Part): number => files.indexOf(one.file.file);
   const other = its.find(
     (one) =>
@@ -141,7 +141,11 @@ function againstGaps(
 }
 
 /** Finds what stays because of something else that stays, until nothing more follows. */
-function settle(parts: readonly Part[], files: readonly FolderFile[], machines: readonly Machine[]): void {
+function settle(
+  parts: readonly Part[],
+  files: readonly FolderFile[],
+  machines: readonly ConvertedMachine[],
+): void {
   let isSettled = false;
   while (!isSettled) {
     isSettled = true;
@@ -165,7 +169,7 @@ function settle(parts: readonly Part[], files: readonly FolderFile[], machines: 
  */
 export function planConversion(
   files: readonly FolderFile[],
-  machines: readonly Machine[],
+  machines: readonly ConvertedMachine[],
   only: readonly string[] | null,
 ): readonly FilePlan[] {
   const unread = files.filter(({ isUnread }) => isUnread);

@@ -3,8 +3,8 @@ import { type ConfigurationDocument, type Difference, placeText } from '../drift
 import { withLayers } from '../drift/layers.ts';
 import type { PublicKeyOf } from '../drift/open-values.ts';
 import { type Fields, isFields } from '../fields.ts';
-import { type Content, Moved, pathOf, valueIn } from './old-form.ts';
-import { type FilePlan, type Machine, type Move, planConversion } from './plan.ts';
+import { type Content, fieldPath, Moved, valueIn } from './old-form.ts';
+import { type ConvertedMachine, type FilePlan, type Move, planConversion } from './plan.ts';
 import { excludedBy, subsystems } from './rules.ts';
 import type { NewDocument } from './subsystem.ts';
 
@@ -35,7 +35,7 @@ function without(value: unknown, [step = '', ...more]: readonly (string | number
 
 /** What the documents of a file become. */
 export function converted(documents: Documents, { moves }: Pick<FilePlan, 'moves'>): Documents {
-  const places = moves.flatMap((move) => move.places.map(pathOf));
+  const places = moves.flatMap((move) => move.places.map(fieldPath));
   const result = documents.map((one) =>
     isMain(one) ? { ...one, value: places.reduce<unknown>(without, one.value) as Fields } : one,
   );
@@ -56,7 +56,7 @@ export const merged = ([first = [], ...patches]: readonly Documents[]): Document
 const isMixed = (documents: Documents): boolean => {
   const main = documents.find(isMain)?.value ?? {};
   return documents.some(({ kind }) =>
-    excludedBy[kind]?.some((place) => valueIn(main, pathOf(place)) !== undefined),
+    excludedBy[kind]?.some((place) => valueIn(main, fieldPath(place)) !== undefined),
   );
 };
 
@@ -77,7 +77,7 @@ export interface Proof {
  * @param after - the same after the conversion
  */
 export function prove(
-  machine: Machine,
+  machine: ConvertedMachine,
   before: readonly Documents[],
   after: readonly Documents[],
   plans: readonly FilePlan[],
@@ -115,7 +115,7 @@ const newest = 'v1.14.0';
 export function planLike(
   folder: Documents,
   node: Documents,
-  machine: Omit<Machine, 'files'>,
+  machine: Omit<ConvertedMachine, 'files'>,
 ): FilePlan | null {
   const file = { file: machine.name, documents: node };
   const plan = (only: readonly string[]): FilePlan | undefined =>
@@ -124,7 +124,7 @@ export function planLike(
   const like = plan(subsystems.map(({ name }) => name))?.moves.filter(
     ({ documents, places }) =>
       documents.some(({ kind }) => folder.some((one) => one.kind === kind)) &&
-      places.every((place) => valueIn(main, pathOf(place)) === undefined),
+      places.every((place) => valueIn(main, fieldPath(place)) === undefined),
   );
   const found = like && like.length > 0 ? plan(like.map(({ subsystem }) => subsystem)) : undefined;
   return found && found.moves.length > 0 ? found : null;
@@ -137,7 +137,7 @@ export function planLike(
 export function inFormOf(
   folder: Documents,
   node: Documents,
-  machine: Omit<Machine, 'files' | 'version'>,
+  machine: Omit<ConvertedMachine, 'files' | 'version'>,
 ): { readonly documents: Documents; readonly kinds: readonly string[] } | null {
   const plan = planLike(folder, node, { ...machine, version: newest });
   if (!plan) return null;

@@ -1,6 +1,6 @@
-import { type Content, Moved, type OldForm, type Section, wordsOf } from './old-form.ts';
+import { type Content, fieldPathWords, Moved, type OldForm, type OldSection } from './old-form.ts';
 
-export type Role = 'controlplane' | 'worker';
+export type ConvertedRole = 'controlplane' | 'worker';
 
 /** A document of the new form, or a part of one: files that are merged may each have some of its fields. */
 export interface NewDocument {
@@ -13,7 +13,7 @@ export interface NewDocument {
 /** What a rule has to know beside the part that it converts. */
 export interface Context {
   /** The type of the machines that use the file; null if they are of both types. */
-  readonly role: Role | null;
+  readonly role: ConvertedRole | null;
   /**
    * No file that is merged before has anything of the subsystem, in either form. What Talos adds to the old form by itself is written
    * there, and only there.
@@ -52,17 +52,17 @@ export const group = (content: Fields): Fields | undefined =>
   Object.values(content).every((value) => value === undefined) ? undefined : content;
 
 /** Fields that have the same name in both forms. */
-export const same = (section: Section, ...names: readonly string[]): Fields =>
+export const same = (section: OldSection, ...names: readonly string[]): Fields =>
   Object.fromEntries(names.map((name) => [name, section.take(name)]));
 
 /** "disabled" in the old form is "enabled" in the new one. */
-export function enabledBy(section: Section): boolean | undefined {
+export function enabledBy(section: OldSection): boolean | undefined {
   const disabled = section.read('disabled');
   return disabled === undefined ? undefined : disabled !== true;
 }
 
 /** The entries of a map, each as it is written; undefined if there are none. */
-export function fieldsIn(section: Section): Fields | undefined {
+export function fieldsIn(section: OldSection): Fields | undefined {
   const entries = section.entries().map(({ path }) => String(path.at(-1)));
   return entries.length === 0 ? undefined : same(section, ...entries);
 }
@@ -78,16 +78,18 @@ function decoded(text: string): string {
 }
 
 /** A key or certificate: base64 in the old form, plain PEM in the new one. */
-export function pemIn(old: OldForm, section: Section, name: string): string | undefined {
+export function pemIn(old: OldForm, section: OldSection, name: string): string | undefined {
   const value = section.read(name);
   if (typeof value !== 'string' || value === '') return undefined;
   const text = value.includes(pemStart) ? value : decoded(value);
   if (text.includes(pemStart)) return text;
-  old.refuse(`${wordsOf([...section.path, name])} is not readable here, and the new form needs it as PEM`);
+  old.refuse(
+    `${fieldPathWords([...section.path, name])} is not readable here, and the new form needs it as PEM`,
+  );
   return undefined;
 }
 
-export const textOf = (value: Content | undefined): string | null => {
+export const contentText = (value: Content | undefined): string | null => {
   const plain = value instanceof Moved ? value.value : value;
   return typeof plain === 'string' && plain !== '' ? plain : null;
 };

@@ -29,7 +29,7 @@ function rangeOf(word: string): Read | null {
 }
 
 /** The addresses that the user has typed, separated by blanks or commas; each once, in their order. */
-export function readAddresses(text: string): Read {
+export function readTypedAddresses(text: string): Read {
   const found = new Set<string>();
   for (const word of text.split(/[\s,]+/).filter(Boolean)) {
     const read = isOneAddress(word)
@@ -52,4 +52,4 @@ export function typedHost(text: string): string {
 }
 
 /** "1.13.3" is v1.13.3. */
-export const typedVersion = (text: string): string => (/^\d/.test(text) ? `v${text}` : text);
+export const withLeadingV = (text: string): string => (/^\d/.test(text) ? `v${text}` : text);

@@ -3,10 +3,10 @@ import { latestStable, type ReleaseTable, releaseOf } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 import { defaultExtensions } from './extensions.ts';
 import {
+  type BareMachine,
   freeName,
   installDisks,
   type KnownNames,
-  type Machine,
   type NamedPatch,
   proposeHostnames,
 } from './machine.ts';
@@ -27,7 +27,7 @@ export interface MachineChoices {
 }
 
 /** A cluster that is running already. */
-export interface RunningCluster {
+export interface JoinedCluster {
   readonly name: string;
   /** As in "https://192.168.1.101:6443". */
   readonly endpoint: string;
@@ -73,13 +73,13 @@ export interface DeployChoices {
 const mostControlPlanes = 3;
 
 /** The oldest image in use: every machine has to understand its configuration. */
-export function bootedVersion(machines: readonly Machine[]): string | null {
+export function bootedVersion(machines: readonly BareMachine[]): string | null {
   const versions = machines.flatMap(({ talos }) => talos ?? []).sort(compareVersions);
   return versions[0] ?? null;
 }
 
 /** The latest patch of the minor that the machines were booted from. */
-function defaultTalos(machines: readonly Machine[], releases: ReleaseTable): string {
+function defaultTalos(machines: readonly BareMachine[], releases: ReleaseTable): string {
   const booted = bootedVersion(machines);
   const newest = releases.releases.at(-1)?.latest ?? '';
   if (booted === null) return newest;
@@ -93,7 +93,7 @@ export const defaultKubernetes = (talos: string, releases: ReleaseTable): string
 /** With two machines one control plane is better than two: two tolerate no failure, and each can stop the cluster. */
 const controlPlanesOf = (machines: number): number => (machines < mostControlPlanes ? 1 : mostControlPlanes);
 
-function machineDefaults(machine: Machine, role: MachineRole, hostname: string): MachineChoices {
+function machineDefaults(machine: BareMachine, role: MachineRole, hostname: string): MachineChoices {
   return {
     address: machine.address,
     role,
@@ -106,7 +106,7 @@ function machineDefaults(machine: Machine, role: MachineRole, hostname: string):
 
 /** @param count - how many of them become control planes */
 function machinesWith(
-  machines: readonly Machine[],
+  machines: readonly BareMachine[],
   count: number,
   names: KnownNames,
 ): readonly MachineChoices[] {
@@ -118,7 +118,7 @@ function machinesWith(
   );
 }
 
-function joining(machines: readonly Machine[], running: RunningCluster, names: KnownNames): DeployChoices {
+function joining(machines: readonly BareMachine[], running: JoinedCluster, names: KnownNames): DeployChoices {
   const { name, contract, talos, kubernetes, controlPlanes } = running;
   const virtualAddress = running.shared?.virtualAddress ?? null;
   const isVirtual = virtualAddress !== null;
@@ -143,9 +143,9 @@ function joining(machines: readonly Machine[], running: RunningCluster, names: K
  * @param running - the cluster that the machines join; null: a new one
  */
 export function defaultChoices(
-  machines: readonly Machine[],
+  machines: readonly BareMachine[],
   releases: ReleaseTable,
-  running: RunningCluster | null = null,
+  running: JoinedCluster | null = null,
   patches: readonly NamedPatch[] = [],
 ): DeployChoices {
   if (running) return joining(machines, running, { nodes: running.nodes, patches });
@@ -221,7 +221,7 @@ export interface PreparedMachine {
  * @param joins - whether the cluster of this folder is running already
  */
 export function preparedChoices(
-  machines: readonly Machine[],
+  machines: readonly BareMachine[],
   prepared: readonly PreparedMachine[],
   joins: boolean,
 ): DeployChoices {

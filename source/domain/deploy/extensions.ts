@@ -1,4 +1,4 @@
-import type { BootedImage, Machine } from './machine.ts';
+import type { BareMachine, BootedImage } from './machine.ts';
 
 /** An official extension, and the hardware that needs it. */
 interface Rule {
@@ -6,17 +6,17 @@ interface Rule {
   readonly reason: string;
   /** Exists for this architecture only; null: for all. */
   readonly architecture: 'amd64' | null;
-  isFor(machine: Machine): boolean;
+  isFor(machine: BareMachine): boolean;
 }
 
 const hasProcessor =
   (maker: RegExp) =>
-  ({ processors }: Machine): boolean =>
+  ({ processors }: BareMachine): boolean =>
     processors.some(({ product }) => product !== null && maker.test(product));
 
 const hasCard =
   (kind: RegExp, vendor: RegExp) =>
-  ({ cards }: Machine): boolean =>
+  ({ cards }: BareMachine): boolean =>
     cards.some((card) => kind.test(card.kind) && vendor.test(`${card.vendor} ${card.product}`));
 
 const graphics = /display|vga|3d/i;
@@ -24,7 +24,7 @@ const amd = /\bAMD\b|Advanced Micro Devices|\bATI\b|Radeon/i;
 
 const isMadeBy =
   (maker: RegExp) =>
-  ({ system }: Machine): boolean =>
+  ({ system }: BareMachine): boolean =>
     system !== null && maker.test(`${system.manufacturer ?? ''} ${system.product ?? ''}`);
 
 /** Those of the Image Factory (siderolabs/extensions). Microcode and graphics exist for amd64 only. */
@@ -79,7 +79,7 @@ export interface Proposed {
 }
 
 /** The extensions that the hardware of a machine needs, by name; none while its architecture is unknown. */
-export const proposeExtensions = (machine: Machine): readonly Proposed[] =>
+export const proposeExtensions = (machine: BareMachine): readonly Proposed[] =>
   machine.architecture === null
     ? []
     : rules
@@ -92,7 +92,7 @@ export const canExtend = ({ schematic, contents }: BootedImage): boolean =>
   schematic === null || contents !== null;
 
 /** The extensions for a machine: those of its image, and what its hardware needs, if that can be added. */
-export function defaultExtensions(machine: Machine): readonly string[] {
+export function defaultExtensions(machine: BareMachine): readonly string[] {
   const { image } = machine;
   const needed = canExtend(image) ? proposeExtensions(machine).map(({ extension }) => extension) : [];
   return [...image.extensions, ...needed.filter((name) => !image.extensions.includes(name))];
@@ -133,7 +133,7 @@ export interface WantedImage {
 }
 
 /** The image it was booted from, with other extensions. */
-export function wantedImage({ image }: Machine, extensions: readonly string[]): WantedImage {
+export function wantedImage({ image }: BareMachine, extensions: readonly string[]): WantedImage {
   const isSame =
     extensions.length === image.extensions.length &&
     extensions.every((name) => image.extensions.includes(name));

@@ -28,7 +28,7 @@ export interface BootedImage {
 }
 
 /** A machine in maintenance mode: booted, without a configuration. null means unknown. */
-export interface Machine {
+export interface BareMachine {
   readonly address: string;
   /** The version of the image that it was booted from, as in "v1.13.3". */
   readonly talos: string | null;
@@ -49,11 +49,11 @@ export interface Machine {
 }
 
 /** The address by which the machine was found, with its prefix and its link. */
-export const ownAddress = ({ addresses, address }: Machine): LinkAddress | null =>
+export const ownAddress = ({ addresses, address }: BareMachine): LinkAddress | null =>
   addresses.find((one) => one.address.split('/')[0] === address) ?? null;
 
 /** Whether it is reached there, or the address is one of its others. */
-export const hasAddress = ({ addresses, address }: Machine, wanted: string): boolean =>
+export const hasAddress = ({ addresses, address }: BareMachine, wanted: string): boolean =>
   address === wanted || addresses.some((one) => one.address.split('/')[0] === wanted);
 
 /** The architecture by the makers of its parts; null if they do not tell. */
@@ -107,7 +107,7 @@ const rank = (disk: DiskView): number => {
 };
 
 /** The disks that Talos can be installed on, the best first: empty before used, fast before slow. */
-export const installDisks = ({ disks }: Machine): readonly DiskView[] =>
+export const installDisks = ({ disks }: BareMachine): readonly DiskView[] =>
   disks.filter((disk) => whyNoSystem(disk) === null).toSorted((one, other) => rank(one) - rank(other));
 
 /** What identifies a disk. Its path may belong to another disk after the next boot. */
@@ -129,7 +129,7 @@ export function markOf(disk: DiskView, all: readonly DiskView[]): DiskMark {
 }
 
 /** Whether the machine has the disk with this serial number, WWID or path. */
-export const hasDisk = ({ disks }: Machine, mark: string): boolean =>
+export const hasDisk = ({ disks }: BareMachine, mark: string): boolean =>
   disks.some(({ serial, wwid, path }) => [serial, wwid, path].includes(mark));
 
 /** "nvme0n1, 1.0 TB, Samsung SSD 980, S5GXNF0R". @param data - what would be lost; before the parts that a narrow screen cuts off */
@@ -152,13 +152,13 @@ export interface KnownNames {
 }
 
 /** A name that the network gave, unless Talos made it up. */
-function givenName({ hostname }: Machine): string | null {
+function givenName({ hostname }: BareMachine): string | null {
   const [label = ''] = (hostname ?? '').toLowerCase().split('.');
   return hostnamePattern.test(label) && !/^(talos-|localhost$|ip-\d)/.test(label) ? label : null;
 }
 
 /** Whether the patch installs Talos on a disk of this machine. */
-const isFor = ({ text }: NamedPatch, { disks }: Machine): boolean =>
+const isFor = ({ text }: NamedPatch, { disks }: BareMachine): boolean =>
   disks.some(({ serial, wwid }) => [serial, wwid].some((mark) => mark && text.includes(mark)));
 
 /** The first one that is not taken, as in "worker-2" for ["worker", 1]. */
@@ -177,7 +177,7 @@ export function freeName(
  * @param placeOf - as in ["worker", 2] for the second worker, by index
  */
 export function proposeHostnames(
-  machines: readonly Machine[],
+  machines: readonly BareMachine[],
   placeOf: (index: number) => readonly [string, number],
   { nodes, patches }: KnownNames,
 ): readonly string[] {

@@ -1,7 +1,7 @@
 import type { LinkAddress } from '../address.ts';
 import { compareMinors } from '../minors.ts';
 import { controlPlanes, type DeployChoices, endpointHost, type MachineChoices } from './choices.ts';
-import { type DiskMark, dataOn, type Machine, markOf, ownAddress } from './machine.ts';
+import { type BareMachine, type DiskMark, dataOn, markOf, ownAddress } from './machine.ts';
 
 /** One document of a patch, or a part of the main one. */
 export type PatchDocument = Readonly<Record<string, unknown>>;
@@ -21,7 +21,7 @@ const hasNetworkDocuments = (contract: string): boolean => isMadeFrom('1.12', co
 /** Since then, the same is true of all other settings used here. */
 export const hasDocuments = (contract: string): boolean => isMadeFrom('1.14', contract);
 
-export const document = (kind: string, fields: PatchDocument): PatchDocument => ({
+export const patchDocument = (kind: string, fields: PatchDocument): PatchDocument => ({
   apiVersion: 'v1alpha1',
   kind,
   ...fields,
@@ -36,7 +36,7 @@ interface Installation {
   readonly wipe: boolean;
 }
 
-function installation(machine: Machine, { disk: id }: MachineChoices, image: string): Installation {
+function installation(machine: BareMachine, { disk: id }: MachineChoices, image: string): Installation {
   const disk = machine.disks.find((one) => one.id === id);
   const mark: DiskMark = disk ? markOf(disk, machine.disks) : { by: 'path', value: '' };
   return { mark, path: disk?.path ?? '', image, wipe: disk !== undefined && dataOn(disk) !== null };
@@ -44,7 +44,7 @@ function installation(machine: Machine, { disk: id }: MachineChoices, image: str
 
 function installDocument({ mark, image, wipe }: Installation): PatchDocument {
   const field = mark.by === 'path' ? 'dev_path' : mark.by;
-  return document('UnattendedInstallConfig', {
+  return patchDocument('UnattendedInstallConfig', {
     installer: { image },
     provisioning: { diskSelector: { match: `disk.${field} == ${JSON.stringify(mark.value)}` }, wipe },
   });
@@ -70,7 +70,7 @@ interface MachineNetwork {
   readonly virtualAddress: string | null;
 }
 
-function networkOf(choices: DeployChoices, choice: MachineChoices, machine: Machine): MachineNetwork {
+function networkOf(choices: DeployChoices, choice: MachineChoices, machine: BareMachine): MachineNetwork {
   const own = ownAddress(machine);
   const isFixed = choice.network === 'static' && own !== null;
   const { gateway, nameservers } = machine;
@@ -88,10 +88,10 @@ function networkOf(choices: DeployChoices, choice: MachineChoices, machine: Mach
 function networkDocuments(network: MachineNetwork): readonly PatchDocument[] {
   const { hostname, own, isFixed, gateway, nameservers, virtualAddress } = network;
   return [
-    document('HostnameConfig', { auto: 'off', hostname }),
+    patchDocument('HostnameConfig', { auto: 'off', hostname }),
     ...(isFixed && own !== null
       ? [
-          document('LinkConfig', {
+          patchDocument('LinkConfig', {
             name: own.link,
             addresses: [{ address: own.address }],
             ...(gateway === null ? {} : { routes: [{ gateway }] }),
@@ -100,10 +100,10 @@ function networkDocuments(network: MachineNetwork): readonly PatchDocument[] {
       : []),
     ...(nameservers.length === 0
       ? []
-      : [document('ResolverConfig', { nameservers: nameservers.map((address) => ({ address })) })]),
+      : [patchDocument('ResolverConfig', { nameservers: nameservers.map((address) => ({ address })) })]),
     ...(virtualAddress === null || own === null
       ? []
-      : [document('Layer2VIPConfig', { name: virtualAddress, link: own.link })]),
+      : [patchDocument('Layer2VIPConfig', { name: virtualAddress, link: own.link })]),
   ];
 }
 
@@ -131,7 +131,7 @@ function networkFields(network: MachineNetwork): PatchDocument {
 export function machinePatch(
   choices: DeployChoices,
   choice: MachineChoices,
-  machine: Machine,
+  machine: BareMachine,
   image: string,
 ): readonly PatchDocument[] {
   const { contract } = choices.cluster;
@@ -148,7 +148,7 @@ export function machinePatch(
 export function controlPlanePatch({ cluster }: DeployChoices): readonly PatchDocument[] {
   if (!cluster.schedules) return [];
   return hasDocuments(cluster.contract)
-    ? [document('KubeNodeConfig', { taints: { $patch: 'delete' } })]
+    ? [patchDocument('KubeNodeConfig', { taints: { $patch: 'delete' } })]
     : [{ cluster: { allowSchedulingOnControlPlanes: true } }];
 }
 

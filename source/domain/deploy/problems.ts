@@ -1,5 +1,5 @@
 import { minorDistance, minorOf } from '../minors.ts';
-import { keyOf } from '../own-keys.ts';
+import { userKey } from '../own-keys.ts';
 import { type ReleaseTable, releaseOf, releases } from '../releases.ts';
 import { isOneAddress } from './addresses.ts';
 import {
@@ -7,10 +7,10 @@ import {
   type ClusterChoices,
   controlPlanes,
   type DeployChoices,
+  type JoinedCluster,
   type MachineChoices,
-  type RunningCluster,
 } from './choices.ts';
-import { hasAddress, hostnamePattern, type Machine, ownAddress } from './machine.ts';
+import { type BareMachine, hasAddress, hostnamePattern, ownAddress } from './machine.ts';
 import { contractMinor } from './patches.ts';
 
 /** What is wrong with the choices. @param about - the address of the machine; null for the cluster */
@@ -23,8 +23,8 @@ export interface ChoiceProblem {
 /** What the choices are compared with. */
 interface Known {
   /** The chosen machines. */
-  readonly machines: readonly Machine[];
-  readonly running: RunningCluster | null;
+  readonly machines: readonly BareMachine[];
+  readonly running: JoinedCluster | null;
   readonly table: ReleaseTable;
 }
 
@@ -139,7 +139,7 @@ function machineProblems(
     [
       'hostname',
       machine?.talos === null,
-      `the Talos version of its image is unknown: boot it from a newer image, or remove it (Esc, ${keyOf('exclude', 'x')}) and add it again`,
+      `the Talos version of its image is unknown: boot it from a newer image, or remove it (Esc, ${userKey('exclude', 'x')}) and add it again`,
     ],
     ['hostname', !hostnamePattern.test(hostname), 'use lowercase letters, digits and hyphens'],
     ['hostname', isDouble, `another machine has the name ${hostname}, too`],
@@ -154,7 +154,7 @@ function machineProblems(
 }
 
 /** A machine that is in the list with two of its addresses would get two configurations. */
-const sameProblems = (machines: readonly Machine[]): readonly ChoiceProblem[] =>
+const sameProblems = (machines: readonly BareMachine[]): readonly ChoiceProblem[] =>
   machines.flatMap(({ address }) => {
     const same = machines.find((one) => one.address !== address && hasAddress(one, address));
     const text = `this is the same machine as ${same?.address}: press Esc, and remove one of them`;
@@ -180,8 +180,8 @@ const preparedProblems = ({ machines }: DeployChoices): readonly ChoiceProblem[]
  */
 export function problemsOf(
   choices: DeployChoices,
-  seen: readonly Machine[],
-  running: RunningCluster | null = null,
+  seen: readonly BareMachine[],
+  running: JoinedCluster | null = null,
   table: ReleaseTable = releases,
 ): readonly ChoiceProblem[] {
   const machines = seen.filter(({ address }) => choices.machines.some((one) => one.address === address));

@@ -1,7 +1,7 @@
 import type { ConfigurationDocument } from '../drift/difference.ts';
 import { valueAt } from '../drift/facts-of.ts';
 import { type Fields, isFields } from '../fields.ts';
-import { document, hasDocuments, type PatchDocument } from './patches.ts';
+import { hasDocuments, type PatchDocument, patchDocument } from './patches.ts';
 
 /** What a new node needs of a running cluster beside its secrets, because `gen config` has other defaults. */
 export interface SharedSettings {
@@ -130,18 +130,18 @@ function oldForm({ network, plugin, pluginUrls, flannel, proxy, dns, schedules }
 function newForm(settings: ClusterSettings): Written {
   const { network, plugin, pluginUrls, flannel, proxy, dns, schedules, hasOldArguments } = settings;
   const written = (kind: string, fields: Fields): readonly PatchDocument[] =>
-    isEmpty(fields) ? [] : [document(kind, fields)];
+    isEmpty(fields) ? [] : [patchDocument(kind, fields)];
   return {
     all: written('KubeNetworkConfig', network),
     controlPlanes: [
       ...written('KubeProxyConfig', proxy),
       ...written('KubeCoreDNSConfig', dns),
-      ...(schedules ? [document('KubeNodeConfig', { taints: { $patch: 'delete' } })] : []),
+      ...(schedules ? [patchDocument('KubeNodeConfig', { taints: { $patch: 'delete' } })] : []),
       ...(plugin === 'flannel'
         ? written('KubeFlannelCNIConfig', flannel)
-        : [document('KubeFlannelCNIConfig', { $patch: 'delete' })]),
+        : [patchDocument('KubeFlannelCNIConfig', { $patch: 'delete' })]),
       ...pluginUrls.map((url, index) =>
-        document('KubeExternalManifestConfig', {
+        patchDocument('KubeExternalManifestConfig', {
           name: index === 0 ? 'custom-cni' : `custom-cni-${index + 1}`,
           url,
         }),

@@ -3,7 +3,7 @@ import type { Failure } from '../failure.ts';
 import { isOfTheView } from '../health.ts';
 import { isSilent, type NodeRecord, roleOfNode } from '../node.ts';
 import { newTalosconfig, talosconfigCommand } from '../talosconfig.ts';
-import type { Check, Finding } from './finding.ts';
+import type { DoctorCheck, DoctorFinding } from './finding.ts';
 import type { Patient } from './patient.ts';
 
 export interface Access {
@@ -25,13 +25,13 @@ export const issuerIn = (nodes: readonly NodeRecord[]): string | undefined =>
  *
  * @param controlPlane - the address of one, which can issue a new certificate
  */
-export function certificateCheck(
+export function examineCertificate(
   { certificateNotAfter: notAfter, now }: Pick<Access, 'certificateNotAfter' | 'now'>,
   controlPlane?: string,
-): Check {
+): DoctorCheck {
   const words = certificateText(notAfter, now);
   const isOver = notAfter !== null && notAfter <= now;
-  const finding: Finding = {
+  const finding: DoctorFinding = {
     ...common,
     name: 'talosconfig',
     key: 'talosconfig',
@@ -82,14 +82,14 @@ const isExplained = ({ kind }: Failure, patients: readonly Patient[]): boolean =
   );
 
 /** What prevents every reading. */
-export function accessCheck(
+export function examineAccess(
   { certificateNotAfter, now, ...access }: Access,
   patients: readonly Patient[],
-): Check {
+): DoctorCheck {
   const trouble = access.trouble ?? whyAllSilent(patients);
   // The look at the certificate says it, too.
   const isTold = trouble?.kind === 'certificate-expired' && (certificateNotAfter ?? now + 1) <= now;
-  const finding = (failure: Failure): Finding => ({
+  const finding = (failure: Failure): DoctorFinding => ({
     ...common,
     name: failure.kind === 'certificate-expired' ? 'talosconfig' : 'access',
     key: 'access',

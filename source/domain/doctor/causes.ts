@@ -1,4 +1,4 @@
-import type { Finding, FindingName } from './finding.ts';
+import type { DoctorFinding, FindingName } from './finding.ts';
 
 const wayIsShut: readonly FindingName[] = ['talosconfig', 'access'];
 const machineIsAway: readonly FindingName[] = [
@@ -85,12 +85,12 @@ const causes: Partial<Record<FindingName, readonly FindingName[]>> = {
 };
 
 /** The first finding of each name on each node; that of the whole cluster has no node. */
-type Places = ReadonlyMap<string, Finding>;
+type Places = ReadonlyMap<string, DoctorFinding>;
 
 const placeOf = (name: FindingName, node: string | null): string => `${name} ${node ?? ''}`;
 
 /** The finding that best explains this one: of its node, of the cluster, or of the nodes that it depends on. */
-function causeOf(effect: Finding, places: Places): Finding | null {
+function causeOf(effect: DoctorFinding, places: Places): DoctorFinding | null {
   const nodes = [null, effect.node, ...(effect.concerns ?? [])];
   for (const name of causes[effect.name] ?? []) {
     const found = nodes.map((node) => places.get(placeOf(name, node))).find((one) => one && one !== effect);
@@ -101,19 +101,19 @@ function causeOf(effect: Finding, places: Places): Finding | null {
 
 /** A cause with everything that follows from it, also by way of others. */
 export interface Trouble {
-  readonly cause: Finding;
-  readonly follows: readonly Finding[];
+  readonly cause: DoctorFinding;
+  readonly follows: readonly DoctorFinding[];
 }
 
 /** Each finding once: as a cause, or below the one that it follows from. */
-export function traceCauses(findings: readonly Finding[]): readonly Trouble[] {
+export function traceCauses(findings: readonly DoctorFinding[]): readonly Trouble[] {
   const places = new Map(
     findings
       .filter(({ isAlone }) => !isAlone)
       .toReversed()
       .map((finding) => [placeOf(finding.name, finding.node), finding]),
   );
-  const rootOf = (finding: Finding, seen: readonly Finding[] = []): Finding => {
+  const rootOf = (finding: DoctorFinding, seen: readonly DoctorFinding[] = []): DoctorFinding => {
     const cause = causeOf(finding, places);
     return cause === null || seen.includes(cause) ? finding : rootOf(cause, [...seen, finding]);
   };

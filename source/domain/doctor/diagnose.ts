@@ -2,7 +2,7 @@ import type { EtcdSummary } from '../etcd.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
 import type { Loaded } from '../loaded.ts';
 import { isSilent, type NodeRecord, nodeName } from '../node.ts';
-import { type Access, accessCheck, certificateCheck, issuerIn } from './access.ts';
+import { type Access, examineAccess, examineCertificate, issuerIn } from './access.ts';
 import { type Trouble, traceCauses } from './causes.ts';
 import {
   bootstrapCheck,
@@ -12,19 +12,19 @@ import {
   otherData,
   slowEtcdCheck,
 } from './etcd.ts';
-import type { Check, Finding, FindingName } from './finding.ts';
+import type { DoctorCheck, DoctorFinding, FindingName } from './finding.ts';
 import { byGravity, findingsOf } from './finding.ts';
 import {
-  type Change,
   changesBefore,
   isAwayToRestart,
+  type PastChange,
   removedCheck,
   shutDown,
   versionCheck,
 } from './history.ts';
 import {
   diagnosticsCheck,
-  kubernetesCheck,
+  examineKubernetes,
   nodeObjectsCheck,
   type PodWarning,
   podsCheck,
@@ -35,22 +35,22 @@ import {
 import {
   clockChecks,
   contactCheck,
+  examineServices,
+  examineStage,
   isStarting,
   memoryCheck,
   outOfMemoryCheck,
-  servicesCheck,
-  stageCheck,
 } from './machine.ts';
 import { kubeSpanCheck, linksCheck, nameServersCheck, virtualAddressCheck } from './network.ts';
 import type { Patient } from './patient.ts';
 import { fileSystemsCheck, volumesCheck } from './storage.ts';
 
 /** Everything that is looked at on a machine, in the order of the diagnostics tab. */
-export const checksOfNode = (patient: Patient): readonly Check[] => [
+export const checksOfNode = (patient: Patient): readonly DoctorCheck[] => [
   contactCheck(patient),
-  stageCheck(patient),
-  servicesCheck(patient),
-  kubernetesCheck(patient),
+  examineStage(patient),
+  examineServices(patient),
+  examineKubernetes(patient),
   ...memberChecks(patient),
   memoryCheck(patient),
   diagnosticsCheck(patient),
@@ -60,13 +60,13 @@ export const checksOfNode = (patient: Patient): readonly Check[] => [
   ...clockChecks(patient),
 ];
 
-export interface Cluster extends Access {
+export interface ExaminedCluster extends Access {
   readonly patients: readonly Patient[];
   readonly etcd: EtcdSummary;
   readonly machines: Loaded<readonly KubernetesMachine[]>;
   readonly warnings: Loaded<readonly PodWarning[]>;
   /** Oldest first. */
-  readonly changes: readonly Change[];
+  readonly changes: readonly PastChange[];
   /** null: there was no upgrade of Kubernetes that can be taken back. */
   readonly wayBack: WayBack | null;
 }
@@ -75,8 +75,8 @@ export interface Cluster extends Access {
 const checksOfPatient = (
   patient: Patient,
   nodes: readonly NodeRecord[],
-  ownChanges: readonly Change[],
-): readonly Check[] => [
+  ownChanges: readonly PastChange[],
+): readonly DoctorCheck[] => [
   ...checksOfNode(patient),
   ...staticPodsCheck(patient),
   nameServersCheck(patient),
@@ -87,7 +87,7 @@ const checksOfPatient = (
 ];
 
 /** What the others know of a machine that says nothing. That Kubernetes has it as Ready may be old. */
-function toldByOthers({ object, member, etcd }: Patient): NonNullable<Finding['evidence']> {
+function toldByOthers({ object, member, etcd }: Patient): NonNullable<DoctorFinding['evidence']> {
   const isMember = etcd.list === 'read' && member !== undefined && member.id !== null;
   return [
     ...(object?.ready === false ? [{ label: 'Kubernetes', text: `${object.name} is not Ready` }] : []),
@@ -96,13 +96,13 @@ function toldByOthers({ object, member, etcd }: Patient): NonNullable<Finding['e
 }
 
 /** All looks at all machines and at the cluster as a whole. */
-export function checksOfCluster(cluster: Cluster): readonly Check[] {
+export function checksOfCluster(cluster: ExaminedCluster): readonly DoctorCheck[] {
   const { patients, etcd, machines, warnings, changes, wayBack, now } = cluster;
   const nodes = patients.map(({ node }) => node);
   const changesOf = Map.groupBy(changes, ({ node }) => node);
   return [
-    accessCheck(cluster, patients),
-    certificateCheck(cluster, issuerIn(nodes)),
+    examineAccess(cluster, patients),
+    examineCertificate(cluster, issuerIn(nodes)),
     ...patients.flatMap((patient) =>
       // What it said before it fell silent may not hold.
       isSilent(patient.node)
@@ -142,7 +142,7 @@ const settlesItself: readonly FindingName[] = [
 
 /** @param settling - machines that have just started, or are joining etcd */
 function isPassing(
-  { name, key, gravity, node, concerns = [] }: Finding,
+  { name, key, gravity, node, concerns = [] }: DoctorFinding,
   settling: ReadonlySet<string | null>,
 ): boolean {
   const hasFailed = key === otherData || (key.startsWith('service:') && gravity === 'bad');
@@ -151,33 +151,33 @@ function isPassing(
 }
 
 /** The same trouble of several nodes, with what follows from it on all of them. */
-export interface Group {
+export interface FindingGroup {
   /** Unique, and stable from one reading to the next. */
   readonly key: string;
-  readonly cause: Finding;
+  readonly cause: DoctorFinding;
   /** Their names; empty if it is about the whole cluster. */
   readonly nodes: readonly string[];
   readonly addresses: readonly string[];
   readonly follows: readonly {
-    readonly finding: Finding;
+    readonly finding: DoctorFinding;
     readonly nodes: readonly string[];
     readonly addresses: readonly string[];
   }[];
   /** What happened to them just before, newest first. */
-  readonly before: readonly Change[];
+  readonly before: readonly PastChange[];
 }
 
 export interface Diagnosis {
   /** The gravest first. */
-  readonly groups: readonly Group[];
+  readonly groups: readonly FindingGroup[];
   /** How many troubles the user has accepted, by name. */
   readonly muted: Readonly<Partial<Record<FindingName, number>>>;
   /** Names of machines that have just started: what they still wait for is no trouble. */
   readonly starting: readonly string[];
-  readonly checks: readonly Check[];
+  readonly checks: readonly DoctorCheck[];
 }
 
-const isSame = ({ name, key, text }: Finding): string => JSON.stringify([name, key, text]);
+const isSame = ({ name, key, text }: DoctorFinding): string => JSON.stringify([name, key, text]);
 
 /** Kubernetes still knows the name of a machine that says nothing. */
 function nameOfPatient({ node, object }: Patient): string {
@@ -188,7 +188,10 @@ function nameOfPatient({ node, object }: Patient): string {
 const mostEvidence = 5;
 
 /** The same trouble of several machines: since the first had it, and with what each of them tells, if that differs. */
-function joined(causes: readonly [Finding, ...Finding[]], nameOf: (address: string) => string): Finding {
+function joined(
+  causes: readonly [DoctorFinding, ...DoctorFinding[]],
+  nameOf: (address: string) => string,
+): DoctorFinding {
   const [first] = causes;
   const times = causes.flatMap(({ since }) => since ?? []);
   const runs = new Set(causes.flatMap(({ run }) => run ?? []));
@@ -205,37 +208,39 @@ function joined(causes: readonly [Finding, ...Finding[]], nameOf: (address: stri
   };
 }
 
-function groupsOf(troubles: readonly Trouble[], cluster: Cluster): readonly Group[] {
+function groupsOf(troubles: readonly Trouble[], cluster: ExaminedCluster): readonly FindingGroup[] {
   const names = new Map(cluster.patients.map((patient) => [patient.node.address, nameOfPatient(patient)]));
   const nameOf = (address: string): string => names.get(address) ?? address;
-  const namesOf = (findings: readonly Finding[]): readonly string[] => [
+  const namesOf = (findings: readonly DoctorFinding[]): readonly string[] => [
     ...new Set(findings.flatMap(({ node }) => (node === null ? [] : nameOf(node)))),
   ];
-  return [...Map.groupBy(troubles, ({ cause }) => isSame(cause))].flatMap(([key, same]): readonly Group[] => {
-    const causes = same.map(({ cause }) => cause);
-    const [first, ...others] = causes;
-    if (!first) return [];
-    const cause = others.length === 0 ? first : joined([first, ...others], nameOf);
-    const follows = Map.groupBy(
-      same.flatMap((trouble) => trouble.follows),
-      isSame,
-    );
-    const addresses = causes.flatMap(({ node }) => node ?? []);
-    return [
-      {
-        key,
-        cause,
-        nodes: namesOf(causes),
-        addresses,
-        before: changesBefore({ cause, addresses }, cluster.changes, cluster.patients, cluster.now),
-        follows: [...follows.values()].flatMap((findings) => {
-          const [finding] = findings;
-          const addresses = findings.flatMap(({ node }) => node ?? []);
-          return finding ? [{ finding, nodes: namesOf(findings), addresses }] : [];
-        }),
-      },
-    ];
-  });
+  return [...Map.groupBy(troubles, ({ cause }) => isSame(cause))].flatMap(
+    ([key, same]): readonly FindingGroup[] => {
+      const causes = same.map(({ cause }) => cause);
+      const [first, ...others] = causes;
+      if (!first) return [];
+      const cause = others.length === 0 ? first : joined([first, ...others], nameOf);
+      const follows = Map.groupBy(
+        same.flatMap((trouble) => trouble.follows),
+        isSame,
+      );
+      const addresses = causes.flatMap(({ node }) => node ?? []);
+      return [
+        {
+          key,
+          cause,
+          nodes: namesOf(causes),
+          addresses,
+          before: changesBefore({ cause, addresses }, cluster.changes, cluster.patients, cluster.now),
+          follows: [...follows.values()].flatMap((findings) => {
+            const [finding] = findings;
+            const addresses = findings.flatMap(({ node }) => node ?? []);
+            return finding ? [{ finding, nodes: namesOf(findings), addresses }] : [];
+          }),
+        },
+      ];
+    },
+  );
 }
 
 /**
@@ -243,7 +248,7 @@ function groupsOf(troubles: readonly Trouble[], cluster: Cluster): readonly Grou
  *
  * @param muted - names of troubles that the user accepts
  */
-export function diagnose(cluster: Cluster, muted: readonly string[]): Diagnosis {
+export function diagnose(cluster: ExaminedCluster, muted: readonly string[]): Diagnosis {
   const checks = checksOfCluster(cluster);
   const starting = cluster.patients.filter(isStarting).map(({ node }) => node);
   const all = findingsOf(checks);
@@ -254,14 +259,14 @@ export function diagnose(cluster: Cluster, muted: readonly string[]): Diagnosis 
   const inTime = joins.filter((one) => joinsInTime(one, cluster.now));
   const settling = new Set([...starting.map(({ address }) => address), ...inTime.map(({ node }) => node)]);
   // While it joins, its service is not up either: said once.
-  const isTwice = ({ key, node }: Finding): boolean => key === 'service:etcd' && explained.has(node);
+  const isTwice = ({ key, node }: DoctorFinding): boolean => key === 'service:etcd' && explained.has(node);
   const found = all.filter((one) => !inTime.includes(one) && !isPassing(one, settling) && !isTwice(one));
   const away = cluster.patients
     .filter((one) => isAwayToRestart(one, cluster.changes))
     .map(({ node }) => node);
   const isNobodyElse =
     away.length > 0 && away.length === cluster.patients.filter(({ node }) => isSilent(node)).length;
-  const isOfRestart = ({ name, node }: Finding): boolean =>
+  const isOfRestart = ({ name, node }: DoctorFinding): boolean =>
     name === 'access'
       ? isNobodyElse
       : name === 'not-responding' && away.some(({ address }) => address === node);

@@ -6,7 +6,7 @@ import type { Failure } from '../failure.ts';
 import { lastValue } from '../loaded.ts';
 import { isSilent, roleOfNode } from '../node.ts';
 import { counted } from '../words.ts';
-import type { Check, Finding } from './finding.ts';
+import type { DoctorCheck, DoctorFinding } from './finding.ts';
 import { checkOf } from './finding.ts';
 import type { Patient } from './patient.ts';
 
@@ -34,7 +34,7 @@ export function etcdUnknown(etcd: EtcdSummary): Failure | null {
 }
 
 /** Something that is wrong with a member. */
-export interface MemberTrouble extends Pick<Finding, 'name' | 'next' | 'run' | 'fix'> {
+export interface MemberTrouble extends Pick<DoctorFinding, 'name' | 'next' | 'run' | 'fix'> {
   readonly name: 'etcd-alarm' | 'etcd-join' | 'etcd-member';
   /** Follows the member's name, e.g. "is not responding"; of an alarm, "alarm NOSPACE". */
   readonly says: string;
@@ -94,12 +94,12 @@ export function etcdTroubles({ members, alarms }: EtcdSummary): readonly Trouble
 }
 
 /** etcd as a whole, which no single node can tell. */
-export function clusterEtcdCheck(etcd: EtcdSummary): Check {
+export function clusterEtcdCheck(etcd: EtcdSummary): DoctorCheck {
   const { members, quorum } = etcd;
   const ill = (members ?? []).filter(({ healthy }) => !healthy);
   const isReading = etcd.isPending || etcd.list === 'loading';
   const error = isReading ? null : etcdUnknown(etcd);
-  const finding: Finding = {
+  const finding: DoctorFinding = {
     name: 'etcd-quorum',
     key: 'etcd:quorum',
     node: null,
@@ -127,7 +127,7 @@ export const otherData = 'etcd:other-data';
 const joinsWithinMs = 10 * 60_000;
 
 /** True while it may still join on its own. */
-export const joinsInTime = ({ since }: Finding, now: number): boolean =>
+export const joinsInTime = ({ since }: DoctorFinding, now: number): boolean =>
   since == null || now - since <= joinsWithinMs;
 
 const serviceOf = ({ node }: Patient) => lastValue(node.facts.services)?.find(({ id }) => id === 'etcd');
@@ -142,7 +142,7 @@ function preparesSince(patient: Patient): number | null {
 const startsWithinMs = 2 * 60_000;
 
 /** No control plane has data of etcd: each waits for the others to have some. */
-export function bootstrapCheck(patients: readonly Patient[]): Check {
+export function bootstrapCheck(patients: readonly Patient[]): DoctorCheck {
   const planes = patients.filter(({ node }) => roleOfNode(node) === 'controlplane');
   const [first] = planes;
   const since = Math.max(...planes.map((one) => preparesSince(one) ?? 0));
@@ -172,7 +172,7 @@ export function bootstrapCheck(patients: readonly Patient[]): Check {
   };
 }
 
-function joinFinding(patient: Patient, since: number | null): Finding {
+function joinFinding(patient: Patient, since: number | null): DoctorFinding {
   const { node, now } = patient;
   // A learner has been one since its etcd started.
   const begun = since ?? serviceOf(patient)?.changedAt ?? null;
@@ -195,7 +195,7 @@ function joinFinding(patient: Patient, since: number | null): Finding {
 }
 
 /** A control plane that was switched on with its old data after a restore: it never joins. */
-function foreignData({ node, exam }: Patient): Finding | null {
+function foreignData({ node, exam }: Patient): DoctorFinding | null {
   const line = lastValue(exam('etcdLog'))?.findLast((one) => one.includes('cluster ID mismatch'));
   if (line === undefined) return null;
   const command = wipeEtcdCommand(isEtcdApart(lastValue(exam('volumes')) ?? []));
@@ -224,11 +224,14 @@ function spaceCommands({ members }: EtcdSummary): string {
 function memberFindings(
   patient: Patient,
   { id, standing, reason, alarms, role, silentSince }: MemberView,
-): readonly Finding[] {
+): readonly DoctorFinding[] {
   const { node, etcd } = patient;
   const preparing = preparesSince(patient);
   const others = etcd.quorum?.held === false ? (etcd.members ?? []).filter(({ healthy }) => !healthy) : [];
-  const about = ({ says, ...trouble }: MemberTrouble, rest: Pick<Finding, 'key' | 'opens'>): Finding => ({
+  const about = (
+    { says, ...trouble }: MemberTrouble,
+    rest: Pick<DoctorFinding, 'key' | 'opens'>,
+  ): DoctorFinding => ({
     ...trouble,
     ...rest,
     node: node.address,
@@ -253,7 +256,7 @@ function memberFindings(
 }
 
 /** The member of etcd on this node; none for a worker. */
-export function memberChecks(patient: Patient): readonly Check[] {
+export function memberChecks(patient: Patient): readonly DoctorCheck[] {
   const { node, member } = patient;
   if (!member || isSilent(node)) return [];
   const { standing, reason } = member;
@@ -293,7 +296,7 @@ function slowAt(line: string): number | null {
   }
 }
 
-export const slowEtcdCheck = ({ node, now, exam }: Patient): Check =>
+export const slowEtcdCheck = ({ node, now, exam }: Patient): DoctorCheck =>
   checkOf(node, {
     name: 'speed of etcd',
     command: 'logs etcd',

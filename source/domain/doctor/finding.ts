@@ -49,7 +49,7 @@ export const findingNames = [
 export type FindingName = (typeof findingNames)[number];
 
 /** Where to see more: a tab of the node, the log of a Talos service, or a resource. */
-export type Place =
+export type FindingPlace =
   | {
       readonly tab:
         | 'overview'
@@ -71,7 +71,7 @@ export type Fix =
   | { readonly does: 'defragment' | 'reboot' | 'upgrade' | 'renew' };
 
 /** Something that is wrong, or that users should know. */
-export interface Finding {
+export interface DoctorFinding {
   readonly name: FindingName;
   /** Unique on its node, and stable from one reading to the next, e.g. "service:kubelet". */
   readonly key: string;
@@ -90,7 +90,7 @@ export interface Finding {
   readonly fix?: Fix;
   /** Nothing else can follow from it. */
   readonly isAlone?: true;
-  readonly opens: Place;
+  readonly opens: FindingPlace;
   /** In ms since the epoch; missing if unknown. */
   readonly since?: number | null;
   /** What was read, with a label each. */
@@ -100,7 +100,7 @@ export interface Finding {
 }
 
 /** What to do, as it follows a sentence: "…; wait until it catches up". Checks before an action say it so. */
-export function remedyOf({ next, run }: Pick<Finding, 'next' | 'run'>): string {
+export function remedyOf({ next, run }: Pick<DoctorFinding, 'next' | 'run'>): string {
   const words = next.replace(/^(?!Talos|Kubernetes)[A-Z]/, (first) => first.toLowerCase()).replace(/\.$/, '');
   return run === undefined ? words : `${words}: ${run}`;
 }
@@ -116,21 +116,21 @@ export const commandsOf = (
 
 /** The whole command that reads it, to copy. */
 export function readerOf(
-  { command, node }: Pick<Finding, 'command' | 'node'>,
+  { command, node }: Pick<DoctorFinding, 'command' | 'node'>,
   asTyped: AsTyped = (line) => line,
 ): string | null {
   if (command === undefined || command.startsWith('kubectl ')) return command ?? null;
   return asTyped(`talosctl ${command}${node === null ? '' : ` -n ${node}`}`);
 }
 
-const gravities: readonly Finding['gravity'][] = ['bad', 'warning', 'notice'];
+const gravities: readonly DoctorFinding['gravity'][] = ['bad', 'warning', 'notice'];
 
 /** The gravest first. */
-export const byGravity = (a: Finding, b: Finding): number =>
+export const byGravity = (a: DoctorFinding, b: DoctorFinding): number =>
   gravities.indexOf(a.gravity) - gravities.indexOf(b.gravity);
 
 /** One look at a node or the cluster. */
-export interface Check {
+export interface DoctorCheck {
   /** E.g. "services". */
   readonly name: string;
   /** What reads it, in the words of talosctl, e.g. "get diagnostics"; of kubectl, with its name. */
@@ -141,17 +141,17 @@ export interface Check {
   readonly fine: string | null;
   /** Why it could not be read (now); null if it could. */
   readonly error: Failure | null;
-  readonly findings: readonly Finding[];
+  readonly findings: readonly DoctorFinding[];
 }
 
 /** All that the checks have found, each with the command of its check. */
-export const findingsOf = (checks: readonly Check[]): readonly Finding[] =>
+export const findingsOf = (checks: readonly DoctorCheck[]): readonly DoctorFinding[] =>
   checks.flatMap(({ command, findings }) => findings.map((one) => ({ ...one, command })));
 
-interface Reading<T> extends Pick<Check, 'name' | 'command'> {
+interface Reading<T> extends Pick<DoctorCheck, 'name' | 'command'> {
   readonly loaded: Loaded<T>;
   /** What is wrong with the value. */
-  findings(value: T): readonly Omit<Finding, 'node'>[];
+  findings(value: T): readonly Omit<DoctorFinding, 'node'>[];
   fine(value: T): string;
 }
 
@@ -160,7 +160,7 @@ export const toOurClock = ({ clockDifferenceMs }: NodeRecord, at: number | null 
   at === null ? null : at - clockDifferenceMs;
 
 /** Judges a value read from the node. */
-export function checkOf<T>(node: NodeRecord, reading: Reading<T>): Check {
+export function checkOf<T>(node: NodeRecord, reading: Reading<T>): DoctorCheck {
   const { name, command, loaded, findings, fine } = reading;
   const isRead = loaded.status === 'ok' || loaded.status === 'stale';
   const error = errorOf(loaded);

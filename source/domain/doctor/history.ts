@@ -3,13 +3,13 @@ import { lastValue } from '../loaded.ts';
 import { isSilent, nodeName } from '../node.ts';
 import { bootedAt } from '../on-the-way.ts';
 import { compareVersions } from '../versions.ts';
-import type { Check, Finding } from './finding.ts';
+import type { DoctorCheck, DoctorFinding } from './finding.ts';
 import { toOurClock } from './finding.ts';
 import { isEnding } from './machine.ts';
 import { type Patient, silentSince } from './patient.ts';
 
 /** Something that was done with this program, from its log. */
-export interface Change {
+export interface PastChange {
   /** In ms since the epoch. */
   readonly at: number;
   readonly node: string | null;
@@ -39,7 +39,7 @@ const readsItMs = 2 * minute;
 const longestMs = 30 * minute;
 
 /** When somebody else has changed its configuration; null if nobody has since its start. */
-function changedElsewhere({ node, exam }: Patient, changes: readonly Change[]): number | null {
+function changedElsewhere({ node, exam }: Patient, changes: readonly PastChange[]): number | null {
   const at = toOurClock(node, lastValue(exam('configurationAt')));
   if (at === null || at - (bootedAt(node) ?? 0) < readsItMs) return null;
   const isOurs = changes.some(
@@ -52,7 +52,7 @@ function changedElsewhere({ node, exam }: Patient, changes: readonly Change[]): 
 }
 
 /** What only the machine itself tells. */
-function ownChanges(patient: Patient, changes: readonly Change[]): readonly Change[] {
+function ownChanges(patient: Patient, changes: readonly PastChange[]): readonly PastChange[] {
   const { address } = patient.node;
   const told = [
     { at: bootedAt(patient.node), what: started },
@@ -63,11 +63,14 @@ function ownChanges(patient: Patient, changes: readonly Change[]): readonly Chan
 
 /** "14:03 rebooted", newest first: what happened to these nodes in the hour before. */
 export function changesBefore(
-  { cause, addresses }: { readonly cause: Pick<Finding, 'since'>; readonly addresses: readonly string[] },
-  changes: readonly Change[],
+  {
+    cause,
+    addresses,
+  }: { readonly cause: Pick<DoctorFinding, 'since'>; readonly addresses: readonly string[] },
+  changes: readonly PastChange[],
   patients: readonly Patient[],
   now: number,
-): readonly Change[] {
+): readonly PastChange[] {
   const until = cause.since ?? now;
   const isTheirs = (node: string | null): boolean =>
     addresses.length === 0 || node === null || addresses.includes(node);
@@ -85,7 +88,7 @@ export function changesBefore(
 const awayMs = 10 * minute;
 
 /** Whether a silent machine just restarts: it said so itself, or it was told to with this program. */
-export function isAwayToRestart(patient: Patient, changes: readonly Change[]): boolean {
+export function isAwayToRestart(patient: Patient, changes: readonly PastChange[]): boolean {
   const { node, now } = patient;
   const since = silentSince(patient) ?? node.contact.since;
   if (!isSilent(node) || since === null || now - since > awayMs) return false;
@@ -102,8 +105,8 @@ export function isAwayToRestart(patient: Patient, changes: readonly Change[]): b
 /** What to say of a silent machine that was shut down with this program, and has not been switched on since. */
 export function shutDown(
   patient: Patient,
-  changes: readonly Change[],
-): Pick<Finding, 'text' | 'next' | 'gravity' | 'since'> | null {
+  changes: readonly PastChange[],
+): Pick<DoctorFinding, 'text' | 'next' | 'gravity' | 'since'> | null {
   const last = changes.findLast(({ node, what }) => node === patient.node.address && !harmless.test(what));
   if (!last?.what.startsWith('shutdown') || last.hasFailed) return null;
   const since = silentSince(patient);
@@ -123,8 +126,8 @@ export function shutDown(
  */
 export function removedCheck(
   { node, member, etcd, object }: Patient,
-  changes: readonly Change[],
-): Check | null {
+  changes: readonly PastChange[],
+): DoctorCheck | null {
   const own = [node.address, ...node.announced.addresses].map(hostOf);
   const isMember = etcd.members?.some(({ id }) => id === member?.id) ?? true;
   const deleted = `Node object ${nodeName(node)} deleted`;
@@ -137,7 +140,7 @@ export function removedCheck(
   const isTyped = node.sources.includes('configuration');
   const isListed = isTyped || node.sources.some((one) => one === 'talosconfig' || one === 'endpoint');
   const place = isTyped ? 'config.json' : 'the talosconfig';
-  const finding: Finding = {
+  const finding: DoctorFinding = {
     name: 'not-responding',
     key: 'removed',
     node: node.address,
@@ -160,7 +163,7 @@ export function removedCheck(
 }
 
 /** The version in the image of an upgrade; null for any other command. */
-const targetOf = ({ what }: Change): string | null =>
+const targetOf = ({ what }: PastChange): string | null =>
   /^upgrade\b.*:(v\d+\.\d+\.\d+[\w.-]*)/.exec(what)?.[1] ?? null;
 
 /**
@@ -168,7 +171,7 @@ const targetOf = ({ what }: Change): string | null =>
  *
  * @param own - what was done to this machine
  */
-export function versionCheck({ node }: Patient, own: readonly Change[]): Check {
+export function versionCheck({ node }: Patient, own: readonly PastChange[]): DoctorCheck {
   const version = lastValue(node.facts.version)?.talosVersion ?? null;
   const startedAt = bootedAt(node);
   const last = own.findLast((change) => targetOf(change) !== null || change.what.startsWith('rollback'));

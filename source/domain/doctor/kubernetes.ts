@@ -6,10 +6,17 @@ import { kubernetesVersionOf } from '../node-facts.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import { type Diagnostic, documentationOf } from '../tabs/diagnostics.ts';
 import { counted } from '../words.ts';
-import { type Check, checkOf, type Finding, type FindingName, type Place, toOurClock } from './finding.ts';
+import {
+  checkOf,
+  type DoctorCheck,
+  type DoctorFinding,
+  type FindingName,
+  type FindingPlace,
+  toOurClock,
+} from './finding.ts';
 import { notReadySince, type Patient } from './patient.ts';
 
-type Found = Omit<Finding, 'node'>;
+type Found = Omit<DoctorFinding, 'node'>;
 
 /** The kubelet's own words while no network for pods is installed. */
 const withoutNetwork = /cni plugin not initialized|NetworkPluginNotReady/;
@@ -56,7 +63,7 @@ function nodeFindings(patient: Asked, told: KubernetesNode | null): readonly Fou
   return [...(told.ready ? [] : [readyFinding(patient)]), ...(told.cordoned ? [cordoned] : [])];
 }
 
-export const kubernetesCheck = (patient: Asked): Check =>
+export const examineKubernetes = (patient: Asked): DoctorCheck =>
   checkOf(patient.node, {
     name: 'Kubernetes',
     command: 'get nodestatus',
@@ -84,7 +91,7 @@ function podFinding({ id, unmet, phase, changedAt }: StaticPod, node: NodeRecord
 }
 
 /** A control plane runs its part of Kubernetes as static pods. */
-export function staticPodsCheck({ node, exam }: Patient): readonly Check[] {
+export function staticPodsCheck({ node, exam }: Patient): readonly DoctorCheck[] {
   if (roleOfNode(node) !== 'controlplane') return [];
   const none: Found = {
     name: 'static-pods',
@@ -116,16 +123,16 @@ export interface WayBack {
 }
 
 /** A new Kubernetes may be the reason. */
-export const isOfKubernetes = ({ key }: Pick<Finding, 'key'>): boolean =>
+export const isOfKubernetes = ({ key }: Pick<DoctorFinding, 'key'>): boolean =>
   key === 'service:kubelet' || key.startsWith('static-pod:');
 
 /** The same findings, also with the way back from a new patch that turned out bad. */
-export function withWayBack(check: Check, node: NodeRecord, wayBack: WayBack | null): Check {
+export function withWayBack(check: DoctorCheck, node: NodeRecord, wayBack: WayBack | null): DoctorCheck {
   if (!wayBack || !check.findings.some(isOfKubernetes)) return check;
   const { from, to } = wayBack;
   const version = kubernetesVersionOf(node);
   // The kubelets are upgraded last.
-  const isNew = ({ key }: Finding): boolean =>
+  const isNew = ({ key }: DoctorFinding): boolean =>
     version === to || (version === from && key !== 'service:kubelet');
   const findings = check.findings.map((one) =>
     isOfKubernetes(one) && isNew(one)
@@ -141,7 +148,7 @@ export function withWayBack(check: Check, node: NodeRecord, wayBack: WayBack | n
 
 /** What more is known of Talos' own findings; the IDs come from machined's diagnostics/diagnostic.go. */
 const known: Readonly<
-  Record<string, { readonly name: FindingName; readonly opens: Place; readonly next: string }>
+  Record<string, { readonly name: FindingName; readonly opens: FindingPlace; readonly next: string }>
 > = {
   'kubelet-csr': {
     name: 'kubelet-certificate',
@@ -173,7 +180,7 @@ function diagnosticFinding(diagnostic: Diagnostic, node: NodeRecord): Found {
   };
 }
 
-export const diagnosticsCheck = ({ node, exam }: Patient): Check =>
+export const diagnosticsCheck = ({ node, exam }: Patient): DoctorCheck =>
   checkOf(node, {
     name: 'Talos’ own checks',
     command: 'get diagnostics',
@@ -190,14 +197,14 @@ type NodeObject = Pick<KubernetesMachine, 'name' | 'ready' | 'changedAt'> &
 export function formerNames(
   objects: readonly NodeObject[],
   nodes: readonly NodeRecord[],
-): ReadonlyMap<string, Finding> {
+): ReadonlyMap<string, DoctorFinding> {
   const found = nodes.flatMap((node) => {
     const name = lastValue(node.facts.kubernetes)?.name;
     const own = [node.address, ...node.announced.addresses].map(hostOf);
     return objects
       .filter((object) => name !== undefined && object.name !== name && !object.ready)
       .filter(({ addresses = [] }) => addresses.some((address) => own.includes(hostOf(address))))
-      .map((object): readonly [string, Finding] => [
+      .map((object): readonly [string, DoctorFinding] => [
         object.name,
         {
           name: 'two-nodes',
@@ -219,7 +226,7 @@ export function formerNames(
 export function nodeObjectsCheck(
   machines: Loaded<readonly KubernetesMachine[]>,
   patients: readonly Patient[],
-): Check {
+): DoctorCheck {
   const list = lastValue(machines);
   return {
     name: 'Node objects',
@@ -252,7 +259,7 @@ export interface PodWarning {
 /** What events say about pods that never start, by the words of the API server and the kubelet. */
 const podTroubles: readonly (readonly [
   RegExp,
-  Pick<Finding, 'name' | 'next'>,
+  Pick<DoctorFinding, 'name' | 'next'>,
   (namespace: string) => string,
   string?,
 ])[] = [
@@ -283,7 +290,7 @@ const earliest = (a: number | null, b: number | null): number =>
 const triesAgainMs = 20 * 60_000;
 
 /** Pods that cannot start, one finding for each namespace and reason. */
-export function podsCheck(warnings: Loaded<readonly PodWarning[]>, now: number): Check {
+export function podsCheck(warnings: Loaded<readonly PodWarning[]>, now: number): DoctorCheck {
   const list =
     lastValue(warnings)?.filter(({ lastAt }) => lastAt == null || now - lastAt < triesAgainMs) ?? null;
   const findings = podTroubles.flatMap(([words, common, text, command]) => {
@@ -292,7 +299,7 @@ export function podsCheck(warnings: Loaded<readonly PodWarning[]>, now: number):
       ({ namespace }) => namespace,
     );
     return [...byNamespace].map(
-      ([namespace, events]): Finding => ({
+      ([namespace, events]): DoctorFinding => ({
         ...common,
         key: `${common.name}:${namespace}`,
         node: null,

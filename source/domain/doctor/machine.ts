@@ -8,13 +8,13 @@ import { isSilent } from '../node.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { whyTalosDoesNot } from '../service-verbs.ts';
 import { isMemoryFull } from '../tabs/diagnostics.ts';
-import { clockText, isClockOff, type TimeCheck } from '../tabs/overview.ts';
+import { isClockOff, type TimeCheck, timeCheckText } from '../tabs/overview.ts';
 import { counted, listed } from '../words.ts';
-import type { Check, Finding, FindingName, Fix, Place } from './finding.ts';
+import type { DoctorCheck, DoctorFinding, FindingName, FindingPlace, Fix } from './finding.ts';
 import { checkOf } from './finding.ts';
 import { type MemoryAction, type Patient, silentSince } from './patient.ts';
 
-type Found = Omit<Finding, 'node'>;
+type Found = Omit<DoctorFinding, 'node'>;
 type Machine = Pick<Patient, 'node' | 'now' | 'exam'>;
 
 const minute = 60_000;
@@ -43,8 +43,8 @@ const strangers: Partial<
 /** Whether it responds at all. A single failure may be a lost packet. @param told - what is known without asking it */
 export function contactCheck(
   patient: Pick<Patient, 'node' | 'object' | 'withoutCredentials'>,
-  told: Partial<Pick<Finding, 'text' | 'next' | 'gravity' | 'since' | 'evidence'>> = {},
-): Check {
+  told: Partial<Pick<DoctorFinding, 'text' | 'next' | 'gravity' | 'since' | 'evidence'>> = {},
+): DoctorCheck {
   const { node, withoutCredentials } = patient;
   const { contact } = node;
   const why = contact.error?.message ?? 'no answer';
@@ -56,7 +56,7 @@ export function contactCheck(
         next: 'Check whether the endpoint reaches its port 50000, and whether this machine or your computer is too busy.',
       }
     : withoutCredentials && strangers[withoutCredentials];
-  const finding: Finding = {
+  const finding: DoctorFinding = {
     name: 'not-responding',
     key: 'contact',
     node: node.address,
@@ -80,7 +80,7 @@ export function contactCheck(
 }
 
 /** Where to look for each unmet condition; the names come from machined's runtime/machine_status.go. */
-const conditions: Readonly<Record<string, readonly [next: string, opens: Place]>> = {
+const conditions: Readonly<Record<string, readonly [next: string, opens: FindingPlace]>> = {
   time: ['It is waiting for a time server. Check that it can reach one.', { tab: 'network' }],
   network: [
     'It is waiting for an address, a route or its host name. Check links, addresses and routes.',
@@ -145,7 +145,7 @@ function stageFindings(patient: Machine): readonly Found[] {
   });
 }
 
-export const stageCheck = (patient: Machine): Check =>
+export const examineStage = (patient: Machine): DoctorCheck =>
   checkOf(patient.node, {
     name: 'machine',
     command: 'get machinestatus',
@@ -182,7 +182,11 @@ const reasons: readonly Reason[] = [
 const withLog: readonly string[] = ['Running', 'Failed', 'Stopping'];
 
 /** What failed before it ran, e.g. because its image is missing, has written nothing. */
-export const placeOfService = ({ id, state, message }: Pick<Service, 'id' | 'state' | 'message'>): Place =>
+export const placeOfService = ({
+  id,
+  state,
+  message,
+}: Pick<Service, 'id' | 'state' | 'message'>): FindingPlace =>
   withLog.includes(state) && !/failed to run pre stage/i.test(message) ? { log: id } : { tab: 'services' };
 
 /** Talos restarts only these on request. An extension that waits misses something in the image. */
@@ -215,7 +219,7 @@ function serviceFinding(service: Service): Found {
   };
 }
 
-export const servicesCheck = ({ node }: Pick<Patient, 'node'>): Check =>
+export const examineServices = ({ node }: Pick<Patient, 'node'>): DoctorCheck =>
   checkOf(node, {
     name: 'services',
     command: 'service',
@@ -225,7 +229,7 @@ export const servicesCheck = ({ node }: Pick<Patient, 'node'>): Check =>
     fine: (services) => `${countServices(services).up} up`,
   });
 
-export const memoryCheck = ({ node }: Patient): Check =>
+export const memoryCheck = ({ node }: Patient): DoctorCheck =>
   checkOf(node, {
     name: 'memory',
     command: 'memory',
@@ -272,7 +276,7 @@ function memoryFindings(actions: readonly MemoryAction[], now: number): readonly
   ];
 }
 
-export const outOfMemoryCheck = ({ node, now, exam }: Patient): Check =>
+export const outOfMemoryCheck = ({ node, now, exam }: Patient): DoctorCheck =>
   checkOf(node, {
     name: 'out of memory',
     command: 'get oomactions',
@@ -284,7 +288,7 @@ export const outOfMemoryCheck = ({ node, now, exam }: Patient): Check =>
 const clockNext = 'etcd and certificates need synchronised clocks. Check that it can reach its time servers.';
 
 /** The distance from the other machines, which is known without asking a time server. */
-export function clockFindings(node: NodeRecord): readonly Finding[] {
+export function clockFindings(node: NodeRecord): readonly DoctorFinding[] {
   const words = clockWords(node);
   if (words === null) return [];
   const text = `its ${words.replace('clock ', 'clock is ')}`;
@@ -302,7 +306,7 @@ export function clockFindings(node: NodeRecord): readonly Finding[] {
 }
 
 /** Two looks at the time: whether it is synchronised, and how far it is off. */
-export function clockChecks({ node, exam }: Patient): readonly Check[] {
+export function clockChecks({ node, exam }: Patient): readonly DoctorCheck[] {
   const sync = exam('timeStatus');
   const asked: Loaded<TimeCheck> = exam('timeCheck');
   const isSyncOff = lastValue(sync)?.syncDisabled === true;
@@ -344,13 +348,13 @@ export function clockChecks({ node, exam }: Patient): readonly Check[] {
               name: 'clock',
               key: 'clock:off',
               gravity: 'warning',
-              text: `its clock is ${clockText(check)}`,
+              text: `its clock is ${timeCheckText(check)}`,
               next: clockNext,
               opens: { tab: 'network' },
             },
           ]
         : [],
-    fine: clockText,
+    fine: timeCheckText,
   });
   return [time, compared];
 }

@@ -3,11 +3,11 @@ import { lastValue } from '../loaded.ts';
 import { hostnameOf, isSilent, type NodeRecord, roleOfNode } from '../node.ts';
 import { isLinkUp, isVirtualLink, type Link } from '../tabs/network.ts';
 import { counted, listed } from '../words.ts';
-import type { Check, Finding } from './finding.ts';
+import type { DoctorCheck, DoctorFinding } from './finding.ts';
 import { checkOf, toOurClock } from './finding.ts';
 import type { KubeSpanPeer, NameServer, Patient, WantedLink } from './patient.ts';
 
-type Found = Omit<Finding, 'node'>;
+type Found = Omit<DoctorFinding, 'node'>;
 
 const opens = { tab: 'network' } as const;
 
@@ -42,7 +42,7 @@ function missingLinks(links: readonly Link[], wanted: readonly WantedLink[]): re
     }));
 }
 
-export const linksCheck = ({ node, exam }: Patient): Check =>
+export const linksCheck = ({ node, exam }: Patient): DoctorCheck =>
   checkOf(node, {
     name: 'links',
     command: 'get links',
@@ -73,7 +73,7 @@ function nameServerFindings(servers: readonly NameServer[], node: NodeRecord): r
   ];
 }
 
-export const nameServersCheck = ({ node, exam }: Patient): Check =>
+export const nameServersCheck = ({ node, exam }: Patient): DoctorCheck =>
   checkOf(node, {
     name: 'name servers',
     command: 'get dnsupstreams',
@@ -87,7 +87,7 @@ const isLost = ({ state, handshakeAt }: KubeSpanPeer): boolean =>
   state === 'down' || (state === 'unknown' && handshakeAt !== null);
 
 /** @param others - all nodes, to tell a broken tunnel from a machine that is off */
-export const kubeSpanCheck = ({ node, exam }: Patient, others: readonly NodeRecord[]): Check =>
+export const kubeSpanCheck = ({ node, exam }: Patient, others: readonly NodeRecord[]): DoctorCheck =>
   checkOf(node, {
     name: 'KubeSpan',
     command: 'get kubespanpeerstatuses',
@@ -108,7 +108,7 @@ export const kubeSpanCheck = ({ node, exam }: Patient, others: readonly NodeReco
   });
 
 /** No control plane has the virtual IP. Not judged before all that respond were asked. */
-export function virtualAddressCheck(patients: readonly Patient[]): Check {
+export function virtualAddressCheck(patients: readonly Patient[]): DoctorCheck {
   const controlPlanes = patients.filter(({ node }) => roleOfNode(node) === 'controlplane');
   const asked = controlPlanes.filter(({ node }) => !isSilent(node));
   const isRead = asked.every(({ exam }) => exam('addresses').status === 'ok');

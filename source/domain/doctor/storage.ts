@@ -4,10 +4,10 @@ import { type FileSystem, fileSystemsOf } from '../file-systems.ts';
 import type { NodeRecord } from '../node.ts';
 import { isContainer } from '../node-facts.ts';
 import { counted } from '../words.ts';
-import { type Check, checkOf, type Finding, toOurClock } from './finding.ts';
+import { checkOf, type DoctorCheck, type DoctorFinding, toOurClock } from './finding.ts';
 import type { Patient } from './patient.ts';
 
-type Found = Omit<Finding, 'node'>;
+type Found = Omit<DoctorFinding, 'node'>;
 
 const sizeText = (bytes: number | null): string => (bytes === null ? '–' : bytesText(bytes));
 
@@ -36,7 +36,7 @@ function fullFindings(fileSystem: FileSystem): readonly Found[] {
   ];
 }
 
-export const fileSystemsCheck = ({ node, exam }: Patient): Check =>
+export const fileSystemsCheck = ({ node, exam }: Patient): DoctorCheck =>
   checkOf(node, {
     name: 'file systems',
     command: 'mounts',
@@ -67,7 +67,7 @@ function volumeFinding({ name, phase, error, changedAt }: VolumeStatus, node: No
 const isNeverThere = (node: NodeRecord, { name }: VolumeStatus): boolean =>
   name === 'META' && isContainer(node);
 
-export const volumesCheck = ({ node, exam }: Patient): Check =>
+export const volumesCheck = ({ node, exam }: Patient): DoctorCheck =>
   checkOf(node, {
     name: 'volumes',
     command: 'get volumestatus',

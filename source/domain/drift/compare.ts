@@ -1,7 +1,7 @@
 import { isFields } from '../fields.ts';
-import { type Field, fieldsOfKind } from '../tabs/known-fields.ts';
+import { fieldsOfKind, type KnownField } from '../tabs/known-fields.ts';
 import { hiddenMark, shownField } from '../tabs/secrets.ts';
-import type { ConfigurationDocument, Difference, Step } from './difference.ts';
+import type { ConfigurationDocument, Difference, KeyStep } from './difference.ts';
 import { pairEntries } from './layers.ts';
 import { isOpenValue, isSameValue, type PublicKeyOf } from './open-values.ts';
 
@@ -48,13 +48,13 @@ export const defaultAt = (place: string): unknown => defaults[place];
 /** Where the comparison is in a document. */
 interface Place {
   readonly document: Pick<ConfigurationDocument, 'kind' | 'name'>;
-  readonly path: readonly Step[];
+  readonly path: readonly KeyStep[];
   /** What is known of the field here. */
-  readonly field: Field;
+  readonly field: KnownField;
   /** In a part that may hold any names, e.g. labels and sysctls: an empty value is a value there. */
   readonly isOpen: boolean;
   /** The field that holds this value, and its name there: they decide what of the value may be shown. */
-  readonly holder: { readonly field: Field; readonly key: string };
+  readonly holder: { readonly field: KnownField; readonly key: string };
   /** For an entry of a list: both sides of it, as they may be shown. */
   readonly entry: { readonly folder: unknown; readonly node: unknown } | null;
   readonly publicKeyOf: PublicKeyOf;
@@ -62,7 +62,7 @@ interface Place {
 
 const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : [value]);
 
-const unknownField: Field = { rule: 'secret', fields: null };
+const unknownField: KnownField = { rule: 'secret', fields: null };
 
 function into(place: Place, key: string): Place {
   const { field } = place;

@@ -11,7 +11,7 @@ export interface ConfigurationDocument {
 }
 
 /** A step into a document: the name of a field, or an entry of a list. */
-export type Step = string | ListEntry;
+export type KeyStep = string | ListEntry;
 
 interface ListEntry {
   /** Identifies the entry, e.g. "eth0"; its number if nothing else does. */
@@ -25,7 +25,7 @@ export interface Difference {
   readonly kind: string;
   readonly name: string | null;
   /** Empty if the whole document is missing on one side. */
-  readonly path: readonly Step[];
+  readonly path: readonly KeyStep[];
   /** undefined: the folder does not have it. */
   readonly folder: unknown;
   /** undefined: the node does not have it. */
@@ -35,7 +35,7 @@ export interface Difference {
 }
 
 /** "machine.network.interfaces[eth0].mtu"; a name with a dot is quoted. */
-export function pathText(path: readonly Step[]): string {
+export function pathText(path: readonly KeyStep[]): string {
   return path.reduce<string>((text, step) => {
     if (typeof step !== 'string') return `${text}[${step.label}]`;
     if (/[.[\]"]/.test(step)) return `${text}["${step}"]`;

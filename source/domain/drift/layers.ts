@@ -1,5 +1,5 @@
 import { type Fields, isFields } from '../fields.ts';
-import type { ConfigurationDocument, Deletion, Step } from './difference.ts';
+import type { ConfigurationDocument, Deletion, KeyStep } from './difference.ts';
 import { hasOpen, isLike, isOpenValue, openText } from './open-values.ts';
 
 /** An entry, and where it is in its list. */
@@ -92,7 +92,7 @@ function withoutSame(
 export function pairEntries(
   folder: readonly unknown[],
   node: readonly unknown[],
-  field: Step | undefined,
+  field: KeyStep | undefined,
   isSame: (one: unknown, other: unknown) => boolean,
 ): Paired {
   const { here, there, isInOrder } = withoutSame(folder, node, isSame);

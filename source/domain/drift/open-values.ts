@@ -1,5 +1,5 @@
 import { type Fields, isFields } from '../fields.ts';
-import type { ConfigurationDocument, Step } from './difference.ts';
+import type { ConfigurationDocument, KeyStep } from './difference.ts';
 
 /** What identifies a certificate when it is issued again, e.g. a hash of its public key; null if the text is not one. */
 export type PublicKeyOf = (pem: string) => string | null;
@@ -127,7 +127,7 @@ export function isLike(folder: unknown, node: unknown): boolean {
   return isSameValue(folder, node, () => null);
 }
 
-type Path = readonly Step[];
+type Path = readonly KeyStep[];
 
 /** @param report - called with each place that stays open, because the node has no value for it */
 function closed(folder: unknown, node: unknown, path: Path, report: (path: Path) => void): unknown {

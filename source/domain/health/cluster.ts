@@ -1,11 +1,11 @@
 import { etcdTroubles } from '../doctor/etcd.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import { tooFewRead } from '../etcd.ts';
-import type { Verdict } from '../health.ts';
+import type { HealthVerdict } from '../health.ts';
 import { worst } from '../health.ts';
 
 /** etcd's part in the cluster's health. A learner, an alarm or a lost member means degraded; no quorum is worse. */
-export function assessEtcd(etcd: EtcdSummary): Verdict {
+export function assessEtcd(etcd: EtcdSummary): HealthVerdict {
   if (etcd.isPending) return { health: 'unknown', reasons: [] };
   if (!etcd.quorum || !etcd.members) {
     return etcd.error
@@ -23,9 +23,9 @@ export function assessEtcd(etcd: EtcdSummary): Verdict {
 
 /** The cluster is only as healthy as its worst node and etcd. */
 export function assessCluster(
-  nodes: readonly { readonly name: string; readonly verdict: Verdict }[],
+  nodes: readonly { readonly name: string; readonly verdict: HealthVerdict }[],
   etcd: EtcdSummary,
-): Verdict {
+): HealthVerdict {
   const ofEtcd = assessEtcd(etcd);
   const healths = nodes.map((node) => node.verdict.health);
   if (healths.every((health) => health === 'unknown')) {
@@ -37,6 +37,12 @@ export function assessCluster(
   };
 }
 
-function nodeReasons({ name, verdict }: { readonly name: string; readonly verdict: Verdict }): string[] {
+function nodeReasons({
+  name,
+  verdict,
+}: {
+  readonly name: string;
+  readonly verdict: HealthVerdict;
+}): string[] {
   return verdict.reasons.map((reason) => `${name}: ${reason}`);
 }

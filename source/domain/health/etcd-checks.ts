@@ -1,5 +1,5 @@
 import { clusterEtcdCheck, etcdTroubles, etcdUnknown } from '../doctor/etcd.ts';
-import type { Finding } from '../doctor/finding.ts';
+import type { DoctorFinding } from '../doctor/finding.ts';
 import { remedyOf } from '../doctor/finding.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import type { NodeRecord } from '../node.ts';
@@ -29,7 +29,7 @@ function lookAtMember(address: string | null, nodes: readonly NodeRecord[]): Loo
 function troublesOf(
   etcd: EtcdSummary,
   nodes: readonly NodeRecord[],
-  names: readonly Finding['name'][],
+  names: readonly DoctorFinding['name'][],
 ): readonly HealthFinding[] {
   return etcdTroubles(etcd)
     .filter(({ name }) => names.includes(name))

@@ -1,9 +1,9 @@
-import type { Check, Finding } from '../doctor/finding.ts';
+import type { DoctorCheck, DoctorFinding } from '../doctor/finding.ts';
 import {
   clockFindings,
   contactCheck,
-  servicesCheck as servicesOf,
-  stageCheck as stageOf,
+  examineServices as servicesOf,
+  examineStage as stageOf,
 } from '../doctor/machine.ts';
 import { liveView } from '../doctor/patient.ts';
 import type { Failure } from '../failure.ts';
@@ -14,7 +14,7 @@ import { counted } from '../words.ts';
 import { concludeCheck, type HealthCheck, type HealthFinding, healthFinding, type LookAt } from './types.ts';
 
 /** Of one node, as the doctor looks at it. */
-type Look = (node: NodeRecord) => readonly Check[];
+type Look = (node: NodeRecord) => readonly DoctorCheck[];
 
 /** "reading m1mac", "reading 3 nodes"; null if there are none. */
 function readingWords(nodes: readonly NodeRecord[]): string | null {
@@ -23,14 +23,14 @@ function readingWords(nodes: readonly NodeRecord[]): string | null {
   return `reading ${nodes.length === 1 ? nodeName(first) : counted(nodes.length, 'node')}`;
 }
 
-function lookAtOf({ opens, key }: Finding, address: string): LookAt {
+function lookAtOf({ opens, key }: DoctorFinding, address: string): LookAt {
   if ('log' in opens) return { kind: 'log', address, service: opens.log };
   const [, service] = /^service:(.*)/.exec(key) ?? [];
   return service === undefined ? { kind: 'node', address } : { kind: 'service', address, service };
 }
 
 /** What was found, and what could not be read: that has not passed. */
-function findingsOf(node: NodeRecord, { findings, error }: Check): readonly HealthFinding[] {
+function findingsOf(node: NodeRecord, { findings, error }: DoctorCheck): readonly HealthFinding[] {
   const [name, { address }] = [nodeName(node), node];
   const found = findings.map((one) =>
     healthFinding('failed', `${name}: ${one.text}`, lookAtOf(one, address), one.next || null),
@@ -78,7 +78,7 @@ export function answersCheck(nodes: readonly NodeRecord[], trouble: Failure | nu
 }
 
 /** It waits for services, which the doctor only tells once. */
-function notReady(node: NodeRecord): readonly Finding[] {
+function notReady(node: NodeRecord): readonly DoctorFinding[] {
   const status = lastValue(node.facts.machineStatus);
   if (status === null || status.ready || isSilent(node)) return [];
   const waits = status.unmetConditions.map(({ name, reason }) => `${name}: ${reason}`).join('; ');

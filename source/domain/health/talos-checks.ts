@@ -1,4 +1,4 @@
-import { issuerIn, certificateCheck as talosconfigCheck } from '../doctor/access.ts';
+import { issuerIn, examineCertificate as talosconfigCheck } from '../doctor/access.ts';
 import { remedyOf } from '../doctor/finding.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import type { Failure } from '../failure.ts';

@@ -1,10 +1,10 @@
 import type {
-  Change,
   EntryKind,
   FileContext,
   FileSummary,
+  KubeconfigChange,
   KubeconfigPlan,
-  ListedFile,
+  ListedKubeconfig,
   Offered,
   Wishes,
 } from './types.ts';
@@ -32,7 +32,7 @@ function freeNameOf(name: string, taken: readonly { readonly name: string }[]): 
 
 interface Named {
   readonly name: string;
-  readonly change: Change;
+  readonly change: KubeconfigChange;
 }
 
 interface Existing {
@@ -68,7 +68,7 @@ function sameServerContexts({ clusters, contexts }: FileSummary, { server }: Off
 function blockedElsewhere(
   { context }: Drafted,
   takenIn: string | null,
-  earlier: ListedFile | undefined,
+  earlier: ListedKubeconfig | undefined,
   freeName: string | null,
   { makesCurrent }: Wishes,
 ): string | null {
@@ -123,7 +123,7 @@ function draftOf(
   offered: Offered,
   file: FileSummary,
   wishes: Wishes,
-  listed: readonly ListedFile[],
+  listed: readonly ListedKubeconfig[],
 ): Drafted {
   const { overwrites } = wishes;
   const isSameServer = file.clusters.some(
@@ -158,7 +158,7 @@ function draftOf(
 function currentOf(
   name: string,
   there: FileSummary,
-  listed: readonly ListedFile[],
+  listed: readonly ListedKubeconfig[],
   { makesCurrent }: Wishes,
 ): Pick<KubeconfigPlan, 'currentBefore' | 'currentAfter' | 'writesCurrent'> {
   const earlier = listed.filter(({ isEarlier }) => isEarlier);
@@ -181,7 +181,7 @@ export function planKubeconfig(
   offered: Offered,
   file: FileSummary | null,
   wishes: Wishes,
-  listed: readonly ListedFile[] = [],
+  listed: readonly ListedKubeconfig[] = [],
 ): KubeconfigPlan {
   const isOwn = wishes.way === 'own';
   const there = isOwn || file === null ? empty : file;

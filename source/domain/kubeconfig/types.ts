@@ -37,7 +37,7 @@ export interface FileSummary {
 }
 
 /** Another file of KUBECONFIG. kubectl merges them: the first file with an entry or a current context wins. */
-export interface ListedFile extends FileSummary {
+export interface ListedKubeconfig extends FileSummary {
   readonly path: string;
   /** kubectl reads it before the file we write. */
   readonly isEarlier: boolean;
@@ -57,12 +57,12 @@ export interface Wishes {
 export type EntryKind = 'cluster' | 'user' | 'context';
 
 /** `renewed`: same cluster, new credentials. `unchanged`: identical entry. */
-export type Change = 'added' | 'renewed' | 'replaced' | 'unchanged';
+export type KubeconfigChange = 'added' | 'renewed' | 'replaced' | 'unchanged';
 
 export interface EntryPlan {
   readonly kind: EntryKind;
   readonly name: string;
-  readonly change: Change;
+  readonly change: KubeconfigChange;
 }
 
 export interface KubeconfigPlan {

@@ -1,8 +1,8 @@
 import { hostOf, isAddress } from '../address.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
-import type { Change, EntryKind, KubeconfigPlan, Offered } from './types.ts';
+import type { EntryKind, KubeconfigChange, KubeconfigPlan, Offered } from './types.ts';
 
-const verbs: Readonly<Record<Change, string>> = {
+const verbs: Readonly<Record<KubeconfigChange, string>> = {
   added: 'is added',
   renewed: 'is renewed',
   replaced: 'is replaced',

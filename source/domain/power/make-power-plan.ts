@@ -1,7 +1,7 @@
 import { lastValue } from '../loaded.ts';
 import { type NodeRecord, roleOfNode } from '../node.ts';
 import { leaderAddressOf, talosVersionOf } from '../node-facts.ts';
-import { keyOf } from '../own-keys.ts';
+import { userKey } from '../own-keys.ts';
 import { meanwhile } from '../preflight/availability.ts';
 import { finding } from '../preflight/finding.ts';
 import type { CheckStatus, Finding, NodePlan, PlanInput } from '../preflight/plan.ts';
@@ -70,12 +70,12 @@ function afterwardsOf(task: PowerTask, going: readonly Going[]): readonly Afterw
     const sentences = [
       ...(isMember
         ? [
-            `The etcd member of ${name} stays. Remove it from another control plane: talosctl etcd remove-member ${loss.memberId} (${keyOf('etcd', 'e')}, then ${keyOf('remove-member', 'x')}).`,
+            `The etcd member of ${name} stays. Remove it from another control plane: talosctl etcd remove-member ${loss.memberId} (${userKey('etcd', 'e')}, then ${userKey('remove-member', 'x')}).`,
           ]
         : []),
       ...(isGone && kubernetes !== null
         ? [
-            `The Node object ${kubernetes} stays in Kubernetes. Delete it: kubectl delete node ${kubernetes}, or ${keyOf('delete-node', 'D')} on its row.`,
+            `The Node object ${kubernetes} stays in Kubernetes. Delete it: kubectl delete node ${kubernetes}, or ${userKey('delete-node', 'D')} on its row.`,
           ]
         : []),
     ];

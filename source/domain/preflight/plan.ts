@@ -1,6 +1,6 @@
 import type { EtcdSummary } from '../etcd.ts';
 import type { Failure } from '../failure.ts';
-import type { Target } from '../image-reference.ts';
+import type { UpgradeTarget } from '../image-reference.ts';
 import type { NodeRecord, Role } from '../node.ts';
 import type { ReleaseTable } from '../releases.ts';
 import type { Survey } from './survey.ts';
@@ -9,7 +9,7 @@ export type Order = 'controlplanes-first' | 'workers-first';
 
 /** Choices from the user or the configuration. Addresses are as passed to `-n`. */
 export interface Choices {
-  readonly target: Target;
+  readonly target: UpgradeTarget;
   readonly order: Order;
   /** The user's own order. Other addresses follow in the computed order. */
   readonly sequence: readonly string[];
@@ -86,7 +86,7 @@ export interface KubernetesStep {
 
 export type PathStep = TalosStep | KubernetesStep;
 
-export interface Path {
+export interface UpgradePath {
   /** Steps in order. The first is planned now, the others later. Empty: everything is at the target. */
   readonly steps: readonly PathStep[];
   /** What blocks the whole path, with remedies. */
@@ -118,7 +118,7 @@ export interface ImageRefusal {
 }
 
 /** Whether this step upgrades the node. `newer`: it runs something newer than the step's target. */
-export type Part = 'upgrade' | 'at target' | 'newer' | 'left out' | 'not known';
+export type NodePart = 'upgrade' | 'at target' | 'newer' | 'left out' | 'not known';
 
 export interface PlannedCommand {
   /** The configured talosctl program. */
@@ -135,7 +135,7 @@ export interface NodePlan {
   /** The host name, otherwise the address. */
   readonly name: string;
   readonly role: Role | null;
-  readonly part: Part;
+  readonly part: NodePart;
   /** The running version, and the one after the step; null if unknown. */
   readonly from: string | null;
   readonly to: string | null;
@@ -219,8 +219,8 @@ export interface PlannedStep {
 }
 
 export interface Plan {
-  readonly target: Target;
-  readonly path: Path;
+  readonly target: UpgradeTarget;
+  readonly path: UpgradePath;
   /** The planned step of the path; null if there is none (Kubernetes comes first, or there is nothing to do). */
   readonly step: TalosStep | null;
   /** Nodes to upgrade, in order; then the others, as listed. */

@@ -6,11 +6,11 @@ import { endpointFor } from './endpoint.ts';
 import type {
   KubernetesStep,
   NodePlan,
-  Path,
   PlanInput,
   PlannedCommand,
   PlannedStep,
   TalosStep,
+  UpgradePath,
 } from './plan.ts';
 import { surveyOf, type TalosctlProgram } from './survey.ts';
 
@@ -169,7 +169,7 @@ function pullOf({ command, image }: NodePlan): PlannedCommand | null {
  * An etcd snapshot from a control plane with a healthy member; null if there is none.
  * @param name - part of the file name
  */
-export function snapshotOf(input: PlanInput, name: string): PlannedCommand | null {
+export function plannedSnapshot(input: PlanInput, name: string): PlannedCommand | null {
   const healthy = (input.etcd.members ?? []).filter((member) => member.healthy && !member.learner);
   const node = healthy
     .map(({ address }) => input.nodes.find((one) => one.address === address))
@@ -219,7 +219,7 @@ function kubernetesSteps(input: PlanInput, { from, to }: KubernetesStep): readon
 /** Everything a run of this step does, in order; empty if no node is upgraded. */
 export function plannedSteps(
   input: PlanInput,
-  path: Path,
+  path: UpgradePath,
   step: TalosStep | null,
   nodes: readonly NodePlan[],
 ): readonly PlannedStep[] {
@@ -229,7 +229,7 @@ export function plannedSteps(
   if (!step || going.length === 0) return [];
   // The same for all nodes, and slow to compute for hundreds of them.
   const gate = gateCommand(input);
-  const before = [snapshotOf(input, step.from), ...going.map(pullOf)].filter(isCommand);
+  const before = [plannedSnapshot(input, step.from), ...going.map(pullOf)].filter(isCommand);
   return [
     { title: 'Before the first node', commands: before },
     ...going.flatMap((node, index): readonly PlannedStep[] => {

@@ -5,7 +5,7 @@ import type { Taint } from './disruptions.ts';
 import type { Finding } from './plan.ts';
 
 /** `get securitystate`. */
-export interface SecurityState {
+export interface BootSecurity {
   readonly secureBoot: boolean;
   /** False with GRUB (or U-Boot); null if this Talos does not report it. */
   readonly bootedWithUki: boolean | null;
@@ -69,7 +69,7 @@ export interface FactorySchematic {
 
 /** Data that a plan needs from one node, beyond the live view. */
 export interface NodeSurvey {
-  readonly security: Loaded<SecurityState>;
+  readonly security: Loaded<BootSecurity>;
   readonly configuration: Loaded<MachineConfiguration>;
   /** The kernel command line, split into arguments. */
   readonly kernelArguments: Loaded<readonly string[]>;

@@ -1,7 +1,7 @@
 import { hostOf } from '../address.ts';
 import { bytesText } from '../bytes.ts';
 import type { VolumeStatus } from '../disks.ts';
-import type { Change } from '../doctor/history.ts';
+import type { PastChange } from '../doctor/history.ts';
 import { type EtcdSummary, freshStatus } from '../etcd.ts';
 import { isEtcdAlive, isEtcdEmpty, planesOf } from '../etcd-members.ts';
 import { lastValue } from '../loaded.ts';
@@ -43,7 +43,9 @@ export function nextRestore(
 /** What was ordered before, by this program's log. */
 export interface RestoreOrders {
   /** The control plane that was told last to restore etcd; null if there was none, or it was wiped since. `hasFailed`: talosctl said so. */
-  readonly restore: ({ readonly address: string; readonly at: number } & Pick<Change, 'hasFailed'>) | null;
+  readonly restore:
+    | ({ readonly address: string; readonly at: number } & Pick<PastChange, 'hasFailed'>)
+    | null;
   /** When these addresses were told to wipe the data of etcd. */
   readonly wipes: ReadonlyMap<string, number>;
   /** Names and addresses of the members that were removed from etcd. A successor may have the same ones. */
@@ -51,14 +53,14 @@ export interface RestoreOrders {
 }
 
 /** Whether a command leaves nothing of etcd: without labels, it wipes the whole disk. */
-function wipesEtcd({ what, hasFailed }: Change): boolean {
+function wipesEtcd({ what, hasFailed }: PastChange): boolean {
   if (hasFailed || !/^reset( |$)/.test(what) || /--wipe-mode[= ]user-disks/.test(what)) return false;
   const labels = [...what.matchAll(/--system-labels-to-wipe[= ](\S+)/g)].map(([, label]) => label);
   return labels.length === 0 || /\b(EPHEMERAL|ETCD)\b/.test(labels.join());
 }
 
 /** Then it comes back by itself, with its machine configuration. */
-const keepsState = ({ what }: Change): boolean =>
+const keepsState = ({ what }: PastChange): boolean =>
   /--reboot\b/.test(what) && what.includes('--system-labels-to-wipe') && !/\bSTATE\b/.test(what);
 
 /** An order goes to an address that no other machine can take over. The machine may be listed with another one. */
@@ -69,7 +71,10 @@ function listedAddress(address: string, nodes: readonly NodeRecord[]): string {
 }
 
 /** @param changes - the oldest first */
-export function restoreOrders(changes: readonly Change[], nodes: readonly NodeRecord[] = []): RestoreOrders {
+export function restoreOrders(
+  changes: readonly PastChange[],
+  nodes: readonly NodeRecord[] = [],
+): RestoreOrders {
   const wipes = changes.filter(wipesEtcd);
   const order = changes.findLast(({ what }) => what.startsWith('bootstrap --recover-from'));
   // Others may be wiped after it, to join the restored one.

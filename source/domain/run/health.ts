@@ -1,6 +1,6 @@
 import { isDown } from '../health.ts';
 import type { Extensions, KubernetesNode, MachineStatus, Service, VersionInfo } from '../node.ts';
-import type { Before, Observation, StepEnd, Verdict } from './types.ts';
+import type { Before, Observation, StepEnd, StepVerdict } from './types.ts';
 
 /** The values read from a node in one look; undefined or missing if it did not report them. */
 export interface LookedAt {
@@ -100,7 +100,7 @@ export function cordonReasons(before: Before, { cordoned }: Observation): readon
 }
 
 /** A verdict that may still change. */
-export const waiting = (condition: Verdict['condition'], reasons: readonly string[]): Verdict => ({
+export const waiting = (condition: StepVerdict['condition'], reasons: readonly string[]): StepVerdict => ({
   condition,
   reasons,
   isFinal: false,

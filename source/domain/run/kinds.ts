@@ -1,7 +1,7 @@
 import { isDowngrade } from '../upgrade/path.ts';
-import { apply, keep } from './kinds/apply.ts';
-import { reboot, reset, rollback, shutdown } from './kinds/power.ts';
-import { upgrade } from './kinds/upgrade.ts';
+import { applyKind, keepWords } from './kinds/apply.ts';
+import { rebootKind, resetKind, rollbackKind, shutdownKind } from './kinds/power.ts';
+import { upgradeKind } from './kinds/upgrade.ts';
 import type { Turn } from './turn.ts';
 import type {
   Action,
@@ -15,7 +15,7 @@ import type {
   RunState,
   RunTask,
   Step,
-  Verdict,
+  StepVerdict,
 } from './types.ts';
 
 /** What is started on a node, in words. */
@@ -71,7 +71,7 @@ export interface Kind<Task extends RunTask = RunTask> extends ActionWords {
   /** Whether the machine stays down afterwards: powered off or wiped. Default: no. */
   staysAway?(task: Task): boolean;
   /** The result so far. The node decides, never talosctl. */
-  judge(judged: Judged<Task>): Verdict;
+  judge(judged: Judged<Task>): StepVerdict;
   /** What has to be started next before the node is done; null: nothing. */
   follows?(condition: Condition, step: Step): Action | null;
   /** False if another try would change nothing. */
@@ -84,15 +84,15 @@ export interface Kind<Task extends RunTask = RunTask> extends ActionWords {
 }
 
 export const kinds: Readonly<Record<RunTask['kind'], Kind>> = {
-  upgrade,
-  reboot,
-  shutdown,
-  rollback,
-  reset,
-  apply,
+  upgrade: upgradeKind,
+  reboot: rebootKind,
+  shutdown: shutdownKind,
+  rollback: rollbackKind,
+  reset: resetKind,
+  apply: applyKind,
 };
 
-export const actions: Readonly<Record<Action, ActionWords>> = { ...kinds, keep };
+export const actions: Readonly<Record<Action, ActionWords>> = { ...kinds, keep: keepWords };
 
 /** True if `domain/power` plans the task, with blockers that the user can override. */
 export const isPower = (task: RunTask): task is PowerStepTask => 'overrides' in task;

@@ -2,9 +2,9 @@ import { hasRebooted, isCodeZero } from './health.ts';
 import { kinds } from './kinds.ts';
 import {
   followedCommandOf,
+  type ProgressState,
   type ProgressStep,
   type StepName,
-  type StepState,
   stepNamesOf,
   type ToldProgress,
 } from './progress.ts';
@@ -18,7 +18,7 @@ type RowName = StepName | 'verify';
 export type StepRow = Omit<ProgressStep, 'name'> & { readonly name: RowName };
 
 /** What was seen of the node in progress; in ms since the epoch, null if it has not happened yet. */
-export interface Seen {
+export interface StepSight {
   readonly address: string;
   /** When it was first seen down after the step began. */
   readonly downAt: number | null;
@@ -34,7 +34,7 @@ interface Watched {
   readonly turn: Turn;
   readonly step: Step;
   readonly told: ToldProgress | null;
-  readonly seen: Seen | null;
+  readonly seen: StepSight | null;
 }
 
 /** The node's progress as we observed it. */
@@ -72,7 +72,7 @@ function ownWatchOf(watched: Watched): OwnWatch {
   };
 }
 
-type OwnState = Extract<StepState, 'running' | 'done'>;
+type OwnState = Extract<ProgressState, 'running' | 'done'>;
 
 const stateFrom = (isDone: boolean, isOn: boolean): OwnState | null => {
   if (isDone) return 'done';
@@ -88,7 +88,7 @@ function ownState(name: RowName, watch: OwnWatch): OwnState | null {
   return name === 'uncordon' ? stateFrom(areServicesUp && isUncordoned, false) : null;
 }
 
-function ownTimes(name: RowName, seen: Seen | null): Pick<StepRow, 'startedAt' | 'endedAt'> {
+function ownTimes(name: RowName, seen: StepSight | null): Pick<StepRow, 'startedAt' | 'endedAt'> {
   const { downAt = null, bootedAt = null, runningAt = null } = seen ?? {};
   if (name === 'down') return { startedAt: downAt, endedAt: bootedAt };
   if (name === 'boot') return { startedAt: bootedAt, endedAt: runningAt };
@@ -96,7 +96,7 @@ function ownTimes(name: RowName, seen: Seen | null): Pick<StepRow, 'startedAt' |
 }
 
 /** Keeps rows that talosctl reports as done. For the others, the node itself is the better source. */
-function overlaid(row: StepRow, watch: OwnWatch, seen: Seen | null): StepRow {
+function overlaid(row: StepRow, watch: OwnWatch, seen: StepSight | null): StepRow {
   const own = ownState(row.name, watch);
   if (own === null || row.state === 'done' || row.state === own) return row;
   const { startedAt, endedAt } = ownTimes(row.name, seen);
@@ -114,7 +114,7 @@ function overlaid(row: StepRow, watch: OwnWatch, seen: Seen | null): StepRow {
 const endedByBoot: readonly RowName[] = ['stop', 'reboot', 'down'];
 
 /** Steps that the node has already passed cannot be running. */
-function passed(row: StepRow, seen: Seen | null): StepRow {
+function passed(row: StepRow, seen: StepSight | null): StepRow {
   const endedAt = row.endedAt ?? seen?.downAt ?? seen?.bootedAt ?? null;
   if (row.state === 'waiting') return { ...row, state: 'not seen' };
   const isCutOff = row.state === 'not seen' && row.startedAt !== null;
@@ -203,7 +203,7 @@ interface NodeStepsInput {
   readonly state: RunState;
   /** Progress of the last talosctl that was followed. */
   readonly step: { readonly ticket: number; readonly told: ToldProgress } | null;
-  readonly sightings: Seen | null;
+  readonly sightings: StepSight | null;
 }
 
 /** The steps that its talosctl would report, before it has reported any. */

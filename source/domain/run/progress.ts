@@ -21,11 +21,11 @@ export type StepName =
   | 'uncordon';
 
 /** `not seen`: later steps started without it, or talosctl exited during it. Only the node knows. */
-export type StepState = 'waiting' | 'running' | 'done' | 'failed' | 'not seen';
+export type ProgressState = 'waiting' | 'running' | 'done' | 'failed' | 'not seen';
 
 export interface ProgressStep {
   readonly name: StepName;
-  readonly state: StepState;
+  readonly state: ProgressState;
   /** talosctl's last message about it, one short line. */
   readonly words: string | null;
   /** In ms, by the clock of the reader; null if the start was missed. */
@@ -160,7 +160,7 @@ export function isLostInDrain({ generation, steps }: ToldProgress, end: StepEnd)
   return end.kind === 'unknown' && generation === 'client-driven' && isBegun && reboot?.state === 'waiting';
 }
 
-const stateOf = ({ steps }: ToldProgress, name: StepName): StepState | null =>
+const stateOf = ({ steps }: ToldProgress, name: StepName): ProgressState | null =>
   steps.find((step) => step.name === name)?.state ?? null;
 
 /** The node continues without its talosctl. Only if it reported an earlier failure, nothing was installed. */
@@ -170,7 +170,7 @@ function byNode(told: ToldProgress): Installed {
 }
 
 /** talosctl runs the steps itself and never drains or reboots before the installation is done. */
-function byTalosctl({ steps }: ToldProgress, install: StepState | null, end: StepEnd): Installed {
+function byTalosctl({ steps }: ToldProgress, install: ProgressState | null, end: StepEnd): Installed {
   const at = steps.findIndex(({ name }) => name === 'install');
   // An uncordon also follows a failure.
   const later = steps.slice(at + 1).filter(({ name }) => name !== 'uncordon');

@@ -17,7 +17,7 @@ import { stuckFinding } from '../upgrade/checks/stages.ts';
 import { beforeOf, cordonOf } from './cordons.ts';
 import { goneOf } from './etcd.ts';
 import { hasOldEtcd } from './kinds/upgrade.ts';
-import type { Question, Rechecked } from './recheck.ts';
+import type { Rechecked, RecheckQuestion } from './recheck.ts';
 import type { Action, PowerStepTask, RunNode, RunState, RunTask } from './types.ts';
 
 /** Overridden blockers count as warnings. */
@@ -98,13 +98,13 @@ export function recheckPower(
 type Restart = Extract<Action, 'reboot' | 'rollback'>;
 
 /** A node to restart, with its record. */
-interface Restarted extends Question {
+interface Restarted extends RecheckQuestion {
   readonly record: NodeRecord;
   readonly role: Role | null;
 }
 
 /** The check before a reboot or rollback. The node itself may be unhealthy, but the other members must keep quorum. */
-export function recheckRestart(question: Question, action: Restart): Rechecked {
+export function recheckRestart(question: RecheckQuestion, action: Restart): Rechecked {
   const { node, input } = question;
   const record = input.nodes.find(({ address }) => address === node.address);
   if (!record) {
@@ -210,7 +210,7 @@ function commandFor({ input, record }: Restarted, action: Restart): readonly str
 }
 
 /** The reboot that finishes an upgrade also starts the new etcd, so show the etcd version warnings. */
-function wayBackWarnings({ plan }: Question, action: Restart): readonly string[] {
+function wayBackWarnings({ plan }: RecheckQuestion, action: Restart): readonly string[] {
   if (action === 'rollback') return [];
   const check = plan.checks.find(({ id }) => id === 'etcd-version');
   return check?.findings.map(({ reason }) => reason) ?? [];

@@ -12,7 +12,7 @@ import { isWarning, recheckPower, recheckRestart, sentence } from './recheck-pow
 import { type Turn, turnOf } from './turn.ts';
 import type { Action, Asked, RunNode, RunState } from './types.ts';
 
-export interface Question extends Turn {
+export interface RecheckQuestion extends Turn {
   readonly run: RunState;
   readonly input: PlanInput;
   /** For this node only. */
@@ -117,14 +117,14 @@ export function recheck(run: RunState, action: Action, input: PlanInput, bootId:
   if (!turn) throw new RangeError('every step is over');
   if (isPower(turn.task)) return recheckPower(run, turn.node, turn.task, action, input, bootId);
   const plan = makePlan(narrowed(run, turn, input));
-  const question: Question = { ...turn, run, input, plan, bootId };
+  const question: RecheckQuestion = { ...turn, run, input, plan, bootId };
   if (action === 'upgrade') return recheckUpgrade(question);
   // An upgrade can only be repaired by a reboot or a rollback.
   if (action === 'reboot' || action === 'rollback') return recheckRestart(question, action);
   throw new RangeError(`${action} is no part of an upgrade`);
 }
 
-function recheckUpgrade(question: Question): Rechecked {
+function recheckUpgrade(question: RecheckQuestion): Rechecked {
   const { run, node, own, input, plan, bootId } = question;
   const record = input.nodes.find(({ address }) => address === node.address);
   const planned = plan.nodes.find(({ address }) => address === node.address);
@@ -168,7 +168,7 @@ function blockedOf(findings: readonly Finding[]): readonly string[] {
 }
 
 /** Blockers that only count as warnings because this node is being repaired, not because the user overrode them. */
-function checksOfRepair({ run, node, plan }: Question): readonly Check[] {
+function checksOfRepair({ run, node, plan }: RecheckQuestion): readonly Check[] {
   const repairs = repairOverrides(node);
   const { overrides } = run.plan.choices;
   const has = (among: typeof overrides, check: Check, { address }: Finding): boolean =>
@@ -186,7 +186,7 @@ function checksOfRepair({ run, node, plan }: Question): readonly Check[] {
 const planAnew = 'abort the run and make a new plan';
 
 /** What differs from the plan the run started with. */
-function againstPlan({ node, own }: Question, planned: NodePlan): readonly string[] {
+function againstPlan({ node, own }: RecheckQuestion, planned: NodePlan): readonly string[] {
   const { name, fromVersion, toVersion } = node;
   const { part, from, to, image } = planned;
   if (part === 'at target') return [`${name} is already at the target`];

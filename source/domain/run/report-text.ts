@@ -1,7 +1,7 @@
 import { durationText } from '../duration.ts';
 import { counted } from '../words.ts';
 import { actions, unitOf } from './kinds.ts';
-import type { Report, ReportCommand, ReportNode } from './report.ts';
+import type { ReportCommand, ReportNode, RunReport } from './report.ts';
 
 /** Helpers for Markdown with content from outside, which must never become markup, a link or a line of its own. */
 
@@ -53,7 +53,7 @@ function shellLine(words: readonly string[]): string {
   return words.map((word) => (plainWord.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`)).join(' ');
 }
 
-const titles: Readonly<Record<Report['outcome'], string>> = {
+const titles: Readonly<Record<RunReport['outcome'], string>> = {
   complete: 'complete',
   aborted: 'ended early',
   'not ended': 'not ended',
@@ -69,7 +69,7 @@ function section(title: string, lines: readonly string[]): readonly string[] {
   return lines.length === 0 ? [] : ['', `## ${title}`, '', ...lines];
 }
 
-function head(report: Report): readonly string[] {
+function head(report: RunReport): readonly string[] {
   const { outcome, cluster, task, title, nodes, snapshot } = report;
   const done = nodes.filter(({ state }) => state === 'done').length;
   const unit = unitOf(nodes);
@@ -172,7 +172,7 @@ function nodeLines(node: ReportNode, _: number, nodes: readonly ReportNode[]): r
   ];
 }
 
-function imageLines({ stale, notRead }: Report['installImages']): readonly string[] {
+function imageLines({ stale, notRead }: RunReport['installImages']): readonly string[] {
   const unread =
     notRead.length > 0 ? bullets([`Could not be read, check by hand: ${notRead.map(text).join(', ')}`]) : [];
   if (stale.length === 0) return unread;
@@ -192,7 +192,7 @@ function imageLines({ stale, notRead }: Report['installImages']): readonly strin
 }
 
 /** The report as Markdown. Content from outside is escaped. All times are in UTC. */
-export function reportMarkdown(report: Report): string {
+export function reportMarkdown(report: RunReport): string {
   const lines = [
     ...head(report),
     ...section('Why it ended early', bullets(report.reasons.map(text))),

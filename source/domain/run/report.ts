@@ -4,7 +4,7 @@ import { taskTitle } from './kinds.ts';
 import { leftRunningOf } from './left-running.ts';
 import { type CommandRecord, historyOf, type TimedEvent, type TurnRecord } from './report-history.ts';
 import { isComplete, taskAt, upgradeIn } from './turn.ts';
-import type { Action, Condition, Installed, NodeState, RunNode, RunState, Snapshot } from './types.ts';
+import type { Action, Condition, Installed, NodeState, RunNode, RunSnapshot, RunState } from './types.ts';
 
 /** The installer image in a node's configuration, and where it is set. */
 export interface InstallImage {
@@ -156,7 +156,7 @@ export interface ReportNode {
 }
 
 /** A finished run. Also defines its JSON. */
-export interface Report {
+export interface RunReport {
   readonly version: 1;
   readonly outcome: 'complete' | 'aborted' | 'not ended';
   readonly cluster: { readonly id: string; readonly name: string };
@@ -171,7 +171,7 @@ export interface Report {
   readonly endedAt: string;
   readonly seconds: number;
   readonly journal: string;
-  readonly snapshot: Snapshot | null;
+  readonly snapshot: RunSnapshot | null;
   /** Why it ended early, and what state that left. */
   readonly reasons: readonly string[];
   readonly nodes: readonly ReportNode[];
@@ -290,7 +290,7 @@ function afterwardsOf({ plan, nodes }: RunState): readonly string[] {
 }
 
 /** The full report of a run, from its journal and last state. */
-export function reportOf(input: ReportInput): Report {
+export function reportOf(input: ReportInput): RunReport {
   const { state, journal, startedAt, endedAt, entries, installImages, alsoLeft } = input;
   const { plan } = state;
   const { commands, turns, incidents } = historyOf(plan, entries);

@@ -11,7 +11,7 @@ import type {
   RunEffect,
   RunState,
   Step,
-  Verdict,
+  StepVerdict,
 } from './types.ts';
 
 /** The step an event is about, if the event is valid: the last step of the current node. */
@@ -152,7 +152,7 @@ const notTaken: readonly Condition[] = [
 ];
 
 /** The node runs as before, well or not: what a talosctl that is gone has asked for takes effect soon, or never. */
-function isNotTaken({ task, own, step }: Current, { condition }: Verdict, now: Observation): boolean {
+function isNotTaken({ task, own, step }: Current, { condition }: StepVerdict, now: Observation): boolean {
   if (step.end === null) return false;
   if (notTaken.includes(condition)) return true;
   const isAsBefore = now.answers && own.before !== null && hasRebooted(own.before, now) === false;
@@ -160,7 +160,7 @@ function isNotTaken({ task, own, step }: Current, { condition }: Verdict, now: O
 }
 
 /** If talosctl hangs, it never removes its cordon, even if everything else is fine. */
-function grace(current: Current, verdict: Verdict, now: Observation): readonly RunEffect[] {
+function grace(current: Current, verdict: StepVerdict, now: Observation): readonly RunEffect[] {
   const { task, node, step } = current;
   const { condition } = verdict;
   const isAllButOver = condition === kinds[task.kind].wanted || condition === 'left cordoned';
@@ -182,13 +182,13 @@ function cordon(current: Current, now: Observation): readonly RunEffect[] {
 }
 
 /** If talosctl disappeared before it asked for the reboot, the node stays as it is. Its cordon can still be removed. */
-function verdictNow(current: Current, now: Observation): Verdict {
+function verdictNow(current: Current, now: Observation): StepVerdict {
   const verdict = judge(current, now);
   const isLeft = current.step.isLostInDrain === true && isNotTaken(current, verdict, now);
   return isLeft ? { ...verdict, isFinal: true } : verdict;
 }
 
-function judge(current: Current, now: Observation): Verdict {
+function judge(current: Current, now: Observation): StepVerdict {
   const { task, own } = current;
   return own.before === null
     ? waiting('on its way', [])

@@ -102,7 +102,7 @@ export interface Asked {
 }
 
 /** An etcd snapshot taken before the first node. */
-export interface Snapshot {
+export interface RunSnapshot {
   readonly path: string;
   readonly bytes: number;
   /** SHA-256, hexadecimal. */
@@ -155,7 +155,7 @@ export type Condition =
   | 'staged'
   | 'configured';
 
-export interface Verdict {
+export interface StepVerdict {
   readonly condition: Condition;
   /** What is missing or wrong, one sentence each; empty for `upgraded`. */
   readonly reasons: readonly string[];
@@ -263,7 +263,7 @@ export interface RunState {
   /** Warnings that were shown with a question which the user confirmed. */
   readonly accepted?: readonly string[];
   /** null if none was taken. */
-  readonly snapshot: Snapshot | null;
+  readonly snapshot: RunSnapshot | null;
   /** The last number used. Answers with another number are late and ignored. */
   readonly ticket: number;
   readonly isPrepared: boolean;
@@ -292,7 +292,7 @@ export type RunEvent =
   | ({
       readonly type: 'prepared';
       readonly problems: readonly string[];
-      readonly snapshot: Snapshot | null;
+      readonly snapshot: RunSnapshot | null;
     } & Answer)
   /** The preflight of the current node. Nothing blocks if `blocked` is empty and `found` is set. */
   | ({

@@ -1,4 +1,4 @@
-import { cpuPercent, type Two } from './processes.ts';
+import { processCpuPercent, type Two } from './processes.ts';
 
 /** One row of `talosctl containers`, from Talos itself or (`-k`) from Kubernetes. */
 export interface Container {
@@ -56,7 +56,7 @@ export function containerShares({
   return new Map(
     now.flatMap(({ id, cpuSeconds }) => {
       const old = known.get(id);
-      const share = old === undefined ? null : cpuPercent(cpuSeconds, old, at - beforeAt);
+      const share = old === undefined ? null : processCpuPercent(cpuSeconds, old, at - beforeAt);
       return share === null ? [] : [[id, share] as const];
     }),
   );

@@ -165,18 +165,18 @@ ZswapConfig: maxPoolPercent shrinkerEnabled
 `;
 
 /** What is known about a field of a machine configuration. */
-export interface Field {
+export interface KnownField {
   /** `any`: may hold any fields, which are judged one by one. */
   readonly rule: 'shown' | 'secret' | 'any';
   /** Its subfields; for a secret field, only those that may be shown. null: it holds values. */
-  readonly fields: ReadonlyMap<string, Field> | null;
+  readonly fields: ReadonlyMap<string, KnownField> | null;
 }
 
-const rules: Readonly<Record<string, Field['rule']>> = { '!': 'secret', '~': 'any' };
+const rules: Readonly<Record<string, KnownField['rule']>> = { '!': 'secret', '~': 'any' };
 
 /** Parses `a b! c(d e)` from the end of `words` up to the closing bracket. */
-function readFields(words: string[]): ReadonlyMap<string, Field> {
-  const fields = new Map<string, Field>();
+function readFields(words: string[]): ReadonlyMap<string, KnownField> {
+  const fields = new Map<string, KnownField>();
   for (let word = words.pop(); word !== undefined && word !== ')'; word = words.pop()) {
     const rule = rules[word.slice(-1)] ?? 'shown';
     const isOpen = words.at(-1) === '(';
@@ -192,7 +192,7 @@ function readFields(words: string[]): ReadonlyMap<string, Field> {
 /** Every kind of document can have these. */
 const common = 'apiVersion kind name';
 
-function readKind(line: string): readonly [kind: string, field: Field] {
+function readKind(line: string): readonly [kind: string, field: KnownField] {
   const [kind = '', fields = ''] = line.split(':');
   const words = `${common} ${fields}`.match(/[()]|[^\s()]+/g) ?? [];
   return [kind, { rule: 'shown', fields: readFields(words.toReversed()) }];
@@ -212,6 +212,6 @@ const unknownKind = readKind('unknown:')[1];
  * The fields of a document.
  * @param kind - null for the main document, which has none
  */
-export function fieldsOfKind(kind: unknown): Field {
+export function fieldsOfKind(kind: unknown): KnownField {
   return kinds.get(kind === null ? 'v1alpha1' : String(kind)) ?? unknownKind;
 }

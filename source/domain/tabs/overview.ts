@@ -62,7 +62,7 @@ const farText = (milliseconds: number): string =>
 const farMs = 120_000;
 
 /** The clock's offset, including network delay. */
-export function clockText({ server, aheadMs }: TimeCheck): string {
+export function timeCheckText({ server, aheadMs }: TimeCheck): string {
   const far = Math.abs(aheadMs);
   const side = aheadMs > 0 ? 'ahead of' : 'behind';
   if (far >= farMs) return `${timeSince(0, far)} ${side} ${server}`;

@@ -23,7 +23,7 @@ export interface Two<T> {
 }
 
 /** Percent of one CPU, to a tenth; null if the two readings cannot give a value. */
-export function cpuPercent(seconds: number, before: number, elapsedMs: number): number | null {
+export function processCpuPercent(seconds: number, before: number, elapsedMs: number): number | null {
   if (elapsedMs <= 0 || seconds < before) return null;
   return Math.round(((seconds - before) * 1_000_000) / elapsedMs) / 10;
 }
@@ -42,7 +42,8 @@ export function processorShares({
   return new Map(
     now.flatMap(({ pid, command, cpuSeconds }) => {
       const old = known.get(pid);
-      const share = old?.command === command ? cpuPercent(cpuSeconds, old.cpuSeconds, at - beforeAt) : null;
+      const share =
+        old?.command === command ? processCpuPercent(cpuSeconds, old.cpuSeconds, at - beforeAt) : null;
       return share === null ? [] : [[pid, share] as const];
     }),
   );

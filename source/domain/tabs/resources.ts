@@ -174,7 +174,7 @@ export function changedFields(
 }
 
 /** The watch after applying new events. */
-export function withEvents(watch: ResourceWatch, events: readonly WatchEvent[]): ResourceWatch {
+export function withWatchEvents(watch: ResourceWatch, events: readonly WatchEvent[]): ResourceWatch {
   if (events.length === 0) return watch;
   const resources = new Map(watch.resources);
   const changes: ResourceChange[] = [];

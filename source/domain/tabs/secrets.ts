@@ -1,4 +1,4 @@
-import { type Field, fieldsOfKind } from './known-fields.ts';
+import { fieldsOfKind, type KnownField } from './known-fields.ts';
 import { isSecretFlag, isSecretKey, isSecretText } from './resources.ts';
 
 /** Replaces a secret. */
@@ -81,7 +81,7 @@ export function withoutLikelySecrets(value: unknown): unknown {
   });
 }
 
-function withoutFields(value: unknown, field: Field, mark: string): unknown {
+function withoutFields(value: unknown, field: KnownField, mark: string): unknown {
   if (Array.isArray(value)) return value.map((one) => withoutFields(one, field, mark));
   if (!isFields(value)) return hideAll(value, mark);
   return mapFields(value, (key, one) => {
@@ -94,7 +94,7 @@ function withoutFields(value: unknown, field: Field, mark: string): unknown {
 }
 
 /** @param mark - replaces values of unknown fields */
-function shown(value: unknown, field: Field, mark: string): unknown {
+function shown(value: unknown, field: KnownField, mark: string): unknown {
   if (field.rule === 'any') return withoutLikelySecrets(value);
   if (field.fields !== null) return withoutFields(value, field, field.rule === 'secret' ? hiddenMark : mark);
   if (field.rule === 'secret') return hideAll(value);
@@ -108,7 +108,7 @@ function shown(value: unknown, field: Field, mark: string): unknown {
  * One value of a document without its secrets.
  * @param key - the field in `holder` with this value
  */
-export function shownField(holder: Field, key: string, value: unknown): unknown {
+export function shownField(holder: KnownField, key: string, value: unknown): unknown {
   const whole = shown({ [key]: value }, holder, unknownMark);
   return isFields(whole) ? Object.values(whole)[0] : whole;
 }

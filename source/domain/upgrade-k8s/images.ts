@@ -266,7 +266,7 @@ export interface RunningParts {
  * What is missing until a part of a node counts as upgraded. The kubelet may still call a pod ready whose process is
  * gone: only the image of the running container proves that its status is new.
  */
-export function lacksOf({ to, part }: KubernetesUpgrade, running: RunningParts): readonly string[] {
+export function unmetConditions({ to, part }: KubernetesUpgrade, running: RunningParts): readonly string[] {
   const { pods, kubelet } = running;
   if (pods === undefined) return ['its static pods cannot be read'];
   const unready = unreadyOf(pods, to);
@@ -339,7 +339,7 @@ function againstWayBack({ part }: KubernetesUpgrade, all: ControlPlanePods, node
  *
  * @param node - whose step it is; null: of the whole upgrade
  */
-export function againstStep(
+export function stepBlockers(
   upgrade: KubernetesUpgrade,
   all: ControlPlanePods,
   node: string | null = null,

@@ -1,6 +1,6 @@
 import { compareMinors, minorAfter, minorDistance, minorOf } from '../minors.ts';
 import { blocked, warning } from '../preflight/finding.ts';
-import type { Finding, KubernetesStep, Path, PathStep, TalosStep } from '../preflight/plan.ts';
+import type { Finding, KubernetesStep, PathStep, TalosStep, UpgradePath } from '../preflight/plan.ts';
 import {
   kubernetesPatchOf,
   latestStable,
@@ -64,7 +64,7 @@ const unknownRange = (talos: string) =>
     `add kubernetesRange of Talos ${minorOfKnown(talos)} to the releases in config.json`,
   );
 
-interface Lift extends Path {
+interface Lift extends UpgradePath {
   readonly steps: readonly KubernetesStep[];
   readonly reached: Kubernetes;
 }
@@ -117,7 +117,7 @@ export function withKubernetes(
   steps: readonly TalosStep[],
   versions: readonly (string | null)[],
   table: ReleaseTable,
-): Path {
+): UpgradePath {
   if (steps.length === 0) return { steps, problems: [] };
   const known = versions.filter((version) => version !== null && minorOf(version) !== null) as string[];
   known.sort(compareVersions);

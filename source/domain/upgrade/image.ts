@@ -1,4 +1,4 @@
-import type { ImageReference, Installer, Target } from '../image-reference.ts';
+import type { ImageReference, Installer, UpgradeTarget } from '../image-reference.ts';
 import {
   emptySchematic,
   factoryOf,
@@ -293,7 +293,7 @@ function unreadChoice({ schematic, extensions }: RunningImage, note: string): Im
 export function isAtTarget(input: {
   readonly node: NodeRecord;
   readonly survey: NodeSurvey;
-  readonly target: Target;
+  readonly target: UpgradeTarget;
   readonly stepVersion: string;
 }): boolean | null {
   const { node, survey, target, stepVersion } = input;

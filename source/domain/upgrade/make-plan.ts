@@ -3,7 +3,16 @@ import { isVersion } from '../minors.ts';
 import { type NodeRecord, nodeName, type Role, roleOfNode } from '../node.ts';
 import { leaderAddressOf, memberOn, talosVersionOf } from '../node-facts.ts';
 import { meanwhile } from '../preflight/availability.ts';
-import type { Check, Choices, NodePlan, Part, Path, Plan, PlanInput, TalosStep } from '../preflight/plan.ts';
+import type {
+  Check,
+  Choices,
+  NodePart,
+  NodePlan,
+  Plan,
+  PlanInput,
+  TalosStep,
+  UpgradePath,
+} from '../preflight/plan.ts';
 import { plannedSteps, upgradeOf } from '../preflight/planned-commands.ts';
 import { surveyOf } from '../preflight/survey.ts';
 import { compareVersions } from '../versions.ts';
@@ -83,7 +92,7 @@ function isNewer(running: string, wanted: string, step: TalosStep | null): boole
 }
 
 /** What to do with a node. One that runs the version but may run another image is `not known` until that is clear. */
-function partOf(input: PlanInput, { step, version }: Goal, node: NodeRecord): Part {
+function partOf(input: PlanInput, { step, version }: Goal, node: NodeRecord): NodePart {
   const { target, leftOut } = input.choices;
   const running = talosVersionOf(node);
   if (leftOut.includes(node.address)) return 'left out';
@@ -96,7 +105,7 @@ function partOf(input: PlanInput, { step, version }: Goal, node: NodeRecord): Pa
 }
 
 /** Why a node is not upgraded. */
-function reasonFor(part: Exclude<Part, 'upgrade'>, version: string | null, goal: Goal): string {
+function reasonFor(part: Exclude<NodePart, 'upgrade'>, version: string | null, goal: Goal): string {
   switch (part) {
     case 'left out':
       return 'left out';
@@ -111,7 +120,7 @@ function reasonFor(part: Exclude<Part, 'upgrade'>, version: string | null, goal:
 }
 
 /** Fields that every node has, upgraded or not. */
-function baseOf({ production }: PlanInput, node: NodeRecord, part: Part): NodePlan {
+function baseOf({ production }: PlanInput, node: NodeRecord, part: NodePart): NodePlan {
   const role = roleOfNode(node);
   const version = talosVersionOf(node);
   return {
@@ -182,13 +191,13 @@ function planNodes(input: PlanInput, step: TalosStep | null, goal: Goal): readon
 }
 
 /** True if every node is known to be at the target or to stay as it is. */
-function isNothingToDo(path: Path, nodes: readonly NodePlan[]): boolean {
+function isNothingToDo(path: UpgradePath, nodes: readonly NodePlan[]): boolean {
   const isBlocked = path.problems.some(({ status }) => status === 'blocked');
   const isSettled = nodes.every(({ part }) => part !== 'upgrade' && part !== 'not known');
   return !isBlocked && isSettled && nodes.length > 0;
 }
 
-function verdictOf(path: Path, nodes: readonly NodePlan[], checks: readonly Check[]): Plan['verdict'] {
+function verdictOf(path: UpgradePath, nodes: readonly NodePlan[], checks: readonly Check[]): Plan['verdict'] {
   if (isNothingToDo(path, nodes)) return 'nothing to do';
   if (checks.some(({ status }) => status === 'blocked')) return 'blocked';
   if (checks.some(({ status }) => status === 'reading')) return 'reading';

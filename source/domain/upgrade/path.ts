@@ -1,6 +1,6 @@
 import { compareMinors, isStable, isVersion, minorAfter, minorDistance, minorOf } from '../minors.ts';
 import { blocked, warning } from '../preflight/finding.ts';
-import type { Finding, Path, TalosStep } from '../preflight/plan.ts';
+import type { Finding, TalosStep, UpgradePath } from '../preflight/plan.ts';
 import { latestStable, type ReleaseTable, releaseOf } from '../releases.ts';
 import { withKubernetes } from '../upgrade-k8s/path.ts';
 import { compareVersions } from '../versions.ts';
@@ -162,7 +162,7 @@ function sourceWarnings(versions: readonly (string | null)[], target: string): r
  * The path to the target: starting from the oldest running version, the latest patch of its minor, then of each minor
  * in between, with the Kubernetes upgrades they require.
  */
-export function computePath(question: PathQuestion): Path {
+export function computePath(question: PathQuestion): UpgradePath {
   const {
     talosVersions,
     controlPlaneVersions = talosVersions,

@@ -1,9 +1,9 @@
-import type { Target } from '../image-reference.ts';
+import type { UpgradeTarget } from '../image-reference.ts';
 import { parseImage } from '../image-reference.ts';
 import { isVersion, minorAfter, minorOf } from '../minors.ts';
 import { type NodeRecord, roleOfNode } from '../node.ts';
 import { kubernetesVersionOf, talosVersionOf } from '../node-facts.ts';
-import type { Path, PathStep, PlanInput, TalosStep } from '../preflight/plan.ts';
+import type { PathStep, PlanInput, TalosStep, UpgradePath } from '../preflight/plan.ts';
 import { surveyOf } from '../preflight/survey.ts';
 import { latestStable, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
@@ -11,7 +11,7 @@ import { isAtTarget } from './image.ts';
 import { computePath, hopsBetween } from './path.ts';
 
 /** The target version: the given one, otherwise the image's tag; null if neither has one. */
-export function targetVersionOf({ version, image }: Target): string | null {
+export function targetVersionOf({ version, image }: UpgradeTarget): string | null {
   if (version !== null || image === null) return version;
   const tag = parseImage(image)?.tag ?? null;
   return tag !== null && isVersion(tag) ? tag : null;
@@ -28,12 +28,12 @@ function travelling({ nodes, choices }: PlanInput): readonly NodeRecord[] {
  *
  * @param all - Kubernetes is upgraded for the whole cluster, so nodes that stay also hold it back
  */
-export function pathOf(
+export function upgradePath(
   nodes: readonly NodeRecord[],
   all: readonly NodeRecord[],
   target: string | null,
   releases: ReleaseTable,
-): Path {
+): UpgradePath {
   return computePath({
     talosVersions: nodes.map(talosVersionOf),
     controlPlaneVersions: nodes.filter((node) => roleOfNode(node) !== 'worker').map(talosVersionOf),
@@ -46,10 +46,10 @@ export function pathOf(
 /**
  * The path to the target. If only the image changes, there is no version step, but the reinstallation still needs one.
  */
-export function pathFor(input: PlanInput): Path {
+export function pathFor(input: PlanInput): UpgradePath {
   const target = targetVersionOf(input.choices.target);
   const nodes = travelling(input);
-  const path = pathOf(nodes, input.nodes, target, input.releases);
+  const path = upgradePath(nodes, input.nodes, target, input.releases);
   if (path.steps.length > 0 || target === null) return path;
   return { ...path, steps: reinstallation(input, nodes, target) };
 }
@@ -72,13 +72,13 @@ function reinstallation(
 }
 
 /** The step to plan now: the first of the path. null if Kubernetes comes first or there is nothing to do. */
-export function currentStep(path: Path): TalosStep | null {
+export function currentStep(path: UpgradePath): TalosStep | null {
   const [first] = path.steps;
   return first?.kind === 'talos' ? first : null;
 }
 
 /** The step that nodes are compared with: the next one for Talos, even if Kubernetes comes first. */
-export function nextTalosStep(path: Path): TalosStep | null {
+export function nextTalosStep(path: UpgradePath): TalosStep | null {
   return path.steps.find((step) => step.kind === 'talos') ?? null;
 }
 

@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
 import type { ByHand, Conversion, ConvertedFile, MachineProof } from '../../domain/convert/conversion.ts';
-import { pathOf, valueIn } from '../../domain/convert/old-form.ts';
-import { type FilePlan, type Machine, planConversion } from '../../domain/convert/plan.ts';
+import { fieldPath, valueIn } from '../../domain/convert/old-form.ts';
+import { type ConvertedMachine, type FilePlan, planConversion } from '../../domain/convert/plan.ts';
 import { converted, prove } from '../../domain/convert/result.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
 import { type ConfigurationDocument, placeText } from '../../domain/drift/difference.ts';
@@ -42,7 +42,7 @@ const letOthersWork = (): Promise<void> => new Promise((resolve) => setImmediate
 /** Plans again without the files that cannot be written as planned. */
 async function planTexts(
   files: readonly SourceFile[],
-  machines: readonly Machine[],
+  machines: readonly ConvertedMachine[],
   only: readonly string[] | null,
 ): Promise<Planned> {
   const plans = planConversion(files, machines, only);
@@ -69,7 +69,7 @@ function withNames(text: string, { moves }: FilePlan): string {
   const documents = moves.flatMap((move) => move.documents);
   return text.replace(/<secret (\w+)\.([\w.]+\.name)>/g, (hidden, kind: string, place: string) => {
     const own = documents.find((one) => one.kind === kind);
-    const name = own && valueIn(own.content, pathOf(place));
+    const name = own && valueIn(own.content, fieldPath(place));
     return typeof name === 'string' ? name : hidden;
   });
 }
@@ -94,7 +94,7 @@ const textOf = (documents: Documents): string => documentsText(documents.map(({ 
 
 /** What `talosctl validate` has against the new configuration, and not against the old one. */
 async function validated(
-  { version }: Machine,
+  { version }: ConvertedMachine,
   before: Documents,
   after: Documents,
   { talosctlFor, run, signal, isQuick }: ConvertTools,
@@ -119,7 +119,7 @@ async function validated(
   return { refused: null, unchecked: `${why}: ${first.reason}` };
 }
 
-const proofOf = (machine: Machine, texts: Planned, { publicKeyOf }: ConvertTools) => {
+const proofOf = (machine: ConvertedMachine, texts: Planned, { publicKeyOf }: ConvertTools) => {
   const own = machine.files.flatMap((name) => texts.filter(([{ file }]) => file === name));
   const before = own.map(([{ documents }]) => documents);
   const after = own.map(([{ documents }, plan]) => converted(documents, plan));
@@ -133,7 +133,7 @@ const proofOf = (machine: Machine, texts: Planned, { publicKeyOf }: ConvertTools
  */
 async function planProved(
   files: readonly SourceFile[],
-  machines: readonly Machine[],
+  machines: readonly ConvertedMachine[],
   tools: ConvertTools,
   plan: (files: readonly SourceFile[]) => Promise<Planned>,
 ): Promise<Planned> {
@@ -176,7 +176,7 @@ export async function convertFolder(
   const byHand = planned.map(([, plan]) => plan);
   const changed = texts.flatMap(([{ file }, , text]) => (text === null ? [] : [file]));
 
-  async function proofFor(machine: Machine): Promise<MachineProof> {
+  async function proofFor(machine: ConvertedMachine): Promise<MachineProof> {
     await letOthersWork();
     const { before, after, differences } = proofOf(machine, texts, tools);
     const differs = differences.map(placeText);

@@ -1,15 +1,15 @@
-import type { Role } from '../../domain/convert/subsystem.ts';
+import type { ConvertedRole } from '../../domain/convert/subsystem.ts';
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
 import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { withPrivateFile } from '../../talosctl/private-file.ts';
 import { AppError } from '../../text/errors.ts';
 import type { RenderTools } from '../render-machine.ts';
-import { whyFailed } from '../renderer.ts';
+import { whyRendererFailed } from '../renderer.ts';
 
 /** Making keys takes some seconds, and much longer on a busy machine. */
 const timeoutMs = 180_000;
 
-export type Bases = Readonly<Record<Role, readonly ConfigurationDocument[]>>;
+export type Bases = Readonly<Record<ConvertedRole, readonly ConfigurationDocument[]>>;
 
 /**
  * The configurations that patches are merged into, of a made-up cluster: only their form counts.
@@ -32,12 +32,12 @@ export async function generatedBases(
       timeoutMs,
       signal,
     });
-    const why = whyFailed(answer);
+    const why = whyRendererFailed(answer);
     if (why === null) return answer.stdout;
     throw new AppError('other', `talosctl cannot generate a configuration: ${why}`);
   }
 
-  async function baseFor(role: Role, file: string): Promise<readonly ConfigurationDocument[]> {
+  async function baseFor(role: ConvertedRole, file: string): Promise<readonly ConfigurationDocument[]> {
     const version = ['--with-secrets', file, '--talos-version', contract];
     const plain = ['--with-docs=false', '--with-examples=false', '--output-types', role, '--output', '-'];
     const read = readDocuments(

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { type FolderFile, isBase } from '../../domain/convert/convert-file.ts';
-import type { Machine } from '../../domain/convert/plan.ts';
-import type { Role } from '../../domain/convert/subsystem.ts';
+import type { ConvertedMachine } from '../../domain/convert/plan.ts';
+import type { ConvertedRole } from '../../domain/convert/subsystem.ts';
 import type { FolderConfiguration, FolderMistake } from '../../domain/drift/drift-state.ts';
 import { valueAt } from '../../domain/drift/facts-of.ts';
 import { type MatchedNode, matchNodes } from '../../domain/drift/match-nodes.ts';
@@ -18,7 +18,7 @@ import { likelyTarget, patchesFor } from '../patches.ts';
 import { isEncrypted, type PlainFolder, plainFolder } from '../plain.ts';
 import { createFileReader, type GoodFile, isGood, type ReadFile } from '../read-files.ts';
 import type { RenderTools } from '../render-machine.ts';
-import { isCalled, type RunningCluster } from '../running.ts';
+import { isRunningNodeCalled, type RunningCluster } from '../running.ts';
 import { hasSignature, withoutSignature } from '../sops.ts';
 import { isOfTalos, wholeConfigurations, whyNone } from '../whole.ts';
 import { generatedBases } from './generated-base.ts';
@@ -40,7 +40,7 @@ export interface SourceFile extends FolderFile {
 
 export interface SourceFolder {
   readonly files: readonly SourceFile[];
-  readonly machines: readonly Machine[];
+  readonly machines: readonly ConvertedMachine[];
   readonly mistakes: readonly FolderMistake[];
 }
 
@@ -95,7 +95,9 @@ const nodesOf = (entries: readonly FolderConfiguration[], version: string): read
 /** Patches beside complete configurations. Nobody knows who uses those with other names: they count for all. */
 function isPatchFor({ file }: ReadFile, node: ConvertedNode): boolean {
   const target = likelyTarget(file) ?? 'all';
-  return typeof target === 'object' ? isCalled(node, target.node) : target === 'all' || target === node.role;
+  return typeof target === 'object'
+    ? isRunningNodeCalled(node, target.node)
+    : target === 'all' || target === node.role;
 }
 
 async function readWhole(files: readonly ReadFile[], options: ReadOptions): Promise<SourceFolder> {
@@ -114,7 +116,7 @@ async function readWhole(files: readonly ReadFile[], options: ReadOptions): Prom
     entries.some(
       (one) => one.file === file && valueAt(one.documents, 'v1alpha1', 'machine', 'token') !== undefined,
     );
-  const machines = nodes.flatMap((node): readonly Machine[] => {
+  const machines = nodes.flatMap((node): readonly ConvertedMachine[] => {
     const own = matches.entries[node.address]?.file;
     const found = own === undefined ? (matches.ambiguous[node.address] ?? []) : [own];
     // Each of several may be the one that it has.
@@ -138,7 +140,7 @@ async function basesFor(
   contract: string,
   secrets: string | null,
   tools: RenderTools,
-): Promise<Readonly<Record<Role, SourceFile>>> {
+): Promise<Readonly<Record<ConvertedRole, SourceFile>>> {
   const bases = await generatedBases(contract, secrets, tools);
   const [controlplane, worker] = roles.map((role): SourceFile => {
     const file = `what talosctl generates for ${role === 'worker' ? 'workers' : 'control planes'}`;
@@ -215,12 +217,13 @@ function layerSource(
 async function readTool(form: FolderForm, files: FormFiles, options: ReadOptions): Promise<SourceFolder> {
   const { nodes, tools } = options;
   const sources = new Map<string, SourceFile>();
-  const bases = new Map<string, Readonly<Record<Role, SourceFile>>>();
+  const bases = new Map<string, Readonly<Record<ConvertedRole, SourceFile>>>();
   const versionOf = ({ name, addresses }: FormNode): string | null =>
     isAlone(nodes)
       ? nodes.version
-      : (nodes.find((one) => isCalled(one, name) || addresses.includes(one.address))?.version ?? null);
-  const machines: Machine[] = [];
+      : (nodes.find((one) => isRunningNodeCalled(one, name) || addresses.includes(one.address))?.version ??
+        null);
+  const machines: ConvertedMachine[] = [];
   for (const node of form.nodes) {
     const own = node.layers
       .filter(({ mistake }) => mistake === null)

@@ -9,14 +9,21 @@ import type {
 } from '../../domain/drift/drift-state.ts';
 import { factsOf } from '../../domain/drift/facts-of.ts';
 import { deletionsIn, withOpenFields } from '../../domain/drift/layers.ts';
-import { keyOf } from '../../domain/own-keys.ts';
-import { isCalled, type RunningCluster, type RunningNode } from '../running.ts';
+import { userKey } from '../../domain/own-keys.ts';
+import { isRunningNodeCalled, type RunningCluster, type RunningNode } from '../running.ts';
 import { allowIt, lineInPatch, missingBy, withoutDocuments } from '../whole.ts';
 import type { WrittenIn } from '../written-values.ts';
 import type { FolderForm, FormNode } from './form.ts';
 import { subjectOf } from './layer.ts';
 import { readForm, readFormFiles } from './registry.ts';
-import { type FormTools, type Job, type Output, type Outputs, renderForm, wouldAsk } from './render-form.ts';
+import {
+  type FormTools,
+  type Outputs,
+  type RenderJob,
+  type RenderOutput,
+  renderForm,
+  wouldAsk,
+} from './render-form.ts';
 
 const placeText = ({ file, line }: FolderPlace): string => `${file}:${line}`;
 
@@ -56,21 +63,21 @@ function runningFor(
 ): RunningNode | undefined {
   const others = form.nodes.filter((one) => one !== node);
   return (
-    running.find((one) => isCalled(one, nameOf(node))) ??
+    running.find((one) => isRunningNodeCalled(one, nameOf(node))) ??
     running.find(
       ({ address, addresses = [], ...one }) =>
         node.addresses.some((own) => own === address || addresses.includes(own)) &&
-        !others.some((other) => isCalled({ address, ...one }, nameOf(other))),
+        !others.some((other) => isRunningNodeCalled({ address, ...one }, nameOf(other))),
     )
   );
 }
 
-const outputFor = (node: FormNode, outputs: readonly Output[]): Output | undefined =>
+const outputFor = (node: FormNode, outputs: readonly RenderOutput[]): RenderOutput | undefined =>
   outputs.find(({ name, documents }) => name === node.id || factsOf(documents).hostname === node.name) ??
   outputs.find(({ name }) => name.endsWith(`-${node.name}`));
 
 function renamed(node: FormNode, { hostname, address }: RunningNode): readonly FolderNote[] {
-  if (hostname === null || isCalled({ hostname, address, role: null }, nameOf(node))) return [];
+  if (hostname === null || isRunningNodeCalled({ hostname, address, role: null }, nameOf(node))) return [];
   return [
     {
       ...node.place,
@@ -94,7 +101,7 @@ interface FormEntries {
  */
 function formEntries(
   form: FolderForm,
-  outputs: readonly Output[],
+  outputs: readonly RenderOutput[],
   running: readonly RunningNode[],
   missing: MissingPart,
 ): FormEntries {
@@ -165,7 +172,7 @@ function idle({ nodes, program }: FolderForm, why: string, next: string): Idle {
 }
 
 /** @returns null if it can be run */
-async function whyIdle(job: Job, options: FormOptions): Promise<Idle | null> {
+async function whyIdle(job: RenderJob, options: FormOptions): Promise<Idle | null> {
   const { form, folder } = job;
   const { command, refusal } = form.program;
   const [name = ''] = command;
@@ -184,7 +191,7 @@ async function whyIdle(job: Job, options: FormOptions): Promise<Idle | null> {
   }
   if (options.isWanted() || !wouldAsk(job, options)) return null;
   const why = 'may ask for a password or a fingerprint, so it is not run in the background';
-  return idle(form, why, `Press ${keyOf('refresh', 'r')} to run it.`);
+  return idle(form, why, `Press ${userKey('refresh', 'r')} to run it.`);
 }
 
 /** Why the program has made no configuration of a machine. */

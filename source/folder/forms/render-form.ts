@@ -9,7 +9,7 @@ import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { inPrivateFolder, withPrivateFile } from '../../talosctl/private-file.ts';
 import type { Answer } from '../../talosctl/runner.ts';
 import { listFiles } from '../list-files.ts';
-import { passphraseNeeded, type Renderer, whyFailed, whyIncomplete } from '../renderer.ts';
+import { passphraseNeeded, type Renderer, whyAnswerIncomplete, whyRendererFailed } from '../renderer.ts';
 import { keyMissing, lacksKey } from '../sops.ts';
 import { thenAgain } from '../whole.ts';
 import {
@@ -92,7 +92,7 @@ const lies = /^.*new secrets will be generated.*$/im;
 /** Why the output of the folder's program cannot be used, with the file that its message is about; null if it can. */
 function explain(answer: Answer, form: FolderForm, files: FormFiles): FolderMistake | null {
   const lie = lies.exec(answer.stdout)?.[0];
-  const why = whyIncomplete(answer) ?? lie;
+  const why = whyAnswerIncomplete(answer) ?? lie;
   if (why === undefined) return null;
   // Go begins a message with the time.
   const words = why.replace(/^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d /, '');
@@ -111,14 +111,14 @@ const timeoutMs = 60_000;
 const atOnce = 2;
 
 /** A whole configuration that the program has made. */
-export interface Output {
+export interface RenderOutput {
   /** Of its file, without the ending; or of the machine. */
   readonly name: string;
   readonly documents: readonly ConfigurationDocument[];
 }
 
 export interface Outputs {
-  readonly outputs: readonly Output[];
+  readonly outputs: readonly RenderOutput[];
   readonly mistakes: readonly FolderMistake[];
 }
 
@@ -128,7 +128,7 @@ export interface FormTools {
   readonly talosctl: Program;
 }
 
-export interface Job extends ReadFormFiles {
+export interface RenderJob extends ReadFormFiles {
   readonly folder: string;
   readonly form: FolderForm;
 }
@@ -140,7 +140,7 @@ const joined = (some: readonly Outputs[]): Outputs => ({
 });
 
 function programOf(
-  { folder, form }: Job,
+  { folder, form }: RenderJob,
   output: string,
   node: FormNode | null,
   signal: AbortSignal,
@@ -166,7 +166,7 @@ function read(name: string, text: string): Outputs {
 /** Talos refuses what talosctl refuses. If talosctl cannot be run, the folder is not to blame. */
 async function check(
   made: Outputs,
-  job: Job,
+  job: RenderJob,
   tools: FormTools,
   place: string,
   signal: AbortSignal,
@@ -183,7 +183,7 @@ async function check(
       timeoutMs,
       signal,
     });
-    const why = answer.failure ? null : whyFailed(answer);
+    const why = answer.failure ? null : whyRendererFailed(answer);
     if (why === null) continue;
     const node = job.form.nodes.find((one) => one.name === name);
     mistakes.push({
@@ -196,7 +196,7 @@ async function check(
 }
 
 /** One run for all machines. A program that stops halfway has made the first ones; the others are missing, not old. */
-function renderAll(job: Job, tools: FormTools, signal: AbortSignal): Promise<Outputs> {
+function renderAll(job: RenderJob, tools: FormTools, signal: AbortSignal): Promise<Outputs> {
   return inPrivateFolder(async (place) => {
     const answer = await tools.run(programOf(job, place, null, signal));
     const mistake = explain(answer, job.form, job.files);
@@ -217,7 +217,7 @@ function renderAll(job: Job, tools: FormTools, signal: AbortSignal): Promise<Out
 async function withNodeFile(
   text: string,
   node: FormNode,
-  job: Job,
+  job: RenderJob,
   { run, talosctl }: FormTools,
   signal: AbortSignal,
 ): Promise<Answer> {
@@ -234,7 +234,12 @@ async function withNodeFile(
 }
 
 /** Runs the program for one machine; again if it hides a value. Older versions do neither, and refuse the option. */
-async function runOne(node: FormNode, job: Job, { run }: FormTools, signal: AbortSignal): Promise<Answer> {
+async function runOne(
+  node: FormNode,
+  job: RenderJob,
+  { run }: FormTools,
+  signal: AbortSignal,
+): Promise<Answer> {
   const program = programOf(job, '', node, signal);
   const answer = await run(program);
   const { reveals } = job.form.program;
@@ -242,7 +247,12 @@ async function runOne(node: FormNode, job: Job, { run }: FormTools, signal: Abor
   return isHidden ? run({ ...program, arguments: [...program.arguments, reveals] }) : answer;
 }
 
-async function renderOne(node: FormNode, job: Job, tools: FormTools, signal: AbortSignal): Promise<Outputs> {
+async function renderOne(
+  node: FormNode,
+  job: RenderJob,
+  tools: FormTools,
+  signal: AbortSignal,
+): Promise<Outputs> {
   const first = await runOne(node, job, tools, signal);
   const isDone = explain(first, job.form, job.files) !== null || !job.form.program.lacksNodeFile;
   const answer = isDone ? first : await withNodeFile(first.stdout, node, job, tools, signal);
@@ -251,7 +261,7 @@ async function renderOne(node: FormNode, job: Job, tools: FormTools, signal: Abo
 }
 
 /** If it fails for the first two machines in the same way, it is not run for the others. */
-async function renderEach(job: Job, tools: FormTools, signal: AbortSignal): Promise<Outputs> {
+async function renderEach(job: RenderJob, tools: FormTools, signal: AbortSignal): Promise<Outputs> {
   const turn = pLimit(atOnce);
   const renderSome = (nodes: readonly FormNode[]): Promise<readonly Outputs[]> =>
     Promise.all(nodes.map((node) => turn(() => renderOne(node, job, tools, signal))));
@@ -261,15 +271,15 @@ async function renderEach(job: Job, tools: FormTools, signal: AbortSignal): Prom
   return joined(isHopeless ? first : [...first, ...(await renderSome(job.form.nodes.slice(2)))]);
 }
 
-const jobKey = ({ form, folder, state }: Job): string =>
+const jobKey = ({ form, folder, state }: RenderJob): string =>
   JSON.stringify([form.program.command, folder, state]);
 
 /** Whether it would be run, and may ask for a password or a fingerprint. */
-export const wouldAsk = (job: Job, { renderer }: FormTools): boolean =>
+export const wouldAsk = (job: RenderJob, { renderer }: FormTools): boolean =>
   job.form.program.asksUser === true && !renderer.knows(jobKey(job));
 
 /** Has the folder's own program make its configurations: once for each state of the folder. */
-export function renderForm(job: Job, tools: FormTools, signal: AbortSignal): Promise<Outputs> {
+export function renderForm(job: RenderJob, tools: FormTools, signal: AbortSignal): Promise<Outputs> {
   const isForAll = job.form.program.command.some((word) => word.includes(outputPlaceholder));
   return tools.renderer.keep(
     {

@@ -5,7 +5,7 @@ import { actionLimits } from '../../state/actions/options.ts';
 import { planInput } from '../../state/preflight/plan-input.ts';
 import type { ActionsSource } from '../../ui/data-sources.ts';
 import type { Engine } from '../engine.ts';
-import type { Found } from '../find.ts';
+import type { ClusterSetup } from '../find.ts';
 import { dialled } from '../way.ts';
 
 /**
@@ -15,7 +15,7 @@ import { dialled } from '../way.ts';
  */
 export function openActions(
   engine: Engine,
-  { settings, way }: Pick<Found, 'settings' | 'way'>,
+  { settings, way }: Pick<ClusterSetup, 'settings' | 'way'>,
   whyBusy: (address: string) => string | null,
 ): ActionsSource {
   const { store, feed, client, survey, surveyStore, audit } = engine;

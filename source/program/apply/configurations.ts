@@ -1,6 +1,6 @@
 import { lastValue } from '../../domain/loaded.ts';
 import { nodeName } from '../../domain/node.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import type { ApplyTask, PowerRequest } from '../../domain/power/types.ts';
 import type { Finding } from '../../domain/preflight/plan.ts';
 import { programFor } from '../../domain/preflight/planned-commands.ts';
@@ -9,15 +9,15 @@ import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
 import { createCheck } from '../../state/apply/make-change.ts';
 import { createNewConfigurations, type NewConfigurations } from '../../state/apply/new-configurations.ts';
 import { updateSurvey } from '../../state/preflight/survey-store.ts';
-import type { Runner } from '../../state/run/runner.ts';
+import type { RunDriver } from '../../state/run/runner.ts';
 import { runProgram } from '../../talosctl/child.ts';
 import { type FolderOpener, publicKeyOf, runningCluster } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
-import type { Found } from '../find.ts';
+import type { ClusterSetup } from '../find.ts';
 import { configurationFromEdit, editFileFor } from './edit-configuration.ts';
 import { forget } from './edit-session.ts';
 
-interface ConfigurationsOptions extends Pick<Found, 'stateFolder' | 'program'> {
+interface ConfigurationsOptions extends Pick<ClusterSetup, 'stateFolder' | 'program'> {
   readonly releases: ReleaseTable;
   /** What speaks against an upgrade of Kubernetes beyond the single nodes. */
   readonly findAgainst: (upgrade: KubernetesUpgrade, signal: AbortSignal) => Promise<readonly Finding[]>;
@@ -28,7 +28,7 @@ export interface OpenConfigurations {
   /** Makes those of a plan, until another plan needs others. */
   readonly prepare: (request: PowerRequest) => void;
   /** Removes edits once a run has applied them. @returns ends that */
-  readonly follow: (runner: Pick<Runner, 'getState' | 'subscribe'>) => () => void;
+  readonly follow: (runner: Pick<RunDriver, 'getState' | 'subscribe'>) => () => void;
 }
 
 /** The new configurations of nodes, from the user's folder or editor. */
@@ -62,7 +62,7 @@ export function openConfigurations(
     async editedText(address, kept) {
       const edited = await configurationFromEdit(fileFor(address), kept);
       if ('text' in edited) return { ...edited, notes: [] };
-      return { kind: 'blocked', reason: edited.problem, remedy: `edit it again: ${keyOf('edit', 'E')}` };
+      return { kind: 'blocked', reason: edited.problem, remedy: `edit it again: ${userKey('edit', 'E')}` };
     },
   });
   async function makeFor(task: ApplyTask, addresses: readonly string[], signal: AbortSignal): Promise<void> {

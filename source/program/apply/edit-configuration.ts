@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { placesOf } from '../../config/paths.ts';
+import { userPlaces } from '../../config/paths.ts';
 import type { NodeConfigurations } from '../../domain/drift/node-drift.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { pendingOn } from '../../state/apply/node-has.ts';
@@ -8,14 +8,14 @@ import { whyForbidden } from '../../state/drift/compare-nodes.ts';
 import type { RunProgram } from '../../talosctl/child.ts';
 import type { ConfigurationMistake } from '../../talosctl/parse/configuration-documents.ts';
 import { editable } from '../../talosctl/parse/editable-configuration.ts';
-import type { Secrets } from '../../talosctl/parse/secret-placeholders.ts';
+import type { PlaceholderSecrets } from '../../talosctl/parse/secret-placeholders.ts';
 import { withSecrets } from '../../talosctl/parse/with-secrets.ts';
 import { validateConfiguration } from '../../talosctl/validate-configuration.ts';
 import { fileNamePart, fileWords } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ConfigurationEditor, EditResult, OpenEditor } from '../../ui/data-sources.ts';
 import type { Engine } from '../engine.ts';
-import type { Found } from '../find.ts';
+import type { ClusterSetup } from '../find.ts';
 import { baseOf, readEdit, runEditSession } from './edit-session.ts';
 
 /** The configuration that an edit begins with. */
@@ -23,7 +23,7 @@ interface Start {
   /** With its secrets. */
   readonly whole: string;
   readonly text: string;
-  readonly secrets: Secrets;
+  readonly secrets: PlaceholderSecrets;
   readonly platform: string | null;
 }
 
@@ -83,7 +83,7 @@ export async function configurationFromEdit(
 
 export interface EditorOptions {
   readonly engine: Pick<Engine, 'store' | 'feed' | 'client' | 'beforeStop'>;
-  readonly found: Pick<Found, 'stateFolder' | 'program'>;
+  readonly found: Pick<ClusterSetup, 'stateFolder' | 'program'>;
   readonly run: RunProgram;
   readonly now: () => number;
 }
@@ -135,7 +135,7 @@ export function createConfigurationEditor({ engine, found, run, now }: EditorOpt
     const start = await readNode(address);
     if ('why' in start) return ended(`cannot edit the configuration of ${name}: ${start.why}`);
     const file = editFileFor(found.stateFolder, store.getState(), name);
-    const { homeDirectory } = placesOf();
+    const { homeDirectory } = userPlaces();
     const checkText = (text: string): Promise<Mistakes> => check(text, start);
     return runEditSession({ file, name, start: start.text, open, now, check: checkText, homeDirectory });
   }

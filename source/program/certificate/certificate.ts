@@ -1,4 +1,4 @@
-import { placesOf } from '../../config/paths.ts';
+import { userPlaces } from '../../config/paths.ts';
 import { createFile, replaceFile } from '../../config/private-file.ts';
 import { newFile, newTalosconfigCommand } from '../../domain/talosconfig.ts';
 import { createRenewal } from '../../state/certificate/renewal.ts';
@@ -7,10 +7,10 @@ import { quoteForShell } from '../../text/shell-quote.ts';
 import type { CertificateSource } from '../../ui/data-sources.ts';
 import { isOnJumpHost } from '../contexts/other-contexts.ts';
 import type { Engine } from '../engine.ts';
-import type { Found } from '../find.ts';
+import type { ClusterSetup } from '../find.ts';
 
 /** Why the file cannot be replaced from here; null if it can. */
-function whyNot({ settings }: Pick<Found, 'settings'>): string | null {
+function whyNot({ settings }: Pick<ClusterSetup, 'settings'>): string | null {
   if (isOnJumpHost(settings)) return 'the talosconfig is on the jump host';
   return settings.certificateNotAfter === null ? 'this talosconfig has no client certificate' : null;
 }
@@ -18,7 +18,7 @@ function whyNot({ settings }: Pick<Found, 'settings'>): string | null {
 /** The client certificate of the talosconfig in use. */
 export function openCertificate(
   { store: cluster, feed: channel, client, beforeStop }: Engine,
-  found: Found,
+  found: ClusterSetup,
 ): CertificateSource {
   const { settings, practiceConfiguration } = found;
   const { talosconfig, context } = settings;
@@ -39,7 +39,7 @@ export function openCertificate(
   return {
     getState: renewal.getState,
     subscribe: renewal.subscribe,
-    file: shownPath(talosconfig.path, placesOf().homeDirectory),
+    file: shownPath(talosconfig.path, userPlaces().homeDirectory),
     whyNot: () => whyNot(found),
     regainCommand() {
       const folder = practiceConfiguration ?? settings.configDirectory;

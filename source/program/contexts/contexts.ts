@@ -7,7 +7,7 @@ import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ContextsSource } from '../../ui/data-sources.ts';
 import type { Engine } from '../engine.ts';
-import type { Found } from '../find.ts';
+import type { ClusterSetup } from '../find.ts';
 import { withAddresses } from '../machine-names.ts';
 import { startNodes } from '../way.ts';
 import { isOnJumpHost, type OtherContexts } from './other-contexts.ts';
@@ -72,7 +72,7 @@ async function findContext(entry: ContextEntry, others: OtherContexts): Promise<
 /** The clusters of the talosconfig. @param onChosen - opens another one in place of this */
 export function openContexts(
   { beforeStop }: Pick<Engine, 'beforeStop'>,
-  { others, settleAgain }: Pick<Found, 'others' | 'settleAgain'>,
+  { others, settleAgain }: Pick<ClusterSetup, 'others' | 'settleAgain'>,
   onChosen: (context: string) => void,
 ): ContextsSource {
   const list = createContextList({

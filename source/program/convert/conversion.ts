@@ -3,7 +3,7 @@ import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { isFrom } from '../../domain/minors.ts';
 import { bootMarkerOf, type NodeRecord, nodeName } from '../../domain/node.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { counted } from '../../domain/words.ts';
 import type { DriftReader } from '../../state/drift/drift-reader.ts';
 import { selectNodes } from '../../state/selectors.ts';
@@ -12,7 +12,7 @@ import { whyFailed } from '../../text/file-words.ts';
 import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
 import type { ConversionSource } from '../../ui/data-sources.ts';
 import type { Engine } from '../engine.ts';
-import type { Found } from '../find.ts';
+import type { ClusterSetup } from '../find.ts';
 import type { OpenConversion } from './convert.ts';
 
 /** Has each machine whose files were written here prove its new configuration, once it has rebooted with it. */
@@ -64,7 +64,7 @@ function openProofs(engine: Engine, stateFolder: string, store: DriftReader['sto
 /** Brings the folder to the documents of Talos 1.14, from the page that compares it. */
 export function openConversions(
   engine: Engine,
-  found: Found,
+  found: ClusterSetup,
   { store, read }: Pick<DriftReader, 'store' | 'read'>,
 ): ConversionSource {
   let isOpen = false;
@@ -151,7 +151,7 @@ export function openConversions(
       store.setState({ oldForm: null });
       void read();
       const files = counted(changedIn(opened.shown).length, 'file');
-      return `${files} written; apply to one node first (${keyOf('apply', 'A')}), and reboot that`;
+      return `${files} written; apply to one node first (${userKey('apply', 'A')}), and reboot that`;
     },
   };
 }

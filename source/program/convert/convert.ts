@@ -15,13 +15,13 @@ import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { folderOptions, publicKeyOf, runningCluster } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
-import type { Found } from '../find.ts';
+import type { ClusterSetup } from '../find.ts';
 import { keepDerived } from './derived.ts';
 
 const nobody = { why: 'no machine was asked' };
 
 /** Where the user's folder is. No program of it is run. @throws AppError if there is none */
-async function placeOf(found: Found, signal: AbortSignal): Promise<string> {
+async function placeOf(found: ClusterSetup, signal: AbortSignal): Promise<string> {
   const trust = { isTrusted: async () => false, add: async () => {} };
   const folder = openFolder({ ...folderOptions(found, false), trust });
   const reading = await folder.read({ nodes: [], refreshed: 0, ask: async () => nobody }, signal);
@@ -49,7 +49,7 @@ function machinesOf(engine: Engine): Machines {
 }
 
 /** A talosctl on this machine: the one on a jump host has none of these files. */
-function toolsFor({ settings, program }: Found, signal: AbortSignal): Omit<ConvertTools, 'isQuick'> {
+function toolsFor({ settings, program }: ClusterSetup, signal: AbortSignal): Omit<ConvertTools, 'isQuick'> {
   const own = settings.jumpHost?.mode === 'remote' ? {} : settings.talosctlPerMinor;
   const version = { status: 'loading' } as const;
   const programs = [
@@ -81,7 +81,11 @@ export interface OpenConversion {
 }
 
 /** For the comparison after the reboot. What cannot be kept now is recorded by `convert --verify`. */
-async function keepBefore(engine: Engine, { stateFolder }: Found, { machines }: Conversion): Promise<void> {
+async function keepBefore(
+  engine: Engine,
+  { stateFolder }: ClusterSetup,
+  { machines }: Conversion,
+): Promise<void> {
   const nodes = selectNodes(engine.store.getState().nodes);
   const changed = nodes.filter((node) => machines.some(({ name }) => name === nodeName(node)));
   await keepDerived(engine, stateFolder, changed).catch(() => {});
@@ -103,7 +107,7 @@ interface Wanted {
  * @throws AppError if there is no folder, or nothing in it
  */
 export async function openConversion(
-  found: Found,
+  found: ClusterSetup,
   machines: Engine | { readonly version: string },
   { only = null, folder: known, isQuick = false }: Wanted = {},
 ): Promise<OpenConversion> {

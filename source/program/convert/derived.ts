@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import * as z from 'zod';
 import { makePrivateFolder, replaceFile } from '../../config/private-file.ts';
-import { type DerivedResource, derivedFrom, derivedTypes } from '../../domain/convert/derived.ts';
+import { comparedTypes, type DerivedResource, derivedFrom } from '../../domain/convert/derived.ts';
 import { keptOf } from '../../domain/drift/node-drift.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { bootMarkerOf, type NodeRecord } from '../../domain/node.ts';
@@ -45,12 +45,12 @@ type Asked = Pick<Engine, 'feed' | 'client'>;
 const failureOf = <T>({ errors, endpointFailure }: Reading<T>, address: string) =>
   errors.get(address) ?? endpointFailure;
 
-export interface Derived extends Pick<DerivedRecord, 'configuration' | 'derived'> {
+export interface DerivedReading extends Pick<DerivedRecord, 'configuration' | 'derived'> {
   /** When the configuration came into use, in ms since 1970. */
   readonly updatedAt: number | null;
 }
 
-type Now = Derived | { readonly why: string };
+type Now = DerivedReading | { readonly why: string };
 
 /** Of a secret: another one on each node, and the same if the node comes back with another address. */
 const digestFor =
@@ -92,7 +92,7 @@ export async function readDerived(
       ? { why: 'a configuration is staged or on trial: first reboot it, or let the trial end' }
       : { configuration, derived: {}, updatedAt: there.active?.updatedAt ?? null };
   });
-  for (const type of Object.keys(derivedTypes)) {
+  for (const type of Object.keys(comparedTypes)) {
     if (good.length === 0) break;
     const wanted = { part: 'derived', words: [type] } as const;
     keep(

@@ -4,7 +4,7 @@ import { counted } from '../../domain/words.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { fileWords } from '../../text/file-words.ts';
 import type { Engine } from '../engine.ts';
-import { type Derived, type DerivedRecord, keepDerived, readDerived, recordOf } from './derived.ts';
+import { type DerivedReading, type DerivedRecord, keepDerived, readDerived, recordOf } from './derived.ts';
 
 interface Verdict {
   readonly lines: readonly string[];
@@ -28,7 +28,7 @@ async function keepNow(engine: Engine, stateFolder: string, node: NodeRecord): P
 
 const notProven = (...lines: readonly string[]): Verdict => ({ lines, exitCode: exitCodes.notHealthy });
 
-function judge(name: string, before: DerivedRecord, now: Derived, boot: string): Verdict {
+function judge(name: string, before: DerivedRecord, now: DerivedReading, boot: string): Verdict {
   const since = new Date(before.at).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'short' });
   const isNewer = (now.updatedAt ?? 0) > Date.parse(boot) + bootTakes;
   const next =

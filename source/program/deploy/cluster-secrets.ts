@@ -1,10 +1,10 @@
-import { placesOf } from '../../config/paths.ts';
+import { userPlaces } from '../../config/paths.ts';
 import { readTextFile } from '../../config/read-file.ts';
 import { authorityOf } from '../../config/talosconfig.ts';
 import { findSecrets, findSecretsFrom } from '../../folder/find-secrets.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { isOnJumpHost } from '../contexts/other-contexts.ts';
-import type { Found } from '../find.ts';
+import type { ClusterSetup } from '../find.ts';
 
 /** The secrets that a restore needs beside a snapshot. */
 export interface FoundSecrets {
@@ -17,9 +17,11 @@ export interface FoundSecrets {
 export async function findSecretsOf({
   settings,
   practiceConfiguration,
-}: Found): Promise<FoundSecrets | null> {
+}: ClusterSetup): Promise<FoundSecrets | null> {
   const folder = practiceConfiguration ?? settings.configDirectory;
-  const found = await (folder === null ? findSecretsFrom(placesOf().workingDirectory) : findSecrets(folder));
+  const found = await (folder === null
+    ? findSecretsFrom(userPlaces().workingDirectory)
+    : findSecrets(folder));
   if (found === null) return null;
   const { talosconfig } = settings;
   const file = talosconfig && !isOnJumpHost(settings) ? await readTextFile(talosconfig.path) : null;

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
-import { placesOf } from '../../config/paths.ts';
+import { userPlaces } from '../../config/paths.ts';
 import { machineImages, nodePatches, planFiles } from '../../folder/deploy-files.ts';
 import { type FoundCluster, findCluster } from '../../folder/find-cluster.ts';
 import { findUsualFolder } from '../../folder/find-folder.ts';
@@ -25,7 +25,7 @@ import { AppError } from '../../text/errors.ts';
 import { fileWords } from '../../text/file-words.ts';
 import type { DeploySource } from '../../ui/deploy/deploy-view.ts';
 import { folderOptions } from '../drift/drift.ts';
-import { type Found, missingProgram } from '../find.ts';
+import { type ClusterSetup, missingProgram } from '../find.ts';
 import type { WantedDeployment } from '../program-options.ts';
 import { openReleases } from '../upgrade/upgrade.ts';
 import { prepareFolder, prepareTalosconfig } from './prepare-folder.ts';
@@ -41,7 +41,7 @@ interface Reach {
 const withPort = (address: string): string => `${address.includes(':') ? `[${address}]` : address}:50000`;
 
 /** @throws AppError if the jump host refuses */
-async function reachMachines({ program, practiceFingerprint, openLink, way }: Found): Promise<Reach> {
+async function reachMachines({ program, practiceFingerprint, openLink, way }: ClusterSetup): Promise<Reach> {
   if (practiceFingerprint) {
     return { program, fingerprint: async (address) => practiceFingerprint(address), close() {} };
   }
@@ -73,17 +73,17 @@ export async function explainingFiles<T>(folder: string, work: () => Promise<T>)
 }
 
 /** The folder that is named, or found; else a new one here. */
-async function folderOf({ settings, practiceConfiguration }: Found): Promise<string> {
+async function folderOf({ settings, practiceConfiguration }: ClusterSetup): Promise<string> {
   const named = practiceConfiguration ?? settings.configDirectory;
   if (named !== null) return named;
-  const { workingDirectory } = placesOf();
+  const { workingDirectory } = userPlaces();
   const usual = await findUsualFolder(workingDirectory);
   const isFolder = usual !== workingDirectory || existsSync(path.join(usual, 'secrets.yaml'));
   return isFolder ? usual : path.join(workingDirectory, 'talos');
 }
 
 /** Asks machines that have their configuration, with the talosconfig of the deployment or else the current one. */
-function memberSource(found: Found, program: Program, note: Parameters<typeof auditedRunner>[1]) {
+function memberSource(found: ClusterSetup, program: Program, note: Parameters<typeof auditedRunner>[1]) {
   let opened: { readonly identity: Identity; readonly runner: Runner; readonly members: Members } | null =
     null;
   return {
@@ -115,7 +115,7 @@ export const isNewFolder = (names: readonly string[]): boolean =>
  * @param joining - the cluster that has the secrets if the folder lacks them
  */
 async function preparedIn(
-  found: Found,
+  found: ClusterSetup,
   folder: string,
   joining: Promise<FoundCluster | null>,
 ): Promise<PreparedFolder | null> {
@@ -128,7 +128,11 @@ async function preparedIn(
 }
 
 /** The cluster of the talosconfig, if machines can be added to it. */
-async function joinable({ settings }: Found, program: Program, folder: string): Promise<FoundCluster | null> {
+async function joinable(
+  { settings }: ClusterSetup,
+  program: Program,
+  folder: string,
+): Promise<FoundCluster | null> {
   const { talosconfig, context, certificateNotAfter } = settings;
   const isExpired = certificateNotAfter !== null && certificateNotAfter < Date.now();
   if (!talosconfig || context === null || isExpired) return null;
@@ -146,7 +150,7 @@ async function joinable({ settings }: Found, program: Program, folder: string): 
  * @throws AppError if nothing may be changed, or without talosctl
  */
 export async function openDeployment(
-  found: Found,
+  found: ClusterSetup,
   { deploy: addresses, replacesControlPlane = false }: WantedDeployment,
 ): Promise<DeploySource> {
   if (found.settings.readOnly) {

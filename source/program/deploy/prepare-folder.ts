@@ -3,7 +3,7 @@ import path from 'node:path';
 import { mergeTalosconfig } from '../../config/edit-talosconfig.ts';
 import { createFile, replaceFile } from '../../config/private-file.ts';
 import { controlPlanes, type DeployChoices } from '../../domain/deploy/choices.ts';
-import { dataOn, diskText, type Machine, markOf } from '../../domain/deploy/machine.ts';
+import { type BareMachine, dataOn, diskText, markOf } from '../../domain/deploy/machine.ts';
 import type { DeployFile } from '../../domain/deploy/patches.ts';
 import { nodePatches, writeFiles } from '../../folder/deploy-files.ts';
 import type { FoundCluster } from '../../folder/find-cluster.ts';
@@ -11,13 +11,13 @@ import type { PreparedFolder } from '../../folder/prepared-folder.ts';
 import { generateSecrets, type RenderTools, renderTalosconfig } from '../../folder/render-machine.ts';
 import { encryptIfSetUp } from '../../folder/sops.ts';
 import type { DeployedRecord, DeployRecord } from '../../state/deploy/record.ts';
-import { readTarget, writeTarget } from '../../state/kubeconfig/kubeconfig-target.ts';
+import { readKubeconfigTarget, writeTarget } from '../../state/kubeconfig/kubeconfig-target.ts';
 import { timePart } from '../../text/file-words.ts';
-import type { Found } from '../find.ts';
+import type { ClusterSetup } from '../find.ts';
 
 /** Adds the context of the cluster to the talosconfig; a copy of the file is kept if one is replaced. */
 async function addContext({ talosconfig, name, machines }: DeployRecord, made: string): Promise<void> {
-  const target = await readTarget(talosconfig);
+  const target = await readKubeconfigTarget(talosconfig);
   const text = mergeTalosconfig(target.text, made, {
     name,
     endpoints: machines.filter(({ role }) => role === 'controlplane').map(({ address }) => address),
@@ -28,7 +28,10 @@ async function addContext({ talosconfig, name, machines }: DeployRecord, made: s
 }
 
 /** Control planes first: workers need one to join. */
-function recordedMachines(choices: DeployChoices, machines: readonly Machine[]): readonly DeployedRecord[] {
+function recordedMachines(
+  choices: DeployChoices,
+  machines: readonly BareMachine[],
+): readonly DeployedRecord[] {
   const workers = choices.machines.filter(({ role }) => role === 'worker');
   return [...controlPlanes(choices), ...workers].map(({ address, hostname, role, disk: id }) => {
     const disks = machines.find((one) => one.address === address)?.disks ?? [];
@@ -43,11 +46,11 @@ function recordedMachines(choices: DeployChoices, machines: readonly Machine[]):
 }
 
 export interface PrepareOptions {
-  readonly found: Found;
+  readonly found: ClusterSetup;
   readonly folder: string;
   readonly running: FoundCluster | null;
   readonly choices: DeployChoices;
-  readonly machines: readonly Machine[];
+  readonly machines: readonly BareMachine[];
   readonly files: readonly DeployFile[];
   readonly tools: RenderTools;
 }

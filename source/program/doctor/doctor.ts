@@ -1,5 +1,5 @@
 import { ownTalosconfig } from '../../config/find-talosconfig.ts';
-import { expandPath, placesOf, variable } from '../../config/paths.ts';
+import { expandPath, userPlaces, variable } from '../../config/paths.ts';
 import type { AsTyped } from '../../domain/doctor/finding.ts';
 import type { PodWarning, WayBack } from '../../domain/doctor/kubernetes.ts';
 import { lastValue } from '../../domain/loaded.ts';
@@ -16,7 +16,7 @@ import { createMaintenanceClient } from '../../talosctl/maintenance.ts';
 import { AppError } from '../../text/errors.ts';
 import { quoteForShell } from '../../text/shell-quote.ts';
 import type { Engine } from '../engine.ts';
-import type { Found } from '../find.ts';
+import type { ClusterSetup } from '../find.ts';
 import { askClusterId } from '../run/unfinished-run.ts';
 import { dialled } from '../way.ts';
 
@@ -24,12 +24,12 @@ import { dialled } from '../way.ts';
 const kubernetesMs = 10_000;
 
 /** A command line with the program and the flags that it needs to reach this cluster when it is typed here. */
-function typedFor({ settings, way, faults }: Found): AsTyped {
+function typedFor({ settings, way, faults }: ClusterSetup): AsTyped {
   const { talosconfig, talosctlPath, endpoints } = settings;
   // Nobody else reaches a practice cluster.
   if (faults !== null || talosconfig === null) return (command) => command;
   const { talosconfig: file, context, by } = way.identity;
-  const places = placesOf();
+  const places = userPlaces();
   const named = variable(places, 'TALOSCONFIG');
   const usual = named
     ? expandPath(named, places.workingDirectory, places.homeDirectory)
@@ -51,7 +51,7 @@ function typedFor({ settings, way, faults }: Found): AsTyped {
 }
 
 /** What the doctor reads beyond the live view; it ends with the engine at the latest. */
-export function openDoctor(engine: Engine, found: Found): Doctor {
+export function openDoctor(engine: Engine, found: ClusterSetup): Doctor {
   const { program, way, settings, stateFolder } = found;
   const { store: cluster, client, feed, survey, surveyStore, beforeStop } = engine;
   const maintenance = createMaintenanceClient(program, runProgram);

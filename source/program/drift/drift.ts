@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { placesOf } from '../../config/paths.ts';
+import { userPlaces } from '../../config/paths.ts';
 import { isCommandTrusted, trustCommand } from '../../config/trust.ts';
 import { keptOf } from '../../domain/drift/node-drift.ts';
 import { lastValue } from '../../domain/loaded.ts';
@@ -14,7 +14,7 @@ import { selectNodes } from '../../state/selectors.ts';
 import { runProgram } from '../../talosctl/child.ts';
 import type { DriftSource } from '../../ui/data-sources.ts';
 import type { Engine } from '../engine.ts';
-import { type Found, lookForProgram } from '../find.ts';
+import { type ClusterSetup, lookForProgram } from '../find.ts';
 import { driftSource } from './drift-source.ts';
 
 /**
@@ -23,10 +23,10 @@ import { driftSource } from './drift-source.ts';
  * @param isWanted - the user waits for it: a program that makes configurations may ask for a password
  */
 export function folderOptions(
-  { settings, practiceConfiguration, program }: Found,
+  { settings, practiceConfiguration, program }: ClusterSetup,
   isWanted: boolean,
 ): FolderOptions {
-  const places = placesOf();
+  const places = userPlaces();
   return {
     named: practiceConfiguration ?? settings.configDirectory,
     isPractice: practiceConfiguration !== null,
@@ -102,7 +102,7 @@ export function runningCluster(
 export type FolderOpener = () => Promise<OpenFolder>;
 
 /** @param isWanted - the user waits for it: a program that makes configurations may ask for a password */
-export function folderOpener(found: Found, isWanted: boolean): FolderOpener {
+export function folderOpener(found: ClusterSetup, isWanted: boolean): FolderOpener {
   let opened: Promise<OpenFolder> | null = null;
   // Nothing of it is needed for the first picture.
   return () => {

@@ -1,8 +1,8 @@
 import { type ResolveInput, resolveSettings } from '../../config/resolve.ts';
 import type { Flags, JumpSettings, Settings } from '../../config/settings.ts';
-import type { Link } from '../../jump/link.ts';
+import type { SshLink } from '../../jump/link.ts';
 import { AppError } from '../../text/errors.ts';
-import type { Way } from '../way.ts';
+import type { Transport } from '../way.ts';
 
 /** ssh may ask for a password, a passphrase, or whether a new host is trusted: it has the terminal as long as it connects. */
 export type HandOver = <T>(work: () => Promise<T>) => Promise<T>;
@@ -10,7 +10,7 @@ export type HandOver = <T>(work: () => Promise<T>) => Promise<T>;
 // Most clusters need no jump host: what speaks to one is loaded where there is one.
 
 /** Connects for the first time. @throws AppError where another try without the user is of no use */
-async function connect(jumpHost: JumpSettings, handOver: HandOver): Promise<Link> {
+async function connect(jumpHost: JumpSettings, handOver: HandOver): Promise<SshLink> {
   const { prepareLink } = await import('./jump-way.ts');
   const link = prepareLink(jumpHost);
   const state = await handOver(() => link.open(true));
@@ -21,10 +21,10 @@ async function connect(jumpHost: JumpSettings, handOver: HandOver): Promise<Link
 }
 
 /** The talosconfig that lies there. @throws AppError */
-async function readTalosconfigThere({ wire }: Link, file: string) {
-  const { readLine } = await import('../../jump/scripts.ts');
+async function readTalosconfigThere({ wire }: SshLink, file: string) {
+  const { readFileLine } = await import('../../jump/scripts.ts');
   const { runThere } = await import('../../jump/session.ts');
-  const { exitCode, stdout, stderr } = await runThere(wire, readLine(file));
+  const { exitCode, stdout, stderr } = await runThere(wire, readFileLine(file));
   const end = stdout.indexOf('\n');
   if (exitCode === 0 && end > 0) return { path: stdout.slice(0, end), text: stdout.slice(end + 1) };
   throw new AppError(
@@ -37,15 +37,15 @@ async function readTalosconfigThere({ wire }: Link, file: string) {
 export interface FoundByJump {
   readonly settings: Settings;
   /** null without a jump host. */
-  readonly way: Way | null;
+  readonly way: Transport | null;
   readonly settle: (flags: Flags) => Promise<Settings>;
   /** The connection to the jump host, also before there is a cluster; null without a jump host. @throws AppError */
-  readonly openLink: (() => Promise<Link>) | null;
+  readonly openLink: (() => Promise<SshLink>) | null;
 }
 
 /** The settings, and the way by the jump host where there is one: it is connected, or trying to. @throws AppError */
 export async function findByJump(input: ResolveInput, handOver: HandOver): Promise<FoundByJump> {
-  let link: Link | null = null;
+  let link: SshLink | null = null;
   const readThere = async (jumpHost: JumpSettings) => {
     link ??= await connect(jumpHost, handOver);
     return readTalosconfigThere(link, jumpHost.talosconfig ?? '');

@@ -5,8 +5,8 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { JumpSettings, Settings } from '../../config/settings.ts';
 import { dialThrough, openConnectProxy } from '../../jump/dial.ts';
-import { type Carried, controlPathIn, makeControlFolder, type Wire } from '../../jump/jump-host.ts';
-import { createLink, type Link } from '../../jump/link.ts';
+import { type Carried, controlPathIn, makeControlFolder, type SshTarget } from '../../jump/jump-host.ts';
+import { createLink, type SshLink } from '../../jump/link.ts';
 import { createRunnerThere } from '../../jump/runner-there.ts';
 import { workerLine } from '../../jump/scripts.ts';
 import { startThere } from '../../jump/session.ts';
@@ -17,7 +17,7 @@ import { buildArguments } from '../../talosctl/commands.ts';
 import { guardFolder } from '../../talosctl/guard.ts';
 import { fileArgument } from '../../talosctl/private-file.ts';
 import { createProcessRunner } from '../../talosctl/process-runner.ts';
-import { identityOf, inputOf, type Way } from '../way.ts';
+import { stepInputOf, type Transport, talosIdentityOf } from '../way.ts';
 
 /** A socket's path has room for about 100 characters, of which ssh needs 17 for itself, and our names 27. */
 const longestFolder = 60;
@@ -36,7 +36,7 @@ function socketsFolder(): string {
 }
 
 /** A connection to the jump host that is yet to be opened. */
-export function prepareLink({ destination, port, mode }: JumpSettings): Link {
+export function prepareLink({ destination, port, mode }: JumpSettings): SshLink {
   const host = { destination, port };
   const folder = makeControlFolder(socketsFolder(), host);
   guardFolder(folder);
@@ -73,9 +73,9 @@ const carriedBy = (carried: Carried) => ({
 const nameOfStep = (): string => randomBytes(8).toString('hex');
 
 /** talosctl on the jump host. @param liesThere - the talosconfig does, too; else it is sent there for as long as we run */
-function wayThere(settings: Settings, link: Link, liesThere: boolean): Way {
+function wayThere(settings: Settings, link: SshLink, liesThere: boolean): Transport {
   const { wire } = link;
-  const own = { ...identityOf(settings), by: sshWords(wire) };
+  const own = { ...talosIdentityOf(settings), by: sshWords(wire) };
   const identity = liesThere ? own : { ...own, talosconfig: `${link.folder}/talosconfig` };
   const shared = createWorkers(() => startThere(wire, workerLine), sessionsKept);
   const apart = createWorkers(() => startThere({ ...wire, controlPath: 'none' }, workerLine), 0);
@@ -93,7 +93,7 @@ function wayThere(settings: Settings, link: Link, liesThere: boolean): Way {
     step(program, command, target) {
       const step = nameOfStep();
       const known = liesThere ? own : { ...own, talosconfig: talosconfigOf(step) };
-      const { hasInput = false } = inputOf(command);
+      const { hasInput = false } = stepInputOf(command);
       const words = command.map((word) => (word === fileArgument ? inputFileOf(step) : word));
       return carriedBy({
         mode: 'remote',
@@ -118,16 +118,16 @@ function wayThere(settings: Settings, link: Link, liesThere: boolean): Way {
 }
 
 /** As one would type it. */
-const sshWords = ({ host: { destination, port } }: Wire): readonly string[] => [
+const sshWords = ({ host: { destination, port } }: SshTarget): readonly string[] => [
   'ssh',
   ...(port === null ? [] : ['-p', String(port)]),
   destination,
 ];
 
 /** talosctl on this machine, whose connections go through the jump host. */
-async function wayThrough(settings: Settings, link: Link): Promise<Way> {
+async function wayThrough(settings: Settings, link: SshLink): Promise<Transport> {
   const { wire } = link;
-  const identity = identityOf(settings);
+  const identity = talosIdentityOf(settings);
   const proxy = await openConnectProxy((to) => dialThrough(wire, to));
   return {
     file: settings.talosctlPath,
@@ -142,7 +142,7 @@ async function wayThrough(settings: Settings, link: Link): Promise<Way> {
         wire,
         program,
         arguments: buildArguments(command, target, identity),
-        ...inputOf(command),
+        ...stepInputOf(command),
       }),
     dial: (to) => dialThrough(wire, to),
     link: {
@@ -162,7 +162,7 @@ async function wayThrough(settings: Settings, link: Link): Promise<Way> {
 export async function jumpWay(
   settings: Settings,
   { mode, talosconfig }: JumpSettings,
-  link: Link,
-): Promise<Way> {
+  link: SshLink,
+): Promise<Transport> {
   return mode === 'remote' ? wayThere(settings, link, talosconfig !== null) : wayThrough(settings, link);
 }

@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { expandPath, type Places, placesOf, variable } from '../../config/paths.ts';
+import { expandPath, type Places, userPlaces, variable } from '../../config/paths.ts';
 import { createFile, replaceFile } from '../../config/private-file.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { createKubeconfigFiles, type KubeconfigFiles } from '../../state/kubeconfig/kubeconfig.ts';
 import { fileNamePart, fileWords, shownPath } from '../../text/file-words.ts';
 import type { KubeconfigSource, KubeconfigWanted } from '../../ui/data-sources.ts';
 import type { Engine } from '../engine.ts';
-import type { Found } from '../find.ts';
+import type { ClusterSetup } from '../find.ts';
 
 /** The kubeconfig of this cluster, and the files that it goes to. */
 export function kubeconfigFiles({ store, survey, beforeStop }: Engine): KubeconfigFiles {
@@ -17,7 +17,7 @@ export function kubeconfigFiles({ store, survey, beforeStop }: Engine): Kubeconf
     // Loaded late, because TLS is not needed before.
     openOffer: async (text) => (await import('../../kubernetes/kubeconfig-merge.ts')).openOffer(text),
     writers: { createFile, replaceFile },
-    listed: listedKubeconfigs(placesOf()),
+    listed: listedKubeconfigs(userPlaces()),
     fileWords,
     now: Date.now,
   });
@@ -40,9 +40,9 @@ export function userKubeconfig(places: Places): string {
 }
 
 /** The kubeconfig, for the screen. */
-export function openKubeconfig(engine: Engine, { faults, stateFolder }: Found): KubeconfigSource {
+export function openKubeconfig(engine: Engine, { faults, stateFolder }: ClusterSetup): KubeconfigSource {
   const files = kubeconfigFiles(engine);
-  const places = placesOf();
+  const places = userPlaces();
   const { workingDirectory, homeDirectory } = places;
   const requestOf = ({ typed, ...wishes }: KubeconfigWanted) => ({
     ...wishes,

@@ -5,7 +5,7 @@ import { resolveSettings } from '../../config/resolve.ts';
 import type { Settings } from '../../config/settings.ts';
 import { neighbourMarks } from '../../simulator/practice.ts';
 import { AppError } from '../../text/errors.ts';
-import type { Found } from '../find.ts';
+import type { ClusterSetup } from '../find.ts';
 import type { Demo, ProgramOptions } from '../program-options.ts';
 import { wayHere } from '../way.ts';
 import { faultsOf, openWorld, type PracticeWorld } from './practice.ts';
@@ -44,13 +44,17 @@ async function settle(
 }
 
 /** A practice cluster, which is there until it is removed. @throws AppError for a mistake in what is wanted */
-export async function findPractice(wanted: ProgramOptions, demo: Demo, places: Places): Promise<Found> {
+export async function findPractice(
+  wanted: ProgramOptions,
+  demo: Demo,
+  places: Places,
+): Promise<ClusterSetup> {
   if (demo === 'bare' && wanted.flags.folder) {
     const hint = 'Leave --folder out: the files of a practice deployment are deleted when it ends.';
     throw new AppError('configuration', 'Practice machines are not deployed from your own folder.', hint);
   }
   const world = await openWorld(inPlaces(demo, places), wanted.faults);
-  const open = async (context: string): Promise<Found> => {
+  const open = async (context: string): Promise<ClusterSetup> => {
     const { practice, program, openApi, stateFolder, configuration } = world.of(context);
     const settings = await settle(wanted, places, world, context);
     return {

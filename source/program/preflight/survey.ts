@@ -3,7 +3,7 @@ import { createSurvey, type SurveyOptions, type SurveyReader } from '../../state
 import { createSurveyStore, type SurveyStore } from '../../state/preflight/survey-store.ts';
 import type { ClusterStore } from '../../state/store.ts';
 import type { OpenClient } from '../client.ts';
-import { dialled, type Way } from '../way.ts';
+import { dialled, type Transport } from '../way.ts';
 
 /** The configured talosctl, and those configured for a minor. */
 function programsOf({ talosctlPath, talosctlPerMinor }: Settings): Parameters<typeof createSurveyStore>[0] {
@@ -13,7 +13,7 @@ function programsOf({ talosctlPath, talosctlPerMinor }: Settings): Parameters<ty
 
 export interface OpenSurveyOptions {
   readonly settings: Settings;
-  readonly way: Way;
+  readonly way: Transport;
   readonly opened: OpenClient;
   readonly beforeKubernetes: () => Promise<void>;
   readonly cluster: ClusterStore;

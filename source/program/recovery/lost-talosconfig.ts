@@ -2,14 +2,14 @@ import path from 'node:path';
 import { findTalosconfig, ownTalosconfig } from '../../config/find-talosconfig.ts';
 import { loadConfig } from '../../config/load.ts';
 import { regain } from '../../config/lost-talosconfig.ts';
-import { expandPath, expandProgram, type Places, placesOf, variable } from '../../config/paths.ts';
+import { expandPath, expandProgram, type Places, userPlaces, variable } from '../../config/paths.ts';
 import { createFile, replaceFile } from '../../config/private-file.ts';
 import type { Config } from '../../config/schema.ts';
 import type { Flags } from '../../config/settings.ts';
 import type { SecretsFile } from '../../domain/talosconfig.ts';
 import { findSecrets, findSecretsFrom, secretsIn } from '../../folder/find-secrets.ts';
 import { newTalosconfigText } from '../../folder/new-talosconfig.ts';
-import { readTarget, writeTarget } from '../../state/kubeconfig/kubeconfig-target.ts';
+import { readKubeconfigTarget, writeTarget } from '../../state/kubeconfig/kubeconfig-target.ts';
 import { runProgram } from '../../talosctl/child.ts';
 import { AppError } from '../../text/errors.ts';
 import { timePart } from '../../text/file-words.ts';
@@ -64,7 +64,7 @@ async function secretsOf(
  * @throws AppError, or what the file system says
  */
 export async function regainTalosconfig(flags: Flags, from: string | null): Promise<RegainedTalosconfig> {
-  const places = placesOf();
+  const places = userPlaces();
   const { config } = await loadConfig(places, flags.config);
   const { workingDirectory, homeDirectory } = places;
   const file = flags.talosctl
@@ -78,7 +78,7 @@ export async function regainTalosconfig(flags: Flags, from: string | null): Prom
     run: runProgram,
     signal: new AbortController().signal,
   });
-  const target = await readTarget(await placeOf(places, flags, config));
+  const target = await readKubeconfigTarget(await placeOf(places, flags, config));
   const { text, context, isNew } = regain(target.text, made, {
     named: flags.context ?? null,
     clusterName: secrets.clusterName,

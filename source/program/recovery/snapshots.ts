@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { expandPath, placesOf } from '../../config/paths.ts';
+import { expandPath, userPlaces } from '../../config/paths.ts';
 import type { SnapshotToRestore } from '../../domain/etcd.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { backupsOf, newestBackup, revisionIn } from '../../domain/recovery/snapshots.ts';
@@ -20,7 +20,7 @@ import { isCopyOfDisk, type NotTaken, whyNotRestorable } from '../../state/snaps
 import { fileNamePart, timePart, whyFailed } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { Engine } from '../engine.ts';
-import type { Found } from '../find.ts';
+import type { ClusterSetup } from '../find.ts';
 
 /** What a scheduled job wants beyond a snapshot in a file. */
 export interface BackupWishes {
@@ -74,7 +74,7 @@ const databaseBytes = ({ nodes }: ClusterState, address: string): number | null 
 /** One that is not done when the program ends is canceled, and nothing is left of it. */
 export function openSnapshots(
   { store, feed, client, beforeStop }: Engine,
-  { stateFolder }: Found,
+  { stateFolder }: ClusterSetup,
 ): Snapshots {
   const ending = new AbortController();
   const underWay = new Set<Promise<unknown>>();
@@ -100,7 +100,7 @@ export function openSnapshots(
     async take(address, typed, wishes = { keep: null, recipients: [] }) {
       const wanted = typed.trim();
       if (wanted === '') return { refused: 'type a path' };
-      const { workingDirectory, homeDirectory } = placesOf();
+      const { workingDirectory, homeDirectory } = userPlaces();
       const target = targetOf(expandPath(wanted, workingDirectory, homeDirectory), wanted, wishes);
       if ('refused' in target) return target;
       const { signal } = ending;
@@ -154,7 +154,7 @@ export interface NamedSnapshot {
 }
 
 const fullPath = (typed: string): string => {
-  const { workingDirectory, homeDirectory } = placesOf();
+  const { workingDirectory, homeDirectory } = userPlaces();
   return path.resolve(expandPath(typed, workingDirectory, homeDirectory));
 };
 
@@ -184,7 +184,7 @@ async function decrypted(
  */
 export async function openSnapshot(
   engine: Pick<Engine, 'store' | 'beforeStop'>,
-  { stateFolder }: Pick<Found, 'stateFolder'>,
+  { stateFolder }: Pick<ClusterSetup, 'stateFolder'>,
   { typed, ageIdentity }: NamedSnapshot,
   signal: AbortSignal,
 ): Promise<OpenedSnapshot | { readonly problem: string }> {

@@ -9,7 +9,7 @@ import { powerRunPlan, runPlanOf } from '../../domain/run/plan-run.ts';
 import { makePlan } from '../../domain/upgrade/make-plan.ts';
 import { planInput } from '../../state/preflight/plan-input.ts';
 import { createHands } from '../../state/run/hands/create-hands.ts';
-import { createRunner, type Runner } from '../../state/run/runner.ts';
+import { createRunner, type RunDriver } from '../../state/run/runner.ts';
 import type { Program } from '../../talosctl/commands.ts';
 import type { PowerSource } from '../../ui/data-sources.ts';
 import type { RunSource } from '../../ui/screen.ts';
@@ -17,13 +17,13 @@ import { openConfigurations } from '../apply/configurations.ts';
 import type { FolderOpener } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
 import { watchCordons } from '../watch-cordons.ts';
-import { dialled, type Way } from '../way.ts';
+import { dialled, type Transport } from '../way.ts';
 import { openOnce, unfinishedRunOf } from './unfinished-run.ts';
 
 export interface OpenRunOptions {
   readonly engine: Engine;
   readonly settings: Settings;
-  readonly way: Way;
+  readonly way: Transport;
   readonly releases: ReleaseTable;
   /** Private to this program, and to this cluster where it is a practice. */
   readonly stateFolder: string;
@@ -42,7 +42,7 @@ export interface OpenRun {
 }
 
 /** What the live view learns of the node at work has it looked at, at once. */
-function nudgeOnNews({ store }: Engine, runner: Runner): () => void {
+function nudgeOnNews({ store }: Engine, runner: RunDriver): () => void {
   return store.subscribe(({ nodes }, before) => {
     if (nodes === before.nodes) return;
     const view = runner.getState();
@@ -57,7 +57,7 @@ function nudgeOnNews({ store }: Engine, runner: Runner): () => void {
 }
 
 /** What screens and commands may do with the run. @param begin - starts an upgrade */
-function sourceOf(engine: Engine, runner: Runner, begin: RunSource['begin']): RunSource {
+function sourceOf(engine: Engine, runner: RunDriver, begin: RunSource['begin']): RunSource {
   const { getState, subscribe, confirm, choose, pause, resume, collectSupport, dismiss, leftRunning } =
     runner;
   return {

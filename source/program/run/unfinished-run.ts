@@ -1,6 +1,6 @@
 import { lastValue } from '../../domain/loaded.ts';
 import { updateSurvey } from '../../state/preflight/survey-store.ts';
-import type { Runner } from '../../state/run/runner.ts';
+import type { RunDriver } from '../../state/run/runner.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { Engine } from '../engine.ts';
 
@@ -32,7 +32,7 @@ const againMs = 3000;
 /** Looks for a run that is not finished, as soon as the cluster has told who it is. */
 export function openOnce(
   engine: Pick<Engine, 'store' | 'surveyStore' | 'survey' | 'feed' | 'client' | 'beforeStop'>,
-  runner: Pick<Runner, 'open'>,
+  runner: Pick<RunDriver, 'open'>,
 ): () => void {
   const { surveyStore, survey } = engine;
   let isBegun = false;
@@ -71,7 +71,7 @@ export function openOnce(
  */
 export function unfinishedRunOf(
   engine: Pick<Engine, 'store' | 'surveyStore' | 'feed' | 'client'>,
-  runner: Pick<Runner, 'unfinished'>,
+  runner: Pick<RunDriver, 'unfinished'>,
 ): (clusterName: string) => string | null {
   const { surveyStore } = engine;
   const clusterId = (): string | null => lastValue(surveyStore.getState().cluster.clusterId);
@@ -93,7 +93,7 @@ export function unfinishedRunOf(
 }
 
 /** The cluster ID, by which runs and their cordons are found again; null if no node tells it. */
-export async function readClusterId({
+export async function findClusterId({
   store,
   feed,
   client,

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { expandPath, placesOf } from '../../config/paths.ts';
+import { expandPath, userPlaces } from '../../config/paths.ts';
 import { nodeName } from '../../domain/node.ts';
 import { distinctNames } from '../../domain/support/distinct-names.ts';
 import {
@@ -12,7 +12,7 @@ import { supportCommand } from '../../talosctl/run-client.ts';
 import { shownPath } from '../../text/file-words.ts';
 import type { SupportPlan, SupportSource, SupportWanted } from '../../ui/data-sources.ts';
 import type { Engine } from '../engine.ts';
-import type { Found } from '../find.ts';
+import type { ClusterSetup } from '../find.ts';
 
 /** Support bundles of this cluster. */
 export function supportFiles({ client, feed, survey, beforeStop }: Engine): SupportFiles {
@@ -23,8 +23,8 @@ export function supportFiles({ client, feed, survey, beforeStop }: Engine): Supp
 }
 
 /** Support bundles, for the screen. */
-export function openSupport(engine: Engine, { settings, stateFolder }: Found): SupportSource {
-  const { workingDirectory, homeDirectory } = placesOf();
+export function openSupport(engine: Engine, { settings, stateFolder }: ClusterSetup): SupportSource {
+  const { workingDirectory, homeDirectory } = userPlaces();
   const files = supportFiles(engine);
 
   function canEncrypt(): boolean | null {

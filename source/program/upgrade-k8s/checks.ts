@@ -3,7 +3,7 @@ import { compareMinors, minorOf } from '../../domain/minors.ts';
 import { kubernetesVersionOf } from '../../domain/node-facts.ts';
 import { finding } from '../../domain/preflight/finding.ts';
 import type { Finding } from '../../domain/preflight/plan.ts';
-import { againstStep, type KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
+import { type KubernetesUpgrade, stepBlockers } from '../../domain/upgrade-k8s/images.ts';
 import { lostResources, removedText, removedUses } from '../../domain/upgrade-k8s/removals.ts';
 import { listed } from '../../domain/words.ts';
 import { kubeconfigNow } from '../../state/preflight/survey.ts';
@@ -13,7 +13,7 @@ import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { folderOpener, runningCluster } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
-import type { Found } from '../find.ts';
+import type { ClusterSetup } from '../find.ts';
 import { dialled } from '../way.ts';
 
 type Minors = readonly [from: string, to: string];
@@ -24,7 +24,7 @@ const kubernetesMs = 30_000;
 /** What is still used in the cluster. */
 async function inCluster(
   { survey, store }: Engine,
-  { way }: Found,
+  { way }: ClusterSetup,
   minors: Minors,
   signal: AbortSignal,
 ): Promise<readonly Finding[]> {
@@ -100,7 +100,7 @@ async function ofControlPlanes(
   signal: AbortSignal,
 ): Promise<readonly Finding[]> {
   const all = await controlPlanePods({ cluster: store, feed, client }, signal);
-  return againstStep({ to, part: 'kube-apiserver' }, all).map((reason) =>
+  return stepBlockers({ to, part: 'kube-apiserver' }, all).map((reason) =>
     finding('blocked', reason, 'wait, or look for the cause: talos-tui doctor'),
   );
 }
@@ -108,7 +108,7 @@ async function ofControlPlanes(
 /** What speaks against an upgrade beyond the single nodes: in the whole cluster, and in the user's folder. */
 export async function findAgainstUpgrade(
   engine: Engine,
-  found: Found,
+  found: ClusterSetup,
   upgrade: KubernetesUpgrade,
   signal: AbortSignal,
 ): Promise<readonly Finding[]> {

@@ -1,16 +1,16 @@
 import type { Settings } from '../../config/settings.ts';
-import type { Target } from '../../domain/image-reference.ts';
+import type { UpgradeTarget } from '../../domain/image-reference.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
 import type { Choices, Order } from '../../domain/preflight/plan.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { type Engine, whenWhole } from '../engine.ts';
-import { isCalled, listNodes, nearestName, onlyNode } from '../node-names.ts';
+import { isCalled, nearestName, nodeNamesText, onlyNode } from '../node-names.ts';
 
 function unknown(name: string, nodes: readonly NodeRecord[]): AppError {
   const meant = nearestName(name, nodes.map(nodeName));
-  const message = `no node ${JSON.stringify(sanitizeLine(name))}; nodes: ${listNodes(nodes)}`;
+  const message = `no node ${JSON.stringify(sanitizeLine(name))}; nodes: ${nodeNamesText(nodes)}`;
   return new AppError('configuration', message, meant === null ? null : `did you mean ${meant}?`);
 }
 
@@ -43,7 +43,7 @@ export interface TypedNodes {
  * @throws AppError `configuration` for a node that is not there, and where none is left to upgrade.
  */
 export function choicesFrom(
-  target: Target,
+  target: UpgradeTarget,
   typed: TypedNodes,
   configured: Pick<Settings['upgrade'], 'order' | 'drainTimeout'>,
   nodes: readonly NodeRecord[],
@@ -82,7 +82,7 @@ export const settleDeadlineMs = 120_000;
  */
 export async function typedChoices(
   engine: Pick<Engine, 'store' | 'kubernetesNodes'>,
-  target: Target,
+  target: UpgradeTarget,
   typed: TypedNodes,
   configured: Settings['upgrade'],
 ): Promise<Choices> {

@@ -1,5 +1,5 @@
 import type { Settings } from '../../config/settings.ts';
-import type { Target } from '../../domain/image-reference.ts';
+import type { UpgradeTarget } from '../../domain/image-reference.ts';
 import { parseImage } from '../../domain/image-reference.ts';
 import { isVersion } from '../../domain/minors.ts';
 import { type ReleaseTable, typedVersion } from '../../domain/releases.ts';
@@ -53,7 +53,7 @@ export function readTarget(
   typed: TypedTarget,
   configured: Pick<Settings['upgrade'], 'to' | 'installerImage'>,
   releases: ReleaseTable,
-): { readonly target: Target; readonly note: string | null } {
+): { readonly target: UpgradeTarget; readonly note: string | null } {
   if (typed.image !== null) checkImage(typed.image);
   const named = typed.to === null ? null : versionFrom(typed.to, '--to', releases);
   const fromTag = taggedVersion(typed.image ?? configured.installerImage);

@@ -7,7 +7,7 @@ import type { PowerSource } from '../../ui/data-sources.ts';
 import type { ReleaseList, UpgradeSource } from '../../ui/screen.ts';
 import { type FolderOpener, folderOpener } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
-import type { Found } from '../find.ts';
+import type { ClusterSetup } from '../find.ts';
 import type { WantedUpgrade } from '../program-options.ts';
 import { openRun } from '../run/run.ts';
 import { shownCommand } from '../shown-command.ts';
@@ -25,7 +25,7 @@ export function openReleases({
   settings: { upgrade },
   stateFolder,
   faults,
-}: Pick<Found, 'settings' | 'stateFolder' | 'faults'>): OpenReleases {
+}: Pick<ClusterSetup, 'settings' | 'stateFolder' | 'faults'>): OpenReleases {
   const known = extendReleases(knownReleases, upgrade.releases);
   if (faults !== null) return { table: known, list: null };
   const { table, update } = createReleaseSource({
@@ -64,7 +64,7 @@ export interface OpenUpgrade {
  */
 export function openUpgrade(
   engine: Engine,
-  found: Found,
+  found: ClusterSetup,
   typed: WantedUpgrade | null,
   folder: FolderOpener = folderOpener(found, false),
 ): OpenUpgrade {

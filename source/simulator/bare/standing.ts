@@ -5,12 +5,16 @@ import type { ConfigureAction } from './configure.ts';
 import type { BareMachine } from './machines.ts';
 
 /** How far a machine is on its way into a cluster. */
-export type Standing =
+export type BareStanding =
   | { readonly stage: 'other' | 'member' | 'waiting'; readonly lostDisk: string | null }
   | { readonly stage: 'installing' | 'away' }
   | { readonly stage: 'configured'; readonly action: ConfigureAction; readonly bootedAt: number };
 
-export function standingOf({ node, kind }: BareMachine, actions: readonly Action[], now: number): Standing {
+export function standingOf(
+  { node, kind }: BareMachine,
+  actions: readonly Action[],
+  now: number,
+): BareStanding {
   const own = actions.filter(
     (action): action is ConfigureAction =>
       'configured' in action && action.node === node.address && action.at <= now,

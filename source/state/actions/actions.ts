@@ -1,4 +1,4 @@
-import { advance, begin, isUnderWay } from '../../domain/actions/machine.ts';
+import { advanceAction, isUnderWay, startAction } from '../../domain/actions/machine.ts';
 import { planAction } from '../../domain/actions/plan-action.ts';
 import type {
   ActionAdvance,
@@ -103,7 +103,7 @@ export function createActions(options: ActionOptions): Actions {
   }
 
   function dispatch(event: ActionEvent): void {
-    if (state !== null && !ended.signal.aborted) takeOn(advance(state, event, now()));
+    if (state !== null && !ended.signal.aborted) takeOn(advanceAction(state, event, now()));
   }
 
   function beginWith(planned: ActionPlan): void {
@@ -116,7 +116,7 @@ export function createActions(options: ActionOptions): Actions {
       signal: ended.signal,
     });
     effects = own;
-    takeOn(begin(planned));
+    takeOn(startAction(planned));
   }
 
   /** The check is outdated, or the live view has newer data. */

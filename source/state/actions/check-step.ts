@@ -8,7 +8,7 @@ import type { Via } from '../../talosctl/reading.ts';
 import { aimCommand } from '../find-machine.ts';
 import { readLive, whyNoList } from '../preflight/read-live.ts';
 import { updateSurvey, withClusterFact } from '../preflight/survey-store.ts';
-import { look } from './look.ts';
+import { lookForAction } from './look.ts';
 import { changesNodeObject, nodeObjects } from './node-objects.ts';
 import type { ActionOptions } from './options.ts';
 
@@ -128,7 +128,7 @@ export async function checkStep(options: ActionOptions, check: StepCheck): Promi
   if (blocked.length > 0) return { step: { ...planned, blocked }, before: null };
   const checked = await withMachine(options, planned, step, signal);
   if (checked.blocked.length > 0) return { step: checked, before: null };
-  return { step: checked, before: await look(options, request, checked, signal) };
+  return { step: checked, before: await lookForAction(options, request, checked, signal) };
 }
 
 /**

@@ -1,4 +1,4 @@
-import { judge, lateWords, targetOf } from '../../domain/actions/judge.ts';
+import { judge, lateWords, serviceTargetOf } from '../../domain/actions/judge.ts';
 import { blindSight, type Sight } from '../../domain/actions/sight.ts';
 import type { ActionEffect, ActionRequest, ActionStep } from '../../domain/actions/types.ts';
 import { summarizeEtcd } from '../../domain/etcd.ts';
@@ -81,7 +81,7 @@ async function lookAtNodeObjects(options: ActionOptions, signal: AbortSignal): P
 }
 
 /** Checks the target of a step once. The live view gets the new data, too. */
-export async function look(
+export async function lookForAction(
   options: ActionOptions,
   request: ActionRequest,
   step: ActionStep,
@@ -91,7 +91,7 @@ export async function look(
   // The address in the list may be a virtual IP, which moves.
   const address = step.command?.node ?? step.address;
   if (address === null) return blindSight(options.now());
-  const target = targetOf(request, step);
+  const target = serviceTargetOf(request, step);
   return target
     ? lookAtService(options, address, target.service, signal)
     : lookAtEtcd(options, address, signal);
@@ -126,7 +126,7 @@ export async function watchStep(
   const begun = now();
   const held = createHeld();
   for (;;) {
-    const seen = await look(options, request, step, signal);
+    const seen = await lookForAction(options, request, step, signal);
     const looked = { now: seen, before, startedAt, isLost: lost !== null, heldMs: held(seen) };
     const judgement = judge(request, step, looked);
     const { is, words } = judgement;

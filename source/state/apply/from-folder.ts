@@ -9,7 +9,7 @@ import { factsOf } from '../../domain/drift/facts-of.ts';
 import { type Matches, matchNodes } from '../../domain/drift/match-nodes.ts';
 import { keptOf } from '../../domain/drift/node-drift.ts';
 import type { PublicKeyOf } from '../../domain/drift/open-values.ts';
-import type { Target } from '../../domain/image-reference.ts';
+import type { UpgradeTarget } from '../../domain/image-reference.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import type { ApplyTask } from '../../domain/power/types.ts';
@@ -32,10 +32,10 @@ export interface NewText {
   /** What only the node has and keeps, by place. */
   readonly stays?: readonly string[] | undefined;
   /** What an upgrade would install instead. */
-  readonly upgrade?: Target | undefined;
+  readonly upgrade?: UpgradeTarget | undefined;
 }
 
-export const blocked = (reason: string, remedy: string | null = null): NotReady => ({
+export const notReady = (reason: string, remedy: string | null = null): NotReady => ({
   kind: 'blocked',
   reason,
   remedy,
@@ -56,14 +56,14 @@ const asRemedy = (sentence: string): string =>
 function whyNoFolder(reading: Exclude<FolderReading, { readonly kind: 'read' }>): NotReady {
   switch (reading.kind) {
     case 'none':
-      return blocked(
+      return notReady(
         'there is no folder of configurations',
         'name one: --folder DIR, or configDirectory in config.json',
       );
     case 'failed':
-      return blocked(reading.error.message, reading.error.hint && asRemedy(reading.error.hint));
+      return notReady(reading.error.message, reading.error.hint && asRemedy(reading.error.hint));
     case 'untrusted':
-      return blocked('the folder needs its own program', 'allow it: talos-tui trust --folder');
+      return notReady('the folder needs its own program', 'allow it: talos-tui trust --folder');
   }
 }
 
@@ -84,10 +84,10 @@ function entryFor(
   { address }: NodeRecord,
 ): FolderConfiguration | NotReady {
   const entry = entries[address];
-  if (entry?.problem !== undefined) return blocked(entry.problem);
+  if (entry?.problem !== undefined) return notReady(entry.problem);
   if (entry) return entry;
   const files = ambiguous[address];
-  if (files) return blocked(`several files are for it: ${files.join(', ')}`);
+  if (files) return notReady(`several files are for it: ${files.join(', ')}`);
   return { kind: 'left out', reason: 'no file in the folder' };
 }
 
@@ -171,8 +171,8 @@ export function textFromFolder(input: FromFolderInput): NewText | NotReady {
   const { documents, drift, missing, stays, unset } = wantedFor({ ...input, there }, entry);
   const lacks = entry.missing ?? missing;
   if (lacks) return inPart(lacks);
-  if (!drift) return blocked('its configuration cannot be read');
-  if (!drift.isThisCluster) return blocked(`${entry.file} has the configuration of another cluster`);
+  if (!drift) return notReady('its configuration cannot be read');
+  if (!drift.isThisCluster) return notReady(`${entry.file} has the configuration of another cluster`);
   const { applied, notes } = selectDifferences(drift.differences, task.kubernetes);
   const upgrade = neededUpgrade(drift.differences, factsOf(documents).installImage);
   const defaults = `not applied, because only the defaults of talosctl have it: ${listed(unset)}`;

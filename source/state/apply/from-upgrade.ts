@@ -15,7 +15,7 @@ import {
 } from '../../domain/upgrade-k8s/removals.ts';
 import { changedConfiguration } from '../../talosctl/parse/changed-configuration.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { blocked, type NewText, type NotReady } from './from-folder.ts';
+import { type NewText, type NotReady, notReady } from './from-folder.ts';
 import type { Kept } from './node-has.ts';
 
 /** A manifest may have any name. */
@@ -65,9 +65,9 @@ function againstTalos(
   if (compareMinors(minor, range.newest) > 0) {
     const stages = stagesTo(to, { talos: [talos], kubernetes: [kubernetes] }, releases);
     const [first] = commandsFor(stages, to);
-    return blocked(works, first ? `run ${first}, then this command again` : 'upgrade Talos first');
+    return notReady(works, first ? `run ${first}, then this command again` : 'upgrade Talos first');
   }
-  return compareMinors(minor, range.oldest) < 0 ? blocked(works, 'choose a newer version') : null;
+  return compareMinors(minor, range.oldest) < 0 ? notReady(works, 'choose a newer version') : null;
 }
 
 /** What a node has, with the Kubernetes images of an upgrade; all else stays as it is. */
@@ -78,18 +78,18 @@ export function textFromUpgrade(
   releases: ReleaseTable,
 ): NewText | NotReady {
   const documents = keptOf(there);
-  if (!documents) return blocked('its configuration cannot be read');
+  if (!documents) return notReady('its configuration cannot be read');
   const [role, running] = [roleOfNode(node), lastValue(node.facts.kubernetesVersion)];
   const talos = lastValue(node.facts.version)?.talosVersion ?? '';
   const against = againstTalos(talos, running, upgrade.to, releases);
   if (against) return against;
   const changes = imageChanges(documents, role, upgrade, running);
-  if ('reason' in changes) return blocked(changes.reason, changes.remedy);
+  if ('reason' in changes) return notReady(changes.reason, changes.remedy);
   if (changes.length === 0) return { text: there.kept, notes: [] };
   const removed = removedBy(documents, upgrade, role, running);
   if (removed.settings.length > 0) {
     const remedy = 'remove that from its configuration first, and from your folder';
-    return blocked(removed.settings.join('; '), remedy);
+    return notReady(removed.settings.join('; '), remedy);
   }
   const unknown = `unknown whether Talos ${talos} works with Kubernetes ${upgrade.to}`;
   return {

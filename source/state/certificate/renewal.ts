@@ -6,7 +6,7 @@ import type { Client } from '../../talosctl/client.ts';
 import { inPrivateFolder } from '../../talosctl/private-file.ts';
 import { AppError } from '../../text/errors.ts';
 import type { Channel } from '../channel.ts';
-import { type FileWriters, readTarget, writeTarget } from '../kubeconfig/kubeconfig-target.ts';
+import { type FileWriters, readKubeconfigTarget, writeTarget } from '../kubeconfig/kubeconfig-target.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 
@@ -90,7 +90,7 @@ export function createRenewal(options: RenewalOptions): Renewal {
     const node = controlPlane();
     const { roles } = cluster.getState();
     if (node === null || roles === null) throw new AppError('unavailable', 'no control plane responds');
-    const target = await readTarget(talosconfig);
+    const target = await readKubeconfigTarget(talosconfig);
     const text = await options.replaceIn(target.text ?? '', await make(node, roles));
     const { writers, backupEnding } = options;
     const backup = await writeTarget(target, text, { writers, backupEnding: backupEnding() });

@@ -1,5 +1,5 @@
 import { asTold, beganAt, type Followed, follow, tellableAt } from '../../domain/changes/follow.ts';
-import { type Change, type HealthLook, lookOfEtcd, lookOfNode } from '../../domain/changes/looks.ts';
+import { type HealthLook, lookOfEtcd, lookOfNode, type NoticedChange } from '../../domain/changes/looks.ts';
 import type { EtcdSummary } from '../../domain/etcd.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import type { ClusterState } from '../cluster.ts';
@@ -35,8 +35,8 @@ export interface ChangesOptions {
   /** Whether nodes that appear later are changes. If not, what is first known of anything is none. */
   readonly tellsNew: boolean;
   /** Asked for each change that has lasted; the key is the address of a node, or "etcd". */
-  readonly whatToDo: (key: string, change: Change) => WhatToDo;
-  readonly tell: (changes: readonly Change[]) => void;
+  readonly whatToDo: (key: string, change: NoticedChange) => WhatToDo;
+  readonly tell: (changes: readonly NoticedChange[]) => void;
 }
 
 /** When a change that has to wait is looked at again, in ms. */
@@ -93,7 +93,7 @@ export function tellChanges(options: ChangesOptions): () => void {
   };
 
   /** @returns the change, if it is to be told */
-  const settle = (key: string, followed: Followed<HealthLook>, at: number): Change | null => {
+  const settle = (key: string, followed: Followed<HealthLook>, at: number): NoticedChange | null => {
     const change = { before: followed.told, now: followed.now, since: beganAt(followed) };
     const wanted = whatToDo(key, change);
     if (wanted === 'wait') {

@@ -1,4 +1,4 @@
-import type { Machine } from '../../domain/deploy/machine.ts';
+import type { BareMachine } from '../../domain/deploy/machine.ts';
 import {
   type DeployedMachine,
   type DeployStep,
@@ -11,7 +11,7 @@ import type { MemberLook } from './members.ts';
 import type { DeployRecord } from './record.ts';
 
 /** A machine as it was last seen. */
-export interface Seen {
+export interface DeploySight {
   readonly situation: Situation;
   /** Of a machine that has its configuration. */
   readonly member: MemberLook | null;
@@ -21,9 +21,9 @@ export interface DeployState {
   /** In the order in which they were named. */
   readonly addresses: readonly string[];
   /** By address; none while it is asked for the first time. */
-  readonly seen: Readonly<Record<string, Seen>>;
+  readonly seen: Readonly<Record<string, DeploySight>>;
   /** What is in the machines that wait for a configuration. */
-  readonly machines: Readonly<Record<string, Machine>>;
+  readonly machines: Readonly<Record<string, BareMachine>>;
   /** Of their certificates, as their consoles show them. */
   readonly fingerprints: Readonly<Record<string, string>>;
   /** What would be written into the folder; null until that was asked for. */
@@ -82,7 +82,7 @@ export const deployedMachines = ({ record, seen, busy }: DeployState): readonly 
   });
 
 /** What comes next. @param now - in ms since the epoch */
-export function stepOf(state: DeployState, now: number): DeployStep {
+export function deployStepOf(state: DeployState, now: number): DeployStep {
   const { record, seen, machines, fingerprints } = state;
   // The fingerprint of a machine is shown before its configuration is offered; some have none that can be read.
   const isRead = ({ address }: { readonly address: string }): boolean =>

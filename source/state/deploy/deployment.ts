@@ -1,13 +1,13 @@
 import { setTimeout } from 'node:timers/promises';
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { DeployChoices } from '../../domain/deploy/choices.ts';
-import type { Machine } from '../../domain/deploy/machine.ts';
+import type { BareMachine } from '../../domain/deploy/machine.ts';
 import type { DeployStep } from '../../domain/deploy/next-step.ts';
 import type { DeployFile } from '../../domain/deploy/patches.ts';
 import type { Failure } from '../../domain/failure.ts';
 import type { WithoutCredentials } from '../../domain/machine.ts';
 import { AppError } from '../../text/errors.ts';
-import { type DeployState, startState, stepOf, withoutMachine } from './deploy-state.ts';
+import { type DeployState, deployStepOf, startState, withoutMachine } from './deploy-state.ts';
 import { type Members, type WatchOptions, watchMachines } from './members.ts';
 import type { DeployedRecord, DeployRecord } from './record.ts';
 
@@ -57,11 +57,11 @@ async function startEtcd(
 /** What the deployment needs from the rest of the program. */
 export interface DeployTools extends Pick<WatchOptions, 'maintenance' | 'members' | 'fingerprint' | 'now'> {
   /** What would be written for these choices. @throws AppError, or what the file system says */
-  planFiles(choices: DeployChoices, machines: readonly Machine[]): Promise<readonly DeployFile[]>;
+  planFiles(choices: DeployChoices, machines: readonly BareMachine[]): Promise<readonly DeployFile[]>;
   /** Writes folder, secrets and talosconfig. @throws AppError, or what the file system says */
   prepare(
     choices: DeployChoices,
-    machines: readonly Machine[],
+    machines: readonly BareMachine[],
     files: readonly DeployFile[],
     signal: AbortSignal,
   ): Promise<DeployRecord>;
@@ -198,7 +198,7 @@ export function createDeployment(tools: DeployTools, unfinished: DeployRecord | 
     return tools.withConfiguration(machine, use, signal);
   }
 
-  const chosen = (choices: DeployChoices): readonly Machine[] =>
+  const chosen = (choices: DeployChoices): readonly BareMachine[] =>
     choices.machines.flatMap(({ address }) => store.getState().machines[address] ?? []);
 
   return {
@@ -232,7 +232,7 @@ export function createDeployment(tools: DeployTools, unfinished: DeployRecord | 
         }
       }),
     forgetTrouble: () => store.setState({ trouble: null }),
-    step: () => stepOf(store.getState(), now()),
+    step: () => deployStepOf(store.getState(), now()),
     async configure(address) {
       const machine = machineOf(address);
       if (!machine) return false;

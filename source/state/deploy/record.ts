@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import path from 'node:path';
 import * as z from 'zod';
-import { makePrivateFolder, readJson, writeJson } from '../../run-step/durable.ts';
+import { makePrivateFolderSync, readJson, writeJson } from '../../run-step/durable.ts';
 
 const machine = z.object({
   address: z.string(),
@@ -59,7 +59,7 @@ export function openDeployRecords(stateFolder: string, folder: string): DeployRe
       return data && !data.isFinished ? data : null;
     },
     save(record) {
-      makePrivateFolder(path.dirname(file));
+      makePrivateFolderSync(path.dirname(file));
       writeJson(file, record);
     },
   };

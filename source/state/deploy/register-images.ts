@@ -1,11 +1,11 @@
 import * as z from 'zod';
-import type { Machine } from '../../domain/deploy/machine.ts';
+import type { BareMachine } from '../../domain/deploy/machine.ts';
 import { AppError } from '../../text/errors.ts';
 import { askFactory, jsonOf } from '../image-factory.ts';
 
 /** An image that a machine downloads from an Image Factory. */
 export interface FactoryImage {
-  readonly machine: Pick<Machine, 'image'>;
+  readonly machine: Pick<BareMachine, 'image'>;
   readonly hostname: string;
   readonly extensions: readonly string[];
   readonly id: string;

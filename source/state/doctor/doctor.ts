@@ -2,7 +2,7 @@ import pLimit from 'p-limit';
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { AsTyped } from '../../domain/doctor/finding.ts';
 import { findingsOf } from '../../domain/doctor/finding.ts';
-import type { Change } from '../../domain/doctor/history.ts';
+import type { PastChange } from '../../domain/doctor/history.ts';
 import { isOfKubernetes, type PodWarning, type WayBack } from '../../domain/doctor/kubernetes.ts';
 import { isEnding } from '../../domain/doctor/machine.ts';
 import type { ExamPart } from '../../domain/doctor/patient.ts';
@@ -29,7 +29,7 @@ export interface DoctorState {
   /** How silent machines answer somebody without credentials, by address. */
   readonly strangers: Readonly<Record<string, WithoutCredentials>>;
   /** What was done with this program, oldest first. */
-  readonly changes: readonly Change[];
+  readonly changes: readonly PastChange[];
   /** Only read if there is a trouble that a new Kubernetes may cause. */
   readonly wayBack: WayBack | null;
   /** Names of troubles that the user accepts. */
@@ -61,7 +61,7 @@ export interface DoctorOptions {
   /** @throws AppError if Kubernetes cannot be asked */
   readonly readWarnings: (signal: AbortSignal) => Promise<readonly PodWarning[]>;
   /** From the log of this program. */
-  readonly readChanges: () => readonly Change[];
+  readonly readChanges: () => readonly PastChange[];
   /** From the journals of this program. */
   readonly readWayBack: (signal: AbortSignal) => Promise<WayBack | null>;
   readonly toFailure: (error: unknown) => Failure;

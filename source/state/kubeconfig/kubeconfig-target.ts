@@ -1,12 +1,12 @@
 import { constants } from 'node:fs';
 import { type FileHandle, lstat, open, realpath, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { makePrivateFolder, syncFolder } from '../../run-step/durable.ts';
+import { makePrivateFolderSync, syncFolder } from '../../run-step/durable.ts';
 import { decodeText } from '../../text/decode.ts';
 import { AppError } from '../../text/errors.ts';
 
 /** The current state of the target file of a kubeconfig. */
-export interface Target {
+export interface KubeconfigTarget {
   /** Its real path: with a symbolic link, not the one that was typed. */
   readonly path: string;
   /** null if the file does not exist. */
@@ -58,7 +58,7 @@ function textOf(bytes: Uint8Array): string {
  *
  * @throws AppError `configuration` if it is not a file, or too large; other file system errors
  */
-export async function readTarget(named: string): Promise<Target> {
+export async function readKubeconfigTarget(named: string): Promise<KubeconfigTarget> {
   const place = await placeOf(named);
   if (place === null) return { path: named, text: null, bytes: new Uint8Array(), owner: null };
   // Opening a pipe would wait for its other end.
@@ -96,7 +96,11 @@ async function withLock<T>(file: string, work: () => Promise<T>): Promise<T> {
 }
 
 /** @throws what the file system says where it is somebody else's and cannot be given back to them. */
-async function fill(file: FileHandle, content: string | Uint8Array, owner: Target['owner']): Promise<void> {
+async function fill(
+  file: FileHandle,
+  content: string | Uint8Array,
+  owner: KubeconfigTarget['owner'],
+): Promise<void> {
   await file.writeFile(content);
   const own = await file.stat();
   if (owner && owner.uid !== own.uid) await file.chown(owner.uid, owner.gid);
@@ -115,14 +119,14 @@ export interface WriteOptions {
  * @throws AppError `configuration` if it has changed since it was read; other file system errors
  */
 export async function writeTarget(
-  target: Target,
+  target: KubeconfigTarget,
   text: string,
   { writers, backupEnding }: WriteOptions,
 ): Promise<string | null> {
   const folder = path.dirname(target.path);
-  makePrivateFolder(folder);
+  makePrivateFolderSync(folder);
   return withLock(target.path, async () => {
-    const now = await readTarget(target.path);
+    const now = await readKubeconfigTarget(target.path);
     if (now.text !== target.text) {
       throw refused('the file has changed since it was checked', 'the file was not changed; check it again');
     }

@@ -4,7 +4,7 @@ import { planKubeconfig } from '../../domain/kubeconfig/plan-kubeconfig.ts';
 import type {
   KubeconfigOffer,
   KubeconfigPlan,
-  ListedFile,
+  ListedKubeconfig,
   Offered,
   Wishes,
 } from '../../domain/kubeconfig/types.ts';
@@ -16,7 +16,12 @@ import { controlPlaneTellers, whyNobody } from '../preflight/cluster-sources.ts'
 import type { SurveyReader } from '../preflight/survey.ts';
 import type { Result } from '../preflight/survey-store.ts';
 import type { ClusterStore } from '../store.ts';
-import { type FileWriters, readTarget, type Target, writeTarget } from './kubeconfig-target.ts';
+import {
+  type FileWriters,
+  type KubeconfigTarget,
+  readKubeconfigTarget,
+  writeTarget,
+} from './kubeconfig-target.ts';
 
 /** What to do with the kubeconfig. */
 export interface KubeconfigRequest extends Wishes {
@@ -121,11 +126,14 @@ async function read(options: KubeconfigOptions, signal: AbortSignal): Promise<Ku
  * @throws AppError `configuration` for one that cannot be read, with its path
  */
 async function readListed(
-  { path }: Target,
+  { path }: KubeconfigTarget,
   listed: readonly string[],
   offer: KubeconfigOffer,
-): Promise<readonly ListedFile[]> {
-  const read = async (file: string) => ({ file, target: await naming(file, () => readTarget(file)) });
+): Promise<readonly ListedKubeconfig[]> {
+  const read = async (file: string) => ({
+    file,
+    target: await naming(file, () => readKubeconfigTarget(file)),
+  });
   const all = await Promise.all(listed.map(read));
   const own = all.findIndex(({ target }) => target.path === path);
   if (own === -1) return [];
@@ -152,7 +160,7 @@ export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFil
   const { writers, listed, fileWords, now } = options;
   const store = createStore<KubeconfigState>()(() => initial);
   let offer: KubeconfigOffer | null = null;
-  let seen: { readonly target: Target; readonly plan: KubeconfigPlan } | null = null;
+  let seen: { readonly target: KubeconfigTarget; readonly plan: KubeconfigPlan } | null = null;
   let session = new AbortController();
   let looks = 0;
   let writing: Promise<KubeconfigWritten> | null = null;
@@ -171,7 +179,7 @@ export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFil
     store.setState({ look: null });
     let found: KubeconfigLook;
     try {
-      const target = await readTarget(request.path);
+      const target = await readKubeconfigTarget(request.path);
       if (own !== looks || !offer) return;
       const { text } = target;
       const isSummarised = text !== null && request.way === 'merge';

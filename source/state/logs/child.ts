@@ -17,7 +17,7 @@ const pastMs = { all: 30_000, each: 1000 };
 /** After this many lines, standard error is ignored; no fleet has more nodes to report. */
 const mostErrorLines = 2000;
 
-export interface ChildOptions {
+export interface LogChildOptions {
   /** The logs it follows: one command over their nodes. */
   readonly tracks: readonly Track[];
   readonly follow: Channel['follow'];
@@ -31,7 +31,7 @@ export interface ChildOptions {
 }
 
 /** Waits until a stream ends or is canceled; a stalled child takes a moment to end. */
-export function endOf(end: Promise<StreamEnd>, wanted: AbortSignal): Promise<StreamEnd | null> {
+export function streamEndOf(end: Promise<StreamEnd>, wanted: AbortSignal): Promise<StreamEnd | null> {
   const { promise, resolve } = Promise.withResolvers<null>();
   const stop = (): void => resolve(null);
   wanted.addEventListener('abort', stop);
@@ -81,7 +81,7 @@ function longestOf(tails: readonly number[]): number {
  * Runs one process that follows logs, until it ends. Returns how it ended, or null if it was canceled; then
  * it reports nothing more, but may take a moment to end.
  */
-export async function runChild(options: ChildOptions): Promise<StreamEnd | null> {
+export async function runChild(options: LogChildOptions): Promise<StreamEnd | null> {
   const { tracks, follow, wanted, onPiece, onError, onTooShort } = options;
   const [first] = tracks;
   if (!first) return null;
@@ -122,7 +122,7 @@ export async function runChild(options: ChildOptions): Promise<StreamEnd | null>
     },
   );
   try {
-    return await endOf(end, wanted);
+    return await streamEndOf(end, wanted);
   } finally {
     clearTimeout(quiet);
     silence.stop();

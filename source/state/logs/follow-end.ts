@@ -5,7 +5,7 @@ import { type ClassifiedFailure, readErrors } from '../../talosctl/failures.ts';
 import type { StreamEnd } from '../../talosctl/runner.ts';
 
 /** Why a log is interrupted. */
-export interface Trouble {
+export interface FollowTrouble {
   /** What failed and what happens next, as one sentence. */
   readonly error: string;
   /** True if a quick retry is useless, because nothing is broken. */
@@ -23,7 +23,10 @@ const brokenOff = /error reading from server: (?:EOF|read tcp)|unexpected EOF/;
 /** What talosctl prints when it is stopped. */
 const notice = /^Signal received/;
 
-function troubleOf(failure: Failure | ClassifiedFailure | null, { address, kind, name }: LogSource): Trouble {
+function troubleOf(
+  failure: Failure | ClassifiedFailure | null,
+  { address, kind, name }: LogSource,
+): FollowTrouble {
   if (!failure) return { error: 'the log has ended; trying again', slow: false };
   if (saysNoLog(failure.message)) {
     return { error: `${name} has no log yet; retrying from time to time`, slow: true };
@@ -53,7 +56,7 @@ function isOf({ address }: LogSource, failure: ClassifiedFailure): boolean {
  * What the end of a child means for one of its logs. Following an existing log never ends on its own. Null:
  * we stopped it.
  */
-export function describeEnd({ stderr, failure }: StreamEnd, source: LogSource): Trouble | null {
+export function describeEnd({ stderr, failure }: StreamEnd, source: LogSource): FollowTrouble | null {
   if (failure?.kind === 'cancelled') return null;
   const { byNode, unnamed } = readErrors(stderr);
   const own = byNode.get(source.address) ?? unnamed.find((one) => isOf(source, one));
@@ -64,7 +67,7 @@ export function describeEnd({ stderr, failure }: StreamEnd, source: LogSource): 
 export interface NodeTrouble {
   readonly of: (source: LogSource) => boolean;
   readonly isNamed: boolean;
-  readonly trouble: (source: LogSource) => Trouble;
+  readonly trouble: (source: LogSource) => FollowTrouble;
 }
 
 /** Parses one line of a child's standard error. Null if it is not about a node. */

@@ -13,17 +13,17 @@ export interface JoinLine {
  * What is known so far: nothing; that the first `known` of the lines pushed were known before, and all others are
  * new; or that the lines do not join up with what was known.
  */
-export type Verdict = 'undecided' | 'apart' | { readonly known: number };
+export type JoinVerdict = 'undecided' | 'apart' | { readonly known: number };
 
 /** Finds where a re-read log continues the known lines, line by line. */
 export interface Join {
-  push(line: JoinLine): Verdict;
+  push(line: JoinLine): JoinVerdict;
   /**
    * Nothing has arrived for a while, so all existing lines were read.
    *
    * @param mayStall - more may be on its way: not where the lines are older than what is known.
    */
-  silent(mayStall?: boolean): Verdict;
+  silent(mayStall?: boolean): JoinVerdict;
 }
 
 export interface JoinOptions {
@@ -156,7 +156,7 @@ export function createJoin(options: JoinOptions): Join {
   const progress = createProgress(known);
   let count = 0;
 
-  function verdict(line: JoinLine | null): Verdict {
+  function verdict(line: JoinLine | null): JoinVerdict {
     const begunWithin = within.decided(line === null);
     if (begunWithin !== null) return { known: begunWithin };
     if (within.isPossible() && line !== null) return 'undecided';

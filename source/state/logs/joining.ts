@@ -1,5 +1,5 @@
 import type { LogKind } from '../../domain/logs/source.ts';
-import { createJoin, type Join, type JoinLine, kernelTolerance, type Verdict } from './join.ts';
+import { createJoin, type Join, type JoinLine, type JoinVerdict, kernelTolerance } from './join.ts';
 import type { Ledger } from './ledger.ts';
 
 /** A line that waits for the decision. */
@@ -89,7 +89,7 @@ export function createJoining(kind: LogKind, ledger: Ledger) {
     return recovery === 'needed';
   }
 
-  function conclude(verdict: Verdict): void {
+  function conclude(verdict: JoinVerdict): void {
     if (verdict === 'undecided') return;
     if (verdict === 'apart' && askForMore()) return;
     const { from, isTold } = interruption ?? { from: Date.now(), isTold: false };

@@ -1,9 +1,9 @@
 import type { LogSource } from '../../domain/logs/source.ts';
 import type { Channel } from '../channel.ts';
-import { endOf } from './child.ts';
+import { streamEndOf } from './child.ts';
 import { logCommand } from './commands.ts';
 import { createIntake } from './intake.ts';
-import { createJoin, type JoinLine, joinLine, type Verdict } from './join.ts';
+import { createJoin, type JoinLine, type JoinVerdict, joinLine } from './join.ts';
 import { longTail } from './joining.ts';
 import type { Track } from './track.ts';
 
@@ -50,7 +50,7 @@ export async function readTail(
       else intake.push(piece);
     },
   });
-  const end = await endOf(reading, wanted);
+  const end = await streamEndOf(reading, wanted);
   clearTimeout(timer);
   if (signal.aborted) return { lines, outcome: 'failed' };
   if (!end) return { lines, outcome: 'hung' };
@@ -68,7 +68,10 @@ async function answersWithin(
   const limit = new AbortController();
   const timer = setTimeout(() => limit.abort(), timeoutMs);
   const wanted = AbortSignal.any([signal, limit.signal]);
-  const end = await endOf(follow([address], { command: ['version'], signal: wanted, onBytes() {} }), wanted);
+  const end = await streamEndOf(
+    follow([address], { command: ['version'], signal: wanted, onBytes() {} }),
+    wanted,
+  );
   clearTimeout(timer);
   return end?.exitCode === 0 ? performance.now() - begun : null;
 }
@@ -80,7 +83,7 @@ const answerMs = 2000;
 /** A node that takes longer for any other request is slow in general, in ms. */
 const slowMs = 500;
 
-function alignment(known: readonly JoinLine[], lines: readonly JoinLine[]): Verdict {
+function alignment(known: readonly JoinLine[], lines: readonly JoinLine[]): JoinVerdict {
   if (known.length === 0 || lines.length === 0) return 'undecided';
   const join = createJoin({ known, history: lines.length, tolerance: null });
   for (const line of lines) {

@@ -8,13 +8,13 @@ import {
   outdated,
   unfinishedName,
 } from '../../domain/recovery/snapshots.ts';
-import type { Snapshot } from '../../domain/run/types.ts';
-import { isThere, makePrivateFolder, readJson, writeText } from '../../run-step/durable.ts';
+import type { RunSnapshot } from '../../domain/run/types.ts';
+import { isThereSync, makePrivateFolderSync, readJson, writeText } from '../../run-step/durable.ts';
 import { whyFailed } from '../../text/file-words.ts';
 import {
   alreadyThere,
   cannotBeKept,
-  keep as giveName,
+  keepSnapshot as giveName,
   type NotTaken,
   type SnapshotJob,
   takeSnapshot,
@@ -29,7 +29,7 @@ export interface BackupJob extends Omit<SnapshotJob, 'path'> {
   /** How many snapshots of this cluster stay in the folder; null: all. */
   readonly keep: number | null;
   /** Writes an encrypted copy; null: it is not encrypted. @throws what the file system says */
-  readonly encrypt: ((from: string, to: string, signal: AbortSignal) => Promise<Snapshot>) | null;
+  readonly encrypt: ((from: string, to: string, signal: AbortSignal) => Promise<RunSnapshot>) | null;
   /** Private to this user: what is not encrypted yet does not reach the target. */
   readonly privateFolder: string;
   /** How large the database is; null if unknown. */
@@ -39,7 +39,7 @@ export interface BackupJob extends Omit<SnapshotJob, 'path'> {
 
 export interface TakenBackup extends VerifiedSnapshot {
   /** What it is after decryption; null if it is not encrypted. */
-  readonly decrypted: Pick<Snapshot, 'bytes' | 'sha256'> | null;
+  readonly decrypted: Pick<RunSnapshot, 'bytes' | 'sha256'> | null;
   /** Older ones that `keep` has deleted. */
   readonly deleted: readonly string[];
   /** Older ones from before etcd was restored or created again, which are never deleted. */
@@ -62,7 +62,7 @@ async function removeAll(folder: string, files: readonly string[]): Promise<read
 /** Deletes older snapshots: only now, because the new one is verified and has its name. */
 async function tidy(
   job: BackupJob,
-  { path: newest }: Snapshot,
+  { path: newest }: RunSnapshot,
 ): Promise<Pick<TakenBackup, 'deleted' | 'earlier' | 'notDeleted'>> {
   const { cluster, keep } = job;
   if (keep === null) return { deleted: [], earlier: [], notDeleted: [] };
@@ -70,7 +70,7 @@ async function tidy(
   const all = backupsOf(await readdir(folder), cluster);
   const { expired, earlier } = outdated(all, path.basename(newest), keep);
   const notDeleted = await removeAll(folder, expired);
-  const deleted = expired.filter((file) => !isThere(path.join(folder, file)));
+  const deleted = expired.filter((file) => !isThereSync(path.join(folder, file)));
   return { deleted, earlier, notDeleted };
 }
 
@@ -129,9 +129,9 @@ export async function takeBackup(job: BackupJob): Promise<TakenBackup | NotTaken
   const folder = folderOf(job);
   const at = encrypt ? privateFolder : folder;
   try {
-    if ('file' in target && isThere(target.file)) return { refused: alreadyThere(target.file) };
+    if ('file' in target && isThereSync(target.file)) return { refused: alreadyThere(target.file) };
     for (const one of new Set([folder, at])) {
-      makePrivateFolder(one);
+      makePrivateFolderSync(one);
       await removeAll(one, abandoned(await readdir(one), cluster, now));
     }
     const taken = await takeSnapshot({ ...job, path: path.join(at, unfinishedName(cluster, now)) });
@@ -155,7 +155,7 @@ const noteOf = ({ privateFolder, cluster }: Pick<BackupJob, 'privateFolder' | 'c
 
 /** Notes it for the live view, which does not know where jobs save theirs. @throws what the file system says */
 export function noteNewest(job: Pick<BackupJob, 'privateFolder' | 'cluster'>, newest: NewestBackup): void {
-  makePrivateFolder(job.privateFolder);
+  makePrivateFolderSync(job.privateFolder);
   writeText(noteOf(job), JSON.stringify(newest));
 }
 

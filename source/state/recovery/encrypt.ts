@@ -4,7 +4,7 @@ import { open, readFile, rm, stat } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import type { ReadableStream } from 'node:stream/web';
 import { Decrypter, Encrypter } from 'age-encryption';
-import type { Snapshot } from '../../domain/run/types.ts';
+import type { RunSnapshot } from '../../domain/run/types.ts';
 import { whyFailed } from '../../text/file-words.ts';
 
 /** What is wrong with an age recipient; null if it can be used. */
@@ -23,7 +23,7 @@ const piecesOf = (file: string, signal: AbortSignal): Bytes =>
   Readable.toWeb(createReadStream(file, { signal })) as ReadableStream<Uint8Array> as Bytes;
 
 /** Writes a new file that only its user can read, in pieces: a database can have gigabytes. */
-async function write(to: string, pieces: Bytes, expected: number | null): Promise<Snapshot> {
+async function write(to: string, pieces: Bytes, expected: number | null): Promise<RunSnapshot> {
   const hash = createHash('sha256');
   const file = await open(to, 'wx', 0o600);
   try {
@@ -50,7 +50,7 @@ export async function encryptFile(
   from: string,
   to: string,
   signal: AbortSignal,
-): Promise<Snapshot> {
+): Promise<RunSnapshot> {
   const encrypter = new Encrypter();
   for (const recipient of recipients) encrypter.addRecipient(recipient);
   const { size } = await stat(from);

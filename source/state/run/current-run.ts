@@ -3,7 +3,7 @@ import { begin } from '../../domain/run/machine.ts';
 import { turnOf } from '../../domain/run/turn.ts';
 import type { RunPlan } from '../../domain/run/types.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { wordsOf } from './dispatcher.ts';
+import { errorWords } from './dispatcher.ts';
 import { endedRuns, type FoundRun, findRun } from './find-run.ts';
 import { stepFolder } from './followed-step.ts';
 import { createJournal, type Journal, type RunRecord, reopenJournal } from './journal.ts';
@@ -46,7 +46,7 @@ export type Held =
   | { readonly kind: 'ours'; readonly session: Session }
   | { readonly kind: 'theirs'; readonly words: string; readonly viewer: Viewer };
 
-export function viewOf(held: Held): RunView {
+export function runViewOf(held: Held): RunView {
   switch (held.kind) {
     case 'ours':
       return { kind: 'ours', run: held.session.progress() };
@@ -60,7 +60,7 @@ export function viewOf(held: Held): RunView {
 }
 
 /** What is needed to resume a run. */
-export interface Place {
+export interface RunPlace {
   readonly tools: RunTools;
   readonly stateFolder: string;
   readonly publisher: Publisher;
@@ -82,7 +82,7 @@ export function refusalOf(held: Held): string | null {
 }
 
 /** Resumes the run of this cluster; if another talos-tui has it, only shows it. */
-export function look(place: Place, clusterId: string): void {
+export function lookAtRun(place: RunPlace, clusterId: string): void {
   const { stateFolder, tools, hold, isReadOnly } = place;
   try {
     const found = findRun(stateFolder, clusterId);
@@ -104,12 +104,12 @@ export function look(place: Place, clusterId: string): void {
         `${lock.words}; you can watch it here, and continue it if that one ends`,
       );
   } catch (error) {
-    hold({ kind: 'broken', words: wordsOf(error) });
+    hold({ kind: 'broken', words: errorWords(error) });
   }
 }
 
 /** Reads it again, because it may have changed before we had the lock. Throws file system errors. */
-function takeUp(place: Place, clusterId: string, lock: OurLock): void {
+function takeUp(place: RunPlace, clusterId: string, lock: OurLock): void {
   const { stateFolder, hold } = place;
   let found: FoundRun;
   let opened: ReturnType<typeof reopenJournal> = null;
@@ -132,7 +132,7 @@ function takeUp(place: Place, clusterId: string, lock: OurLock): void {
   });
 }
 
-function view(place: Place, clusterId: string, file: string, words: string): void {
+function view(place: RunPlace, clusterId: string, file: string, words: string): void {
   const { stateFolder, tools, publisher, hold, isReadOnly } = place;
   const takeOver = (): boolean => {
     if (isReadOnly) return false;
@@ -141,7 +141,7 @@ function view(place: Place, clusterId: string, file: string, words: string): voi
       if (lock.kind === 'taken') return false;
       takeUp(place, clusterId, lock);
     } catch (error) {
-      hold({ kind: 'broken', words: wordsOf(error) });
+      hold({ kind: 'broken', words: errorWords(error) });
     }
     return true;
   };
@@ -151,7 +151,7 @@ function view(place: Place, clusterId: string, file: string, words: string): voi
 
 /** The journal of a new run, with the cluster's lock; or why the run cannot start. */
 function newJournal(
-  { stateFolder, tools }: Place,
+  { stateFolder, tools }: RunPlace,
   plan: RunPlan,
   begunAt: number,
 ): { readonly journal: Journal; readonly lock: OurLock } | string {
@@ -172,12 +172,12 @@ function newJournal(
     return refusal;
   } catch (error) {
     lock?.release();
-    return wordsOf(error);
+    return errorWords(error);
   }
 }
 
 /** @returns why it cannot start; null if it has */
-export function beginRun(place: Place, plan: RunPlan): string | null {
+export function beginRun(place: RunPlace, plan: RunPlan): string | null {
   const begunAt = place.tools.now();
   const made = newJournal(place, plan, begunAt);
   if (typeof made === 'string') return made;
@@ -187,7 +187,7 @@ export function beginRun(place: Place, plan: RunPlan): string | null {
 }
 
 function sessionOptions(
-  { tools, publisher }: Place,
+  { tools, publisher }: RunPlace,
   journal: Journal,
   { plan, begunAt }: Pick<RunRecord, 'plan' | 'begunAt'>,
   { release }: OurLock,

@@ -44,7 +44,7 @@ function isIdle(state: RunState, event: RunEvent, next: Advance): boolean {
   return event.type !== 'resumed' && next.state === state && next.effects.length === 0;
 }
 
-export const wordsOf = (error: unknown): string =>
+export const errorWords = (error: unknown): string =>
   error instanceof AppError ? [error.message, error.hint].filter(Boolean).join('. ') : whyFailed(error);
 
 const dropped = 'your answer was not accepted';
@@ -58,7 +58,7 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
 
   function fail(error: unknown): void {
     const rest = waiting.filter(({ onTaken }) => onTaken === null);
-    trouble = `${rest.length < waiting.length ? `${dropped}: ` : ''}${wordsOf(error)}`;
+    trouble = `${rest.length < waiting.length ? `${dropped}: ` : ''}${errorWords(error)}`;
     waiting = rest;
     if (waiting.length > 0) timer = setTimeout(drain, options.retryMs);
     options.onTrouble();

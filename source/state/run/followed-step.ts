@@ -42,7 +42,7 @@ function createOutputLines(): OutputLines {
   };
 }
 
-export interface FollowOptions {
+export interface FollowedStepOptions {
   readonly folder: string;
   readonly step: Step;
   readonly address: string;
@@ -80,7 +80,7 @@ function withoutTimesUntil(told: ToldProgress, caughtUpAt: number): ToldProgress
 }
 
 /** Reads a step's output from the start, without affecting the step. */
-export function followOutput(options: FollowOptions): Following {
+export function followOutput(options: FollowedStepOptions): Following {
   const { step, address, startedAt, now, onChange } = options;
   const progress = createUpgradeProgress(followedCommandOf(step.action, step.command.command), startedAt);
   const output = createOutputLines();

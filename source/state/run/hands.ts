@@ -9,8 +9,8 @@ import type {
   Observation,
   RunNode,
   RunPlan,
+  RunSnapshot,
   RunState,
-  Snapshot,
 } from '../../domain/run/types.ts';
 import type { runGate } from '../../run-step/run-gate.ts';
 import type { Client } from '../../talosctl/client.ts';
@@ -50,7 +50,7 @@ export interface Hands {
     state: RunState,
     tell: Tell,
     signal: AbortSignal,
-  ): Promise<{ readonly problems: readonly string[]; readonly snapshot: Snapshot | null }>;
+  ): Promise<{ readonly problems: readonly string[]; readonly snapshot: RunSnapshot | null }>;
   /** The preflight for one node and one action, from values that were read after the call began. */
   check(
     state: RunState,

@@ -14,7 +14,7 @@ import path from 'node:path';
 import type { z } from 'zod';
 import { unitOf } from '../../domain/run/kinds.ts';
 import type { RunEvent, RunPlan } from '../../domain/run/types.ts';
-import { makePrivateFolder, syncFolder, writeAll } from '../../run-step/durable.ts';
+import { makePrivateFolderSync, syncFolder, writeAll } from '../../run-step/durable.ts';
 import { AppError } from '../../text/errors.ts';
 import { whyFailed } from '../../text/file-words.ts';
 import { entrySchema, headerSchema, journalVersion, stepsVersion, versionSchema } from './journal-schema.ts';
@@ -76,7 +76,7 @@ function parse<T>(schema: z.ZodType<T>, name: string, line: number, content: str
  * @returns null when not even the first line is whole: the run has never begun
  * @throws AppError for a version that is not known, and for a whole line that is none of ours
  */
-export function readLines(name: string, content: Buffer): RunRecord | null {
+export function readJournalLines(name: string, content: Buffer): RunRecord | null {
   const length = content.lastIndexOf(0x0a) + 1;
   if (length === 0) return null;
   const [first = '', ...rest] = content.toString('utf8', 0, length - 1).split('\n');
@@ -163,7 +163,7 @@ export function createJournal(stateFolder: string, plan: RunPlan, at: number): J
 
 function createAt(file: string, plan: RunPlan, at: number): Journal {
   const folder = path.dirname(file);
-  makePrivateFolder(folder);
+  makePrivateFolderSync(folder);
   const descriptor = openSync(file, appending | constants.O_CREAT | constants.O_EXCL, 0o600);
   try {
     const header = headerLine(plan, at);
@@ -198,7 +198,7 @@ export function journalFiles(stateFolder: string): readonly string[] {
  * @throws AppError for a version that is not known, or a damaged line; what the file system says
  */
 export function readJournal(file: string): RunRecord | null {
-  return readLines(file, readFileSync(file));
+  return readJournalLines(file, readFileSync(file));
 }
 
 /**
@@ -218,7 +218,7 @@ interface Reopened {
 function reopen(file: string): Reopened | null {
   const descriptor = openSync(file, appending);
   try {
-    const record = readLines(file, readFileSync(descriptor));
+    const record = readJournalLines(file, readFileSync(descriptor));
     if (record === null) {
       closeSync(descriptor);
       return null;

@@ -1,8 +1,13 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { linkSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { makePrivateFolder, readJson, syncFolder, writeJson } from '../../run-step/durable.ts';
-import { identityOf, type ProcessIdentity, presenceOf, toIdentity } from '../../run-step/process-identity.ts';
+import { makePrivateFolderSync, readJson, syncFolder, writeJson } from '../../run-step/durable.ts';
+import {
+  type ProcessIdentity,
+  presenceOf,
+  processIdentityOf,
+  toIdentity,
+} from '../../run-step/process-identity.ts';
 import { AppError } from '../../text/errors.ts';
 import { whyFailed } from '../../text/file-words.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
@@ -27,7 +32,7 @@ interface Row {
 
 function rowOf(stateFolder: string, clusterId: string): Row {
   const folder = path.join(stateFolder, 'locks');
-  makePrivateFolder(folder);
+  makePrivateFolderSync(folder);
   // The cluster id is external data: any text of any length.
   const name = createHash('sha256').update(clusterId).digest('hex').slice(0, 32);
   return {
@@ -108,7 +113,7 @@ function take(row: Row, now: number): ClusterLock {
   const held = holds(row, last);
   if (held !== null) return held;
   const number = last + 1;
-  const content = { ...identityOf(process.pid), since: new Date(now).toISOString() };
+  const content = { ...processIdentityOf(process.pid), since: new Date(now).toISOString() };
   // Lost the race; the next try shows the winner.
   if (!claim(row, number, content)) return take(row, now);
   for (const lower of row.numbers().filter((other) => other < number))

@@ -2,7 +2,7 @@ import path from 'node:path';
 import * as z from 'zod';
 import { lastValue } from '../../domain/loaded.ts';
 import type { Survey } from '../../domain/preflight/survey.ts';
-import { makePrivateFolder, readJson, writeText } from '../../run-step/durable.ts';
+import { makePrivateFolderSync, readJson, writeText } from '../../run-step/durable.ts';
 
 /** Cordons that our own runs have left, for all clusters. */
 const schema = z.object({ cordons: z.array(z.object({ clusterId: z.string(), address: z.string() })) });
@@ -42,7 +42,7 @@ export function noteOwnCordons(
   const others = before.filter((one) => one.clusterId !== clusterId || changes[one.address] === undefined);
   const left = Object.keys(changes).filter((address) => changes[address]);
   if (left.length === 0 && others.length === before.length) return;
-  makePrivateFolder(stateFolder);
+  makePrivateFolderSync(stateFolder);
   const cordons = [...others, ...left.map((address) => ({ clusterId, address }))];
   writeText(fileIn(stateFolder), `${JSON.stringify({ cordons })}\n`);
 }

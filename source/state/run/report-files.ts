@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { cordonsLeft, otherCordons } from '../../domain/run/left-running.ts';
-import { nextOf, type Report, reportOf } from '../../domain/run/report.ts';
+import { nextOf, type RunReport, reportOf } from '../../domain/run/report.ts';
 import { reportMarkdown } from '../../domain/run/report-text.ts';
 import { isComplete } from '../../domain/run/turn.ts';
 import { writeText } from '../../run-step/durable.ts';
@@ -20,7 +20,7 @@ export function reportFiles(journal: string): { readonly markdown: string; reado
 export const isReported = (journal: string): boolean => existsSync(reportFiles(journal).json);
 
 /** The JSON comes last: where it is, the report is whole. Throws what the file system says. */
-function writeReport(journal: string, report: Report, markdown: string): void {
+function writeReport(journal: string, report: RunReport, markdown: string): void {
   const files = reportFiles(journal);
   writeText(files.markdown, markdown);
   writeText(files.json, `${JSON.stringify(report, null, 2)}\n`);

@@ -10,7 +10,7 @@ import type { JournalEntry, RunRecord } from './journal.ts';
 import type { Activity, FollowedStep, RunProgress, Sightings, TurnTimes } from './run-view.ts';
 
 /** The state of a run and its times, from its journal. */
-export interface Track {
+export interface ProgressTrack {
   readonly state: RunState;
   readonly turns: readonly TurnTimes[];
   readonly sightings: Sightings | null;
@@ -22,7 +22,7 @@ export interface Track {
   readonly endedAt: number | null;
 }
 
-function trackOf(plan: RunPlan): Track {
+function trackOf(plan: RunPlan): ProgressTrack {
   return {
     state: begin(plan).state,
     turns: plan.nodes.map(() => ({ startedAt: null, endedAt: null })),
@@ -34,7 +34,11 @@ function trackOf(plan: RunPlan): Track {
 }
 
 /** @param state - after the entry */
-export function trackAfter(track: Track, { at, event }: JournalEntry, state: RunState): Track {
+export function trackAfter(
+  track: ProgressTrack,
+  { at, event }: JournalEntry,
+  state: RunState,
+): ProgressTrack {
   const before = track.state;
   const isStep =
     state.step !== null && state.step.ticket > (before.step?.ticket ?? 0) && event.type === 'confirmed';
@@ -55,14 +59,14 @@ export function trackAfter(track: Track, { at, event }: JournalEntry, state: Run
   };
 }
 
-function appliedAt(track: Track, { at, event }: JournalEntry, { step }: RunState): number | null {
+function appliedAt(track: ProgressTrack, { at, event }: JournalEntry, { step }: RunState): number | null {
   if (step?.action !== 'apply') return track.appliedAt;
   if (event.type === 'confirmed') return null;
   return event.type === 'step ended' ? (track.appliedAt ?? at - (event.ago ?? 0)) : track.appliedAt;
 }
 
 /** The run after the entries of its journal. */
-export function replayTrack(plan: RunPlan, entries: readonly JournalEntry[]): Track {
+export function replayTrack(plan: RunPlan, entries: readonly JournalEntry[]): ProgressTrack {
   return entries.reduce(
     (track, entry) => trackAfter(track, entry, advance(track.state, entry.event).state),
     trackOf(plan),
@@ -141,7 +145,7 @@ function verified(
 export interface Live {
   readonly journal: string;
   readonly begunAt: number;
-  track: Track;
+  track: ProgressTrack;
   entries: readonly JournalEntry[];
   activity: Activity | null;
   checks: readonly RunCheck[];

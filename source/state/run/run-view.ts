@@ -1,4 +1,4 @@
-import type { Seen } from '../../domain/run/node-steps.ts';
+import type { StepSight } from '../../domain/run/node-steps.ts';
 import type { ToldProgress } from '../../domain/run/progress.ts';
 import type { RunCheck } from '../../domain/run/recheck.ts';
 import type { RunState } from '../../domain/run/types.ts';
@@ -32,7 +32,7 @@ export interface FollowedStep {
 }
 
 /** What was seen of the node at work beyond the last observation; times in ms since the epoch, null for not yet. */
-export interface Sightings extends Seen {
+export interface Sightings extends StepSight {
   /** When it last answered. */
   readonly answeredAt: number | null;
 }

@@ -2,7 +2,7 @@ import { leftRunningOf } from '../../domain/run/left-running.ts';
 import { turnOf } from '../../domain/run/turn.ts';
 import type { Choice, RunEvent, RunPlan } from '../../domain/run/types.ts';
 import type { Audit } from '../audit.ts';
-import { beginRun, type Held, look, type Place, refusalOf, viewOf } from './current-run.ts';
+import { beginRun, type Held, lookAtRun, type RunPlace, refusalOf, runViewOf } from './current-run.ts';
 import { unfinishedRun } from './find-run.ts';
 import type { Hands } from './hands.ts';
 import { type RunLimits, type RunTools, realSteps, runLimits, type Steps } from './run-tools.ts';
@@ -64,7 +64,7 @@ interface RunnerOptions {
 }
 
 /** The run of one cluster: started, resumed or watched. */
-export interface Runner {
+export interface RunDriver {
   getState(): RunView;
   subscribe(listener: () => void): () => void;
   /** Resumes the unfinished run of this cluster; if another talos-tui has it, only shows it. */
@@ -90,19 +90,19 @@ export interface Runner {
   close(): Promise<void>;
 }
 
-export function createRunner(options: RunnerOptions): Runner {
+export function createRunner(options: RunnerOptions): RunDriver {
   const { stateFolder } = options;
   const limits = { ...runLimits, ...options.limits };
   const tools: RunTools = { ...options, steps: options.steps ?? realSteps, limits };
   let held: Held = { kind: 'looking' };
-  const publisher = createPublisher(() => viewOf(held), limits.publish);
+  const publisher = createPublisher(() => runViewOf(held), limits.publish);
   const support = new AbortController();
   const hold = (next: Held): void => {
     held = next;
     publisher.now();
   };
   const { isReadOnly } = options;
-  const place: Place = { tools, stateFolder, publisher, hold, isReadOnly };
+  const place: RunPlace = { tools, stateFolder, publisher, hold, isReadOnly };
   const ours = (): Session | null => (held.kind === 'ours' ? held.session : null);
 
   /** Only for what is asked now. */
@@ -116,7 +116,7 @@ export function createRunner(options: RunnerOptions): Runner {
     getState: publisher.getState,
     subscribe: publisher.subscribe,
     open(clusterId) {
-      if (held.kind !== 'ours' && held.kind !== 'theirs') look(place, clusterId);
+      if (held.kind !== 'ours' && held.kind !== 'theirs') lookAtRun(place, clusterId);
     },
     begin(plan) {
       const words = isReadOnly ? 'read only: nothing is changed' : refusalOf(held);
@@ -125,7 +125,7 @@ export function createRunner(options: RunnerOptions): Runner {
       const problem = beginRun(place, plan);
       if (problem !== null) {
         // What stands in the way is shown.
-        if (before.kind !== 'ours' && before.kind !== 'theirs') look(place, plan.clusterId);
+        if (before.kind !== 'ours' && before.kind !== 'theirs') lookAtRun(place, plan.clusterId);
         return problem;
       }
       letGo(before);

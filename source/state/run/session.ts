@@ -13,9 +13,9 @@ import { reportRun } from './report-files.ts';
 import {
   type Live,
   liveOf,
+  type ProgressTrack,
   progressOf,
   seen,
-  type Track,
   tellerOf,
   tellMeanwhile,
   trackAfter,
@@ -31,7 +31,7 @@ const spareMs = 5000;
 function createTrialClock(
   { tasks, answer }: Pick<EffectContext, 'tasks' | 'answer'>,
   now: () => number,
-): (track: Track) => void {
+): (track: ProgressTrack) => void {
   let running: number | null = null;
   return ({ state, appliedAt }) => {
     const [end, address, ticket] = [

@@ -4,7 +4,7 @@ import { sanitizeText } from '../../text/sanitize.ts';
 import { type Following, followOutput, stepFolder } from './followed-step.ts';
 import { readJournal } from './journal.ts';
 import { reportFiles } from './report-files.ts';
-import { type Live, liveOf, progressOf, type Track } from './run-progress.ts';
+import { type Live, liveOf, type ProgressTrack, progressOf } from './run-progress.ts';
 import type { RunTools } from './run-tools.ts';
 import type { RunProgress } from './run-view.ts';
 
@@ -51,7 +51,7 @@ export function createViewer({ tools, journal, onChange, takeOver }: ViewerOptio
   let looks = 0;
 
   /** A step that was begun: before that, its folder may not be there yet. */
-  function follow({ state, stepAt }: Track): void {
+  function follow({ state, stepAt }: ProgressTrack): void {
     const { step } = state;
     const address = turnOf(state)?.node.address;
     if (!step?.isStarted || address === undefined || following?.ticket === step.ticket) return;

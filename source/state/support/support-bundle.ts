@@ -2,7 +2,7 @@ import { chmod, open, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { createStore } from 'zustand/vanilla';
 import { isFrom } from '../../domain/minors.ts';
-import { isThere, makePrivateFolder, syncFolder } from '../../run-step/durable.ts';
+import { isThereSync, makePrivateFolderSync, syncFolder } from '../../run-step/durable.ts';
 import type { Client } from '../../talosctl/client.ts';
 import { essence } from '../../talosctl/failures.ts';
 import type { SupportProblem } from '../../talosctl/run-client.ts';
@@ -173,8 +173,8 @@ async function collect({ client, channel }: BundleOptions, job: BundleJob): Prom
  */
 export async function collectBundle(options: BundleOptions, job: BundleJob): Promise<Collected> {
   try {
-    makePrivateFolder(path.dirname(job.file));
-    if (isThere(job.file)) return { problem: `the file already exists: ${job.file}` };
+    makePrivateFolderSync(path.dirname(job.file));
+    if (isThereSync(job.file)) return { problem: `the file already exists: ${job.file}` };
   } catch (error) {
     return { problem: whyFailed(error) };
   }

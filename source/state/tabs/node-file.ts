@@ -19,7 +19,7 @@ export interface NodeFile {
 /** null: canceled. */
 export type NodeFileResult = NodeFile | { readonly problem: string } | null;
 
-export interface FileReader {
+export interface NodeFileReader {
   /** Reads a file of a node; one that is still being read is given up. */
   read(address: string, path: string): Promise<NodeFileResult>;
   stop(): void;
@@ -85,7 +85,7 @@ function problemOf({ bytes, cut, end }: Taken, path: string): string | null {
 }
 
 /** Reads files for the pager, without keeping them. */
-export function createFileReader(follow: Channel['follow']): FileReader {
+export function createNodeFileReader(follow: Channel['follow']): NodeFileReader {
   let current = new AbortController();
   return {
     async read(address, path) {

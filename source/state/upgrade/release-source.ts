@@ -1,7 +1,7 @@
 import path from 'node:path';
 import * as z from 'zod';
 import { type ListedReleases, latestOf, type ReleaseTable, withListed } from '../../domain/releases.ts';
-import { makePrivateFolder, readJson, writeText } from '../../run-step/durable.ts';
+import { makePrivateFolderSync, readJson, writeText } from '../../run-step/durable.ts';
 import { whyFailed } from '../../text/file-words.ts';
 import { askFactory, jsonOf, NoAnswer } from '../image-factory.ts';
 
@@ -84,7 +84,7 @@ export function createReleaseSource({ known, factory, file, now }: ReleaseSource
   function keep({ date, latest }: ListedReleases): string | null {
     if (file === null) return null;
     try {
-      makePrivateFolder(path.dirname(file));
+      makePrivateFolderSync(path.dirname(file));
       writeText(file, `${JSON.stringify({ version: 1, factory, date, latest })}\n`);
       return null;
     } catch (error) {

@@ -11,7 +11,7 @@ import {
   type ResourceType,
   type ResourceWatch,
   type WatchEvent,
-  withEvents,
+  withWatchEvents,
 } from '../../domain/tabs/resources.ts';
 import { redactedBy, withHiddenMarks } from '../../domain/tabs/secrets.ts';
 import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
@@ -212,5 +212,5 @@ export function readWatch({ watch, rest }: WatchRead, piece: string): WatchRead 
   if (end === -1) return { watch, rest: all.length > mostRest ? '' : all };
   const { objects } = readJsonStream(all.slice(0, end + 3));
   const events = objects.map(eventOf).filter((event) => event !== null);
-  return { watch: withEvents(watch, events), rest: all.slice(end + 3) };
+  return { watch: withWatchEvents(watch, events), rest: all.slice(end + 3) };
 }

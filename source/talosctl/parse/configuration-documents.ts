@@ -88,7 +88,7 @@ export function readDocuments(text: string): ReadDocuments {
 }
 
 /** The name of a field, the number of a list entry, or a text that tells the entry from others. */
-export type PathStep = string | number | { readonly text: string };
+export type DocumentStep = string | number | { readonly text: string };
 
 /** The number of the entry that is this text, or has it as a field; else the text may be its number. */
 function entryWith({ items }: YAML.YAMLSeq, text: string): number {
@@ -102,7 +102,7 @@ function entryWith({ items }: YAML.YAMLSeq, text: string): number {
 /** The field or entry below a part of a document, with where it begins. */
 function childOf(
   parent: unknown,
-  step: PathStep,
+  step: DocumentStep,
 ): { readonly start: number; readonly value: unknown } | null {
   if (YAML.isSeq(parent)) {
     const entry = parent.items[typeof step === 'object' ? entryWith(parent, step.text) : Number(step)];
@@ -116,7 +116,7 @@ function childOf(
 }
 
 /** How many steps of the path are there, and where the last of them begins. */
-function innermost(contents: YAML.ParsedNode | null, path: readonly PathStep[]) {
+function innermost(contents: YAML.ParsedNode | null, path: readonly DocumentStep[]) {
   let [start, value, depth]: [number, unknown, number] = [contents?.range[0] ?? 0, contents, 0];
   for (const step of path) {
     const child = childOf(value, step);
@@ -133,7 +133,7 @@ function innermost(contents: YAML.ParsedNode | null, path: readonly PathStep[]) 
  */
 export type LineFinder = (
   at: Pick<ConfigurationDocument, 'kind' | 'name'>,
-  path: readonly PathStep[],
+  path: readonly DocumentStep[],
 ) => number | null;
 
 export function createLineFinder(text: string): LineFinder {

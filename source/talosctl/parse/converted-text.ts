@@ -1,9 +1,9 @@
 import * as YAML from 'yaml';
-import { type Path, pathOf } from '../../domain/convert/old-form.ts';
+import { type FieldPath, fieldPath } from '../../domain/convert/old-form.ts';
 import type { FilePlan } from '../../domain/convert/plan.ts';
 import { subsystems } from '../../domain/convert/rules.ts';
 import type { NewDocument } from '../../domain/convert/subsystem.ts';
-import { asWritten, documentText, fieldsText, pairAt, type Style } from './new-documents.ts';
+import { asWritten, documentFieldsText, documentText, pairAt, type YamlStyle } from './new-documents.ts';
 import { applyEdits, commentsOf, type TextEdit } from './secret-placeholders.ts';
 
 const startOfLine = (text: string, at: number): number => text.lastIndexOf('\n', at - 1) + 1;
@@ -43,9 +43,9 @@ function linesOf(text: string, { key, value }: YAML.Pair): TextEdit {
 }
 
 /** The fields that go, and those around them that would be left empty. */
-function goneFrom(main: YAML.Document, places: readonly Path[]): readonly Path[] {
+function goneFrom(main: YAML.Document, places: readonly FieldPath[]): readonly FieldPath[] {
   const gone = new Set(places.map((path) => JSON.stringify(path)));
-  const isGone = (path: Path): boolean => {
+  const isGone = (path: FieldPath): boolean => {
     if (gone.has(JSON.stringify(path))) return true;
     const value = pairAt(main.contents, path)?.value;
     if (!YAML.isMap(value) || value.items.length === 0) return false;
@@ -59,7 +59,7 @@ function goneFrom(main: YAML.Document, places: readonly Path[]): readonly Path[]
 }
 
 /** How the main document is indented; as Talos does if it does not say. */
-function styleOf(text: string): Style {
+function styleOf(text: string): YamlStyle {
   const indent = /^\S+:[^\n]*\n(?:[ \t]*(?:#[^\n]*)?\r?\n)*( +)\S/m.exec(text)?.[1]?.length ?? 4;
   const list = /^( *)[^\s#-][^\n]*:[ \t]*\r?\n( *)- /m.exec(text);
   return {
@@ -82,7 +82,7 @@ function joined(documents: readonly NewDocument[]): readonly NewDocument[] {
 }
 
 /** The sections that may lose only some of their fields. */
-const sections: readonly Path[] = [
+const sections: readonly FieldPath[] = [
   ...new Set(subsystems.flatMap(({ takes }) => takes.map((place) => place.replace(/\.?[^.]*$/, '')))),
 ]
   .flatMap((place) => place.split('.').map((_, index, steps) => steps.slice(0, index + 1)))
@@ -142,7 +142,7 @@ function lostComments(
   };
   const [first] = moves.flatMap((move) => move.documents);
   for (const { places, documents } of moves) {
-    const own = places.flatMap((place) => pairAt(main.contents, pathOf(place)) ?? []);
+    const own = places.flatMap((place) => pairAt(main.contents, fieldPath(place)) ?? []);
     keep(own, documents[0] ?? first);
   }
   // Those of the sections around them.
@@ -157,12 +157,12 @@ function partsFor(text: string, { moves }: FilePlan): Parts {
   const style = styleOf(text);
   const paths = goneFrom(
     main,
-    moves.flatMap(({ places }) => places.map(pathOf)),
+    moves.flatMap(({ places }) => places.map(fieldPath)),
   );
   const gone = paths.flatMap((path) => pairAt(main.contents, path) ?? []);
   const edits = gone.map((pair): TextEdit => linesOf(text, pair));
   const made = joined(moves.flatMap((move) => move.documents));
-  const written = made.map((one) => fieldsText(one, main.contents, style)).join('');
+  const written = made.map((one) => documentFieldsText(one, main.contents, style)).join('');
   const lost = lostComments(text, main, moves, gone, written);
   const added: string[] = [];
   for (const one of made) {
@@ -177,7 +177,11 @@ function partsFor(text: string, { moves }: FilePlan): Parts {
     if (there?.contents) {
       const at = endOfLine(text, there.contents.range[1] - 1);
       const gap = text[at - 1] === '\n' ? '' : '\n';
-      edits.push({ start: at, end: at, text: gap + comments + fieldsText(one, main.contents, style) });
+      edits.push({
+        start: at,
+        end: at,
+        text: gap + comments + documentFieldsText(one, main.contents, style),
+      });
     } else added.push(comments + documentText(one, main.contents, style));
   }
   return { edits, added };

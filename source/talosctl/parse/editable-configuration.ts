@@ -5,9 +5,9 @@ import { type ConfigurationMistake, readDocuments, yamlOptions } from './configu
 import {
   applyEdits,
   type HiddenValue,
+  type PlaceholderSecrets,
   placeholderOf,
   resemblesPlaceholder,
-  type Secrets,
   secretComments,
   type TextEdit,
 } from './secret-placeholders.ts';
@@ -16,7 +16,7 @@ import {
 export interface EditableConfiguration {
   /** With its comments, and a placeholder for each secret, e.g. `<secret machine.token>`. */
   readonly text: string;
-  readonly secrets: Secrets;
+  readonly secrets: PlaceholderSecrets;
 }
 
 /** In characters. */

@@ -2,7 +2,7 @@ import type { FileEntry, FileKind, Folder, Usage } from '../../domain/tabs/files
 import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
 import { type Parser, sortByNode } from '../parsers.ts';
 import type { Parsed } from '../reading.ts';
-import { unescaped } from './table.ts';
+import { unescapedCell } from './table.ts';
 
 /**
  * `list -l PATH` and `usage PATH` (cmd/talosctl/cmd/talos/{list,diskusage}.go). Names stand there as they are, be it with
@@ -106,7 +106,7 @@ function readEntry(line: string, header: string, now: number): Piece<FileEntry> 
   const [, node = '', mode = '', userId, groupId, bytes, moment = '', rest = ''] = found;
   const [label, display] = readTail(line, rest, header);
   const kind = kindOf(mode);
-  const whole = unescaped(display);
+  const whole = unescapedCell(display);
   const [raw = '', ...targets] = kind === 'link' ? whole.split(' -> ') : [whole];
   const value: FileEntry = {
     ...readName(raw),
@@ -145,7 +145,9 @@ export const parseUsage: Parser<Usage> = (...told) => {
     lines,
     (line) => {
       const [, node = '', bytes, name = ''] = row.exec(line) ?? [];
-      return bytes === undefined ? null : { node, value: { name: unescaped(name), bytes: Number(bytes) } };
+      return bytes === undefined
+        ? null
+        : { node, value: { name: unescapedCell(name), bytes: Number(bytes) } };
     },
     ({ name, bytes }, rest) => ({ name: `${name}\n${rest}`, bytes }),
   );

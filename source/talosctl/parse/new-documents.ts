@@ -1,5 +1,5 @@
 import * as YAML from 'yaml';
-import { type Content, Moved, type Path } from '../../domain/convert/old-form.ts';
+import { type Content, type FieldPath, Moved } from '../../domain/convert/old-form.ts';
 import type { NewDocument } from '../../domain/convert/subsystem.ts';
 import { isFields } from '../../domain/fields.ts';
 
@@ -7,7 +7,7 @@ import { isFields } from '../../domain/fields.ts';
 export const asWritten = { schema: 'failsafe', logLevel: 'silent', prettyErrors: false } as const;
 
 /** How the file is indented. */
-export interface Style {
+export interface YamlStyle {
   readonly indent: number;
   readonly indentSeq: boolean;
   /** `[ a ]` instead of `[a]`. */
@@ -32,7 +32,7 @@ function scalarOf(value: string | number | boolean): YAML.Scalar {
 }
 
 /** The name and value at this path; undefined if there are none. */
-export function pairAt(root: unknown, path: Path): YAML.Pair | undefined {
+export function pairAt(root: unknown, path: FieldPath): YAML.Pair | undefined {
   const parent = path.slice(0, -1).reduce<unknown>((node, step) => {
     if (YAML.isSeq(node)) return node.items[Number(step)];
     return YAML.isMap(node) ? node.items.find(({ key }) => String(key) === String(step))?.value : undefined;
@@ -75,18 +75,18 @@ function mapOf(fields: Readonly<Record<string, Content | undefined>>, old: unkno
   return map;
 }
 
-const textOf = (map: YAML.YAMLMap, style: Style): string => {
+const textOf = (map: YAML.YAMLMap, style: YamlStyle): string => {
   const document = new YAML.Document(null, asWritten);
   document.contents = map as unknown as typeof document.contents;
   return document.toString({ ...style, lineWidth: 0 });
 };
 
 /** The fields of a new document, as lines. */
-export const fieldsText = ({ content }: NewDocument, old: unknown, style: Style): string =>
+export const documentFieldsText = ({ content }: NewDocument, old: unknown, style: YamlStyle): string =>
   textOf(mapOf(content, old), style);
 
 /** A new document, without the line that begins it. */
-export function documentText(document: NewDocument, old: unknown, style: Style): string {
+export function documentText(document: NewDocument, old: unknown, style: YamlStyle): string {
   const { kind, name, content } = document;
   return textOf(
     mapOf({ apiVersion: 'v1alpha1', kind, ...(name !== null && { name }), ...content }, old),

@@ -12,7 +12,7 @@ export interface HiddenValue {
 }
 
 /** What stands behind each placeholder, by its name. Never show, log or write it. */
-export type Secrets = ReadonlyMap<string, HiddenValue>;
+export type PlaceholderSecrets = ReadonlyMap<string, HiddenValue>;
 
 /** Plain text for YAML at any place: names have no other characters than these. */
 export const placeholders = /<secret ([\w./-]+)>/g;
@@ -28,7 +28,7 @@ export const resemblesPlaceholder = (text: string): boolean => partOfOne.test(te
 const fewest = 4;
 
 /** Whether an edited value has a placeholder that is not whole, e.g. `<secret machine.tok`. */
-export function hasBrokenPlaceholder(value: string, secrets: Secrets): boolean {
+export function hasBrokenPlaceholder(value: string, secrets: PlaceholderSecrets): boolean {
   const rest = value.replace(placeholders, '').trim();
   if (partOfOne.test(rest)) return true;
   if (rest.length < fewest || !/[<>]/.test(rest)) return false;

@@ -11,7 +11,7 @@ const firstNoAscii = 0x80;
  * A cell as the node sent it. From 1.15 on talosctl escapes cells in any case, also with `asSent`. A backslash of the
  * text itself is not marked, so that an escape for a character that can be printed is text.
  */
-export function unescaped(cell: string): string {
+export function unescapedCell(cell: string): string {
   if (!cell.includes('\\')) return cell;
   return cell.replace(escapes, (printed, byte?: string, short?: string, long?: string) => {
     const code = Number.parseInt(byte ?? short ?? long ?? '', 16);
@@ -22,7 +22,7 @@ export function unescaped(cell: string): string {
 }
 
 /** Of a message of several lines, older ones print the others as lines of their own, which are passed over. */
-export const firstLineOf = (cell: string): string => unescaped(cell).split('\n', 1).join();
+export const firstLineOf = (cell: string): string => unescapedCell(cell).split('\n', 1).join();
 
 interface Column {
   readonly name: string;
@@ -82,7 +82,7 @@ function readRow(line: string, columns: readonly Column[]): Row {
   return Object.fromEntries(
     columns.map((column, index) => [
       column.name,
-      unescaped(cell(column.start, columns[index + 1]?.start).trim()),
+      unescapedCell(cell(column.start, columns[index + 1]?.start).trim()),
     ]),
   );
 }
@@ -108,7 +108,7 @@ export function readCells(
     .filter((line) => line.trim() !== '')
     .map((line) => {
       const cell = cellsOf(line);
-      return columns.map(({ start }, at) => unescaped(cell(start, columns[at + 1]?.start).trim()));
+      return columns.map(({ start }, at) => unescapedCell(cell(start, columns[at + 1]?.start).trim()));
     });
   return { columns: columns.map(({ name }) => name), rows };
 }

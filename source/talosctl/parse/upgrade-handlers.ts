@@ -1,6 +1,6 @@
 import type { StepName } from '../../domain/run/progress.ts';
 import { isInstallerFailure } from './upgrade-problems.ts';
-import { addProblem, beginWith, type Handlers, say, type Told } from './upgrade-steps.ts';
+import { addProblem, beginWith, type Handlers, say, type ToldOutput } from './upgrade-steps.ts';
 
 type ClientKind =
   | 'pulled'
@@ -13,14 +13,14 @@ type ClientKind =
   | 'uncordon';
 
 /** An installer may print anything, also what looks like talosctl's own words: they are its, as long as it runs. */
-function isOfInstaller(told: Told, words: string): boolean {
+function isOfInstaller(told: ToldOutput, words: string): boolean {
   if (told.steps.running() !== 'install' || told.generation === 'legacy') return false;
   told.steps.say('install', words);
   return true;
 }
 
 /** What talosctl does by itself, from 1.13 on. */
-export function clientHandlers(told: Told): Handlers<ClientKind> {
+export function clientHandlers(told: ToldOutput): Handlers<ClientKind> {
   return {
     pulled({ words }, at) {
       if (told.generation === 'legacy' || told.command.action === 'reboot') return;
@@ -103,23 +103,24 @@ const phasesOfEnd: Readonly<Record<string, StepName>> = {
   reset: 'wipe',
 };
 
-const isEnd = ({ command }: Told): boolean => command.action === 'shutdown' || command.action === 'reset';
+const isEnd = ({ command }: ToldOutput): boolean =>
+  command.action === 'shutdown' || command.action === 'reset';
 
-function stepOfEnd(told: Told, phase: string): StepName {
+function stepOfEnd(told: ToldOutput, phase: string): StepName {
   const step = Object.hasOwn(phasesOfEnd, phase) ? (phasesOfEnd[phase] ?? 'stop') : 'stop';
   if (phase === 'stopEverything' && told.command.action === 'reset') return 'wipe';
   return step === 'drain' && !told.command.isDrained ? 'stop' : step;
 }
 
 /** The step that a phase belongs to while the node has not gone down. */
-function stepOfPhase(told: Told, phase: string): StepName {
+function stepOfPhase(told: ToldOutput, phase: string): StepName {
   const { command, generation } = told;
   if (isEnd(told)) return stepOfEnd(told, phase);
   if (generation === 'client-driven' || command.action === 'reboot') return 'reboot';
   return Object.hasOwn(phaseSteps, phase) ? (phaseSteps[phase] ?? 'stop') : 'stop';
 }
 
-function phaseBeforeDown(told: Told, phase: string, action: string, at: number): void {
+function phaseBeforeDown(told: ToldOutput, phase: string, action: string, at: number): void {
   const step = stepOfPhase(told, phase);
   const isLast = step === 'install' || step === 'leave' || (step === 'drain' && !isEnd(told));
   if (action !== 'STOP') told.steps.begin(step, at);
@@ -128,7 +129,7 @@ function phaseBeforeDown(told: Told, phase: string, action: string, at: number):
   if (action === 'STOP' && step === 'install') told.steps.begin('reboot', at);
 }
 
-function bootEvent(told: Told, name: string, action: string, at: number): void {
+function bootEvent(told: ToldOutput, name: string, action: string, at: number): void {
   if (action === 'START') told.steps.begin(name === 'startEverything' ? 'services' : 'boot', at);
 }
 
@@ -136,14 +137,14 @@ function bootEvent(told: Told, name: string, action: string, at: number): void {
  * The node was asked to go down, and goes. Before that, "unavailable" is trouble of the network; after it talosctl is
  * told all events again, also those of the boot before.
  */
-function goDown(told: Told, words: string, at: number): void {
+function goDown(told: ToldOutput, words: string, at: number): void {
   const isGoing = told.steps.hasBegun('reboot') || told.isSequenceDone;
   if (told.isAccepted && isGoing) told.steps.begin('down', at);
   say(told, words);
 }
 
 /** What the node does, as talosctl follows it: the same in both generations. */
-export function nodeHandlers(told: Told): Handlers<NodeKind> {
+export function nodeHandlers(told: ToldOutput): Handlers<NodeKind> {
   return {
     request({ isAccepted, words }, at) {
       told.isAccepted ||= isAccepted;

@@ -3,7 +3,13 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { clientHandlers, nodeHandlers } from './upgrade-handlers.ts';
 import { readInstallerLine, readUpgradeLine, type UpgradeLine } from './upgrade-lines.ts';
 import { createEvictions, createUpgradeProblems, problemKindOf } from './upgrade-problems.ts';
-import { addProblem, createUpgradeSteps, type Handlers, isTouched, type Told } from './upgrade-steps.ts';
+import {
+  addProblem,
+  createUpgradeSteps,
+  type Handlers,
+  isTouched,
+  type ToldOutput,
+} from './upgrade-steps.ts';
 
 /** Lines of talosctl, put together to steps. */
 interface UpgradeReading {
@@ -16,7 +22,7 @@ interface UpgradeReading {
 }
 
 /** What an error says about the step it ends. Most others leave open what became of the node. */
-function failBy(told: Told, text: string, at: number): void {
+function failBy(told: ToldOutput, text: string, at: number): void {
   const kind = problemKindOf(text);
   if (kind === 'image' || /^error pulling upgrade image: /.test(text)) told.steps.fail('pull', at);
   else if (kind === 'drain') told.steps.fail('drain', at);
@@ -27,7 +33,7 @@ function failBy(told: Told, text: string, at: number): void {
   if (kind === 'drain') told.evictions.readError(text, at);
 }
 
-function ownHandlers(told: Told, startedAt: number): Handlers<'legacy' | 'aborted' | 'error'> {
+function ownHandlers(told: ToldOutput, startedAt: number): Handlers<'legacy' | 'aborted' | 'error'> {
   return {
     legacy() {
       // Said before anything else happens; later it is not talosctl's word.
@@ -47,7 +53,7 @@ function ownHandlers(told: Told, startedAt: number): Handlers<'legacy' | 'aborte
 }
 
 function createUpgradeReading(command: FollowedCommand, startedAt: number): UpgradeReading {
-  const told: Told = {
+  const told: ToldOutput = {
     command,
     evictions: createEvictions(),
     problems: createUpgradeProblems(),

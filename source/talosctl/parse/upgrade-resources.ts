@@ -1,10 +1,10 @@
 import * as z from 'zod';
-import type { BootVolume, FactorySchematic, SecurityState } from '../../domain/preflight/survey.ts';
+import type { BootSecurity, BootVolume, FactorySchematic } from '../../domain/preflight/survey.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { first, type ResourceReader, text } from './resources.ts';
 
 /** `get securitystate`. */
-export const readSecurityState: ResourceReader<SecurityState> = (resources) => {
+export const readSecurityState: ResourceReader<BootSecurity> = (resources) => {
   const spec = z
     .object({ secureBoot: z.boolean(), bootedWithUKI: z.boolean().nullish() })
     .parse(first(resources).spec);

@@ -1,9 +1,9 @@
 import {
   type FollowedCommand,
   type Generation,
+  type ProgressState,
   type ProgressStep,
   type StepName,
-  type StepState,
   stepNamesOf,
 } from '../../domain/run/progress.ts';
 import type { UpgradeLine } from './upgrade-lines.ts';
@@ -37,7 +37,7 @@ export function createUpgradeSteps(command: FollowedCommand, at: number): Upgrad
   const steps = new Map<StepName, ProgressStep>(
     order.map((name) => [name, { name, state: 'waiting', words: null, startedAt: null, endedAt: null }]),
   );
-  const stateOf = (name: StepName): StepState | null => steps.get(name)?.state ?? null;
+  const stateOf = (name: StepName): ProgressState | null => steps.get(name)?.state ?? null;
   const isOpen = (name: StepName) => stateOf(name) === 'waiting' || stateOf(name) === 'running';
 
   function change(name: StepName, changed: Partial<ProgressStep>): void {
@@ -97,7 +97,7 @@ export type Handlers<Kinds extends UpgradeLine['kind']> = {
 };
 
 /** The state from all lines so far. The handlers change it. */
-export interface Told {
+export interface ToldOutput {
   readonly command: FollowedCommand;
   readonly evictions: Evictions;
   readonly problems: UpgradeProblems;
@@ -112,23 +112,23 @@ export interface Told {
 }
 
 /** Whether more than the first step has begun, which runs from the start: what is said before that is a refusal. */
-export function isTouched({ isAccepted, steps }: Told): boolean {
+export function isTouched({ isAccepted, steps }: ToldOutput): boolean {
   const [, ...later] = steps.all();
   return isAccepted || later.some(({ state }) => state !== 'waiting');
 }
 
 /** Adds to the step that runs what talosctl says meanwhile. */
-export function say(told: Told, words: string): void {
+export function say(told: ToldOutput, words: string): void {
   const running = told.steps.running();
   if (running) told.steps.say(running, words);
 }
 
-export function beginWith(told: Told, name: StepName, words: string, at: number): void {
+export function beginWith(told: ToldOutput, name: StepName, words: string, at: number): void {
   told.steps.begin(name, at);
   if (!told.steps.hasEnded(name)) told.steps.say(name, words);
 }
 
-export function addProblem(told: Told, text: string): void {
+export function addProblem(told: ToldOutput, text: string): void {
   told.problems.add(problemKindOf(text), text, isTouched(told));
   told.isErrorOpen = true;
 }

@@ -7,8 +7,8 @@ import {
   type EditedText,
   type HiddenValue,
   hasBrokenPlaceholder,
+  type PlaceholderSecrets,
   placeholders,
-  type Secrets,
   type TextEdit,
 } from './secret-placeholders.ts';
 
@@ -30,7 +30,7 @@ const fitsBlock =
   /^[^\s\x7f-\x9f\u2028\u2029\ufeff](?:[\t\n\x20-\x7e\xa0-\u2027\u202a-\ufefe\uff00-\uffff]*[^\s])?$/;
 
 /** The lines of a block, each value as far in as they are; null if a value has characters that no block can have. */
-function blockLines(lines: string, secrets: Secrets): string | null {
+function blockLines(lines: string, secrets: PlaceholderSecrets): string | null {
   const indent = /^\n*( *)/.exec(lines)?.[1] ?? '';
   let fits = true;
   const text = lines.replace(placeholders, (_, name: string) => {
@@ -42,7 +42,12 @@ function blockLines(lines: string, secrets: Secrets): string | null {
 }
 
 /** A scalar with its secrets, as YAML. */
-function editOf(scalar: YAML.Scalar<string>, text: string, isInline: boolean, secrets: Secrets): TextEdit {
+function editOf(
+  scalar: YAML.Scalar<string>,
+  text: string,
+  isInline: boolean,
+  secrets: PlaceholderSecrets,
+): TextEdit {
   const [start, end] = scalar.range ?? [0, 0];
   // A block ends with its last line.
   const rest = text.slice(start, end).endsWith('\n') ? '\n' : '';
@@ -63,7 +68,7 @@ function editOf(scalar: YAML.Scalar<string>, text: string, isInline: boolean, se
 }
 
 /** Why the placeholders in a value cannot be replaced; null if they can. */
-function whyNot(value: string, secrets: Secrets): string | null {
+function whyNot(value: string, secrets: PlaceholderSecrets): string | null {
   const unknown = [...value.matchAll(placeholders)].find(([, name = '']) => !secrets.has(name));
   if (unknown) return `${unknown[0]} does not exist: write it as it was, or type the value itself`;
   if (!hasBrokenPlaceholder(value, secrets)) return null;
@@ -74,7 +79,7 @@ function whyNot(value: string, secrets: Secrets): string | null {
  * The edited configuration with the secrets of `editable` in the places of their placeholders, also in comments. All else stays as
  * it is, except for line ends and a byte order mark. Never quotes a secret.
  */
-export function withSecrets(edited: string, secrets: Secrets): EditedText | ConfigurationMistake {
+export function withSecrets(edited: string, secrets: PlaceholderSecrets): EditedText | ConfigurationMistake {
   const text = withPlainLines(edited);
   const read = readDocuments(text);
   if ('reason' in read) return read;

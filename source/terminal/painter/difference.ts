@@ -2,7 +2,7 @@ import {
   type Cell,
   emptyLine,
   isUncertain,
-  type Line,
+  type PaintedLine,
   plainBlank,
   type Style,
   sgrBetween,
@@ -114,7 +114,7 @@ const fewestRows = 2;
  *
  * @returns null when there are none, or too few
  */
-function findMovedRows(before: readonly Line[], after: readonly Line[]): MovedRows | null {
+function findMovedRows(before: readonly PaintedLine[], after: readonly PaintedLine[]): MovedRows | null {
   const rows = after.length;
   const changed = after.map((line, row) => line.text !== before[row]?.text);
   if (changed.filter(Boolean).length <= fewestRows) return null;
@@ -124,7 +124,7 @@ function findMovedRows(before: readonly Line[], after: readonly Line[]): MovedRo
     let count = 0;
     let first = 0;
     for (let row = Math.max(0, -up); up !== 0 && row < Math.min(rows, rows - up); row++) {
-      const { text } = after[row] as Line;
+      const { text } = after[row] as PaintedLine;
       if (text !== before[row + up]?.text) {
         count = 0;
         continue;
@@ -144,7 +144,7 @@ function findMovedRows(before: readonly Line[], after: readonly Line[]): MovedRo
 export interface Frame {
   readonly columns: number;
   /** One for each row. */
-  readonly lines: readonly Line[];
+  readonly lines: readonly PaintedLine[];
 }
 
 /** From here on two or three blanks are longer than CSI K. */
@@ -178,7 +178,7 @@ function linesBetween(before: Frame, after: Frame, pen: Pen): string {
 }
 
 /** Where characters stand is not known, so none is left in its place. */
-function writeWhole(pen: Pen, row: number, line: Line): void {
+function writeWhole(pen: Pen, row: number, line: PaintedLine): void {
   pen.moveTo(row, 0);
   pen.erase();
   for (const [column, cell] of line.cells.entries()) {
@@ -188,7 +188,7 @@ function writeWhole(pen: Pen, row: number, line: Line): void {
   }
 }
 
-function writeChanges(pen: Pen, row: number, before: Line, after: Line): void {
+function writeChanges(pen: Pen, row: number, before: PaintedLine, after: PaintedLine): void {
   /** The first column behind what was written last. */
   let behind = 0;
   for (const [column, cell] of after.cells.entries()) {
@@ -206,7 +206,7 @@ function writeChanges(pen: Pen, row: number, before: Line, after: Line): void {
   else for (let column = end; column < shownEnd; column++) pen.write(plainBlank);
 }
 
-function widthAt({ cells }: Line, column: number): number {
+function widthAt({ cells }: PaintedLine, column: number): number {
   let width = 1;
   while (cells[column + width]?.glyph === '') width++;
   return width;

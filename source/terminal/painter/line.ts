@@ -121,7 +121,7 @@ export interface Cell {
 }
 
 /** One row of a frame. */
-export interface Line {
+export interface PaintedLine {
   /** As it was drawn: text and SGR sequences. */
   readonly text: string;
   /** Without the plain blanks at its end. */
@@ -131,7 +131,7 @@ export interface Line {
 }
 
 export const plainBlank: Cell = { glyph: ' ', style: '' };
-export const emptyLine: Line = { text: '', cells: [], isUncertain: false };
+export const emptyLine: PaintedLine = { text: '', cells: [], isUncertain: false };
 
 const asDrawn: Theme = (style) => style;
 
@@ -164,7 +164,7 @@ function addCells(cells: Cell[], text: string, style: Style, columns: number): b
 }
 
 /** @param text - of one row, as Ink has drawn it; what does not fit into the columns is cut. */
-export function readLine(text: string, columns: number, theme: Theme = asDrawn): Line {
+export function readPaintedLine(text: string, columns: number, theme: Theme = asDrawn): PaintedLine {
   const cells: Cell[] = [];
   let style: Style = '';
   let isSure = true;

@@ -1,14 +1,14 @@
 import type { WriteStream } from 'node:tty';
-import { type Output, standIn } from '../output.ts';
+import { standIn, type TerminalOutput } from '../output.ts';
 import type { PaintPace } from '../paint-pace.ts';
 import type { Theme } from '../theme.ts';
 import { difference, type Frame } from './difference.ts';
 import { leaving, readInkWrite, showCursor } from './ink-writes.ts';
-import { emptyLine, type Line, readLine } from './line.ts';
+import { emptyLine, type PaintedLine, readPaintedLine } from './line.ts';
 
 export interface PainterOptions {
   readonly stdout: WriteStream;
-  readonly output: Pick<Output, 'isDrained' | 'onceDrained'>;
+  readonly output: Pick<TerminalOutput, 'isDrained' | 'onceDrained'>;
   readonly pace: PaintPace;
   /** What is asked of the terminal behind a paint; may be empty. */
   readonly question: () => string;
@@ -149,9 +149,9 @@ export function createPainter(options: PainterOptions): Painter {
 function frameOf(rows: readonly string[], size: Size, shown: Frame | null, theme: Theme): Frame {
   const { columns } = size;
   const known = shown?.columns === columns ? shown.lines : [];
-  const lineOf = (text: string, row: number): Line => {
+  const lineOf = (text: string, row: number): PaintedLine => {
     const before = known[row];
-    return before?.text === text ? before : readLine(text, columns, theme);
+    return before?.text === text ? before : readPaintedLine(text, columns, theme);
   };
   return { columns, lines: Array.from({ length: size.rows }, (_, row) => lineOf(rows[row] ?? '', row)) };
 }

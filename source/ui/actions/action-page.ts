@@ -1,7 +1,7 @@
 import { isUnderWay } from '../../domain/actions/machine.ts';
 import type { ActionState, ActionStep } from '../../domain/actions/types.ts';
 import { durationText } from '../../domain/duration.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { clipMiddle, displayWidth, padEnd, toWidth } from '../../text/width.ts';
 import { clusterTitle } from '../format/header.ts';
 import { closePageField, pageView, refuseField } from '../pages/commands.ts';
@@ -19,14 +19,14 @@ import {
   type Tone,
 } from '../text/lines.ts';
 import {
+  type ActionStanding,
+  actionStanding,
   capital,
   logOfStep,
   openRequest,
   requestWords,
-  type Standing,
   type StepAt,
   standingGlyphs,
-  standingOf,
   standingTones,
   standingWords,
   stepAtCursor,
@@ -70,13 +70,13 @@ function choiceLines({ screen, columns }: DetailsInput): readonly Line[] {
   return [
     blank,
     lineOf(' What you can do:', 'bold'),
-    ...hanging(` ${keyOf('retry', 'r')} `, 'retry; checks and asks again', columns),
-    ...hanging(` ${keyOf('skip', 's')} `, 'skip this one', columns),
+    ...hanging(` ${userKey('retry', 'r')} `, 'retry; checks and asks again', columns),
+    ...hanging(` ${userKey('skip', 's')} `, 'skip this one', columns),
     ...(logOfStep(screen) === null
       ? []
       : hanging(
-          ` ${keyOf('service-log', 'l')} `,
-          `open the log; to return, press Escape, then ${keyOf('actions', 'a')}`,
+          ` ${userKey('service-log', 'l')} `,
+          `open the log; to return, press Escape, then ${userKey('actions', 'a')}`,
           columns,
         )),
   ];
@@ -94,7 +94,7 @@ function refusedLines(input: DetailsInput): readonly Line[] {
   ];
 }
 
-const lines: Readonly<Record<Standing, (input: DetailsInput) => readonly Line[]>> = {
+const lines: Readonly<Record<ActionStanding, (input: DetailsInput) => readonly Line[]>> = {
   waiting: (input) => [
     lineOf(' Waiting for its turn. It is checked first, and you confirm it.', 'dim'),
     ...items(input.at.step.blocked, statusGlyphs.warning, input.columns, 'warning'),
@@ -132,7 +132,7 @@ const lines: Readonly<Record<Standing, (input: DetailsInput) => readonly Line[]>
 };
 
 function stepDetails(screen: Screen, at: StepAt, columns: number): readonly Line[] {
-  return lines[standingOf(at)]({ screen, at, columns });
+  return lines[actionStanding(at)]({ screen, at, columns });
 }
 
 const gap = '  ';
@@ -154,11 +154,11 @@ function timeText({ progress: { startedAt, endedAt, state } }: StepAt, now: numb
 function rowsOf(steps: readonly StepAt[], now: number): readonly Line[] {
   const width = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
   const nameWidth = Math.min(widestName, width(steps.map(({ step }) => step.name)));
-  const wordsWidth = width(steps.map((at) => standingWords[standingOf(at)]));
+  const wordsWidth = width(steps.map((at) => standingWords[actionStanding(at)]));
   const times = steps.map((at) => timeText(at, now));
   const timeWidth = width(times);
   return steps.map((at, index) => {
-    const standing = standingOf(at);
+    const standing = actionStanding(at);
     const tone = standingTones[standing];
     const time = timeWidth === 0 ? '' : `${toWidth(times[index] ?? '', timeWidth, 'right')}${gap}`;
     return [
@@ -180,10 +180,10 @@ const typed = (word: string): string =>
 function nextLine(screen: Screen, state: ActionState, columns: number): readonly Line[] {
   const turn = stepAtTurn(state);
   if (!turn) return [lineOf(' Enter goes back.', 'dim')];
-  const standing = standingOf(turn);
+  const standing = actionStanding(turn);
   if (screen.cluster().readOnly) return [lineOf(' this context is read-only', 'warning')];
   if (standing === 'refused' || standing === 'failed') {
-    const ways = `${keyOf('retry', 'r')} retries, ${keyOf('skip', 's')} skips, Escape cancels the rest`;
+    const ways = `${userKey('retry', 'r')} retries, ${userKey('skip', 's')} skips, Escape cancels the rest`;
     return hanging(' ▸ ', `${turn.step.name}: ${ways}`, columns, 'bold');
   }
   if (standing !== 'confirming') {
@@ -195,7 +195,7 @@ function nextLine(screen: Screen, state: ActionState, columns: number): readonly
   if (pageView(screen, 'action').field !== null) {
     return hanging(
       ' ▸ ',
-      `${turn.step.name}: confirm below; pasting does not work. Esc, then: ${keyOf('skip', 's')} skip`,
+      `${turn.step.name}: confirm below; pasting does not work. Esc, then: ${userKey('skip', 's')} skip`,
       columns,
       'bold',
     );
@@ -218,7 +218,7 @@ function content(screen: Screen, columns: number): PageContent {
       keys: [],
       title: '',
       details: [
-        lineOf(` No action is running. Press ${keyOf('actions', 'a')} on a node to see its actions.`),
+        lineOf(` No action is running. Press ${userKey('actions', 'a')} on a node to see its actions.`),
       ],
     };
   }

@@ -60,14 +60,14 @@ export function logOfStep(screen: Screen): { readonly address: string; readonly 
 }
 
 /** The state shown to the user: a step that is not allowed was refused, it has not failed. */
-export type Standing = ActionProgress['state'] | 'refused';
+export type ActionStanding = ActionProgress['state'] | 'refused';
 
-export function standingOf({ step, progress }: StepAt): Standing {
+export function actionStanding({ step, progress }: StepAt): ActionStanding {
   const isRefused = progress.state === 'failed' && step.blocked.length > 0;
   return isRefused ? 'refused' : progress.state;
 }
 
-export const standingWords: Readonly<Record<Standing, string>> = {
+export const standingWords: Readonly<Record<ActionStanding, string>> = {
   waiting: 'waiting',
   checking: 'checking',
   confirming: 'waiting for confirmation',
@@ -80,7 +80,7 @@ export const standingWords: Readonly<Record<Standing, string>> = {
 };
 
 /** null: the spinner. */
-export const standingGlyphs: Readonly<Record<Standing, string | null>> = {
+export const standingGlyphs: Readonly<Record<ActionStanding, string | null>> = {
   waiting: '·',
   checking: null,
   confirming: '?',
@@ -92,7 +92,7 @@ export const standingGlyphs: Readonly<Record<Standing, string | null>> = {
   skipped: '–',
 };
 
-export const standingTones: Readonly<Record<Standing, Tone>> = {
+export const standingTones: Readonly<Record<ActionStanding, Tone>> = {
   waiting: 'dim',
   checking: 'plain',
   confirming: 'bold',
@@ -110,7 +110,7 @@ export const capital = (text: string): string => text.slice(0, 1).toUpperCase() 
 function outcomeWords(state: ActionState): string {
   const counts = new Map<string, number>();
   for (const at of stepsOf(state)) {
-    const how = at.progress.state === 'waiting' ? 'not started' : standingWords[standingOf(at)];
+    const how = at.progress.state === 'waiting' ? 'not started' : standingWords[actionStanding(at)];
     counts.set(how, (counts.get(how) ?? 0) + 1);
   }
   return [...counts].map(([how, count]) => `${count} ${how}`).join(', ');
@@ -120,7 +120,7 @@ function outcomeWords(state: ActionState): string {
 export function requestWords(state: ActionState): string {
   const all = stepsOf(state);
   const turn = stepAtTurn(state);
-  if (turn) return `${turn.index + 1} of ${all.length} · ${standingWords[standingOf(turn)]}`;
+  if (turn) return `${turn.index + 1} of ${all.length} · ${standingWords[actionStanding(turn)]}`;
   const isDone = all.length > 0 && all.every(({ progress }) => progress.state === 'done');
   return isDone ? 'done' : outcomeWords(state);
 }
@@ -129,14 +129,14 @@ export function requestWords(state: ActionState): string {
  * The text in the header of other pages, e.g. "restart kubelet 1/2: kubelet on intel · in progress"; null without a
  * request.
  */
-export function headerWords(
+export function actionHeaderWords(
   state: ActionState | null,
 ): { readonly text: string; readonly short: string } | null {
   if (!state) return null;
   const turn = stepAtTurn(state);
   if (!turn) return { text: `${state.plan.title}: ${requestWords(state)}`, short: state.plan.title };
   const short = `${state.plan.title} ${turn.index + 1}/${state.plan.steps.length}`;
-  return { text: `${short}: ${turn.step.name} · ${standingWords[standingOf(turn)]}`, short };
+  return { text: `${short}: ${turn.step.name} · ${standingWords[actionStanding(turn)]}`, short };
 }
 
 /** The action page, for the guard that drops keys typed before a question was read. */

@@ -1,14 +1,14 @@
 import { isUnderWay } from '../../domain/actions/machine.ts';
 import type { ActionRequest, ActionState, ServiceTarget } from '../../domain/actions/types.ts';
 import { lastValue } from '../../domain/loaded.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import type { ServiceVerb } from '../../domain/service-verbs.ts';
 import { whyTalosDoesNot } from '../../domain/service-verbs.ts';
 import { planned } from '../binding.ts';
 import { changePage, closeAllPages, openPage, openPageField } from '../pages/commands.ts';
 import type { Screen } from '../screen.ts';
-import { rowAtCursor } from '../tabs/tab-state.ts';
+import { sheetRowAtCursor } from '../tabs/tab-state.ts';
 import { readOnly } from '../upgrade/upgrade-view.ts';
 import { logOfStep, openRequest, stepAtCursor, stepAtTurn, stepsOf } from './action-view.ts';
 import { serviceAtCursor, targetNodes } from './marks.ts';
@@ -18,7 +18,7 @@ export function whyBusy(screen: Screen): string | null {
   const state = openRequest(screen);
   return state === null
     ? null
-    : `${state.plan.title} is in progress; press ${keyOf('actions', 'a')} to see it`;
+    : `${state.plan.title} is in progress; press ${userKey('actions', 'a')} to see it`;
 }
 
 /** Starts a request and shows it. Nothing runs before its confirmation. */
@@ -32,7 +32,7 @@ export function beginAction(screen: Screen, request: ActionRequest): void {
 }
 
 /** Shows the list of actions, or the request that is still open. */
-export function openActions(screen: Screen): void {
+export function openActionsPage(screen: Screen): void {
   openPage(screen, screen.everyday.actions.getState() === null ? 'actions' : 'action');
 }
 
@@ -47,7 +47,7 @@ const notAsked = {
   skipped: 'skipped',
 } as const;
 
-export function whyNoConfirm(screen: Screen): string | null {
+export function whyNoActionConfirm(screen: Screen): string | null {
   const state = screen.everyday.actions.getState();
   const turn = state && stepAtTurn(state);
   if (!turn) return 'nothing to confirm';
@@ -58,7 +58,7 @@ export function whyNoConfirm(screen: Screen): string | null {
 }
 
 /** Opens the field for the current question. */
-export function openConfirm(screen: Screen): void {
+export function openActionConfirm(screen: Screen): void {
   const { question } = screen.view.getState().action;
   if (question === null) return;
   changePage(screen, 'action', { cursor: null, isWhole: false, top: 0 });
@@ -66,13 +66,13 @@ export function openConfirm(screen: Screen): void {
 }
 
 /** Opens the field for the question once it accepts keys. */
-export function openAskedConfirm(screen: Screen): void {
-  if (whyNoConfirm(screen) === null) openConfirm(screen);
+export function openAskedActionConfirm(screen: Screen): void {
+  if (whyNoActionConfirm(screen) === null) openActionConfirm(screen);
 }
 
 /** Why Enter does nothing now. Otherwise it confirms, or closes the finished page. */
 export function whyNoEnter(screen: Screen): string | null {
-  return openRequest(screen) === null ? null : whyNoConfirm(screen);
+  return openRequest(screen) === null ? null : whyNoActionConfirm(screen);
 }
 
 /** Does this to the current step, and shows its details. */
@@ -104,7 +104,7 @@ export const copyCommand = planned((screen) => {
 });
 
 /** Shows the log for the selected step. The request does not change. */
-export const showLog = planned((screen) => {
+export const showActionLog = planned((screen) => {
   const log = logOfStep(screen);
   if (!log) return 'this step has no log';
   return () => {
@@ -113,7 +113,7 @@ export const showLog = planned((screen) => {
     showServiceLog(screen, log.address, log.service);
     if (state)
       screen.tell(
-        `${state.plan.title} is still open; to return, press Escape, then ${keyOf('actions', 'a')}`,
+        `${state.plan.title} is still open; to return, press Escape, then ${userKey('actions', 'a')}`,
       );
   };
 });
@@ -139,7 +139,7 @@ export function leaveAction(screen: Screen): void {
   if (!state) return;
   const turn = stepAtTurn(state);
   if (turn && isUnderWay(state)) {
-    screen.tell(`${state.plan.title} continues; press ${keyOf('actions', 'a')} to see it`);
+    screen.tell(`${state.plan.title} continues; press ${userKey('actions', 'a')} to see it`);
     return;
   }
   const left = turn ? stepsOf(state).length - turn.index - Number(turn.progress.state === 'failed') : 0;
@@ -153,7 +153,7 @@ export function targetServices(screen: Screen): readonly string[] {
   // In a node's tab it is the selected service, whatever is marked in the pane.
   const isTab = pages.includes('node-services');
   if (!isTab && markedServices.length > 0) return markedServices;
-  const service = isTab ? (rowAtCursor(screen, 'services')?.key ?? null) : serviceAtCursor(screen);
+  const service = isTab ? (sheetRowAtCursor(screen, 'services')?.key ?? null) : serviceAtCursor(screen);
   return service === null ? [] : [service];
 }
 

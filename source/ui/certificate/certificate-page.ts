@@ -1,5 +1,5 @@
 import { certificateText, validityText } from '../../domain/age.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import { newFile } from '../../domain/talosconfig.ts';
 import type { ClusterState } from '../../state/cluster.ts';
@@ -21,7 +21,7 @@ export function withShortRemedy(state: ClusterState, focus: Focus): ClusterState
   if (trouble?.kind !== 'certificate-expired' || !hasKey(focus)) return state;
   return {
     ...state,
-    trouble: { ...trouble, hint: `press ${keyOf('renew-certificate', 'N')} to create a new one` },
+    trouble: { ...trouble, hint: `press ${userKey('renew-certificate', 'N')} to create a new one` },
   };
 }
 
@@ -34,7 +34,7 @@ export function expiryNotice(
 ): string | null {
   if (!hasKey(focus) || notAfter === null || notAfter <= clock) return null;
   const soon = certificateText(notAfter, clock);
-  return soon === null ? null : `the client ${soon} → press ${keyOf('renew-certificate', 'N')} to renew it`;
+  return soon === null ? null : `the client ${soon} → press ${userKey('renew-certificate', 'N')} to renew it`;
 }
 
 /** True once it is too late to renew it with itself. */
@@ -73,7 +73,7 @@ function openConfirm(screen: Screen): void {
 }
 
 /** Opens the page, with its question if there is one. */
-export function openCertificate(screen: Screen): void {
+export function openCertificatePage(screen: Screen): void {
   const { certificate } = screen.everyday;
   certificate.reset();
   openPage(screen, 'certificate');
@@ -183,7 +183,7 @@ export const certificateBindings: readonly Binding[] = [
     focus: ['table', 'services'],
     footer: null,
     description: 'renew the client certificate of the talosconfig; shows the command and asks first',
-    run: openCertificate,
+    run: openCertificatePage,
   },
   {
     name: 'confirm',

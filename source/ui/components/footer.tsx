@@ -28,7 +28,7 @@ interface Item {
 }
 
 /** Whether a binding is available and urgent now. */
-export interface Standing {
+export interface FooterStanding {
   readonly canAct: boolean;
   readonly isUrgent: boolean;
   /** Its word right now, null for none; default: that of the binding. */
@@ -44,7 +44,7 @@ function rankOf({ name = '', keys }: Binding, isUrgent: boolean): number {
 /** The footer entries for this focus. If two keys do the same, only the first is listed. */
 function itemsOf(
   focus: Focus,
-  standing: (binding: Binding) => Standing,
+  standing: (binding: Binding) => FooterStanding,
   all: readonly Binding[],
 ): readonly Item[] {
   const said = new Set<string | null>();
@@ -65,7 +65,7 @@ function itemsOf(
 export function footerLine(
   focus: Focus,
   columns: number,
-  standing: (binding: Binding) => Standing,
+  standing: (binding: Binding) => FooterStanding,
   all: readonly Binding[] = bindings,
 ): Line {
   const items = itemsOf(focus, standing, all);
@@ -165,7 +165,7 @@ export function Footer({ screen, columns, colours }: FooterProps): ReactElement 
   if (open) return <FieldLine field={open} columns={columns} colours={colours} />;
   if (note !== null) return <Text wrap="truncate">{` ${clip(note, columns - 2)}`}</Text>;
   const shownFilter = focus === 'table' && filter !== '' ? ` filter: ${filter} (esc clears it)  ` : '';
-  const standing = ({ unavailable, urgent, footerNow }: Binding): Standing => ({
+  const standing = ({ unavailable, urgent, footerNow }: Binding): FooterStanding => ({
     canAct: !unavailable?.(screen),
     isUrgent: urgent?.(screen) === true,
     footer: footerNow?.(screen),

@@ -1,7 +1,7 @@
 import { Box, Text } from 'ink';
 import Spinner from 'ink-spinner';
 import { Fragment, type ReactElement, useSyncExternalStore } from 'react';
-import { headerWords as actionWords } from '../actions/action-view.ts';
+import { actionHeaderWords as actionWords } from '../actions/action-view.ts';
 import {
   actionPart,
   type HeaderContent,

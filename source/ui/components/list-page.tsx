@@ -1,7 +1,7 @@
 import { Box } from 'ink';
 import { type ReactElement, useRef } from 'react';
-import { keyOf } from '../../domain/own-keys.ts';
-import type { Content } from '../format/layout.ts';
+import { userKey } from '../../domain/own-keys.ts';
+import type { LayoutContent } from '../format/layout.ts';
 import { shareOf, windowAround } from '../format/layout.ts';
 import { notchOfRows, notchOfText, rowAt, textAt, useMouseArea } from '../mouse/areas.tsx';
 import type { Line } from '../text/lines.ts';
@@ -10,7 +10,7 @@ import { Lines, LineText, Rule } from './lines.tsx';
 const marks = { cursor: ' ▸ ', other: '   ' } as const;
 
 /** E.g. "intel · rows 1–9 of 21 · d: all of it". */
-function titleOf(content: Content, rows: string, details: string): string {
+function titleOf(content: LayoutContent, rows: string, details: string): string {
   const part = rows === '' ? '' : `rows ${rows}`;
   return [content.title, part, details].filter(Boolean).join(' · ');
 }
@@ -20,7 +20,7 @@ function span(from: number, to: number, all: number): string {
 }
 
 interface ListPageProps {
-  readonly content: Content;
+  readonly content: LayoutContent;
   /** The line above everything else; null if there is none. */
   readonly first: Line | null;
   /** First visible line of the details, if there are no rows. */
@@ -42,7 +42,7 @@ export function ListPage({ content, first, scrolled, columns, rows }: ListPagePr
   const rest = isText
     ? span(from, to, content.details.length)
     : to < content.details.length
-      ? `${keyOf('details', 'd')}: the rest`
+      ? `${userKey('details', 'd')}: the rest`
       : '';
   const above = [...(first ? [first] : []), ...content.head.slice(0, share.head)];
   const visible = { heights, top, end, cursor: content.cursor };

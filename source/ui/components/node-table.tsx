@@ -5,9 +5,9 @@ import type { Health } from '../../domain/health.ts';
 import { rememberedOf } from '../../domain/node.ts';
 import { selectVerdict } from '../../state/selectors.ts';
 import { clip, toWidth } from '../../text/width.ts';
-import type { Source } from '../data-sources.ts';
+import type { DataSource } from '../data-sources.ts';
 import type { NodeCells } from '../format/cells.ts';
-import { columnGap, type PlacedColumn } from '../format/columns.ts';
+import { columnSpaces, type PlacedNodeColumn } from '../format/columns.ts';
 import { windowAround } from '../format/layout.ts';
 import { endsWithRule, markWidth, tableContent } from '../format/table-content.ts';
 import { MouseRows } from '../mouse/areas.tsx';
@@ -22,7 +22,7 @@ interface NodeRowProps {
   readonly health: Health;
   /** An optional second line below the row. */
   readonly below: string | null;
-  readonly placed: readonly PlacedColumn[];
+  readonly placed: readonly PlacedNodeColumn[];
   readonly selected: boolean;
   /** True if the table has the keys. */
   readonly focused: boolean;
@@ -47,8 +47,8 @@ function isSame(before: NodeRowProps, now: NodeRowProps): boolean {
   );
 }
 
-function joined(cells: NodeCells, placed: readonly PlacedColumn[]): string {
-  return placed.map(({ name, width, align }) => toWidth(cells[name], width, align)).join(columnGap);
+function joined(cells: NodeCells, placed: readonly PlacedNodeColumn[]): string {
+  return placed.map(({ name, width, align }) => toWidth(cells[name], width, align)).join(columnSpaces);
 }
 
 /** One node. Only re-renders if its texts change. Selection and mark are also visible without colours. */
@@ -60,9 +60,9 @@ const NodeRow = memo(function NodeRow(props: NodeRowProps): ReactElement {
   return (
     <Bar isSelected={selected && focused}>
       <Text wrap="truncate" bold={selected && !remembered} dimColor={remembered}>
-        {`${marked ? '*' : ' '}${selected ? '▸ ' : '  '}${joined(cells, left)}${left.length > 0 ? columnGap : ''}`}
+        {`${marked ? '*' : ' '}${selected ? '▸ ' : '  '}${joined(cells, left)}${left.length > 0 ? columnSpaces : ''}`}
         <Text color={healthColours[health]}>{joined(cells, own)}</Text>
-        {`${right.length > 0 ? columnGap : ''}${joined(cells, right)}`}
+        {`${right.length > 0 ? columnSpaces : ''}${joined(cells, right)}`}
       </Text>
       {below === null ? null : (
         <Text wrap="truncate" color={healthColours[health]}>
@@ -79,7 +79,7 @@ interface NodeTableProps {
   readonly rows: number;
   /** True if panes follow. Their titles already form a rule, so the table only ends with its own if that has a text. */
   readonly hasPanesBelow: boolean;
-  readonly drift: Source<DriftState>;
+  readonly drift: DataSource<DriftState>;
 }
 
 function emptyText(filter: string): string {
@@ -122,7 +122,7 @@ export function NodeTable({ columns, rows, hasPanesBelow, drift }: NodeTableProp
     <Box flexDirection="column" height={rows} overflow="hidden">
       <Text dimColor wrap="truncate">
         {' '.repeat(markWidth)}
-        {placed.map((column) => toWidth(column.title, column.width, column.align)).join(columnGap)}
+        {placed.map((column) => toWidth(column.title, column.width, column.align)).join(columnSpaces)}
       </Text>
       <MouseRows pane="table" visible={{ heights, top, end, cursor }}>
         {shown.length === 0 ? <Text dimColor>{`   ${emptyText(filter)}`}</Text> : null}

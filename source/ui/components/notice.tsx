@@ -3,7 +3,7 @@ import type { ReactElement } from 'react';
 import { assessEtcd } from '../../domain/health/cluster.ts';
 import { isOfTheView } from '../../domain/health.ts';
 import { nodeName } from '../../domain/node.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import {
   selectEtcd,
@@ -23,7 +23,7 @@ function unwellNode({ nodes }: ClusterState): string | null {
   const [first, ...others] = unwell;
   if (!first) return null;
   const more = others.length > 0 ? `, and ${others.length} more` : '';
-  return `▲ ${nodeName(first)}: ${selectVerdict(first).reasons[0] ?? 'unhealthy'}${more} → press ${keyOf('sort', 's')} to sort by health`;
+  return `▲ ${nodeName(first)}: ${selectVerdict(first).reasons[0] ?? 'unhealthy'}${more} → press ${userKey('sort', 's')} to sort by health`;
 }
 
 /** Without the jump host, no node can be reached. */
@@ -31,7 +31,7 @@ function jumpNotice({ jump }: ClusterState): string | null {
   if (jump?.state.kind !== 'lost') return null;
   const { failure, retryInSeconds } = jump.state;
   const next =
-    retryInSeconds === null ? `press ${keyOf('refresh', 'r')} to retry` : `retrying in ${retryInSeconds} s`;
+    retryInSeconds === null ? `press ${userKey('refresh', 'r')} to retry` : `retrying in ${retryInSeconds} s`;
   return `✖ ${failure.message}: ${next}${failure.hint ? ` → ${failure.hint}` : ''}`;
 }
 

@@ -6,7 +6,7 @@ import { nodeName, type Service } from '../../domain/node.ts';
 import { clip, displayWidth, toWidth } from '../../text/width.ts';
 import { windowAround } from '../format/layout.ts';
 import { MouseRows } from '../mouse/areas.tsx';
-import { orderServices, serviceIndex, servicesNotice, standingOf, stateText } from '../services.ts';
+import { orderServices, serviceIndex, serviceStanding, servicesNotice, stateText } from '../services.ts';
 import { useCluster, useSelectedNode, useView } from '../stores.tsx';
 import { chosenService } from '../view-state.ts';
 import { ListRow, Rule } from './lines.tsx';
@@ -39,7 +39,7 @@ const Row = memo(function Row({ name, state, age, colour, selected, marked }: Ro
 });
 
 function colourOf(service: Service): string | null {
-  if (standingOf(service) !== 'down') return null;
+  if (serviceStanding(service) !== 'down') return null;
   return service.state === 'Failed' ? 'red' : 'yellow';
 }
 

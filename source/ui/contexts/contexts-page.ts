@@ -2,16 +2,16 @@ import type { ContextEntry } from '../../domain/contexts/types.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { Binding } from '../binding.ts';
 import { closeAllPages } from '../pages/commands.ts';
-import { isUnderWay } from '../run/page-view.ts';
+import { isRunUnderWay } from '../run/page-view.ts';
 import { actionUnderWay, whatStays } from '../run/quit.ts';
 import type { Screen } from '../screen.ts';
 import { hanging, type Line } from '../text/lines.ts';
 import { openView } from '../views/commands.ts';
-import { rowAtCursor } from '../views/shown.ts';
+import { viewRowAtCursor } from '../views/shown.ts';
 import { viewPage } from '../views/view-page.ts';
 
 const contextAtCursor = (screen: Screen): ContextEntry | undefined =>
-  rowAtCursor(screen, 'contexts') as ContextEntry | undefined;
+  viewRowAtCursor(screen, 'contexts') as ContextEntry | undefined;
 
 /** Why the selected context cannot replace this one; null if it can. */
 function whyNoSwitch(screen: Screen): string | null {
@@ -33,7 +33,7 @@ function switchContext(screen: Screen): void {
 
 /** What happens to a run in progress, so that nobody switches in fear of it. */
 function runLines(screen: Screen, columns: number): readonly Line[] {
-  if (!isUnderWay(screen.upgrade.run.getState())) return [];
+  if (!isRunUnderWay(screen.upgrade.run.getState())) return [];
   const text = `A run is in progress here. If you switch: ${whatStays(screen).join('; ')}. Come back to confirm its next step.`;
   return hanging(' ▲ ', text, columns, 'warning');
 }

@@ -4,7 +4,7 @@ import { initialCluster } from '../../state/cluster.ts';
 import { createLogStore } from '../../state/logs/log-tail.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import type { EverydaySources } from '../data-sources.ts';
-import type { TakeAway, UpgradeSource } from '../screen.ts';
+import type { ExportSource, UpgradeSource } from '../screen.ts';
 import { type StartOptions, startScreen } from '../start.tsx';
 import type { DeployEnd, DeploySource } from './deploy-view.ts';
 
@@ -72,7 +72,7 @@ export async function askDeploy({ source, shutdown, ...options }: AskDeployOptio
     archive: createArchive(0),
     onShowLogs: ignore,
     readContainers: async () => [],
-    takeAway: () => still<TakeAway>(),
+    takeAway: () => still<ExportSource>(),
     faults: null,
     warnings: [],
     remembered: {},

@@ -4,15 +4,14 @@ import { changeChoice, whyNoChoice } from '../pages/choice-rows.ts';
 import { openPageField } from '../pages/commands.ts';
 import { movePage } from '../pages/content.ts';
 import type { Screen } from '../screen.ts';
-import { choiceAt, choose } from './choices-page.ts';
+import { choiceAt, chooseForDeployment } from './choices-page.ts';
 import {
   addressAt,
   answer,
   back,
-  beginWrite,
   hasProblem,
+  isDeploymentWhole,
   isFinished,
-  isWhole,
   machineAt,
   quit,
   removeMachine,
@@ -24,6 +23,7 @@ import {
   whyNoRetry,
   whyNotNow,
   whyNoWayBack,
+  writeDeployment,
 } from './commands.ts';
 import { type DeployPage, deployOf, deployPages } from './deploy-view.ts';
 
@@ -36,7 +36,7 @@ const on = (page: DeployPage, binding: Omit<Binding, 'focus'>): Binding => ({
 
 function changeRow(screen: Screen): void {
   const row = choiceAt(screen);
-  if (row) changeChoice(screen, 'deploy-choices', row, (choices) => choose(screen, choices));
+  if (row) changeChoice(screen, 'deploy-choices', row, (choices) => chooseForDeployment(screen, choices));
 }
 
 export const deployBindings: readonly Binding[] = [
@@ -84,7 +84,7 @@ export const deployBindings: readonly Binding[] = [
     footer: 'write the folder',
     footerNow: (screen) => (deployOf(screen).source.prepared.length > 0 ? 'continue' : 'write the folder'),
     description: 'write the folder; asks before replacing your files',
-    run: beginWrite,
+    run: writeDeployment,
   }),
   on('deploy-run', {
     keys: ['enter'],
@@ -140,7 +140,7 @@ export const deployBindings: readonly Binding[] = [
     keys: ['q'],
     focus: deployPages,
     footer: 'quit',
-    footerNow: (screen) => (isWhole(screen) ? 'back' : 'quit'),
+    footerNow: (screen) => (isDeploymentWhole(screen) ? 'back' : 'quit'),
     description: 'quit; `talos-tui deploy` continues it',
     run: quit,
   },

@@ -1,4 +1,4 @@
-import { isOneAddress, typedHost, typedVersion } from '../../domain/deploy/addresses.ts';
+import { isOneAddress, typedHost, withLeadingV } from '../../domain/deploy/addresses.ts';
 import {
   type ClusterChoices,
   controlPlanes,
@@ -6,13 +6,13 @@ import {
   defaultChoices,
   defaultKubernetes,
   endpointUrl,
+  type JoinedCluster,
   type PreparedMachine,
-  type RunningCluster,
   toleranceWords,
 } from '../../domain/deploy/choices.ts';
-import type { Machine, NamedPatch } from '../../domain/deploy/machine.ts';
+import type { BareMachine, NamedPatch } from '../../domain/deploy/machine.ts';
 import { type ChoiceProblem, problemsOf } from '../../domain/deploy/problems.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import { type ChoiceRow, choiceDetails, choiceLines, submitChoice } from '../pages/choice-rows.ts';
 import { pageView } from '../pages/commands.ts';
@@ -27,13 +27,13 @@ export type DeployRow = ChoiceRow<DeployChoices>;
 
 export interface ChoicesInput {
   readonly choices: DeployChoices;
-  readonly machines: readonly Machine[];
+  readonly machines: readonly BareMachine[];
   /** The addresses without a machine that is ready. */
   readonly skipped: readonly string[];
   readonly releases: ReleaseTable;
   readonly problems: readonly ChoiceProblem[];
   /** The cluster that they can join. */
-  readonly running: RunningCluster | null;
+  readonly running: JoinedCluster | null;
   /** Of the machines in the folder. */
   readonly patches: readonly NamedPatch[];
   /** The machines that the folder has configurations for. */
@@ -88,7 +88,7 @@ function clusterRows({ choices, releases, problems, machines }: ChoicesInput): r
             value: isVirtual
               ? 'yes, the control planes share this address'
               : 'no, a load balancer has this address',
-            help: `A virtual IP works if all control planes are in one network. It responds once the cluster runs. Until then, nobody may use it: ${keyOf('continue', 'c')} checks whether a machine responds there, but does not notice one that is off. Keep it out of the range of your DHCP server.`,
+            help: `A virtual IP works if all control planes are in one network. It responds once the cluster runs. Until then, nobody may use it: ${userKey('continue', 'c')} checks whether a machine responds there, but does not notice one that is off. Keep it out of the range of your DHCP server.`,
             problem: null,
             next: () => change({ isVirtual: !isVirtual }),
           },
@@ -103,7 +103,7 @@ function clusterRows({ choices, releases, problems, machines }: ChoicesInput): r
       typed: {
         text: talos,
         take(text) {
-          const version = typedVersion(text);
+          const version = withLeadingV(text);
           return change({
             talos: version,
             contract: version,
@@ -118,7 +118,7 @@ function clusterRows({ choices, releases, problems, machines }: ChoicesInput): r
       value: kubernetes,
       help: 'By default the version that this Talos release comes with.',
       problem: problem('kubernetes'),
-      typed: { text: kubernetes, take: (text) => change({ kubernetes: typedVersion(text) }) },
+      typed: { text: kubernetes, take: (text) => change({ kubernetes: withLeadingV(text) }) },
     },
     {
       key: 'schedules',
@@ -214,7 +214,7 @@ export function choiceAt(screen: Screen): DeployRow | undefined {
   return rows.find(({ key }) => key === cursor) ?? rows[0];
 }
 
-export function choose(screen: Screen, choices: DeployChoices): void {
+export function chooseForDeployment(screen: Screen, choices: DeployChoices): void {
   deployOf(screen).source.forgetTrouble();
   screen.view.setState(({ deploy }) => ({ deploy: { ...deploy, choices } }));
 }
@@ -227,7 +227,7 @@ function headLines({ choices, problems, skipped }: ChoicesInput, columns: number
     ...(problems.length === 0
       ? hanging(
           ' ',
-          `Nothing has to be changed: press ${keyOf('continue', 'c')} to continue.${tolerance}`,
+          `Nothing has to be changed: press ${userKey('continue', 'c')} to continue.${tolerance}`,
           columns,
           'dim',
         )
@@ -259,7 +259,9 @@ export const choicesPage: PageDefinition = {
     label: () => ' new value:',
     hint: () => 'Esc cancels',
     submit: (screen, field) =>
-      submitChoice(screen, 'deploy-choices', choiceRows(screen), field, (choices) => choose(screen, choices)),
+      submitChoice(screen, 'deploy-choices', choiceRows(screen), field, (choices) =>
+        chooseForDeployment(screen, choices),
+      ),
     confirms: () => false,
   },
 };

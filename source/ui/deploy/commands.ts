@@ -1,9 +1,9 @@
-import { readAddresses } from '../../domain/deploy/addresses.ts';
+import { readTypedAddresses } from '../../domain/deploy/addresses.ts';
 import { type DeployChoices, defaultChoices, preparedChoices } from '../../domain/deploy/choices.ts';
-import type { Machine } from '../../domain/deploy/machine.ts';
+import type { BareMachine } from '../../domain/deploy/machine.ts';
 import type { DeployedMachine } from '../../domain/deploy/next-step.ts';
 import { isChanged } from '../../domain/deploy/patches.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { type DeployState, deployedMachines } from '../../state/deploy/deploy-state.ts';
 import {
   changePage,
@@ -27,7 +27,7 @@ import { deployOf } from './deploy-view.ts';
 const stateOf = (screen: Screen): DeployState => deployOf(screen).source.store.getState();
 
 /** Whether only the details of the selected row are shown. */
-export const isWhole = (screen: Screen): boolean => {
+export const isDeploymentWhole = (screen: Screen): boolean => {
   const page = topPage(screen);
   return page !== null && pageView(screen, page).isWhole;
 };
@@ -36,7 +36,7 @@ export const isWhole = (screen: Screen): boolean => {
 export function whyNotNow(screen: Screen): string | null {
   const { busy } = stateOf(screen);
   if (busy !== null) return `${busy} …`;
-  return isWhole(screen) ? `press ${keyOf('details', 'd')} first to go back to the list` : null;
+  return isDeploymentWhole(screen) ? `press ${userKey('details', 'd')} first to go back to the list` : null;
 }
 
 /** The selected address; undefined without any. */
@@ -47,7 +47,7 @@ export function addressAt(screen: Screen): string | undefined {
 }
 
 export function submitAddresses(screen: Screen, field: PageField): void {
-  const read = readAddresses(field.state.text.trim());
+  const read = readTypedAddresses(field.state.text.trim());
   if ('problem' in read) {
     keepField(screen, 'deploy-machines', field, read.problem);
     return;
@@ -67,7 +67,7 @@ export function removeMachine(screen: Screen): void {
 }
 
 /** The machines that can get a configuration, in their order. */
-const waitingMachines = ({ addresses, seen, machines }: DeployState): readonly Machine[] =>
+const waitingMachines = ({ addresses, seen, machines }: DeployState): readonly BareMachine[] =>
   addresses.flatMap((address) => (seen[address]?.situation === 'waiting' ? (machines[address] ?? []) : []));
 
 /** Why nothing can be chosen yet: a machine that is still being read would be left out. */
@@ -135,7 +135,7 @@ function write(screen: Screen): void {
 }
 
 /** Writes the folder. Files of the user are replaced only after a confirmation. */
-export function beginWrite(screen: Screen): void {
+export function writeDeployment(screen: Screen): void {
   if (stateOf(screen).files?.some(isChanged)) openPageField(screen, 'deploy-files', 'replace');
   else write(screen);
 }
@@ -245,18 +245,18 @@ export function whyNoRetry(screen: Screen): string | null {
 
 /** From details to the list, otherwise to the page before. */
 export function back(screen: Screen): void {
-  if (isWhole(screen)) toggleWhole(screen);
+  if (isDeploymentWhole(screen)) toggleWhole(screen);
   else closePage(screen);
 }
 
 /** From details to the list, otherwise out of the program. */
 export function quit(screen: Screen): void {
-  if (isWhole(screen)) toggleWhole(screen);
+  if (isDeploymentWhole(screen)) toggleWhole(screen);
   else screen.quit();
 }
 
 export function whyNoWayBack(screen: Screen): string | null {
-  return isWhole(screen) || screen.view.getState().pages.length > 1
+  return isDeploymentWhole(screen) || screen.view.getState().pages.length > 1
     ? null
-    : `this is the first page; press ${keyOf('quit', 'q')} to quit`;
+    : `this is the first page; press ${userKey('quit', 'q')} to quit`;
 }

@@ -1,9 +1,9 @@
-import type { DeployChoices, PreparedMachine, RunningCluster } from '../../domain/deploy/choices.ts';
+import type { DeployChoices, JoinedCluster, PreparedMachine } from '../../domain/deploy/choices.ts';
 import type { NamedPatch } from '../../domain/deploy/machine.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import type { DeployState } from '../../state/deploy/deploy-state.ts';
 import type { Deployment } from '../../state/deploy/deployment.ts';
-import { type Asked, notAsked } from '../run/silence.ts';
+import { notAsked, type SilenceQuestion } from '../run/silence.ts';
 import type { Screen } from '../screen.ts';
 import { hanging, type Line, lineOf } from '../text/lines.ts';
 
@@ -15,7 +15,7 @@ export interface DeploySource extends Deployment {
   /** The Image Factory that the images come from, as in "factory.talos.dev". */
   readonly factory: string;
   /** A cluster that the machines can join; undefined while it is asked. */
-  readonly running: RunningCluster | null | undefined;
+  readonly running: JoinedCluster | null | undefined;
   /** Of the machines that an earlier deployment wrote into the folder. */
   readonly patches: readonly NamedPatch[];
   /** The machines that the folder has configurations for; none if it is written here. */
@@ -40,7 +40,7 @@ export interface DeployView {
   /** null before the page with the choices. */
   readonly choices: DeployChoices | null;
   /** The question before a machine is changed. */
-  readonly asked: Asked;
+  readonly asked: SilenceQuestion;
 }
 
 export const initialDeploy: DeployView = { choices: null, asked: notAsked };

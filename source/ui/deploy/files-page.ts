@@ -1,6 +1,6 @@
 import type { DeployChoices } from '../../domain/deploy/choices.ts';
 import { type DeployFile, isChanged, isNew } from '../../domain/deploy/patches.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { pageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
@@ -45,7 +45,7 @@ function content(screen: Screen, columns: number): PageContent {
   const { choices } = screen.view.getState().deploy;
   const head = newsLines(source.store.getState(), columns);
   if (!choices || choices.cluster.isPrepared) {
-    const words = `The configurations are those of ${source.folder}. Nothing is written there. Press ${keyOf('write', 'w')} to continue.`;
+    const words = `The configurations are those of ${source.folder}. Nothing is written there. Press ${userKey('write', 'w')} to continue.`;
     return { head, rows: [], keys: [], title: 'files', details: hanging(' ', words, columns) };
   }
   const files = source.store.getState().files ?? [];

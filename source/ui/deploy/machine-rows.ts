@@ -6,7 +6,7 @@ import {
   withOtherRole,
 } from '../../domain/deploy/choices.ts';
 import { canExtend, otherParts, proposeExtensions } from '../../domain/deploy/extensions.ts';
-import { dataOn, diskText, installDisks, type Machine, ownAddress } from '../../domain/deploy/machine.ts';
+import { type BareMachine, dataOn, diskText, installDisks, ownAddress } from '../../domain/deploy/machine.ts';
 import type { ChoicesInput, DeployRow } from './choices-page.ts';
 
 /** The next one, and after the last one the first. */
@@ -18,7 +18,7 @@ type Change = (changed: Partial<MachineChoices>) => DeployChoices;
 const whatIsLost = (data: string | null): string =>
   data === null ? 'The disk is empty.' : `Everything on this disk is erased: ${data}.`;
 
-function diskRow(choice: MachineChoices, machine: Machine, change: Change): RowParts {
+function diskRow(choice: MachineChoices, machine: BareMachine, change: Change): RowParts {
   const disks = installDisks(machine);
   const disk = disks.find(({ id }) => id === choice.disk);
   const data = disk ? dataOn(disk) : null;
@@ -41,7 +41,7 @@ interface ImageWords {
 }
 
 /** What happens to the image that the machine was booted from. */
-function imageWords(machine: Machine, extensions: readonly string[]): ImageWords {
+function imageWords(machine: BareMachine, extensions: readonly string[]): ImageWords {
   const { image, architecture } = machine;
   const isSame = [...extensions].sort().join() === [...image.extensions].sort().join();
   const proposed = proposeExtensions(machine);
@@ -75,7 +75,7 @@ function imageWords(machine: Machine, extensions: readonly string[]): ImageWords
   };
 }
 
-function extensionsRow({ extensions }: MachineChoices, machine: Machine, change: Change): RowParts {
+function extensionsRow({ extensions }: MachineChoices, machine: BareMachine, change: Change): RowParts {
   const { help, risk } = imageWords(machine, extensions);
   const { isSigned } = machine.image;
   const boot =

@@ -1,15 +1,15 @@
 import { otherParts } from '../../domain/deploy/extensions.ts';
 import {
+  type BareMachine,
   dataOn,
   diskText,
   hasTalos,
   installDisks,
-  type Machine,
   ownAddress,
   whyNoSystem,
 } from '../../domain/deploy/machine.ts';
 import { situationWords } from '../../domain/deploy/next-step.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { isLinkUp, isVirtualLink } from '../../domain/tabs/network.ts';
 import type { DeployState } from '../../state/deploy/deploy-state.ts';
 import { toWidth } from '../../text/width.ts';
@@ -26,13 +26,13 @@ const joined = (...words: readonly (string | null | undefined | false)[]): strin
 const memoryText = (bytes: number): string => `${Math.round(bytes / 2 ** 30)} GB of memory`;
 
 /** "Dell OptiPlex 7050, Intel Core i5-7500, 16 GB of memory". */
-function machineText({ system, processors, memoryBytes }: Machine): string {
+function machineText({ system, processors, memoryBytes }: BareMachine): string {
   const maker = [system?.manufacturer, system?.product].filter(Boolean).join(' ');
   return joined(maker, processors[0]?.product, memoryBytes !== null && memoryText(memoryBytes));
 }
 
 /** What is in a machine, a line for each part of it. */
-function machineLines(machine: Machine, fingerprint: string | null, columns: number): readonly Line[] {
+function machineLines(machine: BareMachine, fingerprint: string | null, columns: number): readonly Line[] {
   const { talos, architecture, processors, disks, links, cards, image, system } = machine;
   const own = ownAddress(machine);
   const line = (label: string, text: string): readonly Line[] =>
@@ -89,13 +89,13 @@ const noDiskWords =
 
 /** Machines booted from Talos 1.9 or older do not tell it; nor does one that did not respond in time. */
 const unknownWords = (): string =>
-  `It cannot get a configuration, because the Talos version of its image is unknown. Boot it from a newer image, or remove it (${keyOf('exclude', 'x')}) and add it again.`;
+  `It cannot get a configuration, because the Talos version of its image is unknown. Boot it from a newer image, or remove it (${userKey('exclude', 'x')}) and add it again.`;
 
 /** Shown before the first address. */
 const introduction = () => [
   'Boot each machine from the Talos ISO or a USB stick. Its console then shows its address.',
   'https://factory.talos.dev makes the image: choose "Bare-metal Machine", and for a Mac the ARM64 image for a virtual machine.',
-  `Then press ${keyOf('add', 'a')} and type the addresses, e.g. 192.168.1.21-23. Only these are contacted.`,
+  `Then press ${userKey('add', 'a')} and type the addresses, e.g. 192.168.1.21-23. Only these are contacted.`,
 ];
 
 /** How the machine is, for its row, and what the user has to know beside the meaning of its situation. */

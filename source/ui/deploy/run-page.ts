@@ -1,6 +1,6 @@
 import { hasDisk } from '../../domain/deploy/machine.ts';
 import { type DeployedMachine, type DeployStep, situationWords } from '../../domain/deploy/next-step.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { type DeployState, deployedMachines } from '../../state/deploy/deploy-state.ts';
 import type { MemberLook } from '../../state/deploy/members.ts';
 import type { DeployedRecord } from '../../state/deploy/record.ts';
@@ -114,8 +114,8 @@ function stuckLines(
     blank,
     ...text(
       isBack
-        ? `Then select ${hostname} and press ${keyOf('add', 'a')} to send the configuration again, or ${keyOf('exclude', 'x')} to continue without it.`
-        : `This continues as soon as ${hostname} responds. To continue without it, select it and press ${keyOf('exclude', 'x')}.`,
+        ? `Then select ${hostname} and press ${userKey('add', 'a')} to send the configuration again, or ${userKey('exclude', 'x')} to continue without it.`
+        : `This continues as soon as ${hostname} responds. To continue without it, select it and press ${userKey('exclude', 'x')}.`,
     ),
   ];
 }
@@ -153,7 +153,7 @@ function bootstrapLines(
   columns: number,
 ): readonly Line[] {
   const second = (name: string): string =>
-    `${name} was told to start etcd before. If it has done so, you get two clusters with the same secrets. Press Esc, then select ${name} and press ${keyOf('add', 'a')} to include it again. Continue only if ${name} was reset or never starts again.`;
+    `${name} was told to start etcd before. If it has done so, you get two clusters with the same secrets. Press Esc, then select ${name} and press ${userKey('add', 'a')} to include it again. Continue only if ${name} was reset or never starts again.`;
   const risk = `Not responding: ${silent.join(', ')}. If one of them already runs etcd for this cluster, you get two clusters with the same secrets. Continue only if you are sure that none was bootstrapped before.`;
   return [
     ...hanging(
@@ -171,9 +171,9 @@ function bootstrapLines(
 const endWords = {
   added: () => 'The new machines are part of the cluster. Press Enter for the live view.',
   finished: () =>
-    `The cluster runs. Press Enter for the live view; there, ${keyOf('kubeconfig', 'K')} writes your kubeconfig.`,
+    `The cluster runs. Press Enter for the live view; there, ${userKey('kubeconfig', 'K')} writes your kubeconfig.`,
   empty: () =>
-    `No control plane is left for this cluster. Select a machine and press ${keyOf('add', 'a')} to include it again.`,
+    `No control plane is left for this cluster. Select a machine and press ${userKey('add', 'a')} to include it again.`,
 } as const;
 
 function stepLines(state: DeployState, step: DeployStep, columns: number): readonly Line[] {

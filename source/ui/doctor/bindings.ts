@@ -5,18 +5,18 @@ import { type GuardedCommand, whyNotAllowed } from '../../domain/roles.ts';
 import type { DoctorRow } from '../../views/doctor.ts';
 import { beginAction, whyBusy } from '../actions/commands.ts';
 import { type Binding, planned } from '../binding.ts';
-import { openCertificate, whyNoRenewal } from '../certificate/certificate-page.ts';
+import { openCertificatePage, whyNoRenewal } from '../certificate/certificate-page.ts';
 import { changeLog, followAgain } from '../logs/commands.ts';
 import { closeAllPages, openPage } from '../pages/commands.ts';
 import { openPowerFor, whyNotOpen } from '../power/commands.ts';
 import { defaultTasks } from '../power/tasks.ts';
 import type { Screen } from '../screen.ts';
-import { choose, openNode } from '../tabs/commands.ts';
+import { chooseInTab, openNode } from '../tabs/commands.ts';
 import { openAnew } from '../upgrade/commands.ts';
 import { changeChoices, changeUpgrade } from '../upgrade/upgrade-view.ts';
-import { nodeAtCursor, rowAtCursor } from '../views/shown.ts';
+import { nodeAtCursor, viewRowAtCursor } from '../views/shown.ts';
 
-const doctorRow = (screen: Screen) => rowAtCursor(screen, 'doctor') as DoctorRow | undefined;
+const doctorRow = (screen: Screen) => viewRowAtCursor(screen, 'doctor') as DoctorRow | undefined;
 const findingAtCursor = (screen: Screen) => doctorRow(screen)?.finding;
 
 /** The node of the finding; of one about the whole cluster, the selected one. */
@@ -35,7 +35,8 @@ function openPlace(screen: Screen): void {
     followAgain(screen);
     changeLog(screen, { picked: [serviceLog(address, opens.log)], isFull: true });
   } else {
-    if ('type' in opens) choose(screen, 'resources', { type: opens.type, id: opens.id, isWatched: false });
+    if ('type' in opens)
+      chooseInTab(screen, 'resources', { type: opens.type, id: opens.id, isWatched: false });
     openNode(screen, address, 'tab' in opens ? opens.tab : 'resources');
   }
 }
@@ -74,7 +75,7 @@ const fixAtCursor = planned((screen) => {
     const [needs, request] = short;
     return whyNotAllowed(screen.cluster(), needs) ?? whyBusy(screen) ?? (() => beginAction(screen, request));
   }
-  if (fix.does === 'renew') return whyNoRenewal(screen) ?? (() => openCertificate(screen));
+  if (fix.does === 'renew') return whyNoRenewal(screen) ?? (() => openCertificatePage(screen));
   if (fix.does === 'upgrade') return () => openUpgradeOf(screen, addresses);
   return whyNotOpen(screen, 'reboot') ?? (() => openPowerFor(screen, defaultTasks.reboot, addresses));
 });

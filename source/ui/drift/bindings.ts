@@ -9,7 +9,7 @@ import {
   whyNoValues,
 } from './commands.ts';
 import {
-  openConversion,
+  openConversionPage,
   openTrustField,
   openVersions,
   programOf,
@@ -77,7 +77,7 @@ export const driftBindings: readonly Binding[] = [
     description: 'bring the folder to the documents of Talos 1.14; shows first what moves',
     urgent: (screen) => whyNoConversion(screen) === null,
     unavailable: whyNoConversion,
-    run: (screen) => void openConversion(screen),
+    run: (screen) => void openConversionPage(screen),
   },
   {
     name: 'open-file',

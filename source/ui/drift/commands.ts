@@ -1,6 +1,6 @@
 import type { Difference } from '../../domain/drift/difference.ts';
 import type { NodeComparison } from '../../domain/drift/drift-state.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { counted } from '../../domain/words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { quoteForShell } from '../../text/shell-quote.ts';
@@ -11,9 +11,10 @@ import { openPowerFor, whyNotOpen } from '../power/commands.ts';
 import { applyTask } from '../power/tasks.ts';
 import type { Screen } from '../screen.ts';
 import { openNode } from '../tabs/commands.ts';
-import { nodeAtCursor, rowAtCursor } from '../views/shown.ts';
+import { nodeAtCursor, viewRowAtCursor } from '../views/shown.ts';
 
-const rowOf = (screen: Screen): DriftRow | undefined => rowAtCursor(screen, 'drift') as DriftRow | undefined;
+const rowOf = (screen: Screen): DriftRow | undefined =>
+  viewRowAtCursor(screen, 'drift') as DriftRow | undefined;
 
 /** The page with the rows of the node whose screen is open. */
 export function openDriftOfNode(screen: Screen): void {
@@ -43,7 +44,7 @@ function whyNoPatch(comparison: NodeComparison | undefined, { kind }: Difference
   if (missing) return 'only a part of the folder was read';
   // Talos refuses both forms of one setting together.
   return oldForm?.includes(kind)
-    ? `the node has ${kind} in the old form: apply the folder (${keyOf('apply', 'A')})`
+    ? `the node has ${kind} in the old form: apply the folder (${userKey('apply', 'A')})`
     : null;
 }
 

@@ -1,7 +1,7 @@
 import { isOfUpgrade } from '../../domain/apply/differences.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { behindOf, leftBehind } from '../../domain/drift/meaning.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { memoize } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { programDetails, untrustedCommand } from '../../views/drift/drift.ts';
@@ -18,7 +18,7 @@ import {
 import type { FieldDefinition } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
 import { commandLines, type Line, labelled } from '../text/lines.ts';
-import { rowAtCursor } from '../views/shown.ts';
+import { viewRowAtCursor } from '../views/shown.ts';
 import { viewPage } from '../views/view-page.ts';
 import { patchAtCursor } from './commands.ts';
 
@@ -76,7 +76,7 @@ export const whyNoConversion = (screen: Screen): string | null =>
     : 'no file of the folder can get the documents of Talos 1.14 now';
 
 /** Plans it, and asks whether to write the files. */
-export async function openConversion(screen: Screen): Promise<void> {
+export async function openConversionPage(screen: Screen): Promise<void> {
   screen.tell('checking what can move to the documents of Talos 1.14 …');
   const why = await screen.everyday.conversion.find();
   screen.tell(why ?? '');
@@ -129,11 +129,11 @@ function questionDetails(screen: Screen): readonly Detail[] | null {
 }
 
 function howToFix({ difference }: Extract<DriftRow['finding'], { kind: 'difference' }>): string {
-  const apply = keyOf('apply', 'A');
+  const apply = userKey('apply', 'A');
   if (behindOf(difference) === 'folder')
-    return `${keyOf('write-versions', 'v')} writes the newer version into the folder; it shows the line first`;
+    return `${userKey('write-versions', 'v')} writes the newer version into the folder; it shows the line first`;
   if (isOfUpgrade(difference))
-    return `${apply}, then ${keyOf('upgrade', 'u')}: opens the upgrade to the image that the folder names`;
+    return `${apply}, then ${userKey('upgrade', 'u')}: opens the upgrade to the image that the folder names`;
   return difference.folder === undefined
     ? `${apply} keeps what only the node has; \`talos-tui apply --remove\` removes it`
     : `${apply} applies the folder’s configuration; it shows the changes first`;
@@ -141,7 +141,7 @@ function howToFix({ difference }: Extract<DriftRow['finding'], { kind: 'differen
 
 /** How to fix a difference: the keys, and the patch or why there is none. */
 function outlook(screen: Screen, columns: number): readonly Line[] {
-  const { finding } = rowAtCursor(screen, 'drift') as DriftRow;
+  const { finding } = viewRowAtCursor(screen, 'drift') as DriftRow;
   if (finding.kind !== 'difference') return [];
   const patch = patchAtCursor(screen);
   const correct = labelled('to fix it', howToFix(finding), columns);
@@ -150,7 +150,7 @@ function outlook(screen: Screen, columns: number): readonly Line[] {
     ...correct,
     ...labelled(
       'or',
-      `${keyOf('copy', 'y')} copies a patch that gives the node what the folder has; save it as FILE and run${patch.each}:`,
+      `${userKey('copy', 'y')} copies a patch that gives the node what the folder has; save it as FILE and run${patch.each}:`,
       columns,
     ),
     ...commandLines(patch.command, columns),

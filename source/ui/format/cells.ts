@@ -13,7 +13,7 @@ import {
   roleOfNode,
   triesUntilUnhealthy,
 } from '../../domain/node.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { memoryPercent } from '../../domain/steady.ts';
 import { memoize, selectVerdict } from '../../state/selectors.ts';
 import { clipMiddle } from '../../text/width.ts';
@@ -40,7 +40,7 @@ function summaryOf(nodes: readonly NodeComparison[]): string | null {
     [count(({ pending }) => pending === 'trial'), 'on trial'],
   ] as const;
   const words = parts.flatMap(([number, text]) => (number === 0 ? [] : `${number} ${text}`));
-  return words.length === 0 ? null : `${words.join(', ')}: ${keyOf('compare', 'c')} lists them`;
+  return words.length === 0 ? null : `${words.join(', ')}: ${userKey('compare', 'c')} lists them`;
 }
 
 /** E.g. if the role may not read configurations. The page then says so once instead of in each row. */
@@ -61,7 +61,7 @@ export const configTexts = memoize(({ folder, nodes }: DriftState): ConfigTexts 
   if (compared.length > 0 && compared.every(isOther)) return null;
   const texts = Object.entries(nodes).map(([address, one]) => [address, comparisonText(one)]);
   const asks = folder.asks
-    ? `the configurations are compared in part: ${keyOf('compare', 'c')} shows why`
+    ? `the configurations are compared in part: ${userKey('compare', 'c')} shows why`
     : null;
   return { texts: Object.fromEntries(texts), summary: summaryOf(all) ?? asks };
 });

@@ -14,7 +14,7 @@ export interface Column {
   readonly least?: number;
 }
 
-export interface PlacedColumn extends Column {
+export interface PlacedNodeColumn extends Column {
   readonly width: number;
 }
 
@@ -106,12 +106,12 @@ function neededWidth(chosen: readonly Column[], widths: ContentWidths, health: n
  *
  * @param needsAddress - some names look the same, so the address is also dropped last
  */
-export function placeColumns(
+export function placeNodeColumns(
   widths: ContentWidths,
   width: number,
   sort: Sort,
   needsAddress = false,
-): readonly PlacedColumn[] {
+): readonly PlacedNodeColumn[] {
   let chosen = columns.filter(({ name }) => widths[name] > 0);
   const isLast = (name: ColumnName): boolean => name === sort.column || (needsAddress && name === 'address');
   const leaving = givesWay.toSorted((a, b) => Number(isLast(a)) - Number(isLast(b)));
@@ -134,4 +134,4 @@ export function placeColumns(
   }));
 }
 
-export const columnGap = ' '.repeat(gap);
+export const columnSpaces = ' '.repeat(gap);

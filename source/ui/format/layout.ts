@@ -179,7 +179,7 @@ export function divide(lines: number, wish: Wish): Share {
 }
 
 /** The content of a wizard page, independent of the available space. */
-export interface Content {
+export interface LayoutContent {
   /** Above the list. */
   readonly head: readonly Line[];
   /** The list, one line per row; empty on a page that is only text. */
@@ -191,6 +191,6 @@ export interface Content {
 }
 
 /** Divides this many lines between its parts. */
-export function shareOf({ head, rows, details }: Content, lines: number): Share {
+export function shareOf({ head, rows, details }: LayoutContent, lines: number): Share {
   return divide(Math.max(1, lines), { head: head.length, rows: rows.length, details: details.length });
 }

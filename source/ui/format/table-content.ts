@@ -5,9 +5,9 @@ import type { ClusterState } from '../../state/cluster.ts';
 import { selectEtcd, selectLate, selectVerdict } from '../../state/selectors.ts';
 import { displayWidth } from '../../text/width.ts';
 import { contactText } from '../../views/words.ts';
-import { type Choice, type Sort, shownNodes, sortText } from '../rows.ts';
+import { type RowChoice, type Sort, shownNodes, sortText } from '../rows.ts';
 import { configTexts, fitNames, lookAlike, type NodeCells, nodeCells, type Surroundings } from './cells.ts';
-import { contentWidths, type PlacedColumn, placeColumns, wishedName } from './columns.ts';
+import { contentWidths, type PlacedNodeColumn, placeNodeColumns, wishedName } from './columns.ts';
 
 /**
  * The line below a node's row: why it is not responding, or reasons that do not fit into its health cell; null if there
@@ -31,7 +31,7 @@ export const markWidth = 3;
 interface TableContent {
   readonly shown: readonly NodeRecord[];
   readonly cells: readonly NodeCells[];
-  readonly placed: readonly PlacedColumn[];
+  readonly placed: readonly PlacedNodeColumn[];
   /** The optional line below each row. */
   readonly below: readonly (string | null)[];
   /** Number of lines per row, including the one below. */
@@ -66,16 +66,16 @@ function placedOf(
   columns: number,
   sort: Sort,
   needsAddress: boolean,
-): readonly PlacedColumn[] {
+): readonly PlacedNodeColumn[] {
   const isLast = last?.widths === widths && last.needsAddress === needsAddress;
   if (last && isLast && last.columns === columns && last.sort === sort) return last.content.placed;
-  return placeColumns(JSON.parse(widths), columns - markWidth - 1, sort, needsAddress);
+  return placeNodeColumns(JSON.parse(widths), columns - markWidth - 1, sort, needsAddress);
 }
 
 /** Cuts the names to the width of their column in a way that keeps them distinct. */
 function withFittingNames(
   cells: readonly NodeCells[],
-  placed: readonly PlacedColumn[],
+  placed: readonly PlacedNodeColumn[],
 ): readonly NodeCells[] {
   const width = placed.find(({ name }) => name === 'name')?.width ?? 0;
   const names = fitNames(
@@ -95,7 +95,7 @@ function withFittingNames(
  */
 export function tableContent(
   state: ClusterState,
-  choice: Choice,
+  choice: RowChoice,
   columns: number,
   drift: DriftState,
 ): TableContent {

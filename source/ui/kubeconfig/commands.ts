@@ -33,7 +33,7 @@ const wantedOf = ({ paths, wishes }: KubeconfigView): KubeconfigWanted => ({
 });
 
 /** Takes these settings, and plans what they change. */
-export function look(screen: Screen, change: Partial<KubeconfigView>): void {
+export function changeKubeconfigView(screen: Screen, change: Partial<KubeconfigView>): void {
   const view = { ...screen.view.getState().kubeconfig, written: null, problem: null, ...change };
   screen.view.setState({ kubeconfig: view });
   screen.everyday.files.kubeconfig.look(wantedOf(view));
@@ -134,7 +134,7 @@ export function whyNoKubeconfig(screen: Screen): string | null {
   return state.nodes.ids.length === 0 ? 'no nodes found yet' : whyNotAllowed(state, 'kubeconfig');
 }
 
-export function openKubeconfig(screen: Screen): void {
+export function openKubeconfigPage(screen: Screen): void {
   const { kubeconfig } = screen.everyday.files;
   const view: KubeconfigView = { ...initialKubeconfig, paths: kubeconfig.paths() };
   screen.view.setState({ kubeconfig: view });
@@ -158,7 +158,7 @@ async function write(screen: Screen): Promise<void> {
   // If the page was closed in the meantime, still report the result.
   const isOpen = screen.view.getState().pages.includes('kubeconfig');
   if ('problem' in result) {
-    if (isOpen) look(screen, { problem: result.problem });
+    if (isOpen) changeKubeconfigView(screen, { problem: result.problem });
     else screen.tell(sanitizeLine(result.problem));
     return;
   }
@@ -166,12 +166,12 @@ async function write(screen: Screen): Promise<void> {
   if (isOpen) {
     // The permission to replace entries is only valid once.
     const { wishes } = screen.view.getState().kubeconfig;
-    look(screen, { written, wishes: { ...wishes, overwrites: false } });
+    changeKubeconfigView(screen, { written, wishes: { ...wishes, overwrites: false } });
   } else screen.tell(sanitizeLine(written[0] ?? ''));
 }
 
 /** Writes the kubeconfig, after a confirmation if it replaces something. */
-export function beginWrite(screen: Screen): void {
+export function writeKubeconfig(screen: Screen): void {
   const { look: found } = screen.everyday.files.kubeconfig.getState();
   if (found?.plan?.replaces) openPageField(screen, 'kubeconfig', 'confirm');
   else void write(screen);
@@ -179,7 +179,9 @@ export function beginWrite(screen: Screen): void {
 
 export function submitField(screen: Screen, field: PageField): void {
   if (field.kind !== 'confirm') {
-    submitChoice(screen, 'kubeconfig', settingsOf(screen), field, (change) => look(screen, change));
+    submitChoice(screen, 'kubeconfig', settingsOf(screen), field, (change) =>
+      changeKubeconfigView(screen, change),
+    );
   } else if (field.state.text !== 'y') refuseField(screen, 'kubeconfig', field, 'type y to confirm');
   else {
     closePageField(screen, 'kubeconfig');

@@ -1,6 +1,6 @@
 import type { KubeconfigPlan } from '../../domain/kubeconfig/types.ts';
 import { certificateWords, changeWords, serverWarning, sideWords } from '../../domain/kubeconfig/words.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import type { KubeconfigState } from '../../state/kubeconfig/kubeconfig.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -11,14 +11,14 @@ import type { PageContent, PageDefinition } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
 import { hanging, type Line, labelled, lineOf, piece, statusGlyphs, type Tone } from '../text/lines.ts';
 import {
-  beginWrite,
-  look,
-  openKubeconfig,
+  changeKubeconfigView,
+  openKubeconfigPage,
   settingAtCursor,
   settingsOf,
   submitField,
   whyNoKubeconfig,
   whyNoWrite,
+  writeKubeconfig,
 } from './commands.ts';
 
 export const valueAtCursor = (screen: Screen): string => settingAtCursor(screen)?.value ?? '';
@@ -36,10 +36,10 @@ function standing(
   if (look.plan?.blocked) return [`${statusGlyphs.blocked} not written`, 'blocked'];
   return look.plan?.replaces
     ? [
-        `${statusGlyphs.warning} press ${keyOf('write', 'w')} to write it; it replaces an entry, so it asks for y`,
+        `${statusGlyphs.warning} press ${userKey('write', 'w')} to write it; it replaces an entry, so it asks for y`,
         'warning',
       ]
-    : [`${statusGlyphs.passed} ready; press ${keyOf('write', 'w')} to write it`, 'passed'];
+    : [`${statusGlyphs.passed} ready; press ${userKey('write', 'w')} to write it`, 'passed'];
 }
 
 const blockedLines = (text: string, columns: number): readonly Line[] =>
@@ -147,7 +147,7 @@ export const kubeconfigBindings: readonly Binding[] = [
     footer: null,
     description: 'merge the kubeconfig into yours, or write a separate file',
     unavailable: whyNoKubeconfig,
-    run: openKubeconfig,
+    run: openKubeconfigPage,
   },
   {
     keys: ['enter', ' '],
@@ -157,7 +157,8 @@ export const kubeconfigBindings: readonly Binding[] = [
     unavailable: (screen) => whyNoChoice(settingAtCursor(screen)),
     run(screen) {
       const setting = settingAtCursor(screen);
-      if (setting) changeChoice(screen, 'kubeconfig', setting, (change) => look(screen, change));
+      if (setting)
+        changeChoice(screen, 'kubeconfig', setting, (change) => changeKubeconfigView(screen, change));
     },
   },
   {
@@ -167,6 +168,6 @@ export const kubeconfigBindings: readonly Binding[] = [
     footer: 'write',
     description: 'write the file; asks before replacing anything',
     unavailable: whyNoWrite,
-    run: beginWrite,
+    run: writeKubeconfig,
   },
 ];

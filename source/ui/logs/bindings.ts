@@ -1,4 +1,4 @@
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import type { Binding } from '../binding.ts';
 import { focusPane } from '../commands.ts';
 import { pageSize } from '../move.ts';
@@ -59,7 +59,7 @@ const ofLine = (act: (screen: Screen) => void): Pick<Binding, 'unavailable' | 'r
 const isSearching = (screen: Screen): boolean => viewOf(screen).search !== '';
 
 const noSearch = (screen: Screen): string | null =>
-  viewOf(screen).search === '' ? `no search yet; press ${keyOf('search', '/')} to search` : null;
+  viewOf(screen).search === '' ? `no search yet; press ${userKey('search', '/')} to search` : null;
 
 const wraps = (screen: Screen): string | null => (viewOf(screen).wrap ? 'long lines are wrapped' : null);
 

@@ -1,13 +1,13 @@
 import type { Level } from '../../domain/logs/level.ts';
 import type { LinePlace } from '../../domain/logs/order.ts';
 import { sourceKey } from '../../domain/logs/source.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { sliceColumns } from '../../text/width.ts';
 import type { Screen } from '../screen.ts';
-import { lineOf, markText } from './format.ts';
+import { logLineAt, markText } from './format.ts';
 import { bodyOf } from './line-rows.ts';
 import { initialLogView, type LogView, samePlace } from './log-view.ts';
-import { keptMarks, nextMark, placesIn, takenPlaces, toggled } from './range.ts';
+import { keptMarks, linePlacesIn, nextMark, takenPlaces, toggled } from './range.ts';
 import { levelWords } from './title.ts';
 
 export function changeLog(screen: Screen, change: Partial<LogView>): void {
@@ -52,7 +52,7 @@ export function whyNoHit(screen: Screen, way: 1 | -1): string {
   const { count, progress } = screen.reader.hits(log) ?? { count: 0, progress: 1 };
   if (progress < 1) return 'still searching; press the key again';
   if (count > 0)
-    return `no more matches ${way === 1 ? `below; ${keyOf('previous-match', 'N')} searches up` : `above; ${keyOf('next-match', 'n')} searches down`}`;
+    return `no more matches ${way === 1 ? `below; ${userKey('previous-match', 'N')} searches up` : `above; ${userKey('next-match', 'n')} searches down`}`;
   const where = screen.reader.passed(log) ? 'no filtered line' : 'no line';
   return `${where} matches ${log.search}`;
 }
@@ -90,7 +90,7 @@ export function whyNoShift(screen: Screen): string | null {
   const { places } = screen.reader.page(log, screen.logSize());
   const start = log.shift + shiftStep;
   const goesOn = places.some((place) => {
-    const line = lineOf(place);
+    const line = logLineAt(place);
     const { text } = bodyOf(line.text, line, log.raw);
     return sliceColumns(text, start, 1).from < text.length;
   });
@@ -126,7 +126,7 @@ export function toggleMark(screen: Screen): void {
 export function whyNoMark(screen: Screen): string | null {
   return keptMarks(screen.reader.archive, logOf(screen)).length > 0
     ? null
-    : `no marked lines; press ${keyOf('mark-line', 'm')} to mark one`;
+    : `no marked lines; press ${userKey('mark-line', 'm')} to mark one`;
 }
 
 export function goToMark(screen: Screen): void {
@@ -180,9 +180,9 @@ export function hasChosen(screen: Screen): boolean {
 export async function* linesToTake(screen: Screen, everything: boolean): AsyncGenerator<string> {
   const { reader } = screen;
   const log = logOf(screen);
-  if (everything) yield* textsOf(screen, placesIn(reader.everything));
+  if (everything) yield* textsOf(screen, linePlacesIn(reader.everything));
   else if (hasChosen(screen)) yield* textsOf(screen, takenPlaces(reader, log));
-  else yield* textsOf(screen, placesIn(await reader.allLines(log)));
+  else yield* textsOf(screen, linePlacesIn(await reader.allLines(log)));
 }
 
 /** Why nothing can be copied; null if something can. */
@@ -200,7 +200,7 @@ export async function copyLines(screen: Screen): Promise<void> {
   for (const text of textsOf(screen, takenPlaces(screen.reader, log))) {
     if (texts.push(text) <= mostCopied) continue;
     screen.tell(
-      `more than ${mostCopied.toLocaleString('en-US')} lines; select fewer, or press ${keyOf('save', 's')} to save them`,
+      `more than ${mostCopied.toLocaleString('en-US')} lines; select fewer, or press ${userKey('save', 's')} to save them`,
     );
     return;
   }
@@ -246,7 +246,7 @@ export async function openLines(screen: Screen, program: 'pager' | 'editor'): Pr
   async function* lines(): AsyncGenerator<string> {
     let number = 0;
     let isBehind = false;
-    for (const place of placesIn(await reader.allLines(log))) {
+    for (const place of linePlacesIn(await reader.allLines(log))) {
       number++;
       if (!isBehind) at = number;
       isBehind ||= samePlace(place, cursor);

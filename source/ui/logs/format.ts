@@ -64,13 +64,13 @@ export function formatOf(
   return { rows, columns, timeWidth, sourceWidth, bodyWidth, names, view, clock, key };
 }
 
-export function lineOf({ ring, line }: LinePlace): LogLine & { readonly text: string } {
+export function logLineAt({ ring, line }: LinePlace): LogLine & { readonly text: string } {
   const text = ring.text(line);
   return { text, ...readLine(text, ring.time(line)) };
 }
 
 export function bodyAt(place: LinePlace, { view }: LogFormat): Body {
-  const line = lineOf(place);
+  const line = logLineAt(place);
   return bodyOf(line.text, line, view.raw);
 }
 

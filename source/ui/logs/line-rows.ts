@@ -4,13 +4,13 @@ import { graphemes, sliceColumns } from '../../text/width.ts';
 /** The kind of a piece decides its style. */
 export type PieceKind = 'message' | 'rest' | 'hit' | 'sign';
 
-export interface Piece {
+export interface LogPiece {
   readonly text: string;
   readonly kind: PieceKind;
 }
 
 /** One row on the screen, as pieces of a line. */
-export type PieceRow = readonly Piece[];
+export type PieceRow = readonly LogPiece[];
 
 /** `from` inclusive, `to` exclusive, in UTF-16 code units. */
 export interface Range {
@@ -59,8 +59,8 @@ function hitsWithin(text: string, row: Range, hits: readonly Range[]): readonly 
 }
 
 /** Splits [from, to) of the body where its kind changes. */
-function piecesOf({ text, messageEnd }: Body, { from, to }: Range, hits: readonly Range[]): Piece[] {
-  const pieces: Piece[] = [];
+function piecesOf({ text, messageEnd }: Body, { from, to }: Range, hits: readonly Range[]): LogPiece[] {
+  const pieces: LogPiece[] = [];
   const push = (start: number, end: number, isHit: boolean): void => {
     if (start >= end) return;
     if (isHit) {
@@ -84,7 +84,7 @@ function piecesOf({ text, messageEnd }: Body, { from, to }: Range, hits: readonl
   return pieces;
 }
 
-const cutSign: Piece = { text: '…', kind: 'sign' };
+const cutSign: LogPiece = { text: '…', kind: 'sign' };
 
 /**
  * One row with the visible part of the body, and a sign where text is cut off. With a width of one, only the sign fits.

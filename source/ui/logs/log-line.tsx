@@ -6,7 +6,7 @@ import { toWidth, wrapWords } from '../../text/width.ts';
 import { Dialog } from '../components/dialog.tsx';
 import type { Screen } from '../screen.ts';
 import { useView } from '../stores.tsx';
-import { lineOf, markText } from './format.ts';
+import { logLineAt, markText } from './format.ts';
 
 const labelWidth = 10;
 
@@ -34,7 +34,7 @@ function linesOf(place: LinePlace, nodeName: string, columns: number): readonly 
   if (mark) return [...head, ...block('what happened here', markText(mark, nodeName), columns)];
   if (place.line < place.ring.first)
     return [...head, ...block('gone', 'this line is no longer kept', columns)];
-  const line = lineOf(place);
+  const line = logLineAt(place);
   return [
     ...head,
     ...labelled('written', line.time === null ? 'this line has no time' : fullTime(line.time), columns),

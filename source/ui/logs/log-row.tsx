@@ -7,8 +7,8 @@ import { sourceKey } from '../../domain/logs/source.ts';
 import { clip, displayWidth } from '../../text/width.ts';
 import { ListRow } from '../components/lines.tsx';
 import { levelColours } from '../theme.ts';
-import { headOf, type LineHead, type LogFormat, lineOf, markText, mostWrapped } from './format.ts';
-import { bodyOf, cutRow, type Piece, type PieceRow, wrapRows } from './line-rows.ts';
+import { headOf, type LineHead, type LogFormat, logLineAt, markText, mostWrapped } from './format.ts';
+import { bodyOf, cutRow, type LogPiece, type PieceRow, wrapRows } from './line-rows.ts';
 import type { LogReader } from './reader.ts';
 
 /** A line prepared for the screen. */
@@ -54,7 +54,7 @@ export function createDrawer(reader: LogReader, nodeNames: (address: string) => 
       // Do not repeat the node's name if the text already starts with it.
       return { mark: whose === '' || text.startsWith(whose) ? text : `${whose}: ${text}` };
     }
-    const line = lineOf(place);
+    const line = logLineAt(place);
     const body = bodyOf(line.text, line, view.raw);
     const hits = reader.hitsIn(view, body.text);
     return {
@@ -115,7 +115,7 @@ function colour(name: string | null): { color?: string } {
   return name === null ? {} : { color: name };
 }
 
-function PieceText({ piece, level }: { readonly piece: Piece; readonly level: Level }): ReactElement {
+function PieceText({ piece, level }: { readonly piece: LogPiece; readonly level: Level }): ReactElement {
   if (piece.kind === 'hit') return <Text inverse>{piece.text}</Text>;
   if (piece.kind === 'message') return <Text {...colour(levelColours[level])}>{piece.text}</Text>;
   return <Text dimColor>{piece.text}</Text>;

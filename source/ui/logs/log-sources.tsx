@@ -8,7 +8,7 @@ import { windowAround } from '../format/layout.ts';
 import { MouseRows } from '../mouse/areas.tsx';
 import type { Screen } from '../screen.ts';
 import { useCluster, useView } from '../stores.tsx';
-import { type Choice, chosenPart } from './picker.ts';
+import { chosenPart, type LogChoice } from './picker.ts';
 
 export interface LogSourcesProps {
   readonly screen: Screen;
@@ -19,13 +19,13 @@ export interface LogSourcesProps {
 
 const boxes = { all: '[x]', some: '[~]', none: '[ ]' } as const;
 
-function boxOf(one: Choice, chosen: ReadonlySet<string>): string {
+function boxOf(one: LogChoice, chosen: ReadonlySet<string>): string {
   if (one.sources.length === 0) return '   ';
   return boxes[chosenPart(one, chosen)];
 }
 
 /** E.g. "everything · ryzen (14 logs)". */
-function labelOf({ label, sources }: Choice): string {
+function labelOf({ label, sources }: LogChoice): string {
   return sources.length > 1 ? `${label} (${sources.length} logs)` : label;
 }
 

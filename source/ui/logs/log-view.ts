@@ -10,11 +10,11 @@ export interface LogPause {
   readonly top: LinePlace;
   /** The line that keys act on. */
   readonly cursor: LinePlace;
-  readonly seen: Seen;
+  readonly seen: SeenLog;
 }
 
 /** How many lines had arrived when it was paused. */
-export interface Seen {
+export interface SeenLog {
   /** All lines (`LogArchive.arrived`). */
   readonly all: number;
   /** Lines that passed the filter at that time, and the reader's number for that filter. */

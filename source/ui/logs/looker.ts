@@ -5,7 +5,7 @@ import { hasRequests } from '../../domain/logs/source.ts';
 import type { LogView } from './log-view.ts';
 
 /** The matches so far, for the title. */
-export interface Found {
+export interface SearchHit {
   readonly count: number;
   /** Scanned share of the lines, 0 to 1. */
   readonly progress: number;

@@ -37,7 +37,7 @@ export interface Picker {
 export const initialPicker: Picker = { query: textField(''), cursor: 0, chosen: [], containers: {} };
 
 /** One line of the page. */
-export interface Choice {
+export interface LogChoice {
   readonly label: string;
   /** The logs it selects. Empty: the log of the selected service, whichever that is. */
   readonly sources: readonly LogSource[];
@@ -45,7 +45,7 @@ export interface Choice {
   readonly containersOf: string | null;
 }
 
-const choice = (label: string, sources: readonly LogSource[]): Choice => ({
+const choice = (label: string, sources: readonly LogSource[]): LogChoice => ({
   label,
   sources,
   containersOf: null,
@@ -57,7 +57,7 @@ function servicesOf({ address, facts }: NodeRecord): readonly LogSource[] {
 }
 
 /** Each service across several nodes, then kernel and events of all. */
-function acrossNodes(nodes: readonly NodeRecord[]): readonly Choice[] {
+function acrossNodes(nodes: readonly NodeRecord[]): readonly LogChoice[] {
   if (nodes.length < 2) return [];
   const controlPlanes = nodes.filter((node) => roleOfNode(node) === 'controlplane').length;
   const byName = Map.groupBy(nodes.flatMap(servicesOf), ({ name }) => name);
@@ -81,10 +81,10 @@ function acrossNodes(nodes: readonly NodeRecord[]): readonly Choice[] {
   ];
 }
 
-function containerChoices(node: NodeRecord, containers: Containers | undefined): readonly Choice[] {
+function containerChoices(node: NodeRecord, containers: Containers | undefined): readonly LogChoice[] {
   const { address } = node;
   const name = nodeName(node);
-  const waiting = (words: string): readonly Choice[] => [
+  const waiting = (words: string): readonly LogChoice[] => [
     { label: `Kubernetes containers · ${name}${words}`, sources: [], containersOf: address },
   ];
   switch (containers?.state) {
@@ -103,7 +103,7 @@ function containerChoices(node: NodeRecord, containers: Containers | undefined):
 }
 
 /** Containers with the same name, if there are several of them. */
-function containersByName(containers: Picker['containers']): readonly Choice[] {
+function containersByName(containers: Picker['containers']): readonly LogChoice[] {
   const running = Object.entries(containers).flatMap(([address, one]) =>
     one.state === 'read'
       ? one.found.filter(({ isRunning }) => isRunning).map(({ id }) => containerLog(address, id))
@@ -114,7 +114,7 @@ function containersByName(containers: Picker['containers']): readonly Choice[] {
     .map(([name, sources]) => choice(`container ${name} · all running`, sources));
 }
 
-function ofNode(node: NodeRecord, containers: Containers | undefined): readonly Choice[] {
+function ofNode(node: NodeRecord, containers: Containers | undefined): readonly LogChoice[] {
   const { address } = node;
   const name = nodeName(node);
   const own = [...servicesOf(node), kernelLog(address), eventLog(address)];
@@ -129,11 +129,11 @@ function ofNode(node: NodeRecord, containers: Containers | undefined): readonly 
 export const underCursor = choice('the service under the cursor', []);
 
 /** All choices: first those across nodes, then node by node, starting with the selected one. */
-export function choicesOf(
+export function logChoicesOf(
   nodes: readonly NodeRecord[],
   selected: string | null,
   containers: Picker['containers'],
-): readonly Choice[] {
+): readonly LogChoice[] {
   const first = nodes.filter(({ address }) => address === selected);
   const others = nodes.filter(({ address }) => address !== selected);
   return [
@@ -144,23 +144,23 @@ export function choicesOf(
   ];
 }
 
-const searchText = memoize(({ label }: Choice): string => label.toLowerCase());
+const searchText = memoize(({ label }: LogChoice): string => label.toLowerCase());
 
 /** Choices that contain every typed word. */
-export function matching(choices: readonly Choice[], query: string): readonly Choice[] {
+export function matching(choices: readonly LogChoice[], query: string): readonly LogChoice[] {
   const words = query.toLowerCase().split(/\s+/).filter(Boolean);
   return choices.filter((one) => words.every((word) => searchText(one).includes(word)));
 }
 
 /** Whether all, some or none of the choice's logs are selected. */
-export function chosenPart({ sources }: Choice, chosen: ReadonlySet<string>): 'all' | 'some' | 'none' {
+export function chosenPart({ sources }: LogChoice, chosen: ReadonlySet<string>): 'all' | 'some' | 'none' {
   const count = sources.filter((source) => chosen.has(sourceKey(source))).length;
   if (count === 0) return 'none';
   return count === sources.length ? 'all' : 'some';
 }
 
 /** Selects all logs of the choice, or deselects them if all are selected. */
-export function toggleChoice(chosen: readonly LogSource[], one: Choice): readonly LogSource[] {
+export function toggleChoice(chosen: readonly LogSource[], one: LogChoice): readonly LogSource[] {
   const keys = new Set(chosen.map(sourceKey));
   const own = new Set(one.sources.map(sourceKey));
   if (chosenPart(one, keys) === 'all') return chosen.filter((source) => !own.has(sourceKey(source)));

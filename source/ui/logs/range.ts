@@ -29,7 +29,7 @@ export function isBetween(archive: LogArchive, ends: RangeEnds, place: LinePlace
 const step = 1000;
 
 /** Lines of an order, optionally after a given one, a thousand at a time, because there may be a million. */
-export function* placesIn(order: LogOrder, after: LinePlace | null = null): Generator<LinePlace> {
+export function* linePlacesIn(order: LogOrder, after: LinePlace | null = null): Generator<LinePlace> {
   let last = after;
   for (;;) {
     const places: readonly LinePlace[] = order.after(last, step);
@@ -45,7 +45,7 @@ export function* takenPlaces(reader: LogReader, view: LogView): Generator<LinePl
   const ends = rangeEnds(reader, view);
   if (ends) {
     const order = lines(view);
-    for (const place of placesIn(order, order.before(ends[0], 1)[0])) {
+    for (const place of linePlacesIn(order, order.before(ends[0], 1)[0])) {
       if (comparePlaces(archive, place, ends[1]) > 0) return;
       yield place;
     }

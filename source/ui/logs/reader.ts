@@ -3,8 +3,8 @@ import { findIn } from '../../domain/logs/filter.ts';
 import { allLines, type LinePlace, type LogOrder } from '../../domain/logs/order.ts';
 import type { Selection } from '../../domain/logs/selection.ts';
 import type { Range } from './line-rows.ts';
-import { type LogPause, type LogView, type Seen, samePlace } from './log-view.ts';
-import { createLooker, type Found, hasFilter, type LookerOptions, patternOf } from './looker.ts';
+import { type LogPause, type LogView, type SeenLog, samePlace } from './log-view.ts';
+import { createLooker, hasFilter, type LookerOptions, patternOf, type SearchHit } from './looker.ts';
 import {
   createFollowWindow,
   fillDown,
@@ -45,9 +45,9 @@ export interface LogReader {
   /** The next match; `from` null: from the start or end. */
   nextHit(view: LogView, from: LinePlace | null, direction: 1 | -1): LinePlace | null;
   /** null without a search. */
-  hits(view: LogView): Found | null;
+  hits(view: LogView): SearchHit | null;
   /** null without a filter. */
-  passed(view: LogView): Found | null;
+  passed(view: LogView): SearchHit | null;
   /** Whether requests that machined has served are hidden. */
   hidesRequests(view: LogView): boolean;
   /** Positions of matches in the text. */
@@ -69,7 +69,7 @@ function unseenOf(order: LogOrder, arrived: number, last: LinePlace | undefined)
   return Math.min(arrived, order.after(last, arrived).filter(({ ring, line }) => !ring.mark(line)).length);
 }
 
-const found = (selection: Selection | null): Found | null =>
+const found = (selection: Selection | null): SearchHit | null =>
   selection && { count: selection.count, progress: selection.progress };
 
 /** The place after this many steps; undefined after the last one. Steps up stop at the first. */
@@ -137,7 +137,7 @@ export function createLogReader(options: LookerOptions): LogReader {
     standingOf(order, pause, size, numberOf(order) === pause.seen.order);
 
   /** Number of lines since the pause. A filter that was set later only counts from then on. */
-  function arrivedSince(order: LogOrder, seen: Seen): number {
+  function arrivedSince(order: LogOrder, seen: SeenLog): number {
     const all = archive.arrived - seen.all;
     if (order === everything) return all;
     return Math.min(all, order.arrived - (numberOf(order) === seen.order ? seen.passed : 0));
@@ -159,7 +159,7 @@ export function createLogReader(options: LookerOptions): LogReader {
     return pause ? standing(order, pause, size)?.top : followed.places(order, size)[0];
   }
 
-  function seenNow({ pause }: LogView, order: LogOrder): Seen {
+  function seenNow({ pause }: LogView, order: LogOrder): SeenLog {
     return pause?.seen ?? { all: archive.arrived, passed: order.arrived, order: numberOf(order) };
   }
 

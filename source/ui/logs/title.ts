@@ -2,12 +2,12 @@ import type { Nodes } from '../../domain/inventory.ts';
 import { type Level, levelNames } from '../../domain/logs/level.ts';
 import { sourceKey } from '../../domain/logs/source.ts';
 import { nodeName, triesUntilUnhealthy } from '../../domain/node.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import type { FollowedLog, LogState } from '../../state/logs/log-tail.ts';
 import { clip, displayWidth } from '../../text/width.ts';
 import { clockTime } from '../../views/words.ts';
 import type { LogView } from './log-view.ts';
-import type { Found } from './looker.ts';
+import type { SearchHit } from './looker.ts';
 import { keptMarks, takenPlaces } from './range.ts';
 import type { LogPage, LogReader } from './reader.ts';
 import { describeSources, nameSources } from './source-names.ts';
@@ -53,7 +53,7 @@ export function silenceText(sources: readonly FollowedLog[], { byId }: Nodes): s
 const count = (value: number): string => value.toLocaleString('en-US');
 
 /** E.g. "12 hits", or "12 hits, 40 % looked at" while scanning. */
-function foundText({ count: number, progress }: Found, one: string, several: string): string {
+function foundText({ count: number, progress }: SearchHit, one: string, several: string): string {
   const words = `${count(number)} ${number === 1 ? one : several}`;
   return progress < 1 ? `${words}, ${Math.floor(progress * 100)} % searched` : words;
 }
@@ -66,14 +66,14 @@ export function levelWords(level: Level): string {
 /** Widths for the typed text: the widest that leaves space for the number of matches. */
 const typedWidths = [24, 8] as const;
 
-function filterText(view: LogView, passed: Found | null, typedWidth: number): string | null {
+function filterText(view: LogView, passed: SearchHit | null, typedWidth: number): string | null {
   if (!passed) return null;
   const level = view.level > 0 ? levelWords(view.level) : '';
   const words = [clip(view.filter.trim(), typedWidth), level].filter(Boolean).join(', ');
   return `& ${words}: ${foundText(passed, 'line', 'lines')}`;
 }
 
-function searchText(view: LogView, hits: Found | null, typedWidth: number): string | null {
+function searchText(view: LogView, hits: SearchHit | null, typedWidth: number): string | null {
   return hits && `/ ${clip(view.search, typedWidth)}: ${foundText(hits, 'line', 'lines')}`;
 }
 
@@ -150,9 +150,9 @@ export function troubleText(sources: readonly FollowedLog[], nodeNames: NodeName
 }
 
 /** Shows every line as it was written. */
-const rawKey = (): string => keyOf('raw', 'o');
+const rawKey = (): string => userKey('raw', 'o');
 
-export function emptyText({ sources }: LogState, passed: Found | null, hidesRequests: boolean): string {
+export function emptyText({ sources }: LogState, passed: SearchHit | null, hidesRequests: boolean): string {
   if (sources.length === 0) return 'No services found yet.';
   if (sources.some(({ error }) => error !== null)) return '';
   if (sources.some(({ status }) => status === 'starting')) return 'Waiting for the first line …';

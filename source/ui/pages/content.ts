@@ -1,4 +1,4 @@
-import { type Content, shareOf } from '../format/layout.ts';
+import { type LayoutContent, shareOf } from '../format/layout.ts';
 import type { Screen } from '../screen.ts';
 import { changePage, pageView, topPage } from './commands.ts';
 import type { FieldDefinition, PageContent, PageField, PageName } from './page.ts';
@@ -9,7 +9,7 @@ export function contentOf(
   screen: Screen,
   name: PageName,
   columns: number,
-): Content & Pick<PageContent, 'keys'> {
+): LayoutContent & Pick<PageContent, 'keys'> {
   const { keys, initial, ...content } = pages[name].content(screen, columns);
   const { cursor, isWhole } = pageView(screen, name);
   const shown = isWhole ? { ...content, head: [], rows: [] } : content;

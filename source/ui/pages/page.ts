@@ -1,6 +1,6 @@
 import { viewNames } from '../../views/views.ts';
 import { deployPages } from '../deploy/deploy-view.ts';
-import type { Content } from '../format/layout.ts';
+import type { LayoutContent } from '../format/layout.ts';
 import type { TextFieldState } from '../input/text-field.ts';
 import type { Screen } from '../screen.ts';
 import { tabPages } from '../tabs/node-view.ts';
@@ -51,7 +51,7 @@ export interface PageView {
 export const initialPageView: PageView = { cursor: null, top: 0, isWhole: false, field: null, filter: '' };
 
 /** The content of a page: like a wizard page, but each row has a key. */
-export interface PageContent extends Omit<Content, 'cursor'> {
+export interface PageContent extends Omit<LayoutContent, 'cursor'> {
   readonly keys: readonly string[];
   /** The selected row until the cursor is moved; default: the first. */
   readonly initial?: string;

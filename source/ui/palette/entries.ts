@@ -1,4 +1,4 @@
-import { keyLabel, keyOf } from '../../domain/own-keys.ts';
+import { keyLabel, userKey } from '../../domain/own-keys.ts';
 import { tabNames, tabTitles } from '../../views/tabs/tabs.ts';
 import { catalogue } from '../actions/actions-page.ts';
 import type { Binding } from '../binding.ts';
@@ -118,7 +118,7 @@ const namesOf = ({ footer, name = '' }: Binding): readonly string[] =>
   [footer, ...name.split('-'), name].filter((one) => one !== null && one !== '') as readonly string[];
 
 /** Its key, or that of the list of actions, which has it too, if the user has given its key to another action. */
-const keyFor = ({ keys: [key] }: Binding): string => (key ? keyLabel(key) : keyOf('actions', 'a'));
+const keyFor = ({ keys: [key] }: Binding): string => (key ? keyLabel(key) : userKey('actions', 'a'));
 
 const thereOf = (binding: Binding, place: Focus) => ({ page: groupOfFocus[place], key: keyFor(binding) });
 

@@ -4,20 +4,25 @@ import {
   beginPower,
   changeOption,
   copyPower,
-  goToFinding,
+  goToPowerFinding,
   openNeededUpgrade,
   openPower,
   refreshPower,
   showRun,
-  whyNoBegin,
-  whyNoChange,
-  whyNoCommands,
-  whyNoFinding,
+  whyNoPowerBegin,
+  whyNoPowerChange,
+  whyNoPowerCommands,
+  whyNoPowerFinding,
   whyNoRun,
   whyNotOpen,
   whyNoUpgrade,
 } from './commands.ts';
-import { openOverride, takeBack, whyNoOverride, whyNoTakingBack } from './override.ts';
+import {
+  openPowerOverride,
+  takeBackPowerOverride,
+  whyNoPowerOverride,
+  whyNoPowerTakingBack,
+} from './override.ts';
 import type { PowerKind } from './tasks.ts';
 
 /** Opens the page, which changes nothing yet. */
@@ -46,8 +51,8 @@ export const powerBindings: readonly Binding[] = [
     focus: ['power'],
     footer: 'start',
     description: 'start the run; asks before each node',
-    urgent: (screen) => whyNoBegin(screen) === null,
-    unavailable: whyNoBegin,
+    urgent: (screen) => whyNoPowerBegin(screen) === null,
+    unavailable: whyNoPowerBegin,
     run: beginPower,
   },
   {
@@ -55,7 +60,7 @@ export const powerBindings: readonly Binding[] = [
     focus: ['power'],
     footer: 'change',
     description: 'change the selected option to its next value; disks are typed',
-    unavailable: whyNoChange,
+    unavailable: whyNoPowerChange,
     run: (screen) => changeOption(screen, 1),
   },
   {
@@ -63,7 +68,7 @@ export const powerBindings: readonly Binding[] = [
     focus: ['power'],
     footer: null,
     description: 'change it to the previous value',
-    unavailable: whyNoChange,
+    unavailable: whyNoPowerChange,
     run: (screen) => changeOption(screen, -1),
   },
   {
@@ -92,8 +97,8 @@ export const powerBindings: readonly Binding[] = [
     focus: ['power'],
     footer: 'next finding',
     description: 'go to the next blocker or warning',
-    unavailable: whyNoFinding,
-    run: goToFinding,
+    unavailable: whyNoPowerFinding,
+    run: goToPowerFinding,
   },
   {
     name: 'override',
@@ -101,8 +106,8 @@ export const powerBindings: readonly Binding[] = [
     focus: ['power'],
     footer: 'override',
     description: 'override the selected check by typing a confirmation',
-    unavailable: whyNoOverride,
-    run: openOverride,
+    unavailable: whyNoPowerOverride,
+    run: openPowerOverride,
   },
   {
     name: 'undo-override',
@@ -110,8 +115,8 @@ export const powerBindings: readonly Binding[] = [
     focus: ['power'],
     footer: 'undo',
     description: 'undo the override of the selected check',
-    unavailable: whyNoTakingBack,
-    run: takeBack,
+    unavailable: whyNoPowerTakingBack,
+    run: takeBackPowerOverride,
   },
   {
     name: 'copy',
@@ -119,7 +124,7 @@ export const powerBindings: readonly Binding[] = [
     focus: ['power'],
     footer: 'copy',
     description: 'copy the commands',
-    unavailable: whyNoCommands,
+    unavailable: whyNoPowerCommands,
     run: (screen) => void copyPower(screen),
   },
   {

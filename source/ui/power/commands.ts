@@ -1,19 +1,19 @@
-import type { Target } from '../../domain/image-reference.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import type { UpgradeTarget } from '../../domain/image-reference.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import type { PowerTask } from '../../domain/power/types.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import { targetNodes } from '../actions/marks.ts';
 import { changeChoice, submitChoice, whyNoChoice } from '../pages/choice-rows.ts';
 import { changePage, closeAllPages, openPage, pageView } from '../pages/commands.ts';
 import type { PageField } from '../pages/page.ts';
-import { isUnderWay, runOf } from '../run/page-view.ts';
+import { isRunUnderWay, runOf } from '../run/page-view.ts';
 import type { Screen } from '../screen.ts';
-import { chooseTarget, openUpgrade } from '../upgrade/commands.ts';
+import { chooseTarget, openWizard } from '../upgrade/commands.ts';
 import { whyNotReady } from '../upgrade/plan-lines.ts';
 import { goToPage } from '../upgrade/upgrade-view.ts';
 import { optionsOf, type PowerOption } from './options.ts';
 import { powerNow } from './plan.ts';
-import { type PowerRow, powerRows, rowAtCursor } from './rows.ts';
+import { type PowerRow, powerRowAtCursor, powerRows } from './rows.ts';
 import { defaultTasks, type PowerKind } from './tasks.ts';
 
 /** The existing run, as text; null if there is none. */
@@ -21,7 +21,7 @@ function otherRun(screen: Screen): string | null {
   const view = screen.upgrade.run.getState();
   if (view.kind === 'broken') return view.words;
   if (view.kind === 'theirs' && runOf(view)?.state.phase !== 'ended') return view.words;
-  return isUnderWay(view) ? `a run is in progress; press ${keyOf('upgrade', 'u')} to see it` : null;
+  return isRunUnderWay(view) ? `a run is in progress; press ${userKey('upgrade', 'u')} to see it` : null;
 }
 
 /** Why the page cannot open for the chosen nodes; null if it can. */
@@ -49,13 +49,13 @@ export function openPowerFor(screen: Screen, task: PowerTask, addresses: readonl
 
 /** When the page closes: stops reading data for the plan, unless a run needs it or comes next. */
 export function closePower(screen: Screen): void {
-  const isNeeded = screen.view.getState().upgrade.isOpen || isUnderWay(screen.upgrade.run.getState());
+  const isNeeded = screen.view.getState().upgrade.isOpen || isRunUnderWay(screen.upgrade.run.getState());
   if (!isNeeded) screen.upgrade.stop();
 }
 
 function currentRow(screen: Screen): PowerRow | undefined {
   const now = powerNow(screen);
-  return now ? rowAtCursor(screen, powerRows(now, screen.layout().needs.columns)) : undefined;
+  return now ? powerRowAtCursor(screen, powerRows(now, screen.layout().needs.columns)) : undefined;
 }
 
 function currentOption(screen: Screen): PowerOption | undefined {
@@ -71,8 +71,9 @@ export function refreshPower(screen: Screen): void {
   screen.refresh();
 }
 
-export function whyNoChange(screen: Screen): string | null {
-  if (pageView(screen, 'power').isWhole) return `press ${keyOf('details', 'd')} first to go back to the list`;
+export function whyNoPowerChange(screen: Screen): string | null {
+  if (pageView(screen, 'power').isWhole)
+    return `press ${userKey('details', 'd')} first to go back to the list`;
   return whyNoChoice(currentOption(screen));
 }
 
@@ -107,7 +108,7 @@ export function submitOption(screen: Screen, field: PageField): void {
 }
 
 /** Why no run can start from here; null if one can. */
-export function whyNoBegin(screen: Screen): string | null {
+export function whyNoPowerBegin(screen: Screen): string | null {
   const now = powerNow(screen);
   if (!now) return 'nothing to start';
   const reason = whyNotAllowed(screen.cluster(), now.request.task.kind) ?? otherRun(screen);
@@ -124,18 +125,18 @@ export function beginPower(screen: Screen): void {
   if (!now) return;
   const problem = screen.everyday.power.begin(now.request);
   if (problem !== null) {
-    screen.tell(`${keyOf('start-run', 'R')}: ${problem}`);
+    screen.tell(`${userKey('start-run', 'R')}: ${problem}`);
     return;
   }
   showRun(screen);
 }
 
 export function whyNoRun(screen: Screen): string | null {
-  return isUnderWay(screen.upgrade.run.getState()) ? null : 'no run in progress';
+  return isRunUnderWay(screen.upgrade.run.getState()) ? null : 'no run in progress';
 }
 
 export function showRun(screen: Screen): void {
-  openUpgrade(screen);
+  openWizard(screen);
   goToPage(screen, 'run');
   closeAllPages(screen);
 }
@@ -145,7 +146,7 @@ function commandTexts(screen: Screen): readonly string[] {
   return nodes.flatMap(({ command }) => (command ? [screen.upgrade.shown(command)] : []));
 }
 
-export function whyNoCommands(screen: Screen): string | null {
+export function whyNoPowerCommands(screen: Screen): string | null {
   return commandTexts(screen).length === 0 ? 'no commands yet' : null;
 }
 
@@ -168,16 +169,16 @@ function nextFinding(screen: Screen): string | null {
   return found ? `check ${found.id}` : null;
 }
 
-export function whyNoFinding(screen: Screen): string | null {
+export function whyNoPowerFinding(screen: Screen): string | null {
   return nextFinding(screen) === null ? 'no other blockers or warnings' : null;
 }
 
-export function goToFinding(screen: Screen): void {
+export function goToPowerFinding(screen: Screen): void {
   changePage(screen, 'power', { cursor: nextFinding(screen), top: 0 });
 }
 
 /** The upgrade that the folder asks for, of the first of these nodes that needs one; null if none does. */
-export function targetOfUpgrade(screen: Screen): Target | null {
+export function targetOfUpgrade(screen: Screen): UpgradeTarget | null {
   const { power } = screen.view.getState();
   if (power?.request.task.kind !== 'apply') return null;
   const { changes = {} } = screen.upgrade.survey.getState();
@@ -205,7 +206,7 @@ export function openNeededUpgrade(screen: Screen): void {
   }
   const target = targetOfUpgrade(screen);
   if (!target) return;
-  openUpgrade(screen);
+  openWizard(screen);
   chooseTarget(screen, target);
   goToPage(screen, 'target');
   closeAllPages(screen);

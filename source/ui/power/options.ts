@@ -1,4 +1,4 @@
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { trialText } from '../../domain/power/apply.ts';
 import { type ApplyTask, type PowerTask, type Reset, wipesEphemeral } from '../../domain/power/types.ts';
 import { type ChoiceRow, choiceOf } from '../pages/choice-rows.ts';
@@ -66,7 +66,7 @@ const shutdownOption = (task: Task<'shutdown'>) =>
   ]);
 
 const deadMember = (): string =>
-  `Its dead etcd member stays in the list and counts for quorum until you remove it from another control plane (${keyOf('etcd', 'e')}).`;
+  `Its dead etcd member stays in the list and counts for quorum until you remove it from another control plane (${userKey('etcd', 'e')}).`;
 
 function gracefulOption(task: Reset, { hasControlPlane }: Abilities) {
   const help = hasControlPlane

@@ -1,4 +1,4 @@
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import type { PowerCheck, PowerOverride } from '../../domain/power/types.ts';
 import type { Finding } from '../../domain/preflight/plan.ts';
 import { listed } from '../../domain/words.ts';
@@ -29,7 +29,7 @@ function overrideWord(screen: Screen, check: PowerCheck, { address }: Finding): 
 /** How to override a finding; null if that is impossible or done. */
 export function overrideHint(screen: Screen, check: PowerCheck, finding: Finding): string | null {
   if (!overridable(check).includes(finding)) return null;
-  return `to override it, press ${keyOf('override', 'o')} and type ${overrideWord(screen, check, finding)}`;
+  return `to override it, press ${userKey('override', 'o')} and type ${overrideWord(screen, check, finding)}`;
 }
 
 /** Names that override this check, without duplicates. */
@@ -57,13 +57,14 @@ function setOverrides(screen: Screen, overrides: readonly PowerOverride[]): void
 const chosen = (screen: Screen): readonly PowerOverride[] =>
   screen.view.getState().power?.request.overrides ?? [];
 
-export function whyNoOverride(screen: Screen): string | null {
+export function whyNoPowerOverride(screen: Screen): string | null {
   const check = checkAtCursor(screen);
-  if (!check) return `no check selected; press ${keyOf('next-finding', 'n')} for the next blocker or warning`;
+  if (!check)
+    return `no check selected; press ${userKey('next-finding', 'n')} for the next blocker or warning`;
   return overridable(check).length > 0 ? null : 'this check cannot be overridden';
 }
 
-export function openOverride(screen: Screen): void {
+export function openPowerOverride(screen: Screen): void {
   openPageField(screen, 'power', 'override');
 }
 
@@ -92,12 +93,12 @@ const overridesHere = (screen: Screen): readonly PowerOverride[] => {
   return chosen(screen).filter(({ check }) => check === id);
 };
 
-export function whyNoTakingBack(screen: Screen): string | null {
+export function whyNoPowerTakingBack(screen: Screen): string | null {
   return overridesHere(screen).length > 0 ? null : 'no override to undo in this row';
 }
 
 /** Undoes the override. */
-export function takeBack(screen: Screen): void {
+export function takeBackPowerOverride(screen: Screen): void {
   const here = overridesHere(screen);
   setOverrides(
     screen,

@@ -1,4 +1,4 @@
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import type { PowerCheck, PowerNode, PowerPlan } from '../../domain/power/types.ts';
 import type { Finding } from '../../domain/preflight/plan.ts';
 import { counted } from '../../domain/words.ts';
@@ -8,11 +8,11 @@ import type { PageContent, PageDefinition } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
 import { hanging, type Line, labelled, piece, statusGlyphs, type Tone } from '../text/lines.ts';
 import { findingLines } from '../upgrade/plan-lines.ts';
-import { closePower, submitOption, targetOfUpgrade, whyNoBegin } from './commands.ts';
+import { closePower, submitOption, targetOfUpgrade, whyNoPowerBegin } from './commands.ts';
 import { overrideHint, overrideLabel, submitOverride } from './override.ts';
 import { findingsAbout, overridden, type PowerNow, powerNow } from './plan.ts';
-import { type PowerRow, powerRows, rowAtCursor } from './rows.ts';
-import { storyOf, titleOf } from './tasks.ts';
+import { type PowerRow, powerRowAtCursor, powerRows } from './rows.ts';
+import { powerTitle, storyOf } from './tasks.ts';
 
 function storyLines({ request, abilities }: PowerNow, columns: number): readonly Line[] {
   const { sentences, isForGood } = storyOf(request.task, abilities);
@@ -131,23 +131,23 @@ function verdictOf({ plan }: PowerNow): { readonly text: string; readonly tone: 
 
 /** What the user can do next. */
 function nextText(screen: Screen, { plan, request }: PowerNow): string {
-  const why = whyNoBegin(screen);
+  const why = whyNoPowerBegin(screen);
   const isApply = request.task.kind === 'apply';
   if (why === null) {
-    return `${keyOf('start-run', 'R')} starts the run; you confirm each node before it ${isApply ? 'changes' : 'goes down'}`;
+    return `${userKey('start-run', 'R')} starts the run; you confirm each node before it ${isApply ? 'changes' : 'goes down'}`;
   }
   const target = targetOfUpgrade(screen);
   if (plan.nodes.length === 0 && target) {
-    return `${keyOf('upgrade', 'u')} opens the upgrade${target.image === null ? '' : ` to ${target.image}`}`;
+    return `${userKey('upgrade', 'u')} opens the upgrade${target.image === null ? '' : ` to ${target.image}`}`;
   }
   return plan.verdict === 'blocked'
-    ? `${keyOf('next-finding', 'n')}: next blocker; ${keyOf('override', 'o')}: override, where allowed`
+    ? `${userKey('next-finding', 'n')}: next blocker; ${userKey('override', 'o')}: override, where allowed`
     : why;
 }
 
 function headOf(screen: Screen, now: PowerNow): readonly Line[] {
   const { task, addresses } = now.request;
-  const words = [titleOf(task), clusterTitle(screen), counted(addresses.length, 'node')].join(' · ');
+  const words = [powerTitle(task), clusterTitle(screen), counted(addresses.length, 'node')].join(' · ');
   const { text, tone } = verdictOf(now);
   return [[piece(` ${words} · `, 'bold'), piece(text, tone)], [piece(` ${nextText(screen, now)}`, 'dim')]];
 }
@@ -156,7 +156,7 @@ function content(screen: Screen, columns: number): PageContent {
   const now = powerNow(screen);
   if (!now) return { head: [], rows: [], keys: [], title: '', details: [] };
   const rows = powerRows(now, columns);
-  const row = rowAtCursor(screen, rows);
+  const row = powerRowAtCursor(screen, rows);
   return {
     head: headOf(screen, now),
     rows: rows.map(({ line }) => line),

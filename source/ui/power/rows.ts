@@ -135,7 +135,7 @@ export function powerRows(now: PowerNow, columns: number): readonly PowerRow[] {
 }
 
 /** The selected row, or the first one if it is gone. */
-export function rowAtCursor(screen: Screen, rows: readonly PowerRow[]): PowerRow | undefined {
+export function powerRowAtCursor(screen: Screen, rows: readonly PowerRow[]): PowerRow | undefined {
   const { cursor } = pageView(screen, 'power');
   return rows.find(({ key }) => key === cursor) ?? rows[0];
 }

@@ -20,7 +20,7 @@ const kindTitles: Readonly<Record<PowerKind, string>> = {
   apply: 'Apply',
 };
 
-export const titleOf = (task: PowerTask): string =>
+export const powerTitle = (task: PowerTask): string =>
   task.kind === 'apply' && task.upgrade ? 'Kubernetes upgrade' : kindTitles[task.kind];
 
 export const applyTask: ApplyTask = { kind: 'apply', source: 'folder', trial: 120, kubernetes: false };

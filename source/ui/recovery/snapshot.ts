@@ -8,7 +8,7 @@ import { closePageField, keepField, openPageField, topPage } from '../pages/comm
 import type { FieldDefinition, PageField } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
 import { blank, hanging, type Line } from '../text/lines.ts';
-import { placeOf, rowAtCursor } from '../views/shown.ts';
+import { pageOfView, viewRowAtCursor } from '../views/shown.ts';
 
 /** An etcd snapshot requested on its page. */
 export type SnapshotProgress =
@@ -18,7 +18,7 @@ export type SnapshotProgress =
 
 /** The selected member, unless another is fitter. */
 function askedMember(screen: Screen): MemberView | undefined {
-  const selected = rowAtCursor(screen, 'etcd') as MemberView | undefined;
+  const selected = viewRowAtCursor(screen, 'etcd') as MemberView | undefined;
   return memberToAsk(selectMembers(screen.cluster()), selected);
 }
 
@@ -32,7 +32,7 @@ function whyNoSnapshot(screen: Screen): string | null {
 /** Takes the snapshot. If the path cannot be used, the field stays open for another one. */
 async function submitSnapshot(screen: Screen, field: PageField): Promise<void> {
   const node = askedMember(screen);
-  const place = placeOf(screen, 'etcd');
+  const place = pageOfView(screen, 'etcd');
   const path = field.state.text;
   if (!node?.address) {
     keepField(screen, place, field, 'no etcd member responds any more');
@@ -62,7 +62,7 @@ export const snapshotBinding: Binding = {
   description: 'save an etcd snapshot to a file and verify it',
   unavailable: whyNoSnapshot,
   run: (screen) =>
-    openPageField(screen, placeOf(screen, 'etcd'), 'snapshot', screen.everyday.files.snapshotPath()),
+    openPageField(screen, pageOfView(screen, 'etcd'), 'snapshot', screen.everyday.files.snapshotPath()),
 };
 
 /** The progress of the snapshot, or what came of the last one. */

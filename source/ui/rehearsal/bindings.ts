@@ -1,14 +1,14 @@
 import type { Binding } from '../binding.ts';
 import type { Screen } from '../screen.ts';
 import {
+  faultAtCursor,
+  faultPlace,
   initialRehearsal,
   moveCursor,
   movePlace,
-  placeOf,
   type RehearsalView,
   rehearsalRows,
-  rowAtCursor,
-  toggleMark,
+  toggleFault,
 } from './rehearsal-view.ts';
 
 const viewOf = (screen: Screen): RehearsalView => screen.view.getState().rehearsal;
@@ -44,7 +44,7 @@ export function moveRehearsal(screen: Screen, steps: number): void {
 
 /** Why the selected fault cannot move to another node; null if it can. */
 function whyNoPlace(screen: Screen): string | null {
-  const row = rowAtCursor(viewOf(screen));
+  const row = faultAtCursor(viewOf(screen));
   if (row?.fault === null) return 'this row sets no fault';
   if (!row?.isOfNode) return 'this fault affects the whole cluster';
   return inOrder(screen).length < 2 ? 'no other node' : null;
@@ -55,7 +55,7 @@ function changePlace(screen: Screen, direction: 1 | -1): void {
 }
 
 function markRow(screen: Screen): void {
-  change(screen, toggleMark(viewOf(screen), usualPlace(screen)));
+  change(screen, toggleFault(viewOf(screen), usualPlace(screen)));
 }
 
 /** Turns on all marked faults and refreshes everything. */
@@ -64,7 +64,7 @@ function beginRehearsal(screen: Screen): void {
   const view = viewOf(screen);
   for (const row of view.rows) {
     if (row.fault === null || !view.marked.includes(row.fault)) continue;
-    const place = placeOf(view, row, usualPlace(screen)) ?? '';
+    const place = faultPlace(view, row, usualPlace(screen)) ?? '';
     const holds = faults?.list(place).some(({ name, active }) => name === row.fault && active);
     if (!holds) faults?.toggle(row.fault, place);
   }

@@ -44,12 +44,16 @@ export function rehearsalRows(faults: readonly FaultLine[]): readonly RehearsalR
 }
 
 /** The address of the node for this fault; null if it does not affect a node. */
-export function placeOf({ places }: RehearsalView, row: RehearsalRow, usual: string | null): string | null {
+export function faultPlace(
+  { places }: RehearsalView,
+  row: RehearsalRow,
+  usual: string | null,
+): string | null {
   if (row.fault === null || !row.isOfNode) return null;
   return places[row.fault] ?? usual;
 }
 
-export const rowAtCursor = ({ rows, cursor }: RehearsalView): RehearsalRow | null => rows[cursor] ?? null;
+export const faultAtCursor = ({ rows, cursor }: RehearsalView): RehearsalRow | null => rows[cursor] ?? null;
 
 export function moveCursor(view: RehearsalView, steps: number): RehearsalView {
   return { ...view, cursor: Math.min(view.rows.length - 1, Math.max(0, view.cursor + steps)) };
@@ -62,21 +66,21 @@ export function movePlace(
   usual: string | null,
   direction: 1 | -1,
 ): RehearsalView {
-  const row = rowAtCursor(view);
+  const row = faultAtCursor(view);
   if (!row?.fault || !row.isOfNode || addresses.length === 0) return view;
-  const at = addresses.indexOf(placeOf(view, row, usual) ?? '');
+  const at = addresses.indexOf(faultPlace(view, row, usual) ?? '');
   const next = addresses[(Math.max(0, at) + direction + addresses.length) % addresses.length];
   return next === undefined ? view : { ...view, places: { ...view.places, [row.fault]: next } };
 }
 
 /** Toggles the selected fault. Its node stays the same even if the default changes. */
-export function toggleMark(view: RehearsalView, usual: string | null): RehearsalView {
-  const row = rowAtCursor(view);
+export function toggleFault(view: RehearsalView, usual: string | null): RehearsalView {
+  const row = faultAtCursor(view);
   if (!row) return view;
   const { fault } = row;
   if (fault === null) return { ...view, marked: [] };
   if (view.marked.includes(fault)) return { ...view, marked: view.marked.filter((name) => name !== fault) };
-  const place = placeOf(view, row, usual);
+  const place = faultPlace(view, row, usual);
   if (row.isOfNode && place === null) return view;
   const places = place === null ? view.places : { ...view.places, [fault]: place };
   return { ...view, places, marked: [...view.marked, fault] };

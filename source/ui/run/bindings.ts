@@ -13,11 +13,11 @@ import {
   openSaveReport,
   switchLog,
   togglePause,
-  whyNoChoice,
   whyNoConfirm,
   whyNoDismiss,
   whyNoPause,
   whyNoReport,
+  whyNoRunChoice,
   whyNoSupport,
   whyNoUncordon,
 } from './commands.ts';
@@ -25,7 +25,7 @@ import { choiceKeys, choiceName, isTyped, nodeAtTurn, runOf } from './page-view.
 
 /** A choice that takes effect at once explains the result and needs a typed confirmation. For the others, the key is enough. */
 function chosen(choice: Choice, footer: string, description: string): Binding {
-  const isOffered = (screen: Screen): boolean => whyNoChoice(screen, choice) === null;
+  const isOffered = (screen: Screen): boolean => whyNoRunChoice(screen, choice) === null;
   return {
     name: choiceName(choice),
     keys: [choiceKeys[choice]],
@@ -33,7 +33,7 @@ function chosen(choice: Choice, footer: string, description: string): Binding {
     footer,
     description: isTyped(choice) ? `${description}; explains the result and asks first` : description,
     ...(!isTyped(choice) && { urgent: isOffered }),
-    unavailable: (screen) => whyNoChoice(screen, choice),
+    unavailable: (screen) => whyNoRunChoice(screen, choice),
     run: (screen) => (isTyped(choice) ? openChoice(screen, choice) : choose(screen, choice)),
   };
 }

@@ -1,5 +1,5 @@
 import { lastValue } from '../../domain/loaded.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import { choicesOf } from '../../domain/run/choices.ts';
 import type { Choice, Phase } from '../../domain/run/types.ts';
@@ -9,9 +9,9 @@ import { fileName } from '../format/file-name.ts';
 import { textField } from '../input/text-field.ts';
 import type { Screen } from '../screen.ts';
 import { whyNotReady } from '../upgrade/plan-lines.ts';
-import { changeUpgrade, goToPage, readOnly, viewOf } from '../upgrade/upgrade-view.ts';
+import { changeUpgrade, goToPage, readOnly, upgradeViewOf } from '../upgrade/upgrade-view.ts';
 import {
-  isUnderWay,
+  isRunUnderWay,
   nodeAtTurn,
   type RunField,
   type RunPageView,
@@ -20,7 +20,7 @@ import {
 } from './page-view.ts';
 
 export function changeRun(screen: Screen, change: Partial<RunPageView>): void {
-  changeUpgrade(screen, { run: { ...viewOf(screen).run, ...change } });
+  changeUpgrade(screen, { run: { ...upgradeViewOf(screen).run, ...change } });
 }
 
 const stateOf = (screen: Screen) => runOf(screen.upgrade.run.getState())?.state ?? null;
@@ -33,25 +33,25 @@ export function whyNoBegin(screen: Screen): string | null {
   if (view.kind === 'looking') return 'still looking for an unfinished run of this cluster';
   if (view.kind === 'theirs' || view.kind === 'broken') return view.words;
   if (view.kind === 'ours') {
-    return isUnderWay(view)
+    return isRunUnderWay(view)
       ? 'a run is already in progress; press 5 to see it'
-      : `a run has ended; press 5, then ${keyOf('new-plan', 'n')} to close it`;
+      : `a run has ended; press 5, then ${userKey('new-plan', 'n')} to close it`;
   }
-  return viewOf(screen).unknownNodes?.reason ?? whyNotReady(screen.plan().verdict);
+  return upgradeViewOf(screen).unknownNodes?.reason ?? whyNotReady(screen.plan().verdict);
 }
 
 /** Starts the run. This only takes an etcd snapshot and pulls images; the nodes stay up. */
-export function beginRun(screen: Screen): void {
-  const problem = screen.upgrade.run.begin(viewOf(screen).choices);
+export function startPlannedRun(screen: Screen): void {
+  const problem = screen.upgrade.run.begin(upgradeViewOf(screen).choices);
   if (problem === null) goToPage(screen, 'run');
-  else screen.tell(`${keyOf('start-run', 'R')}: ${problem}`);
+  else screen.tell(`${userKey('start-run', 'R')}: ${problem}`);
 }
 
 /** Why the run cannot be changed from here; null if it can. */
 export function whyNoChange(screen: Screen): string | null {
   const view = screen.upgrade.run.getState();
   if (view.kind === 'looking') return 'still looking for an unfinished run of this cluster';
-  if (view.kind === 'none') return `no run yet; press ${keyOf('start-run', 'R')} on page 4 to start one`;
+  if (view.kind === 'none') return `no run yet; press ${userKey('start-run', 'R')} on page 4 to start one`;
   if (view.kind !== 'ours') return view.words;
   if (view.run.state.phase === 'ended') return 'the run has ended';
   const isReadOnly = readOnly(screen);
@@ -74,7 +74,7 @@ export function whyNoConfirm(screen: Screen): string | null {
   const state = stateOf(screen);
   const why = whyNoChange(screen);
   if (why !== null || !state) return why;
-  const { question, isHeld } = viewOf(screen).run;
+  const { question, isHeld } = upgradeViewOf(screen).run;
   return question !== null && !isHeld ? null : noQuestion[state.phase];
 }
 
@@ -85,14 +85,14 @@ function openField(screen: Screen, field: RunField): void {
 
 /** Opens the field for the current question. */
 export function openConfirm(screen: Screen): void {
-  const { question } = viewOf(screen).run;
+  const { question } = upgradeViewOf(screen).run;
   if (question === null) return;
   openField(screen, { kind: 'confirm', ticket: question, state: textField(''), problem: null });
 }
 
 /** Opens the field once the question accepts keys, unless the user is typing something else. */
 export function openAskedConfirm(screen: Screen): void {
-  if (whyNoConfirm(screen) === null && viewOf(screen).run.field === null) openConfirm(screen);
+  if (whyNoConfirm(screen) === null && upgradeViewOf(screen).run.field === null) openConfirm(screen);
 }
 
 /** The exact confirmation text; null if there is no question. */
@@ -115,7 +115,7 @@ const notOffered: Readonly<Record<Choice, string>> = {
   abort: 'nothing to abort',
 };
 
-export function whyNoChoice(screen: Screen, choice: Choice): string | null {
+export function whyNoRunChoice(screen: Screen, choice: Choice): string | null {
   const why = whyNoChange(screen);
   const state = stateOf(screen);
   if (why !== null || !state) return why;
@@ -183,7 +183,7 @@ export async function collectSupport(screen: Screen): Promise<void> {
 }
 
 export function switchLog(screen: Screen): void {
-  changeRun(screen, { log: viewOf(screen).run.log === 'talosctl' ? 'kernel' : 'talosctl' });
+  changeRun(screen, { log: upgradeViewOf(screen).run.log === 'talosctl' ? 'kernel' : 'talosctl' });
 }
 
 /** Closes a finished run, so that a new plan is possible. */

@@ -3,7 +3,7 @@ import { confirmWords } from '../../domain/run/words.ts';
 import { textField } from '../input/text-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
-import { viewOf } from '../upgrade/upgrade-view.ts';
+import { upgradeViewOf } from '../upgrade/upgrade-view.ts';
 import { askedWord, changeRun, choose, openAskedConfirm } from './commands.ts';
 import { choiceWord, type RunField, runOf } from './page-view.ts';
 
@@ -44,7 +44,7 @@ async function save(screen: Screen, field: Of<'save'>): Promise<void> {
   const report = runOf(screen.upgrade.run.getState())?.report ?? '';
   const result = await screen.takeAway.save(field.state.text, linesOf(report));
   // The user may have left or edited the field while the file was being written.
-  const isStill = viewOf(screen).run.field?.state === field.state;
+  const isStill = upgradeViewOf(screen).run.field?.state === field.state;
   if ('sentence' in result) screen.tell(result.sentence);
   if (isStill)
     changeRun(screen, { field: 'problem' in result ? { ...field, problem: result.problem } : null });

@@ -136,9 +136,9 @@ const gap = 3;
 /** The name, its address, versions, the time it took, and what it does. */
 const columns: readonly ColumnLayout[] = [
   {},
-  { leaves: 3, hidesEmpty: true },
-  { leaves: 1 },
-  { leaves: 2, hidesEmpty: true },
+  { dropOrder: 3, hidesEmpty: true },
+  { dropOrder: 1 },
+  { dropOrder: 2, hidesEmpty: true },
   { grows: true, least: 30 },
 ];
 

@@ -1,6 +1,6 @@
 import { lastValue } from '../../domain/loaded.ts';
 import { nodeName, roleOfNode } from '../../domain/node.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { actions, nounFor, staysAway, stepName, taskTitle, unitOf } from '../../domain/run/kinds.ts';
 import { leftRunningOf } from '../../domain/run/left-running.ts';
 import { isComplete, taskAt } from '../../domain/run/turn.ts';
@@ -87,7 +87,7 @@ export function createUnfinished({
     if (known?.of !== of || isOld) known = { of, at: now(), words: run.unfinished(name) };
     return known.words === null
       ? null
-      : `${known.words}${hasKey() ? `; press ${keyOf('upgrade', 'u')} to see it` : ''}`;
+      : `${known.words}${hasKey() ? `; press ${userKey('upgrade', 'u')} to see it` : ''}`;
   };
 }
 

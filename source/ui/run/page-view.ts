@@ -1,7 +1,7 @@
 import type { Choice, RunNode } from '../../domain/run/types.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import type { Field } from '../pages/page.ts';
-import { type Asked, notAsked } from './silence.ts';
+import { notAsked, type SilenceQuestion } from './silence.ts';
 
 /** The text field at the bottom of the run page. */
 export type RunField =
@@ -44,7 +44,7 @@ export const isTyped = (choice: Choice): choice is TypedChoice => choice in choi
 export const choiceName = (choice: Choice): string => `run-${choice.replace(' ', '-')}`;
 
 /** The user's position on the run page. */
-export interface RunPageView extends Asked {
+export interface RunPageView extends SilenceQuestion {
   readonly field: RunField | null;
   /** True once the run has ended: then the page is its report. */
   readonly isReport: boolean;
@@ -77,6 +77,6 @@ export function nodeAtTurn(view: RunView): RunNode | undefined {
 }
 
 /** True if a run of ours is unfinished. */
-export function isUnderWay(view: RunView): boolean {
+export function isRunUnderWay(view: RunView): boolean {
   return view.kind === 'ours' && view.run.state.phase !== 'ended';
 }

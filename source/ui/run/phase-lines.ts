@@ -1,5 +1,5 @@
 import { lastValue } from '../../domain/loaded.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { choicesOf } from '../../domain/run/choices.ts';
 import type { RunCheck } from '../../domain/run/recheck.ts';
 import { nextOf } from '../../domain/run/report.ts';
@@ -45,7 +45,7 @@ function choiceLines({ screen, run, columns }: BodyInput): readonly Line[] {
   const told = step?.ticket === state.step?.ticket ? (step?.told ?? null) : null;
   return choicesOf(state).flatMap((choice) => {
     const { label, does } = choiceWords(choice, state, told);
-    return hanging(` ${keyOf(choiceName(choice), choiceKeys[choice])} `, `${label}: ${does}`, columns);
+    return hanging(` ${userKey(choiceName(choice), choiceKeys[choice])} `, `${label}: ${does}`, columns);
   });
 }
 
@@ -114,7 +114,7 @@ function checkLines(checks: readonly RunCheck[], columns: number): readonly Line
       )
     : [
         lineOf(
-          ` ${statusGlyphs.passed} ${counted(passed.length, 'check')} passed; press ${keyOf('details', 'd')} to list them`,
+          ` ${statusGlyphs.passed} ${counted(passed.length, 'check')} passed; press ${userKey('details', 'd')} to list them`,
           'passed',
         ),
       ];
@@ -207,7 +207,7 @@ function paused(input: BodyInput): readonly Line[] {
   const choices = choiceLines(input);
   return [
     ...items(run.state.reasons, columns, '▲', 'warning'),
-    ...(choices.length === 0 ? [] : hanging(` ${keyOf('pause', 'p')} `, goesOn, columns)),
+    ...(choices.length === 0 ? [] : hanging(` ${userKey('pause', 'p')} `, goesOn, columns)),
     ...choices,
     ...checkLines(
       run.checks.filter(({ status }) => status === 'blocked'),
@@ -222,7 +222,7 @@ function folderLines({ screen, run, columns }: BodyInput): readonly Line[] {
   const { step, task } = run.state.plan;
   const hasNewVersions = step !== null || upgradeIn(task) !== null;
   if (!hasNewVersions || folder.kind !== 'read') return [];
-  const text = `${folder.path} may have the old versions: ${keyOf('compare', 'c')} in the list of nodes, then ${keyOf('write-versions', 'v')}, writes the new ones into it`;
+  const text = `${folder.path} may have the old versions: ${userKey('compare', 'c')} in the list of nodes, then ${userKey('write-versions', 'v')}, writes the new ones into it`;
   return hanging(' → ', sanitizeLine(text), columns);
 }
 
@@ -230,7 +230,7 @@ function folderLines({ screen, run, columns }: BodyInput): readonly Line[] {
 function nextLines({ run, columns }: BodyInput): readonly Line[] {
   const { state, alsoLeft } = run;
   const isOnPath = isComplete(state) && nextOf(state) !== null;
-  const next = `This was one step on the path: ${keyOf('new-plan', 'n')} plans the next one`;
+  const next = `This was one step on the path: ${userKey('new-plan', 'n')} plans the next one`;
   return [...items(alsoLeft, columns, '▲', 'warning'), ...(isOnPath ? hanging(' → ', next, columns) : [])];
 }
 
@@ -266,7 +266,7 @@ export const phaseLines: Readonly<Record<Phase, (input: BodyInput) => readonly L
   working,
   between: (input) => [
     ...activityLines(input),
-    lineOf(` ${keyOf('pause', 'p')} pauses. Nothing starts before you confirm it.`, 'dim'),
+    lineOf(` ${userKey('pause', 'p')} pauses. Nothing starts before you confirm it.`, 'dim'),
   ],
   paused,
   failed,

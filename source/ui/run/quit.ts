@@ -1,10 +1,10 @@
 import { isUnderWay as isActionUnderWay } from '../../domain/actions/machine.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { wrapWords } from '../../text/width.ts';
 import type { Screen } from '../screen.ts';
 import { changeUpgrade } from '../upgrade/upgrade-view.ts';
 import { changeRun } from './commands.ts';
-import { isUnderWay } from './page-view.ts';
+import { isRunUnderWay } from './page-view.ts';
 
 /** A short action is in progress: its talosctl ends together with this program. */
 export function actionUnderWay({ everyday }: Screen): string | null {
@@ -14,7 +14,7 @@ export function actionUnderWay({ everyday }: Screen): string | null {
 
 /** Quits. If a run or an action is in progress, explains the consequences first. */
 export function askQuit(screen: Screen): void {
-  if (!isUnderWay(screen.upgrade.run.getState()) && actionUnderWay(screen) === null) {
+  if (!isRunUnderWay(screen.upgrade.run.getState()) && actionUnderWay(screen) === null) {
     screen.quit();
     return;
   }
@@ -40,7 +40,7 @@ export function whatStays({ upgrade }: Screen): readonly string[] {
 }
 
 function ofRun(screen: Screen): readonly string[] {
-  if (!isUnderWay(screen.upgrade.run.getState())) return [];
+  if (!isRunUnderWay(screen.upgrade.run.getState())) return [];
   return [
     'A run is in progress. If you quit now:',
     ...(screen.faults === null ? [...whatStays(screen).map((text) => `· ${text}`), takenUp] : [practiceEnds]),
@@ -58,7 +58,7 @@ export function quitLines(screen: Screen, columns: number): readonly string[] {
           `"${action}" is in progress. If you quit now, its talosctl is stopped and the result is not checked.`,
         ]),
     '',
-    `${keyOf('quit', 'q')} or Ctrl+C quits. Escape stays.`,
+    `${userKey('quit', 'q')} or Ctrl+C quits. Escape stays.`,
   ];
   return texts.flatMap((text) => wrapWords(text, columns - 2).map((line) => (line === '' ? '' : ` ${line}`)));
 }

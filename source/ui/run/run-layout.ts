@@ -1,5 +1,5 @@
 import { coarseDuration } from '../../domain/duration.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { choicesOf } from '../../domain/run/choices.ts';
 import { taskHeading, unitOf } from '../../domain/run/kinds.ts';
 import { leftRunningOf } from '../../domain/run/left-running.ts';
@@ -84,7 +84,7 @@ function bodyWithoutRun(view: Exclude<RunView, { readonly kind: 'ours' }>, colum
         title: 'no run',
         lines: hanging(
           ' ',
-          `No run yet. Press ${keyOf('start-run', 'R')} on page 4 (commands) to start one: etcd snapshot and images first; then you confirm each node.`,
+          `No run yet. Press ${userKey('start-run', 'R')} on page 4 (commands) to start one: etcd snapshot and images first; then you confirm each node.`,
           columns,
         ),
       };
@@ -153,8 +153,8 @@ function questionOf(screen: Screen, run: RunProgress): Line | null {
       ...(['skip', 'revert'] as const).filter((one) => choices.includes(one)).slice(0, 1),
       'abort' as const,
     ];
-    const keys = others.map((one) => `${keyOf(choiceName(one), choiceKeys[one])} ${one}`);
-    const list = [...keys, `${keyOf('pause', 'p')} pause`].join(', ');
+    const keys = others.map((one) => `${userKey(choiceName(one), choiceKeys[one])} ${one}`);
+    const list = [...keys, `${userKey('pause', 'p')} pause`].join(', ');
     return lineOf(` ▸ Confirm below; pasting does not work. Esc, then: ${list}`, 'bold');
   }
   return lineOf(` ▸ Press Enter, then ${words.prompt.replace('Type', 'type')}. Other keys:`, 'bold');

@@ -1,12 +1,12 @@
 /** A question that needs a typed text, and whether it accepts keys yet. */
-export interface Asked {
+export interface SilenceQuestion {
   /** Ticket of the visible question; null if there is none. */
   readonly question: number | null;
   /** True while all keys are dropped, because a question just appeared or a field was closed automatically. */
   readonly isHeld: boolean;
 }
 
-export const notAsked: Asked = { question: null, isHeld: false };
+export const notAsked: SilenceQuestion = { question: null, isHeld: false };
 
 /** A question accepts keys only after this time without any key press. */
 const silenceMs = 400;
@@ -16,7 +16,7 @@ export interface AskingPage {
   /** Ticket of the visible question; null if there is none or another page covers it. */
   question(): number | null;
   /** The question as stored in the view. */
-  asked(): Asked;
+  asked(): SilenceQuestion;
   /**
    * True if the open field no longer has a purpose.
    * @param question - the visible one
@@ -24,7 +24,7 @@ export interface AskingPage {
   isTypedForNothing(question: number | null): boolean;
   /** Whether this page gets the keys now. */
   isHere(): boolean;
-  change(asked: Asked): void;
+  change(asked: SilenceQuestion): void;
   /** Discards the typed text and says why. */
   dropField(): void;
   /** The question accepts keys now. Opens its field, so that no letter acts as another key. */

@@ -3,7 +3,7 @@ import { keyLabel } from '../../domain/own-keys.ts';
 import { graphemes, toWidth, wrapWords } from '../../text/width.ts';
 import type { Binding } from '../binding.ts';
 import { Dialog } from '../components/dialog.tsx';
-import { type Group, groupOfFocus, groups, groupsOf } from '../key-words.ts';
+import { groupOfFocus, groups, groupsOf, type KeyGroup } from '../key-words.ts';
 import type { Screen } from '../screen.ts';
 import { useView } from '../stores.tsx';
 import { type Focus, focusOf } from '../view-state.ts';
@@ -21,20 +21,20 @@ function bindingLines(binding: Binding, screen: Screen, columns: number): readon
 }
 
 /** Groups that several pages share. They come after a page's own group. */
-const common: readonly Group[] = ['node', 'upgrade', 'deploy', 'pages'];
+const common: readonly KeyGroup[] = ['node', 'upgrade', 'deploy', 'pages'];
 
 /** The groups of the open page, then all others. */
 function groupsInOrder(
   bindings: readonly Binding[],
   focus: Focus,
-): { readonly here: readonly Group[]; readonly others: readonly Group[] } {
+): { readonly here: readonly KeyGroup[]; readonly others: readonly KeyGroup[] } {
   const own = groupOfFocus[focus];
   const shared = bindings
     .filter((binding) => binding.focus.includes(focus))
     .map(groupsOf)
     // The table has this key too, so it is already listed there.
     .filter((all) => !all.includes(own));
-  const here = new Set<Group>([
+  const here = new Set<KeyGroup>([
     own,
     ...common.filter((group) => shared.some((all) => all.includes(group))),
     'everywhere',
@@ -43,7 +43,7 @@ function groupsInOrder(
 }
 
 /** Whether a binding contains all these words. A single character means a key. */
-function isFound(binding: Binding, group: Group, search: string): boolean {
+function isFound(binding: Binding, group: KeyGroup, search: string): boolean {
   const keys = binding.keys.map(keyLabel);
   if (graphemes(search).length === 1) return keys.includes(search);
   const text = [group, ...keys, binding.footer ?? '', binding.description].join(' ').toLowerCase();
@@ -61,7 +61,7 @@ function keyLines(screen: Screen, columns: number): readonly string[] {
   const view = screen.view.getState();
   const search = view.helpSearch.trim();
   const focus = focusOf({ ...view, dialog: 'none' });
-  const linesOf = (group: Group): readonly string[] => {
+  const linesOf = (group: KeyGroup): readonly string[] => {
     if (group === 'practice' && !screen.faults) return [];
     const own = screen.bindings.filter(
       (binding) =>

@@ -6,7 +6,7 @@ import { Dialog } from '../components/dialog.tsx';
 import { ListRow } from '../components/lines.tsx';
 import { dialogRoom, windowAround } from '../format/layout.ts';
 import { usualPlace } from '../rehearsal/bindings.ts';
-import { placeOf, type RehearsalRow, type RehearsalView } from '../rehearsal/rehearsal-view.ts';
+import { faultPlace, type RehearsalRow, type RehearsalView } from '../rehearsal/rehearsal-view.ts';
 import type { Screen } from '../screen.ts';
 import { useCluster, useSurvey, useView } from '../stores.tsx';
 import type { FaultLine } from '../view-state.ts';
@@ -17,7 +17,7 @@ interface FaultsProps {
 }
 
 /** The faults of the practice cluster, for one node or the whole cluster. */
-export function Faults({ columns, rows }: FaultsProps): ReactElement {
+export function RehearsalFaults({ columns, rows }: FaultsProps): ReactElement {
   const faults = useView((view) => view.faults);
   const cursor = useView((view) => view.faultIndex);
   const address = useView((view) => view.faultsOf);
@@ -54,7 +54,7 @@ interface RehearsalProps {
 function placeWords(screen: Screen, view: RehearsalView, row: RehearsalRow): string {
   if (row.fault === null) return '';
   if (!row.isOfNode) return 'everywhere';
-  const place = placeOf(view, row, usualPlace(screen));
+  const place = faultPlace(view, row, usualPlace(screen));
   return place === null ? '–' : screen.nodeName(place);
 }
 

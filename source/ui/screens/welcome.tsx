@@ -59,7 +59,7 @@ const totalOf = (widths: readonly number[]): number =>
   widths.reduce((sum, width) => sum + width + cellPadding, 0);
 
 /** Whether the table fits without cuts. */
-export function isWhole(props: ShortTableProps): boolean {
+export function isTableWhole(props: ShortTableProps): boolean {
   return totalOf(wholeWidths(props)) <= props.columns;
 }
 
@@ -85,7 +85,7 @@ export function ShortTable(props: ShortTableProps): ReactElement {
   );
 }
 
-export type Choice = 'practice' | 'deploy' | 'quit';
+export type WelcomeChoice = 'practice' | 'deploy' | 'quit';
 
 /** What is missing, and where we looked for it. */
 export interface MissingWords {
@@ -99,7 +99,7 @@ export interface MissingWords {
 
 export interface WelcomeProps {
   readonly missing: MissingWords;
-  readonly onChoice: (choice: Choice) => void;
+  readonly onChoice: (choice: WelcomeChoice) => void;
 }
 
 function Paragraph({ text, columns }: { readonly text: string; readonly columns: number }): ReactElement {
@@ -120,7 +120,7 @@ function LookedFor({ missing, columns }: Pick<WelcomeProps, 'missing'> & { reado
     rows: missing.lookedFor.map(({ place, found }) => [place, found]),
     columns,
   };
-  if (isWhole(table)) return <ShortTable {...table} />;
+  if (isTableWhole(table)) return <ShortTable {...table} />;
   return missing.lookedFor.map(({ place, found }) => (
     <Paragraph key={place} text={`- ${place}: ${found}`} columns={columns} />
   ));
@@ -163,8 +163,8 @@ export interface AskWelcomeOptions {
 }
 
 /** Shows what is missing and waits for the user's choice. Closes the screen before it resolves. */
-export async function askWelcome({ terminal, missing, shutdown }: AskWelcomeOptions): Promise<Choice> {
-  const { promise, resolve } = Promise.withResolvers<Choice>();
+export async function askWelcome({ terminal, missing, shutdown }: AskWelcomeOptions): Promise<WelcomeChoice> {
+  const { promise, resolve } = Promise.withResolvers<WelcomeChoice>();
   const instance = render(<Welcome missing={missing} onChoice={resolve} />, inkOptions(terminal));
   shutdown.onCleanUp('screen', () => unmountInk(instance));
   const choice = await promise;

@@ -1,4 +1,4 @@
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import { aboutEncryption, beforeItIsGivenAway, whatBundlesHold } from '../../domain/support/about.ts';
 import { bundleWords } from '../../domain/support/words.ts';
@@ -143,7 +143,7 @@ function nodeRows(screen: Screen): readonly Line[] {
 }
 
 /** The directory, or the command for the selected node. */
-export function valueAtCursor(screen: Screen): string {
+export function supportValueAtCursor(screen: Screen): string {
   const row = rowAtCursor(screen);
   if (row === 'folder') return wantedOf(screen).folder;
   const plan = planOf(screen, row);
@@ -194,7 +194,7 @@ function summary(screen: Screen): string {
   const { parts, isRunning } = screen.everyday.files.support.getState();
   const count = (state: SupportPart['state']): number => parts.filter((part) => part.state === state).length;
   if (parts.length === 0)
-    return `press ${keyOf('write', 'w')} to collect; takes up to a few minutes per node and changes nothing`;
+    return `press ${userKey('write', 'w')} to collect; takes up to a few minutes per node and changes nothing`;
   const failed = count('failed') === 0 ? '' : `, ${count('failed')} failed`;
   const going = isRunning ? `${statusGlyphs.reading} ` : '';
   return `${going}${count('done')} of ${parts.length} collected${failed}`;

@@ -9,7 +9,7 @@ import {
   resourcesBindings,
 } from './choice-bindings.ts';
 import {
-  copyCommands,
+  copyTabCommands,
   openFilter,
   openNode,
   readAgain,
@@ -97,7 +97,7 @@ export const nodeBindings: readonly Binding[] = [
     focus: [...tabPages],
     footer: 'copy command',
     description: 'copy the talosctl commands behind this tab',
-    run: (screen) => void copyCommands(screen),
+    run: (screen) => void copyTabCommands(screen),
   },
   {
     name: 'refresh',

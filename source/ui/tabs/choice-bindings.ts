@@ -1,4 +1,4 @@
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import type { ProcessSort } from '../../domain/tabs/processes.ts';
 import type { SheetRow } from '../../views/sheet.ts';
 import { idOfRow, rowKey } from '../../views/tabs/resource-table.ts';
@@ -6,12 +6,12 @@ import type { TabChoices } from '../../views/tabs/tab.ts';
 import { type Binding, planned } from '../binding.ts';
 import { changePage, pageView } from '../pages/commands.ts';
 import type { Screen } from '../screen.ts';
-import { choose } from './commands.ts';
-import { rowAtCursor, sheetOf } from './tab-state.ts';
+import { chooseInTab } from './commands.ts';
+import { sheetOf, sheetRowAtCursor } from './tab-state.ts';
 
 function toggleSecrets(screen: Screen): void {
   const { showsSecrets } = screen.view.getState().node.choices.configuration;
-  choose(screen, 'configuration', { showsSecrets: !showsSecrets });
+  chooseInTab(screen, 'configuration', { showsSecrets: !showsSecrets });
 }
 
 /** The visible lines, without hidden values. */
@@ -38,7 +38,7 @@ async function openPager(screen: Screen): Promise<void> {
 /** A pager needs a file, and secrets must never go into one. */
 function whyNoPager(screen: Screen): string | null {
   if (screen.view.getState().node.choices.configuration.showsSecrets)
-    return `press ${keyOf('secrets', 'v')} to hide the secrets first, because a pager reads a file`;
+    return `press ${userKey('secrets', 'v')} to hide the secrets first, because a pager reads a file`;
   return shownLines(screen).length === 0 ? 'nothing to open' : null;
 }
 
@@ -66,7 +66,7 @@ const sorts: readonly ProcessSort[] = ['cpu', 'memory', 'pid', 'command'];
 
 function nextProcessSort(screen: Screen): void {
   const { sort } = screen.view.getState().node.choices.processes;
-  choose(screen, 'processes', { sort: sorts[(sorts.indexOf(sort) + 1) % sorts.length] ?? 'cpu' });
+  chooseInTab(screen, 'processes', { sort: sorts[(sorts.indexOf(sort) + 1) % sorts.length] ?? 'cpu' });
 }
 
 export const processesBindings: readonly Binding[] = [
@@ -85,7 +85,7 @@ export const processesBindings: readonly Binding[] = [
     footer: 'tree',
     description: 'toggle the process tree; parents are read one by one',
     run: (screen) =>
-      choose(screen, 'processes', { isTree: !screen.view.getState().node.choices.processes.isTree }),
+      chooseInTab(screen, 'processes', { isTree: !screen.view.getState().node.choices.processes.isTree }),
   },
 ];
 
@@ -102,7 +102,7 @@ function showConnections(screen: Screen): void {
   const rows = connectionRows(screen);
   // The filter may hide all connections, or only some in a different view.
   if (rows.length === 0 || rows.some(({ key }) => key === cursor)) {
-    choose(screen, 'network', { connections: nextConnections[networkChoices(screen).connections] });
+    chooseInTab(screen, 'network', { connections: nextConnections[networkChoices(screen).connections] });
   }
   changePage(screen, 'node-network', { cursor: connectionRows(screen)[0]?.key ?? null });
 }
@@ -128,7 +128,7 @@ export const networkBindings: readonly Binding[] = [
     focus: ['node-network'],
     footer: 'programs',
     description: 'toggle the programs of connections; adds a little load to the node',
-    run: (screen) => choose(screen, 'network', { hasPrograms: !networkChoices(screen).hasPrograms }),
+    run: (screen) => chooseInTab(screen, 'network', { hasPrograms: !networkChoices(screen).hasPrograms }),
   },
   {
     name: 'all-links',
@@ -136,7 +136,7 @@ export const networkBindings: readonly Binding[] = [
     focus: ['node-network'],
     footer: 'all links',
     description: 'toggle links made by Kubernetes and the kernel, with addresses and routes',
-    run: (screen) => choose(screen, 'network', { isWhole: !networkChoices(screen).isWhole }),
+    run: (screen) => chooseInTab(screen, 'network', { isWhole: !networkChoices(screen).isWhole }),
   },
 ];
 
@@ -144,7 +144,7 @@ function changeImages(
   screen: Screen,
   next: (images: TabChoices['images']) => Partial<TabChoices['images']>,
 ): void {
-  choose(screen, 'images', next(screen.view.getState().node.choices.images));
+  chooseInTab(screen, 'images', next(screen.view.getState().node.choices.images));
 }
 
 export const imagesBindings: readonly Binding[] = [
@@ -173,7 +173,7 @@ const resourceChoices = (screen: Screen): Resources => screen.view.getState().no
 
 /** Shows something else, with the cursor on the first row or the given one. Hides secrets again. */
 function showResources(screen: Screen, change: Partial<Resources>, cursor: string | null = null): void {
-  choose(screen, 'resources', { ...change, showsSecrets: false });
+  chooseInTab(screen, 'resources', { ...change, showsSecrets: false });
   changePage(screen, 'node-resources', { cursor, filter: '', top: 0, isWhole: false });
 }
 
@@ -181,7 +181,7 @@ function showResources(screen: Screen, change: Partial<Resources>, cursor: strin
 function resourceUnderCursor(screen: Screen): Partial<Resources> | string {
   const { type, id } = resourceChoices(screen);
   if (id !== null) return 'already shown in full';
-  const key = rowAtCursor(screen, 'resources')?.key;
+  const key = sheetRowAtCursor(screen, 'resources')?.key;
   if (key === undefined) return 'nothing to open';
   if (type === null) return { type: key };
   const own = idOfRow(key);
@@ -197,7 +197,7 @@ function leaveResource(screen: Screen): void {
 function whyNotWatched(screen: Screen): string | null {
   const { type, id } = resourceChoices(screen);
   if (type === null) return 'only a type can be watched; press Enter to open one';
-  return id === null ? null : `only a type can be watched; press ${keyOf('parent', '-')} to go back to it`;
+  return id === null ? null : `only a type can be watched; press ${userKey('parent', '-')} to go back to it`;
 }
 
 /** A note above the rows says whether secrets are hidden or shown. */
@@ -240,6 +240,7 @@ export const resourcesBindings: readonly Binding[] = [
     footer: 'secrets',
     description: 'show or hide secrets',
     unavailable: (screen) => (hasSecrets(screen) ? null : 'no secrets here'),
-    run: (screen) => choose(screen, 'resources', { showsSecrets: !resourceChoices(screen).showsSecrets }),
+    run: (screen) =>
+      chooseInTab(screen, 'resources', { showsSecrets: !resourceChoices(screen).showsSecrets }),
   },
 ];

@@ -1,18 +1,18 @@
 import type { LogSource } from '../../domain/logs/source.ts';
-import { type TabChoices, withoutSecrets } from '../../views/tabs/tab.ts';
+import { type TabChoices, withSecretsHidden } from '../../views/tabs/tab.ts';
 import { type TabName, tabNames } from '../../views/tabs/tabs.ts';
 import { changeLog, followAgain } from '../logs/commands.ts';
 import { closeAllPages, openFilterField, openPage, pageView, topPage } from '../pages/commands.ts';
 import type { Screen } from '../screen.ts';
 import { type NodeScreenView, pageOfTab, tabOfPage, tabPages } from './node-view.ts';
-import { commandsOf } from './tab-state.ts';
+import { tabCommands } from './tab-state.ts';
 
 function changeNodeScreen(screen: Screen, change: Partial<NodeScreenView>): void {
   screen.view.setState(({ node }) => ({ node: { ...node, ...change } }));
 }
 
 /** Changes what is chosen in a tab. */
-export function choose<K extends keyof TabChoices>(
+export function chooseInTab<K extends keyof TabChoices>(
   screen: Screen,
   tab: K,
   change: Partial<TabChoices[K]>,
@@ -51,7 +51,7 @@ export function showTab(screen: Screen, tab: TabName): void {
 /** After leaving a tab, its secrets are hidden again. */
 export function hideSecretsAgain(screen: Screen): void {
   const { choices } = screen.view.getState().node;
-  const hidden = withoutSecrets(choices);
+  const hidden = withSecretsHidden(choices);
   if (hidden !== choices) changeNodeScreen(screen, { choices: hidden });
 }
 
@@ -78,11 +78,11 @@ export function openFilter(screen: Screen): void {
 }
 
 /** Copies the exact commands of the tab, one per line. */
-export async function copyCommands(screen: Screen): Promise<void> {
+export async function copyTabCommands(screen: Screen): Promise<void> {
   const tab = shownTab(screen);
   const { address } = screen.view.getState().node;
   if (tab === null || address === null) return;
-  const lines = commandsOf(screen, tab).flatMap((command) => {
+  const lines = tabCommands(screen, tab).flatMap((command) => {
     const planned = screen.everyday.tabs.command(command, address);
     return planned === null ? [] : [screen.upgrade.shown(planned)];
   });
@@ -97,7 +97,7 @@ export function readAgain(screen: Screen): void {
 }
 
 /** Shows the log full screen. Leaving it returns to the tab. */
-export function showLog(screen: Screen, source: LogSource): void {
+export function showTabLog(screen: Screen, source: LogSource): void {
   const tab = shownTab(screen);
   closeAllPages(screen);
   screen.view.setState({ pane: 'log' });

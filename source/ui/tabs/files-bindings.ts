@@ -14,8 +14,8 @@ import { type Binding, planned } from '../binding.ts';
 import { changePage, closePageField, openPageField } from '../pages/commands.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
-import { choose, shownTab } from './commands.ts';
-import { rowAtCursor } from './tab-state.ts';
+import { chooseInTab, shownTab } from './commands.ts';
+import { sheetRowAtCursor } from './tab-state.ts';
 
 const filesPage = 'node-files';
 
@@ -24,7 +24,7 @@ type Choice = TabChoices['files'];
 const chosenFiles = (screen: Screen): Choice => screen.view.getState().node.choices.files;
 
 export function chooseFiles(screen: Screen, change: Partial<Choice>): void {
-  choose(screen, 'files', { asked: null, ...change });
+  chooseInTab(screen, 'files', { asked: null, ...change });
 }
 
 /** A parent directory whose usage reading already covers this one; null if there is none. */
@@ -67,7 +67,7 @@ interface EntryAtCursor {
 function entryAtCursor(screen: Screen): EntryAtCursor | null {
   const { path } = chosenFiles(screen);
   const folder = lastValue(readingOf(screen.everyday.tabs.getState(), 'list', [path]).loaded);
-  const key = rowAtCursor(screen, 'files')?.key;
+  const key = sheetRowAtCursor(screen, 'files')?.key;
   const entry = folder?.entries.find((one) => keyOfEntry(one, Number.parseInt(key ?? '', 10)) === key);
   if (!folder || !entry) return null;
   // If the path is not a directory, its only entry is the path itself.

@@ -5,15 +5,15 @@ import { beginService, whyNoService } from '../actions/commands.ts';
 import { type Binding, planned } from '../binding.ts';
 import { changePage } from '../pages/commands.ts';
 import type { Screen } from '../screen.ts';
-import { choose, showLog, showTab } from './commands.ts';
+import { chooseInTab, showTab, showTabLog } from './commands.ts';
 import { chooseFiles, showFolder } from './files-bindings.ts';
-import { rowAtCursor } from './tab-state.ts';
+import { sheetRowAtCursor } from './tab-state.ts';
 
-const serviceOf = (screen: Screen): string | null => rowAtCursor(screen, 'services')?.key ?? null;
+const serviceOf = (screen: Screen): string | null => sheetRowAtCursor(screen, 'services')?.key ?? null;
 
 /** Reads all events of a service and shows them full page. */
 function openEvents(screen: Screen, opened: string): void {
-  choose(screen, 'services', { opened });
+  chooseInTab(screen, 'services', { opened });
   changePage(screen, 'node-services', { cursor: opened, isWhole: true, top: 0 });
 }
 
@@ -52,7 +52,7 @@ export const servicesBindings: readonly Binding[] = [
     focus: ['node-services'],
     footer: 'log',
     description: 'open the selected service’s log',
-    ...toService((screen, service) => showLog(screen, serviceLog(addressOf(screen), service))),
+    ...toService((screen, service) => showTabLog(screen, serviceLog(addressOf(screen), service))),
   },
   order('R', 'restart'),
   order('S', 'start'),
@@ -67,7 +67,7 @@ export const disksBindings: readonly Binding[] = [
     footer: 'usage',
     description: 'show disk usage by directory for the selected mount',
     ...planned((screen) => {
-      const path = rowAtCursor(screen, 'disks')?.path;
+      const path = sheetRowAtCursor(screen, 'disks')?.path;
       if (path === undefined) return 'only mounts have disk usage; move down to one';
       return () => {
         chooseFiles(screen, { mode: 'usage', sort: 'size' });
@@ -80,7 +80,7 @@ export const disksBindings: readonly Binding[] = [
 
 /** The log for the selected row: of a Kubernetes container or a Talos service. */
 function logAtCursor(screen: Screen) {
-  const row = rowAtCursor(screen, 'containers');
+  const row = sheetRowAtCursor(screen, 'containers');
   const [kind, ...rest] = row?.key.split(':') ?? [];
   const id = rest.join(':');
   if (kind === 'talos') return serviceLog(addressOf(screen), id);
@@ -96,17 +96,17 @@ export const containersBindings: readonly Binding[] = [
     description: 'open the selected container’s log',
     ...planned((screen) => {
       const source = logAtCursor(screen);
-      return source ? () => showLog(screen, source) : 'only containers have logs; move down to one';
+      return source ? () => showTabLog(screen, source) : 'only containers have logs; move down to one';
     }),
   },
 ];
 
 function openPlace(screen: Screen, opens: Opens): void {
   if ('log' in opens) {
-    showLog(screen, serviceLog(addressOf(screen), opens.log));
+    showTabLog(screen, serviceLog(addressOf(screen), opens.log));
     return;
   }
-  if ('type' in opens) choose(screen, 'resources', { type: opens.type, id: opens.id, isWatched: false });
+  if ('type' in opens) chooseInTab(screen, 'resources', { type: opens.type, id: opens.id, isWatched: false });
   showTab(screen, 'tab' in opens ? opens.tab : 'resources');
 }
 
@@ -117,7 +117,7 @@ export const diagnosticsBindings: readonly Binding[] = [
     footer: 'open',
     description: 'open the tab or log that explains the selected problem',
     ...planned((screen) => {
-      const opens = rowAtCursor(screen, 'diagnostics')?.opens;
+      const opens = sheetRowAtCursor(screen, 'diagnostics')?.opens;
       return opens ? () => openPlace(screen, opens) : 'only problems can be opened; move up to one';
     }),
   },

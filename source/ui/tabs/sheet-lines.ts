@@ -1,4 +1,4 @@
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { displayWidth } from '../../text/width.ts';
 import {
   type Detail,
@@ -83,7 +83,7 @@ export function detailLines(
     const [mark = ''] = /^ *[✔▲✖…→+-] /.exec(text) ?? [];
     return hanging(` ${mark}`, text.slice(mark.length), columns, tones[tone]);
   }
-  const rest = (lines: number): string => `… ${lines} lines: ${keyOf('details', 'd')}`;
+  const rest = (lines: number): string => `… ${lines} lines: ${userKey('details', 'd')}`;
   return linesOfDetail(detail, most, rest).flatMap((line, at) =>
     labelled(at === 0 ? label : '', line, columns, tones[tone], width),
   );

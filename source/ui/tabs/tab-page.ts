@@ -1,14 +1,14 @@
 import type { Failure } from '../../domain/failure.ts';
 import { lastValue, loading } from '../../domain/loaded.ts';
 import type { NodeRecord } from '../../domain/node.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import { quoteForShell } from '../../text/shell-quote.ts';
 import { displayWidth, fitParts } from '../../text/width.ts';
 import type { Detail, Section, Sheet, SheetRow } from '../../views/sheet.ts';
 import { type TabName, tabNames, tabs } from '../../views/tabs/tabs.ts';
 import { askedText } from '../../views/tabs/wanted.ts';
-import { clockTime, nextStep } from '../../views/words.ts';
+import { clockTime, failureAdvice } from '../../views/words.ts';
 import { fieldByKind, filterField, pageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { snapshotField } from '../recovery/snapshot.ts';
@@ -19,7 +19,7 @@ import { pathField } from './files-bindings.ts';
 import { pageOfTab, type TabPage } from './node-view.ts';
 import { allDetailLines, detailLines, sectionLines } from './sheet-lines.ts';
 import { tabBar } from './tab-bar.ts';
-import { commandsOf, followedText, headingMark, sheetOf, shownNode } from './tab-state.ts';
+import { followedText, headingMark, sheetOf, shownNode, tabCommands } from './tab-state.ts';
 
 type Readings = Readonly<Record<string, PartReading<unknown>>>;
 
@@ -69,7 +69,7 @@ function failureDetails(
 ): readonly Detail[] {
   const error = failureOf(section, readings, isFiltered);
   if (error === null) return [];
-  const next = nextStep(error, node);
+  const next = failureAdvice(error, node);
   return [
     { label: 'why', text: error.message },
     ...(next === null ? [] : [{ label: 'what to do', text: next }]),
@@ -140,7 +140,7 @@ const paceText = (everyMs: number | null): string =>
 
 /** The commands that print the same data, and the refresh interval, as far as they fit. */
 function commandText(screen: Screen, tab: TabName, columns: number): string {
-  const [first, ...others] = commandsOf(screen, tab);
+  const [first, ...others] = tabCommands(screen, tab);
   if (first === undefined) return fitParts(['', 'from the live view'], columns);
   const more = others.length === 0 ? '' : ` and ${others.length} more`;
   const pace = followedText(screen, tab) ?? paceText(tabs[tab].everyMs);
@@ -178,13 +178,13 @@ function whyEmpty(screen: Screen, tab: TabName, at: Row | undefined, columns: nu
 
 /** For a row without details, shows its commands. */
 function commandDetails(screen: Screen, tab: TabName, columns: number): readonly Line[] {
-  return commandsOf(screen, tab).flatMap((command) =>
+  return tabCommands(screen, tab).flatMap((command) =>
     commandLines(`talosctl ${quoteForShell(command)}`, columns),
   );
 }
 
 /** The name of the row, without its tree branch. */
-export const titleOf = (row: SheetRow | null): string =>
+export const rowTitle = (row: SheetRow | null): string =>
   row?.cells.map((cell) => cell.replace(/^[\s├└─]+/, '').trim()).find((cell) => cell !== '') ?? '';
 
 function contentOf(screen: Screen, tab: TabName, columns: number): PageContent {
@@ -192,7 +192,7 @@ function contentOf(screen: Screen, tab: TabName, columns: number): PageContent {
   const sheet = sheetOf(screen, tab);
   const bar = tabBar(screen.nodeName(node?.address ?? '–'), tab, columns);
   if (sheet === null) {
-    const gone = lineOf(` this node no longer exists; press ${keyOf('back', 'q')} to go back`);
+    const gone = lineOf(` this node no longer exists; press ${userKey('back', 'q')} to go back`);
     return { head: [bar, gone], rows: [], keys: [], title: '', details: [] };
   }
   const rows = rowsOf(screen, tab, sheet, columns);
@@ -205,7 +205,7 @@ function contentOf(screen: Screen, tab: TabName, columns: number): PageContent {
     rows: rows.map(({ line }) => line),
     keys: rows.map(({ key }) => key),
     ...(initial ? { initial: initial.key } : {}),
-    title: titleOf(at?.row ?? null),
+    title: rowTitle(at?.row ?? null),
     details:
       told.length === 0
         ? [...whyEmpty(screen, tab, at, columns), ...commandDetails(screen, tab, columns)]

@@ -69,7 +69,7 @@ export function sheetOf(screen: Screen, tab: TabName): Sheet | null {
 }
 
 /** The talosctl commands behind the tab, as typed after `talosctl -n NODE`. */
-export function commandsOf(screen: Screen, tab: TabName): readonly (readonly string[])[] {
+export function tabCommands(screen: Screen, tab: TabName): readonly (readonly string[])[] {
   const input = inputOf(screen);
   if (input === null) return [];
   const { parts, live } = tabs[tab];
@@ -89,7 +89,7 @@ export function followedText(screen: Screen, tab: TabName): string | null {
 export const headingMark = '\u0000';
 
 /** The selected row; null if there is none. */
-export function rowAtCursor(screen: Screen, tab: TabName): SheetRow | null {
+export function sheetRowAtCursor(screen: Screen, tab: TabName): SheetRow | null {
   const rows = (sheetOf(screen, tab)?.sections ?? []).flatMap((section) => section.rows);
   const { cursor } = pageView(screen, pageOfTab(tab));
   if (cursor?.startsWith(headingMark)) return null;

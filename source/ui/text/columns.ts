@@ -1,5 +1,5 @@
 import { clipMiddle, displayWidth, toWidth } from '../../text/width.ts';
-import type { Column } from '../../views/sheet.ts';
+import type { SheetColumn } from '../../views/sheet.ts';
 
 /** Between two columns, in terminal columns. */
 export const columnGap = 2;
@@ -7,7 +7,7 @@ export const columnGap = 2;
 const leastGrowing = 16;
 
 /** What decides where a column stands. */
-export interface ColumnLayout extends Omit<Column, 'title' | 'hasTone'> {
+export interface ColumnLayout extends Omit<SheetColumn, 'title' | 'hasTone'> {
   /** It takes no room if all its cells are empty. */
   readonly hidesEmpty?: true;
 }
@@ -42,8 +42,8 @@ function staying(columns: readonly ColumnLayout[], natural: readonly number[], r
   const needs = (): number =>
     left.reduce((sum, at) => sum + leastOf(columns[at] ?? {}, natural[at] ?? 0) + gap, -gap);
   const leavers = left
-    .filter((at) => columns[at]?.leaves !== undefined)
-    .toSorted((a, b) => (columns[b]?.leaves ?? 0) - (columns[a]?.leaves ?? 0));
+    .filter((at) => columns[at]?.dropOrder !== undefined)
+    .toSorted((a, b) => (columns[b]?.dropOrder ?? 0) - (columns[a]?.dropOrder ?? 0));
   for (const leaver of leavers) {
     if (needs() <= room) break;
     left = left.filter((at) => at !== leaver);

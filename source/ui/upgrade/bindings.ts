@@ -3,7 +3,7 @@ import type { KubernetesStep } from '../../domain/preflight/plan.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { Binding } from '../binding.ts';
 import { openPowerFor, whyNotOpen } from '../power/commands.ts';
-import { beginRun, beginUncordon, whyNoBegin, whyNoUncordon } from '../run/commands.ts';
+import { beginUncordon, startPlannedRun, whyNoBegin, whyNoUncordon } from '../run/commands.ts';
 import type { Screen } from '../screen.ts';
 import type { Focus } from '../view-state.ts';
 import {
@@ -29,12 +29,12 @@ import {
   openSheet,
   stepPage,
   updateReleases,
-  whyNoChoice,
   whyNoCommands,
   whyNoFinding,
   whyNoPage,
   whyNoPull,
   whyNoUpdate,
+  whyNoUpgradeChoice,
 } from './commands.ts';
 import { openSaveField } from './fields.ts';
 import { checkAtCursor } from './preflight-page.ts';
@@ -81,7 +81,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['target'],
     footer: 'choose',
     description: 'choose the target and continue',
-    unavailable: whyNoChoice,
+    unavailable: whyNoUpgradeChoice,
     run: (screen) => chooseAtCursor(screen, true),
   },
   {
@@ -89,7 +89,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['target'],
     footer: null,
     description: 'choose the target',
-    unavailable: whyNoChoice,
+    unavailable: whyNoUpgradeChoice,
     run: (screen) => chooseAtCursor(screen, false),
   },
   {
@@ -220,7 +220,7 @@ const ownBindings: readonly Binding[] = [
     run(screen) {
       const step = kubernetesFirst(screen);
       if (step) openKubernetes(screen, step.to);
-      else beginRun(screen);
+      else startPlannedRun(screen);
     },
   },
   {

@@ -1,9 +1,9 @@
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { textField } from '../input/text-field.ts';
 import type { Screen } from '../screen.ts';
 import { plannedNode } from './nodes-page.ts';
 import { checkAtCursor, overridables } from './preflight-page.ts';
-import { changeChoices, changeUpgrade, readOnly, viewOf } from './upgrade-view.ts';
+import { changeChoices, changeUpgrade, readOnly, upgradeViewOf } from './upgrade-view.ts';
 
 /** The nodes to upgrade, in order. */
 const upgraded = (screen: Screen): readonly string[] =>
@@ -16,12 +16,12 @@ const upgraded = (screen: Screen): readonly string[] =>
 export function whyNoMove(screen: Screen, direction: 1 | -1): string | null {
   const node = plannedNode(screen);
   if (node?.part !== 'upgrade') return 'this node is not upgraded, so it has no place in the order';
-  const { canary } = viewOf(screen).choices;
+  const { canary } = upgradeViewOf(screen).choices;
   const order = upgraded(screen);
   const to = order.indexOf(node.address) + direction;
   if (to < 0 || to >= order.length) return direction === 1 ? 'already the last' : 'already the first';
   if (canary !== null && (canary === node.address || canary === order[to])) {
-    return `the canary goes first; press ${keyOf('canary', 'c')} to change that`;
+    return `the canary goes first; press ${userKey('canary', 'c')} to change that`;
   }
   return null;
 }
@@ -41,7 +41,7 @@ export function moveInOrder(screen: Screen, direction: 1 | -1): void {
 export function whyNotLeftOut(screen: Screen): string | null {
   const node = plannedNode(screen);
   if (!node) return 'no nodes found yet';
-  if (viewOf(screen).choices.leftOut.includes(node.address)) return null;
+  if (upgradeViewOf(screen).choices.leftOut.includes(node.address)) return null;
   return node.part === 'at target' || node.part === 'newer' ? 'this node needs no upgrade' : null;
 }
 
@@ -49,7 +49,7 @@ export function whyNotLeftOut(screen: Screen): string | null {
 export function toggleLeftOut(screen: Screen): void {
   const node = plannedNode(screen);
   if (!node) return;
-  const { leftOut, canary } = viewOf(screen).choices;
+  const { leftOut, canary } = upgradeViewOf(screen).choices;
   const others = leftOut.filter((address) => address !== node.address);
   const isOut = others.length < leftOut.length;
   changeUpgrade(screen, { node: node.address });
@@ -66,14 +66,14 @@ export function whyNoCanary(screen: Screen): string | null {
 export function toggleCanary(screen: Screen): void {
   const node = plannedNode(screen);
   if (!node) return;
-  const { canary } = viewOf(screen).choices;
+  const { canary } = upgradeViewOf(screen).choices;
   changeUpgrade(screen, { node: node.address });
   changeChoices(screen, { canary: canary === node.address ? null : node.address });
 }
 
 /** Switches between control planes first and workers first. Discards the user's own order. */
 export function switchOrder(screen: Screen): void {
-  const { order, sequence } = viewOf(screen).choices;
+  const { order, sequence } = upgradeViewOf(screen).choices;
   changeChoices(screen, {
     order: order === 'workers-first' ? 'controlplanes-first' : 'workers-first',
     sequence: [],
@@ -99,7 +99,7 @@ export function openOverride(screen: Screen): void {
 
 const overridesHere = (screen: Screen): boolean => {
   const check = checkAtCursor(screen);
-  return viewOf(screen).choices.overrides.some((one) => one.check === check?.id);
+  return upgradeViewOf(screen).choices.overrides.some((one) => one.check === check?.id);
 };
 
 export function whyNoTakingBack(screen: Screen): string | null {
@@ -109,6 +109,6 @@ export function whyNoTakingBack(screen: Screen): string | null {
 /** Undoes the overrides of the check. */
 export function takeBack(screen: Screen): void {
   const id = checkAtCursor(screen)?.id;
-  const { overrides } = viewOf(screen).choices;
+  const { overrides } = upgradeViewOf(screen).choices;
   changeChoices(screen, { overrides: overrides.filter(({ check }) => check !== id) });
 }

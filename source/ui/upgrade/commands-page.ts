@@ -1,12 +1,12 @@
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import type { NodePlan, Plan, PlannedStep } from '../../domain/preflight/plan.ts';
 import { ownProgram } from '../../domain/preflight/planned-commands.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
-import type { Content } from '../format/layout.ts';
+import type { LayoutContent } from '../format/layout.ts';
 import { whyNoBegin } from '../run/commands.ts';
 import type { Screen } from '../screen.ts';
 import { blank, commandLines, hanging, type Line, lineOf } from '../text/lines.ts';
-import { overriddenOf, verdictOf } from './plan-lines.ts';
+import { overriddenOf, planVerdict } from './plan-lines.ts';
 import { targetText } from './target-page.ts';
 
 /** The nodes that go down in a step: those whose own command is in it. */
@@ -40,15 +40,15 @@ function stepLines(screen: Screen, plan: Plan, step: PlannedStep, columns: numbe
   ];
 }
 
-export function commandsContent(screen: Screen, columns: number): Content {
+export function commandsContent(screen: Screen, columns: number): LayoutContent {
   const plan = screen.plan();
-  const { text, tone } = verdictOf(plan);
+  const { text, tone } = planVerdict(plan);
   const why = whyNoBegin(screen);
   const note = isKubernetesFirst(plan)
-    ? `${keyOf('start-run', 'R')} shows what it changes and starts it. Then plan again. ${keyOf('copy', 'y')} copies the command for a shell.`
+    ? `${userKey('start-run', 'R')} shows what it changes and starts it. Then plan again. ${userKey('copy', 'y')} copies the command for a shell.`
     : why === null
-      ? `${keyOf('start-run', 'R')} starts the run: etcd snapshot and images first; then you confirm each node.`
-      : `Cannot start a run: ${why}. ${keyOf('copy', 'y')} copies the commands, ${keyOf('write', 'w')} writes them to a file.`;
+      ? `${userKey('start-run', 'R')} starts the run: etcd snapshot and images first; then you confirm each node.`
+      : `Cannot start a run: ${why}. ${userKey('copy', 'y')} copies the commands, ${userKey('write', 'w')} writes them to a file.`;
   return {
     head: [...hanging(' ', text, columns, tone), ...hanging(' ', note, columns, 'dim')],
     rows: [],
@@ -69,7 +69,7 @@ export function commandTexts(screen: Screen): readonly string[] {
   }
   const prefix = plan.verdict === 'ready' ? '' : '# ';
   return [
-    `# ${isDowngrade(plan.step) ? 'downgrade' : 'upgrade'} to ${targetText(plan.target)}: ${verdictOf(plan).text}`,
+    `# ${isDowngrade(plan.step) ? 'downgrade' : 'upgrade'} to ${targetText(plan.target)}: ${planVerdict(plan).text}`,
     ...overriddenOf(plan).map(({ reason }) => `# overridden: ${reason}`),
     '# run one after the other; if one fails, fix that before you continue',
     ...(plan.verdict === 'ready' ? [] : ['# not ready: run these only once nothing blocks the upgrade']),

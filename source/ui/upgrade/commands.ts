@@ -1,8 +1,8 @@
-import type { Target } from '../../domain/image-reference.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import type { UpgradeTarget } from '../../domain/image-reference.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import type { Choices } from '../../domain/preflight/plan.ts';
 import { textField } from '../input/text-field.ts';
-import { isRunThere, isUnderWay } from '../run/page-view.ts';
+import { isRunThere, isRunUnderWay } from '../run/page-view.ts';
 import { runOverflow } from '../run/run-layout.ts';
 import type { Screen } from '../screen.ts';
 import { cursorIndex, moveSelection } from '../view-state.ts';
@@ -16,7 +16,7 @@ import {
   goToPage,
   readOnly,
   upgradeFocusOf,
-  viewOf,
+  upgradeViewOf,
   type WizardSheet,
   wizardPages,
 } from './upgrade-view.ts';
@@ -25,9 +25,9 @@ import {
  * Opens the wizard on its last page, or on an existing run. Starts reading the data for the plan, and looks for an
  * unfinished run.
  */
-export function openUpgrade(screen: Screen): void {
+export function openWizard(screen: Screen): void {
   const { run } = screen.upgrade;
-  const { page, planPage } = viewOf(screen);
+  const { page, planPage } = upgradeViewOf(screen);
   if (isRunThere(run.getState())) goToPage(screen, 'run');
   else if (page === 'run') goToPage(screen, planPage);
   changeUpgrade(screen, { isOpen: true });
@@ -56,24 +56,24 @@ export async function updateReleases(screen: Screen): Promise<void> {
  * old.
  */
 export function openAnew(screen: Screen): void {
-  openUpgrade(screen);
+  openWizard(screen);
   screen.refresh();
 }
 
-const hasTarget = ({ version, image }: Target): boolean => version !== null || image !== null;
+const hasTarget = ({ version, image }: UpgradeTarget): boolean => version !== null || image !== null;
 
 /**
  * Opens the wizard for the command line. Its node choices apply once the node names are known, in addition to what the
  * user has chosen until then.
  */
 export function openAsked(screen: Screen, asked: () => Promise<Choices>): void {
-  if (hasTarget(viewOf(screen).choices.target)) changeUpgrade(screen, { page: 'nodes' });
-  openUpgrade(screen);
+  if (hasTarget(upgradeViewOf(screen).choices.target)) changeUpgrade(screen, { page: 'nodes' });
+  openWizard(screen);
   const reason = 'still looking for the nodes of the command line';
   changeUpgrade(screen, { unknownNodes: { verdict: 'reading', reason } });
   asked().then(
     ({ leftOut, canary }) => {
-      const { choices } = viewOf(screen);
+      const { choices } = upgradeViewOf(screen);
       const all = [...new Set([...choices.leftOut, ...leftOut])];
       changeChoices(screen, { leftOut: all, canary: choices.canary ?? canary });
       changeUpgrade(screen, { unknownNodes: null });
@@ -93,18 +93,18 @@ export function closeUpgrade(screen: Screen): void {
   changeUpgrade(screen, { isOpen: false });
   screen.upgrade.stop();
   const view = screen.upgrade.run.getState();
-  if (isUnderWay(view)) screen.tell(`the run continues; press ${keyOf('upgrade', 'u')} to return to it`);
+  if (isRunUnderWay(view)) screen.tell(`the run continues; press ${userKey('upgrade', 'u')} to return to it`);
   else if (isPulling) screen.tell('stopped pulling the images');
 }
 
 /** Goes to the next or previous page, without wrapping around. */
 export function stepPage(screen: Screen, direction: 1 | -1): void {
-  const page = wizardPages[wizardPages.indexOf(viewOf(screen).page) + direction];
+  const page = wizardPages[wizardPages.indexOf(upgradeViewOf(screen).page) + direction];
   if (page) goToPage(screen, page);
 }
 
 export function whyNoPage(screen: Screen, direction: 1 | -1): string | null {
-  if (wizardPages[wizardPages.indexOf(viewOf(screen).page) + direction]) return null;
+  if (wizardPages[wizardPages.indexOf(upgradeViewOf(screen).page) + direction]) return null;
   return direction === 1 ? 'this is the last page' : 'this is the first page';
 }
 
@@ -125,7 +125,7 @@ const plannedAddresses = (screen: Screen): readonly string[] =>
   screen.plan().nodes.map(({ address }) => address);
 
 function moveNode(screen: Screen, steps: number): void {
-  changeUpgrade(screen, { node: moveSelection(plannedAddresses(screen), viewOf(screen).node, steps) });
+  changeUpgrade(screen, { node: moveSelection(plannedAddresses(screen), upgradeViewOf(screen).node, steps) });
 }
 
 function moveCheck(screen: Screen, steps: number): void {
@@ -143,9 +143,9 @@ export function whyNoFinding(screen: Screen): string | null {
 }
 
 function scroll(screen: Screen, steps: number): void {
-  const { page, sheet } = viewOf(screen);
+  const { page, sheet } = upgradeViewOf(screen);
   const overflow = page === 'run' && sheet === null ? runOverflow(screen) : wizardOverflow(screen);
-  const top = Math.min(overflow, Math.max(0, viewOf(screen).top + steps));
+  const top = Math.min(overflow, Math.max(0, upgradeViewOf(screen).top + steps));
   changeUpgrade(screen, { top });
 }
 
@@ -162,25 +162,25 @@ const moves = {
 
 /** Moves the cursor of the open page, or scrolls its text. */
 export function moveInWizard(screen: Screen, steps: number): void {
-  moves[upgradeFocusOf(viewOf(screen))](screen, steps);
+  moves[upgradeFocusOf(upgradeViewOf(screen))](screen, steps);
 }
 
 /** Sets a new target. Overrides for the old one may no longer apply. */
-export function chooseTarget(screen: Screen, target: Target): void {
-  const { choices } = viewOf(screen);
+export function chooseTarget(screen: Screen, target: UpgradeTarget): void {
+  const { choices } = upgradeViewOf(screen);
   const isOther = target.version !== choices.target.version || target.image !== choices.target.image;
   changeChoices(screen, isOther ? { target, overrides: [] } : { target });
   changeUpgrade(screen, { targetRow: null });
 }
 
 function openTargetField(screen: Screen): void {
-  const { target } = viewOf(screen).choices;
+  const { target } = upgradeViewOf(screen).choices;
   const state = textField(target.image ?? '');
   changeUpgrade(screen, { field: { kind: 'target', state, problem: null, check: null } });
 }
 
 /** Until there are suggestions, the only row is "another version", which users rarely want. */
-export function whyNoChoice(screen: Screen): string | null {
+export function whyNoUpgradeChoice(screen: Screen): string | null {
   return isReadingVersions(screen) ? 'still loading the versions' : null;
 }
 
@@ -198,7 +198,7 @@ export function chooseAtCursor(screen: Screen, goesOn: boolean): void {
 export function whyNoPull(screen: Screen): string | null {
   const isReadOnly = readOnly(screen);
   if (isReadOnly !== null) return isReadOnly;
-  const { unknownNodes } = viewOf(screen);
+  const { unknownNodes } = upgradeViewOf(screen);
   if (unknownNodes !== null) return unknownNodes.reason;
   const plan = screen.plan();
   const images = plan.checks.find(({ id }) => id === 'images');
@@ -210,12 +210,12 @@ export function whyNoPull(screen: Screen): string | null {
 
 /** Pulls the images; in production, asks for the name of the cluster first. */
 export function confirmPull(screen: Screen): void {
-  if (!screen.cluster().production) pullImages(screen);
+  if (!screen.cluster().production) startImagePull(screen);
   else changeUpgrade(screen, { field: { kind: 'pull', state: textField(''), problem: null, check: null } });
 }
 
 /** Runs after the user confirmed pulling. */
-export function pullImages(screen: Screen): void {
+export function startImagePull(screen: Screen): void {
   const pulls = openPulls(screen.plan(), screen.upgrade.survey.getState());
   changeUpgrade(screen, { sheet: null, top: 0, check: 'image-pulled' });
   screen.upgrade.pull(Object.fromEntries(pulls.map(({ node, image }) => [node.address, image])));

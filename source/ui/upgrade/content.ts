@@ -1,4 +1,4 @@
-import { type Content, shareOf } from '../format/layout.ts';
+import { type LayoutContent, shareOf } from '../format/layout.ts';
 import { runOf } from '../run/page-view.ts';
 import type { Screen } from '../screen.ts';
 import { blank, hanging, type Line, statusGlyphs } from '../text/lines.ts';
@@ -9,7 +9,7 @@ import { preflightContent, pullContent } from './preflight-page.ts';
 import { targetContent } from './target-page.ts';
 
 /** All checks made before the current node, with all findings. */
-function checksOfRun(screen: Screen, columns: number): Content {
+function checksOfRun(screen: Screen, columns: number): LayoutContent {
   const run = runOf(screen.upgrade.run.getState());
   const details = (run?.checks ?? []).flatMap(({ status, title, summary, findings }): readonly Line[] => [
     ...hanging(` ${statusGlyphs[status]} `, `${title}: ${summary}`, columns, status),
@@ -30,7 +30,7 @@ const pages = {
 } as const;
 
 /** The open page, replaced by a sheet if one is open. */
-export function wizardContent(screen: Screen, columns: number): Content {
+export function wizardContent(screen: Screen, columns: number): LayoutContent {
   const { page, sheet } = screen.view.getState().upgrade;
   if (sheet === 'pull') return pullContent(screen, columns);
   const content = pages[page](screen, columns);

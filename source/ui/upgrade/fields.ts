@@ -3,10 +3,10 @@ import { nameOfCluster } from '../format/header.ts';
 import { textField } from '../input/text-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
-import { chooseTarget, pullImages, stepPage } from './commands.ts';
+import { chooseTarget, startImagePull, stepPage } from './commands.ts';
 import { commandTexts } from './commands-page.ts';
 import { checkAtCursor, overridables } from './preflight-page.ts';
-import { readTarget, targetText } from './target-page.ts';
+import { readTypedTarget, targetText } from './target-page.ts';
 import { changeChoices, changeUpgrade, type UpgradeField } from './upgrade-view.ts';
 
 export function openSaveField(screen: Screen): void {
@@ -30,7 +30,7 @@ async function save(screen: Screen, field: UpgradeField): Promise<void> {
 }
 
 function submitTarget(screen: Screen, field: UpgradeField): void {
-  const target = readTarget(field.state.text, screen);
+  const target = readTypedTarget(field.state.text, screen);
   if ('problem' in target) {
     changeUpgrade(screen, { field: { ...field, problem: target.problem } });
     return;
@@ -61,7 +61,7 @@ function submitPull(screen: Screen, field: UpgradeField): void {
   const name = nameOfCluster(screen);
   if (field.state.text === name) {
     changeUpgrade(screen, { field: null });
-    pullImages(screen);
+    startImagePull(screen);
   } else
     changeUpgrade(screen, { field: { ...field, state: textField(''), problem: `type exactly: ${name}` } });
 }

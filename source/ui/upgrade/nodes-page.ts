@@ -1,14 +1,14 @@
 import { installerOf, parseImage } from '../../domain/image-reference.ts';
-import type { ImageChoice, NodePlan, Part, Plan } from '../../domain/preflight/plan.ts';
+import type { ImageChoice, NodePart, NodePlan, Plan } from '../../domain/preflight/plan.ts';
 import { extensionsText, howText, schematicChange } from '../../domain/upgrade/image-words.ts';
 import { counted } from '../../domain/words.ts';
 import { fitNames, roleText, unknownCell } from '../format/cells.ts';
-import type { Content } from '../format/layout.ts';
+import type { LayoutContent } from '../format/layout.ts';
 import type { Screen } from '../screen.ts';
 import { type ColumnLayout, cellText, columnGap, placeColumns } from '../text/columns.ts';
 import { hanging, type Line, labelled, piece, statusGlyphs } from '../text/lines.ts';
 import { cursorIndex } from '../view-state.ts';
-import { findingLines, findingsOf, pathText, stepLines } from './plan-lines.ts';
+import { findingLines, findingsAtNode, stepLines, upgradePathText } from './plan-lines.ts';
 
 function schematicText(choice: ImageChoice): string {
   const { schematicBefore } = choice;
@@ -49,7 +49,7 @@ function refusalLines({ image }: NodePlan, told: readonly string[], columns: num
 }
 
 function nodeDetails(screen: Screen, node: NodePlan, columns: number): readonly Line[] {
-  const findings = findingsOf(screen.plan(), node.address);
+  const findings = findingsAtNode(screen.plan(), node.address);
   const told = findings.map(({ reason }) => reason);
   const asked = node.confirmation === 'name' ? 'type the node’s name' : 'type y';
   return [
@@ -65,7 +65,7 @@ function nodeDetails(screen: Screen, node: NodePlan, columns: number): readonly 
   ];
 }
 
-const partWords: Readonly<Record<Part, string>> = {
+const partWords: Readonly<Record<NodePart, string>> = {
   upgrade: '',
   'at target': 'at the target',
   newer: 'newer than the target',
@@ -99,7 +99,7 @@ function standsText(
   plan: Plan,
   address: string,
 ): { readonly text: string; readonly tone: 'blocked' | 'warning' } {
-  const findings = findingsOf(plan, address);
+  const findings = findingsAtNode(plan, address);
   const blocked = findings.filter(({ status, isOverridden }) => status === 'blocked' && !isOverridden).length;
   if (blocked > 0) return { text: `${statusGlyphs.blocked} ${blocked} blocked`, tone: 'blocked' };
   const text = findings.length > 0 ? `${statusGlyphs.warning} ${counted(findings.length, 'warning')}` : '';
@@ -113,10 +113,10 @@ const markWidth = 3;
 const columns: readonly ColumnLayout[] = [
   { align: 'right' },
   {},
-  { leaves: 2 },
+  { dropOrder: 2 },
   {},
-  { leaves: 1, hidesEmpty: true },
-  { leaves: 3, most: 28, hidesEmpty: true },
+  { dropOrder: 1, hidesEmpty: true },
+  { dropOrder: 3, most: 28, hidesEmpty: true },
   { hidesEmpty: true },
   { grows: true, hidesEmpty: true },
 ];
@@ -167,7 +167,7 @@ function headOf(screen: Screen, plan: Plan, columns: number): readonly Line[] {
     ...(canary === null ? [] : [`${screen.nodeName(canary)} as canary`]),
   ];
   return [
-    ...labelled('path', pathText(plan.path, plan.step), columns),
+    ...labelled('path', upgradePathText(plan.path, plan.step), columns),
     ...stepLines(plan.path, plan.step, columns),
     ...labelled('order', words.join(' · '), columns),
   ];
@@ -180,7 +180,7 @@ export function plannedNode(screen: Screen): NodePlan | undefined {
   return nodes[cursorIndex(addresses, screen.view.getState().upgrade.node)];
 }
 
-export function nodesContent(screen: Screen, columns: number): Content {
+export function nodesContent(screen: Screen, columns: number): LayoutContent {
   const plan = screen.plan();
   const node = plannedNode(screen);
   const title = node

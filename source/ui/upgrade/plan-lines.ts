@@ -1,4 +1,11 @@
-import type { CheckStatus, Finding, Path, PathStep, Plan, TalosStep } from '../../domain/preflight/plan.ts';
+import type {
+  CheckStatus,
+  Finding,
+  PathStep,
+  Plan,
+  TalosStep,
+  UpgradePath,
+} from '../../domain/preflight/plan.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import { counted } from '../../domain/words.ts';
 import { hanging, type Line, labelled, statusGlyphs, type Tone } from '../text/lines.ts';
@@ -26,7 +33,7 @@ export function findingLines(finding: Finding, name: string | null, columns: num
  * Findings about this node: its own, and blockers it shares with others. Shared warnings are left out, because they
  * would be the same on every node.
  */
-export function findingsOf({ checks }: Plan, address: string): readonly Finding[] {
+export function findingsAtNode({ checks }: Plan, address: string): readonly Finding[] {
   const isAbout = (one: Finding): boolean =>
     one.address === address || (one.status === 'blocked' && one.concerns.includes(address));
   return checks.flatMap(({ findings }) => findings.filter(isAbout));
@@ -46,7 +53,7 @@ function stepText(step: PathStep): string {
 }
 
 /** The steps of the path, each as text. */
-export function pathLines({ steps, problems }: Path, columns: number): readonly Line[] {
+export function pathLines({ steps, problems }: UpgradePath, columns: number): readonly Line[] {
   if (steps.length === 0)
     return problems.length > 0 ? [] : hanging(' ', 'nothing to do; already at the target', columns);
   const width = String(steps.length).length;
@@ -60,7 +67,7 @@ function short({ kind, to }: PathStep): string {
 }
 
 /** The path in short form, with the planned step in brackets: "v1.6.4 → [v1.6.8] → v1.7.7". */
-export function pathText({ steps, problems }: Path, planned: TalosStep | null): string {
+export function upgradePathText({ steps, problems }: UpgradePath, planned: TalosStep | null): string {
   const [first] = steps;
   const refused = problems.find(({ status }) => status === 'blocked');
   if (!first) return refused ? `none: ${refused.reason}` : 'nothing to do';
@@ -75,7 +82,7 @@ function isPlanned(step: PathStep, planned: TalosStep | null): boolean {
 }
 
 /** The planned step, with the ones before and after it. */
-export function stepLines(path: Path, planned: TalosStep | null, columns: number): readonly Line[] {
+export function stepLines(path: UpgradePath, planned: TalosStep | null, columns: number): readonly Line[] {
   const { steps } = path;
   const [first] = steps;
   if (!first) return [];
@@ -152,7 +159,7 @@ export function verdictInShort(plan: Plan): Verdict {
 }
 
 /** The result of the plan in a sentence. */
-export function verdictOf(plan: Plan): Verdict {
+export function planVerdict(plan: Plan): Verdict {
   const { text, tone } = verdictInShort(plan);
   if (plan.verdict === 'nothing to do') return { text: `${text}: everything is at the target`, tone };
   if (plan.verdict !== 'blocked') {

@@ -2,7 +2,7 @@ import type { Check, Finding, NodePlan, Plan, PlannedCommand } from '../../domai
 import type { Pull, Survey } from '../../domain/preflight/survey.ts';
 import { counted } from '../../domain/words.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
-import type { Content } from '../format/layout.ts';
+import type { LayoutContent } from '../format/layout.ts';
 import type { Screen } from '../screen.ts';
 import {
   blank,
@@ -92,7 +92,7 @@ function asRunFromHere(screen: Screen, planned: PlannedCommand): PlannedCommand 
 }
 
 /** The question before pulling images, with every command it would run. */
-export function pullContent(screen: Screen, columns: number): Content {
+export function pullContent(screen: Screen, columns: number): LayoutContent {
   const pulls = openPulls(screen.plan(), screen.upgrade.survey.getState());
   return {
     head: [],
@@ -186,7 +186,7 @@ function detailsOf(screen: Screen, check: Check, columns: number): readonly Line
   return [...own, ...told, ...pulls];
 }
 
-export function preflightContent(screen: Screen, columns: number): Content {
+export function preflightContent(screen: Screen, columns: number): LayoutContent {
   const plan = screen.plan();
   const check = checkAtCursor(screen);
   const pulls = pullSummary(plan, screen.upgrade.survey.getState());

@@ -1,18 +1,18 @@
-import type { Target } from '../../domain/image-reference.ts';
+import type { UpgradeTarget } from '../../domain/image-reference.ts';
 import { parseImage } from '../../domain/image-reference.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { isVersion } from '../../domain/minors.ts';
 import { type NodeRecord, nodeName, triesUntilUnhealthy } from '../../domain/node.ts';
-import type { Path, Plan } from '../../domain/preflight/plan.ts';
+import type { Plan, UpgradePath } from '../../domain/preflight/plan.ts';
 import { releaseOf, releasesText, typedVersion } from '../../domain/releases.ts';
 import { nounFor } from '../../domain/run/kinds.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
-import { pathOf, type TargetSuggestion, targetsFor } from '../../domain/upgrade/targets.ts';
+import { type TargetSuggestion, targetsFor, upgradePath } from '../../domain/upgrade/targets.ts';
 import { allOf, counted } from '../../domain/words.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
-import type { Content } from '../format/layout.ts';
+import type { LayoutContent } from '../format/layout.ts';
 import { runOf } from '../run/page-view.ts';
 import type { Screen } from '../screen.ts';
 import { hanging, type Line, labelled, lineOf, type Piece, piece, textOf } from '../text/lines.ts';
@@ -21,11 +21,11 @@ import { type WizardPage, wizardPages } from './upgrade-view.ts';
 
 /** A target to choose, or the row for entering another one. */
 export interface TargetRow {
-  readonly target: Target | null;
+  readonly target: UpgradeTarget | null;
   readonly suggestion: TargetSuggestion | null;
 }
 
-function sameTarget(a: Target, b: Target | null): boolean {
+function sameTarget(a: UpgradeTarget, b: UpgradeTarget | null): boolean {
   return b !== null && a.version === b.version && a.image === b.image;
 }
 
@@ -61,7 +61,7 @@ export function targetRows(screen: Screen): readonly TargetRow[] {
   ];
 }
 
-export function hasTarget({ version, image }: Target): boolean {
+export function hasTarget({ version, image }: UpgradeTarget): boolean {
   return version !== null || image !== null;
 }
 
@@ -74,7 +74,7 @@ export function targetCursor(screen: Screen): number {
 }
 
 /** The typed target, or what is wrong with it. A minor alone means its latest known patch. */
-export function readTarget(text: string, screen: Screen): Target | { readonly problem: string } {
+export function readTypedTarget(text: string, screen: Screen): UpgradeTarget | { readonly problem: string } {
   const typed = text.trim();
   const meant = typedVersion(typed, screen.upgrade.releases);
   if (meant === 'no release') return { problem: `no known release of ${sanitizeLine(typed)}` };
@@ -86,16 +86,16 @@ export function readTarget(text: string, screen: Screen): Target | { readonly pr
 }
 
 /** E.g. "v1.13.9", or the image. */
-export function targetText({ version, image }: Target): string {
+export function targetText({ version, image }: UpgradeTarget): string {
   return image ?? version ?? 'no target yet';
 }
 
-function pathTo(screen: Screen, target: Target): Path {
+function pathTo(screen: Screen, target: UpgradeTarget): UpgradePath {
   const nodes = selectNodes(screen.cluster().nodes);
-  return pathOf(nodes, nodes, target.version, screen.upgrade.releases);
+  return upgradePath(nodes, nodes, target.version, screen.upgrade.releases);
 }
 
-function wayText({ steps, problems }: Path): string {
+function wayText({ steps, problems }: UpgradePath): string {
   if (steps.some((step) => step.kind === 'talos' && isDowngrade(step))) return 'downgrade';
   if (steps.length > 0) return counted(steps.length, 'step');
   return problems.some(({ status }) => status === 'blocked') ? 'no path' : 'up to date';
@@ -191,7 +191,7 @@ function detailsOf(screen: Screen, row: TargetRow | undefined, columns: number):
   ];
 }
 
-export function targetContent(screen: Screen, columns: number): Content {
+export function targetContent(screen: Screen, columns: number): LayoutContent {
   const cursor = targetCursor(screen);
   const row = targetRows(screen)[cursor];
   return {

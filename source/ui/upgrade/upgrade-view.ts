@@ -65,18 +65,18 @@ export function upgradeFocusOf({ page, sheet, run }: UpgradeView): UpgradeFocus 
   return page === 'nodes' ? 'plan' : page;
 }
 
-export const viewOf = (screen: Screen): UpgradeView => screen.view.getState().upgrade;
+export const upgradeViewOf = (screen: Screen): UpgradeView => screen.view.getState().upgrade;
 
 export function changeUpgrade(screen: Screen, change: Partial<UpgradeView>): void {
   screen.view.setState(({ upgrade }) => ({ upgrade: { ...upgrade, ...change } }));
 }
 
 export function changeChoices(screen: Screen, change: Partial<Choices>): void {
-  changeUpgrade(screen, { choices: { ...viewOf(screen).choices, ...change } });
+  changeUpgrade(screen, { choices: { ...upgradeViewOf(screen).choices, ...change } });
 }
 
 export function goToPage(screen: Screen, page: WizardPage): void {
-  const { page: before, planPage } = viewOf(screen);
+  const { page: before, planPage } = upgradeViewOf(screen);
   changeUpgrade(screen, { page, planPage: before === 'run' ? planPage : before, sheet: null, top: 0 });
 }
 

@@ -8,8 +8,8 @@ import { snapshotBinding } from '../recovery/snapshot.ts';
 import type { Screen } from '../screen.ts';
 import { pageOfTab } from '../tabs/node-view.ts';
 import { type Focus, panes } from '../view-state.ts';
-import { beginAction, copyRow, openView, outlookOf, showLog, whyNoLog } from './commands.ts';
-import { readingsOf, rowAtCursor, tableOf } from './shown.ts';
+import { beginViewAction, copyRow, openView, outlookOf, showViewLog, whyNoLog } from './commands.ts';
+import { readingsOf, tableOf, viewRowAtCursor } from './shown.ts';
 
 /** Keys that only one view has. */
 const ownBindings: Readonly<Partial<Record<ViewName, readonly Binding[]>>> = {
@@ -49,7 +49,7 @@ function declaredBindings(name: ViewName): readonly Binding[] {
         footer: action.footer,
         description: action.description,
         unavailable: (screen) => outlookOf(screen, name, action).why,
-        run: (screen) => beginAction(screen, name, action),
+        run: (screen) => beginViewAction(screen, name, action),
       }),
     ),
     ...(log === undefined
@@ -62,7 +62,7 @@ function declaredBindings(name: ViewName): readonly Binding[] {
             footer: 'log',
             description: `open the ${log} log of this row’s node`,
             unavailable: (screen) => whyNoLog(screen, name),
-            run: (screen) => showLog(screen, name, log),
+            run: (screen) => showViewLog(screen, name, log),
           } satisfies Binding,
         ]),
     ...(filter === undefined
@@ -92,7 +92,7 @@ const commonBindings = (name: ViewName): readonly Binding[] => [
     focus: [name],
     footer: null,
     description: 'copy this row as text',
-    unavailable: (screen) => (rowAtCursor(screen, name) === undefined ? viewOf(name).none : null),
+    unavailable: (screen) => (viewRowAtCursor(screen, name) === undefined ? viewOf(name).none : null),
     run: (screen) => void copyRow(screen, name),
   },
   {

@@ -6,14 +6,14 @@ import { type ViewName, viewOf } from '../../views/views.ts';
 import { changeLog, followAgain } from '../logs/commands.ts';
 import { closeAllPages, openPage } from '../pages/commands.ts';
 import type { Screen } from '../screen.ts';
-import { showLog as showLogOfTab } from '../tabs/commands.ts';
-import { inputOf, nodeAtCursor, placeOf, readingsOf, rowAtCursor, tableOf } from './shown.ts';
+import { showTabLog as showLogOfTab } from '../tabs/commands.ts';
+import { nodeAtCursor, pageOfView, readingsOf, tableOf, viewInputOf, viewRowAtCursor } from './shown.ts';
 
 /** Opens the page with the cursor on the selected node's row, and reads what it shows. */
 export function openView(screen: Screen, name: ViewName): void {
   const view = viewOf(name);
   const selected = screen.selectedId() ?? '';
-  const own = view.rows(inputOf(screen, name)).find((row) => view.nodesOf(row).includes(selected));
+  const own = view.rows(viewInputOf(screen, name)).find((row) => view.nodesOf(row).includes(selected));
   openPage(screen, name, own === undefined ? {} : { cursor: view.keyOf(own) });
   readingsOf(screen, name).open?.();
 }
@@ -29,7 +29,7 @@ export function outlookOf(screen: Screen, name: ViewName, action: ViewAction<unk
   const notNow = (why: string): Outlook => ({ request: null, plan: null, why });
   const why = whyNotAllowed(screen.cluster(), action.needs);
   if (why !== null) return notNow(why);
-  const row = rowAtCursor(screen, name);
+  const row = viewRowAtCursor(screen, name);
   const request = row === undefined ? viewOf(name).none : action.request(row, screen.cluster());
   if (typeof request === 'string') return notNow(request);
   const plan = screen.everyday.actions.plan(request);
@@ -41,7 +41,7 @@ export function outlookOf(screen: Screen, name: ViewName, action: ViewAction<unk
 }
 
 /** Starts the request: it is checked again and needs a confirmation. */
-export function beginAction(screen: Screen, name: ViewName, action: ViewAction<unknown>): void {
+export function beginViewAction(screen: Screen, name: ViewName, action: ViewAction<unknown>): void {
   const { request, why } = outlookOf(screen, name, action);
   const refused = request === null ? (why ?? 'nothing to do') : screen.everyday.actions.begin(request);
   if (refused === null) openPage(screen, 'action');
@@ -49,16 +49,16 @@ export function beginAction(screen: Screen, name: ViewName, action: ViewAction<u
 }
 
 export function whyNoLog(screen: Screen, name: ViewName): string | null {
-  if (rowAtCursor(screen, name) === undefined) return viewOf(name).none;
+  if (viewRowAtCursor(screen, name) === undefined) return viewOf(name).none;
   return nodeAtCursor(screen, name) === null ? 'its node is unknown' : null;
 }
 
 /** Shows the log that explains the selected row, full screen. */
-export function showLog(screen: Screen, name: ViewName, service: string): void {
+export function showViewLog(screen: Screen, name: ViewName, service: string): void {
   const address = nodeAtCursor(screen, name);
   if (address === null) return;
   const source = serviceLog(address, service);
-  if (placeOf(screen, name) !== name) {
+  if (pageOfView(screen, name) !== name) {
     showLogOfTab(screen, source);
     return;
   }
@@ -71,7 +71,7 @@ export function showLog(screen: Screen, name: ViewName, service: string): void {
 /** Copies the row as text, in column order. */
 export async function copyRow(screen: Screen, name: ViewName): Promise<void> {
   const view = viewOf(name);
-  const row = rowAtCursor(screen, name);
+  const row = viewRowAtCursor(screen, name);
   const shown = tableOf(screen, name).rows.find(({ key }) => row !== undefined && key === view.keyOf(row));
   if (shown) screen.tell(await screen.takeAway.copy([shown.key, ...shown.cells].join('  ')));
 }

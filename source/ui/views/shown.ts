@@ -42,7 +42,7 @@ export function readingsOf(screen: Screen, name: ViewName): OwnReadings {
   return readings[name]?.(screen) ?? { getState: () => null, open: refresh, refresh };
 }
 
-export function inputOf(screen: Screen, name: ViewName): ViewInput<unknown> {
+export function viewInputOf(screen: Screen, name: ViewName): ViewInput<unknown> {
   const { marked } = screen.view.getState();
   const cluster = screen.cluster();
   return {
@@ -63,7 +63,7 @@ interface Made {
 const made = new WeakMap<Screen, Map<ViewName, Made>>();
 
 function makeShown(screen: Screen, name: ViewName): Made {
-  const input = inputOf(screen, name);
+  const input = viewInputOf(screen, name);
   const { filter } = pageView(screen, name);
   const of = [input.cluster, input.own, input.nodes, filter];
   const kept = made.get(screen) ?? new Map<ViewName, Made>();
@@ -82,17 +82,17 @@ function makeShown(screen: Screen, name: ViewName): Made {
 export const tableOf = (screen: Screen, name: ViewName): Section => makeShown(screen, name).table;
 
 /** Where the user is looking at the rows: on the page of the view, or in the tab of a node. */
-export function placeOf(screen: Screen, name: ViewName): PageName {
+export function pageOfView(screen: Screen, name: ViewName): PageName {
   const { tab } = viewOf(name);
   const page = tab && pageOfTab(tab);
   return page !== undefined && topPage(screen) === page ? page : name;
 }
 
 /** The selected row; undefined if there is none. */
-export function rowAtCursor(screen: Screen, name: ViewName): unknown {
+export function viewRowAtCursor(screen: Screen, name: ViewName): unknown {
   const view = viewOf(name);
   const { rows } = makeShown(screen, name);
-  const place = placeOf(screen, name);
+  const place = pageOfView(screen, name);
   const { cursor } = pageView(screen, place);
   const { address } = screen.view.getState().node;
   const isOwn = (row: unknown): boolean =>
@@ -102,7 +102,7 @@ export function rowAtCursor(screen: Screen, name: ViewName): unknown {
 
 /** The node of a row that is meant where only one can be: the selected one if it is among them. */
 export function nodeAtCursor(screen: Screen, name: ViewName): string | null {
-  const row = rowAtCursor(screen, name);
+  const row = viewRowAtCursor(screen, name);
   const addresses = row === undefined ? [] : viewOf(name).nodesOf(row);
   const selected = screen.selectedId();
   return addresses.find((address) => address === selected) ?? addresses[0] ?? null;

@@ -1,6 +1,6 @@
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import type { Detail } from '../../views/sheet.ts';
-import type { Verdict } from '../../views/view.ts';
+import type { ViewVerdict } from '../../views/view.ts';
 import { type ViewName, viewOf } from '../../views/views.ts';
 import { clusterTitle } from '../format/header.ts';
 import { filterField, pageView } from '../pages/commands.ts';
@@ -9,7 +9,7 @@ import type { Screen } from '../screen.ts';
 import { detailLines, sectionLines } from '../tabs/sheet-lines.ts';
 import { blank, commandLines, hanging, type Line, piece, type Tone } from '../text/lines.ts';
 import { outlookOf } from './commands.ts';
-import { inputOf, readingsOf, rowAtCursor, tableOf } from './shown.ts';
+import { readingsOf, tableOf, viewInputOf, viewRowAtCursor } from './shown.ts';
 
 const markWidth = 3;
 
@@ -19,7 +19,7 @@ const gravities = {
   grave: { glyph: '✖', tone: 'blocked' },
   'not known': { glyph: '?', tone: 'bold' },
 } as const satisfies Readonly<
-  Record<Exclude<Verdict['gravity'], 'plain'>, { readonly glyph: string; readonly tone: Tone }>
+  Record<Exclude<ViewVerdict['gravity'], 'plain'>, { readonly glyph: string; readonly tone: Tone }>
 >;
 
 /** What only the screen knows of a view. */
@@ -36,7 +36,7 @@ interface Extras extends Pick<PageDefinition, 'field'> {
 
 function titleLines(screen: Screen, name: ViewName, columns: number): readonly Line[] {
   const view = viewOf(name);
-  const { text, gravity } = view.verdict(inputOf(screen, name));
+  const { text, gravity } = view.verdict(viewInputOf(screen, name));
   const { filter } = pageView(screen, name);
   const title = [view.title, ...(view.isOfAll ? [] : [clusterTitle(screen)])];
   const end = filter === '' ? [] : [`/ ${filter}`];
@@ -50,7 +50,7 @@ function titleLines(screen: Screen, name: ViewName, columns: number): readonly L
 /** What each key would do to the selected row. A reason that blocks all of them is shown once. */
 function actionLines(screen: Screen, name: ViewName, columns: number): readonly Line[] {
   const outlooks = viewOf(name).actions.map((action) => ({
-    key: keyOf(action.name, action.key),
+    key: userKey(action.name, action.key),
     words: action.description,
     ...outlookOf(screen, name, action),
   }));
@@ -73,7 +73,7 @@ function actionLines(screen: Screen, name: ViewName, columns: number): readonly 
 
 /** The text of a page without rows. */
 function waitingFor(screen: Screen, name: ViewName): readonly Detail[] {
-  if (pageView(screen, name).filter === '') return viewOf(name).waiting(inputOf(screen, name));
+  if (pageView(screen, name).filter === '') return viewOf(name).waiting(viewInputOf(screen, name));
   return [{ label: null, text: 'No rows match the filter. Esc clears it.' }];
 }
 
@@ -84,11 +84,11 @@ function contentOf(screen: Screen, name: ViewName, extras: Extras, columns: numb
   const view = viewOf(name);
   const head = [
     ...titleLines(screen, name, columns),
-    ...view.remarks(inputOf(screen, name)).flatMap((one) => detailLines(one, columns)),
+    ...view.remarks(viewInputOf(screen, name)).flatMap((one) => detailLines(one, columns)),
     ...(extras.head?.(screen, columns) ?? []),
   ];
   const progress = extras.progress?.(screen, columns) ?? [];
-  const row = rowAtCursor(screen, name);
+  const row = viewRowAtCursor(screen, name);
   const instead = extras.instead?.(screen) ?? (row === undefined ? waitingFor(screen, name) : null);
   if (instead !== null) {
     const details = [...progress, ...instead.flatMap((one) => detailLines(one, columns))];

@@ -10,11 +10,11 @@ import {
   type NodeComparison,
 } from '../../domain/drift/drift-state.ts';
 import type { Pending } from '../../domain/drift/node-drift.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { counted } from '../../domain/words.ts';
 
 /** What a row of the page is about. */
-export type Finding =
+export type DriftFinding =
   | { readonly kind: 'difference'; readonly difference: Difference }
   | { readonly kind: 'pending'; readonly pending: Pending }
   | { readonly kind: 'no file' }
@@ -32,7 +32,7 @@ const mistakeText = ({ file, line, reason }: FolderMistake): string =>
   `${file}${line === null ? '' : `:${line}`}: ${reason}`;
 
 /** Where the difference is, or what is wrong, for the first column. */
-export function placeOf(finding: Finding): string {
+export function findingPlace(finding: DriftFinding): string {
   switch (finding.kind) {
     case 'difference':
       return placeText(finding.difference);
@@ -61,7 +61,7 @@ export function placeOf(finding: Finding): string {
 
 /** What a finding means and what to do next, a sentence each. For differences, see `meaningOf`. */
 export function adviceOf(
-  finding: Exclude<Finding, { readonly kind: 'difference' }>,
+  finding: Exclude<DriftFinding, { readonly kind: 'difference' }>,
   isAdmin: boolean,
 ): readonly string[] {
   switch (finding.kind) {
@@ -74,7 +74,7 @@ export function adviceOf(
           ]
         : [
             'The configuration on disk is newer than the one in use.',
-            `Reboot the node to use it: ${keyOf('reboot', 'R')} in the list of nodes checks first.`,
+            `Reboot the node to use it: ${userKey('reboot', 'R')} in the list of nodes checks first.`,
             'Do not patch the node before that: a patch drops what is staged.',
           ];
     case 'no file':
@@ -96,7 +96,7 @@ export function adviceOf(
       return [
         finding.reason,
         isAdmin
-          ? `Press ${keyOf('refresh', 'r')} to try again.`
+          ? `Press ${userKey('refresh', 'r')} to try again.`
           : 'Use a talosconfig with the role os:admin.',
       ];
     case 'part':
@@ -104,12 +104,12 @@ export function adviceOf(
     case 'old form':
       return [
         `The node has these settings in the form from before Talos 1.14, with the same values: ${finding.documents.join(', ')}.`,
-        `${keyOf('apply', 'A')} gives it the new form. Reboot it then: only a reboot proves that all is as before.`,
+        `${userKey('apply', 'A')} gives it the new form. Reboot it then: only a reboot proves that all is as before.`,
       ];
     case 'mistake':
       return [
         mistakeText(finding.mistake),
-        finding.mistake.next ?? `Correct it there; ${keyOf('open-file', 'o')} opens the file.`,
+        finding.mistake.next ?? `Correct it there; ${userKey('open-file', 'o')} opens the file.`,
       ];
     case 'note':
       return [mistakeText(finding.note), finding.note.next];
@@ -123,13 +123,13 @@ export function adviceOf(
 
 export interface DriftRow {
   readonly key: string;
-  readonly finding: Finding;
+  readonly finding: DriftFinding;
   /** The nodes that it is about; none for a file. */
   readonly addresses: readonly string[];
 }
 
 /** Why a node is not compared, or what to know beside its differences. */
-function findingsOf(comparison: NodeComparison | undefined): readonly Finding[] {
+function findingsOf(comparison: NodeComparison | undefined): readonly DriftFinding[] {
   if (comparison === undefined || comparison.kind === 'reading') return [];
   if (comparison.kind !== 'compared') return [comparison];
   const { missing, drift, oldForm } = comparison;
@@ -147,7 +147,7 @@ function findingsOf(comparison: NodeComparison | undefined): readonly Finding[] 
 /** Whether another line says already what is missing: as the program to allow, a mistake or a note. */
 const isSaid = (
   { asks, mistakes, notes = [] }: Extract<FolderView, { readonly kind: 'read' }>,
-  finding: Finding,
+  finding: DriftFinding,
 ): boolean =>
   finding.kind === 'part' &&
   (asks !== undefined ||
@@ -155,7 +155,7 @@ const isSaid = (
       ({ reason, next }) => next === finding.missing.next || finding.missing.reason.includes(reason),
     ));
 
-const rowOf = (finding: Finding, addresses: readonly string[] = []): DriftRow => ({
+const rowOf = (finding: DriftFinding, addresses: readonly string[] = []): DriftRow => ({
   key: JSON.stringify(finding),
   finding,
   addresses,
@@ -213,7 +213,7 @@ const countedAs: Readonly<Record<DriftWord, string>> = {
 };
 
 /** "3 nodes: 1 in step, 2 differ". */
-export function countsText({ nodes }: DriftState, addresses: readonly string[]): string {
+export function driftCountsText({ nodes }: DriftState, addresses: readonly string[]): string {
   const words = addresses.map((address) => {
     const comparison = nodes[address];
     const isOpen = comparison === undefined || comparison.kind === 'reading';

@@ -1,4 +1,9 @@
-import { type Difference, placeText, type Step, sharedDifferences } from '../../domain/drift/difference.ts';
+import {
+  type Difference,
+  type KeyStep,
+  placeText,
+  sharedDifferences,
+} from '../../domain/drift/difference.ts';
 import {
   askedCommand,
   type DriftState,
@@ -10,7 +15,7 @@ import {
 import { behindOf, effectOf, meaningOf } from '../../domain/drift/meaning.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import type { NodeRecord } from '../../domain/node.ts';
-import { keyOf } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { counted } from '../../domain/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodeNames } from '../../state/selectors.ts';
@@ -22,7 +27,14 @@ import type { Detail, SheetRow, SheetTone } from '../sheet.ts';
 import { shortValues, valueLines } from '../value-lines.ts';
 import type { Report, View, ViewInput } from '../view.ts';
 import { clockTime } from '../words.ts';
-import { adviceOf, countsText, type DriftRow, driftRows, isOtherCluster, placeOf } from './drift-rows.ts';
+import {
+  adviceOf,
+  type DriftRow,
+  driftCountsText,
+  driftRows,
+  findingPlace,
+  isOtherCluster,
+} from './drift-rows.ts';
 
 type DriftInput = ViewInput<DriftState>;
 
@@ -62,7 +74,7 @@ export function programDetails(folder: FolderView): readonly Detail[] {
       '▲ This runs code from that folder, with your rights. Allow it only if you trust the folder.',
       'warning',
     ),
-    say(`Press ${keyOf('allow', 't')} to allow it.`),
+    say(`Press ${userKey('allow', 't')} to allow it.`),
   ];
 }
 
@@ -126,7 +138,7 @@ function oldFormText({ oldForm }: DriftState): string | null {
   const how =
     files === 0
       ? 'to see what to write there, run: talos-tui convert --dry-run'
-      : `press ${keyOf('convert', 'D')} to convert ${files === 1 ? 'it' : 'them'}`;
+      : `press ${userKey('convert', 'D')} to convert ${files === 1 ? 'it' : 'them'}`;
   return `▲ ${counted(files || byHand, 'file')} in the form from before Talos 1.14: ${how}`;
 }
 
@@ -148,7 +160,7 @@ function remarks({ own }: DriftInput): readonly Detail[] {
     ...(asks
       ? [
           say(
-            `▲ only a part is compared: press ${keyOf('allow', 't')} to allow ${asks[0]} for the rest`,
+            `▲ only a part is compared: press ${userKey('allow', 't')} to allow ${asks[0]} for the rest`,
             'warning',
           ),
         ]
@@ -240,7 +252,7 @@ function tableRow(input: DriftInput, row: DriftRow): SheetRow {
   return {
     key: row.key,
     cells: [
-      sanitizeLine(placeOf(finding)),
+      sanitizeLine(findingPlace(finding)),
       nodesText(names),
       ...(isDifference ? shortValues(folder, node, widestValue) : []),
     ],
@@ -271,7 +283,7 @@ function groupedRows(input: DriftInput): readonly SheetRow[] {
   });
 }
 
-const stepText = (step: Step): string => (typeof step === 'string' ? step : step.label);
+const stepText = (step: KeyStep): string => (typeof step === 'string' ? step : step.label);
 
 function differenceJson(one: Difference, talos: string | null, from: FolderPlace | null | undefined): object {
   const { kind, name, path, folder, node, isSecret } = one;
@@ -374,11 +386,11 @@ export const driftView: View<DriftRow, DriftState> & Report<DriftState> = {
   rows: ({ own, nodes }) => (isOtherCluster(own) ? [] : driftRows(own, nodes)),
   keyOf: ({ key }) => key,
   nodesOf: ({ addresses }) => addresses,
-  titleOf: ({ finding }) => sanitizeLine(placeOf(finding)),
+  titleOf: ({ finding }) => sanitizeLine(findingPlace(finding)),
   none: 'no differences',
   waiting,
   verdict: ({ own, nodes }) => ({
-    text: own.folder.kind !== 'read' || isOtherCluster(own) ? '' : countsText(own, nodes),
+    text: own.folder.kind !== 'read' || isOtherCluster(own) ? '' : driftCountsText(own, nodes),
     gravity: 'plain',
   }),
   remarks,
@@ -387,8 +399,8 @@ export const driftView: View<DriftRow, DriftState> & Report<DriftState> = {
     columns: [
       { title: 'DIFFERENCE', grows: true, least: 38 },
       { title: 'NODES', most: widestNames },
-      { title: 'IN FOLDER', leaves: 1 },
-      { title: 'ON NODE', leaves: 2 },
+      { title: 'IN FOLDER', dropOrder: 1 },
+      { title: 'ON NODE', dropOrder: 2 },
     ],
     rows: driftView.rows(input).map((row) => tableRow(input, row)),
   }),
@@ -409,9 +421,9 @@ export const driftView: View<DriftRow, DriftState> & Report<DriftState> = {
     const notes = driftRows(own, nodes).flatMap(({ finding, addresses }) =>
       finding.kind === 'difference' || addresses.length === 0
         ? []
-        : [`${namesOf(input, addresses)}: ${placeOf(finding).replace(/^\S /, '')}`],
+        : [`${namesOf(input, addresses)}: ${findingPlace(finding).replace(/^\S /, '')}`],
     );
-    return [...notes, ...(notes.length === 0 ? [] : ['']), countsText(own, nodes)];
+    return [...notes, ...(notes.length === 0 ? [] : ['']), driftCountsText(own, nodes)];
   },
   json: ({ own, nodes, cluster }) => ({
     cluster: { name: clusterOf(cluster), context: cluster.context },

@@ -1,15 +1,15 @@
-import { type Difference, pathText, type Step } from '../../domain/drift/difference.ts';
+import { type Difference, type KeyStep, pathText } from '../../domain/drift/difference.ts';
 import type { NodeComparison } from '../../domain/drift/drift-state.ts';
 import { meaningOf } from '../../domain/drift/meaning.ts';
 import { lastValue } from '../../domain/loaded.ts';
-import { keyOf as userKey } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { type ConfigurationText, hiddenMark } from '../../domain/tabs/secrets.ts';
 import { memoize } from '../../state/selectors.ts';
 import { createLineFinder } from '../../talosctl/parse/configuration-documents.ts';
 import type { Detail, SheetRow } from '../sheet.ts';
 import { shortValues, valueText } from '../value-lines.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { keyOf, want } from './wanted.ts';
+import { want, wantedKey } from './wanted.ts';
 
 /** By line number, starting at 1. */
 type Marks = ReadonlyMap<number, readonly Difference[]>;
@@ -18,7 +18,7 @@ type Marks = ReadonlyMap<number, readonly Difference[]>;
 const finderOf = memoize((lines: readonly string[]) => createLineFinder(lines.join('\n')));
 
 /** Finds a list entry by its value, otherwise by the field that identifies it. */
-function stepOf(step: Step, isLast: boolean, node: unknown): string | { readonly text: string } {
+function stepOf(step: KeyStep, isLast: boolean, node: unknown): string | { readonly text: string } {
   if (typeof step === 'string') return step;
   return { text: isLast && typeof node !== 'object' ? String(node) : step.label };
 }
@@ -157,7 +157,7 @@ export const configurationTab: TabDefinition = {
           key: 'configuration',
           columns: [{ title: '', grows: true }, ...(marks.size === 0 ? [] : [{ title: '' }])],
           rows: lines.map((line, at) => rowOf(line, at, marks, version)),
-          from: [keyOf('machineConfiguration')],
+          from: [wantedKey('machineConfiguration')],
           none: 'hidden, because its secrets cannot be found',
         },
       ],

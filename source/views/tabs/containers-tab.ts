@@ -12,18 +12,18 @@ import {
 } from '../../domain/tabs/containers.ts';
 import { counted } from '../../domain/words.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
-import type { Column, Section, SheetRow } from '../sheet.ts';
+import type { Section, SheetColumn, SheetRow } from '../sheet.ts';
 import { twoOf, unknown } from '../words.ts';
 import type { TabDefinition } from './tab.ts';
-import { keyOf, want } from './wanted.ts';
+import { want, wantedKey } from './wanted.ts';
 
-const containerColumns = (first: string): readonly Column[] => [
+const containerColumns = (first: string): readonly SheetColumn[] => [
   { title: first, most: 64 },
   { title: 'STATUS' },
   { title: 'CPU', align: 'right' },
   { title: 'MEMORY', align: 'right' },
-  { title: 'PID', align: 'right', leaves: 1 },
-  { title: 'IMAGE', grows: true, leaves: 2 },
+  { title: 'PID', align: 'right', dropOrder: 1 },
+  { title: 'IMAGE', grows: true, dropOrder: 2 },
 ];
 
 interface Uses {
@@ -110,12 +110,12 @@ const noStaticPods = {
   unknown: 'no static pods reported',
 } as const;
 
-const staticPodColumns: readonly Column[] = [
+const staticPodColumns: readonly SheetColumn[] = [
   { title: 'POD' },
   { title: 'PHASE' },
   { title: 'READY' },
-  { title: 'RESTARTS', align: 'right', leaves: 1 },
-  { title: 'REASON', grows: true, leaves: 2 },
+  { title: 'RESTARTS', align: 'right', dropOrder: 1 },
+  { title: 'REASON', grows: true, dropOrder: 2 },
 ];
 
 export const containersTab: TabDefinition = {
@@ -141,7 +141,7 @@ export const containersTab: TabDefinition = {
         title: 'Kubernetes',
         columns: containerColumns('POD'),
         rows: pods.map((one) => rowOf(one, 'pod', podUses, empty)),
-        from: [keyOf('pods'), keyOf('podStats')],
+        from: [wantedKey('pods'), wantedKey('podStats')],
         none: 'no pods run here',
       },
       {
@@ -149,7 +149,7 @@ export const containersTab: TabDefinition = {
         title: 'Static pods',
         columns: staticPodColumns,
         rows: staticPods.map(staticPodRow),
-        from: [keyOf('staticPods')],
+        from: [wantedKey('staticPods')],
         none: noStaticPods[roleOfNode(node) ?? 'unknown'],
       },
       {
@@ -157,7 +157,7 @@ export const containersTab: TabDefinition = {
         title: 'Talos',
         columns: containerColumns('CONTAINER'),
         rows: own.map((one) => rowOf(one, 'talos', ownUses)),
-        from: [keyOf('talosContainers'), keyOf('talosStats')],
+        from: [wantedKey('talosContainers'), wantedKey('talosStats')],
         none: 'no Talos containers',
       },
     ];

@@ -1,17 +1,17 @@
 import { timeSince } from '../../domain/age.ts';
 import { checksOfNode } from '../../domain/doctor/diagnose.ts';
-import type { AsTyped, Check, Finding } from '../../domain/doctor/finding.ts';
+import type { AsTyped, DoctorCheck, DoctorFinding } from '../../domain/doctor/finding.ts';
 import { byGravity, commandsOf, findingsOf, readerOf } from '../../domain/doctor/finding.ts';
 import { isSilent } from '../../domain/node.ts';
 import { counted } from '../../domain/words.ts';
 import { selectEtcd, selectMembers } from '../../state/selectors.ts';
 import type { Detail, Opens, SheetRow, SheetTone } from '../sheet.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { keyOf, want } from './wanted.ts';
+import { want, wantedKey } from './wanted.ts';
 
 const parts = ['diagnostics', 'mounts', 'volumes', 'links', 'timeStatus', 'timeCheck'] as const;
 
-const checksOf = ({ node, cluster, now, read }: TabInput): readonly Check[] =>
+const checksOf = ({ node, cluster, now, read }: TabInput): readonly DoctorCheck[] =>
   checksOfNode({
     node,
     now,
@@ -28,13 +28,13 @@ const saidBetter: Readonly<Record<string, string>> = {
 };
 
 /** Most severe first, without duplicates. */
-function problemsOf(checks: readonly Check[]): readonly Finding[] {
+function problemsOf(checks: readonly DoctorCheck[]): readonly DoctorFinding[] {
   const all = findingsOf(checks);
   const keys = new Set(all.map(({ key }) => key));
   return all.filter(({ key }) => !keys.has(saidBetter[key] ?? '')).toSorted(byGravity);
 }
 
-export const glyphs = { bad: '✖', warning: '▲', notice: '–' } as const;
+export const gravityGlyphs = { bad: '✖', warning: '▲', notice: '–' } as const;
 export const findingTones = { bad: 'bad', warning: 'warning', notice: 'plain' } as const satisfies Record<
   string,
   SheetTone
@@ -48,7 +48,7 @@ function opensText(opens: Opens): string {
 
 /** What to do about a finding, and what was read. A command stays on one line, so that it can be copied. */
 export const findingDetails = (
-  { next, run, since, evidence = [], ...finding }: Finding,
+  { next, run, since, evidence = [], ...finding }: DoctorFinding,
   now: number,
   asTyped: AsTyped = (line) => line,
 ): readonly Detail[] => [
@@ -65,22 +65,22 @@ export const findingDetails = (
   { label: 'read from', text: readerOf(finding, asTyped) ?? '', kind: 'value' },
 ];
 
-function findingRow(found: Finding, now: number): SheetRow {
+function findingRow(found: DoctorFinding, now: number): SheetRow {
   const { key, gravity, text, opens, command } = found;
   return {
     key: `problem:${key}`,
-    cells: [`${glyphs[gravity]} ${text}`, opensText(opens), `talosctl ${command}`],
+    cells: [`${gravityGlyphs[gravity]} ${text}`, opensText(opens), `talosctl ${command}`],
     tone: findingTones[gravity],
     opens,
     details: () => [
-      { label: null, text: `${glyphs[gravity]} ${text}`, tone: findingTones[gravity] },
+      { label: null, text: `${gravityGlyphs[gravity]} ${text}`, tone: findingTones[gravity] },
       ...findingDetails(found, now),
     ],
   };
 }
 
 /** What a check says if it found nothing: the result, or why there is none. */
-function resultOf({ state, fine, error, findings }: Check, input: TabInput): Omit<Detail, 'label'> {
+function resultOf({ state, fine, error, findings }: DoctorCheck, input: TabInput): Omit<Detail, 'label'> {
   const wrong = findings.filter(({ gravity }) => gravity !== 'notice').length;
   const age = fine === null || error === null ? '' : `, last known state: ${error.message}`;
   if (wrong > 0) return { text: `▲ ${counted(wrong, 'problem')}${age}`, tone: 'warning' };
@@ -96,7 +96,7 @@ function resultOf({ state, fine, error, findings }: Check, input: TabInput): Omi
     : { text: `✖ could not be read: ${error.message}`, tone: 'bad' };
 }
 
-function checkRow(check: Check, input: TabInput): SheetRow {
+function checkRow(check: DoctorCheck, input: TabInput): SheetRow {
   const { name, command } = check;
   const { text, tone } = resultOf(check, input);
   return {
@@ -113,9 +113,10 @@ function checkRow(check: Check, input: TabInput): SheetRow {
 const nothing = 'no problems found';
 
 /** The summary: the number of problems, and which checks are missing. */
-function verdictOf(checks: readonly Check[], found: readonly Finding[]): string {
+function verdictOf(checks: readonly DoctorCheck[], found: readonly DoctorFinding[]): string {
   const wrong = found.filter(({ gravity }) => gravity !== 'notice').length;
-  const count = (wanted: Check['state']): number => checks.filter(({ state }) => state === wanted).length;
+  const count = (wanted: DoctorCheck['state']): number =>
+    checks.filter(({ state }) => state === wanted).length;
   const all = counted(checks.length, 'check');
   const [reading, unread] = [count('reading'), count('not read')];
   const rest = [
@@ -144,8 +145,8 @@ export const diagnosticsTab: TabDefinition = {
           title: 'Problems',
           columns: [
             { title: 'PROBLEM', most: 100 },
-            { title: '↵ OPENS', leaves: 1 },
-            { title: 'READ FROM', leaves: 2 },
+            { title: '↵ OPENS', dropOrder: 1 },
+            { title: 'READ FROM', dropOrder: 2 },
           ],
           rows: found.map((one) => findingRow(one, input.now)),
           from: [],
@@ -154,9 +155,9 @@ export const diagnosticsTab: TabDefinition = {
         {
           key: 'checks',
           title: 'Checks',
-          columns: [{ title: 'CHECK' }, { title: 'RESULT', most: 100 }, { title: 'READ FROM', leaves: 1 }],
+          columns: [{ title: 'CHECK' }, { title: 'RESULT', most: 100 }, { title: 'READ FROM', dropOrder: 1 }],
           rows: checks.map((check) => checkRow(check, input)),
-          from: parts.map((part) => keyOf(part)),
+          from: parts.map((part) => wantedKey(part)),
           none: '',
         },
       ],

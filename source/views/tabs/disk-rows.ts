@@ -8,7 +8,7 @@ import {
   type VolumeStatus,
 } from '../../domain/disks.ts';
 import type { FileSystem, Fullness } from '../../domain/file-systems.ts';
-import type { Column, Detail, SheetRow, SheetTone } from '../sheet.ts';
+import type { Detail, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
 import { shortHashes, unknown } from '../words.ts';
 
 export const sizeText = (bytes: number | null): string => (bytes === null ? unknown : bytesText(bytes));
@@ -43,18 +43,18 @@ export const roomText = ({ totalBytes, availableBytes }: FileSystem): string =>
   `${sizeText(availableBytes)} of ${sizeText(totalBytes)} free`;
 
 /** For `SheetRow.path`. */
-export function pathOf(fileSystem: FileSystem | null): { readonly path?: string } {
+export function mountPath(fileSystem: FileSystem | null): { readonly path?: string } {
   const path = fileSystem?.places[0];
   return path === undefined ? {} : { path };
 }
 
-export const diskColumns: readonly Column[] = [
+export const diskColumns: readonly SheetColumn[] = [
   { title: 'DEVICE' },
   { title: 'SIZE', align: 'right' },
   { title: 'USED', align: 'right' },
   { title: 'TYPE', most: 24 },
   { title: 'MODEL, LABEL', grows: true },
-  { title: 'MOUNTED ON', leaves: 1, most: 40 },
+  { title: 'MOUNTED ON', dropOrder: 1, most: 40 },
 ];
 
 /** "nvme, system", "sata hdd, read-only", "of sda and 3 more". */
@@ -136,7 +136,7 @@ function volumeRow(volume: DiskVolume, disk: DiskView, isLast: boolean): SheetRo
     ],
     depth: 1,
     words: places.join(' '),
-    ...pathOf(fileSystem),
+    ...mountPath(fileSystem),
     ...(tone === null ? {} : { tone }),
     details: () => volumeDetails(volume),
   };
@@ -161,7 +161,7 @@ export function diskRows(disks: readonly DiskView[], whyNoVolumes: string): read
         key: `disk ${path}`,
         cells: [id, sizeText(bytes), '', typeText(disk), model ?? unknown, ''],
         tone: disk.health?.isHealthy === false ? 'bad' : 'bold',
-        ...pathOf(fullestOf(on)),
+        ...mountPath(fullestOf(on)),
         details: () => diskDetails(disk, whyNoVolumes),
       },
       ...on.map((volume, at) => volumeRow(volume, disk, at === on.length - 1)),
@@ -169,12 +169,12 @@ export function diskRows(disks: readonly DiskView[], whyNoVolumes: string): read
   });
 }
 
-export const volumeColumns: readonly Column[] = [
+export const volumeColumns: readonly SheetColumn[] = [
   { title: 'VOLUME' },
   { title: 'PHASE' },
   { title: 'SIZE', align: 'right' },
   { title: 'ENCRYPTED' },
-  { title: 'TYPE', leaves: 1 },
+  { title: 'TYPE', dropOrder: 1 },
   { title: 'LOCATION', grows: true },
 ];
 

@@ -4,13 +4,13 @@ import { lastValue } from '../../domain/loaded.ts';
 import { isFrom } from '../../domain/minors.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import { counted } from '../../domain/words.ts';
-import type { Column, Detail, Section, SheetRow } from '../sheet.ts';
+import type { Detail, Section, SheetColumn, SheetRow } from '../sheet.ts';
 import { whyNot } from '../words.ts';
 import {
   diskColumns,
   diskRows,
   marksOfFullness,
-  pathOf,
+  mountPath,
   percentText,
   placesText,
   roomText,
@@ -22,14 +22,14 @@ import {
   volumeRows,
 } from './disk-rows.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { keyOf, type WantedPart, want } from './wanted.ts';
+import { type WantedPart, want, wantedKey } from './wanted.ts';
 
-const mountColumns: readonly Column[] = [
+const mountColumns: readonly SheetColumn[] = [
   { title: 'MOUNTED ON', grows: true },
   { title: 'USED', align: 'right' },
   { title: 'SIZE', align: 'right' },
   { title: 'AVAILABLE', align: 'right' },
-  { title: 'FILESYSTEM', leaves: 1, most: 40 },
+  { title: 'FILESYSTEM', dropOrder: 1, most: 40 },
 ];
 
 const whyWords = {
@@ -45,7 +45,7 @@ function rowOf(fileSystem: FileSystem): SheetRow {
     key: `mount ${device} ${places[0] ?? ''}`,
     cells: [placesText(places), usedText(fileSystem), sizeText(totalBytes), sizeText(availableBytes), device],
     words: places.join(' '),
-    ...pathOf(fileSystem),
+    ...mountPath(fileSystem),
     ...(tone === null ? {} : { tone }),
     details: () => [
       { label: 'mounted', text: places.join(' ') },
@@ -147,7 +147,7 @@ const volumeSection = (volumes: readonly VolumeStatus[]): Section => ({
   title: 'Talos volumes',
   columns: volumeColumns,
   rows: volumeRows(volumes),
-  from: [keyOf('volumes')],
+  from: [wantedKey('volumes')],
   none: 'no volumes',
 });
 
@@ -163,7 +163,7 @@ function sectionsOf({ disks, volumes, fileSystems }: Told, { node, read }: TabIn
       title: 'Disks',
       columns: diskColumns,
       rows: diskRows(disks ?? [], whyNoVolumes),
-      from: parts.map(({ part }) => keyOf(part)),
+      from: parts.map(({ part }) => wantedKey(part)),
       none: 'no disks',
     },
     {
@@ -171,7 +171,7 @@ function sectionsOf({ disks, volumes, fileSystems }: Told, { node, read }: TabIn
       title: 'Mounts',
       columns: mountColumns,
       rows: mountRows(fileSystems ?? []),
-      from: [keyOf('mounts')],
+      from: [wantedKey('mounts')],
       none: 'nothing is mounted',
     },
     ...(parts === asTable ? [] : [volumeSection(volumes ?? [])]),

@@ -1,13 +1,13 @@
 import { errorOf, isNotAllowed, lastValue } from '../../domain/loaded.ts';
 import { eventKind, eventWeight, type MachineEvent } from '../../domain/tabs/events.ts';
-import type { Column, SheetRow } from '../sheet.ts';
+import type { SheetColumn, SheetRow } from '../sheet.ts';
 import { momentText } from '../words.ts';
 import type { TabDefinition } from './tab.ts';
-import { keyOf, want } from './wanted.ts';
+import { want, wantedKey } from './wanted.ts';
 
-const columns: readonly Column[] = [
+const columns: readonly SheetColumn[] = [
   { title: 'TIME' },
-  { title: 'TYPE', leaves: 1 },
+  { title: 'TYPE', dropOrder: 1 },
   { title: 'SUBJECT', most: 24 },
   { title: 'DETAILS', grows: true },
 ];
@@ -47,7 +47,7 @@ export const eventsTab: TabDefinition = {
           key: 'events',
           columns,
           rows: events.map((event) => rowOf(event, now)).toReversed(),
-          from: [keyOf('events')],
+          from: [wantedKey('events')],
           none: 'no events since boot',
         },
       ],

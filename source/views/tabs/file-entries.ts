@@ -16,7 +16,7 @@ import { clockTime, dayText, unknown } from '../words.ts';
 import type { TabInput } from './tab.ts';
 
 /** E.g. "2026-12-18 01:33" in local time. */
-export function momentText(at: number | null): string {
+export function modifiedText(at: number | null): string {
   return at === null ? unknown : `${dayText(at)} ${clockTime(at)}`;
 }
 
@@ -86,7 +86,7 @@ export function entryDetails(
     ...(target === null ? [] : [{ label: 'points to', text: target }]),
     ...(bytes === null ? [] : [{ label: 'size', text: `${bytesText(bytes)}${exact(bytes)}` }]),
     ...inside,
-    { label: 'changed', text: momentText(modifiedAt) },
+    { label: 'changed', text: modifiedText(modifiedAt) },
     ...(label === null ? [] : [{ label: 'label', text: label }]),
     { label: null, text: enterWords(entry, path), tone: 'dim' },
   ];

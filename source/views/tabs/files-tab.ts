@@ -9,19 +9,19 @@ import {
   pathIn,
   type SizedEntry,
 } from '../../domain/tabs/files.ts';
-import type { Column, Detail, Sheet, SheetRow } from '../sheet.ts';
+import type { Detail, Sheet, SheetColumn, SheetRow } from '../sheet.ts';
 import { unknown } from '../words.ts';
 import {
   entryDetails,
   keyOfEntry,
   kindWords,
-  momentText,
+  modifiedText,
   nameText,
   shownUsage,
   sizedEntries,
 } from './file-entries.ts';
 import type { TabChoices, TabDefinition, TabInput } from './tab.ts';
-import { keyOf, type WantedPart, want } from './wanted.ts';
+import { type WantedPart, want, wantedKey } from './wanted.ts';
 
 function entryJson({ entry, bytes }: SizedEntry): unknown {
   const { isWhole: _, modifiedAt, ...rest } = entry;
@@ -39,13 +39,13 @@ function filesJson(input: TabInput): unknown {
   return { ...told, totalBytes: shownUsage(input)?.totalBytes ?? null, disk };
 }
 
-const folderColumns: readonly Column[] = [
+const folderColumns: readonly SheetColumn[] = [
   { title: 'NAME', grows: true },
   { title: 'SIZE', align: 'right' },
-  { title: 'LASTMOD', leaves: 1 },
-  { title: 'MODE', leaves: 2 },
-  { title: 'UID', align: 'right', leaves: 3 },
-  { title: 'GID', align: 'right', leaves: 4 },
+  { title: 'LASTMOD', dropOrder: 1 },
+  { title: 'MODE', dropOrder: 2 },
+  { title: 'UID', align: 'right', dropOrder: 3 },
+  { title: 'GID', align: 'right', dropOrder: 4 },
 ];
 
 const sortWords: Readonly<Record<FileSort, string>> = {
@@ -61,7 +61,7 @@ function folderRow(path: string, { entry, bytes }: SizedEntry, at: number): Shee
     cells: [
       nameText(entry),
       bytes === null ? unknown : bytesText(bytes),
-      momentText(modifiedAt),
+      modifiedText(modifiedAt),
       mode,
       String(userId),
       String(groupId),
@@ -100,7 +100,7 @@ function folderSheet(input: TabInput): Sheet {
         key: 'folder',
         columns: folderColumns,
         rows: sizedEntries(input).map((one, at) => folderRow(pathOf(one.entry), one, at)),
-        from: [keyOf('list', path)],
+        from: [wantedKey('list', path)],
         none: 'the directory is empty',
       },
     ],
@@ -108,12 +108,12 @@ function folderSheet(input: TabInput): Sheet {
   };
 }
 
-const usageColumns: readonly Column[] = [
+const usageColumns: readonly SheetColumn[] = [
   { title: 'NAME', grows: true },
   { title: 'SIZE', align: 'right' },
   { title: 'SHARE', align: 'right' },
-  { title: '', leaves: 1 },
-  { title: 'OF DISK', align: 'right', leaves: 2 },
+  { title: '', dropOrder: 1 },
+  { title: 'OF DISK', align: 'right', dropOrder: 2 },
 ];
 
 const barWidth = 12;
@@ -212,7 +212,7 @@ function usageSheet(input: TabInput): Sheet {
         key: 'usage',
         columns: usageColumns,
         rows: sizedEntries(input).map((one, at) => usageRow(input, one, at, { usage, mount })),
-        from: [keyOf('list', path), keyOf('usage', measured ?? path)],
+        from: [wantedKey('list', path), wantedKey('usage', measured ?? path)],
         none: 'the directory is empty',
       },
     ],

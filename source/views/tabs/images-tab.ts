@@ -2,16 +2,16 @@ import { bytesText } from '../../domain/bytes.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { type Image, type ImageSort, imagesOf, nameOf, sortImages } from '../../domain/tabs/containers.ts';
 import { counted } from '../../domain/words.ts';
-import type { Column, Detail, SheetRow } from '../sheet.ts';
+import type { Detail, SheetColumn, SheetRow } from '../sheet.ts';
 import { dayText, shortHashes, unknown } from '../words.ts';
 import type { TabChoices, TabDefinition, TabInput } from './tab.ts';
-import { keyOf, want } from './wanted.ts';
+import { want, wantedKey } from './wanted.ts';
 
-const columns: readonly Column[] = [
+const columns: readonly SheetColumn[] = [
   { title: 'IMAGE', grows: true, least: 44 },
   { title: 'SIZE', align: 'right' },
-  { title: 'CONTAINERS', align: 'right', leaves: 1 },
-  { title: 'CREATED', leaves: 2 },
+  { title: 'CONTAINERS', align: 'right', dropOrder: 1 },
+  { title: 'CREATED', dropOrder: 2 },
 ];
 
 /** The image namespaces, each with the part of the tab that lists its containers. */
@@ -74,7 +74,7 @@ export const imagesTab: TabDefinition = {
       key: 'images',
       columns,
       rows: (told ?? []).map(rowOf),
-      from: [keyOf('images', chosen.namespace)],
+      from: [wantedKey('images', chosen.namespace)],
       none: 'no images',
     };
     return { summary: summaryOf(told, chosen), sections: [section], notes: [] };

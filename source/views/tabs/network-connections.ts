@@ -17,10 +17,10 @@ import {
 } from '../../domain/tabs/connections.ts';
 import { listed } from '../../domain/words.ts';
 import { selectNodeNames } from '../../state/selectors.ts';
-import type { Column, Detail, Section, SheetRow } from '../sheet.ts';
+import type { Detail, Section, SheetColumn, SheetRow } from '../sheet.ts';
 import { unknown } from '../words.ts';
 import type { TabChoices, TabInput } from './tab.ts';
-import { keyOf, type WantedPart, want } from './wanted.ts';
+import { type WantedPart, want, wantedKey } from './wanted.ts';
 
 /** "88 ESTABLISHED, 12 LISTEN". */
 export const statesText = (connections: readonly Connection[]): string =>
@@ -207,32 +207,32 @@ export function connectionsOf({ read, choices }: TabInput): readonly Connection[
 }
 
 /** Last, because it is empty unless requested. */
-const program: Column = { title: 'PROGRAM', most: 24, leaves: 4 };
+const program: SheetColumn = { title: 'PROGRAM', most: 24, dropOrder: 4 };
 
-const columns: Readonly<Record<Choice['connections'], readonly Column[]>> = {
+const columns: Readonly<Record<Choice['connections'], readonly SheetColumn[]>> = {
   port: [
     { title: 'PORT' },
-    { title: 'WAY', leaves: 2 },
+    { title: 'WAY', dropOrder: 2 },
     { title: 'COUNT', align: 'right' },
     { title: 'FOR', most: 24 },
-    { title: 'WITH', grows: true, leaves: 1 },
+    { title: 'WITH', grows: true, dropOrder: 1 },
     program,
   ],
   machine: [
     { title: 'MACHINE', most: 48 },
     { title: 'COUNT', align: 'right' },
     { title: 'FOR', grows: true },
-    { title: 'STATES', leaves: 1, most: 40 },
+    { title: 'STATES', dropOrder: 1, most: 40 },
     program,
   ],
   each: [
-    { title: 'PROTO', leaves: 3 },
-    { title: 'RECV-Q', align: 'right', leaves: 5 },
-    { title: 'SEND-Q', align: 'right', leaves: 6 },
+    { title: 'PROTO', dropOrder: 3 },
+    { title: 'RECV-Q', align: 'right', dropOrder: 5 },
+    { title: 'SEND-Q', align: 'right', dropOrder: 6 },
     { title: 'LOCAL ADDRESS' },
     { title: 'FOREIGN ADDRESS', grows: true },
-    { title: 'STATE', leaves: 1 },
-    { title: 'FOR', leaves: 2, most: 24 },
+    { title: 'STATE', dropOrder: 1 },
+    { title: 'FOR', dropOrder: 2, most: 24 },
     program,
   ],
 };
@@ -262,7 +262,7 @@ export function connectionsSection(input: TabInput): Section {
     title: titles[network.connections],
     columns: shown,
     rows: rowsOf(input).map((row) => ({ ...row, cells: row.cells.slice(0, shown.length) })),
-    from: connectionParts(network).map(({ part, words }) => keyOf(part, ...words)),
+    from: connectionParts(network).map(({ part, words }) => wantedKey(part, ...words)),
     none: 'no connections',
   };
 }

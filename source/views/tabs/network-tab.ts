@@ -2,7 +2,7 @@ import type { LinkAddress } from '../../domain/address.ts';
 import { bytesText } from '../../domain/bytes.ts';
 import { errorOf, lastValue } from '../../domain/loaded.ts';
 import { isFrom } from '../../domain/minors.ts';
-import { keyOf as keyNow } from '../../domain/own-keys.ts';
+import { userKey as keyNow } from '../../domain/own-keys.ts';
 import type {
   DeviceCounters,
   DeviceRate,
@@ -23,23 +23,23 @@ import {
 } from '../../domain/tabs/network.ts';
 import { counted } from '../../domain/words.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
-import type { Column, Detail, Section, SheetRow } from '../sheet.ts';
+import type { Detail, Section, SheetColumn, SheetRow } from '../sheet.ts';
 import { linkStateText, rateText, speedText, unknown, whyNot } from '../words.ts';
 import { connectionParts, connectionsOf, connectionsSection, statesText } from './network-connections.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { keyOf, want } from './wanted.ts';
+import { want, wantedKey } from './wanted.ts';
 
-const columns: readonly Column[] = [
+const columns: readonly SheetColumn[] = [
   { title: 'LINK' },
   { title: 'STATE' },
-  { title: 'SPEED', align: 'right', leaves: 2 },
+  { title: 'SPEED', align: 'right', dropOrder: 2 },
   { title: 'RECEIVES', align: 'right' },
   { title: 'SENDS', align: 'right' },
-  { title: 'ERRORS', align: 'right', leaves: 1 },
-  { title: 'DROPS', align: 'right', leaves: 3 },
-  { title: 'MTU', align: 'right', leaves: 5 },
-  { title: 'MAC', leaves: 4 },
-  { title: 'KIND', grows: true, leaves: 6 },
+  { title: 'ERRORS', align: 'right', dropOrder: 1 },
+  { title: 'DROPS', align: 'right', dropOrder: 3 },
+  { title: 'MTU', align: 'right', dropOrder: 5 },
+  { title: 'MAC', dropOrder: 4 },
+  { title: 'KIND', grows: true, dropOrder: 6 },
 ];
 
 /** Total traffic of a link and its current rate. */
@@ -148,7 +148,7 @@ function linksSection({ read }: TabInput, shown: readonly Link[]): Section {
         neighbors: neighbors.filter(({ link }) => link === name),
       });
     }),
-    from: [keyOf('links'), keyOf('deviceCounters')],
+    from: [wantedKey('links'), wantedKey('deviceCounters')],
     none: 'no links',
   };
 }
@@ -173,11 +173,11 @@ function addressesSection({ read }: TabInput, isShown: (link: string) => boolean
     columns: [
       { title: 'ADDRESS' },
       { title: 'LINK' },
-      { title: 'SCOPE', leaves: 1 },
-      { title: 'FLAGS', grows: true, leaves: 2 },
+      { title: 'SCOPE', dropOrder: 1 },
+      { title: 'FLAGS', grows: true, dropOrder: 2 },
     ],
     rows: sortAddresses(addresses.filter(({ link }) => isShown(link))).map(addressRow),
-    from: [keyOf('addresses')],
+    from: [wantedKey('addresses')],
     none: 'no addresses',
   };
 }
@@ -219,13 +219,13 @@ function routesSection({ read }: TabInput, isShown: (route: Route) => boolean): 
       { title: 'DESTINATION' },
       { title: 'GATEWAY' },
       { title: 'LINK' },
-      { title: 'METRIC', align: 'right', leaves: 1 },
-      { title: 'TABLE', leaves: 3 },
-      { title: 'SOURCE', leaves: 2 },
-      { title: 'PROTOCOL', leaves: 4 },
+      { title: 'METRIC', align: 'right', dropOrder: 1 },
+      { title: 'TABLE', dropOrder: 3 },
+      { title: 'SOURCE', dropOrder: 2 },
+      { title: 'PROTOCOL', dropOrder: 4 },
     ],
     rows: sortRoutes(routes.filter(isShown)).map(routeRow),
-    from: [keyOf('routes')],
+    from: [wantedKey('routes')],
     none: 'no routes',
   };
 }
@@ -247,7 +247,7 @@ function resolversSection({ read }: TabInput): Section {
       ...searchDomains.map((domain) => row('search domain', domain)),
       ...timeServers.map((server) => row('time server (NTP)', server)),
     ],
-    from: [keyOf('resolvers'), keyOf('timeServers')],
+    from: [wantedKey('resolvers'), wantedKey('timeServers')],
     none: 'no servers',
   };
 }

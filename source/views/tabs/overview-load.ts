@@ -2,7 +2,6 @@ import { gibibytesText } from '../../domain/bytes.ts';
 import { type Loaded, lastValue } from '../../domain/loaded.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import {
-  clockText,
   isClockOff,
   type LoadAverage,
   type MemoryModule,
@@ -10,13 +9,14 @@ import {
   type SystemInformation,
   type TimeCheck,
   type TimeStatus,
+  timeCheckText,
 } from '../../domain/tabs/overview.ts';
 import type { Sample } from '../../state/tabs/history.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import type { Section, SheetRow, SheetTone } from '../sheet.ts';
-import { factRow, pairs, type Told, toldOf, whyNot } from '../words.ts';
+import { factRow, pairs, type TonedText, toldOf, whyNot } from '../words.ts';
 import type { TabInput } from './tab.ts';
-import { keyOf } from './wanted.ts';
+import { wantedKey } from './wanted.ts';
 
 const blocks = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'] as const;
 
@@ -134,13 +134,18 @@ export function loadSection(input: TabInput): Section {
   return {
     key: 'load',
     title: 'Load',
-    columns: [{ title: '' }, { title: '', most: 60 }, { title: '', leaves: 1 }, { title: '', grows: true }],
+    columns: [
+      { title: '' },
+      { title: '', most: 60 },
+      { title: '', dropOrder: 1 },
+      { title: '', grows: true },
+    ],
     rows: [percentRow(cpuUse(input)), percentRow(memoryUse(input)), loadRow(input)],
-    from: [keyOf('loadAverage')],
+    from: [wantedKey('loadAverage')],
   };
 }
 
-function machineTold({ manufacturer, product, version, serial }: SystemInformation): Told {
+function machineTold({ manufacturer, product, version, serial }: SystemInformation): TonedText {
   const name = [manufacturer, product, version].filter(Boolean).join(' ');
   return { text: [name, serial === null ? '' : `serial ${serial}`].filter(Boolean).join(' · ') };
 }
@@ -184,13 +189,13 @@ function sameRows<T>(
   );
 }
 
-function syncTold({ synced, syncDisabled }: TimeStatus): Told {
+function syncTold({ synced, syncDisabled }: TimeStatus): TonedText {
   if (syncDisabled) return { text: '– disabled in the machine configuration', tone: 'dim' };
   return synced ? { text: '✔ synchronised' } : { text: '▲ not synchronised', tone: 'warning' };
 }
 
-function clockTold(check: TimeCheck): Told {
-  const text = clockText(check);
+function clockTold(check: TimeCheck): TonedText {
+  const text = timeCheckText(check);
   return isClockOff(check) ? { text: `▲ ${text}`, tone: 'warning' } : { text };
 }
 
@@ -223,11 +228,11 @@ export function hardwareSection({ read, node }: TabInput): Section {
       ...(clock === null ? [] : [factRow('clock', toldOf(clock, node, clockTold))]),
     ],
     from: [
-      keyOf('systemInformation'),
-      keyOf('processors'),
-      keyOf('memoryModules'),
-      keyOf('timeStatus'),
-      keyOf('timeCheck'),
+      wantedKey('systemInformation'),
+      wantedKey('processors'),
+      wantedKey('memoryModules'),
+      wantedKey('timeStatus'),
+      wantedKey('timeCheck'),
     ],
   };
 }

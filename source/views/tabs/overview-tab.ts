@@ -8,9 +8,9 @@ import {
   type Facts,
   type FactValues,
   type NodeRecord,
+  type NodeSource,
   roleOfNode,
   type Service,
-  type Source,
 } from '../../domain/node.ts';
 import type { DeviceRate, Link } from '../../domain/tabs/network.ts';
 import { deviceRates, isLinkUp, isVirtualLink, sortAddresses, sortLinks } from '../../domain/tabs/network.ts';
@@ -27,16 +27,16 @@ import {
   rateText,
   speedText,
   stepOfSilence,
-  type Told,
+  type TonedText,
   unknown,
   whyNot,
 } from '../words.ts';
 import { hardwareSection, loadSection } from './overview-load.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { keyOf, want } from './wanted.ts';
+import { want, wantedKey } from './wanted.ts';
 
 /** Where a node comes from, as text. */
-const sourceTexts: Readonly<Record<Source, string>> = {
+const sourceTexts: Readonly<Record<NodeSource, string>> = {
   configuration: 'config.json or the command line',
   talosconfig: 'the talosconfig’s nodes',
   endpoint: 'the talosconfig’s endpoints',
@@ -79,9 +79,9 @@ function conditionRows(node: NodeRecord): readonly SheetRow[] {
 function factOf<K extends FactName>(
   facts: Facts,
   name: K,
-  words: (value: NonNullable<FactValues[K]>) => Told | string,
+  words: (value: NonNullable<FactValues[K]>) => TonedText | string,
   none: string = unknown,
-): Told {
+): TonedText {
   const loaded = facts[name];
   const value = lastValue(loaded);
   if (value === null || value === undefined) {
@@ -93,7 +93,7 @@ function factOf<K extends FactName>(
 }
 
 /** "11 of 11 up", "10 of 11 up: kubelet Failed". */
-function servicesTold(services: readonly Service[]): Told {
+function servicesTold(services: readonly Service[]): TonedText {
   const counted = services.filter(({ state }) => state !== 'Finished' && state !== 'Skipped');
   const down = counted.filter(isDown);
   const up = `${counted.length - down.length} of ${counted.length} up`;
@@ -102,7 +102,7 @@ function servicesTold(services: readonly Service[]): Told {
 }
 
 /** "leader · database 59 MB · member 00000000000000a1". */
-function etcdTold({ facts }: NodeRecord, id: string): Told {
+function etcdTold({ facts }: NodeRecord, id: string): TonedText {
   const status = lastValue(facts.etcdStatus);
   if (status === null) return { text: `member ${id}` };
   const alarms = status.alarms.filter(({ memberId }) => memberId === id).map(({ alarm }) => alarm);
@@ -257,14 +257,14 @@ function linksSection({ read, node }: TabInput): Section {
     columns: [
       { title: 'LINK' },
       { title: 'STATE' },
-      { title: 'RECEIVES', align: 'right', leaves: 2 },
-      { title: 'SENDS', align: 'right', leaves: 1 },
+      { title: 'RECEIVES', align: 'right', dropOrder: 2 },
+      { title: 'SENDS', align: 'right', dropOrder: 1 },
       { title: 'ADDRESSES', grows: true },
     ],
     rows: own.map((link) =>
       linkRow({ link, addresses: addressesOf(link, sorted), rate: rates?.get(link.name), whyNoRate }),
     ),
-    from: [keyOf('links'), keyOf('addresses'), keyOf('deviceCounters')],
+    from: [wantedKey('links'), wantedKey('addresses'), wantedKey('deviceCounters')],
     none: 'no physical links',
   };
 }

@@ -10,21 +10,21 @@ import {
 } from '../../domain/tabs/processes.ts';
 import { counted } from '../../domain/words.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
-import type { Column, Detail, SheetRow } from '../sheet.ts';
+import type { Detail, SheetColumn, SheetRow } from '../sheet.ts';
 import { twoOf, unknown } from '../words.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { keyOf, want } from './wanted.ts';
+import { want, wantedKey } from './wanted.ts';
 
-const columnsOf = (hasLabels: boolean): readonly Column[] => [
+const columnsOf = (hasLabels: boolean): readonly SheetColumn[] => [
   { title: 'PID', align: 'right' },
-  { title: 'STATE', leaves: 3 },
-  { title: 'THREADS', align: 'right', leaves: 4 },
+  { title: 'STATE', dropOrder: 3 },
+  { title: 'THREADS', align: 'right', dropOrder: 4 },
   { title: 'CPU', align: 'right' },
-  { title: 'CPU-TIME', align: 'right', leaves: 2 },
-  { title: 'MEM', align: 'right', leaves: 1 },
+  { title: 'CPU-TIME', align: 'right', dropOrder: 2 },
+  { title: 'MEM', align: 'right', dropOrder: 1 },
   { title: 'RESMEM', align: 'right' },
-  { title: 'VIRTMEM', align: 'right', leaves: 5 },
-  ...(hasLabels ? [{ title: 'LABEL', leaves: 6, most: 30 }] : []),
+  { title: 'VIRTMEM', align: 'right', dropOrder: 5 },
+  ...(hasLabels ? [{ title: 'LABEL', dropOrder: 6, most: 30 }] : []),
   { title: 'COMMAND', grows: true },
 ];
 
@@ -145,7 +145,7 @@ export const processesTab: TabDefinition = {
       key: 'processes',
       columns: columnsOf(rest.hasLabels),
       rows: placedOf(sortProcesses(processes, sort, shares), input).map((placed) => rowOf(placed, rest)),
-      from: [keyOf('processes')],
+      from: [wantedKey('processes')],
       none: 'no processes',
     };
     const words = [

@@ -1,5 +1,5 @@
 import { lastValue } from '../../domain/loaded.ts';
-import { keyOf as userKey } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import {
   isSecretKey,
   isSecretText,
@@ -9,9 +9,9 @@ import {
   type ResourceType,
 } from '../../domain/tabs/resources.ts';
 import { hiddenMark } from '../../domain/tabs/secrets.ts';
-import type { Column, Detail, Sheet, SheetRow } from '../sheet.ts';
+import type { Detail, Sheet, SheetColumn, SheetRow } from '../sheet.ts';
 import type { TabInput } from './tab.ts';
-import { keyOf } from './wanted.ts';
+import { wantedKey } from './wanted.ts';
 
 /** The definition of the shown type; null if only its name is known. */
 export function shownType({ read, choices }: TabInput): ResourceType | null {
@@ -57,13 +57,13 @@ export const secretsHidden: Detail = {
 };
 
 /** talosctl's columns from NAMESPACE on; the last one grows. */
-function tableColumns(titles: readonly string[]): readonly Column[] {
-  return titles.map((title, at): Column => {
+function tableColumns(titles: readonly string[]): readonly SheetColumn[] {
+  return titles.map((title, at): SheetColumn => {
     const isOwn = at >= commonColumns;
-    const leaves = isOwn ? (at > commonColumns ? at : undefined) : common[title];
+    const dropOrder = isOwn ? (at > commonColumns ? at : undefined) : common[title];
     return {
       title,
-      ...(leaves === undefined ? {} : { leaves }),
+      ...(dropOrder === undefined ? {} : { dropOrder }),
       ...(at === titles.length - 1 ? { grows: true } : isOwn ? { most: 40 } : {}),
     };
   });
@@ -133,7 +133,7 @@ export function resourceTableSheet(input: TabInput, type: string): Sheet {
             details: () => detailsOf(columns, cells),
           }),
         ),
-        from: [keyOf('resourceTable', type)],
+        from: [wantedKey('resourceTable', type)],
         none: `this node has no ${type}`,
       },
     ],

@@ -12,13 +12,13 @@ import {
   type WatchedResource,
 } from '../../domain/tabs/resources.ts';
 import { hiddenMark } from '../../domain/tabs/secrets.ts';
-import type { Column, Detail, Section, Sheet, SheetRow, SheetTone } from '../sheet.ts';
+import type { Detail, Section, Sheet, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
 import { momentText } from '../words.ts';
 import { changeKey, isSensitive, rowKeys, secretsHidden, secretsShown, shownType } from './resource-table.ts';
 import type { TabInput } from './tab.ts';
-import { keyOf } from './wanted.ts';
+import { wantedKey } from './wanted.ts';
 
-const changeColumns: readonly Column[] = [
+const changeColumns: readonly SheetColumn[] = [
   { title: 'TIME' },
   { title: 'EVENT' },
   { title: 'ID', most: 40 },
@@ -110,16 +110,16 @@ function resourceRows({ resources }: ResourceWatch, { own, show, changes }: Rows
   });
 }
 
-function resourceColumns(own: readonly PrintColumn[]): readonly Column[] {
+function resourceColumns(own: readonly PrintColumn[]): readonly SheetColumn[] {
   return [
     { title: 'ID' },
-    { title: 'VERSION', align: 'right', leaves: 99 },
+    { title: 'VERSION', align: 'right', dropOrder: 99 },
     { title: 'CHANGE' },
     ...(own.length === 0 ? [{ title: 'SPEC', grows: true } as const] : []),
     ...own.map(
-      ({ title }, at): Column => ({
+      ({ title }, at): SheetColumn => ({
         title,
-        ...(at > 0 ? { leaves: at } : {}),
+        ...(at > 0 ? { dropOrder: at } : {}),
         ...(at === own.length - 1 ? { grows: true } : { most: 40 }),
       }),
     ),
@@ -147,7 +147,7 @@ export function resourceWatchSheet(input: TabInput, type: string): Sheet {
   const changes = newChanges(watch, known);
   const own = shownType(input)?.columns ?? [];
   const hasSecrets = [...watch.resources.values()].some(({ fields }) => fields.some(isHidden));
-  const from = [keyOf('resourceWatch', type)];
+  const from = [wantedKey('resourceWatch', type)];
   const section = (
     key: string,
     title: string,

@@ -1,7 +1,7 @@
 import { isPair, isScalar, isSeq, parseDocument, type Scalar, visit } from 'yaml';
 import { lastValue } from '../../domain/loaded.ts';
 import { compareNames } from '../../domain/order.ts';
-import { keyOf as userKey } from '../../domain/own-keys.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import {
   isSecretFlag,
   isSecretKey,
@@ -13,7 +13,7 @@ import {
 } from '../../domain/tabs/resources.ts';
 import { hiddenMark } from '../../domain/tabs/secrets.ts';
 import { counted } from '../../domain/words.ts';
-import type { Column, Section, Sheet, SheetRow } from '../sheet.ts';
+import type { Section, Sheet, SheetColumn, SheetRow } from '../sheet.ts';
 import {
   isSensitive,
   resourceTableSheet,
@@ -23,12 +23,12 @@ import {
 } from './resource-table.ts';
 import { resourceWatchSheet } from './resource-watch.ts';
 import type { TabChoices, TabDefinition, TabInput } from './tab.ts';
-import { keyOf, type WantedPart, want } from './wanted.ts';
+import { type WantedPart, want, wantedKey } from './wanted.ts';
 
-const columns: readonly Column[] = [
+const columns: readonly SheetColumn[] = [
   { title: 'TYPE', most: 50 },
-  { title: 'NAMESPACE', leaves: 2 },
-  { title: 'SECRET', leaves: 1 },
+  { title: 'NAMESPACE', dropOrder: 2 },
+  { title: 'SECRET', dropOrder: 1 },
   { title: 'ALIASES', grows: true },
 ];
 
@@ -78,7 +78,7 @@ function resourceTypesSheet({ read }: TabInput): Sheet {
     title,
     columns,
     rows: rows.map(typeRow),
-    from: [keyOf('resourceTypes')],
+    from: [wantedKey('resourceTypes')],
     none: 'no types',
   });
   return {
@@ -235,7 +235,7 @@ function resourceTextSheet(input: TabInput, type: string, id: string): Sheet {
         key: 'lines',
         columns: [{ title: '', grows: true }],
         rows: lines.map(lineRow),
-        from: [keyOf('resource', type, id)],
+        from: [wantedKey('resource', type, id)],
         none: 'nothing',
       },
     ],

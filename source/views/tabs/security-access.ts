@@ -3,8 +3,8 @@ import { type NodeRecord, roleOfNode } from '../../domain/node.ts';
 import {
   type Allowed,
   type GuardedCommand,
-  oneOf,
   roleRules,
+  rolesText,
   talosRoles,
   whyNotAllowed,
 } from '../../domain/roles.ts';
@@ -12,7 +12,7 @@ import { newTalosconfig, talosconfigFromSecrets } from '../../domain/talosconfig
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { Detail, Section, SheetRow } from '../sheet.ts';
-import type { Told } from '../words.ts';
+import type { TonedText } from '../words.ts';
 import {
   bad,
   good,
@@ -22,7 +22,7 @@ import {
   notTold,
   type SecurityLine,
   todo,
-  warning,
+  warningText,
 } from './security-machine.ts';
 import type { TabInput } from './tab.ts';
 
@@ -51,10 +51,10 @@ function connectionLine({ roles, context }: ClusterState): SecurityLine {
   };
 }
 
-function rolesTold(roles: readonly string[] | null): Told {
+function rolesTold(roles: readonly string[] | null): TonedText {
   if (roles === null) return notTold('unknown');
   return roles.length === 0
-    ? warning('none; Talos refuses almost every request')
+    ? warningText('none; Talos refuses almost every request')
     : { text: roles.join(', ') };
 }
 
@@ -79,12 +79,12 @@ function roleLine(cluster: ClusterState): SecurityLine {
 
 const dayAndTime = (at: number): string => `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 
-function certificateTold(notAfter: number | null, now: number): Told {
+function certificateTold(notAfter: number | null, now: number): TonedText {
   if (notAfter === null) return notTold('expiry unknown');
   if (notAfter <= now) return bad(`expired on ${dayAndTime(notAfter)}`);
   const soon = certificateText(notAfter, now);
   const until = `valid until ${dayAndTime(notAfter)}`;
-  return soon === null ? good(until) : warning(`${soon.replace('certificate ', '')}: ${until}`);
+  return soon === null ? good(until) : warningText(`${soon.replace('certificate ', '')}: ${until}`);
 }
 
 function certificateLine(cluster: ClusterState, now: number): SecurityLine {
@@ -170,7 +170,7 @@ function rowOf(allowed: Allowed, what: GuardedCommand): SheetRow {
     cells: [noun, ownCell(allowed, what), ...talosRoles.map((role) => (roles.includes(role) ? '✔' : '–'))],
     ...(why === null ? {} : { tone: 'dim' as const }),
     details: () => [
-      { label: 'needs', text: oneOf(roles) },
+      { label: 'needs', text: rolesText(roles) },
       {
         label: 'you',
         text: why ?? (allowed.roles === null ? 'your roles are unknown; Talos decides' : 'may'),
@@ -189,7 +189,7 @@ export function rolesSection({ readOnly, roles }: Allowed): Section {
       { title: 'YOU' },
       ...talosRoles.map((role, at) => ({
         title: `${role.toUpperCase()}${roles?.includes(role) === true ? ' (YOU)' : ''}`,
-        leaves: talosRoles.length - at,
+        dropOrder: talosRoles.length - at,
       })),
     ],
     rows: guarded.map((what) => rowOf({ readOnly, roles }, what)),

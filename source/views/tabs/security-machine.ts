@@ -9,21 +9,21 @@ import {
   weakeningArguments,
   withLeftOut,
 } from '../../domain/tabs/security.ts';
-import type { Column, Detail, Section, SheetRow } from '../sheet.ts';
-import { type Told, toldOf, whyNot } from '../words.ts';
+import type { Detail, Section, SheetColumn, SheetRow } from '../sheet.ts';
+import { type TonedText, toldOf, whyNot } from '../words.ts';
 import type { TabInput } from './tab.ts';
-import { keyOf, type WantedPart, want } from './wanted.ts';
+import { type WantedPart, want, wantedKey } from './wanted.ts';
 
-export const lineColumns: readonly Column[] = [
+export const lineColumns: readonly SheetColumn[] = [
   { title: 'ITEM' },
   { title: 'STATE', grows: true, least: 60 },
-  { title: 'READ FROM', leaves: 1 },
+  { title: 'READ FROM', dropOrder: 1 },
 ];
 
 /** Something that protects the machine, or fails to. */
 export interface SecurityLine {
   readonly what: string;
-  readonly told: Told;
+  readonly told: TonedText;
   /** Where the value comes from: a talosctl command without its name, or the talosconfig; null if it is not read. */
   readonly from: string | null;
   /** What it means, and what to do about it. */
@@ -47,11 +47,11 @@ export function lineRow({ what, told: { text, tone }, from, details }: SecurityL
 export const means = (text: string): Detail => ({ label: 'means', text });
 export const todo = (text: string): Detail => ({ label: 'to do', text });
 
-export const good = (text: string): Told => ({ text: `✔ ${text}`, tone: 'good' });
-export const warning = (text: string): Told => ({ text: `▲ ${text}`, tone: 'warning' });
-export const bad = (text: string): Told => ({ text: `✖ ${text}`, tone: 'bad' });
+export const good = (text: string): TonedText => ({ text: `✔ ${text}`, tone: 'good' });
+export const warningText = (text: string): TonedText => ({ text: `▲ ${text}`, tone: 'warning' });
+export const bad = (text: string): TonedText => ({ text: `✖ ${text}`, tone: 'bad' });
 /** Unknown, so nothing is claimed. */
-export const notTold = (text: string): Told => ({ text: `– ${text}`, tone: 'dim' });
+export const notTold = (text: string): TonedText => ({ text: `– ${text}`, tone: 'dim' });
 
 const from = 'get securitystate';
 
@@ -62,7 +62,7 @@ interface Stated {
 }
 
 /** The node's security state, completed for its version; null before it is read. */
-export function stateOf({ read, node }: TabInput): SecurityState | null {
+export function securityStateOf({ read, node }: TabInput): SecurityState | null {
   const state = lastValue(read('securityState').loaded);
   return state && withLeftOut(state, versionOf(node));
 }
@@ -73,8 +73,8 @@ const versionOf = ({ facts }: NodeRecord): string | null => lastValue(facts.vers
 function fieldTold<K extends keyof typeof cameWith>(
   { state, talosVersion }: Stated,
   field: K,
-  words: (value: NonNullable<SecurityState[K]>) => Told,
-): Told {
+  words: (value: NonNullable<SecurityState[K]>) => TonedText,
+): TonedText {
   const value = state[field];
   if (value !== null) return words(value);
   const since = cameWith[field];
@@ -111,7 +111,7 @@ const bootLine = (stated: Stated): SecurityLine => ({
 const modulesLine = (stated: Stated): SecurityLine => ({
   what: 'kernel modules',
   told: fieldTold(stated, 'moduleSignatureEnforced', (isEnforced) =>
-    isEnforced ? good('only signed ones are loaded') : warning('unsigned ones can be loaded too'),
+    isEnforced ? good('only signed ones are loaded') : warningText('unsigned ones can be loaded too'),
   ),
   from,
   details: [
@@ -169,11 +169,11 @@ function stateLines(stated: Stated): readonly SecurityLine[] {
   ];
 }
 
-function kernelTold({ weakening, lockdown }: KernelProtection): Told {
+function kernelTold({ weakening, lockdown }: KernelProtection): TonedText {
   const locked = lockdown === null ? '' : `, lockdown=${lockdown}`;
   return weakening.length === 0
     ? good(`none that weaken security${locked}`)
-    : warning(`${weakening.join(' ')}${locked}`);
+    : warningText(`${weakening.join(' ')}${locked}`);
 }
 
 function kernelLine(loaded: Loaded<KernelProtection>, node: NodeRecord, source: string): SecurityLine {
@@ -197,7 +197,7 @@ function kernelLine(loaded: Loaded<KernelProtection>, node: NodeRecord, source: 
  */
 export function machineSection(input: TabInput, { part }: WantedPart): Section {
   const { read, node } = input;
-  const state = stateOf(input);
+  const state = securityStateOf(input);
   const isFile = part === 'kernelProtectionFile';
   const kernel = isFile ? read('kernelProtectionFile') : read('kernelProtection');
   return {
@@ -210,7 +210,7 @@ export function machineSection(input: TabInput, { part }: WantedPart): Section {
         : stateLines({ state, talosVersion: versionOf(node) })),
       kernelLine(kernel.loaded, node, isFile ? 'read /proc/cmdline' : 'get cmdline'),
     ].map(lineRow),
-    from: [keyOf('securityState'), keyOf(part)],
+    from: [wantedKey('securityState'), wantedKey(part)],
   };
 }
 
@@ -231,11 +231,11 @@ const keyWords: Readonly<Record<string, string>> = {
   tpm: 'kept in the machine’s TPM, which releases it only to a trusted boot',
 };
 
-function toldOfVolume({ provider, keys, failedKeys, isReady }: VolumeEncryption): Told {
+function toldOfVolume({ provider, keys, failedKeys, isReady }: VolumeEncryption): TonedText {
   if (provider === null)
     return isReady ? { text: 'not encrypted' } : notTold('unknown, because the volume is not ready');
   const text = `encrypted: ${[provider, ...keys].join(', ')}`;
-  return failedKeys.length === 0 ? good(text) : warning(`${text}; a key could not be added`);
+  return failedKeys.length === 0 ? good(text) : warningText(`${text}; a key could not be added`);
 }
 
 function volumeLine(volume: VolumeEncryption, from: string): SecurityLine {
@@ -275,7 +275,7 @@ export function volumesSection(input: TabInput, { part }: WantedPart): Section {
     title: 'Disk encryption',
     columns: lineColumns,
     rows: volumes.map((volume) => lineRow(volumeLine(volume, from))),
-    from: [keyOf(part)],
+    from: [wantedKey(part)],
     none: 'this node has no volumes that can be encrypted',
   };
 }

@@ -9,7 +9,7 @@ import {
   kernelResource,
   machineSection,
   mountResource,
-  stateOf,
+  securityStateOf,
   volumeResource,
   volumesOf,
   volumesSection,
@@ -77,7 +77,7 @@ export const securityTab: TabDefinition = {
           certificateNotAfter === null ? null : new Date(certificateNotAfter).toISOString(),
         may: mayDo(input.cluster),
       },
-      securityState: stateOf(input),
+      securityState: securityStateOf(input),
       kernelArguments: lastValue(protection.loaded),
       volumes: volumesOf(input),
     };

@@ -5,18 +5,18 @@ import { errorOf, isNotAllowed, lastValue } from '../../domain/loaded.ts';
 import { type NodeRecord, nodeName, type Service } from '../../domain/node.ts';
 import { counted } from '../../domain/words.ts';
 import { exitCodes } from '../../text/errors.ts';
-import type { Column, Detail, SheetRow, SheetTone } from '../sheet.ts';
+import type { Detail, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
 import type { Report, ViewInput } from '../view.ts';
 import { clockTime, contactText, momentText, stepOfSilence, whyNot } from '../words.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
 import { want } from './wanted.ts';
 
-const columns: readonly Column[] = [
+const columns: readonly SheetColumn[] = [
   { title: 'SERVICE' },
   { title: 'STATE' },
   { title: 'HEALTH' },
-  { title: 'SINCE', leaves: 1 },
-  { title: 'LAST EVENT', grows: true, leaves: 2 },
+  { title: 'SINCE', dropOrder: 1 },
+  { title: 'LAST EVENT', grows: true, dropOrder: 2 },
 ];
 
 const healthWords = { OK: '✔ healthy', Fail: '✖ unhealthy', '?': '– not checked' } as const;

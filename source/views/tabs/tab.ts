@@ -45,7 +45,7 @@ export interface TabChoices {
 }
 
 /** The choices after leaving a tab: secrets are hidden again. */
-export function withoutSecrets(choices: TabChoices): TabChoices {
+export function withSecretsHidden(choices: TabChoices): TabChoices {
   const { configuration, resources, files } = choices;
   if (!configuration.showsSecrets && !resources.showsSecrets && files.asked === null) return choices;
   return {

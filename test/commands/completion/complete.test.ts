@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { commands } from '../../../source/commands/all.ts';
-import { complete, type KnownNames } from '../../../source/commands/completion/run.ts';
+import { type CompletionNames, complete } from '../../../source/commands/completion/run.ts';
 
-const known: KnownNames = {
+const known: CompletionNames = {
   contexts: async ({ talosconfig }) => (talosconfig === 'other' ? ['work'] : ['admin@homelab', 'admin@work']),
   nodes: async ({ context }) => (context === 'work' ? ['10.0.0.1'] : ['192.168.1.101', '192.168.1.102']),
 };

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { formatOf, type LineStyle } from '../../../source/commands/logs/format.ts';
+import { type LineStyle, printedFormat } from '../../../source/commands/logs/format.ts';
 import { createArchive } from '../../../source/domain/logs/archive.ts';
 import { readHead } from '../../../source/domain/logs/line.ts';
 import { containerLog, kernelLog, type LogSource, serviceLog } from '../../../source/domain/logs/source.ts';
@@ -21,7 +21,7 @@ function printed(
 ) {
   const archive = createArchive(1_000_000);
   const ring = archive.open(source);
-  const format = formatOf([source, ...others], style);
+  const format = printedFormat([source, ...others], style);
   for (const text of texts) {
     const bytes = Buffer.from(text);
     const { time, level } = readHead(text, arrival);

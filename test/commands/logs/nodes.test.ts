@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Cluster } from '../../../source/commands/logs/cluster.ts';
+import type { LoggedCluster } from '../../../source/commands/logs/cluster.ts';
 import { resolveNodes } from '../../../source/commands/logs/nodes.ts';
 import type { Settings } from '../../../source/config/settings.ts';
 import { createChannel } from '../../../source/state/channel.ts';
@@ -50,7 +50,7 @@ function open(answer: (call: Call) => Partial<Answer>) {
   const client = createClient(runner);
   const events = { onAnswer: () => {}, onTrouble: () => {} };
   const channel = createChannel(client, createEndpoints(settings.endpoints), events);
-  const cluster: Cluster = { client, channel, stop: runner.stop };
+  const cluster: LoggedCluster = { client, channel, stop: runner.stop };
   const warnings: string[] = [];
   return {
     calls,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { formatOf } from '../../../source/commands/logs/format.ts';
+import { printedFormat } from '../../../source/commands/logs/format.ts';
 import { createMerger } from '../../../source/commands/logs/merger.ts';
 import { createOutput, createPrinter } from '../../../source/commands/logs/printer.ts';
 import { createArchive } from '../../../source/domain/logs/archive.ts';
@@ -35,7 +35,7 @@ function openPrinter() {
   const nodeNames = (): string => 'ryzen';
   const printer = createPrinter({
     merger,
-    format: formatOf([ring.source], {
+    format: printedFormat([ring.source], {
       nodeNames,
       kind: 'raw',
       colours: false,

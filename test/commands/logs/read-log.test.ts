@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Cluster } from '../../../source/commands/logs/cluster.ts';
+import type { LoggedCluster } from '../../../source/commands/logs/cluster.ts';
 import { readLog } from '../../../source/commands/logs/read-log.ts';
 import { createArchive } from '../../../source/domain/logs/archive.ts';
 import { kernelLog, serviceLog } from '../../../source/domain/logs/source.ts';
@@ -18,7 +18,7 @@ interface Said {
   readonly stderr?: string;
 }
 
-function openCluster(say: (call: StreamCall) => Said): { cluster: Cluster; calls: string[] } {
+function openCluster(say: (call: StreamCall) => Said): { cluster: LoggedCluster; calls: string[] } {
   const calls: string[] = [];
   const runner: Runner = {
     run: () => Promise.reject(new Error('nothing but logs is read')),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readArguments } from '../../../source/commands/arguments.ts';
-import type { Cluster } from '../../../source/commands/logs/cluster.ts';
+import type { LoggedCluster } from '../../../source/commands/logs/cluster.ts';
 import type { LogsRequest } from '../../../source/commands/logs/command.ts';
 import { sourcesOf } from '../../../source/commands/logs/sources.ts';
 import { readWanted } from '../../../source/commands/logs/wanted.ts';
@@ -45,7 +45,7 @@ const runner: Runner = {
 };
 const client = createClient(runner);
 const channel = createChannel(client, createEndpoints(['a']), { onAnswer: () => {}, onTrouble: () => {} });
-const cluster: Cluster = { client, channel, stop: runner.stop };
+const cluster: LoggedCluster = { client, channel, stop: runner.stop };
 
 async function chosen(roles: Readonly<Record<string, Role>>, ...argv: readonly string[]) {
   const logs = readArguments(['logs', ...argv]).request as LogsRequest;

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { readArguments } from '../../../source/commands/arguments.ts';
 import type { LogsRequest } from '../../../source/commands/logs/command.ts';
-import { readWanted, requestsHidden, type Wanted } from '../../../source/commands/logs/wanted.ts';
+import { type LogsWanted, readWanted, requestsHidden } from '../../../source/commands/logs/wanted.ts';
 import { matches } from '../../../source/domain/logs/filter.ts';
 import { serviceLog } from '../../../source/domain/logs/source.ts';
 import { AppError } from '../../../source/text/errors.ts';
 
 const now = Date.UTC(2026, 10, 23, 4, 48, 21);
 
-function wanted(...argv: readonly string[]): Wanted {
+function wanted(...argv: readonly string[]): LogsWanted {
   return readWanted(readArguments(['logs', ...argv]).request as LogsRequest, now);
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readEtcd, type Wanted } from '../../../source/commands/views/command.ts';
+import { type ReportWanted, readEtcd } from '../../../source/commands/views/command.ts';
 import { reportJson, reportText } from '../../../source/commands/views/run.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { etcdView } from '../../../source/views/etcd.ts';
@@ -18,7 +18,7 @@ describe('the words of the command line', () => {
     [['alarms'], { part: 'alarms' }],
     [['snapshot', 'etcd.db'], { snapshot: { path: 'etcd.db', keep: null, recipients: [] } }],
     [['restore', 'etcd.db'], { restore: 'etcd.db' }],
-  ] satisfies [string[], Wanted][])('%j', (words, wanted) => {
+  ] satisfies [string[], ReportWanted][])('%j', (words, wanted) => {
     expect(readEtcd(words)).toEqual(wanted);
   });
 

@@ -6,7 +6,7 @@ import { restoreEtcd } from '../../../source/commands/recovery/guided-restore.ts
 import { beginRestore } from '../../../source/commands/recovery/restore-job.ts';
 import { openActions } from '../../../source/program/actions/actions.ts';
 import type { Engine } from '../../../source/program/engine.ts';
-import type { Found } from '../../../source/program/find.ts';
+import type { ClusterSetup } from '../../../source/program/find.ts';
 import { openSnapshot } from '../../../source/program/recovery/snapshots.ts';
 import type { Scenario } from '../../../source/simulator/practice.ts';
 import { openAudit } from '../../../source/state/audit.ts';
@@ -67,7 +67,7 @@ export async function openRestoreLab(scenario: Partial<Scenario> = {}): Promise<
     stateFolder: folder,
     settings: { context: 'homelab', talosctlPath: 'talosctl', upgrade: { drainTimeout: 60 } },
     way: { identity: {} },
-  } as unknown as Found;
+  } as unknown as ClusterSetup;
 
   async function pass(isOver: () => boolean, what: string): Promise<void> {
     for (let past = 0; !isOver(); past += stepMs) {

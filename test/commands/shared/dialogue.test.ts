@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { type Answer, option, type Question } from '../../../source/commands/shared/question.ts';
+import { option, type Question, type TypedAnswer } from '../../../source/commands/shared/question.ts';
 import { aMoment, plainTerminal } from '../upgrade/plain/plain-lab.ts';
 
 beforeEach(() => {
@@ -20,7 +20,7 @@ const prompt = 'Type intel to continue, or a number: 1 skip.';
 
 function openTerminal() {
   const terminal = plainTerminal();
-  const answers: Answer[] = [];
+  const answers: TypedAnswer[] = [];
   const open = (key = 'one', word = 'intel') =>
     terminal.dialogue.open(question(key, word), (answer) => answers.push(answer));
   return { ...terminal, answers, open };

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { readArguments } from '../../../source/commands/arguments.ts';
-import { type TabCommand, tabs } from '../../../source/commands/tabs/command.ts';
+import { type TabCommand, tabCommandList } from '../../../source/commands/tabs/command.ts';
 
 const tabOf = (...argv: readonly string[]) => readArguments(argv).request as TabCommand;
 
 describe('the tabs of the node screen as commands', () => {
-  it.each(tabs.map(({ name }) => name))('%s is one, with --json', (name) => {
+  it.each(tabCommandList.map(({ name }) => name))('%s is one, with --json', (name) => {
     const { command, program } = readArguments([name, '--json']);
     expect([command.name, program.json]).toEqual([name, true]);
     expect(tabOf(name).nodes).toEqual([]);

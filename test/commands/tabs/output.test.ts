@@ -3,7 +3,7 @@ import type { TabCommand } from '../../../source/commands/tabs/command.ts';
 import { type ToldNode, tabJson, tabText } from '../../../source/commands/tabs/output.ts';
 import type { Mount } from '../../../source/domain/file-systems.ts';
 import { initialChoices } from '../../../source/views/tabs/tab.ts';
-import { keyOf } from '../../../source/views/tabs/wanted.ts';
+import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode, makeNode, readAt } from '../../helpers/nodes.ts';
 import { notTold, type Readings, told } from '../../helpers/tabs.tsx';
@@ -26,17 +26,17 @@ const of = (node: ToldNode['node'], readings: Readings): ToldNode => ({
   state: { address: node.address, readings },
 });
 const whole = of(makeNode('10.0.0.1', { hostname: '节点一号' }), {
-  [keyOf('mounts')]: told([ephemeral]),
-  [keyOf('disks')]: told([]),
-  [keyOf('volumes')]: told([]),
-  [keyOf('diskTable')]: old,
+  [wantedKey('mounts')]: told([ephemeral]),
+  [wantedKey('disks')]: told([]),
+  [wantedKey('volumes')]: told([]),
+  [wantedKey('diskTable')]: old,
 });
 const inPart = of(homelabNode('intel'), {
-  [keyOf('mounts')]: told([ephemeral]),
-  [keyOf('disks')]: notTold('permission', 'not authorized'),
-  [keyOf('volumes')]: notTold('permission', 'not authorized'),
+  [wantedKey('mounts')]: told([ephemeral]),
+  [wantedKey('disks')]: notTold('permission', 'not authorized'),
+  [wantedKey('volumes')]: notTold('permission', 'not authorized'),
 });
-const silent = of(homelabNode('m1mac'), { [keyOf('mounts')]: away, [keyOf('disks')]: away });
+const silent = of(homelabNode('m1mac'), { [wantedKey('mounts')]: away, [wantedKey('disks')]: away });
 
 describe('a tab without the screen', () => {
   it('is a table a section, with what could not be read below, each reason once', () => {
@@ -85,8 +85,8 @@ describe('a tab without the screen', () => {
     const plain = { protocol: 'tcp', program: null };
     const named = { protocol: 'tcp', program: { pid: 7, name: 'etcd' } };
     const late = notTold('timeout', 'timed out');
-    const without = keyOf('connections');
-    const withPrograms = keyOf('connections', '--programs');
+    const without = wantedKey('connections');
+    const withPrograms = wantedKey('connections', '--programs');
 
     it.each([
       ['with programs last', { [without]: told([plain]), [withPrograms]: told([named]) }, [named]],
@@ -118,7 +118,7 @@ describe('a tab without the screen', () => {
     };
     const why = 'resource "nosuch" is not registered';
     const asked = of(homelabNode('ryzen'), {
-      [keyOf('resourceTable', 'nosuch')]: notTold('unimplemented', why),
+      [wantedKey('resourceTable', 'nosuch')]: notTold('unimplemented', why),
     });
     const { text, exitCode } = tabText([asked], get, cluster, readAt);
     expect(text).toBe(`ryzen: could not be read: ${why}\n`);
@@ -129,8 +129,10 @@ describe('a tab without the screen', () => {
   });
 
   it('a node that does not answer is a problem: what the live view knows of it is told all the same', () => {
-    const intel = of(homelabNode('intel'), { [keyOf('mounts')]: told([]) });
-    const dead = of(homelabNode('m1mac', {}, { contact: failingContact(3) }), { [keyOf('mounts')]: away });
+    const intel = of(homelabNode('intel'), { [wantedKey('mounts')]: told([]) });
+    const dead = of(homelabNode('m1mac', {}, { contact: failingContact(3) }), {
+      [wantedKey('mounts')]: away,
+    });
     const { text, exitCode } = tabText([intel, dead], { ...command, tab: 'diagnostics' }, cluster, readAt);
     expect(text).toMatch(/^m1mac {2}✖ not responding: /m);
     expect(text).not.toContain('no problems found');
@@ -140,8 +142,8 @@ describe('a tab without the screen', () => {
   it('names the nodes where nothing is told of each in other words', () => {
     const [intel, ryzen] = [homelabNode('intel'), homelabNode('ryzen')];
     const nodes = [
-      of(intel, { [keyOf('mounts')]: told([]) }),
-      of(ryzen, { [keyOf('mounts')]: told([]), [keyOf('links')]: notTold('timeout', 'late') }),
+      of(intel, { [wantedKey('mounts')]: told([]) }),
+      of(ryzen, { [wantedKey('mounts')]: told([]), [wantedKey('links')]: notTold('timeout', 'late') }),
     ];
     const { text } = tabText(nodes, { ...command, tab: 'diagnostics' }, cluster, readAt);
     expect(text).toMatch(/^intel {2}no problems found in the available data; /m);
@@ -150,7 +152,7 @@ describe('a tab without the screen', () => {
 
   it('a configuration that may not be shown is not silence', () => {
     const config: TabCommand = { ...command, tab: 'configuration' };
-    const unreadable = { [keyOf('machineConfiguration')]: told({ whole: ['a: [b'], hidden: null }) };
+    const unreadable = { [wantedKey('machineConfiguration')]: told({ whole: ['a: [b'], hidden: null }) };
     const nodes = [of(homelabNode('ryzen'), unreadable)];
     expect(tabText(nodes, config, cluster, readAt).text).toMatch(/^hidden, because its secrets /);
     expect(tabJson(nodes, config, cluster, readAt).text).toContain('"machineConfiguration": null');
@@ -158,13 +160,13 @@ describe('a tab without the screen', () => {
 
   it('configurations of several nodes are a YAML document each', () => {
     const config: TabCommand = { ...command, tab: 'configuration' };
-    const shown = { [keyOf('machineConfiguration')]: told({ whole: ['a: 1'], hidden: ['a: 1'] }) };
+    const shown = { [wantedKey('machineConfiguration')]: told({ whole: ['a: 1'], hidden: ['a: 1'] }) };
     const nodes = (['ryzen', 'intel'] as const).map((name) => of(homelabNode(name), shown));
     expect(tabText(nodes, config, cluster, readAt).text).toBe('# ryzen\na: 1\n---\n# intel\na: 1\n');
   });
 
   it('nodes with the same reason are told together', () => {
-    const denied = { [keyOf('mounts')]: notTold('permission', 'not authorized') };
+    const denied = { [wantedKey('mounts')]: notTold('permission', 'not authorized') };
     const textOf = (count: number) =>
       tabText(
         Array.from({ length: count }, (_, at) =>
@@ -180,8 +182,8 @@ describe('a tab without the screen', () => {
 
   it('what this talosctl does not know is a failure, and never none', () => {
     const readings = {
-      [keyOf('images', 'cri')]: notTold('unimplemented', 'unknown flag: --namespace'),
-      [keyOf('pods')]: told([]),
+      [wantedKey('images', 'cri')]: notTold('unimplemented', 'unknown flag: --namespace'),
+      [wantedKey('pods')]: told([]),
     };
     const { text, exitCode } = tabText(
       [of(homelabNode('ryzen'), readings)],

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { advance, begin, isUnderWay } from '../../../source/domain/actions/machine.ts';
+import { advanceAction, isUnderWay, startAction } from '../../../source/domain/actions/machine.ts';
 import { planAction } from '../../../source/domain/actions/plan-action.ts';
 import type {
   ActionAdvance,
@@ -154,10 +154,10 @@ it('whatever comes, in whatever order', () => {
   fc.assert(
     fc.property(fc.array(draws, { minLength: 1, maxLength: 80, size: 'max' }), (sequence) => {
       const seen: Onlooker = { started: new Map(), confirmed: new Map() };
-      let { state } = begin(plan);
+      let { state } = startAction(plan);
       sequence.forEach((draw, index) => {
         const event = eventOf(draw, state);
-        const next = advance(state, event, index);
+        const next = advanceAction(state, event, index);
         claims(state, event, next, seen);
         state = next.state;
       });
@@ -171,7 +171,7 @@ it('whatever comes, in whatever order', () => {
           state.progress[state.at]?.state === 'working'
             ? { type: 'ended', ticket, end: { kind: 'refused', words: 'no' } }
             : { type: 'watched', ticket, isSo: false, words: 'no' };
-        state = advance(state, isUnderWay(state) ? end : { type: 'skipped' }, 0).state;
+        state = advanceAction(state, isUnderWay(state) ? end : { type: 'skipped' }, 0).state;
       }
       hold(state.isOver && !isUnderWay(state), 'it ends');
     }),

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import {
-  type Change,
   type HealthLook,
   healthWords,
   isOfHealth,
   lookOfNode,
+  type NoticedChange,
 } from '../../../source/domain/changes/looks.ts';
 import { assessNode } from '../../../source/domain/health.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
@@ -17,7 +17,7 @@ function lookOf(node: NodeRecord): HealthLook {
 }
 
 const well = (hostname: string) => makeNode(`10.0.0.${hostname.length}`, { hostname });
-const change = (before: NodeRecord, now: NodeRecord): Change => ({
+const change = (before: NodeRecord, now: NodeRecord): NoticedChange => ({
   before: lookOf(before),
   now: lookOf(now),
   since: 0,

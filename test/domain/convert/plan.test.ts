@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { FolderFile } from '../../../source/domain/convert/convert-file.ts';
-import { type Machine, planConversion } from '../../../source/domain/convert/plan.ts';
+import { type ConvertedMachine, planConversion } from '../../../source/domain/convert/plan.ts';
 
 /** A file with this main document, and perhaps others. */
 const file = (name: string, value: object, more: Partial<FolderFile> = {}): FolderFile => ({
@@ -9,7 +9,11 @@ const file = (name: string, value: object, more: Partial<FolderFile> = {}): Fold
   ...more,
 });
 
-const machine = (name: string, files: readonly string[], more: Partial<Machine> = {}): Machine => ({
+const machine = (
+  name: string,
+  files: readonly string[],
+  more: Partial<ConvertedMachine> = {},
+): ConvertedMachine => ({
   name,
   role: 'worker',
   version: 'v1.14.2',
@@ -20,7 +24,7 @@ const machine = (name: string, files: readonly string[], more: Partial<Machine> 
 /** What moves in each file, and why the rest stays. */
 const planned = (
   files: readonly FolderFile[],
-  machines: readonly Machine[],
+  machines: readonly ConvertedMachine[],
   only: readonly string[] | null = null,
 ) =>
   Object.fromEntries(
@@ -135,7 +139,7 @@ describe('what moves to the new form', () => {
 });
 
 describe('what Talos adds to the old form by itself', () => {
-  const documentsOf = (files: readonly FolderFile[], machines: readonly Machine[]) =>
+  const documentsOf = (files: readonly FolderFile[], machines: readonly ConvertedMachine[]) =>
     planConversion(files, machines, null).map(({ moves }) =>
       moves.flatMap((move) => move.documents.map(({ kind, name, content }) => [name ?? kind, content])),
     );

@@ -3,7 +3,7 @@ import {
   type ClusterChoices,
   defaultChoices,
   endpointUrl,
-  type RunningCluster,
+  type JoinedCluster,
   toleranceWords,
   withOtherRole,
 } from '../../../source/domain/deploy/choices.ts';
@@ -59,7 +59,7 @@ describe('choices', () => {
       { name: 'control-1', text: 'serial: S1' },
       { name: 'ryzen', text: 'serial: S2' },
     ];
-    const running: RunningCluster = {
+    const running: JoinedCluster = {
       ...{ name: 'Home_Lab', endpoint: 'https://10.0.0.1:6443', contract: 'v1.13.3', talos: 'v1.13.3' },
       ...{ kubernetes: 'v1.36.3', controlPlanes: 3, nodes: ['control-1', 'worker-1'], isInFolder: true },
     };
@@ -94,7 +94,7 @@ describe('choices', () => {
     'the successor of a dead control plane becomes one, and shares the virtual IP: %s',
     (_, hostname, left) => {
       const nodes = ['ryzen', 'intel', 'worker-1', 'worker-2'];
-      const running: RunningCluster = {
+      const running: JoinedCluster = {
         ...{ name: 'homelab', endpoint: 'https://192.168.1.50:6443', contract: 'v1.13.3', talos: 'v1.13.3' },
         ...{ kubernetes: 'v1.36.3', controlPlanes: left, nodes, isInFolder: true },
         shared: { ...sharedSettings([], 'v1.13.3'), virtualAddress: '192.168.1.50' },
@@ -111,7 +111,7 @@ describe('choices', () => {
   );
 
   it('a machine beside a single control plane is a worker, unless it replaces another one', () => {
-    const running: RunningCluster = {
+    const running: JoinedCluster = {
       ...{ name: 'homelab', endpoint: 'https://192.168.1.50:6443', contract: 'v1.13.3', talos: 'v1.13.3' },
       ...{ kubernetes: 'v1.36.3', controlPlanes: 1, nodes: ['ryzen'], isInFolder: true },
     };

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { typedHost, typedVersion } from '../../../source/domain/deploy/addresses.ts';
+import { typedHost, withLeadingV } from '../../../source/domain/deploy/addresses.ts';
 
 it.each([
   ['192.168.1.50', '192.168.1.50'],
@@ -11,5 +11,5 @@ it.each([
 ])('takes the host of %s', (typed, host) => expect(typedHost(typed)).toBe(host));
 
 it('takes a version without its v', () => {
-  expect(['1.13.3', 'v1.13.3', 'newest'].map(typedVersion)).toEqual(['v1.13.3', 'v1.13.3', 'newest']);
+  expect(['1.13.3', 'v1.13.3', 'newest'].map(withLeadingV)).toEqual(['v1.13.3', 'v1.13.3', 'newest']);
 });

@@ -4,8 +4,8 @@ import type {
   Choice,
   Observation,
   RunEvent,
+  RunSnapshot,
   RunState,
-  Snapshot,
   StepEnd,
 } from '../../../source/domain/run/types.ts';
 import {
@@ -152,7 +152,7 @@ export function eventOf(draw: Draw, state: RunState, past: readonly RunEvent[]):
   }
 }
 
-const snapshotOf = ({ isFound, nth }: Draw): Snapshot | null =>
+const snapshotOf = ({ isFound, nth }: Draw): RunSnapshot | null =>
   isFound ? { path: `/state/${nth}.db`, bytes: nth, sha256: `${nth}` } : null;
 
 /** Each check finds another command: through another endpoint, or for another node. */

@@ -8,8 +8,8 @@ import type {
   Observation,
   RunEvent,
   RunPlan,
+  RunSnapshot,
   RunState,
-  Snapshot,
   StepEnd,
 } from '../../../source/domain/run/types.ts';
 import { before } from './run-lab.ts';
@@ -22,7 +22,7 @@ export interface Recorder {
   readonly state: () => RunState;
   readonly entries: () => readonly TimedEvent[];
   readonly send: (event: RunEvent) => void;
-  readonly prepare: (snapshot: Snapshot | null, problems?: readonly string[]) => void;
+  readonly prepare: (snapshot: RunSnapshot | null, problems?: readonly string[]) => void;
   readonly check: (patch?: Partial<Asked>) => void;
   readonly confirm: () => void;
   readonly started: () => void;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { type InstallImage, type Report, reportOf } from '../../../source/domain/run/report.ts';
+import { type InstallImage, type RunReport, reportOf } from '../../../source/domain/run/report.ts';
 import { reportMarkdown } from '../../../source/domain/run/report-text.ts';
 import type { RunPlan } from '../../../source/domain/run/types.ts';
 import { beginning, type Recorder, record, upgradeNext } from './recorder.ts';
@@ -9,7 +9,10 @@ import { exit, nodesOfLab, rolledBack, runNode, runPlan, silent, unchanged, upgr
 const snapshot = { path: '/state/snapshots/etcd.db', bytes: 20_480, sha256: 'ab12' };
 const journal = '/state/runs/homelab.jsonl';
 
-function reported(run: Recorder, installImages: Readonly<Record<string, InstallImage | null>> = {}): Report {
+function reported(
+  run: Recorder,
+  installImages: Readonly<Record<string, InstallImage | null>> = {},
+): RunReport {
   const { at: endedAt = beginning } = run.entries().at(-1) ?? {};
   return reportOf({
     state: run.state(),
@@ -117,7 +120,7 @@ describe('a run that is complete', () => {
   });
 
   it('is the same when its JSON is read back', () => {
-    expect(reportMarkdown(JSON.parse(JSON.stringify(report)) as Report)).toBe(reportMarkdown(report));
+    expect(reportMarkdown(JSON.parse(JSON.stringify(report)) as RunReport)).toBe(reportMarkdown(report));
   });
 });
 

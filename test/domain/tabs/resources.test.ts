@@ -8,7 +8,7 @@ import {
   newChanges,
   noWatch,
   type WatchEvent,
-  withEvents,
+  withWatchEvents,
 } from '../../../source/domain/tabs/resources.ts';
 
 describe('a word of a command', () => {
@@ -105,7 +105,7 @@ const event = (
 });
 
 describe('a type that is watched', () => {
-  const begun = withEvents(noWatch, [
+  const begun = withWatchEvents(noWatch, [
     event('created', 'apid', 1, { running: 'true' }),
     event('created', 'etcd', 1, { running: 'true' }),
   ]);
@@ -117,7 +117,7 @@ describe('a type that is watched', () => {
   });
 
   it('tells what has changed in which fields, the newest first', () => {
-    const after = withEvents(begun, [
+    const after = withWatchEvents(begun, [
       event('updated', 'apid', 2, { running: 'false' }),
       event('destroyed', 'etcd', 1),
       event('created', 'etcd', 1, { running: 'true' }),
@@ -134,20 +134,20 @@ describe('a type that is watched', () => {
   });
 
   it('tells a resource as new that was not there when the table was read', () => {
-    const after = withEvents(begun, [event('created', 'kubelet', 1)]);
+    const after = withWatchEvents(begun, [event('created', 'kubelet', 1)]);
     expect(newChanges(after, new Set(['apid 1', 'etcd 1'])).map(({ id }) => id)).toEqual(['kubelet']);
     expect(newChanges(after, null)).toEqual([]);
   });
 
-  it('keeps the same object without an event', () => expect(withEvents(begun, [])).toBe(begun));
+  it('keeps the same object without an event', () => expect(withWatchEvents(begun, [])).toBe(begun));
 
   it('keeps so many resources and changes, and says so', () => {
     const many = Array.from({ length: 5000 }, (_, at) => event('created', `r${at}`, 1));
-    const watch = withEvents(noWatch, many);
+    const watch = withWatchEvents(noWatch, many);
     expect(watch.resources.size).toBe(2000);
     expect(watch.changes).toHaveLength(500);
     expect(watch.isCut).toBe(true);
-    expect(withEvents(watch, [event('updated', 'r1', 2)]).changes.at(-1)).toMatchObject({
+    expect(withWatchEvents(watch, [event('updated', 'r1', 2)]).changes.at(-1)).toMatchObject({
       id: 'r1',
       number: 5001,
     });

@@ -2,15 +2,15 @@ import { describe, expect, it } from 'vitest';
 import { releases } from '../../../source/domain/releases.ts';
 import type { StaticPod } from '../../../source/domain/tabs/containers.ts';
 import {
-  againstStep,
   type ControlPlanePods,
   goesBack,
   imageChanges,
   type KubernetesPart,
   kubernetesParts,
   kubernetesTarget,
-  lacksOf,
   manifestsAfter,
+  stepBlockers,
+  unmetConditions,
 } from '../../../source/domain/upgrade-k8s/images.ts';
 
 const main = (machine: object, cluster: object = {}) => ({
@@ -97,7 +97,7 @@ describe('a step of an upgrade', () => {
 
   it('is not done while the status is still that of the old container', () => {
     const lacks = (server: string, isReady?: boolean) =>
-      lacksOf(upgrade, { pods: pods(server, isReady), kubelet: 'v1.36.1' });
+      unmetConditions(upgrade, { pods: pods(server, isReady), kubelet: 'v1.36.1' });
     expect(lacks('v1.36.1')).toEqual(['kube-apiserver does not run v1.36.3 yet']);
     expect(lacks('v1.36.3', false)).toEqual(['not ready: kube-apiserver-intel']);
     expect(lacks('v1.36.3')).toEqual([]);
@@ -105,23 +105,24 @@ describe('a step of an upgrade', () => {
   });
 
   it('is done with a variant of the kubelet, too', () => {
-    const lacks = (kubelet: string) => lacksOf({ to: 'v1.36.3', part: 'kubelet' }, { pods: [], kubelet });
+    const lacks = (kubelet: string) =>
+      unmetConditions({ to: 'v1.36.3', part: 'kubelet' }, { pods: [], kubelet });
     expect(lacks('v1.36.3-fat')).toEqual([]);
     expect(lacks('v1.36.1-fat')).toHaveLength(1);
   });
 
   it('never goes back, and skips no minor, whatever the configuration says', () => {
-    expect(againstStep(upgrade, [['intel', pods('v1.37.0')]])).toEqual([
+    expect(stepBlockers(upgrade, [['intel', pods('v1.37.0')]])).toEqual([
       'intel: kube-apiserver is newer than v1.36.3: v1.37.0',
     ]);
-    expect(againstStep(upgrade, [['intel', pods('v1.34.1')]])).toHaveLength(1);
-    expect(againstStep(upgrade, [])).toEqual(['no control plane is known']);
+    expect(stepBlockers(upgrade, [['intel', pods('v1.34.1')]])).toHaveLength(1);
+    expect(stepBlockers(upgrade, [])).toEqual(['no control plane is known']);
   });
 
   it('does not start while another API server is not ready or cannot be read', () => {
-    expect(againstStep(upgrade, [['intel', pods('v1.36.1')]])).toEqual([]);
+    expect(stepBlockers(upgrade, [['intel', pods('v1.36.1')]])).toEqual([]);
     expect(
-      againstStep(upgrade, [
+      stepBlockers(upgrade, [
         ['intel', pods('v1.36.1', false)],
         ['ryzen', undefined],
       ]),
@@ -129,7 +130,7 @@ describe('a step of an upgrade', () => {
   });
 
   it('never makes a kubelet newer than an API server', () => {
-    const against = againstStep({ to: 'v1.36.3', part: 'kubelet' }, [['intel', pods('v1.36.1')]]);
+    const against = stepBlockers({ to: 'v1.36.3', part: 'kubelet' }, [['intel', pods('v1.36.1')]]);
     expect(against).toEqual(['the API server of intel does not run v1.36.3, and kubelet must not be newer']);
   });
 });
@@ -147,11 +148,11 @@ describe('the way back to an older patch', () => {
       ['ryzen', server(false)],
       ['m1mac', undefined],
     ];
-    for (const part of kubernetesParts) expect(againstStep(back(part), all, 'ryzen')).toEqual([]);
-    expect(againstStep(back('kube-apiserver'), all, 'intel')).toEqual([
+    for (const part of kubernetesParts) expect(stepBlockers(back(part), all, 'ryzen')).toEqual([]);
+    expect(stepBlockers(back('kube-apiserver'), all, 'intel')).toEqual([
       expect.stringMatching(/^only the API server of intel is ready: skip it/),
     ]);
-    expect(againstStep(back('kube-apiserver'), [['intel', server(true)]], 'intel')).toEqual([]);
+    expect(stepBlockers(back('kube-apiserver'), [['intel', server(true)]], 'intel')).toEqual([]);
   });
 
   it('is known by the images that it changes', () => {
@@ -169,7 +170,10 @@ describe('the way back to an older patch', () => {
 
   it('waits for its own part alone, until the others are taken back', () => {
     const lacks = (scheduler: string) =>
-      lacksOf(back('kubelet'), { pods: [pod('kube-scheduler', scheduler, false)], kubelet: 'v1.36.1' });
+      unmetConditions(back('kubelet'), {
+        pods: [pod('kube-scheduler', scheduler, false)],
+        kubelet: 'v1.36.1',
+      });
     expect(lacks('v1.36.3')).toEqual([]);
     expect(lacks('v1.36.1')).toEqual(['not ready: kube-scheduler-intel']);
   });

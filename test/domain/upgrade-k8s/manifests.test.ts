@@ -8,7 +8,7 @@ import {
   manifestLines,
   olderImages,
 } from '../../../source/domain/upgrade-k8s/manifests.ts';
-import { endOf } from '../../../source/talosctl/action-client.ts';
+import { actionEndOf } from '../../../source/talosctl/action-client.ts';
 import { failureOfEnding } from '../../../source/talosctl/runner.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 import { on } from '../../helpers/fault-actions.ts';
@@ -157,7 +157,7 @@ it.each(failures)('%s names the cause and the way out', async (name, words) => {
   const { stdout, stderr, exitCode } = await simulate('upgrade-k8s -n 192.168.1.101 --to 1.34.1', {
     actions: [on(name)],
   });
-  const end = endOf({ stdout, stderr, exitCode: Number(exitCode), durationMs: 0, failure: null });
+  const end = actionEndOf({ stdout, stderr, exitCode: Number(exitCode), durationMs: 0, failure: null });
   expect(end.kind === 'refused' && withRemedy(end.failure.message)).toMatch(words);
 });
 

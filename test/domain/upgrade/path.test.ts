@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Path } from '../../../source/domain/preflight/plan.ts';
+import type { UpgradePath } from '../../../source/domain/preflight/plan.ts';
 import { extendReleases, releases as known } from '../../../source/domain/releases.ts';
 import { computePath } from '../../../source/domain/upgrade/path.ts';
 import { releases } from '../../helpers/releases.ts';
@@ -11,12 +11,12 @@ interface Question {
   readonly table?: typeof releases;
 }
 
-const pathOf = ({ talos, kubernetes = ['v1.34.1'], target, table = releases }: Question): Path =>
+const pathOf = ({ talos, kubernetes = ['v1.34.1'], target, table = releases }: Question): UpgradePath =>
   computePath({ talosVersions: talos, kubernetesVersions: kubernetes, target, releases: table });
 
-const stepsOf = (path: Path) =>
+const stepsOf = (path: UpgradePath) =>
   path.steps.map((step) => (step.kind === 'talos' ? `Talos ${step.to}` : `Kubernetes ${step.to}`));
-const problemsOf = (path: Path) => path.problems.map(({ status, reason }) => `${status}: ${reason}`);
+const problemsOf = (path: UpgradePath) => path.problems.map(({ status, reason }) => `${status}: ${reason}`);
 
 describe('the path from v1.6.4 with Kubernetes 1.29', () => {
   const talos = ['v1.6.4', 'v1.6.4', 'v1.6.4'];

@@ -6,7 +6,7 @@ import { createStore } from 'zustand/vanilla';
 import type { DriftState } from '../../../source/domain/drift/drift-state.ts';
 import { openConversions } from '../../../source/program/convert/conversion.ts';
 import type { Engine } from '../../../source/program/engine.ts';
-import type { Found } from '../../../source/program/find.ts';
+import type { ClusterSetup } from '../../../source/program/find.ts';
 import { upgradedScenario } from '../../../source/simulator/clusters.ts';
 import { configurationFiles } from '../../../source/simulator/machine-configuration.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
@@ -56,7 +56,7 @@ function opened() {
     settings: { jumpHost: null, talosctlPerMinor: {} },
     program: { file: 'true', leadingArguments: [], environment: {} },
     stateFolder: join(folder, 'state'),
-  } as unknown as Found;
+  } as unknown as ClusterSetup;
   const store = createStore<DriftState>(() => ({ folder: { ...folderRead, path: folder }, nodes: {} }));
   let readings = 0;
   const read = async () => {

@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import { findSecretsOf, secretsSentence } from '../../../source/program/deploy/cluster-secrets.ts';
-import type { Found } from '../../../source/program/find.ts';
+import type { ClusterSetup } from '../../../source/program/find.ts';
 import { copyOf } from '../../helpers/folders.ts';
 
 const copy = copyOf('plain-patches');
@@ -9,7 +9,9 @@ afterEach(copy.remove);
 it('a snapshot says whether the folder has the secrets of its cluster', async () => {
   copy.put('talosconfig', 'context: home\ncontexts:\n  home:\n    ca: Q0E=\n');
   const talosconfig = { path: `${copy.top}/talosconfig`, contextName: 'home' };
-  const found = { settings: { configDirectory: copy.top, talosconfig, jumpHost: null } } as unknown as Found;
+  const found = {
+    settings: { configDirectory: copy.top, talosconfig, jumpHost: null },
+  } as unknown as ClusterSetup;
   const sentenceWith = async (authority: string) => {
     copy.put(
       'secrets.yaml',

@@ -2,12 +2,12 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { explainingFiles, isNewFolder, openDeployment } from '../../../source/program/deploy/deploy.ts';
-import type { Found } from '../../../source/program/find.ts';
+import type { ClusterSetup } from '../../../source/program/find.ts';
 import { openSandbox } from '../../helpers/sandbox.ts';
 
 it('says at once that talosctl is missing, not that no machine responds', async () => {
   const found = { settings: { readOnly: false }, program: { file: '/nowhere/talosctl' } };
-  await expect(openDeployment(found as unknown as Found, { deploy: [] })).rejects.toMatchObject({
+  await expect(openDeployment(found as unknown as ClusterSetup, { deploy: [] })).rejects.toMatchObject({
     message: 'talosctl was not found: /nowhere/talosctl',
     hint: expect.stringContaining('--talosctl PATH'),
   });
@@ -42,7 +42,7 @@ it('is open in one window only: two would bootstrap two machines', async () => {
     },
     program: { file: process.execPath, leadingArguments: [], environment: {} },
     ...{ practiceConfiguration: null, practiceFingerprint: () => null, faults: null, stateFolder: temporary },
-  } as unknown as Found;
+  } as unknown as ClusterSetup;
   const open = () => openDeployment(found, { deploy: [] });
   const first = await open();
   await expect(open()).rejects.toThrow(`pid ${process.pid}`);

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
 import type { Engine } from '../../../source/program/engine.ts';
-import type { Found } from '../../../source/program/find.ts';
+import type { ClusterSetup } from '../../../source/program/find.ts';
 import { openSnapshot, openSnapshots } from '../../../source/program/recovery/snapshots.ts';
 import { createChannel } from '../../../source/state/channel.ts';
 import { createEndpoints } from '../../../source/state/endpoints.ts';
@@ -42,7 +42,7 @@ it('a disk that takes no snapshot is no trouble of the cluster', async () => {
   const feed = createChannel(client, createEndpoints([node]), { onAnswer: () => {}, onTrouble });
   const store = createClusterStore(clusterOf([]));
   const engine = { store, feed, client, beforeStop: () => {} } as unknown as Engine;
-  const snapshots = openSnapshots(engine, { stateFolder: folder } as Found);
+  const snapshots = openSnapshots(engine, { stateFolder: folder } as ClusterSetup);
   expect(await snapshots.take(node, join(folder, 'etcd.db'))).toEqual({
     problem: expect.stringContaining('read-only file system') as string,
   });

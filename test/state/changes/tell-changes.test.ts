@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { Change } from '../../../source/domain/changes/looks.ts';
+import type { NoticedChange } from '../../../source/domain/changes/looks.ts';
 import { loading } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { type ChangesOptions, tellChanges } from '../../../source/state/changes/tell-changes.ts';
@@ -15,7 +15,7 @@ const down = (node: NodeRecord): NodeRecord => ({ ...node, contact: failingConta
 
 function openLab(options: Partial<ChangesOptions> = {}) {
   const cluster = createClusterStore(clusterOf(homelabNodes));
-  const told: (readonly Change[])[] = [];
+  const told: (readonly NoticedChange[])[] = [];
   const stop = tellChanges({
     cluster,
     steadyMs: 10_000,

@@ -3,7 +3,7 @@ import {
   createJoin,
   type JoinLine,
   type JoinOptions,
-  type Verdict,
+  type JoinVerdict,
 } from '../../../source/state/logs/join.ts';
 
 /** `a1` is a line that tells the time 1 s; `a` tells none. */
@@ -14,7 +14,7 @@ function line(text: string): JoinLine {
 
 const lines = (text: string) => text.split(' ').filter(Boolean).map(line);
 
-function read(known: string, tail: string, options: Partial<JoinOptions> = {}): Verdict[] {
+function read(known: string, tail: string, options: Partial<JoinOptions> = {}): JoinVerdict[] {
   const join = createJoin({ known: lines(known), history: 1000, tolerance: null, ...options });
   return lines(tail).map((one) => join.push(one));
 }
@@ -82,7 +82,7 @@ describe('a log whose times differ from one reading to the next', () => {
     const all = Array.from({ length: 30 }, (_, index) => message(index % 2 ? 'up' : 'down', index * 2000));
     const known = all.slice(5, 25);
     const join = createJoin({ known, ...options });
-    let verdict: Verdict = 'undecided';
+    let verdict: JoinVerdict = 'undecided';
     for (const one of all) {
       verdict = join.push({ ...one, at: (one.at ?? 0) + shift });
       if (verdict !== 'undecided') break;

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
 import { choicesOf } from '../../../source/domain/run/choices.ts';
 import type { Observation } from '../../../source/domain/run/types.ts';
-import type { Runner } from '../../../source/state/run/runner.ts';
+import type { RunDriver } from '../../../source/state/run/runner.ts';
 import { powerPlan, reboot, reset, rollback, shutdown, stepsPlan } from '../../domain/run/power-lab.ts';
 import { rolledBack, silent, upgraded } from '../../domain/run/run-lab.ts';
 import { clusterId, type Lab, openLab, runOf, stateOf, until } from './runner-lab.ts';
@@ -34,7 +34,7 @@ function goAway(step: WorldStep, now: Partial<Observation> = {}): void {
   lab.world.nodes.set(step.node, { ...silent, ...now });
 }
 
-async function confirmed(task: PowerTask): Promise<Runner> {
+async function confirmed(task: PowerTask): Promise<RunDriver> {
   const runner = lab.open();
   expect(runner.begin(powerPlan(task))).toBeNull();
   const { ticket } = await until(runner, 'confirming');
@@ -192,7 +192,7 @@ describe.each([
   };
 
   /** Confirmed after 3 s, where it lives so long. */
-  async function killedAfter(ms: number): Promise<Runner> {
+  async function killedAfter(ms: number): Promise<RunDriver> {
     course();
     const killed = lab.open();
     expect(killed.begin(powerPlan(task))).toBeNull();

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { StepCommand } from '../../../source/run-step/step-state.ts';
 import { openAudit } from '../../../source/state/audit.ts';
-import { createRunner, type Runner } from '../../../source/state/run/runner.ts';
+import { createRunner, type RunDriver } from '../../../source/state/run/runner.ts';
 import { openStepLab, type StepLab } from '../../helpers/step-lab.ts';
 import { clusterId, createHands, plan, runOf, stateOf } from './runner-lab.ts';
 import { createWorld } from './step-world.ts';
@@ -12,7 +12,7 @@ import { createWorld } from './step-world.ts';
 const patience = { timeout: 60_000, interval: 20 };
 let folder: string;
 let steps: StepLab;
-const runners: Runner[] = [];
+const runners: RunDriver[] = [];
 beforeEach(() => {
   folder = mkdtempSync(path.join(tmpdir(), 'talos-tui-run-'));
   steps = openStepLab();
@@ -24,7 +24,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-function opened(stepCommand: StepCommand): Runner {
+function opened(stepCommand: StepCommand): RunDriver {
   const world = createWorld(plan.nodes.map(({ address }) => address));
   const runner = createRunner({
     stateFolder: folder,
@@ -38,13 +38,13 @@ function opened(stepCommand: StepCommand): Runner {
   return runner;
 }
 
-const untilPhase = (runner: Runner, phase: string) =>
+const untilPhase = (runner: RunDriver, phase: string) =>
   vi.waitFor(() => {
     const view = runner.getState();
     expect(view.kind === 'ours' && view.run.state.phase).toBe(phase);
   }, patience);
 
-const untilPrinted = (runner: Runner) =>
+const untilPrinted = (runner: RunDriver) =>
   vi.waitFor(() => expect(runOf(runner).step?.output.join('\n')).toContain('waiting'), patience);
 
 it('a step of a runner that is gone goes on under its supervisor, and another one attaches', async () => {

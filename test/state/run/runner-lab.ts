@@ -9,7 +9,7 @@ import { openAudit } from '../../../source/state/audit.ts';
 import type { Hands } from '../../../source/state/run/hands.ts';
 import { type JournalEntry, journalFiles, readJournal } from '../../../source/state/run/journal.ts';
 import type { RunProgress } from '../../../source/state/run/run-view.ts';
-import { createRunner, type Runner } from '../../../source/state/run/runner.ts';
+import { createRunner, type RunDriver } from '../../../source/state/run/runner.ts';
 import { foundAt, runPlan } from '../../domain/run/run-lab.ts';
 import { createWorld, type World } from './step-world.ts';
 
@@ -30,7 +30,7 @@ export interface Lab {
   /** What the run's watch of the cluster is told. */
   readonly disturb: (reasons: readonly string[]) => void;
   /** A talos-tui, as yet without a run. */
-  readonly open: (isReadOnly?: boolean) => Runner;
+  readonly open: (isReadOnly?: boolean) => RunDriver;
   readonly entries: () => readonly JournalEntry[];
   readonly journal: () => string;
   readonly audit: () => readonly { readonly node: string; readonly outcome: string }[];
@@ -117,7 +117,7 @@ export function openLab(): Lab {
   const world = createWorld(plan.nodes.map(({ address }) => address));
   const watches = new Set<(reasons: readonly string[]) => void>();
   const hands = createHands(world, watches);
-  const runners: Runner[] = [];
+  const runners: RunDriver[] = [];
   return {
     folder,
     world,
@@ -160,17 +160,17 @@ export function openLab(): Lab {
   };
 }
 
-export function runOf(runner: Runner): RunProgress {
+export function runOf(runner: RunDriver): RunProgress {
   const view = runner.getState();
   if (view.kind !== 'ours' && view.kind !== 'theirs') throw new Error(`no run: ${JSON.stringify(view)}`);
   if (view.run === null) throw new Error('no run of theirs');
   return view.run;
 }
 
-export const stateOf = (runner: Runner): RunState => runOf(runner).state;
+export const stateOf = (runner: RunDriver): RunState => runOf(runner).state;
 
 /** A user who confirms whatever is asked, and has tried again what has failed. */
-export function attend(runner: Runner): void {
+export function attend(runner: RunDriver): void {
   const view = runner.getState();
   if (view.kind !== 'ours') return;
   const { state } = view.run;
@@ -183,7 +183,7 @@ export function attend(runner: Runner): void {
 }
 
 /** Lets the time go by, with the user at hand, until the run has ended or nobody waits any longer. */
-export async function attendToEnd(runner: Runner, mostMs = 600_000): Promise<void> {
+export async function attendToEnd(runner: RunDriver, mostMs = 600_000): Promise<void> {
   for (let past = 0; past < mostMs; past += 100) {
     attend(runner);
     await vi.advanceTimersByTimeAsync(100);
@@ -193,7 +193,7 @@ export async function attendToEnd(runner: Runner, mostMs = 600_000): Promise<voi
 }
 
 /** Until the run is in this phase. */
-export async function until(runner: Runner, phase: RunState['phase'], mostMs = 60_000): Promise<RunState> {
+export async function until(runner: RunDriver, phase: RunState['phase'], mostMs = 60_000): Promise<RunState> {
   for (let past = 0; past < mostMs; past += 100) {
     const view = runner.getState();
     if (view.kind === 'ours' && view.run.state.phase === phase) return view.run.state;

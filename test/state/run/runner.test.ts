@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, rmdirSync, statSync } from 'node:f
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { turnOf } from '../../../source/domain/run/turn.ts';
 import { noteOwnCordons, ownCordons } from '../../../source/state/run/own-cordons.ts';
-import type { Runner } from '../../../source/state/run/runner.ts';
+import type { RunDriver } from '../../../source/state/run/runner.ts';
 import { rolledBack, silent, unchanged, upgraded } from '../../domain/run/run-lab.ts';
 import {
   attendToEnd,
@@ -27,14 +27,14 @@ const second = 1000;
 const minute = 60 * second;
 const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms);
 
-function begun(): Runner {
+function begun(): RunDriver {
   const runner = lab.open();
   expect(runner.begin(plan)).toBeNull();
   return runner;
 }
 
 /** A run whose first node was confirmed just now. */
-async function confirmed(): Promise<Runner> {
+async function confirmed(): Promise<RunDriver> {
   const runner = begun();
   const { ticket } = await until(runner, 'confirming');
   expect(runner.confirm(ticket, 'm1mac')).toBe(true);
@@ -81,7 +81,7 @@ describe('the quorum of etcd', () => {
   const installed = `${node}: pulled image x\n${node}: upgrade completed\n`;
 
   /** The first question is answered well, all later ones are not. */
-  async function lostMeanwhile(output: string, later = lost): Promise<Runner> {
+  async function lostMeanwhile(output: string, later = lost): Promise<RunDriver> {
     lab.world.play = (step) => {
       step.output = output;
     };

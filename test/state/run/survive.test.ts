@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { writeAll } from '../../../source/run-step/durable.ts';
-import type { Runner } from '../../../source/state/run/runner.ts';
+import type { RunDriver } from '../../../source/state/run/runner.ts';
 import {
   attend,
   attendToEnd,
@@ -36,14 +36,14 @@ afterEach(async () => {
 const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms);
 const addresses = plan.nodes.map(({ address }) => address);
 
-function begun(): Runner {
+function begun(): RunDriver {
   const runner = lab.open();
   expect(runner.begin(plan)).toBeNull();
   return runner;
 }
 
 /** What a kill leaves: nothing more is done or said, and the lock is there to be taken. */
-const kill = (runner: Runner): void => void runner.close();
+const kill = (runner: RunDriver): void => void runner.close();
 
 /** No step but after its own confirmation, in the order of the plan, and each node once. */
 function expectNoNodeTwice(): void {
@@ -68,7 +68,7 @@ async function eventsOfWholeRun(): Promise<number> {
 
 /** Kills the runner at its nth event: before the effects of that event, or once they are begun. */
 function killAt(
-  runner: Runner,
+  runner: RunDriver,
   nth: number,
   isBefore: boolean,
 ): { readonly isDead: () => boolean; readonly startedThen: () => number } {
@@ -94,7 +94,7 @@ function killAt(
   return { isDead: () => isDead, startedThen: () => startedThen };
 }
 
-async function attendUntilDead(runner: Runner, isDead: () => boolean): Promise<void> {
+async function attendUntilDead(runner: RunDriver, isDead: () => boolean): Promise<void> {
   for (let past = 0; past < 3000 && !isDead(); past += 1) {
     attend(runner);
     if (!isDead()) await pass(100);
@@ -102,7 +102,7 @@ async function attendUntilDead(runner: Runner, isDead: () => boolean): Promise<v
   await pass(1000);
 }
 
-async function takeUpAndFinish(): Promise<Runner> {
+async function takeUpAndFinish(): Promise<RunDriver> {
   const next = lab.open();
   next.open(clusterId);
   await attendToEnd(next);

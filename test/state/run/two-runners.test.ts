@@ -1,9 +1,9 @@
 import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { identityOf } from '../../../source/run-step/process-identity.ts';
+import { processIdentityOf } from '../../../source/run-step/process-identity.ts';
 import { journalFiles } from '../../../source/state/run/journal.ts';
-import type { Runner } from '../../../source/state/run/runner.ts';
+import type { RunDriver } from '../../../source/state/run/runner.ts';
 import { powerPlan, reboot } from '../../domain/run/power-lab.ts';
 import { runPlan } from '../../domain/run/run-lab.ts';
 import { attendToEnd, clusterId, type Lab, openLab, plan, runOf, stateOf, until } from './runner-lab.ts';
@@ -16,13 +16,13 @@ afterEach(() => lab.remove());
 
 const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms);
 
-function opened(): Runner {
+function opened(): RunDriver {
   const runner = lab.open();
   runner.open(clusterId);
   return runner;
 }
 
-function begun(): Runner {
+function begun(): RunDriver {
   const runner = lab.open();
   expect(runner.begin(plan)).toBeNull();
   return runner;
@@ -62,7 +62,7 @@ describe('the second talos-tui on a run', () => {
     const locks = path.join(lab.folder, 'locks');
     const [file = ''] = readdirSync(locks);
     const own = readFileSync(path.join(locks, file));
-    writeFileSync(path.join(locks, file), JSON.stringify(identityOf(process.ppid)));
+    writeFileSync(path.join(locks, file), JSON.stringify(processIdentityOf(process.ppid)));
     expect(words()).toBe('another talos-tui is rebooting nodes of homelab');
     expect(lab.open().unfinished(plan.clusterName, null)).toBe(
       'another talos-tui is rebooting nodes of homelab (or another cluster with this name)',

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createFileReader, mostBytes } from '../../../source/state/tabs/node-file.ts';
+import { createNodeFileReader, mostBytes } from '../../../source/state/tabs/node-file.ts';
 import type { StreamEnd } from '../../../source/talosctl/runner.ts';
 
 const ended: StreamEnd = { stderr: '', exitCode: 0, durationMs: 1, failure: null };
@@ -8,7 +8,7 @@ const ended: StreamEnd = { stderr: '', exitCode: 0, durationMs: 1, failure: null
 function reader(pieces: readonly (string | Buffer)[], end: Partial<StreamEnd> = {}) {
   const asked: string[] = [];
   let printed = 0;
-  const files = createFileReader(async ([node], { command, signal, onBytes }) => {
+  const files = createNodeFileReader(async ([node], { command, signal, onBytes }) => {
     asked.push([node, ...command].join(' '));
     for (const piece of pieces) {
       if (signal.aborted) break;
@@ -77,7 +77,7 @@ describe('a file of a node', () => {
 it('is given up when another is asked for', async () => {
   const first = Promise.withResolvers<StreamEnd>();
   const signals: AbortSignal[] = [];
-  const files = createFileReader((_, { signal, onBytes }) => {
+  const files = createNodeFileReader((_, { signal, onBytes }) => {
     signals.push(signal);
     onBytes(Buffer.from('x'));
     return signals.length === 1 ? first.promise : Promise.resolve(ended);

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { type Machine, planConversion } from '../../../source/domain/convert/plan.ts';
+import { type ConvertedMachine, planConversion } from '../../../source/domain/convert/plan.ts';
 import { excludedBy } from '../../../source/domain/convert/rules.ts';
 import { readDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
 import { rewrite } from '../../../source/talosctl/parse/converted-text.ts';
 
-const ryzen: Machine = {
+const ryzen: ConvertedMachine = {
   name: 'ryzen',
   role: 'controlplane',
   version: 'v1.14.2',
@@ -18,7 +18,11 @@ const base = {
 };
 
 /** The new documents of a patch, without the lines that all have. */
-function converted(text: string, more: Partial<Machine> = {}, only: readonly string[] | null = null): string {
+function converted(
+  text: string,
+  more: Partial<ConvertedMachine> = {},
+  only: readonly string[] | null = null,
+): string {
   const read = readDocuments(text);
   if (!('documents' in read)) throw new Error(read.reason);
   const [, plan] = planConversion(

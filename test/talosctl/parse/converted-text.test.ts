@@ -2,14 +2,18 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { planConversion } from '../../../source/domain/convert/plan.ts';
 import { subsystems } from '../../../source/domain/convert/rules.ts';
-import type { Role } from '../../../source/domain/convert/subsystem.ts';
+import type { ConvertedRole } from '../../../source/domain/convert/subsystem.ts';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
 import { type Difference, placeText } from '../../../source/domain/drift/difference.ts';
 import { readDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
 import { rewrite, whyFixed } from '../../../source/talosctl/parse/converted-text.ts';
 import { documentsOf, publicKeyOf, recorded } from '../../helpers/configurations.ts';
 
-function converted(text: string, role: Role = 'worker', only: readonly string[] | null = null): string {
+function converted(
+  text: string,
+  role: ConvertedRole = 'worker',
+  only: readonly string[] | null = null,
+): string {
   const read = readDocuments(text);
   if (!('documents' in read)) throw new Error(read.reason);
   const machine = { name: 'ryzen', role, version: 'v1.14.2', files: ['a.yaml'] };
@@ -169,7 +173,7 @@ describe('any part of a configuration', () => {
   });
 });
 
-it.each<readonly [Role, readonly string[]]>([
+it.each<readonly [ConvertedRole, readonly string[]]>([
   [
     'controlplane',
     [

@@ -5,7 +5,7 @@ import {
   type EditableConfiguration,
   editable,
 } from '../../../source/talosctl/parse/editable-configuration.ts';
-import type { Secrets } from '../../../source/talosctl/parse/secret-placeholders.ts';
+import type { PlaceholderSecrets } from '../../../source/talosctl/parse/secret-placeholders.ts';
 import { withSecrets } from '../../../source/talosctl/parse/with-secrets.ts';
 import { recorded } from '../../helpers/configurations.ts';
 
@@ -15,7 +15,7 @@ function edit(text: string): EditableConfiguration {
   return result;
 }
 
-function restore(text: string, secrets: Secrets): string {
+function restore(text: string, secrets: PlaceholderSecrets): string {
   const result = withSecrets(text, secrets);
   if ('reason' in result) throw new Error(`${result.reason}, line ${result.line}`);
   return result.text;

@@ -4,7 +4,7 @@ import {
   type FollowedCommand,
   followedCommandOf,
   installedOf,
-  type StepState,
+  type ProgressState,
   type ToldProgress,
 } from '../../../source/domain/run/progress.ts';
 import { createUpgradeProgress } from '../../../source/talosctl/parse/upgrade-progress.ts';
@@ -498,7 +498,7 @@ describe.each(all.map((one) => ({ ...one, name: nameOf(one) })))('$name', ({ ver
   });
 });
 
-const ranks: Readonly<Record<StepState, number>> = {
+const ranks: Readonly<Record<ProgressState, number>> = {
   waiting: 0,
   running: 1,
   done: 2,

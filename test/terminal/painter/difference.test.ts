@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { difference, type Frame } from '../../../source/terminal/painter/difference.ts';
-import { readLine } from '../../../source/terminal/painter/line.ts';
+import { readPaintedLine } from '../../../source/terminal/painter/line.ts';
 import { type Cell, Screen } from '../../helpers/screen.ts';
 
 const columns = 24;
@@ -10,7 +10,7 @@ const erase = '\x1b[m\x1b[H\x1b[J';
 
 const frameOf = (lines: readonly string[]): Frame => ({
   columns,
-  lines: Array.from({ length: rows }, (_, row) => readLine(lines[row] ?? '', columns)),
+  lines: Array.from({ length: rows }, (_, row) => readPaintedLine(lines[row] ?? '', columns)),
 });
 
 const show = (screen: Screen, bytes: string): Promise<void> =>

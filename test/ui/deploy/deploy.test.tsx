@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import type { OwnKeys } from '../../../source/domain/own-keys.ts';
 import { releases } from '../../../source/domain/releases.ts';
-import { type DeployState, stepOf } from '../../../source/state/deploy/deploy-state.ts';
+import { type DeployState, deployStepOf } from '../../../source/state/deploy/deploy-state.ts';
 import { lastDeployWords } from '../../../source/ui/deploy/ask-deploy.tsx';
 import type { DeploySource } from '../../../source/ui/deploy/deploy-view.ts';
 import { focusOf } from '../../../source/ui/view-state.ts';
@@ -68,7 +68,7 @@ const sourceOf = (state: Partial<DeployState>, changes: Partial<DeploySource>, e
     prepared: [],
     patches: [],
     isPractice: true,
-    step: () => stepOf(store.getState(), 0),
+    step: () => deployStepOf(store.getState(), 0),
     forgetTrouble: () => store.setState({ trouble: null }),
     add: (addresses: readonly string[]) => store.setState({ addresses }),
     remove: (gone: string) =>

@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { displayWidth } from '../../../source/text/width.ts';
 import type { NodeCells } from '../../../source/ui/format/cells.ts';
-import { columnGap, contentWidths, placeColumns } from '../../../source/ui/format/columns.ts';
-import { listed } from '../../../source/ui/rows.ts';
+import { columnSpaces, contentWidths, placeNodeColumns } from '../../../source/ui/format/columns.ts';
+import { listedOrder } from '../../../source/ui/rows.ts';
 
 const ryzen: NodeCells = {
   name: 'ryzen',
@@ -25,9 +25,9 @@ const ryzen: NodeCells = {
 };
 
 describe('columns', () => {
-  const widths = contentWidths([ryzen], listed);
-  const names = (width: number, sort = listed, rows: readonly NodeCells[] = [ryzen]) =>
-    placeColumns(contentWidths(rows, sort), width, sort).map(({ name }) => name);
+  const widths = contentWidths([ryzen], listedOrder);
+  const names = (width: number, sort = listedOrder, rows: readonly NodeCells[] = [ryzen]) =>
+    placeNodeColumns(contentWidths(rows, sort), width, sort).map(({ name }) => name);
 
   it('give way by priority, name and health never', () => {
     expect(names(200)).toHaveLength(14);
@@ -43,7 +43,7 @@ describe('columns', () => {
     const sort = { column: 'cpu', reversed: false } as const;
     expect(names(40, sort)).toEqual(['name', 'health', 'cpu']);
     const titles = (reversed: boolean) => {
-      const placed = placeColumns(widths, 200, { column: 'cpu', reversed });
+      const placed = placeNodeColumns(widths, 200, { column: 'cpu', reversed });
       return placed.map(({ title }) => title).join(' ');
     };
     expect(titles(false)).toContain('CPU ▼');
@@ -53,27 +53,27 @@ describe('columns', () => {
 
   it.each(['age', 'config'])('have %s only while some row has one', (name) => {
     expect(names(200)).not.toContain(name);
-    expect(names(200, listed, [ryzen, { ...ryzen, [name]: '5 min' }])).toContain(name);
+    expect(names(200, listedOrder, [ryzen, { ...ryzen, [name]: '5 min' }])).toContain(name);
   });
 
   it('do not move when a load gets a second digit', () => {
-    expect(contentWidths([{ ...ryzen, cpu: '12 %', memory: '8 %' }], listed)).toEqual(widths);
+    expect(contentWidths([{ ...ryzen, cpu: '12 %', memory: '8 %' }], listedOrder)).toEqual(widths);
   });
 
   it('give what is left to the health', () => {
     const health = (width: number) =>
-      placeColumns(widths, width, listed).find(({ name }) => name === 'health')?.width;
+      placeNodeColumns(widths, width, listedOrder).find(({ name }) => name === 'health')?.width;
     expect(health(200)).toBe(displayWidth(ryzen.health));
-    expect(health(30)).toBe(30 - 'ryzen'.length - columnGap.length);
+    expect(health(30)).toBe(30 - 'ryzen'.length - columnSpaces.length);
   });
 
   it('never take more than there is', () => {
     fc.assert(
       fc.property(fc.integer({ min: 12, max: 300 }), (width) => {
-        const placed = placeColumns(widths, width, listed);
+        const placed = placeNodeColumns(widths, width, listedOrder);
         const total = placed.reduce(
           (sum, column) => sum + column.width,
-          (placed.length - 1) * columnGap.length,
+          (placed.length - 1) * columnSpaces.length,
         );
         expect(total).toBeLessThanOrEqual(width);
       }),

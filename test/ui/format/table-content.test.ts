@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { tableContent } from '../../../source/ui/format/table-content.ts';
-import { listed } from '../../../source/ui/rows.ts';
+import { listedOrder } from '../../../source/ui/rows.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { compared, folderRead } from '../../helpers/drift.ts';
 import { noDrift } from '../../helpers/everyday.ts';
@@ -8,7 +8,7 @@ import { homelabNode, makeNode, readAt } from '../../helpers/nodes.ts';
 
 const nodes = [homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac')];
 const state = clusterOf(nodes);
-const choice = { filter: '', sort: listed };
+const choice = { filter: '', sort: listedOrder };
 
 describe('what the table draws', () => {
   it('is the same object for a key press, and for a minute that changes no text', () => {

@@ -3,9 +3,9 @@ import { loading } from '../../../source/domain/loaded.ts';
 import { containerLog, serviceLog, sourceKey } from '../../../source/domain/logs/source.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import {
-  type Choice,
-  choicesOf,
   chosenPart,
+  type LogChoice,
+  logChoicesOf,
   matching,
   type Picker,
   toggleChoice,
@@ -13,12 +13,12 @@ import {
 import { homelabNodes } from '../../helpers/cluster.ts';
 import { homelabNode, makeNode } from '../../helpers/nodes.ts';
 
-const labels = (choices: readonly Choice[]): readonly string[] => choices.map(({ label }) => label);
+const labels = (choices: readonly LogChoice[]): readonly string[] => choices.map(({ label }) => label);
 const choices = (
   nodes: readonly NodeRecord[],
   { selected = null, containers = {} }: { selected?: string | null; containers?: Picker['containers'] } = {},
-) => choicesOf(nodes, selected, containers);
-const named = (all: readonly Choice[], label: string): Choice => {
+) => logChoicesOf(nodes, selected, containers);
+const named = (all: readonly LogChoice[], label: string): LogChoice => {
   const found = all.find((one) => one.label === label);
   if (!found) throw new Error(`no ${label} in ${labels(all).join(', ')}`);
   return found;

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { LogOrder } from '../../../source/domain/logs/order.ts';
 import {
   keptMarks,
+  linePlacesIn,
   nextMark,
-  placesIn,
   rangeEnds,
   takenPlaces,
   toggled,
@@ -59,7 +59,7 @@ describe('the lines that are taken', () => {
         return reader.everything.after(...asked);
       },
     };
-    expect([...placesIn(counted)]).toHaveLength(5000);
+    expect([...linePlacesIn(counted)]).toHaveLength(5000);
     expect(walks).toBe(6);
   });
 

@@ -5,7 +5,7 @@ import { changePage } from '../../../source/ui/pages/commands.ts';
 import { isAction, paletteEntries } from '../../../source/ui/palette/entries.ts';
 import { openPalette } from '../../../source/ui/palette/palette-page.ts';
 import type { Screen } from '../../../source/ui/screen.ts';
-import { openNode, showLog } from '../../../source/ui/tabs/commands.ts';
+import { openNode, showTabLog } from '../../../source/ui/tabs/commands.ts';
 import { focusOf } from '../../../source/ui/view-state.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -228,7 +228,7 @@ it('leads from the nodes to the page where it is done, by the words of talosctl 
 it('leaves a log that was opened from a node for good', async () => {
   const { screen, press } = await renderApp(clusterOf(homelabNodes));
   openNode(screen, '192.168.1.101', 'services');
-  showLog(screen, serviceLog('192.168.1.101', 'kubelet'));
+  showTabLog(screen, serviceLog('192.168.1.101', 'kubelet'));
   expect(focusOf(screen.view.getState())).toBe('logs');
   lead(screen, 'nodes');
   const { node, log } = screen.view.getState();

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import {
+  faultAtCursor,
+  faultPlace,
   initialRehearsal,
   moveCursor,
   movePlace,
-  placeOf,
   type RehearsalView,
   rehearsalRows,
-  rowAtCursor,
-  toggleMark,
+  toggleFault,
 } from '../../../source/ui/rehearsal/rehearsal-view.ts';
 
 const line = (name: string) => ({ name, description: `${name} is seen`, active: false });
@@ -21,8 +21,8 @@ const at = (fault: string, view = opened) => ({
 
 /** Where the row under the cursor happens. */
 function placeAtCursor(view: RehearsalView, usual: string | null = 'b'): string | null {
-  const row = rowAtCursor(view);
-  return row && placeOf(view, row, usual);
+  const row = faultAtCursor(view);
+  return row && faultPlace(view, row, usual);
 }
 
 describe('what can go wrong in a rehearsal', () => {
@@ -54,20 +54,20 @@ describe('what can go wrong in a rehearsal', () => {
   });
 
   it('keeps its place once it is marked, though the order of the nodes changes', () => {
-    const marked = toggleMark(at('upgrade-hangs'), 'b');
+    const marked = toggleFault(at('upgrade-hangs'), 'b');
     expect(placeAtCursor(marked, 'c')).toBe('b');
-    expect(toggleMark(marked, 'c').marked).toEqual([]);
+    expect(toggleFault(marked, 'c').marked).toEqual([]);
   });
 
   it('can be several things, or nothing again', () => {
-    const both = toggleMark(at('api-down', toggleMark(at('upgrade-hangs'), 'b')), 'b');
+    const both = toggleFault(at('api-down', toggleFault(at('upgrade-hangs'), 'b')), 'b');
     expect(both.marked).toEqual(['upgrade-hangs', 'api-down']);
-    expect(toggleMark({ ...both, cursor: 0 }, 'b').marked).toEqual([]);
+    expect(toggleFault({ ...both, cursor: 0 }, 'b').marked).toEqual([]);
   });
 
   it('cannot be marked where there is no node yet', () => {
-    expect(toggleMark(at('upgrade-hangs'), null).marked).toEqual([]);
-    expect(toggleMark(at('api-down'), null).marked).toEqual(['api-down']);
+    expect(toggleFault(at('upgrade-hangs'), null).marked).toEqual([]);
+    expect(toggleFault(at('api-down'), null).marked).toEqual(['api-down']);
   });
 
   it('has a cursor that stops at the ends', () => {

@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { keyOf } from '../../../source/views/tabs/wanted.ts';
+import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
 import { notTold, recordedReadings, renderTab, stale } from '../../helpers/tabs.tsx';
@@ -15,9 +15,9 @@ it('containers fit at every size', async () => {
 it('say of each part why it is not there', async () => {
   const app = await renderTab('containers', {
     ...readings,
-    [keyOf('pods')]: notTold('permission', 'not authorized'),
-    [keyOf('staticPods')]: notTold('unavailable', 'connection refused'),
-    [keyOf('talosStats')]: stale(readings[keyOf('talosStats')] ?? notTold('other', ''), 'no answer'),
+    [wantedKey('pods')]: notTold('permission', 'not authorized'),
+    [wantedKey('staticPods')]: notTold('unavailable', 'connection refused'),
+    [wantedKey('talosStats')]: stale(readings[wantedKey('talosStats')] ?? notTold('other', ''), 'no answer'),
   });
   expect(app.lastFrame()).toContain('– not allowed: not authorized');
   expect(app.lastFrame()).toContain('✖ could not be read: connection refused');

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { keyOf } from '../../../source/views/tabs/wanted.ts';
+import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
@@ -12,14 +12,14 @@ afterEach(unmountAllFrames);
 const mount = { device: '/dev/sda6', place: '/var', totalBytes: 100e9, availableBytes: 3e9, usedPercent: 97 };
 
 const readings: Readings = {
-  [keyOf('diagnostics')]: told([
+  [wantedKey('diagnostics')]: told([
     { id: 'some-new', message: '証明書の要求が承認されていません', details: ['pending CSRs: csr-1'] },
   ]),
-  [keyOf('mounts')]: told([mount]),
-  [keyOf('volumes')]: notTold('unimplemented', 'Talos v1.6.4 does not have this: it was added in 1.8'),
-  [keyOf('links')]: told([]),
-  [keyOf('timeStatus')]: told({ synced: true, syncDisabled: false }),
-  [keyOf('timeCheck')]: told({ server: 'a.server', aheadMs: 3 }),
+  [wantedKey('mounts')]: told([mount]),
+  [wantedKey('volumes')]: notTold('unimplemented', 'Talos v1.6.4 does not have this: it was added in 1.8'),
+  [wantedKey('links')]: told([]),
+  [wantedKey('timeStatus')]: told({ synced: true, syncDisabled: false }),
+  [wantedKey('timeCheck')]: told({ server: 'a.server', aheadMs: 3 }),
 };
 
 const state = clusterOf([homelabNode('ryzen', failedKubelet), homelabNode('intel'), homelabNode('m1mac')]);
@@ -68,13 +68,13 @@ describe('while not all is there', () => {
     expect(await frameOf({})).toMatch(
       /no problems found in the available data; \d of 12 checks still running/,
     );
-    const denied = { ...readings, [keyOf('mounts')]: notTold('permission', 'not authorized') };
+    const denied = { ...readings, [wantedKey('mounts')]: notTold('permission', 'not authorized') };
     expect(await frameOf(denied)).toMatch(/file systems +– not allowed: not authorized/);
   });
 
   it('what was read before stays, with its age', async () => {
-    const mounts = stale(readings[keyOf('mounts')] ?? notTold('other', ''), 'no answer within 25 s');
-    const frame = await frameOf({ ...readings, [keyOf('mounts')]: mounts });
+    const mounts = stale(readings[wantedKey('mounts')] ?? notTold('other', ''), 'no answer within 25 s');
+    const frame = await frameOf({ ...readings, [wantedKey('mounts')]: mounts });
     expect(frame).toMatch(/▲ stale, as of .*: mounts: no answer within 25 s/);
     expect(frame).toContain('✖ /var is nearly full');
   });

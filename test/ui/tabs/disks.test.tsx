@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Mount } from '../../../source/domain/file-systems.ts';
-import { keyOf } from '../../../source/views/tabs/wanted.ts';
+import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
 import { notTold, recordedReadings, renderTab, stale, told } from '../../helpers/tabs.tsx';
@@ -8,7 +8,7 @@ import { notTold, recordedReadings, renderTab, stale, told } from '../../helpers
 afterEach(unmountAllFrames);
 
 const readings = recordedReadings('v1.13.3', 'disks');
-const mounts = keyOf('mounts');
+const mounts = wantedKey('mounts');
 
 it('disks fit at every size', async () => {
   await expectAtEverySize(async (size) => (await renderTab('disks', readings, size)).lastFrame());
@@ -32,7 +32,7 @@ describe('what is not there', () => {
     const frame = await shown({
       ...readings,
       [mounts]: notTold('permission', 'not authorized'),
-      [keyOf('volumes')]: notTold('timeout', 'no answer within 25 s'),
+      [wantedKey('volumes')]: notTold('timeout', 'no answer within 25 s'),
     });
     expect(frame).toContain('└─ nvme0n1p4');
     expect(frame).toContain('– not allowed: not authorized');

@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import type { ImageName } from '../../../source/domain/tabs/containers.ts';
-import { keyOf } from '../../../source/views/tabs/wanted.ts';
+import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { readAt } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
@@ -8,7 +8,7 @@ import { notTold, recordedReadings, renderTab, stale, told } from '../../helpers
 
 afterEach(unmountAllFrames);
 
-const key = keyOf('images', 'cri');
+const key = wantedKey('images', 'cri');
 const image = (name: string, digit: string, bytes: number): ImageName => ({
   ...{ name, digest: `sha256:${digit.repeat(64)}`, bytes, createdAt: readAt, labels: null },
 });

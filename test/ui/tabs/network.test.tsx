@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Connection } from '../../../source/domain/tabs/connections.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import { keyOf } from '../../../source/views/tabs/wanted.ts';
+import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
@@ -39,12 +39,12 @@ const moved = (bytes: number, errors: number) => [
 
 const readings: Readings = {
   ...recordedReadings('v1.13.3', 'network'),
-  [keyOf('timeServers')]: told(['time.cloudflare.com']),
-  [keyOf('deviceCounters')]: {
+  [wantedKey('timeServers')]: told(['time.cloudflare.com']),
+  [wantedKey('deviceCounters')]: {
     ...told(moved(12_000_000, 5), readAt + 10_000),
     previous: { value: moved(0, 2), at: readAt },
   },
-  [keyOf('connections')]: told(many),
+  [wantedKey('connections')]: told(many),
 };
 
 it('the network fits at every size', async () => {
@@ -58,9 +58,12 @@ describe('while it is not there', () => {
     expect(await frameOf({})).toMatchSnapshot();
     const frame = await frameOf({
       ...readings,
-      [keyOf('routes')]: notTold('timeout', 'no answer within 25 s'),
-      [keyOf('addresses')]: notTold('permission', 'not authorized'),
-      [keyOf('resolvers')]: stale(readings[keyOf('resolvers')] ?? notTold('other', ''), 'no route to host'),
+      [wantedKey('routes')]: notTold('timeout', 'no answer within 25 s'),
+      [wantedKey('addresses')]: notTold('permission', 'not authorized'),
+      [wantedKey('resolvers')]: stale(
+        readings[wantedKey('resolvers')] ?? notTold('other', ''),
+        'no route to host',
+      ),
     });
     expect(frame).toContain('✖ could not be read: no answer within 25 s');
     expect(frame).toContain('– not allowed: not authorized');
@@ -118,7 +121,7 @@ it('names in wide characters stay in their columns', async () => {
 
 it('that a filter has no link for is not called forbidden, where only the rates are', async () => {
   const counters = notTold('permission', 'not authorized');
-  const readings = { ...recordedReadings('v1.13.3', 'network'), [keyOf('deviceCounters')]: counters };
+  const readings = { ...recordedReadings('v1.13.3', 'network'), [wantedKey('deviceCounters')]: counters };
   const app = await renderTab('network', readings);
   await app.press('/');
   await app.press('zzz');

@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import { keyOf } from '../../../source/views/tabs/wanted.ts';
+import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode, readAt } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
@@ -42,7 +42,7 @@ const counters = (bytes: number) => {
 /** What was recorded, and what else a machine tells. */
 const readings: Readings = {
   ...recordedReadings('v1.13.3', 'overview'),
-  [keyOf('processors')]: told([
+  [wantedKey('processors')]: told([
     {
       socket: 'CPU-0',
       product: 'AMD Ryzen 9 5950X 16-Core Processor',
@@ -51,13 +51,13 @@ const readings: Readings = {
       maxMegahertz: 4900,
     },
   ]),
-  [keyOf('timeCheck')]: told({ server: 'time.cloudflare.com', aheadMs: 3.2 }),
-  [keyOf('links')]: told([link]),
-  [keyOf('addresses')]: told([
+  [wantedKey('timeCheck')]: told({ server: 'time.cloudflare.com', aheadMs: 3.2 }),
+  [wantedKey('links')]: told([link]),
+  [wantedKey('addresses')]: told([
     { address: '192.168.1.101/24', link: 'eth0', family: 'inet4', scope: 'global', flags: [] },
     { address: 'fd00::101/64', link: 'eth0', family: 'inet6', scope: 'global', flags: [] },
   ]),
-  [keyOf('deviceCounters')]: {
+  [wantedKey('deviceCounters')]: {
     ...told(counters(2_000_000), readAt + 10_000),
     previous: { value: counters(0), at: readAt },
   },
@@ -118,8 +118,8 @@ it('of a silent node has all that is known of it', async () => {
 it('says of each part why it is not there, and of what age the rest is', async () => {
   const app = await renderTab('overview', {
     ...readings,
-    [keyOf('links')]: notTold('timeout', 'no answer within 25 s'),
-    [keyOf('timeStatus')]: stale(readings[keyOf('timeStatus')] ?? notTold('other', ''), 'no answer'),
+    [wantedKey('links')]: notTold('timeout', 'no answer within 25 s'),
+    [wantedKey('timeStatus')]: stale(readings[wantedKey('timeStatus')] ?? notTold('other', ''), 'no answer'),
   });
   expect(app.lastFrame()).toContain('✖ could not be read: no answer within 25 s');
   expect(app.lastFrame()).toMatch(/▲ stale, as of .*: get timestatus: no answer/);

@@ -1,12 +1,12 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { keyOf } from '../../../source/views/tabs/wanted.ts';
+import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
 import { notTold, recordedReadings, renderTab, stale } from '../../helpers/tabs.tsx';
 
 afterEach(unmountAllFrames);
 
-const key = keyOf('processes');
+const key = wantedKey('processes');
 const readings = recordedReadings('v1.13.3', 'processes');
 
 it('processes fit at every size', async () => {

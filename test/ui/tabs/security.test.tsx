@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { keyOf } from '../../../source/views/tabs/wanted.ts';
+import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
@@ -35,18 +35,18 @@ describe('while something is not there', () => {
     expect(await frame({})).toMatch(/security state +… loading/);
     const denied = await frame({
       ...readings,
-      [keyOf('encryption')]: notTold('permission', 'not authorized'),
+      [wantedKey('encryption')]: notTold('permission', 'not authorized'),
     });
     expect(denied).toContain('– not allowed: not authorized');
     expect(denied).toMatch(/secure boot +✔ on/);
     const failed = notTold('timeout', 'no answer within 25 s');
-    expect(await frame({ ...readings, [keyOf('securityState')]: failed })).toMatch(
+    expect(await frame({ ...readings, [wantedKey('securityState')]: failed })).toMatch(
       /security state +✖ could not be read: no answer within 25 s/,
     );
   });
 
   it('keeps what was read before, with its age', async () => {
-    const key = keyOf('securityState');
+    const key = wantedKey('securityState');
     const old = stale(readings[key] ?? notTold('other', ''), 'no answer');
     const text = await frame({ ...readings, [key]: old });
     expect(text).toMatch(/▲ stale, as of \d\d:\d\d: get securitystate: no answer/);
@@ -62,7 +62,7 @@ it('keeps its columns with wide characters', async () => {
   ]);
   const app = await renderTab(
     'security',
-    { ...readings, [keyOf('encryption')]: wide },
+    { ...readings, [wantedKey('encryption')]: wide },
     { columns: 80, rows: 40 },
   );
   expect(app.lastFrame()).toMatchSnapshot();

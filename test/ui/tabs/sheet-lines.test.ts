@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { displayWidth } from '../../../source/text/width.ts';
 import { sectionLines } from '../../../source/ui/tabs/sheet-lines.ts';
 import { textOf } from '../../../source/ui/text/lines.ts';
-import type { Column, Section } from '../../../source/views/sheet.ts';
+import type { Section, SheetColumn } from '../../../source/views/sheet.ts';
 
-const section = (columns: readonly Column[], ...rows: readonly (readonly string[])[]): Section => ({
+const section = (columns: readonly SheetColumn[], ...rows: readonly (readonly string[])[]): Section => ({
   key: 'one',
   title: null,
   columns,
@@ -21,8 +21,8 @@ const shown = (given: Section, room: number): readonly string[] => {
 const processes = section(
   [
     { title: 'PID', align: 'right' },
-    { title: 'STATE', leaves: 2 },
-    { title: 'THREADS', leaves: 3 },
+    { title: 'STATE', dropOrder: 2 },
+    { title: 'THREADS', dropOrder: 3 },
     { title: 'COMMAND', grows: true },
   ],
   ['1', 'S', '4', '/sbin/init with arguments'],
@@ -45,7 +45,7 @@ describe('the lines of a section', () => {
 
   it('never are wider than there is room, whatever stands in them', () => {
     const wide = section(
-      [{ title: 'NAME' }, { title: 'MORE', leaves: 1, most: 6 }, { title: 'REST', grows: true }],
+      [{ title: 'NAME' }, { title: 'MORE', dropOrder: 1, most: 6 }, { title: 'REST', grows: true }],
       ['名前', 'more than six', '日本語のテキスト'],
       ['é'.repeat(3), '', '👩‍👩‍👧‍👦 family'],
     );

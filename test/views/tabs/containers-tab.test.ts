@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { lastValue } from '../../../source/domain/loaded.ts';
 import type { Container, ContainerUse } from '../../../source/domain/tabs/containers.ts';
-import { keyOf } from '../../../source/views/tabs/wanted.ts';
+import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode, ok } from '../../helpers/nodes.ts';
 import { isOfNewerLab, recordedVersions } from '../../helpers/recordings.ts';
@@ -14,7 +14,7 @@ describe.each(recordedVersions())('containers of talosctl %s', (version) => {
 
   it('tell what each uses now', () => {
     const readings = recordedReadings(version, 'containers');
-    const key = keyOf('podStats');
+    const key = wantedKey('podStats');
     const before = (readings[key] && (lastValue(readings[key].loaded) as readonly ContainerUse[])) ?? [];
     const now = before.map((use) => ({ ...use, cpuSeconds: use.cpuSeconds + 2.5 }));
     const at = readings[key]?.at ?? 0;
@@ -44,7 +44,7 @@ describe('a container', () => {
       isInPod: false,
       status: 'SANDBOX_NOTREADY',
     };
-    const sheet = sheetOf('containers', { [keyOf('pods')]: told([pod, container]) });
+    const sheet = sheetOf('containers', { [wantedKey('pods')]: told([pod, container]) });
     // Those of Talos were not told: there are not none of them.
     expect(sheet.summary).toBe('1 pod, 1 container, 1 not running');
     expect(sheet.sections[0]?.rows.map(({ cells, tone }) => [cells[0], cells[1], tone])).toEqual([
@@ -63,7 +63,7 @@ describe('a container', () => {
       container,
       pod('kube-system/kube-apiserver-ryzen'),
     ];
-    const rows = sheetOf('containers', { [keyOf('pods')]: told(pods) }).sections[0]?.rows ?? [];
+    const rows = sheetOf('containers', { [wantedKey('pods')]: told(pods) }).sections[0]?.rows ?? [];
     expect(rows.filter(({ depth }) => depth === 0).map(({ cells }) => cells.slice(0, 2))).toEqual([
       ['a/b', 'ready'],
       ['default/web', '▲ no container runs'],
@@ -75,7 +75,7 @@ describe('a container', () => {
     const none = (role: 'controlplane' | 'worker') => {
       const node = { ...homelabNode('ryzen'), address: ryzen };
       const state = clusterOf([{ ...node, facts: { ...node.facts, machineType: ok(role) } }]);
-      return sheetOf('containers', { [keyOf('staticPods')]: told([]) }, { state }).sections[1]?.none;
+      return sheetOf('containers', { [wantedKey('staticPods')]: told([]) }, { state }).sections[1]?.none;
     };
     expect(none('controlplane')).toContain('has not reported any static pods');
     expect(none('worker')).toBe('no static pods');
@@ -91,7 +91,7 @@ describe('a container', () => {
       restarts: 3,
       images: [],
     };
-    const rows = sheetOf('containers', { [keyOf('staticPods')]: told([staticPod]) }).sections[1]?.rows;
+    const rows = sheetOf('containers', { [wantedKey('staticPods')]: told([staticPod]) }).sections[1]?.rows;
     expect(rows?.[0]?.cells).toEqual([
       'kube-system/etcd',
       'Running',

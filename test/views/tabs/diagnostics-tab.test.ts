@@ -3,7 +3,7 @@ import type { NodeRecord } from '../../../source/domain/node.ts';
 import { newNode } from '../../../source/domain/node.ts';
 import { findingDetails } from '../../../source/views/tabs/diagnostics-tab.ts';
 import { tabs } from '../../../source/views/tabs/tabs.ts';
-import { keyOf } from '../../../source/views/tabs/wanted.ts';
+import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { denied, etcdStatusOf, failingContact, homelabNode, memberId, ok } from '../../helpers/nodes.ts';
 import { recordedVersions } from '../../helpers/recordings.ts';
@@ -30,12 +30,12 @@ const mount = {
 
 /** Everything was read, and no problems found. */
 const fine: Readings = {
-  [keyOf('diagnostics')]: told([]),
-  [keyOf('mounts')]: told([mount]),
-  [keyOf('volumes')]: told([]),
-  [keyOf('links')]: told([]),
-  [keyOf('timeStatus')]: told({ synced: true, syncDisabled: false }),
-  [keyOf('timeCheck')]: told({ server: 'a.server', aheadMs: 3 }),
+  [wantedKey('diagnostics')]: told([]),
+  [wantedKey('mounts')]: told([mount]),
+  [wantedKey('volumes')]: told([]),
+  [wantedKey('links')]: told([]),
+  [wantedKey('timeStatus')]: told({ synced: true, syncDisabled: false }),
+  [wantedKey('timeCheck')]: told({ server: 'a.server', aheadMs: 3 }),
 };
 
 const others = [homelabNode('intel'), homelabNode('m1mac')];
@@ -91,15 +91,15 @@ describe('when no problems found', () => {
   it('and not all could be read, that is said, too', () => {
     const some = {
       ...fine,
-      [keyOf('diagnostics')]: notTold(
+      [wantedKey('diagnostics')]: notTold(
         'unimplemented',
         'Talos v1.6.4 does not have this: it was added in 1.8',
       ),
-      [keyOf('mounts')]: notTold('permission', 'not authorized'),
+      [wantedKey('mounts')]: notTold('permission', 'not authorized'),
     };
     const { summary } = sheetOf('diagnostics', some, withNode(homelabNode('ryzen')));
     expect(summary).toBe('no problems found in the available data; 2 of 12 checks could not run');
-    const { [keyOf('links')]: _, ...reading } = fine;
+    const { [wantedKey('links')]: _, ...reading } = fine;
     expect(sheetOf('diagnostics', reading, withNode(homelabNode('ryzen'))).summary).toBe(
       'no problems found in the available data; 1 of 12 checks still running',
     );
@@ -113,7 +113,7 @@ describe('a problem', () => {
       { id: 'some-new', message: 'something new', details: [] },
       { id: '../bad id', message: 'hostile', details: [] },
     ];
-    const readings = { ...fine, [keyOf('diagnostics')]: told(found) };
+    const readings = { ...fine, [wantedKey('diagnostics')]: told(found) };
     expect(problemsOf(readings)).toEqual([
       '▲ CSR is not approved | kubelet log',
       '▲ something new | the resource',
@@ -144,7 +144,7 @@ describe('a problem', () => {
       machineStatus,
       kubernetes: { name: 'ryzen', ready: false, cordoned: true },
     });
-    const readings = { ...fine, [keyOf('timeStatus')]: told({ synced: false, syncDisabled: false }) };
+    const readings = { ...fine, [wantedKey('timeStatus')]: told({ synced: false, syncDisabled: false }) };
     expect(problemsOf(readings, node)).toEqual([
       '▲ stage booting | events',
       '▲ waiting for network: waiting on: address | network',
@@ -172,11 +172,11 @@ describe('a problem', () => {
     });
     const readings = {
       ...fine,
-      [keyOf('mounts')]: told([
+      [wantedKey('mounts')]: told([
         { ...mount, usedPercent: 97, availableBytes: 3e9 },
         { ...mount, device: '/dev/sdb1', place: '/var/mnt/data', usedPercent: 88, availableBytes: 12e9 },
       ]),
-      [keyOf('timeCheck')]: told({ server: 'a.server', aheadMs: -61_000 }),
+      [wantedKey('timeCheck')]: told({ server: 'a.server', aheadMs: -61_000 }),
     };
     expect(problemsOf(readings, node)).toEqual([
       '✖ etcd alarm NOSPACE | etcd',
@@ -203,7 +203,7 @@ describe('a problem', () => {
       { ...link, ...rest, name: 'eth1', index: 2, masterIndex: null },
       { ...link, ...rest, name: 'bond0', index: 9, masterIndex: null, kind: 'bond', operationalState: 'up' },
     ];
-    expect(problemsOf({ ...fine, [keyOf('links')]: told(links) })).toEqual([
+    expect(problemsOf({ ...fine, [wantedKey('links')]: told(links) })).toEqual([
       '▲ eth0 is down; bond0 runs without it | network',
     ]);
   });
@@ -240,7 +240,7 @@ describe('a node that', () => {
   });
 
   it('has stopped to tell something has what it told before, and it is said', () => {
-    const readings = { ...fine, [keyOf('mounts')]: stale(told([mount]), 'no answer within 25 s') };
+    const readings = { ...fine, [wantedKey('mounts')]: stale(told([mount]), 'no answer within 25 s') };
     const text = sheetText(sheetOf('diagnostics', readings, withNode(homelabNode('ryzen'))));
     expect(text).toContain('1 file system with free space, last known state: no answer within 25 s');
     expect(text).toMatch(/^no problems found in the available data; 1 of 12/);
@@ -274,8 +274,11 @@ it('as JSON has the problems and the checks', () => {
 it('without time sync, a time server that cannot be reached is no failure', () => {
   const readings = {
     ...fine,
-    [keyOf('timeStatus')]: told({ synced: true, syncDisabled: true }),
-    [keyOf('timeCheck')]: notTold('timeout', 'error querying NTP server "time.cloudflare.com": i/o timeout'),
+    [wantedKey('timeStatus')]: told({ synced: true, syncDisabled: true }),
+    [wantedKey('timeCheck')]: notTold(
+      'timeout',
+      'error querying NTP server "time.cloudflare.com": i/o timeout',
+    ),
   };
   const sheet = sheetOf('diagnostics', readings, withNode(homelabNode('ryzen')));
   expect(sheet.summary).toBe('no problems found');

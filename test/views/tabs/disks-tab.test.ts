@@ -3,7 +3,7 @@ import type { VolumeStatus } from '../../../source/domain/disks.ts';
 import type { Mount } from '../../../source/domain/file-systems.ts';
 import { readDiskHealth } from '../../../source/talosctl/parse/disks.ts';
 import { disksTab } from '../../../source/views/tabs/disks-tab.ts';
-import { keyOf, want } from '../../../source/views/tabs/wanted.ts';
+import { want, wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 import { recordedVersions } from '../../helpers/recordings.ts';
@@ -64,7 +64,10 @@ describe('what needs a look', () => {
     { ...volume, name: 'u-data', phase: 'failed', error: 'no disk matches' },
     { ...volume, name: 'u-more', phase: 'waiting', error: null },
   ];
-  const sheet = sheetOf('disks', { [keyOf('mounts')]: told(mounts), [keyOf('volumes')]: told(volumes) });
+  const sheet = sheetOf('disks', {
+    [wantedKey('mounts')]: told(mounts),
+    [wantedKey('volumes')]: told(volumes),
+  });
 
   it('stands above all, the worst first', () => {
     expect(sheet.notes.map(({ text, tone }) => [text, tone])).toEqual([
@@ -118,7 +121,7 @@ it('the health of disks is shown from Talos 1.15 on, a failing one above all', (
   ];
   const sheet = sheetOf(
     'disks',
-    { [keyOf('disks')]: told(disks), [keyOf('diskHealth')]: told(health) },
+    { [wantedKey('disks')]: told(disks), [wantedKey('diskHealth')]: told(health) },
     { state },
   );
   expect(sheet.notes.map(({ text }) => text)).toEqual([
@@ -133,7 +136,7 @@ it('the health of disks is shown from Talos 1.15 on, a failing one above all', (
 });
 
 it('of what was not told nothing is said', () => {
-  const sheet = sheetOf('disks', { [keyOf('disks')]: notTold('permission', 'not authorized') });
+  const sheet = sheetOf('disks', { [wantedKey('disks')]: notTold('permission', 'not authorized') });
   expect(sheet).toMatchObject({ summary: 'disks', notes: [] });
 });
 
@@ -142,11 +145,11 @@ it('what is on a disk is being read, not allowed, or unknown to an old Talos: ea
     const spec = { dev_path: '/dev/sda', size: 5 };
     const disk = JSON.stringify({ node: '192.168.1.101', metadata: { id: 'sda', version: 1 }, spec });
     const disks = partValue(want('disks'), disk);
-    const readings = { [keyOf('disks')]: told(disks), ...more };
+    const readings = { [wantedKey('disks')]: told(disks), ...more };
     const [row] = sheetOf('disks', readings, { state: stateOf(talosVersion) }).sections[0]?.rows ?? [];
     return row?.details?.().find(({ label }) => label === 'on it')?.text;
   };
-  const refused = { [keyOf('partitions')]: notTold('permission', 'not authorized') };
+  const refused = { [wantedKey('partitions')]: notTold('permission', 'not authorized') };
   expect(onDisk('v1.13.1')).toBe('… loading');
   expect(onDisk('v1.13.1', refused)).toBe('– not allowed: not authorized');
   expect(onDisk('v1.7.9')).toContain('before Talos 1.8');
@@ -174,7 +177,7 @@ it('counts no room twice: a RAID is on disks that are there, too', () => {
     disk('md0', { transport: null, rotational: false, madeOf: ['sda', 'sdb'] }),
     disk('sr0', { bytes: 0 }),
   ];
-  const sheet = sheetOf('disks', { [keyOf('disks')]: told(disks) });
+  const sheet = sheetOf('disks', { [wantedKey('disks')]: told(disks) });
   expect(sheet.summary).toBe('2 disks, 8.0 TB');
   expect(sheetText(sheet)).toContain('md0 | 4.0 TB |  | of sda and 1 more | –');
 });

@@ -3,7 +3,7 @@ import type { Connection } from '../../../source/domain/tabs/connections.ts';
 import type { DeviceCounters, Link } from '../../../source/domain/tabs/network.ts';
 import { readNeighbors } from '../../../source/talosctl/parse/network.ts';
 import { initialChoices, type TabChoices } from '../../../source/views/tabs/tab.ts';
-import { keyOf } from '../../../source/views/tabs/wanted.ts';
+import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { readAt } from '../../helpers/nodes.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 import {
@@ -25,7 +25,7 @@ const textOf = (readings: Readings, network: Partial<TabChoices['network']> = {}
 /** Recorded without `--all`, which changes nothing of the table. */
 function recordedConnections(version: string): Readings {
   const stdout = readRecordings(version, 'healthy').find(({ argv }) => argv[0] === 'netstat')?.stdout ?? '';
-  return { [keyOf('connections')]: told(partValue({ part: 'connections', words: [] }, stdout)) };
+  return { [wantedKey('connections')]: told(partValue({ part: 'connections', words: [] }, stdout)) };
 }
 
 describe.each(recordedVersions())('the network with talosctl %s', (version) => {
@@ -67,13 +67,13 @@ const counters = (device: string, bytes: number, errors: number, drops: number):
 });
 
 const links = {
-  [keyOf('links')]: told([
+  [wantedKey('links')]: told([
     port('eno1', 2),
     port('eno2', 3, { operationalState: 'lowerLayerDown', hasCarrier: false, speedMegabits: null }),
     port('bond0', 4, { kind: 'bond', speedMegabits: null, driver: null, masterIndex: null }),
     port('cni0', 5, { kind: 'bridge', masterIndex: null }),
   ]),
-  [keyOf('deviceCounters')]: {
+  [wantedKey('deviceCounters')]: {
     ...told([counters('eno1', 3_000_000, 7, 2), counters('bond0', 3_000_000, 0, 0)], readAt + 10_000),
     previous: { value: [counters('eno1', 1_000_000, 4, 2), counters('bond0', 1_000_000, 0, 0)], at: readAt },
   },
@@ -103,7 +103,7 @@ describe('links', () => {
       ],
     };
     const neighbors = readNeighbors([{ metadata: { id: 'eno1', version: 1 }, spec }]);
-    const { sections } = sheetOf('network', { ...links, [keyOf('neighbors')]: told(neighbors) });
+    const { sections } = sheetOf('network', { ...links, [wantedKey('neighbors')]: told(neighbors) });
     const row = sections[0]?.rows.find(({ key }) => key === 'link:eno1');
     expect(row?.details?.()).toContainEqual({ label: 'switch', text: 'sw-1, port Ethernet12, VLANs 30, 40' });
   });
@@ -120,10 +120,10 @@ describe('links', () => {
   });
 
   it('are there without rates where those are not allowed, and it is said why', () => {
-    const text = textOf({ ...links, [keyOf('deviceCounters')]: notTold('permission', 'not authorized') });
+    const text = textOf({ ...links, [wantedKey('deviceCounters')]: notTold('permission', 'not authorized') });
     expect(text).toContain('! rates – need the role os:admin');
     expect(text).toContain('bond0 | ✔ up | – | – | – | – | –');
-    const away = textOf({ ...links, [keyOf('deviceCounters')]: notTold('timeout', 'no answer') });
+    const away = textOf({ ...links, [wantedKey('deviceCounters')]: notTold('timeout', 'no answer') });
     expect(away).toContain('! rates ✖ could not be read: no answer');
   });
 });
@@ -150,7 +150,7 @@ const sockets: readonly Connection[] = [
   })),
   { ...api, local: end('192.168.1.101', 40_003), remote: end('10.9.9.9', 443), state: 'SYN_SENT' },
 ];
-const connections = { [keyOf('connections')]: told(sockets) };
+const connections = { [wantedKey('connections')]: told(sockets) };
 
 describe('connections', () => {
   it('are told by port, with the names of the nodes', () => {
@@ -180,16 +180,16 @@ describe('connections', () => {
   it('are told with their programs once these are there, and without until then', () => {
     const asked = { connections: 'each', hasPrograms: true } as const;
     expect(textOf(connections, asked)).toContain(':::6443 | :::* | LISTEN | Kubernetes API | –');
-    const named = { [keyOf('connections', '--programs')]: told([{ ...api, program }]) };
+    const named = { [wantedKey('connections', '--programs')]: told([{ ...api, program }]) };
     expect(textOf({ ...connections, ...named }, asked)).toContain('| Kubernetes API | 31/kube-apiserver');
-    const refused = { [keyOf('connections', '--programs')]: notTold('other', 'unknown flag') };
+    const refused = { [wantedKey('connections', '--programs')]: notTold('other', 'unknown flag') };
     const nameless = textOf({ ...connections, ...refused }, asked);
     expect(nameless).toContain(':::6443 | :::* | LISTEN | Kubernetes API | –');
     expect(nameless).toContain('! programs ✖ could not be read: unknown flag');
   });
 
   it('have a key of their own each, also where two listen on the same', () => {
-    const twice = { [keyOf('connections')]: told([api, api, ...sockets]) };
+    const twice = { [wantedKey('connections')]: told([api, api, ...sockets]) };
     for (const kind of ['each', 'port', 'machine'] as const) {
       const rows = sheetOf('network', twice, chosen({ connections: kind })).sections.flatMap(
         ({ rows: own }) => own,

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { lastValue } from '../../../source/domain/loaded.ts';
 import type { Process } from '../../../source/domain/tabs/processes.ts';
-import { keyOf } from '../../../source/views/tabs/wanted.ts';
+import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { recordedVersions } from '../../helpers/recordings.ts';
 import { notTold, type Readings, recordedReadings, sheetOf, sheetText, told } from '../../helpers/tabs.tsx';
 
 const list = { processes: { sort: 'pid', isTree: false } } as const;
 const tree = { processes: { sort: 'pid', isTree: true } } as const;
-const key = keyOf('processes');
+const key = wantedKey('processes');
 
 /** The recorded processes, and again two seconds later, when the etcd has worked for one of them. */
 function twice(version: string): Readings {
@@ -44,10 +44,10 @@ describe('the tree', () => {
   it('says how far it is known', () => {
     expect(summary({})).toBe('13 processes, by PID, tree: parents known for 0 of –');
     const some = told({ byPid: { 1: null, 432: 1 }, all: 13 });
-    expect(summary({ [keyOf('processParents')]: some })).toContain('tree: parents known for 2 of 13');
+    expect(summary({ [wantedKey('processParents')]: some })).toContain('tree: parents known for 2 of 13');
     const { sections } = sheetOf(
       'processes',
-      { ...readings, [keyOf('processParents')]: some },
+      { ...readings, [wantedKey('processParents')]: some },
       { choices: tree },
     );
     expect(sections[0]?.rows.slice(0, 2).map(({ cells, depth }) => [cells.at(-1), depth])).toEqual([
@@ -58,7 +58,7 @@ describe('the tree', () => {
 
   it('says who may see it', () => {
     const denied = notTold('permission', 'not authorized');
-    expect(summary({ [keyOf('processParents')]: denied })).toContain('the tree needs the role os:admin');
+    expect(summary({ [wantedKey('processParents')]: denied })).toContain('the tree needs the role os:admin');
   });
 });
 

@@ -3,7 +3,7 @@ import { tabText } from '../../../source/commands/tabs/output.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { securityTab } from '../../../source/views/tabs/security-tab.ts';
 import { initialChoices } from '../../../source/views/tabs/tab.ts';
-import { commandOf, keyOf, type WantedPart, want } from '../../../source/views/tabs/wanted.ts';
+import { commandOf, type WantedPart, want, wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';
 import { recordedVersions } from '../../helpers/recordings.ts';
@@ -34,7 +34,7 @@ const resources = (...list: readonly Listed[]): string =>
     .join('');
 
 const read = (part: WantedPart, stdout: string): Readings => ({
-  [keyOf(part.part)]: told(partValue(part, stdout)),
+  [wantedKey(part.part)]: told(partValue(part, stdout)),
 });
 const stateOf = (spec: object): Readings =>
   read(want('securityState'), resources(['securitystate', { secureBoot: false, ...spec }]));
@@ -98,7 +98,7 @@ describe('what Talos tells of the boot', () => {
   });
 
   it('is said to lack where it may not be read, and nothing is claimed', () => {
-    const denied = { [keyOf('securityState')]: notTold('permission', 'not authorized') };
+    const denied = { [wantedKey('securityState')]: notTold('permission', 'not authorized') };
     expect(lineOf('security state', denied)).toBe('– not allowed: not authorized [dim]');
     expect(lineOf('secure boot', denied)).toBe('none');
     expect(sheetOf('security', denied).summary).toBe('as os:admin');
@@ -142,7 +142,7 @@ describe('the arguments of the kernel', () => {
     expect(lineOf('kernel arguments', read(want('kernelProtectionFile'), 'nopti\n'), state)).toContain(
       '▲ nopti',
     );
-    const denied = { [keyOf('kernelProtectionFile')]: notTold('permission', 'not authorized') };
+    const denied = { [wantedKey('kernelProtectionFile')]: notTold('permission', 'not authorized') };
     expect(lineOf('kernel arguments', denied, state)).toBe('– not allowed: not authorized [dim]');
   });
 });

@@ -1,4 +1,4 @@
-import type { Target } from '../../../domain/image-reference.ts';
+import type { UpgradeTarget } from '../../../domain/image-reference.ts';
 import { lastValue } from '../../../domain/loaded.ts';
 import type { Choices, NodePlan, Plan } from '../../../domain/preflight/plan.ts';
 import type { ReleaseTable } from '../../../domain/releases.ts';
@@ -11,9 +11,9 @@ import { AppError } from '../../../text/errors.ts';
 import { roleText } from '../../../ui/format/cells.ts';
 import type { UpgradeSource } from '../../../ui/screen.ts';
 import { textOf } from '../../../ui/text/lines.ts';
-import { pathLines, pathText } from '../../../ui/upgrade/plan-lines.ts';
+import { pathLines, upgradePathText } from '../../../ui/upgrade/plan-lines.ts';
 import type { Dialogue } from '../../shared/dialogue.ts';
-import { type Option, option, type Question } from '../../shared/question.ts';
+import { option, type Question, type QuestionOption } from '../../shared/question.ts';
 
 /** What the pages of the plan ask with, and what they plan. */
 export interface Planning {
@@ -32,7 +32,7 @@ export async function pick(
   { dialogue }: Planning,
   key: string,
   text: readonly string[],
-  options: readonly Option[],
+  options: readonly QuestionOption[],
 ): Promise<number> {
   const question: Question = { key, text, typed: null, options, other: null };
   const answer = await dialogue.ask(question);
@@ -43,7 +43,7 @@ export async function pick(
 const notConfigured = { to: null, installerImage: null };
 
 /** What was typed as a target; or what is wrong with it. */
-function targetFrom(text: string, releases: ReleaseTable): Target | { readonly problem: string } {
+function targetFrom(text: string, releases: ReleaseTable): UpgradeTarget | { readonly problem: string } {
   const typed = text.includes('/') ? { to: null, image: text } : { to: text, image: null };
   try {
     return readTarget(typed, notConfigured, releases).target;
@@ -53,10 +53,10 @@ function targetFrom(text: string, releases: ReleaseTable): Target | { readonly p
   }
 }
 
-const isNamed = ({ version, image }: Target): boolean => version !== null || image !== null;
+const isNamed = ({ version, image }: UpgradeTarget): boolean => version !== null || image !== null;
 
 /** The target: from the command line or the configuration, else asked for. null: quit. */
-export async function chooseTarget(planning: Planning, choices: Choices): Promise<Choices | null> {
+export async function askForTarget(planning: Planning, choices: Choices): Promise<Choices | null> {
   const { dialogue, upgrade, cluster } = planning;
   if (isNamed(choices.target)) return choices;
   const { releaseList } = upgrade;
@@ -108,7 +108,7 @@ function planLines(plan: Plan): readonly string[] {
   const going = upgraded(plan);
   const steps = plan.path.steps.length > 1 ? pathLines(plan.path, Number.POSITIVE_INFINITY).map(textOf) : [];
   return [
-    `path: ${pathText(plan.path, plan.step)}`,
+    `path: ${upgradePathText(plan.path, plan.step)}`,
     ...steps.map((step) => `step ${step.trim()}`),
     ...plan.nodes.map((node) => nodeLine(node, `node ${going.indexOf(node) + 1} of ${going.length}`)),
   ];

@@ -1,5 +1,5 @@
 import type { Check, Choices, Finding, Plan } from '../../../domain/preflight/plan.ts';
-import { verdictOf } from '../../../ui/upgrade/plan-lines.ts';
+import { planVerdict } from '../../../ui/upgrade/plan-lines.ts';
 import { option } from '../../shared/question.ts';
 import { type Planning, pick } from './planning.ts';
 
@@ -74,7 +74,7 @@ interface Told {
 function standingOf({ plan }: Told): readonly string[] {
   if (!plan) return [];
   const reading = readingOf(plan);
-  return [reading.length > 0 ? `still loading: ${reading.join(', ')}` : verdictOf(plan).text];
+  return [reading.length > 0 ? `still loading: ${reading.join(', ')}` : planVerdict(plan).text];
 }
 
 interface Watch {
@@ -173,7 +173,7 @@ export async function preflight(planning: Planning, given: Choices): Promise<Pre
   for (;;) {
     const { known, stop } = watchChecks(planning, choices, told);
     await known;
-    const chosen = await pick(planning, 'preflight', [verdictOf(upgrade.plan(choices)).text], options);
+    const chosen = await pick(planning, 'preflight', [planVerdict(upgrade.plan(choices)).text], options);
     stop();
     if (chosen === 3) return { next: 'quit' };
     if (chosen === 4) return { next: 'nodes', choices };
@@ -186,6 +186,6 @@ export async function preflight(planning: Planning, given: Choices): Promise<Pre
     if (chosen !== 0) continue;
     const plan = upgrade.plan(choices);
     if (plan.verdict === 'ready') return { next: 'commands', choices };
-    await dialogue.say([`cannot continue: ${verdictOf(plan).text}`]);
+    await dialogue.say([`cannot continue: ${planVerdict(plan).text}`]);
   }
 }

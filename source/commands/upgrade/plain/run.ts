@@ -1,5 +1,5 @@
 import { nextOf } from '../../../domain/run/report.ts';
-import type { Found } from '../../../program/find.ts';
+import type { ClusterSetup } from '../../../program/find.ts';
 import type { ProgramOptions, WantedUpgrade } from '../../../program/program-options.ts';
 import type { Shutdown } from '../../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../../text/errors.ts';
@@ -10,7 +10,7 @@ import { finishManifests } from '../../upgrade-k8s/manifests.ts';
 import { upgradePlainly } from './upgrade-plainly.ts';
 
 /** @returns the exit code. @throws AppError where nothing can be planned. */
-async function upgradeFound(found: Found, typed: WantedUpgrade, shutdown: Shutdown): Promise<number> {
+async function upgradeFound(found: ClusterSetup, typed: WantedUpgrade, shutdown: Shutdown): Promise<number> {
   const talk = openTalk(found, typed, shutdown);
   const { engine, opened, dialogue } = talk;
   const { store, feed } = engine;

@@ -6,10 +6,10 @@ import { whenIs } from '../../../state/pause.ts';
 import { selectNodes } from '../../../state/selectors.ts';
 import { AppError, exitCodes } from '../../../text/errors.ts';
 import type { UpgradeSource } from '../../../ui/screen.ts';
-import { verdictOf } from '../../../ui/upgrade/plan-lines.ts';
+import { planVerdict } from '../../../ui/upgrade/plan-lines.ts';
 import { finishRun, whenLooked } from '../../run/run-flow.ts';
 import { option } from '../../shared/question.ts';
-import { chooseNodes, chooseTarget, type Planning, pick } from './planning.ts';
+import { askForTarget, chooseNodes, type Planning, pick } from './planning.ts';
 import { preflight } from './preflight-page.ts';
 
 /** Every command of the plan, with what it is for. */
@@ -40,7 +40,7 @@ async function startRun(planning: Planning, choices: Choices): Promise<'begun' |
     if (chosen === 1) return 'preflight';
     if (chosen !== 0) return 'quit';
     const plan = upgrade.plan(choices);
-    const refusal = plan.verdict === 'ready' ? upgrade.run.begin(choices) : verdictOf(plan).text;
+    const refusal = plan.verdict === 'ready' ? upgrade.run.begin(choices) : planVerdict(plan).text;
     if (refusal === null) return 'begun';
     await dialogue.say([`the run was not started: ${refusal}`]);
   }
@@ -48,7 +48,7 @@ async function startRun(planning: Planning, choices: Choices): Promise<'begun' |
 
 /** From the target to the first moment of the run. @returns whether a run has started. */
 async function planRun(planning: Planning, given: Choices): Promise<boolean> {
-  let choices = await chooseTarget(planning, given);
+  let choices = await askForTarget(planning, given);
   let page: 'nodes' | 'preflight' | 'commands' = 'nodes';
   while (choices) {
     if (page === 'nodes') {

@@ -1,4 +1,4 @@
-import type { Change, HealthLook } from '../../../domain/changes/looks.ts';
+import type { HealthLook, NoticedChange } from '../../../domain/changes/looks.ts';
 import { someOf } from '../../../text/width.ts';
 import { clockTime } from '../../../views/words.ts';
 
@@ -25,7 +25,7 @@ function cordonWords(before: HealthLook, now: HealthLook): string | null {
 }
 
 /** One change may be several lines, e.g. a new version and that the node is healthy again. */
-function linesOf({ before, now, since }: Change, isShort: boolean): readonly Line[] {
+function linesOf({ before, now, since }: NoticedChange, isShort: boolean): readonly Line[] {
   const start = ` since ${clockTime(since)}`;
   if (!now) return before ? [{ name: before.name, words: `no longer listed${start}` }] : [];
   const { name, version } = now;
@@ -52,7 +52,7 @@ function joined(lines: readonly Line[]): readonly string[] {
 }
 
 /** A line for each change: who, what, since when. */
-export function changeLines(changes: readonly Change[]): readonly string[] {
+export function changeLines(changes: readonly NoticedChange[]): readonly string[] {
   const isShort = changes.length > linesAtMost;
   return joined(changes.flatMap((change) => linesOf(change, isShort)));
 }

@@ -1,6 +1,6 @@
 import { lastValue } from '../../../domain/loaded.ts';
 import { type Engine, startEngine } from '../../../program/engine.ts';
-import type { Found } from '../../../program/find.ts';
+import type { ClusterSetup } from '../../../program/find.ts';
 import type { ProgramOptions } from '../../../program/program-options.ts';
 import { selectLooks, tellChanges } from '../../../state/changes/tell-changes.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
@@ -37,7 +37,7 @@ export function summaryLines(state: ClusterState): readonly string[] {
   ];
 }
 
-async function notify({ store }: Engine, { settings }: Found, shutdown: Shutdown): Promise<void> {
+async function notify({ store }: Engine, { settings }: ClusterSetup, shutdown: Shutdown): Promise<void> {
   if (settings.notify === null) return;
   const { startNotifying } = await import('../../shared/notify.ts');
   const { stdout } = process;

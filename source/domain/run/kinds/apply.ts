@@ -2,10 +2,10 @@ import { isDrainedFor } from '../../upgrade-k8s/images.ts';
 import { ailmentsOf, cordonReasons, hasRebooted, isCodeZero, isLeftCordoned, waiting } from '../health.ts';
 import type { ActionWords, Kind } from '../kinds.ts';
 import type { Turn } from '../turn.ts';
-import type { Action, Before, Observation, Replacement, RunTask, StepEnd, Verdict } from '../types.ts';
+import type { Action, Before, Observation, Replacement, RunTask, StepEnd, StepVerdict } from '../types.ts';
 
 /** Makes a configuration on trial permanent. */
-export const keep: ActionWords = {
+export const keepWords: ActionWords = {
   noun: 'permanent configuration change',
   participle: 'configured',
   gerund: 'configuring nodes of',
@@ -13,7 +13,7 @@ export const keep: ActionWords = {
   takesDown: false,
 };
 
-export const apply: Kind<Extract<RunTask, { readonly kind: 'apply' }>> = {
+export const applyKind: Kind<Extract<RunTask, { readonly kind: 'apply' }>> = {
   noun: 'configuration change',
   participle: 'configured',
   gerund: 'configuring nodes of',
@@ -91,7 +91,7 @@ const placeOf = ({ from, to }: Replacement, digest: string): Place =>
   digest === to ? 'new' : digest === from ? 'old' : 'other';
 
 /** The result for a node with a new configuration, from what it has active and on its disk now. */
-export function verdictOfApply(judged: Judged): Verdict {
+export function verdictOfApply(judged: Judged): StepVerdict {
   const { before, now, step } = judged;
   if (!now.answers) return waiting('does not answer', ['not responding']);
   const { active = null, disk = null } = now.configuration ?? {};
@@ -130,7 +130,7 @@ function assumedDisk({ method }: Replacement, { action, end }: ApplyStanding): P
   return isWritten && isCodeZero(end) ? 'new' : 'old';
 }
 
-function settled({ before, now, isMember, isDrained }: Judged, { method }: Replacement): Verdict {
+function settled({ before, now, isMember, isDrained }: Judged, { method }: Replacement): StepVerdict {
   const ailments = ailmentsOf(before, { isMember }, now);
   // Applying at once cordons nothing: whoever did that has a reason.
   const cordon = method === 'staged' || isDrained ? cordonReasons(before, now) : [];
@@ -142,7 +142,7 @@ function settled({ before, now, isMember, isDrained }: Judged, { method }: Repla
 }
 
 /** Any other command ends the timer of a trial, even one that is refused. */
-function onTrial({ action, end, isTrialOver }: ApplyStanding): Verdict {
+function onTrial({ action, end, isTrialOver }: ApplyStanding): StepVerdict {
   if (end === null) return waiting('on its way', []);
   const isEndless = isTrialOver || (action !== 'apply' && !isCodeZero(end));
   return isEndless
@@ -150,7 +150,7 @@ function onTrial({ action, end, isTrialOver }: ApplyStanding): Verdict {
     : { condition: 'on trial', reasons: [], isFinal: false };
 }
 
-function staged({ before, now, step: { action, end } }: Judged): Verdict {
+function staged({ before, now, step: { action, end } }: Judged): StepVerdict {
   if (end === null) return waiting('on its way', []);
   if (action !== 'reboot') return { condition: 'staged', reasons: [], isFinal: true };
   if (hasRebooted(before, now) === true) {
@@ -162,7 +162,7 @@ function staged({ before, now, step: { action, end } }: Judged): Verdict {
   return { condition: 'staged', reasons: ['it has not rebooted'], isFinal: end.kind === 'code' };
 }
 
-function unchanged({ action, end, isTrialOver }: ApplyStanding): Verdict {
+function unchanged({ action, end, isTrialOver }: ApplyStanding): StepVerdict {
   if (end === null) return waiting('on its way', []);
   // Only what was seen on trial, or cut off, can be over.
   if (action === 'apply' && !isCodeZero(end) && !isTrialOver) {

@@ -9,7 +9,7 @@ import {
   waiting,
 } from '../health.ts';
 import type { Judged, Kind } from '../kinds.ts';
-import type { Before, Condition, Observation, PowerStepTask, StepEnd, Verdict } from '../types.ts';
+import type { Before, Condition, Observation, PowerStepTask, StepEnd, StepVerdict } from '../types.ts';
 
 type Power = Exclude<PowerStepTask, { readonly kind: 'apply' }>;
 
@@ -19,7 +19,7 @@ type Of<Name extends Power['kind']> = Extract<Power, { readonly kind: Name }>;
 const shared = {
   takesDown: true,
   needsPreparation: () => false,
-  judge: ({ task, node, before, step, now }: Judged<Power>): Verdict =>
+  judge: ({ task, node, before, step, now }: Judged<Power>): StepVerdict =>
     verdictOfPower(task, {
       before,
       now,
@@ -32,7 +32,7 @@ const shared = {
     }),
 };
 
-export const reboot: Kind<Of<'reboot'>> = {
+export const rebootKind: Kind<Of<'reboot'>> = {
   ...shared,
   noun: 'reboot',
   participle: 'rebooted',
@@ -41,7 +41,7 @@ export const reboot: Kind<Of<'reboot'>> = {
   wanted: 'rebooted',
 };
 
-export const shutdown: Kind<Of<'shutdown'>> = {
+export const shutdownKind: Kind<Of<'shutdown'>> = {
   ...shared,
   noun: 'shutdown',
   participle: 'shut down',
@@ -51,7 +51,7 @@ export const shutdown: Kind<Of<'shutdown'>> = {
   staysAway: () => true,
 };
 
-export const rollback: Kind<Of<'rollback'>> = {
+export const rollbackKind: Kind<Of<'rollback'>> = {
   ...shared,
   noun: 'rollback',
   participle: 'rolled back',
@@ -61,7 +61,7 @@ export const rollback: Kind<Of<'rollback'>> = {
   says: { 'rolled back': () => ['Rolled back: it runs its other system, verified.'] },
 };
 
-export const reset: Kind<Of<'reset'>> = {
+export const resetKind: Kind<Of<'reset'>> = {
   ...shared,
   noun: 'reset',
   participle: 'reset',
@@ -94,7 +94,7 @@ interface PowerJudged {
  * The result for a node that was rebooted, shut down, rolled back or reset. It is based on the node's current state.
  * talosctl's report only counts if the node is down and can no longer report.
  */
-export function verdictOfPower(task: Power, judged: PowerJudged): Verdict {
+export function verdictOfPower(task: Power, judged: PowerJudged): StepVerdict {
   switch (task.kind) {
     case 'reboot':
       return comingBack(judged, afterReboot);
@@ -109,14 +109,14 @@ export function verdictOfPower(task: Power, judged: PowerJudged): Verdict {
   }
 }
 
-function comingBack(judged: PowerJudged, after: (judged: PowerJudged) => Verdict): Verdict {
+function comingBack(judged: PowerJudged, after: (judged: PowerJudged) => StepVerdict): StepVerdict {
   const { before, now } = judged;
   if (!now.answers) return waiting('does not answer', ['not responding']);
   return hasRebooted(before, now) === true ? after(judged) : withoutBoot(judged);
 }
 
 /** Everything must be as before, except the boot. */
-function afterReboot({ before, now, isMember }: PowerJudged): Verdict {
+function afterReboot({ before, now, isMember }: PowerJudged): StepVerdict {
   if (now.version === null) return waiting('not well', ['its version is unknown', ...stageReasons(now)]);
   const isFinal = now.stage === 'running';
   if (now.version !== before.version) {
@@ -127,7 +127,7 @@ function afterReboot({ before, now, isMember }: PowerJudged): Verdict {
 }
 
 /** Nobody knows in advance which system is the other one. We can only check that it is a different one. */
-function afterRollback({ before, now, isMember }: PowerJudged): Verdict {
+function afterRollback({ before, now, isMember }: PowerJudged): StepVerdict {
   if (now.version === null) return waiting('not well', ['its version is unknown', ...stageReasons(now)]);
   if (now.version !== before.version) return wellAs('rolled back', before, now, isMember);
   if (before.schematic !== null && now.extensions === null && now.schematic === null) {
@@ -146,7 +146,7 @@ function afterRollback({ before, now, isMember }: PowerJudged): Verdict {
 }
 
 /** A boot alone does not prove that anything was wiped. */
-function afterReset({ before, now, isMember, step }: PowerJudged): Verdict {
+function afterReset({ before, now, isMember, step }: PowerJudged): StepVerdict {
   if (step.end === null && !step.isSequenceDone) return waiting('on its way', stageReasons(now));
   if (!step.isSequenceDone && !isCodeZero(step.end)) {
     const reason = 'has rebooted, but talosctl did not report a wipe';
@@ -155,7 +155,7 @@ function afterReset({ before, now, isMember, step }: PowerJudged): Verdict {
   return wellAs('reset', before, now, isMember);
 }
 
-function wellAs(condition: Condition, before: Before, now: Observation, isMember: boolean): Verdict {
+function wellAs(condition: Condition, before: Before, now: Observation, isMember: boolean): StepVerdict {
   const ailments = ailmentsOf(before, { isMember }, now);
   const cordon = cordonReasons(before, now);
   if (ailments.length === 0 && isLeftCordoned(before, now)) return waiting('left cordoned', cordon);
@@ -168,7 +168,7 @@ function goingAway(
   judged: PowerJudged,
   condition: Condition,
   left: (now: Observation) => readonly string[],
-): Verdict {
+): StepVerdict {
   const { before, now, step } = judged;
   const isDone = step.isSequenceDone || isCodeZero(step.end);
   if (now.answers) {
@@ -204,7 +204,7 @@ function memberLeft(
 /**
  * It runs as before, or stopped half way if nobody refused: its etcd member may have left, or services may be stopped.
  */
-function withoutBoot({ before, now, step, isMember }: PowerJudged): Verdict {
+function withoutBoot({ before, now, step, isMember }: PowerJudged): StepVerdict {
   const { end, isRefused } = step;
   if (!isRefused && (end === null || now.stage !== 'running'))
     return waiting('on its way', stageReasons(now));

@@ -12,10 +12,10 @@ import type {
   RunNode,
   RunState,
   StepEnd,
-  Verdict,
+  StepVerdict,
 } from '../types.ts';
 
-export const upgrade: Kind = {
+export const upgradeKind: Kind = {
   noun: 'upgrade',
   participle: 'upgraded',
   gerund: 'upgrading',
@@ -72,7 +72,7 @@ export interface Expected {
 }
 
 /** How far talosctl got. */
-export interface Standing {
+export interface StepStanding {
   /** null while it may be running. */
   readonly end: StepEnd | null;
   readonly installed: Installed;
@@ -82,7 +82,12 @@ export interface Standing {
  * The result for a node, from its current state and never from talosctl's report: talosctl prints "post check passed"
  * even if Talos went back to the old system (cozystack/talm#175).
  */
-export function verdictOf(before: Before, expected: Expected, now: Observation, step: Standing): Verdict {
+export function verdictOf(
+  before: Before,
+  expected: Expected,
+  now: Observation,
+  step: StepStanding,
+): StepVerdict {
   if (!now.answers) return waiting('does not answer', ['not responding']);
   const rebooted = hasRebooted(before, now);
   if (rebooted === true) return afterBoot(before, expected, now, step);
@@ -94,7 +99,12 @@ export function verdictOf(before: Before, expected: Expected, now: Observation, 
   return withoutBoot(before, expected, now, { ...step, end: step.end });
 }
 
-function afterBoot(before: Before, expected: Expected, now: Observation, { installed }: Standing): Verdict {
+function afterBoot(
+  before: Before,
+  expected: Expected,
+  now: Observation,
+  { installed }: StepStanding,
+): StepVerdict {
   const ailments = [...ailmentsOf(before, expected, now), ...cordonReasons(before, now)];
   if (now.version === null) return waiting('not well', ['its version is unknown', ...ailments]);
   const isFinal = now.stage === 'running';
@@ -154,8 +164,8 @@ function withoutBoot(
   before: Before,
   expected: Expected,
   now: Observation,
-  step: Standing & { readonly end: StepEnd },
-): Verdict {
+  step: StepStanding & { readonly end: StepEnd },
+): StepVerdict {
   const ailments = ailmentsOf(before, expected, now);
   const reasons = [...ailments, ...cordonReasons(before, now)];
   // If talosctl was killed, its exit code is unknown and its last request may still be in progress.
@@ -175,7 +185,7 @@ function withoutBoot(
 }
 
 /** Translates the verdict for a rollback, which is meant to end on the old version. */
-function verdictOfRollback(node: RunNode, verdict: Verdict): Verdict {
+function verdictOfRollback(node: RunNode, verdict: StepVerdict): StepVerdict {
   const { condition, reasons } = verdict;
   switch (condition) {
     case 'upgraded':

@@ -1,4 +1,4 @@
-import { certificateCheck as talosconfigCheck } from '../../doctor/access.ts';
+import { examineCertificate as talosconfigCheck } from '../../doctor/access.ts';
 import { remedyOf } from '../../doctor/finding.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { Finding, PlanInput } from '../../preflight/plan.ts';

@@ -8,15 +8,15 @@ import type {
   CheckStatus,
   Finding,
   NodePlan,
-  Path,
   PlanInput,
   TalosStep,
+  UpgradePath,
 } from '../../preflight/plan.ts';
 import { listed } from '../../words.ts';
 
 /** Input for the checks besides the cluster: the step, and the plan for each node. */
 export interface Draft {
-  readonly path: Path;
+  readonly path: UpgradePath;
   readonly step: TalosStep | null;
   /** Nodes to upgrade, in order; then the others. */
   readonly nodes: readonly NodePlan[];
@@ -26,7 +26,7 @@ export interface Draft {
 export type CheckRule = (input: PlanInput, draft: Draft) => Check;
 
 /** The result of a rule. */
-export interface Found {
+export interface CheckFindings {
   readonly id: CheckId;
   readonly title: string;
   /** One line to show if the check passes. */
@@ -48,7 +48,7 @@ function statusOf(findings: readonly Finding[], isReading: boolean, isNeeded: bo
 }
 
 /** Builds the check from its findings. It can block before everything is read, but only passes afterwards. */
-export function conclude(found: Found, input: PlanInput): Check {
+export function conclude(found: CheckFindings, input: PlanInput): Check {
   const { id, title, passed, reading = null, isNeeded = true, skipped = 'no node to upgrade' } = found;
   const { overrides } = input.choices;
   const findings = found.findings.map((one) => ({

@@ -6,11 +6,11 @@ import type { KubernetesReport } from '../../preflight/survey.ts';
 import { counted } from '../../words.ts';
 import {
   answersOf,
+  type CheckFindings,
   type CheckRule,
   conclude,
   type Draft,
   drainModeOf,
-  type Found,
   forAll,
   readingText,
   targetsOf,
@@ -182,7 +182,7 @@ function nodeFindings(node: NodePlan, input: PlanInput, report: KubernetesReport
   ];
 }
 
-function find(input: PlanInput, draft: Draft): Omit<Found, 'id' | 'title'> {
+function find(input: PlanInput, draft: Draft): Omit<CheckFindings, 'id' | 'title'> {
   const targets = targetsOf(draft);
   if (targets.length === 0) return { passed: '', findings: [], isNeeded: false };
   if (input.nodes.length === 1) {

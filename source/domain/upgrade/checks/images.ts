@@ -1,6 +1,6 @@
 import { parseImage } from '../../image-reference.ts';
 import { type Loaded, lastValue, loading } from '../../loaded.ts';
-import { keyOf } from '../../own-keys.ts';
+import { userKey } from '../../own-keys.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { Finding, ImageChoice, NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type Pull, surveyOf } from '../../preflight/survey.ts';
@@ -168,7 +168,7 @@ export const imagePulledCheck: CheckRule = (input, draft) => {
           finding(
             'warning',
             `not pulled yet on ${names}; the run pulls it on ${all} before the first one goes down`,
-            `press ${keyOf('pull', 'P')} in the wizard to pull it now`,
+            `press ${userKey('pull', 'P')} in the wizard to pull it now`,
           ),
         ),
         ...unreadFindings('the images', answers.unread),

@@ -1,5 +1,5 @@
 import { remedyOf } from '../../doctor/finding.ts';
-import { kubernetesCheck as diagnose, formerNames } from '../../doctor/kubernetes.ts';
+import { examineKubernetes as diagnose, formerNames } from '../../doctor/kubernetes.ts';
 import { liveView } from '../../doctor/patient.ts';
 import { type Loaded, lastValue, loading } from '../../loaded.ts';
 import { compareMinors, minorOf } from '../../minors.ts';

@@ -1,5 +1,5 @@
 import { timeSince } from '../../age.ts';
-import { clockFindings, servicesCheck, stageCheck } from '../../doctor/machine.ts';
+import { clockFindings, examineServices, examineStage } from '../../doctor/machine.ts';
 import { liveView } from '../../doctor/patient.ts';
 import { installerOf, parseImage } from '../../image-reference.ts';
 import { lastValue } from '../../loaded.ts';
@@ -37,13 +37,13 @@ function findingsFor({ name, address }: NodePlan, { nodes, now }: PlanInput): re
   if (stage !== 'running') {
     return [finding('blocked', `${name} is in stage ${stage}`, 'wait until it is running', { address })];
   }
-  const unready = stageCheck(liveView(node, now)).findings.map(({ text, next }) =>
+  const unready = examineStage(liveView(node, now)).findings.map(({ text, next }) =>
     finding('blocked', `${name}: ${text}`, `${next} Or type ${name} to continue anyway.`, {
       address,
       canOverride: true,
     }),
   );
-  const others = [...servicesCheck({ node }).findings, ...clockFindings(node)].map(({ text, next }) =>
+  const others = [...examineServices({ node }).findings, ...clockFindings(node)].map(({ text, next }) =>
     finding('warning', `${name}: ${text}`, next, { address }),
   );
   return [...unready, ...others];

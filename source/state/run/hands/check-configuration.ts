@@ -27,12 +27,17 @@ interface Baseline {
 
 export interface ConfigurationChecks {
   /** Before a new configuration is applied: the node itself checks it, too. */
-  readonly beforeApply: Check;
+  readonly beforeApply: ConfigurationCheck;
   /** During its trial: what has changed, and whether the node is well. */
-  readonly beforeKeep: Check;
+  readonly beforeKeep: ConfigurationCheck;
 }
 
-export type Check = (state: RunState, node: RunNode, tell: Tell, signal: AbortSignal) => Promise<CheckResult>;
+export type ConfigurationCheck = (
+  state: RunState,
+  node: RunNode,
+  tell: Tell,
+  signal: AbortSignal,
+) => Promise<CheckResult>;
 
 const changesWords = 'What Talos made of it:';
 

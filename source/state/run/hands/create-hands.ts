@@ -13,7 +13,7 @@ import { bundleName, collectBundle, encryptsBundles } from '../../support/suppor
 import { readDeployed } from '../../upgrade-k8s/deployed-images.ts';
 import type { Hands, HandsOptions } from '../hands.ts';
 import { aimed, check, whyOtherMachine } from './check.ts';
-import { type Check, createConfigurationChecks } from './check-configuration.ts';
+import { type ConfigurationCheck, createConfigurationChecks } from './check-configuration.ts';
 import { drain, listCordons, setCordon } from './cordon.ts';
 import { gate } from './gate.ts';
 import { createPartWatch } from './kubernetes-parts.ts';
@@ -75,7 +75,10 @@ export function createHands(
   const { beforeApply, beforeKeep } = createConfigurationChecks(options);
   const withParts = createPartWatch(options);
   /** Actions whose check is not about a node that goes down. */
-  const ownChecks: { readonly [Name in Action]?: Check } = { apply: beforeApply, keep: beforeKeep };
+  const ownChecks: { readonly [Name in Action]?: ConfigurationCheck } = {
+    apply: beforeApply,
+    keep: beforeKeep,
+  };
   // A machine that returns with a new address is found there.
   const nodes = () => selectNodes(options.cluster.getState().nodes);
   const now = (run: RunState): RunState => runNow(run, nodes());

@@ -5,12 +5,12 @@ import { taskAt, upgradeIn } from '../../../domain/run/turn.ts';
 import type { Observation, RunNode, RunState } from '../../../domain/run/types.ts';
 import type { StaticPod } from '../../../domain/tabs/containers.ts';
 import {
-  againstStep,
   type ControlPlanePods,
   imageIn,
   type KubernetesPart,
   type KubernetesUpgrade,
-  lacksOf,
+  stepBlockers,
+  unmetConditions,
   withoutVariant,
   withRemedy,
 } from '../../../domain/upgrade-k8s/images.ts';
@@ -73,7 +73,7 @@ async function lacksNow(
     feed.ask(address, (node, via) => client.readFact('kubernetesVersion', [node], via)),
   ]);
   return [
-    ...lacksOf(upgrade, { pods: pods.get(address), kubelet: kubelet.values.get(address) }),
+    ...unmetConditions(upgrade, { pods: pods.get(address), kubelet: kubelet.values.get(address) }),
     ...(servicesDown?.includes('kubelet') === false ? [] : ['its kubelet is not healthy']),
     ...(kubernetesReady === true ? [] : ['not ready in Kubernetes']),
   ];
@@ -140,7 +140,7 @@ export async function whyNoStep(
   if (!part) return [];
   tell('checking the static pods of all control planes');
   const all = await controlPlanePods(options, signal);
-  const against = [...againstKubelet(options, node, upgrade), ...againstStep(upgrade, all, name)];
+  const against = [...againstKubelet(options, node, upgrade), ...stepBlockers(upgrade, all, name)];
   if (against.length > 0) return against;
   const read = readDocuments(configurations.textFor(address) ?? '');
   const image = 'documents' in read ? imageIn(read.documents, part) : null;

@@ -1,8 +1,8 @@
 import { stat } from 'node:fs/promises';
 import path from 'node:path';
-import { snapshotOf } from '../../../domain/preflight/planned-commands.ts';
+import { plannedSnapshot } from '../../../domain/preflight/planned-commands.ts';
 import type { Pull, Survey } from '../../../domain/preflight/survey.ts';
-import type { RunNode, RunState, Snapshot } from '../../../domain/run/types.ts';
+import type { RunNode, RunSnapshot, RunState } from '../../../domain/run/types.ts';
 import { fileNamePart, timePart } from '../../../text/file-words.ts';
 import { whenIs } from '../../pause.ts';
 import { readLive } from '../../preflight/read-live.ts';
@@ -53,9 +53,9 @@ export async function pullImages(
 }
 
 /** A snapshot, or why there is none. */
-type Taken = { readonly snapshot: Snapshot } | { readonly problem: string };
+type Taken = { readonly snapshot: RunSnapshot } | { readonly problem: string };
 
-async function isStillThere({ path: file, bytes }: Snapshot): Promise<boolean> {
+async function isStillThere({ path: file, bytes }: RunSnapshot): Promise<boolean> {
   try {
     const { size } = await stat(file);
     return size === bytes;
@@ -69,7 +69,7 @@ async function takeSnapshot(options: HandsOptions, state: RunState, signal: Abor
   const { snapshot, plan } = state;
   if (snapshot && (await isStillThere(snapshot))) return { snapshot };
   const name = plan.step?.from ?? plan.task.kind;
-  const planned = snapshotOf(inputNow(options, plan.choices), name);
+  const planned = plannedSnapshot(inputNow(options, plan.choices), name);
   if (planned === null) {
     return {
       problem: 'cannot take an etcd snapshot, because no control plane with a healthy member responds',
@@ -90,7 +90,7 @@ async function takeSnapshot(options: HandsOptions, state: RunState, signal: Abor
 
 interface Prepared {
   readonly problems: readonly string[];
-  readonly snapshot: Snapshot | null;
+  readonly snapshot: RunSnapshot | null;
 }
 
 /** Those that are still to be upgraded, each with its next image. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { hasRebooted } from '../../../../source/domain/run/health.ts';
-import { type Expected, type Standing, verdictOf } from '../../../../source/domain/run/kinds/upgrade.ts';
+import { type Expected, type StepStanding, verdictOf } from '../../../../source/domain/run/kinds/upgrade.ts';
 import type { Before, Condition, Observation } from '../../../../source/domain/run/types.ts';
 import { before, exit, newVersion, oldVersion, rolledBack, silent, unchanged, upgraded } from '../run-lab.ts';
 
@@ -10,16 +10,19 @@ const expected: Expected = {
   extensions: ['amd-ucode'],
   isMember: true,
 };
-const runs: Standing = { end: null, installed: 'not known' };
-const ended = (installed: Standing['installed']): Standing => ({ end: exit(1), installed });
-const killed = (installed: Standing['installed']): Standing => ({ end: { kind: 'unknown' }, installed });
+const runs: StepStanding = { end: null, installed: 'not known' };
+const ended = (installed: StepStanding['installed']): StepStanding => ({ end: exit(1), installed });
+const killed = (installed: StepStanding['installed']): StepStanding => ({
+  end: { kind: 'unknown' },
+  installed,
+});
 
 interface Row {
   readonly title: string;
   readonly now: Observation;
   readonly was?: Partial<Before>;
   readonly wanted?: Partial<Expected>;
-  readonly step?: Standing;
+  readonly step?: StepStanding;
   readonly condition: Condition;
   readonly isFinal: boolean;
   readonly reason?: string;
