@@ -241,9 +241,9 @@ export interface DriftSource extends DataSource<DriftState> {
   findVersions(): Promise<string | null>;
   /**
    * Writes these lines as shown.
-   * @returns the result, for the footer
+   * @returns the result; its message is for the footer
    */
-  writeVersions(): Promise<string>;
+  writeVersions(): Promise<{ readonly isWritten: boolean; readonly message: string }>;
   /**
    * Adds cluster name, endpoint and versions to the folder if it does not have them.
    * @returns the result, for the footer

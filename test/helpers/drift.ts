@@ -64,7 +64,7 @@ export function fakeDrift(state: Partial<DriftState> = {}) {
     },
     async writeVersions() {
       asked.push('write versions');
-      return 'written: talconfig.yaml';
+      return { isWritten: true, message: 'written: talconfig.yaml' };
     },
     async writeDown() {
       asked.push('write down');

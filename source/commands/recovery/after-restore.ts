@@ -8,7 +8,7 @@ import {
 } from '../../domain/recovery/restore.ts';
 import { selectNodeNames, selectNodes } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
-import { change } from './replace.ts';
+import { change } from './change.ts';
 import { shownFor } from './restore.ts';
 import {
   brokenMs,
@@ -27,7 +27,7 @@ async function sayOld(restore: Restore, node: NodeRecord): Promise<void> {
   await voice.say([
     `etcd on ${nodeName(node)} has data from before the restore, so it cannot join. Start no other old control plane: together they would be a second cluster.`,
     'Wipe it in another terminal. This also deletes its local volumes and images:',
-    `command: ${shownFor(found)(node, ...command)}`,
+    { command: shownFor(found)(node, ...command) },
   ]);
 }
 
@@ -46,7 +46,7 @@ async function sayLate(
   for (const { address } of open) told.add(address);
   await voice.say([
     `Kubernetes works already. To see why ${nodeNames(open)} ${open.length === 1 ? 'does' : 'do'} not join, run in another terminal:`,
-    ...open.map((node) => `command: talos-tui logs ${nodeName(node)} -s etcd`),
+    ...open.map((node) => ({ command: `talos-tui logs ${nodeName(node)} -s etcd` })),
     'You can leave with Ctrl+C, and continue later with the same command.',
   ]);
 }
@@ -116,7 +116,7 @@ export async function settle(
   await job.voice.say([
     'etcd is restored, and all control planes that respond are members.',
     'The network plugin and other controllers still miss that the database went back. Restart them:',
-    'command: kubectl -n kube-system rollout restart daemonset,deployment',
+    { command: 'kubectl -n kube-system rollout restart daemonset,deployment' },
     'Do the same in the namespaces of your operators, e.g. for storage and certificates.',
     ...given.map(
       (node) => `To remove what is left of ${nodeName(node)}, run: talos-tui replace ${nodeName(node)}`,

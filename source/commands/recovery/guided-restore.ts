@@ -18,7 +18,8 @@ import { clusterIn, openSnapshot, openSnapshots } from '../../program/recovery/s
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { settle } from './after-restore.ts';
-import { change, withJob } from './replace.ts';
+import { change } from './change.ts';
+import { withJob } from './job.ts';
 import { restoreLines, shownFor } from './restore.ts';
 import {
   beginRestore,
@@ -100,7 +101,7 @@ async function saveAll(restore: Restore, planes: readonly NodeRecord[]): Promise
     }
     await voice.say([
       `Nothing could be saved on ${name}. If etcd does not run there, copy its file first:`,
-      `command: ${shownFor(found)(plane, 'copy', '/var/lib/etcd/member/snap/db', `etcd-${name}`)}`,
+      { command: shownFor(found)(plane, 'copy', '/var/lib/etcd/member/snap/db', `etcd-${name}`) },
     ]);
   }
   return true;
@@ -146,7 +147,7 @@ async function sayNotWiped(restore: Restore, plane: NodeRecord, askedAt: number)
     isBack
       ? [
           `The kernel log of ${name} tells why, but ends with the restart. Follow it in another terminal during the next try:`,
-          `command: ${shownFor(found)(plane, 'dmesg', '--follow')}`,
+          { command: shownFor(found)(plane, 'dmesg', '--follow') },
         ]
       : [`If ${name} did not restart, it could not wipe its disk: switch it off and on.`],
   );

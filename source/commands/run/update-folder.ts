@@ -101,10 +101,10 @@ async function askToWrite(
     other: null,
   });
   if (answer.kind !== 'option' || answer.index !== 0) return null;
-  const result = await source.writeVersions();
-  await dialogue.say([result]);
+  const { isWritten, message } = await source.writeVersions();
+  await dialogue.say([message]);
   await source.read();
-  return result.startsWith('written')
+  return isWritten
     ? 'these lines cannot be changed safely: change them by hand'
     : 'make it writable, then run this again';
 }

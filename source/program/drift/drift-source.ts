@@ -104,17 +104,17 @@ export function driftSource(reader: DriftReader, open: () => Promise<OpenFolder>
     return { text: home.write(patch.text), file: home.file, where: home.where, others };
   }
 
-  async function writeVersions(): Promise<string> {
+  async function writeVersions(): ReturnType<DriftSource['writeVersions']> {
     const { edits } = store.getState();
-    if (!edits) return 'nothing to write';
+    if (!edits) return { isWritten: false, message: 'nothing to write' };
     store.setState({ edits: null });
     const { writeEdits } = await import('../../folder/version-edits.ts');
     try {
       const files = await writeEdits(edits);
       void reader.read();
-      return sanitizeLine(`written: ${files.join(', ')}`);
+      return { isWritten: true, message: sanitizeLine(`written: ${files.join(', ')}`) };
     } catch (error) {
-      return `not written: ${whyFailed(error)}`;
+      return { isWritten: false, message: `not written: ${whyFailed(error)}` };
     }
   }
 

@@ -66,7 +66,11 @@ const trustField = question(
     programOf(screen) === command ? null : 'not allowed: the command has changed; read it again',
 );
 
-const versionsField = question('yes', 'write them', ({ everyday }) => everyday.drift.writeVersions());
+const versionsField = question(
+  'yes',
+  'write them',
+  async ({ everyday }) => (await everyday.drift.writeVersions()).message,
+);
 
 const conversionField = question('convert', 'write the files', ({ everyday }) => everyday.conversion.write());
 

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { onTestFinished, vi } from 'vitest';
 import { restoreEtcd } from '../../../source/commands/recovery/guided-restore.ts';
 import { beginRestore } from '../../../source/commands/recovery/restore-job.ts';
+import type { Line } from '../../../source/domain/lines.ts';
 import { openActions } from '../../../source/program/actions/actions.ts';
 import type { Engine } from '../../../source/program/engine.ts';
 import type { ClusterSetup } from '../../../source/program/find.ts';
@@ -146,7 +147,10 @@ export async function openRestoreLab(scenario: Partial<Scenario> = {}): Promise<
         return new Promise<never>(() => {});
       }
       const voice = {
-        say: (lines: readonly string[]) => tell(lines.join('\n')),
+        say: (lines: readonly Line[]) =>
+          tell(
+            lines.map((line) => (typeof line === 'string' ? line : `command: ${line.command}`)).join('\n'),
+          ),
         saidAt: Date.now,
         setStanding: () => {},
         confirm: (name: string, purpose: string) => tell(`Type ${name} to ${purpose}`),

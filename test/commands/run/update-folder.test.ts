@@ -20,7 +20,7 @@ const untrusted = { trust: { isTrusted: async () => false, add: async () => {} }
 const upgraded = (text: string): string => text.replaceAll(/(?<!kube-proxy:)v1\.36\.1/g, 'v1.36.2');
 
 /** Answers the question, if there is one, and returns what was said, with the texts of the question. */
-async function offer(top: string, onNode: (node: string) => string, answer = 0, written?: string) {
+async function offer(top: string, onNode: (node: string) => string, answer = 0, problem?: string) {
   const { compare, folder } = openCompared(top, onNode, untrusted);
   const store = createStore<DriftState>(() => ({ folder: { kind: 'reading' }, nodes: {} }));
   const read = async () => store.setState((await compare()).state);
@@ -33,7 +33,8 @@ async function offer(top: string, onNode: (node: string) => string, answer = 0, 
       return { kind: 'option', index: answer } as const;
     },
   };
-  const writeVersions = written === undefined ? source.writeVersions : async () => written;
+  const writeVersions =
+    problem === undefined ? source.writeVersions : async () => ({ isWritten: false, message: problem });
   await offerVersions(dialogue, { ...source, writeVersions, read });
   return said.map((line) => line.replaceAll(top, 'FOLDER'));
 }
