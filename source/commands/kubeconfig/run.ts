@@ -4,7 +4,7 @@ import {
   certificateWords,
   changeWords,
   serverWarning,
-  sideWords,
+  sideEffects,
   writtenWords,
 } from '../../domain/kubeconfig/words.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
@@ -71,7 +71,8 @@ function outputOf(
     return jsonText({ kubeconfig });
   }
   const certificate = `certificate: ${certificateWords(offered, Date.now())}`;
-  const lines = [...changeWords(plan), ...sideWords({ ...plan, replaces: false }), certificate];
+  const effects = sideEffects({ ...plan, replaces: false }).map(({ text }) => text);
+  const lines = [...changeWords(plan), ...effects, certificate];
   return [...writtenWords(result, offered), ...lines].map((line) => `${sanitizeLine(line)}\n`).join('');
 }
 

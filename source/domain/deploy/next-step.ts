@@ -137,7 +137,7 @@ export type DeployStep =
       /** Those that got the order before, and were left out since. */
       readonly told: readonly string[];
     }
-  | { readonly kind: 'wait'; readonly words: string }
+  | { readonly kind: 'wait'; readonly words: string; readonly isEtcdStarting?: true }
   /** The machine needs the user. */
   | { readonly kind: 'stuck'; readonly address: string }
   /** The user has left out all machines, or all control planes of a new cluster. */
@@ -161,7 +161,7 @@ function aboutEtcd(
   const planes = all.filter(({ role, isLeftOut }) => role === 'controlplane' && !isLeftOut);
   if (planes.some(({ etcd }) => etcd === 'running' || etcd === 'learner')) return null;
   if (bootstrap !== null && now - bootstrap.at < bootstrapMs) {
-    return { kind: 'wait', words: 'etcd starts; this takes about a minute' };
+    return { kind: 'wait', words: 'etcd starts; this takes about a minute', isEtcdStarting: true };
   }
   const ready = planes.filter(({ etcd }) => etcd === 'waiting');
   // Each may have started a cluster without saying so: another one would start a second cluster.
@@ -170,7 +170,7 @@ function aboutEtcd(
   const open = told.filter((one) => !one.isLeftOut && !ready.includes(one));
   const first = told.find((one) => ready.includes(one)) ?? ready[0];
   if (!first || open.length > 0) {
-    return { kind: 'wait', words: `waiting until ${names(open.length > 0 ? open : planes)} can start etcd` };
+    return { kind: 'wait', words: `Waiting until ${names(open.length > 0 ? open : planes)} can start etcd` };
   }
   // One that is still installing has no cluster yet.
   const silent = planes.filter((one) => !ready.includes(one) && one.situation !== 'installing');
@@ -198,12 +198,12 @@ export function nextStep(all: readonly DeployedMachine[], history: DeployHistory
   if (step !== null && (step.kind !== 'wait' || !stuck)) return step;
   if (stuck) return { kind: 'stuck', address: stuck.address };
   const late = machines.filter(({ situation, isReady }) => situation !== 'member' || !isReady);
-  if (late.length > 0) return { kind: 'wait', words: `waiting for ${names(late)}` };
+  if (late.length > 0) return { kind: 'wait', words: `Waiting for ${names(late)}` };
   const learners = machines.filter(({ etcd }) => etcd === 'learner');
   return learners.length === 0
     ? { kind: 'finished' }
     : {
         kind: 'wait',
-        words: `waiting until ${names(learners)} can vote in etcd; this can take some minutes`,
+        words: `Waiting until ${names(learners)} can vote in etcd; this can take some minutes`,
       };
 }

@@ -28,18 +28,22 @@ function names(all: readonly string[]): string {
   return rest > 0 ? `${all.slice(0, mostNames).join(', ')} and ${rest} more` : all.join(', ');
 }
 
+interface SideEffect {
+  readonly text: string;
+  /** It changes or replaces something that the user has. */
+  readonly isRisky: boolean;
+}
+
 /** What else users should know before writing. */
-export function sideWords({ kept, affected, sameServer, replaces }: KubeconfigPlan): readonly string[] {
-  return [
-    ...(affected.length === 0
-      ? []
-      : [`this also changes ${names(affected)}, which use the replaced entries`]),
-    ...(sameServer.length === 0 ? [] : [`the same server is already configured as ${names(sameServer)}`]),
-    ...(kept === 0
-      ? []
-      : [`${kept} other context${kept === 1 ? '' : 's'} in the file stay${kept === 1 ? 's' : ''} unchanged`]),
-    ...(replaces ? ['the old file is kept next to it as .bak-…'] : []),
+export function sideEffects({ kept, affected, sameServer, replaces }: KubeconfigPlan): readonly SideEffect[] {
+  const unchanged = `${kept} other context${kept === 1 ? '' : 's'} in the file stay${kept === 1 ? 's' : ''} unchanged`;
+  const all: readonly (readonly [applies: boolean, text: string, isRisky: boolean])[] = [
+    [affected.length > 0, `this also changes ${names(affected)}, which use the replaced entries`, true],
+    [sameServer.length > 0, `the same server is already configured as ${names(sameServer)}`, false],
+    [kept > 0, unchanged, false],
+    [replaces, 'the old file is kept next to it as .bak-…', true],
   ];
+  return all.flatMap(([applies, text, isRisky]) => (applies ? [{ text, isRisky }] : []));
 }
 
 const day = 86_400_000;

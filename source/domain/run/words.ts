@@ -77,6 +77,8 @@ export interface ConfirmWords {
   readonly word: string;
   /** E.g. "Type intel to continue". */
   readonly prompt: string;
+  /** The end of the prompt, e.g. "to continue". */
+  readonly purpose: string;
   readonly why: string;
 }
 
@@ -101,7 +103,7 @@ export function confirmWords(state: RunState): ConfirmWords | null {
       ? `To confirm a worker, type y. ${what}`
       : `${nameWords(node)} ${what}`;
   const purpose = kinds[task.kind].repairs?.[state.action]?.purpose?.(node) ?? actions[state.action].purpose;
-  return { word, prompt: `Type ${word} ${purpose}`, why };
+  return { word, prompt: `Type ${word} ${purpose}`, purpose, why };
 }
 
 /**

@@ -88,6 +88,6 @@ export function deployStepOf(state: DeployState, now: number): DeployStep {
   const isRead = ({ address }: { readonly address: string }): boolean =>
     seen[address] !== undefined &&
     (seen[address].situation !== 'waiting' || (fingerprints[address] ?? machines[address]) !== undefined);
-  if (!record?.machines.every(isRead)) return { kind: 'wait', words: 'connecting to the machines' };
+  if (!record?.machines.every(isRead)) return { kind: 'wait', words: 'Connecting to the machines' };
   return nextStep(deployedMachines(state), record, now);
 }

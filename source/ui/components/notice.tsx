@@ -17,6 +17,10 @@ import { clip, wrapWords } from '../../text/width.ts';
 /** With more nodes than this, some are off-screen, so the notice names an unhealthy one. */
 const mostAtAGlance = 20;
 
+/** A notice is a string, so that an unchanged one draws nothing. Its mark says how severe it is. */
+const errorMark = '✖';
+const isError = (notice: string): boolean => notice.startsWith(errorMark);
+
 function unwellNode({ nodes }: ClusterState): string | null {
   if (nodes.ids.length <= mostAtAGlance) return null;
   const unwell = selectNodes(nodes).filter((node) => selectVerdict(node).health === 'unhealthy');
@@ -32,7 +36,7 @@ function jumpNotice({ jump }: ClusterState): string | null {
   const { failure, retryInSeconds } = jump.state;
   const next =
     retryInSeconds === null ? `press ${userKey('refresh', 'r')} to retry` : `retrying in ${retryInSeconds} s`;
-  return `✖ ${failure.message}: ${next}${failure.hint ? ` → ${failure.hint}` : ''}`;
+  return `${errorMark} ${failure.message}: ${next}${failure.hint ? ` → ${failure.hint}` : ''}`;
 }
 
 /**
@@ -54,7 +58,7 @@ export function noticeOf(
   const { trouble } = state;
   if (away !== null && (trouble === null || !isOfTheView(trouble))) return `▲ ${away}`;
   const failure = trouble ?? state.reloadFailure;
-  if (failure) return `✖ ${failure.message}${failure.hint ? ` → ${failure.hint}` : ''}`;
+  if (failure) return `${errorMark} ${failure.message}${failure.hint ? ` → ${failure.hint}` : ''}`;
   // Show the run first, because other problems may be a result of it.
   if (unfinished !== null) return `▲ ${unfinished}`;
   const { reasons } = assessEtcd(selectEtcd(state));
@@ -71,7 +75,7 @@ export function noticeOf(
 /** Errors are shown in full, other notices on one line. Empty without a notice. */
 export function noticeLines(notice: string | null, columns: number): readonly string[] {
   if (notice === null) return [];
-  return notice.startsWith('✖') ? wrapWords(notice, columns - 4) : [notice];
+  return isError(notice) ? wrapWords(notice, columns - 4) : [notice];
 }
 
 export interface NoticeProps {
@@ -84,7 +88,7 @@ export interface NoticeProps {
 export function Notice({ lines, columns, rows }: NoticeProps): ReactElement | null {
   const [first = ''] = lines;
   if (rows === 0) return null;
-  const colour = first.startsWith('✖') ? 'red' : 'yellow';
+  const colour = isError(first) ? 'red' : 'yellow';
   const shown = lines.slice(0, rows);
   return (
     <Text color={colour} wrap="truncate">

@@ -68,9 +68,6 @@ function standing(
   return [member?.stage ?? 'starting', 'plain'];
 }
 
-const sentence = (words: string): string =>
-  words.startsWith('etcd') ? words : `${words[0]?.toUpperCase()}${words.slice(1)}`;
-
 const remedies: Readonly<Record<string, string>> = {
   time: 'Check that it reaches a time server (NTP, UDP port 123); its default is time.cloudflare.com.',
   network: 'Check its cable, its address and its name servers.',
@@ -80,18 +77,22 @@ const installingWords =
   'A machine downloads Talos, installs it and restarts: some minutes. After 15 minutes, this page says what to check.';
 
 /** What is awaited, and each machine that waits for something itself. */
-function waitLines({ record, seen }: DeployState, words: string, columns: number): readonly Line[] {
+function waitLines(
+  { record, seen }: DeployState,
+  { words, isEtcdStarting }: Extract<DeployStep, { kind: 'wait' }>,
+  columns: number,
+): readonly Line[] {
   const held = (record?.machines ?? []).flatMap(({ address, hostname, isLeftOut }) => {
     const waitsFor = isLeftOut ? null : seen[address]?.member?.waitsFor;
     return waitsFor ? `${hostname}: ${waitsFor.reason}. ${remedies[waitsFor.name] ?? ''}` : [];
   });
   const isInstalling =
-    !words.startsWith('etcd') &&
+    !isEtcdStarting &&
     (record?.machines ?? []).some(
       ({ address, isLeftOut }) => !isLeftOut && seen[address]?.situation === 'installing',
     );
   return [
-    ...hanging(' ', `${sentence(words)} …`, columns),
+    ...hanging(' ', `${words} …`, columns),
     ...(isInstalling ? hanging(' ', installingWords, columns, 'dim') : []),
     ...held.flatMap((text) => [blank, ...hanging(' ▲ ', text, columns, 'warning')]),
   ];
@@ -177,7 +178,7 @@ const endWords = {
 } as const;
 
 function stepLines(state: DeployState, step: DeployStep, columns: number): readonly Line[] {
-  if (step.kind === 'wait') return waitLines(state, step.words, columns);
+  if (step.kind === 'wait') return waitLines(state, step, columns);
   if (step.kind === 'finished' || step.kind === 'empty') {
     const end = step.kind === 'finished' && state.record?.isAddition ? 'added' : step.kind;
     return hanging(' ', endWords[end](), columns);

@@ -1,5 +1,5 @@
 import type { KubeconfigPlan } from '../../domain/kubeconfig/types.ts';
-import { certificateWords, changeWords, serverWarning, sideWords } from '../../domain/kubeconfig/words.ts';
+import { certificateWords, changeWords, serverWarning, sideEffects } from '../../domain/kubeconfig/words.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import type { KubeconfigState } from '../../state/kubeconfig/kubeconfig.ts';
 import { selectNodes } from '../../state/selectors.ts';
@@ -48,13 +48,12 @@ const blockedLines = (text: string, columns: number): readonly Line[] =>
 function planLines(plan: KubeconfigPlan, columns: number): readonly Line[] {
   const { blocked } = plan;
   if (blocked !== null) return blockedLines(blocked, columns);
-  const risky = new Set(sideWords({ ...plan, kept: 0, sameServer: [] }));
   return [
     ...changeWords(plan).flatMap((words) => hanging(' • ', sanitizeLine(words), columns)),
-    ...sideWords(plan).flatMap((words) =>
-      risky.has(words)
-        ? hanging(` ${statusGlyphs.warning} `, sanitizeLine(words), columns, 'warning')
-        : hanging(' • ', sanitizeLine(words), columns),
+    ...sideEffects(plan).flatMap(({ text, isRisky }) =>
+      isRisky
+        ? hanging(` ${statusGlyphs.warning} `, sanitizeLine(text), columns, 'warning')
+        : hanging(' • ', sanitizeLine(text), columns),
     ),
   ];
 }

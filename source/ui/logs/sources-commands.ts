@@ -64,7 +64,7 @@ export function toggleAtCursor(screen: Screen): void {
   const one = screen.choices()[cursor];
   if (!one) return;
   if (one.containersOf !== null) void readContainers(screen, one.containersOf);
-  else if (one.label === underCursor.label) changePicker(screen, { chosen: [] });
+  else if (one === underCursor) changePicker(screen, { chosen: [] });
   else changePicker(screen, { chosen: toggleChoice(chosen, one) });
 }
 

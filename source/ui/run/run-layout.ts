@@ -157,7 +157,7 @@ function questionOf(screen: Screen, run: RunProgress): Line | null {
     const list = [...keys, `${userKey('pause', 'p')} pause`].join(', ');
     return lineOf(` ▸ Confirm below; pasting does not work. Esc, then: ${list}`, 'bold');
   }
-  return lineOf(` ▸ Press Enter, then ${words.prompt.replace('Type', 'type')}. Other keys:`, 'bold');
+  return lineOf(` ▸ Press Enter, then type ${words.word} ${words.purpose}. Other keys:`, 'bold');
 }
 
 /** A title and two lines. */

@@ -1,7 +1,7 @@
 import { userKey } from '../../domain/own-keys.ts';
 import type { ProcessSort } from '../../domain/tabs/processes.ts';
 import type { SheetRow } from '../../views/sheet.ts';
-import { idOfRow, rowKey } from '../../views/tabs/resource-table.ts';
+import { idOfRow, rowKey, secretsHidden, secretsShown } from '../../views/tabs/resource-table.ts';
 import type { TabChoices } from '../../views/tabs/tab.ts';
 import { type Binding, planned } from '../binding.ts';
 import { changePage, pageView } from '../pages/commands.ts';
@@ -202,7 +202,7 @@ function whyNotWatched(screen: Screen): string | null {
 
 /** A note above the rows says whether secrets are hidden or shown. */
 const hasSecrets = (screen: Screen): boolean =>
-  (sheetOf(screen, 'resources')?.notes ?? []).some(({ text }) => text.includes('secrets are'));
+  (sheetOf(screen, 'resources')?.notes ?? []).some((note) => note === secretsShown || note === secretsHidden);
 
 export const resourcesBindings: readonly Binding[] = [
   {

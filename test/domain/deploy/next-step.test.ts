@@ -40,7 +40,7 @@ describe('the next step', () => {
     const starting = machine('a', { etcd: null });
     expect(nextStep([starting, machine('b')], told, later)).toEqual({
       kind: 'wait',
-      words: 'waiting until a can start etcd',
+      words: 'Waiting until a can start etcd',
     });
     expect(nextStep([machine('b'), machine('a')], told, later)).toMatchObject({ address: 'a' });
     expect(nextStep([{ ...silent, isLeftOut: true }, machine('b')], told, later)).toEqual({
@@ -63,7 +63,7 @@ describe('the next step', () => {
 
   it('never has a machine bootstrap while another one runs etcd, or when it joins a cluster', () => {
     const running = machine('b', { etcd: 'running', isReady: true });
-    expect(nextStep([machine('a'), running], fresh, now)).toEqual({ kind: 'wait', words: 'waiting for a' });
+    expect(nextStep([machine('a'), running], fresh, now)).toEqual({ kind: 'wait', words: 'Waiting for a' });
     expect(nextStep([machine('a')], { ...fresh, isAddition: true }, now).kind).toBe('wait');
   });
 
@@ -99,7 +99,7 @@ describe('the next step', () => {
     const addition = { ...fresh, isAddition: true };
     expect(nextStep([learner], addition, now)).toEqual({
       kind: 'wait',
-      words: 'waiting until m1mac can vote in etcd; this can take some minutes',
+      words: 'Waiting until m1mac can vote in etcd; this can take some minutes',
     });
     expect(nextStep([{ ...learner, etcd: 'running' }], addition, now)).toEqual({ kind: 'finished' });
   });

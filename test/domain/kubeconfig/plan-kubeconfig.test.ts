@@ -5,7 +5,7 @@ import {
   certificateWords,
   changeWords,
   serverWarning,
-  sideWords,
+  sideEffects,
 } from '../../../source/domain/kubeconfig/words.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 
@@ -68,7 +68,10 @@ describe('a file with the same cluster', () => {
       affected: ['mine'],
       currentAfter: 'mine',
     });
-    expect(sideWords(planned)).toContain('this also changes mine, which use the replaced entries');
+    expect(sideEffects(planned)).toContainEqual({
+      text: 'this also changes mine, which use the replaced entries',
+      isRisky: true,
+    });
   });
 
   it('of another server is replaced, not renewed', () => {
