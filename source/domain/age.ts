@@ -61,14 +61,20 @@ export function uptime(bootedAt: number | null, now: number): string | null {
 /** Certificates valid for longer are not mentioned. */
 const soonDays = 30;
 
-/** When a certificate expires, as text; null if that is far off or unknown. */
-export function certificateText(notAfter: number | null, now: number): string | null {
+/** E.g. "ends in 3 days"; null if that is far off or unknown. */
+export function expiryText(notAfter: number | null, now: number): string | null {
   if (notAfter === null) return null;
   const days = Math.floor((notAfter - now) / day);
   if (days >= soonDays) return null;
-  if (notAfter <= now) return 'certificate has expired';
-  if (days === 0) return 'certificate ends today';
-  return `certificate ends in ${days} day${days === 1 ? '' : 's'}`;
+  if (notAfter <= now) return 'has expired';
+  if (days === 0) return 'ends today';
+  return `ends in ${days} day${days === 1 ? '' : 's'}`;
+}
+
+/** When a certificate expires, as text; null if that is far off or unknown. */
+export function certificateText(notAfter: number | null, now: number): string | null {
+  const expiry = expiryText(notAfter, now);
+  return expiry && `certificate ${expiry}`;
 }
 
 /** How long a certificate is still valid: "364 days", "1 day", "today", "expired"; "–" if unknown. */

@@ -20,6 +20,8 @@ export interface MemberView {
   readonly standing: MemberStanding;
   /** E.g. "is not responding"; null if healthy. */
   readonly reason: string | null;
+  /** The reason as it stands alone in a column, e.g. "not responding"; null if healthy. */
+  readonly label: string | null;
   /** Last reported status; null if there never was one. */
   readonly status: EtcdStatus | null;
   /** When the member went silent, in ms since the epoch; null if it is responding or the time is unknown. */
@@ -55,10 +57,12 @@ function mayRunEtcd(node: NodeRecord): boolean {
 interface Standing {
   readonly standing: MemberStanding;
   readonly reason: string | null;
+  /** Only if it differs from the reason. */
+  readonly label?: string;
 }
 
 const notStarted: Standing = { standing: 'unhealthy', reason: 'has not started' };
-const silent: Standing = { standing: 'not known', reason: 'is not responding' };
+const silent: Standing = { standing: 'not known', reason: 'is not responding', label: 'not responding' };
 
 /** If etcd as a whole cannot be judged, use what the node reports about itself. */
 function ownStanding(node: NodeRecord, { summary }: Known): Standing {
@@ -66,7 +70,7 @@ function ownStanding(node: NodeRecord, { summary }: Known): Standing {
   if (isNotAllowed(etcdStatus)) return { standing: 'not allowed', reason: 'not allowed' };
   const mayAnswer = node.contact.failures < triesUntilUnhealthy;
   if (etcdStatus.status === 'loading' && mayAnswer && summary.isPending) {
-    return { standing: 'reading', reason: 'is still loading' };
+    return { standing: 'reading', reason: 'is still loading', label: 'still loading' };
   }
   const status = freshStatus(node);
   if (status === null) return hasNoEtcdYet(node) ? notStarted : silent;
@@ -78,17 +82,22 @@ function ownStanding(node: NodeRecord, { summary }: Known): Standing {
 
 /** A control plane that is missing from the member list, if that was read. */
 function strangerStanding(id: string | null, node: NodeRecord): Standing {
-  if (id === null) return { standing: 'unhealthy', reason: 'is not an etcd member' };
+  if (id === null)
+    return { standing: 'unhealthy', reason: 'is not an etcd member', label: 'not an etcd member' };
   // The node's status and the member list were not read at the same moment: it may have just joined.
   return freshStatus(node) === null
-    ? { standing: 'unhealthy', reason: 'is no longer an etcd member' }
-    : { standing: 'not known', reason: 'is not in the member list' };
+    ? { standing: 'unhealthy', reason: 'is no longer an etcd member', label: 'no longer an etcd member' }
+    : { standing: 'not known', reason: 'is not in the member list', label: 'not in the member list' };
 }
 
 function standingOf(id: string | null, node: NodeRecord | null, known: Known): Standing {
   const { members, list } = known.summary;
   const condition = members?.find((one) => one.id === id);
   if (condition?.healthy) return { standing: 'healthy', reason: null };
+  // A member that has started and reports no status.
+  const isSilent =
+    !(node && freshStatus(node)) && known.members.some((one) => one.id === id && one.hostname !== '');
+  if (condition && isSilent) return { ...silent, standing: 'unhealthy' };
   if (condition) return { standing: 'unhealthy', reason: condition.reason };
   if (node === null) return { standing: 'not known', reason: 'has no known node' };
   // If the list is complete, there is no other member.
@@ -121,6 +130,7 @@ function viewOf(
   const status = node && lastValue(node.facts.etcdStatus);
   const fresh = node && freshStatus(node);
   const isLearner = fresh?.learner ?? member?.learner ?? status?.learner ?? false;
+  const { standing, reason, label = reason } = standingOf(id, node, known);
   const raised = alarms ?? fresh?.alarms ?? [];
   return {
     key: id ?? node?.address ?? '',
@@ -128,7 +138,9 @@ function viewOf(
     name: nameOf(id, member, node, known),
     address: node?.address ?? null,
     role: isLearner ? 'learner' : id !== null && id === leaderId ? 'leader' : 'member',
-    ...standingOf(id, node, known),
+    standing,
+    reason,
+    label,
     status,
     silentSince: silentSinceOf(node),
     lag: fresh && Math.max(0, known.furthest - indexOf(fresh)),

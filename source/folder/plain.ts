@@ -87,7 +87,7 @@ export function plainFolder(
 export function missingPatch({ lost }: PlainFolder, own: readonly PatchFile[]): MissingPart | null {
   if (lost) return missingBy(lost);
   const broken = own.find(({ problem }) => problem !== undefined);
-  return broken ? { reason: broken.problem ?? '', next: correctIt } : null;
+  return broken ? { reason: broken.problem ?? '', next: correctIt, reportedAt: broken.file } : null;
 }
 
 export const isEncrypted = ({ secrets }: PlainFolder): boolean => hasSignature(secrets.documents);
@@ -158,7 +158,7 @@ function closedBy(file: string, why: string, next?: string): Closed {
   const advice = next ?? `Check that \`sops --decrypt ${file}\` works in this folder, then ${thenAgain()}`;
   return {
     note: { file, line: null, reason: `${why}: its values are not compared`, next: advice },
-    missing: { reason: `${file}: ${why}`, next: advice },
+    missing: { reason: `${file}: ${why}`, next: advice, reportedAt: file },
   };
 }
 

@@ -192,18 +192,19 @@ function firstWords(stderr: string, secrets: readonly string[] = []): string | n
 /** What age, GnuPG and others say without a terminal. */
 const noTerminal = /\/dev\/tty|standard input is not a terminal|inappropriate ioctl for device/i;
 
+export const wantsPassphrase = ({ failure, exitCode, stderr }: Answer): boolean =>
+  !failure && exitCode !== 0 && noTerminal.test(stderr);
+
 /** Programs get no terminal: talos-tui draws on it, and several may run at once. */
 export const passphraseNeeded =
   'it asks for a passphrase, which it cannot read here: unlock the key first, e.g. with an agent';
 
 /** Why a program did not print a configuration; null if it succeeded. */
-export function whyRendererFailed(
-  { failure, exitCode, stderr }: Answer,
-  secrets?: readonly string[],
-): string | null {
+export function whyRendererFailed(answer: Answer, secrets?: readonly string[]): string | null {
+  const { failure, exitCode, stderr } = answer;
   if (failure) return failure.message;
   if (exitCode === 0) return null;
-  if (noTerminal.test(stderr)) return passphraseNeeded;
+  if (wantsPassphrase(answer)) return passphraseNeeded;
   return firstWords(stderr, secrets) ?? `it ended with exit code ${exitCode}`;
 }
 

@@ -4,7 +4,7 @@ import type { ConfigurationDocument } from '../domain/drift/difference.ts';
 import type { RunProgram } from '../talosctl/child.ts';
 import { AppError } from '../text/errors.ts';
 import { upwards } from './find-folder.ts';
-import { passphraseNeeded, whyRendererFailed } from './renderer.ts';
+import { wantsPassphrase, whyRendererFailed } from './renderer.ts';
 
 type Documents = readonly ConfigurationDocument[];
 
@@ -55,7 +55,7 @@ export async function decrypt(
   const answer = await sops(file, ['--decrypt'], tools);
   const why = whyRendererFailed(answer);
   if (why === null) return { text: answer.stdout };
-  const isKeyMissing = why !== passphraseNeeded && lacksKey(answer.stderr);
+  const isKeyMissing = !wantsPassphrase(answer) && lacksKey(answer.stderr);
   return isKeyMissing ? keyMissing : { reason: `cannot be decrypted: ${why}` };
 }
 

@@ -97,6 +97,7 @@ export const allowIt = (program: string): string =>
 export const missingBy = (mistake: FolderMistake): MissingPart => ({
   reason: mistakeText(mistake),
   next: mistake.next ?? correctIt,
+  reportedAt: mistake.file,
 });
 
 const noFacts: ConfigurationFacts = {

@@ -71,8 +71,8 @@ function changeText({ at, node, what, hasFailed }: PastChange, input: Input): st
 const sameEnd = 30;
 
 function detailsOf({ finding, group, isCause }: DoctorRow, input: Input): readonly Detail[] {
-  // The last event of a service is mostly its sentence again.
-  const evidence = finding.evidence?.filter(({ text }) => !finding.text.endsWith(text.slice(-sameEnd)));
+  // A finding about a service usually quotes its last event.
+  const evidence = finding.evidence?.filter(({ text }) => !finding.text.includes(text.slice(-sameEnd)));
   return [
     ...(isCause
       ? []

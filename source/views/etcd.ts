@@ -29,17 +29,14 @@ const standings: Readonly<Record<MemberStanding, readonly [glyph: string, tone: 
 
 const percentText = (share: number): string => `${Math.round(share * 100)} %`;
 
-/** The reason without the member's name before it. */
-const aloneOf = (reason: string | null): string | null => reason?.replace(/^is /, '') ?? null;
-
 const hasAlarm = ({ standing, alarms }: MemberView): boolean => standing === 'healthy' && alarms.length > 0;
 
 /** "✖ does not respond, 12 min". @param clock - the coarse one */
 function stateText(view: MemberView, clock: number): string {
-  const { standing, reason, silentSince, alarms } = view;
+  const { standing, label, silentSince, alarms } = view;
   const age = silentSince === null || standing === 'healthy' ? '' : `, ${timeSince(silentSince, clock)}`;
   if (hasAlarm(view)) return `▲ alarm ${alarms.join(', ')}`;
-  return `${standings[standing][0]} ${aloneOf(reason) ?? 'healthy'}${age}`;
+  return `${standings[standing][0]} ${label ?? 'healthy'}${age}`;
 }
 
 function inUseText(status: EtcdStatus): string {
@@ -101,7 +98,7 @@ function versionText({ protocolVersion, storageVersion }: EtcdStatus): string | 
 
 /** What is wrong with a member, and how to fix it. */
 function troubles(view: MemberView, clock: number): readonly Detail[] {
-  const { standing, reason, status, alarms, silentSince } = view;
+  const { standing, reason, label, status, alarms, silentSince } = view;
   const since = silentSince === null ? '' : `; last seen ${timeSince(silentSince, clock)} ago`;
   const others = status?.errors.filter((error) => error !== reason) ?? [];
   const [glyph, tone] = standings[standing];
@@ -110,7 +107,7 @@ function troubles(view: MemberView, clock: number): readonly Detail[] {
     ...(standing === 'not allowed' ? [said(`– ${statusNotAllowed}`)] : []),
     ...(standing === 'healthy' || standing === 'not allowed'
       ? []
-      : [said(`${glyph} ${aloneOf(reason) ?? ''}${since}`, tone)]),
+      : [said(`${glyph} ${label ?? ''}${since}`, tone)]),
     ...others.map((error) => said(`✖ ${error}`, 'bad')),
     ...alarms.flatMap((alarm) => [said(`▲ alarm ${alarm}`, 'warning'), said(`  → ${alarmAdvice(alarm)}`)]),
   ];

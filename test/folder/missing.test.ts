@@ -28,6 +28,7 @@ describe('what is missing of a configuration that was not read whole', () => {
     expect(await missingOf('talstomize', { isInstalled: () => false })).toEqual({
       reason: 'talstomize is not installed here',
       next: expect.stringMatching(/^Install it/),
+      reportedAt: 'talstomize.yaml',
     });
     expect(await missingOf('talstomize', { trust: untrusted })).toEqual({
       reason: 'talstomize is not allowed yet',
@@ -86,6 +87,7 @@ describe('what is missing of a configuration that was not read whole', () => {
       expect(missing).toEqual({
         reason: expect.stringMatching(reason),
         next: 'Rename it, or move it out of patches/.',
+        reportedAt: file,
       });
     });
 

@@ -1,6 +1,9 @@
 import { type PrintedResource, valuesWithout } from '../apply/derived-values.ts';
 
-/** What Talos makes of its configuration, by type of resource, in words (pkg/machinery/resources). */
+/**
+ * What Talos makes of its configuration, by type of resource (pkg/machinery/resources). The names are part of the keys
+ * that are stored before a conversion, so they must not change.
+ */
 export const comparedTypes: Readonly<Record<string, string>> = {
   staticpods: 'static pods',
   kubeletspecs: 'kubelet',

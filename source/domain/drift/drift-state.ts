@@ -37,6 +37,8 @@ export interface MissingPart {
   /** E.g. "topf is not installed here". */
   readonly reason: string;
   readonly next: string;
+  /** The file of the folder's mistake or note that reports the same cause, if there is one. */
+  readonly reportedAt?: string;
 }
 
 /** A machine configuration of the folder, as it is given to a node. Full of secrets: only compared, never shown. */

@@ -168,7 +168,7 @@ function idle({ nodes, program }: FolderForm, why: string, next: string): Idle {
   const reason = `${program.command[0]} ${why}`;
   const file = nodes[0]?.place.file ?? '';
   const note = { file, line: null, reason: `${reason}: only what can be read without it is compared`, next };
-  return { missing: { reason, next }, notes: [note] };
+  return { missing: { reason, next, reportedAt: file }, notes: [note] };
 }
 
 /** @returns null if it can be run */

@@ -9,7 +9,13 @@ import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { inPrivateFolder, withPrivateFile } from '../../talosctl/private-file.ts';
 import type { Answer } from '../../talosctl/runner.ts';
 import { listFiles } from '../list-files.ts';
-import { passphraseNeeded, type Renderer, whyAnswerIncomplete, whyRendererFailed } from '../renderer.ts';
+import {
+  passphraseNeeded,
+  type Renderer,
+  wantsPassphrase,
+  whyAnswerIncomplete,
+  whyRendererFailed,
+} from '../renderer.ts';
 import { keyMissing, lacksKey } from '../sops.ts';
 import { thenAgain } from '../whole.ts';
 import {
@@ -39,7 +45,7 @@ const encryptedFile = ({ files }: Failed): string | undefined => {
 /** Messages that mislead, and what they mean. The first rule that finds a file wins. */
 const rules: readonly ((failed: Failed) => FolderMistake | undefined)[] = [
   (failed) => {
-    const file = failed.words === passphraseNeeded ? encryptedFile(failed) : undefined;
+    const file = wantsPassphrase(failed.answer) ? encryptedFile(failed) : undefined;
     return file === undefined
       ? undefined
       : { file, line: null, reason: passphraseNeeded, next: `Then ${thenAgain()}` };

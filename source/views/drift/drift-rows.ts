@@ -31,32 +31,38 @@ export type DriftFinding =
 const mistakeText = ({ file, line, reason }: FolderMistake): string =>
   `${file}${line === null ? '' : `:${line}`}: ${reason}`;
 
-/** Where the difference is, or what is wrong, for the first column. */
-export function findingPlace(finding: DriftFinding): string {
+/** Where the difference is, or what is wrong. */
+export function findingSummary(finding: DriftFinding): string {
   switch (finding.kind) {
     case 'difference':
       return placeText(finding.difference);
     case 'pending':
-      return finding.pending === 'trial' ? '▲ on trial: it will revert' : '▲ staged for the next reboot';
+      return finding.pending === 'trial' ? 'on trial: it will revert' : 'staged for the next reboot';
     case 'no file':
-      return '▲ no file in the folder';
+      return 'no file in the folder';
     case 'other cluster':
-      return '▲ the file is of another cluster';
+      return 'the file is of another cluster';
     case 'ambiguous':
-      return `▲ ${finding.files.length} files: ${finding.files.join(', ')}`;
+      return `${finding.files.length} files: ${finding.files.join(', ')}`;
     case 'unread':
-      return `▲ not compared: ${finding.reason}`;
+      return `not compared: ${finding.reason}`;
     case 'part':
-      return `▲ in part: ${finding.missing.reason}`;
+      return `in part: ${finding.missing.reason}`;
     case 'old form':
-      return `▲ old form of ${finding.documents.length === 1 ? finding.documents[0] : counted(finding.documents.length, 'document')}`;
+      return `old form of ${finding.documents.length === 1 ? finding.documents[0] : counted(finding.documents.length, 'document')}`;
     case 'mistake':
-      return `✖ ${mistakeText(finding.mistake)}`;
+      return `${mistakeText(finding.mistake)}`;
     case 'note':
-      return `▲ ${mistakeText(finding.note)}`;
+      return `${mistakeText(finding.note)}`;
     case 'unmatched':
-      return `▲ ${finding.file}: no node for it`;
+      return `${finding.file}: no node for it`;
   }
+}
+
+/** The same after its glyph, for the first column. */
+export function findingPlace(finding: DriftFinding): string {
+  if (finding.kind === 'difference') return findingSummary(finding);
+  return `${finding.kind === 'mistake' ? '✖' : '▲'} ${findingSummary(finding)}`;
 }
 
 /** What a finding means and what to do next, a sentence each. For differences, see `meaningOf`. */
@@ -150,10 +156,7 @@ const isSaid = (
   finding: DriftFinding,
 ): boolean =>
   finding.kind === 'part' &&
-  (asks !== undefined ||
-    [...mistakes, ...notes].some(
-      ({ reason, next }) => next === finding.missing.next || finding.missing.reason.includes(reason),
-    ));
+  (asks !== undefined || [...mistakes, ...notes].some(({ file }) => file === finding.missing.reportedAt));
 
 const rowOf = (finding: DriftFinding, addresses: readonly string[] = []): DriftRow => ({
   key: JSON.stringify(finding),

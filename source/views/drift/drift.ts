@@ -33,6 +33,7 @@ import {
   driftCountsText,
   driftRows,
   findingPlace,
+  findingSummary,
   isOtherCluster,
 } from './drift-rows.ts';
 
@@ -316,7 +317,11 @@ function nodeJson(node: NodeRecord, { nodes }: DriftState): object {
         )
       : null,
     ...(isRead && comparison.oldForm && { oldForm: comparison.oldForm }),
-    ...(isRead && comparison.isPart && { isPart: true, missing: comparison.missing }),
+    ...(isRead &&
+      comparison.isPart && {
+        isPart: true,
+        missing: comparison.missing && { reason: comparison.missing.reason, next: comparison.missing.next },
+      }),
   };
 }
 
@@ -421,7 +426,7 @@ export const driftView: View<DriftRow, DriftState> & Report<DriftState> = {
     const notes = driftRows(own, nodes).flatMap(({ finding, addresses }) =>
       finding.kind === 'difference' || addresses.length === 0
         ? []
-        : [`${namesOf(input, addresses)}: ${findingPlace(finding).replace(/^\S /, '')}`],
+        : [`${namesOf(input, addresses)}: ${findingSummary(finding)}`],
     );
     return [...notes, ...(notes.length === 0 ? [] : ['']), driftCountsText(own, nodes)];
   },

@@ -79,26 +79,29 @@ function findingRow(found: DoctorFinding, now: number): SheetRow {
   };
 }
 
+type CheckResult = Omit<Detail, 'label'> & { readonly glyph: string };
+
 /** What a check says if it found nothing: the result, or why there is none. */
-function resultOf({ state, fine, error, findings }: DoctorCheck, input: TabInput): Omit<Detail, 'label'> {
+function resultOf({ state, fine, error, findings }: DoctorCheck, input: TabInput): CheckResult {
   const wrong = findings.filter(({ gravity }) => gravity !== 'notice').length;
   const age = fine === null || error === null ? '' : `, last known state: ${error.message}`;
-  if (wrong > 0) return { text: `▲ ${counted(wrong, 'problem')}${age}`, tone: 'warning' };
+  if (wrong > 0) return { glyph: '▲', text: `${counted(wrong, 'problem')}${age}`, tone: 'warning' };
   if (fine !== null)
     return state === 'not read' && error === null
-      ? { text: `– ${fine}`, tone: 'dim' }
-      : { text: `✔ ${fine}${age}` };
-  if (isSilent(input.node)) return { text: '– the node is not responding', tone: 'dim' };
-  if (error?.kind === 'permission') return { text: `– not allowed: ${error.message}`, tone: 'dim' };
-  if (error?.kind === 'unimplemented') return { text: `– ${error.message}`, tone: 'dim' };
+      ? { glyph: '–', text: fine, tone: 'dim' }
+      : { glyph: '✔', text: `${fine}${age}` };
+  if (isSilent(input.node)) return { glyph: '–', text: 'the node is not responding', tone: 'dim' };
+  if (error?.kind === 'permission') return { glyph: '–', text: `not allowed: ${error.message}`, tone: 'dim' };
+  if (error?.kind === 'unimplemented') return { glyph: '–', text: error.message, tone: 'dim' };
   return error === null
-    ? { text: '… loading', tone: 'dim' }
-    : { text: `✖ could not be read: ${error.message}`, tone: 'bad' };
+    ? { glyph: '…', text: 'loading', tone: 'dim' }
+    : { glyph: '✖', text: `could not be read: ${error.message}`, tone: 'bad' };
 }
 
 function checkRow(check: DoctorCheck, input: TabInput): SheetRow {
   const { name, command } = check;
-  const { text, tone } = resultOf(check, input);
+  const { glyph, text: result, tone } = resultOf(check, input);
+  const text = `${glyph} ${result}`;
   return {
     key: `check:${name}`,
     cells: [name, text, `talosctl ${command}`],
@@ -178,8 +181,7 @@ export const diagnosticsTab: TabDefinition = {
       checks: checks.map((check) => ({
         name: check.name,
         state: check.state,
-        // The glyph is only for people.
-        result: resultOf(check, input).text.replace(/^\S /, ''),
+        result: resultOf(check, input).text,
         readFrom: check.command,
       })),
     };

@@ -1,4 +1,4 @@
-import { certificateText } from '../../domain/age.ts';
+import { expiryText } from '../../domain/age.ts';
 import { type NodeRecord, roleOfNode } from '../../domain/node.ts';
 import {
   type Allowed,
@@ -82,9 +82,9 @@ const dayAndTime = (at: number): string => `${new Date(at).toISOString().slice(0
 function certificateTold(notAfter: number | null, now: number): TonedText {
   if (notAfter === null) return notTold('expiry unknown');
   if (notAfter <= now) return bad(`expired on ${dayAndTime(notAfter)}`);
-  const soon = certificateText(notAfter, now);
+  const soon = expiryText(notAfter, now);
   const until = `valid until ${dayAndTime(notAfter)}`;
-  return soon === null ? good(until) : warningText(`${soon.replace('certificate ', '')}: ${until}`);
+  return soon === null ? good(until) : warningText(`${soon}: ${until}`);
 }
 
 function certificateLine(cluster: ClusterState, now: number): SecurityLine {
