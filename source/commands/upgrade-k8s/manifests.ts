@@ -5,13 +5,14 @@ import { nodeName, roleOfNode } from '../../domain/node.ts';
 import { kubernetesVersionOf, talosVersionOf } from '../../domain/node-facts.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import { commandOn, programFor } from '../../domain/preflight/planned-commands.ts';
-import { controlPlaneVersion, withRemedy } from '../../domain/upgrade-k8s/images.ts';
+import { controlPlaneVersion } from '../../domain/upgrade-k8s/images.ts';
 import {
   type ControlPlane,
   type ManifestsInput,
   manifestChanges,
   manifestLines,
   manifestsCommand,
+  manifestsFailure,
   oldManifests,
 } from '../../domain/upgrade-k8s/manifests.ts';
 import type { Engine } from '../../program/engine.ts';
@@ -131,7 +132,7 @@ async function update(talk: PlainSession, found: ClusterSetup): Promise<void> {
     if (end.kind === 'taken') return printed;
     const again = standing.input.shown([...command, ...flags]) ?? 'talosctl upgrade-k8s';
     const when = 'While nothing is staged or on trial, it is safe to run it again:';
-    await dialogue.say([`talosctl failed: ${withRemedy(end.failure.message)}`, when, again]);
+    await dialogue.say([`talosctl failed: ${manifestsFailure(end.failure)}`, when, again]);
     return null;
   };
 

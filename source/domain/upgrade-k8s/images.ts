@@ -290,7 +290,6 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   [/persistence is disabled/, 'Change the image where the platform has the configuration of this machine'],
   [/: not found$/, 'Check that this version exists; its images may come hours after its release'],
   [/unsupported upgrade path/, 'This talosctl is too old for this version. Install a newer one'],
-  [/^no answer within/, 'It may have lost its connection to Kubernetes. Run it again'],
   [/for unexpected object/, 'This is a fault of early releases of talosctl 1.13. Install its newest patch'],
   [
     /conflict with "/,

@@ -1,12 +1,13 @@
 import type { ConfigurationDocument } from '../drift/difference.ts';
 import { valueAt } from '../drift/facts-of.ts';
 import type { Pending } from '../drift/node-drift.ts';
+import type { Failure } from '../failure.ts';
 import { parseImage } from '../image-reference.ts';
 import { compareMinors, isVersion, minorOf } from '../minors.ts';
 import { type ReleaseTable, releaseOf } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 import { listed } from '../words.ts';
-import { hasVersion, imageIn, manifestsAfter, withoutVariant } from './images.ts';
+import { hasVersion, imageIn, manifestsAfter, withoutVariant, withRemedy } from './images.ts';
 
 /** A control plane, with what talosctl would send to it again. */
 export interface ControlPlane {
@@ -186,6 +187,12 @@ export function manifestLines(input: ManifestsInput): readonly string[] {
   ];
 }
 
+/** Why talosctl could not update the manifests, and what helps. */
+export const manifestsFailure = ({ kind, message }: Failure): string =>
+  kind === 'timeout'
+    ? `${message}. It may have lost its connection to Kubernetes. Run it again`
+    : withRemedy(message);
+
 const verbs = { created: 'creates', configured: 'changes', deleted: 'deletes' } as const;
 
 /** What a dry run of talosctl would do, deletions first. The diffs between these lines may hold secrets. */
@@ -193,11 +200,14 @@ export function manifestChanges(printed: string): readonly string[] {
   let manifest = '';
   const changes = printed.split(/\r?\n/).flatMap((line) => {
     const [, action, subject] = /^ < (created|configured|deleted) (\S+)$/.exec(line) ?? [];
-    if (action !== undefined) return [`${verbs[action as keyof typeof verbs]} ${subject}`];
+    if (action !== undefined) return [{ action: action as keyof typeof verbs, subject }];
     // For nodes before Talos 1.13, which delete nothing.
     manifest = /^ > processing manifest (\S+)$/.exec(line)?.[1] ?? manifest;
-    return line === ' < dry run, change skipped' ? [`changes ${manifest}`] : [];
+    return line === ' < dry run, change skipped'
+      ? [{ action: 'configured' as const, subject: manifest }]
+      : [];
   });
-  const isDeletion = (line: string): boolean => line.startsWith(verbs.deleted);
-  return [...changes.filter(isDeletion), ...changes.filter((line) => !isDeletion(line))];
+  return changes
+    .toSorted((a, b) => Number(b.action === 'deleted') - Number(a.action === 'deleted'))
+    .map(({ action, subject }) => `${verbs[action]} ${subject}`);
 }

@@ -28,6 +28,7 @@ interface Edit {
 export const baseOf = (editableText: string): string =>
   createHash('sha256').update(editableText).digest('hex').slice(0, 16);
 
+/** This line is stored with unfinished edits, so its form must stay. */
 const origin = /^#: Begun (\S+) with configuration ([0-9a-f]{16})$/m;
 
 interface Heading {
@@ -132,21 +133,23 @@ async function firstTurn({ file, start, now, homeDirectory }: EditSession): Prom
 
 const isUnchanged = (text: string, { start }: EditSession): boolean => text.trimEnd() === start.trimEnd();
 
-const notValid = 'canceled: not valid yet';
+/** Why an edit ends without a new configuration. `not valid`: the file was left with the mistakes that it had. */
+type EditEnd = { readonly kind: 'not valid' } | { readonly kind: 'other'; readonly message: string };
 
-/** Names the mistake at which the file was left, e.g. "canceled: line 9 needs true or false". */
+/** Names the mistake at which the file was left, e.g. "canceled: line 9: needs true or false". */
 function whyNotValid(mistakes: Mistakes, line: number): string {
   const located = mistakes.find((one) => one.line !== null);
-  if (!located) return mistakes[0] ? `canceled: ${mistakes[0].reason}` : notValid;
-  return `canceled: line ${line}${located.reason.startsWith('needs ') ? '' : ':'} ${located.reason}`;
+  if (!located) return mistakes[0] ? `canceled: ${mistakes[0].reason}` : 'canceled: not valid yet';
+  return `canceled: line ${line}: ${located.reason}`;
 }
 
 /** Why the user is done without a new configuration; null if there may be one. */
-function whyOver(text: string, problem: string | null, turn: Turn, session: EditSession): string | null {
-  if (problem !== null) return problem;
-  if (text.trim() === '') return 'canceled: the file was empty';
-  if (isUnchanged(text, session)) return `no changes to the configuration of ${session.name}`;
-  return turn.mistakes.length > 0 && text === turn.edit.text ? notValid : null;
+function whyOver(text: string, problem: string | null, turn: Turn, session: EditSession): EditEnd | null {
+  const other = (message: string): EditEnd => ({ kind: 'other', message });
+  if (problem !== null) return other(problem);
+  if (text.trim() === '') return other('canceled: the file was empty');
+  if (isUnchanged(text, session)) return other(`no changes to the configuration of ${session.name}`);
+  return turn.mistakes.length > 0 && text === turn.edit.text ? { kind: 'not valid' } : null;
 }
 
 /** What is left of the edit when the user is done: an empty file drops it, unless there were mistakes to correct. */
@@ -155,15 +158,15 @@ function remainderOf(text: string, { edit, mistakes }: Turn, { start }: EditSess
   return mistakes.length > 0 ? edit.text : start;
 }
 
-async function stop(why: string, { edit, mistakes }: Turn, session: EditSession): Promise<EditResult> {
+async function stop(why: EditEnd, { edit, mistakes }: Turn, session: EditSession): Promise<EditResult> {
   const { file, name, homeDirectory } = session;
+  const said = (line: number): string => (why.kind === 'other' ? why.message : whyNotValid(mistakes, line));
   if (isUnchanged(edit.text, session)) {
     await forget(file);
-    return { kind: 'ended', sentence: why };
+    return { kind: 'ended', sentence: said(1) };
   }
   const line = await writeEdit(file, edit, { name, mistakes, notes: [] });
-  const said = why === notValid ? whyNotValid(mistakes, line) : why;
-  return { kind: 'ended', sentence: `${said}; your edit is kept in ${shownPath(file, homeDirectory)}` };
+  return { kind: 'ended', sentence: `${said(line)}; your edit is kept in ${shownPath(file, homeDirectory)}` };
 }
 
 /** Opens the editor once. */

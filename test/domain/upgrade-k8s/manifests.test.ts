@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { Pending } from '../../../source/domain/drift/node-drift.ts';
 import { releases } from '../../../source/domain/releases.ts';
-import { withRemedy } from '../../../source/domain/upgrade-k8s/images.ts';
 import {
   imagesOfTalos,
   manifestChanges,
   manifestLines,
+  manifestsFailure,
   olderImages,
 } from '../../../source/domain/upgrade-k8s/manifests.ts';
 import { actionEndOf } from '../../../source/talosctl/action-client.ts';
@@ -158,13 +158,13 @@ it.each(failures)('%s names the cause and the way out', async (name, words) => {
     actions: [on(name)],
   });
   const end = actionEndOf({ stdout, stderr, exitCode: Number(exitCode), durationMs: 0, failure: null });
-  expect(end.kind === 'refused' && withRemedy(end.failure.message)).toMatch(words);
+  expect(end.kind === 'refused' && manifestsFailure(end.failure)).toMatch(words);
 });
 
 it('a talosctl that waits for ever is named as such once its time is up', async () => {
   const lab = { actions: [on('manifests-hang')] };
   expect((await simulate('upgrade-k8s -n 192.168.1.101 --to 1.34.1', lab)).exitCode).toBe('never ends');
-  expect(withRemedy(failureOfEnding('timeout', 1_800_000).message)).toMatch(
+  expect(manifestsFailure(failureOfEnding('timeout', 1_800_000))).toMatch(
     /lost its connection to Kubernetes.* Run it again/,
   );
 });

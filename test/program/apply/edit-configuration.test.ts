@@ -182,7 +182,7 @@ describe('editing the configuration of a node', () => {
     const given = await editor({ validate }).edit(address, 'ryzen', open);
     const line = /line (\d+): needs true or false/.exec(shown[1]?.text ?? '')?.[1];
     expect(given).toMatchObject({
-      sentence: expect.stringMatching(`^canceled: line ${line} needs true or false; your edit is kept in `),
+      sentence: expect.stringMatching(`^canceled: line ${line}: needs true or false; your edit is kept in `),
     });
   });
 
