@@ -37,6 +37,8 @@ export interface MemberCondition {
   readonly healthy: boolean;
   /** Why it is not healthy, e.g. "is not responding"; null if it is healthy. */
   readonly reason: string | null;
+  /** The same for rules; missing if it is healthy. `leaderless`: etcd itself reports that it has no leader. */
+  readonly problem?: 'not-started' | 'silent' | 'leaderless' | 'error' | 'electing' | 'lagging';
 }
 
 /** etcd as a whole. Counts are null if they could not be read or the role may not read them. */
@@ -140,14 +142,21 @@ function isHidden(node: NodeRecord): boolean {
   return freshStatus(node) === null && isNotAllowed(node.facts.etcdStatus);
 }
 
-function reasonOf(member: EtcdMember, status: EtcdStatus | null, highest: Progress): string | null {
-  if (!status) return member.hostname === '' ? 'has not started' : 'is not responding';
-  if (status.errors[0]) return status.errors[0];
-  if (status.leaderId === null) return 'sees no leader';
+function problemOf(
+  member: EtcdMember,
+  status: EtcdStatus | null,
+  highest: Progress,
+): Pick<MemberCondition, 'problem' | 'reason'> {
+  if (!status && member.hostname === '') return { problem: 'not-started', reason: 'has not started' };
+  if (!status) return { problem: 'silent', reason: 'is not responding' };
+  const [error] = status.errors;
+  // etcd's own words: "etcdserver: no leader".
+  if (error) return { problem: error.includes('no leader') ? 'leaderless' : 'error', reason: error };
+  if (status.leaderId === null) return { problem: 'electing', reason: 'sees no leader' };
   if (status.raftTerm !== highest.term || highest.index - status.raftAppliedIndex > inStepEntries) {
-    return 'lags behind';
+    return { problem: 'lagging', reason: 'lags behind' };
   }
-  return null;
+  return { reason: null };
 }
 
 interface Progress {
@@ -230,14 +239,14 @@ export function summarizeEtcd(
   const conditions = members.map((member): MemberCondition => {
     const status = statuses.find(({ memberId }) => memberId === member.id) ?? null;
     const node = nodeOf.get(member.id);
-    const reason = reasonOf(member, status, highest);
+    const found = problemOf(member, status, highest);
     return {
       id: member.id,
       name: memberName(member, members) ?? (node && lastValue(node.facts.hostname)) ?? member.id,
       address: node?.address ?? null,
       learner: status?.learner ?? member.learner,
-      healthy: reason === null,
-      reason,
+      healthy: found.reason === null,
+      ...found,
     };
   });
   const voters = conditions.filter((member) => !member.learner);

@@ -165,6 +165,8 @@ export interface Finding {
   readonly reason: string;
   /** How to fix it; null if waiting is the best option. */
   readonly remedy: string | null;
+  /** Only if `remedy` also offers the override: the fix alone, for a run, in which nothing can be overridden. */
+  readonly fix?: string;
   /** The affected node; null for several nodes or the cluster. */
   readonly address: string | null;
   /** Addresses of all affected nodes, even if there is only one; empty for the cluster. */

@@ -54,13 +54,11 @@ function nodeLookOf(node: NodeRecord): NodeLook {
   };
 }
 
-/** During an election, healthy members briefly report these. The node that went down may have been the leader. */
-const ofElection: readonly (string | null)[] = ['sees no leader', 'lags behind'];
-
-function conditionOf({ healthy, reason }: MemberCondition): VoterLook['condition'] {
+function conditionOf({ healthy, problem }: MemberCondition): VoterLook['condition'] {
   if (healthy) return 'healthy';
-  if (ofElection.includes(reason)) return 'unsettled';
-  return reason === 'is not responding' || reason?.includes('no leader') ? 'unclear' : 'lost';
+  // During an election, healthy members briefly report these. The node that went down may have been the leader.
+  if (problem === 'electing' || problem === 'lagging') return 'unsettled';
+  return problem === 'silent' || problem === 'leaderless' ? 'unclear' : 'lost';
 }
 
 /**

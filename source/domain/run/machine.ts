@@ -3,9 +3,9 @@ import { kinds } from './kinds.ts';
 import { leftRunningOf } from './left-running.ts';
 import { advanceStep, stopWaiting } from './step.ts';
 import {
+  disturbancesOfStep,
   end,
   halt,
-  pausedByYou,
   proceed,
   report,
   stay,
@@ -87,6 +87,7 @@ export function begin(plan: RunPlan): Advance {
     isPrepared,
     isGatePassed: true,
     pauseWanted: null,
+    disturbances: [],
     reasons: [],
     outcome: null,
   });
@@ -116,9 +117,9 @@ export function advance(state: RunState, event: RunEvent): Advance {
     case 'trial changed':
       return trialChanged(state, event);
     case 'disturbed':
-      return disturbed(state, event.reasons);
+      return pause(state, event.reasons, event.reasons);
     case 'paused':
-      return disturbed(state, [pausedByYou]);
+      return pause(state, ['paused by you'], []);
     case 'continued':
       return continued(state);
     case 'resumed':
@@ -160,17 +161,26 @@ function trialChanged(state: RunState, { ticket }: EventOf<'trial changed'>): Ad
   return state.phase === 'confirming' ? watchAgain(state) : stay(state);
 }
 
-function disturbed(state: RunState, reasons: readonly string[]): Advance {
+/** @param disturbances - those of the reasons that the user did not ask for */
+function pause(state: RunState, reasons: readonly string[], disturbances: readonly string[]): Advance {
   switch (state.phase) {
     case 'failed':
     case 'ended':
       return stay(state);
     case 'paused':
-      return stay({ ...state, reasons: union(state.reasons, reasons) });
+      return stay({
+        ...state,
+        reasons: union(state.reasons, reasons),
+        disturbances: union(state.disturbances, disturbances),
+      });
     case 'working':
-      return stay({ ...state, pauseWanted: union(state.pauseWanted ?? [], reasons) });
+      return stay({
+        ...state,
+        pauseWanted: union(state.pauseWanted ?? [], reasons),
+        disturbances: union(disturbancesOfStep(state), disturbances),
+      });
     default:
-      return halt(state, reasons);
+      return halt(state, reasons, disturbances);
   }
 }
 

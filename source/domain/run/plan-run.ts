@@ -5,7 +5,7 @@ import type { NodeRecord } from '../node.ts';
 import { kubernetesVersionOf } from '../node-facts.ts';
 import { changeOn } from '../power/apply.ts';
 import type { ApplyTask, PowerPlan } from '../power/types.ts';
-import type { ImageChoice, NodePlan, Plan, PlanInput, TalosStep } from '../preflight/plan.ts';
+import type { NodePlan, Plan, PlanInput, TalosStep } from '../preflight/plan.ts';
 import { type ReleaseTable, releaseOf } from '../releases.ts';
 import {
   goesBack,
@@ -60,7 +60,7 @@ function runNodeOf({ image, command, from, to, ...node }: NodePlan, input: PlanI
     toVersion: to,
     image: image.image,
     schematic: image.schematicAfter,
-    extensions: image.extensionsAfter === 'kept' ? extensionNames(image) : [],
+    extensions: image.extensionsAfter === 'kept' ? extensionNames(address, input) : [],
     command,
     confirmation,
   };
@@ -72,9 +72,11 @@ function identityAt(address: string, { nodes }: PlanInput): string | null {
   return node ? identityOf(node) : null;
 }
 
-/** E.g. "amd-ucode" from "amd-ucode 20251125", because a new Talos brings other versions of the extensions. */
-const extensionNames = ({ extensions }: ImageChoice): readonly string[] =>
-  extensions.map((extension) => extension.split(' ', 1)[0] ?? extension);
+/** Without their versions, because a new Talos brings other ones. */
+function extensionNames(address: string, { nodes }: PlanInput): readonly string[] {
+  const node = nodes.find((one) => one.address === address);
+  return (node && lastValue(node.facts.extensions))?.list.map(({ name }) => name) ?? [];
+}
 
 /** The reasons of all overridden blockers. */
 function overriddenOf({ checks }: Pick<Plan, 'checks'>): readonly string[] {

@@ -154,13 +154,10 @@ function recheckUpgrade(question: RecheckQuestion): Rechecked {
   };
 }
 
-/** What the checks of a plan offer besides a remedy. */
-const override = /(?:, or|\.? Or) type \S+ to continue anyway\.?$/;
-
 /** Reasons with their remedies. Nothing can be overridden during a run; that belongs in the plan. */
 function blockedOf(findings: readonly Finding[]): readonly string[] {
   const blocked = findings.filter((one) => !isWarning(one));
-  const sentences = blocked.map((one) => sentence(one).replace(override, ''));
+  const sentences = blocked.map((one) => sentence({ ...one, remedy: one.fix ?? one.remedy }));
   const isOverridable = blocked.length > 0 && blocked.every(({ canOverride }) => canOverride);
   return isOverridable
     ? [...sentences, 'only a new plan can override this: abort the run and make a new plan']

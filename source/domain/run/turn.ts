@@ -57,9 +57,9 @@ export function proceed(state: RunState): Advance {
 }
 
 /** Waits for the user: with the choices for a failure if the node has failed, otherwise paused. */
-export function halt(state: RunState, reasons: readonly string[]): Advance {
+export function halt(state: RunState, reasons: readonly string[], disturbances = reasons): Advance {
   const hasFailed = turnOf(state)?.own.state === 'failed';
-  return stay({ ...state, phase: hasFailed ? 'failed' : 'paused', asked: null, reasons });
+  return stay({ ...state, phase: hasFailed ? 'failed' : 'paused', asked: null, reasons, disturbances });
 }
 
 /** Goes back to the node in progress, and judges it by a new look. Nothing is started. */
@@ -78,14 +78,12 @@ export function watchAgain(state: RunState, reasons: readonly string[] = []): Ad
   };
 }
 
-/** A pause by the user does not explain why a node failed. */
-export const pausedByYou = 'paused by you';
-
-const disturbances = ({ pauseWanted }: RunState): readonly string[] =>
-  (pauseWanted ?? []).filter((reason) => reason !== pausedByYou);
+/** What has disturbed the step in progress. A pause by the user does not explain why a node failed. */
+export const disturbancesOfStep = ({ pauseWanted, disturbances }: RunState): readonly string[] =>
+  pauseWanted ? disturbances : [];
 
 /** Marks the current node as failed, in its present condition. A disturbance may be the reason. */
-export function fail(state: RunState, reasons: readonly string[] = disturbances(state)): RunState {
+export function fail(state: RunState, reasons: readonly string[] = disturbancesOfStep(state)): RunState {
   return { ...withOwn(state, { state: 'failed' }), phase: 'failed', pauseWanted: null, reasons };
 }
 
@@ -101,8 +99,10 @@ export function toNext(state: RunState, patch: Partial<NodeState>): Advance {
     pauseWanted: null,
   };
   if (!turnOf(next)) return end(next, 'complete', []);
-  const reasons = [...(state.pauseWanted ?? []), ...skippedBefore(next)];
-  if (state.pauseWanted || reasons.length > 0) return halt(next, reasons);
+  const skipped = skippedBefore(next);
+  if (state.pauseWanted || skipped.length > 0) {
+    return halt(next, [...(state.pauseWanted ?? []), ...skipped], [...disturbancesOfStep(state), ...skipped]);
+  }
   return state.phase === 'paused' ? stay(next) : proceed(next);
 }
 

@@ -271,6 +271,8 @@ export interface RunState {
   readonly isGatePassed: boolean;
   /** Why to pause after the node in progress has its verdict; null: continue. */
   readonly pauseWanted: readonly string[] | null;
+  /** The part of `pauseWanted`, or of the reasons of a pause, that the user did not ask for. */
+  readonly disturbances: readonly string[];
   /** Why it is paused, refuses a choice, or ended early and what state that left; otherwise empty. */
   readonly reasons: readonly string[];
   /** How it ended; null if it has not. */

@@ -1,7 +1,7 @@
 import { conditionOf } from './condition-words.ts';
 import { hasRebooted } from './health.ts';
 import { actions } from './kinds.ts';
-import { pausedByYou, type Turn, turnOf } from './turn.ts';
+import { type Turn, turnOf } from './turn.ts';
 import type { NodeState, RunNode, RunState, Step } from './types.ts';
 
 /**
@@ -93,7 +93,7 @@ interface AwaitedAnswer {
 }
 
 function wordsOf(state: RunState, { task, node: { name } }: Turn): string | null {
-  const { phase, action, reasons } = state;
+  const { phase, action, reasons, disturbances } = state;
   const { noun } = actions[task.kind];
   switch (phase) {
     case 'confirming':
@@ -103,9 +103,7 @@ function wordsOf(state: RunState, { task, node: { name } }: Turn): string | null
     case 'failed':
       return `${noun} of ${name} failed; choose what to do next`;
     case 'paused':
-      return reasons.length > 0 && reasons.every((reason) => reason === pausedByYou)
-        ? null
-        : `${noun} is paused before ${name}`;
+      return reasons.length > 0 && disturbances.length === 0 ? null : `${noun} is paused before ${name}`;
     default:
       return null;
   }

@@ -47,18 +47,18 @@ function isIdle(state: RunState, event: RunEvent, next: Advance): boolean {
 export const errorWords = (error: unknown): string =>
   error instanceof AppError ? [error.message, error.hint].filter(Boolean).join('. ') : whyFailed(error);
 
-const dropped = 'your answer was not accepted';
-
 export function createDispatcher(options: DispatcherOptions): Dispatcher {
   let waiting: readonly Waiting[] = [];
   let trouble: string | null = null;
+  let isAnswerDropped = false;
   let isBusy = false;
   let isStopped = false;
   let timer: NodeJS.Timeout | undefined;
 
   function fail(error: unknown): void {
     const rest = waiting.filter(({ onTaken }) => onTaken === null);
-    trouble = `${rest.length < waiting.length ? `${dropped}: ` : ''}${errorWords(error)}`;
+    trouble = errorWords(error);
+    isAnswerDropped = rest.length < waiting.length;
     waiting = rest;
     if (waiting.length > 0) timer = setTimeout(drain, options.retryMs);
     options.onTrouble();
@@ -108,7 +108,7 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
       const state = options.state();
       if (isStopped || isIdle(state, event, advance(state, event))) return false;
       if (isStuck()) {
-        if (!trouble?.startsWith(dropped)) trouble = `${dropped}: ${trouble}`;
+        isAnswerDropped = true;
         options.onTrouble();
         return false;
       }
@@ -121,7 +121,8 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
       return isTaken || isBusy;
     },
     isStuck,
-    trouble: () => trouble,
+    trouble: () =>
+      trouble !== null && isAnswerDropped ? `your answer was not accepted: ${trouble}` : trouble,
     stop() {
       isStopped = true;
       clearTimeout(timer);

@@ -43,7 +43,8 @@ function clusterOf(file: string): string | null {
 function wordsOf(file: string, error: unknown): string {
   const hint = error instanceof AppError ? error.hint : null;
   const message = whyFailed(error);
-  const words = message.includes(file) ? message : `${file}: ${message}`;
+  // The journal's own errors name their file.
+  const words = error instanceof AppError ? message : `${file}: ${message}`;
   return sanitizeLine([words, hint].filter(Boolean).join('. '));
 }
 

@@ -166,14 +166,13 @@ it('says what a run waits for, without details', () => {
     'keep the new configuration of m1mac? Otherwise it reverts',
   );
   expect(words({ phase: 'failed' })).toBe('upgrade of m1mac failed; choose what to do next');
-  expect(words({ phase: 'paused', reasons: ['the gate command failed once: token=abc'] })).toBe(
-    'upgrade is paused before m1mac',
-  );
+  const reasons = ['the gate command failed once: token=abc'];
+  expect(words({ phase: 'paused', reasons, disturbances: reasons })).toBe('upgrade is paused before m1mac');
 });
 
 it('is null while the run continues by itself, has ended, or the user paused it', () => {
   for (const phase of ['preparing', 'checking', 'working', 'between', 'ended'] as const) {
     expect(words({ phase })).toBeNull();
   }
-  expect(words({ phase: 'paused', reasons: ['paused by you'] })).toBeNull();
+  expect(words({ phase: 'paused', reasons: ['paused by you'], disturbances: [] })).toBeNull();
 });

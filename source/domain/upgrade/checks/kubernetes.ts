@@ -6,7 +6,7 @@ import { compareMinors, minorOf } from '../../minors.ts';
 import type { KubernetesNode } from '../../node.ts';
 import { kubernetesVersionOf } from '../../node-facts.ts';
 import { stuckAt } from '../../preflight/availability.ts';
-import { finding } from '../../preflight/finding.ts';
+import { finding, overridable } from '../../preflight/finding.ts';
 import type { Finding, KubernetesStep, NodePlan, PlanInput, TalosStep } from '../../preflight/plan.ts';
 import { type MinorRange, releaseOf } from '../../releases.ts';
 import { listed as listedNames } from '../../words.ts';
@@ -60,8 +60,7 @@ function notReadyFinding(input: PlanInput, node: NodePlan): Finding {
   const reason = `${name} is not Ready in Kubernetes`;
   const remedy = `find out why: kubectl describe node ${kubernetesName(input, node)}`;
   if (stuckAt(input, address) !== null) return finding('warning', reason, remedy, { address });
-  const about = { address, canOverride: true };
-  return finding('blocked', reason, `${remedy}, or type ${name} to continue anyway`, about);
+  return overridable(reason, remedy, node);
 }
 
 /** If all nodes are missing, the cluster is set up that way. If only some are, their kubelet may be failing. */

@@ -6,7 +6,7 @@ import { lastValue } from '../../loaded.ts';
 import { isVersion } from '../../minors.ts';
 import type { NodeRecord } from '../../node.ts';
 import { bootedAt, freshBoot, isOnTheWay, notByWaiting, stuckOf } from '../../on-the-way.ts';
-import { finding } from '../../preflight/finding.ts';
+import { finding, overridable } from '../../preflight/finding.ts';
 import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { surveyOf } from '../../preflight/survey.ts';
 import { compareVersions } from '../../versions.ts';
@@ -38,10 +38,7 @@ function findingsFor({ name, address }: NodePlan, { nodes, now }: PlanInput): re
     return [finding('blocked', `${name} is in stage ${stage}`, 'wait until it is running', { address })];
   }
   const unready = examineStage(liveView(node, now)).findings.map(({ text, next }) =>
-    finding('blocked', `${name}: ${text}`, `${next} Or type ${name} to continue anyway.`, {
-      address,
-      canOverride: true,
-    }),
+    overridable(`${name}: ${text}`, next, { name, address }),
   );
   const others = [...examineServices({ node }).findings, ...clockFindings(node)].map(({ text, next }) =>
     finding('warning', `${name}: ${text}`, next, { address }),
