@@ -6,9 +6,16 @@ export interface SshFailure extends Failure {
   readonly isWorthAnotherTry: boolean;
 }
 
+/** Why a connection has ended, if we know it without reading the output of ssh. */
+export type SshCause = 'not-started' | 'no-commands' | 'no-space' | 'silent';
+
+/** The server refuses a session, e.g. with `MaxSessions 0` (channels.c of OpenSSH). */
+export const refusedSession = /open failed/;
+
 interface Rule {
-  readonly pattern: RegExp;
-  /** Without its subject, the jump host. What the pattern has in a group follows. */
+  readonly cause?: SshCause;
+  readonly pattern?: RegExp;
+  /** Without its subject, the jump host. */
   readonly message: string;
   /** @param wasUp - it was connected before in this run */
   readonly hint: (destination: string, wasUp: boolean) => string | null;
@@ -16,24 +23,25 @@ interface Rule {
   readonly isWorthAnotherTry: boolean;
 }
 
-/** The words of our own (scripts.ts, master.ts), and of OpenSSH 8 to 10 (ssh.c, sshconnect.c, sshconnect2.c), the most telling first. */
+/** The patterns are the words of OpenSSH 8 to 10 (ssh.c, sshconnect.c, sshconnect2.c), the most telling first. */
 const rules: readonly Rule[] = [
   {
-    pattern: /^no room for the talosconfig/m,
+    cause: 'no-space',
     message: 'has no space in /tmp for the talosconfig, or /tmp is not writable',
     hint: () =>
       'free some space there, set jumpHost.talosconfig in config.json to a talosconfig on the jump host, or use "jumpMode": "forward"',
     isWorthAnotherTry: false,
   },
   {
-    pattern: /^no commands there(: .+)?$|open failed/m,
+    cause: 'no-commands',
+    pattern: refusedSession,
     message: 'accepts the login, but runs no commands',
     hint: (destination) =>
       `the account needs a shell there: \`ssh ${destination} echo hello\` must print hello. "jumpMode": "forward" works without a shell`,
     isWorthAnotherTry: false,
   },
   {
-    pattern: /^cannot start ssh/,
+    cause: 'not-started',
     message: 'cannot be reached: ssh cannot be started on this machine',
     hint: (destination) => `install the OpenSSH client and check that \`ssh ${destination}\` works`,
     isWorthAnotherTry: false,
@@ -79,6 +87,7 @@ const rules: readonly Rule[] = [
     isWorthAnotherTry: true,
   },
   {
+    cause: 'silent',
     pattern: /timed out|Timeout, server/i,
     message: 'is not responding',
     hint: () => null,
@@ -90,20 +99,25 @@ const rules: readonly Rule[] = [
  * @param said - standard error of the ssh that has ended
  * @param wasUp - the jump host was connected before in this run
  */
-export function sshFailure(destination: string, said: string, wasUp = false): SshFailure {
+export function sshFailure(
+  destination: string,
+  said: string,
+  wasUp = false,
+  cause: SshCause | null = null,
+): SshFailure {
   const name = sanitizeLine(destination);
-  const rule = rules.find(({ pattern }) => pattern.test(said));
+  const last = sanitizeLine(said.trim().split('\n').at(-1) ?? '');
+  const quoted = last === '' ? '' : `: ${last}`;
+  const rule = rules.find((one) => (cause === null ? one.pattern?.test(said) : one.cause === cause));
   if (rule) {
-    const { pattern, message, hint, isWorthAnotherTry } = rule;
-    const its = sanitizeLine(pattern.exec(said)?.[1] ?? '');
+    const { message, hint, isWorthAnotherTry } = rule;
     return {
       kind: 'jump-host',
-      message: `the jump host ${name} ${message}${its}`,
+      message: `the jump host ${name} ${message}${cause === 'no-commands' ? quoted : ''}`,
       hint: hint(name, wasUp),
       isWorthAnotherTry,
     };
   }
-  const last = sanitizeLine(said.trim().split('\n').at(-1) ?? '');
-  const message = `the connection to the jump host ${name} is lost${last === '' ? '' : `: ${last}`}`;
+  const message = `the connection to the jump host ${name} is lost${quoted}`;
   return { kind: 'jump-host', message, hint: null, isWorthAnotherTry: true };
 }

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { Failure } from '../domain/failure.ts';
 import type { Jump } from '../state/cluster.ts';
-import { sshFailure } from './failures.ts';
+import { type SshCause, sshFailure } from './failures.ts';
 import type { SshTarget } from './jump-host.ts';
 import { isBareOnly, type Master, type MasterEvents, startBareMaster, startMaster } from './master.ts';
 
@@ -82,11 +82,11 @@ export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
     timer = setTimeout(run, ms);
   }
 
-  function lose(said: string): void {
+  function lose(said: string, cause: SshCause | null): void {
     clearTimeout(timer);
     master = null;
     if (closing.signal.aborted) return;
-    const { isWorthAnotherTry, ...failure } = sshFailure(wire.host.destination, said, wasUp);
+    const { isWorthAnotherTry, ...failure } = sshFailure(wire.host.destination, said, wasUp, cause);
     const pause = pauses[Math.min(tries, pauses.length - 1)] ?? 1;
     tries += 1;
     if (isWorthAnotherTry) countDown(failure, pause);
@@ -116,9 +116,9 @@ export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
           later(answerMs, started.kill);
         });
       },
-      onEnd(said) {
-        const isRefused = !runsThere && !isBare && !wasUp && isBareOnly(said);
-        if (!isRefused || closing.signal.aborted) return lose(said);
+      onEnd(said, cause) {
+        const isRefused = !runsThere && !isBare && !wasUp && isBareOnly(said, cause);
+        if (!isRefused || closing.signal.aborted) return lose(said, cause);
         isBare = true;
         connect(isAsking);
       },

@@ -1,8 +1,9 @@
 import { spawn } from 'node:child_process';
 import { existsSync, type FSWatcher, watch } from 'node:fs';
 import path from 'node:path';
+import { refusedSession, type SshCause } from './failures.ts';
 import { bareArguments, controlArguments, masterArguments, type SshTarget } from './jump-host.ts';
-import { behindMark, fileLines, keeperLine, mark } from './scripts.ts';
+import { behindMark, fileLines, keeperLine, mark, noSpaceCode } from './scripts.ts';
 import { runThere } from './session.ts';
 
 /** The one ssh that holds the connection, with the keeper of our folder at its other end (scripts.ts). */
@@ -21,16 +22,14 @@ export interface Master {
 
 export interface MasterEvents {
   readonly onAnswer: () => void;
-  /** Once. @param said - standard error */
-  readonly onEnd: (said: string) => void;
+  /** Once. @param said - what ssh or the login shell printed */
+  readonly onEnd: (said: string, cause: SshCause | null) => void;
 }
 
 /** How long the other end may take to tidy up, in ms. */
 const leaveMs = 1500;
 /** Of the output of ssh, in characters. */
 const kept = 8192;
-
-const cannotStart = (message: string): string => `cannot start ssh: ${message}`;
 
 /**
  * @param folder - there
@@ -56,7 +55,7 @@ export function startMaster(
   ssh.stderr.setEncoding('utf8').on('data', (piece: string) => {
     said = (said + piece).slice(-kept);
     // If it runs no commands, our own message says so, or it does not matter.
-    if (isAsking && !isConnected && !piece.includes('open failed')) process.stderr.write(piece);
+    if (isAsking && !isConnected && !refusedSession.test(piece)) process.stderr.write(piece);
   });
   ssh.stdout.setEncoding('utf8').on('data', (piece: string) => {
     const lines = (line + piece).split('\n');
@@ -68,15 +67,16 @@ export function startMaster(
   });
   // It breaks with the connection; its end reports that.
   ssh.stdin.on('error', () => {});
-  ssh.on('error', ({ message }) => {
-    if (ssh.pid === undefined) onEnd(cannotStart(message));
+  ssh.on('error', () => {
+    if (ssh.pid === undefined) onEnd('', 'not-started');
   });
   // Its output may arrive after its end.
   ssh.on('exit', (code) =>
     setImmediate(() => {
       // ssh itself ends with 255, or by a signal.
       const isRefused = !hasBegun && code !== null && code !== 255;
-      onEnd(isRefused ? `no commands there: ${line || last || said.trim()}` : behindMark(said));
+      if (isRefused) onEnd(line || last || said.trim(), 'no-commands');
+      else onEnd(behindMark(said), code === noSpaceCode ? 'no-space' : null);
     }),
   );
   return {
@@ -100,8 +100,8 @@ export function startMaster(
  * Whether the login worked and only our command was refused: by an account without a shell, or by a server
  * with `MaxSessions 0`, which ssh may not report at all. @param said - the output of the ssh that has ended
  */
-export const isBareOnly = (said: string): boolean =>
-  said.trim() === '' || /^no commands there|open failed/m.test(said);
+export const isBareOnly = (said: string, cause: SshCause | null): boolean =>
+  cause === null ? said.trim() === '' || refusedSession.test(said) : cause === 'no-commands';
 
 /**
  * A connection that only forwards other connections and runs no commands. ssh goes into the background after
@@ -119,10 +119,10 @@ export function startBareMaster(wire: SshTarget, isAsking: boolean, events: Mast
     isOver = true;
     watcher?.close();
   };
-  const end = (reason: string): void => {
+  const end = (output: string, cause: SshCause | null = null): void => {
     if (isOver) return;
     finish();
-    events.onEnd(reason);
+    events.onEnd(output, cause);
   };
   /** In the background, only its socket shows that it has ended. */
   const lookAtSocket = (): void => {
@@ -137,7 +137,7 @@ export function startBareMaster(wire: SshTarget, isAsking: boolean, events: Mast
     said = (said + piece).slice(-kept);
     if (isAsking) process.stderr.write(piece);
   });
-  ssh.on('error', ({ message }) => end(cannotStart(message)));
+  ssh.on('error', () => end('', 'not-started'));
   ssh.on('close', (code) => {
     if (isOver) return;
     if (code !== 0) return end(said);
@@ -155,7 +155,7 @@ export function startBareMaster(wire: SshTarget, isAsking: boolean, events: Mast
     sendTalosconfig() {},
     kill() {
       void control('exit');
-      end('Timeout, server not responding.');
+      end('', 'silent');
     },
     async leave() {
       finish();

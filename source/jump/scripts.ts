@@ -86,6 +86,9 @@ export const fileLines = (text: string): string =>
     '',
   ].join('\n');
 
+/** The keeper's exit code if it cannot write the talosconfig: EX_CANTCREAT of sysexits.h. */
+export const noSpaceCode = 73;
+
 /**
  * Holds our private folder there for as long as the connection stands, and answers each line with the same line. A line
  * `talosconfig` begins the file, whose lines follow behind a blank each; "." ends it. Without a talosconfig it does not matter
@@ -102,9 +105,8 @@ trap tidy HUP INT TERM PIPE
 while IFS= read -r l; do
   if [ "$l" = talosconfig ]; then
     { ${readLinesScript} >"$d/new" && mv "$d/new" "$d/talosconfig"; } 2>/dev/null || {
-      echo "no room for the talosconfig in $1" >&2
       [ -O "$1" ] && rm -rf "$1"
-      exit 1
+      exit ${noSpaceCode}
     }
   fi
   printf '%s\\n' "$l"

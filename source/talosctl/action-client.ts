@@ -33,9 +33,6 @@ export interface ActionClientOptions {
 /** After these failures, it is unknown whether the change was made. */
 const lostKinds: readonly FailureKind[] = ['timeout', 'unavailable', 'cancelled', 'output-limit'];
 
-/** Something else has killed it in the middle (process-runner.ts). */
-const killed = /^talosctl ended by SIG/;
-
 /** `"192.168.1.101": rpc error: code = PermissionDenied desc = …`: which node it is, everybody knows. */
 const nodeBefore = /^"[^"]*": (?:rpc error: code = \w+ desc = )?/;
 
@@ -61,7 +58,7 @@ export function actionEndOf(answer: Answer): ActionEnd {
   const failure = failureOf(answer);
   if (failure === null) return { kind: 'taken' };
   const isAnswered = answer.failure === null && answered.test(answer.stderr);
-  const isLost = lostKinds.includes(failure.kind) || killed.test(answer.failure?.message ?? '');
+  const isLost = lostKinds.includes(failure.kind) || answer.isKilled === true;
   return { kind: isLost && !isAnswered ? 'lost' : 'refused', failure };
 }
 

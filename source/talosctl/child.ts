@@ -217,5 +217,10 @@ export const runProgram: RunProgram = async (program) => {
   if (exitCode !== null) return { ...answer, exitCode, failure: null };
   const why = killedBy ? `ended by ${killedBy}` : `cannot be started: ${code ?? 'unknown reason'}`;
   const message = sanitizeLine(`${file} ${why}`);
-  return { ...answer, exitCode: null, failure: { kind: 'other', message, hint: null } };
+  return {
+    ...answer,
+    exitCode: null,
+    isKilled: Boolean(killedBy),
+    failure: { kind: 'other', message, hint: null },
+  };
 };

@@ -38,8 +38,8 @@ const ofOwnService =
 const ofOtherService =
   /first record does not look like a TLS handshake|missing selected ALPN property|no application protocol|http2: frame too large|looked like an HTTP\/1/;
 
-/** The message for it. */
-export const otherService = 'something else than Talos uses port 50000';
+/** Whether talosctl has connected to a program that is not Talos. */
+export const isOtherService = (stderr: string): boolean => ofOtherService.test(stderr);
 
 /** In the order in which they are tried. The wordings stand in the recordings. */
 const rules: readonly Rule[] = [
@@ -49,7 +49,7 @@ const rules: readonly Rule[] = [
     kind: 'unavailable',
     connection: true,
     hint: 'check the address: it may be that of another machine, or of a load balancer that leads to another port',
-    message: otherService,
+    message: 'something else than Talos uses port 50000',
   },
   {
     pattern: /tls: expired certificate|certificate has expired/,

@@ -9,7 +9,7 @@ import type { WithoutCredentials } from '../domain/machine.ts';
 import { type ActionEnd, actionEndOf } from './action-client.ts';
 import type { RunProgram } from './child.ts';
 import type { Program } from './commands.ts';
-import { classify, otherService } from './failures.ts';
+import { classify, isOtherService } from './failures.ts';
 import { readCards } from './parse/hardware.ts';
 import type { ResourceReader } from './parse/resources.ts';
 import * as resources from './parse/resources.ts';
@@ -46,8 +46,8 @@ function standOf({ failure, exitCode, stderr }: Answer): WithoutCredentials {
   if (exitCode === 0) return 'answers';
   // It hangs up on whoever has no certificate, often before its reason has been read.
   if (/certificate required|write: broken pipe/.test(stderr)) return 'configured';
-  const { kind, connection, message } = classify(stderr);
-  if (message === otherService) return 'occupied';
+  if (isOtherService(stderr)) return 'occupied';
+  const { kind, connection } = classify(stderr);
   if (kind === 'unimplemented') return 'too old';
   // It ends connections while it starts.
   if (kind === 'refused' || (connection && /preface|http2|EOF/.test(stderr))) return 'refused';

@@ -44,7 +44,7 @@ function missingFailure(program: Program): Failure {
   };
 }
 
-type Ended = Pick<Answer, 'exitCode' | 'durationMs' | 'failure'>;
+type Ended = Pick<Answer, 'exitCode' | 'durationMs' | 'failure' | 'isKilled'>;
 
 const notStartable = ['ENOENT', 'EACCES', 'ENOEXEC', 'ENOTDIR'];
 
@@ -111,6 +111,7 @@ export function createProcessRunner(program: Program, identity: Identity): Runne
       exitCode: owned.ending() === null ? outcome.exitCode : null,
       durationMs: performance.now() - startedAt,
       failure: failureOf(outcome, owned.ending(), program, timeoutMs),
+      ...(owned.ending() === null && outcome.signal ? { isKilled: true } : {}),
     };
   }
 

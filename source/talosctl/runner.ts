@@ -27,6 +27,8 @@ export interface Answer {
   readonly durationMs: number;
   /** Why the child did not run to its end (missing, timeout, cancelled, output limit); null when it did. */
   readonly failure: Failure | null;
+  /** True if something else killed the child, which may have done a part of its work. */
+  readonly isKilled?: boolean;
   /** What was written into the call's file, where it asked for one. */
   readonly file?: string;
 }

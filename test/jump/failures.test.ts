@@ -13,9 +13,7 @@ const said: readonly (readonly [string, string, boolean])[] = [
   ['ssh: Could not resolve hostname h: Name or service not known', 'cannot be resolved', true],
   ['ssh: connect to host h port 22: No route to host', 'no route', true],
   ['ssh: connect to host h port 22: Connection refused', 'no ssh server there', true],
-  ['no room for the talosconfig in /tmp/talos-tui-0123', 'has no space in /tmp', false],
-  ['no commands there: This account is currently not available.', 'runs no commands', false],
-  ['cannot start ssh: spawn ssh ENOENT', 'ssh cannot be started on this machine', false],
+  ['channel 0: open failed: connect failed: open failed', 'runs no commands', false],
   ['Timeout, server h not responding.', 'is not responding', true],
 ];
 
@@ -27,6 +25,17 @@ describe('why a jump host cannot be reached', () => {
     expect(failure).toMatchObject({ kind: 'jump-host', isWorthAnotherTry });
     // Whoever has to do something is told what.
     if (!isWorthAnotherTry) expect(failure.hint).toMatch(/ssh|jumpHost/);
+  });
+
+  it.each([
+    ['no-space', '', 'has no space in /tmp', false],
+    ['no-commands', 'This account is currently not available.', 'runs no commands: This account', false],
+    ['not-started', '', 'ssh cannot be started on this machine', false],
+    ['silent', '', 'is not responding', true],
+  ] as const)('is known without the words of ssh: %s', (cause, output, message, isWorthAnotherTry) => {
+    const failure = sshFailure('kim@h', output, false, cause);
+    expect(failure.message).toContain(message);
+    expect(failure.isWorthAnotherTry).toBe(isWorthAnotherTry);
   });
 
   it('is the password that nobody can type any more, where the login was taken before', () => {

@@ -65,7 +65,8 @@ describe('what may have been done all the same', () => {
       'talosctl is killed, as for want of memory',
       answer({
         exitCode: null,
-        failure: { kind: 'other', message: 'talosctl ended by SIGKILL', hint: null },
+        isKilled: true,
+        failure: { kind: 'other', message: 'killed', hint: null },
       }),
     ],
   ])('%s', async (_, answered) => {

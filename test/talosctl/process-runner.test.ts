@@ -151,6 +151,7 @@ describe('a child', () => {
       call,
     );
     expect(answer.failure).toMatchObject({ kind: 'other', message: 'talosctl ended by SIGKILL' });
+    expect(answer.isKilled).toBe(true);
   });
 
   it('never comes to be for a command that must not be run', async () => {
