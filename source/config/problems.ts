@@ -99,7 +99,7 @@ function describeIssue(issue: z.core.$ZodIssue, root: unknown): string[] {
   }
   const key = showPath(issue.path);
   if (issue.code === 'invalid_key') return [`${key}: the key must be ${allowedIn(keyNames(issue.path))}`];
-  if (issue.path[0] === 'keys' && issue.message !== 'Invalid input') return [`${key}: ${issue.message}`];
+  if (issue.code === 'custom' && issue.params?.isExplained) return [`${key}: ${issue.message}`];
   const schema = schemaAt(issue.path);
   const allowed = schema ? allowedIn(schema) : issue.message;
   const found = valueAt(root, issue.path);

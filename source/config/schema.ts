@@ -240,7 +240,7 @@ const ownKey = z
 
 const keys = z.partialRecord(z.enum(actionNames), ownKey).superRefine((own, context) => {
   for (const [name, message] of keyMistakes(own)) {
-    context.addIssue({ code: 'custom', path: [name], message });
+    context.addIssue({ code: 'custom', path: [name], message, params: { isExplained: true } });
   }
 });
 

@@ -1,4 +1,3 @@
-import { logHint } from '../../domain/actions/judge.ts';
 import type { ActionRequest, ActionState } from '../../domain/actions/types.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { openActions } from '../../program/actions/actions.ts';
@@ -66,11 +65,9 @@ function leftWords(change: ShortChange, name: string, phase: string | null): rea
   }
 }
 
-/** The words of the live view name a key. */
-function withoutKeys(words: string, change: ShortChange, name: string): string {
-  const service = change.kind === 'restart' ? change.service : '';
-  return words.replace(logHint(), `for its log, run: talos-tui logs ${name} -s ${service}`);
-}
+/** How to read the log of a service without the live view. */
+export const logCommandHint = (service: string, node: string): string =>
+  `for its log, run: talos-tui logs ${node} -s ${service}`;
 
 /** From now on the cordon of the node is the user's, and not that of an interrupted run. */
 function forgetOwnCordon({ found, target }: ActionJob, clusterId: string | null): void {
@@ -93,14 +90,10 @@ function unfinishedWords({ engine, found }: ActionJob, clusterId: string | null)
 const silenceMs = 60_000;
 
 /** Prints what the step waits for, and its result. @returns ends it */
-function tellProgress(
-  actions: ActionsSource,
-  change: ShortChange,
-  { target: { name }, voice }: ActionJob,
-): () => void {
+function tellProgress(actions: ActionsSource, { target: { name }, voice }: ActionJob): () => void {
   const linesNow = (): readonly string[] => {
     const words = actions.getState()?.progress[0]?.words ?? null;
-    return words === null ? [] : [`${name}: ${withoutKeys(words, change, name)}`];
+    return words === null ? [] : [`${name}: ${words}`];
   };
   let said = '';
   const tell = (): void => {
@@ -145,14 +138,19 @@ export async function changeByAction(job: ActionJob, change: ShortChange): Promi
   const { target, engine, found, onLeave, agree } = job;
   const already = alreadyWords(change, job);
   if (already !== null) return (await agree(nothingToDo(already))) ?? exitCodes.healthy;
-  const actions = openActions(engine, found, () => null);
+  const actions = openActions(
+    engine,
+    found,
+    () => null,
+    (service) => logCommandHint(service, target.name),
+  );
   const refusal = actions.begin(requestFor(change, target.address));
   if (refusal !== null) return (await agree(blockedPreview(refusal))) ?? exitCodes.notHealthy;
   onLeave(() => leftWords(change, target.name, phaseOf(actions.getState())));
   const clusterId = await findClusterId(engine);
   const exitCode = await whenConfirmed(job, actions, unfinishedWords(job, clusterId));
   if (exitCode !== null) return exitCode;
-  const stopTelling = tellProgress(actions, change, job);
+  const stopTelling = tellProgress(actions, job);
   const ended = await whenIn(actions, 'done', 'failed');
   stopTelling();
   if (phaseOf(ended) !== 'done') return exitCodes.notHealthy;

@@ -1,7 +1,6 @@
 import { lastValue } from '../../domain/loaded.ts';
 import type { PowerRequest } from '../../domain/power/types.ts';
 import type { RunState } from '../../domain/run/types.ts';
-import { phaseWords } from '../../domain/run/words.ts';
 import type { Engine } from '../../program/engine.ts';
 import { openUpgrade } from '../../program/upgrade/upgrade.ts';
 import { whenIs } from '../../state/pause.ts';
@@ -10,7 +9,8 @@ import { isAsked } from '../../state/run/hands/read.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { RunSource, UpgradeSource } from '../../ui/screen.ts';
 import { finishRun, type RunDialogue } from '../run/run-flow.ts';
-import type { Question, TypedAnswer } from '../shared/question.ts';
+import type { Intent, RunQuestion } from '../run/run-question.ts';
+import type { TypedAnswer } from '../shared/question.ts';
 import { whenPlanned } from '../shared/when-planned.ts';
 import { purposes, type RequestedChange } from './command.ts';
 import { blockedPreview, type Preview, previewOfPlan } from './preview.ts';
@@ -63,38 +63,40 @@ function answersOf(
   run: RunSource,
   news: () => readonly string[],
 ): RunDialogue {
-  /** What asks for an answer is not printed, because it is answered at once. */
-  function isQuestion(line: string): boolean {
-    const view = run.getState();
-    const isAsked = view.kind === 'ours' && ['confirming', 'failed'].includes(view.run.state.phase);
-    return isAsked && line.endsWith(phaseWords(view.run.state));
-  }
-
   let key: string | null = null;
 
-  async function answerTo({ key: asked, typed, options }: Question): Promise<TypedAnswer | null> {
-    if (asked.startsWith('confirm ')) {
+  /** The answer that ends a run that cannot continue without the user. */
+  function isEnding(intent: Intent): boolean {
+    const view = run.getState();
+    if (view.kind !== 'ours') return false;
+    if (view.run.trouble !== null) return intent.kind === 'quit';
+    const isStopped = ['failed', 'paused'].includes(view.run.state.phase);
+    return isStopped && 'choice' in intent && intent.choice === 'abort';
+  }
+
+  async function answerTo({ typed, options }: RunQuestion): Promise<TypedAnswer | null> {
+    if (typed?.kind === 'confirm') {
       const lines = news();
       await voice.say(lines);
       if (lines.length > 0) await voice.confirm(name, purposes.reboot);
     }
     if (typed !== null) return { kind: 'typed' };
-    const ending = /^(failed|paused) /.test(asked) ? 'abort' : asked === 'trouble' ? 'quit' : null;
-    const index = options.findIndex(({ label }) => ending !== null && label.startsWith(ending));
+    const index = options.findIndex(isEnding);
     return index < 0 ? null : { kind: 'option', index };
   }
 
   return {
-    say: (lines) => voice.say(lines.filter((line) => !isQuestion(line))),
+    isUnattended: true,
+    say: voice.say,
     saidAt: voice.saidAt,
     setStanding: voice.setStanding,
     openKey: () => key,
     close() {
       key = null;
     },
-    open(question, onAnswer) {
+    open(question, onAnswer, meaning) {
       key = question.key;
-      void answerTo(question).then((answer) => {
+      void answerTo(meaning).then((answer) => {
         if (answer !== null && key === question.key) onAnswer(answer);
       });
     },

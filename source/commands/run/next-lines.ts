@@ -157,7 +157,7 @@ function nodeLines(before: RunState | null, run: RunProgress): readonly string[]
 }
 
 /** Where the run stands as a whole, where that is no longer what was said. */
-function phaseLines(before: RunState | null, run: RunProgress): readonly string[] {
+function phaseLines(before: RunState | null, run: RunProgress, isUnattended: boolean): readonly string[] {
   const { state } = run;
   const stand = ({ phase, at, reasons, pauseWanted, action }: RunState) => [
     phase,
@@ -169,11 +169,12 @@ function phaseLines(before: RunState | null, run: RunProgress): readonly string[
   if (before && !isChanged(stand(before), stand(state))) return [];
   const turn = turnOf(state);
   if (state.phase === 'ended' || !turn) return endedLines(run);
+  if (isUnattended && state.phase === 'confirming') return [];
   const words = phaseWords(state);
   const { length } = state.plan.nodes;
   const place = length === 1 ? '' : `${unitOf(state.plan.nodes)} ${state.at + 1} of ${length}: `;
   // Its verdict is a line of its own already.
-  if (state.phase === 'failed') return [...state.reasons, words];
+  if (state.phase === 'failed') return isUnattended ? state.reasons : [...state.reasons, words];
   if (state.phase === 'paused') return ['paused', ...state.reasons.map((reason) => `paused: ${reason}`)];
   return [`${place}${aboutNode(turn.node.name, words)}`];
 }
@@ -221,7 +222,12 @@ function activityLines(before: RunProgress | null, { activity }: RunProgress, at
   return [until === null || until <= at ? words : `${words}, for ${durationText(until - at)} at most`];
 }
 
-function runLines(before: RunProgress | null, now: RunProgress, at: number): readonly string[] {
+function runLines(
+  before: RunProgress | null,
+  now: RunProgress,
+  at: number,
+  isUnattended: boolean,
+): readonly string[] {
   const old = before?.state ?? null;
   return [
     ...(before === null ? headLines(now) : []),
@@ -231,7 +237,7 @@ function runLines(before: RunProgress | null, now: RunProgress, at: number): rea
     ...stepLines(before, now),
     ...stepEndLines(old, now.state),
     ...nodeLines(old, now),
-    ...phaseLines(old, now),
+    ...phaseLines(old, now, isUnattended),
     ...reportLines(before, now),
     ...(now.trouble === null || now.trouble === before?.trouble
       ? []
@@ -243,8 +249,17 @@ function runLines(before: RunProgress | null, now: RunProgress, at: number): rea
  * What has happened from one view of the run to the next, a line each.
  *
  * @param at - now, in ms since the epoch
+ * @param isUnattended - nobody is asked, so no line says that the run waits for an answer
  */
-export function nextLines(before: RunView, now: RunView, at: number): readonly string[] {
+export function nextLines(
+  before: RunView,
+  now: RunView,
+  at: number,
+  isUnattended = false,
+): readonly string[] {
   const run = runOf(now);
-  return [...kindLines(before, now), ...(run ? runLines(runOf(before), run, at) : [])];
+  return [
+    ...kindLines(before, now),
+    ...(run ? runLines(runOf(before), run, at, isUnattended && now.kind === 'ours') : []),
+  ];
 }

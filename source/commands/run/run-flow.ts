@@ -5,13 +5,18 @@ import type { RunView } from '../../state/run/run-view.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { RunSource, UpgradeSource } from '../../ui/screen.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
-import type { TypedAnswer } from '../shared/question.ts';
+import type { Question, TypedAnswer } from '../shared/question.ts';
 import { nextLines } from './next-lines.ts';
 import { type Intent, type RunChoiceWanted, type RunQuestion, runQuestion, standOf } from './run-question.ts';
 import { createTrialTeller, signOfLife, standingLines } from './standing-lines.ts';
 
 /** How a run is told, and who answers its questions. */
-export type RunDialogue = Pick<Dialogue, 'say' | 'saidAt' | 'setStanding' | 'open' | 'openKey' | 'close'>;
+export interface RunDialogue extends Pick<Dialogue, 'say' | 'saidAt' | 'setStanding' | 'openKey' | 'close'> {
+  /** @param meaning - what each answer does, for a dialogue that answers without the user */
+  open(question: Question, onAnswer: (answer: TypedAnswer) => void, meaning: RunQuestion): void;
+  /** Questions are answered at once, so no line says that the run waits for an answer. */
+  readonly isUnattended?: boolean;
+}
 
 export interface RunFlowOptions {
   readonly dialogue: RunDialogue;
@@ -125,7 +130,7 @@ export function followRun({ dialogue, run, shown, blockedEvictions, now }: RunFl
 
     const show = (): void => {
       const view = run.getState();
-      const lines = nextLines(said, view, now());
+      const lines = nextLines(said, view, now(), dialogue.isUnattended);
       said = view;
       void dialogue.say(lines);
       const end = endOf(view, isReportAwaited);
@@ -136,7 +141,7 @@ export function followRun({ dialogue, run, shown, blockedEvictions, now }: RunFl
       const next = runQuestion(view, wanted, shown);
       if (next === null) dialogue.close();
       else if (next.question.key !== dialogue.openKey())
-        dialogue.open(next.question, (given) => answer(next, given));
+        dialogue.open(next.question, (given) => answer(next, given), next);
       if (view.kind === 'ours' && view.run.state.phase === 'ended') {
         reportTimer ??= setTimeout(() => {
           isReportAwaited = false;

@@ -39,10 +39,7 @@ export async function trustFolder(flags: Flags, isTerminal: boolean): Promise<nu
   const { folder, command, isTrusted, trust } = await findFolderCommand(flags);
   const words = quoteForShell(command);
   const { when, does } = consequences(command);
-  const lines = [`In ${folder}, ${when}:`, `  ${words}`, does];
-  process.stdout.write(
-    lines.map((line) => `${line.startsWith(' ') ? '  ' : ''}${sanitizeLine(line)}\n`).join(''),
-  );
+  process.stdout.write(`In ${sanitizeLine(folder)}, ${when}:\n  ${sanitizeLine(words)}\n${does}\n`);
   if (isTrusted) {
     process.stdout.write('It is allowed already.\n');
     return exitCodes.healthy;

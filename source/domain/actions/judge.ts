@@ -114,8 +114,9 @@ function wellWords(service: Service, verb: ServiceVerb, looked: Looked): string 
 
 function running(service: Service, verb: ServiceVerb, looked: Looked): Judgement {
   const { id, state, health } = service;
+  const { forLog = logHint() } = looked;
   const isOld = isOlder(service, looked);
-  if (state === 'Failed' && !isOld) return never(`${id} failed: ${service.message}; ${logHint()}`);
+  if (state === 'Failed' && !isOld) return never(`${id} failed: ${service.message}; ${forLog}`);
   if (isOld && (verb === 'restart' || state !== 'Running')) {
     return notYet(`${id} has not changed yet: ${eventText(service)}`);
   }
@@ -139,11 +140,6 @@ function judgeService(name: string, verb: ServiceVerb, looked: Looked): Judgemen
   return judgement.is === 'so' && looked.isLost
     ? so(`the response was lost; checked again: ${judgement.words}`)
     : judgement;
-}
-
-/** The message after a timeout. */
-function lateService(judgement: Judgement, limitMs: number): string {
-  return `not done after ${durationText(limitMs)}: ${judgement.words}; ${logHint()}`;
 }
 
 function judgeDeleted(name: string, { now, isLost }: Looked): Judgement {
@@ -244,9 +240,14 @@ export function judge(request: ActionRequest, step: ActionStep, looked: Looked):
 /**
  * The message after a step timed out.
  * @param limitMs - how long we waited
+ * @param forLog - how to open the log of the service
  */
-export function lateWords(request: ActionRequest, last: Judgement, limitMs: number): string {
-  return request.kind === 'service'
-    ? lateService(last, limitMs)
-    : `not done after ${durationText(limitMs)}: ${last.words}`;
+export function lateWords(
+  request: ActionRequest,
+  last: Judgement,
+  limitMs: number,
+  forLog = logHint(),
+): string {
+  const words = `not done after ${durationText(limitMs)}: ${last.words}`;
+  return request.kind === 'service' ? `${words}; ${forLog}` : words;
 }

@@ -55,6 +55,8 @@ export interface Looked {
   readonly isLost: boolean;
   /** How long the service has been in its current state, in ms. */
   readonly heldMs: number;
+  /** How to open the log of the service. Default: with the key of the live view. */
+  readonly forLog?: string | undefined;
 }
 
 export const so = (words: string): Judgement => ({ is: 'so', words });

@@ -1,7 +1,7 @@
 import { noChoices } from '../../domain/preflight/plan.ts';
 import { releases } from '../../domain/releases.ts';
 import { createActions } from '../../state/actions/actions.ts';
-import { actionLimits } from '../../state/actions/options.ts';
+import { type ActionOptions, actionLimits } from '../../state/actions/options.ts';
 import { planInput } from '../../state/preflight/plan-input.ts';
 import type { ActionsSource } from '../../ui/data-sources.ts';
 import type { Engine } from '../engine.ts';
@@ -12,11 +12,13 @@ import { dialled } from '../way.ts';
  * Short commands that change something.
  *
  * @param whyBusy - why nothing may be done to the node of this address now, as a run is at work on it; null when it may.
+ * @param forLog - for commands, which have no key that opens a log
  */
 export function openActions(
   engine: Engine,
   { settings, way }: Pick<ClusterSetup, 'settings' | 'way'>,
   whyBusy: (address: string) => string | null,
+  forLog?: ActionOptions['forLog'],
 ): ActionsSource {
   const { store, feed, client, survey, surveyStore, audit } = engine;
   const actions = createActions({
@@ -49,6 +51,7 @@ export function openActions(
       ),
     note: (entry) => audit.note({ cluster: settings.context ?? '', ...entry }),
     whyBusy,
+    forLog,
     limits: {
       ...actionLimits,
       command: { ...actionLimits.command, drain: settings.upgrade.drainTimeout * 1000 },

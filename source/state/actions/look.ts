@@ -125,14 +125,16 @@ export async function watchStep(
   const limit = limits.watch[request.kind];
   const begun = now();
   const held = createHeld();
+  const target = serviceTargetOf(request, step);
+  const forLog = target ? options.forLog?.(target.service, step.machine?.name ?? target.address) : undefined;
   for (;;) {
     const seen = await lookForAction(options, request, step, signal);
-    const looked = { now: seen, before, startedAt, isLost: lost !== null, heldMs: held(seen) };
+    const looked = { now: seen, before, startedAt, isLost: lost !== null, heldMs: held(seen), forLog };
     const judgement = judge(request, step, looked);
     const { is, words } = judgement;
     if (is !== 'not yet') return { isSo: is === 'so', words };
     if (now() - begun >= limit || signal.aborted) {
-      const late = lateWords(request, judgement, limit);
+      const late = lateWords(request, judgement, limit, forLog);
       return { isSo: false, words: lost === null ? late : `the response was lost (${lost}); ${late}` };
     }
     tell(words);

@@ -100,6 +100,8 @@ export interface ActionOptions {
   readonly note: (entry: Omit<AuditEntry, 'cluster'>) => void;
   /** Why a node is busy, because a run is working on it; null if it is not. */
   readonly whyBusy: (address: string) => string | null;
+  /** How to open the log of a service on the node with this name. Default: with the key of the live view. */
+  readonly forLog?: ((service: string, node: string) => string) | undefined;
   readonly limits: ActionLimits;
   /** In ms since the epoch. */
   readonly now: () => number;
