@@ -1,4 +1,3 @@
-import { logHint } from '../../domain/actions/judge.ts';
 import type { ActionRequest, ActionState } from '../../domain/actions/types.ts';
 import { shownCommand } from '../../program/shown-command.ts';
 import { isTooEarly } from '../../state/deploy/deployment.ts';
@@ -42,13 +41,6 @@ async function agree({ found, voice, warnings }: RecoveryJob, asked: ActionState
   return true;
 }
 
-/** The words of the live view name a key that opens a log. */
-const withoutKey = (words: string, { plan }: ActionState): string => {
-  const [step] = plan.steps;
-  const [service, name] = step?.name.split(' on ') ?? [];
-  return words.replace(logHint(), `for its log, run: talos-tui logs ${name} -s ${service}`);
-};
-
 /** Checks a step, and does it once its name was typed. @returns whether it was done */
 export async function change(job: RecoveryJob, request: ActionRequest): Promise<boolean> {
   const { voice, actions } = job;
@@ -73,7 +65,7 @@ export async function change(job: RecoveryJob, request: ActionRequest): Promise<
     const isDone = phaseOf(ended) === 'done';
     const words = ended.progress[0]?.words ?? (isDone ? 'done' : 'failed');
     if (isDone || !isTooEarly.test(words) || tries === mostTries) {
-      await voice.say([withoutKey(words, ended)]);
+      await voice.say([words]);
       actions.close();
       return isDone;
     }

@@ -13,6 +13,7 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { wrapWords } from '../../text/width.ts';
 import type { ActionsSource } from '../../ui/data-sources.ts';
+import { logCommandHint } from '../actions/action.ts';
 import { openVoice, type Prompter } from '../actions/run.ts';
 import { warn, withCluster } from '../shared/print.ts';
 import { readDeadlineMs, withAllNodes } from '../shared/read-cluster.ts';
@@ -75,7 +76,7 @@ export async function withJob(
     if (needed === 'bootstrap') await whenSettled(engine.store, readDeadlineMs, isNamed);
     else await whenWhole(engine, readDeadlineMs);
     const state = engine.store.getState();
-    const actions = openActions(engine, found, () => null);
+    const actions = openActions(engine, found, () => null, logCommandHint);
     const clusterId = await findClusterId(engine);
     const run = unfinishedRun(found.stateFolder, lastValue(state.clusterName) ?? state.context, clusterId);
     const warnings = run === null ? [] : [run];

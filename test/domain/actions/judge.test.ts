@@ -134,6 +134,13 @@ describe('a service', () => {
     expect(judged(serviceRequest('kubelet', 'restart', intel), {}).words).toBe('kubelet is not listed');
   });
 
+  it('a command says in its own way how to read the log', () => {
+    const last = { is: 'not yet', words: 'Preparing' } as const;
+    expect(lateWords(serviceRequest('kubelet', 'restart', intel), last, 120_000, 'run: logs')).toMatch(
+      /Preparing; run: logs$/,
+    );
+  });
+
   it('not in time', () => {
     const last = { is: 'not yet', words: 'Preparing: Running pre state' } as const;
     expect(lateWords(serviceRequest('kubelet', 'restart', intel), last, 120_000)).toBe(
