@@ -44,10 +44,10 @@ export function withClocks(nodes: Nodes): Nodes {
   return { ids: nodes.ids, byId: { ...nodes.byId, ...byId } };
 }
 
-/** E.g. "clock 2 h behind"; null if it is right or unknown. */
-export function clockWords({ clockDifferenceMs }: NodeRecord): string | null {
+/** E.g. "2 h behind"; null if its clock is right or unknown. */
+export function clockOffset({ clockDifferenceMs }: NodeRecord): string | null {
   if (clockDifferenceMs === 0) return null;
   const size = Math.abs(clockDifferenceMs);
   const [unit, name] = size >= day ? [day, 'd'] : size >= hour ? [hour, 'h'] : [minute, 'min'];
-  return `clock ${Math.round(size / unit)} ${name} ${clockDifferenceMs > 0 ? 'ahead' : 'behind'}`;
+  return `${Math.round(size / unit)} ${name} ${clockDifferenceMs > 0 ? 'ahead' : 'behind'}`;
 }

@@ -1,4 +1,4 @@
-import { clockWords } from './clocks.ts';
+import { clockOffset } from './clocks.ts';
 import type { Failure, FailureKind } from './failure.ts';
 import { errorOf, isNotAllowed, lastValue } from './loaded.ts';
 import type { NodeRecord, Service } from './node.ts';
@@ -12,6 +12,27 @@ export interface HealthVerdict {
   /** Reasons, most severe first; empty if healthy. */
   readonly reasons: readonly string[];
 }
+
+/** Why something is not healthy. */
+export interface HealthReason {
+  /** Stays the same while only the details change, e.g. "service kubelet Failed". */
+  readonly key: string;
+  /** Without the details, e.g. "kubelet failed". */
+  readonly short: string;
+  readonly text: string;
+}
+
+/** A verdict whose reasons can be compared over time. */
+export interface Assessment<R extends HealthReason = HealthReason> {
+  readonly health: Health;
+  readonly reasons: readonly R[];
+}
+
+export const healthReason = (key: string, short: string, details: string | null = null): HealthReason => ({
+  key,
+  short,
+  text: details === null ? short : `${short}: ${details}`,
+});
 
 const byGravity: readonly Health[] = ['healthy', 'unknown', 'degraded', 'unhealthy'];
 
@@ -55,15 +76,17 @@ export function lastEventOf({ state, message }: Pick<Service, 'state' | 'message
   return event.replace(wrapped, '');
 }
 
-/** E.g. "kubelet failed: exit code 1", for a service that is not up. */
-export function serviceReason(service: Service): string {
+function reasonOfService(service: Service): HealthReason {
   const { id, state, message } = service;
-  const condition = state === 'Running' ? 'not healthy' : state.toLowerCase();
+  const key = `service ${id} ${state}`;
+  const short = `${id} ${state === 'Running' ? 'not healthy' : state.toLowerCase()}`;
   // Talos repeats the state in the message: "Waiting for file …", "Failed: Service runner[kubelet] exited …".
-  if (message.startsWith(`${state} `)) return `${id} ${condition}${message.slice(state.length)}`;
-  const why = lastEventOf(service);
-  return why === '' ? `${id} ${condition}` : `${id} ${condition}: ${why}`;
+  if (message.startsWith(`${state} `)) return { key, short, text: `${short}${message.slice(state.length)}` };
+  return healthReason(key, short, lastEventOf(service) || null);
 }
+
+/** E.g. "kubelet failed: exit code 1", for a service that is not up. */
+export const serviceReason = (service: Service): string => reasonOfService(service).text;
 
 /** Something that is wrong with a machine. The list of nodes only names it; the doctor says what to do about it. */
 export type Sign =
@@ -71,7 +94,7 @@ export type Sign =
   | { readonly kind: 'service'; readonly service: Service }
   | { readonly kind: 'condition'; readonly name: string; readonly reason: string }
   | { readonly kind: 'not ready' | 'kubernetes' }
-  | { readonly kind: 'clock'; readonly words: string };
+  | { readonly kind: 'clock'; readonly offset: string };
 
 /** If the service list already gives the same reason, it is not repeated. */
 const isNamed = (reason: string, down: readonly Service[]): boolean =>
@@ -83,7 +106,7 @@ export function signsOf(node: NodeRecord): readonly Sign[] {
   const down = (lastValue(node.facts.services) ?? []).filter(isDown);
   const waits = status && !status.ready ? status.unmetConditions : [];
   const conditions = waits.filter(({ name, reason }) => name !== 'services' || !isNamed(reason, down));
-  const clock = clockWords(node);
+  const clock = clockOffset(node);
   const isOther = status !== null && status.stage !== 'running';
   const isMute = !isOther && status?.ready === false && conditions.length + down.length === 0;
   return [
@@ -92,17 +115,26 @@ export function signsOf(node: NodeRecord): readonly Sign[] {
     ...conditions.map((one) => ({ kind: 'condition', ...one }) as const),
     ...(isMute ? [{ kind: 'not ready' } as const] : []),
     ...(lastValue(node.facts.kubernetes)?.ready === false ? [{ kind: 'kubernetes' } as const] : []),
-    ...(clock === null ? [] : [{ kind: 'clock', words: clock } as const]),
+    ...(clock === null ? [] : [{ kind: 'clock', offset: clock } as const]),
   ];
 }
 
 /** In a few words, for the list of nodes. */
-function wordsOf(sign: Sign): string {
-  if (sign.kind === 'stage') return `stage ${sign.stage}`;
-  if (sign.kind === 'service') return serviceReason(sign.service);
-  if (sign.kind === 'condition') return `${sign.name}: ${sign.reason}`;
-  if (sign.kind === 'clock') return sign.words;
-  return sign.kind === 'kubernetes' ? 'not ready in Kubernetes' : sign.kind;
+function reasonOfSign(sign: Sign): HealthReason {
+  switch (sign.kind) {
+    case 'stage':
+      return healthReason(`stage ${sign.stage}`, `stage ${sign.stage}`);
+    case 'service':
+      return reasonOfService(sign.service);
+    case 'condition':
+      return healthReason(`condition ${sign.name}`, sign.name, sign.reason);
+    case 'clock':
+      return healthReason(sign.kind, `clock ${sign.offset}`);
+    case 'kubernetes':
+      return healthReason(sign.kind, 'not ready in Kubernetes');
+    case 'not ready':
+      return healthReason(sign.kind, 'not ready');
+  }
 }
 
 /** Problems on our side. The nodes may be fine. */
@@ -120,31 +152,43 @@ export function isOfTheView({ kind }: Failure): boolean {
 }
 
 /** Data that a responding node no longer returns. The old value stays, but is not reliable. */
-function unreadReasons({ contact, facts }: NodeRecord): string[] {
+function unreadReasons({ contact, facts }: NodeRecord): HealthReason[] {
   if (contact.failures > 0) return [];
-  if (facts.services.status === 'loading') return ['still loading'];
+  if (facts.services.status === 'loading') return [healthReason('loading', 'still loading')];
   const readings = { 'machine status': facts.machineStatus, services: facts.services };
   return Object.entries(readings).flatMap(([name, loaded]) => {
     const error = errorOf(loaded);
-    return error && error.kind !== 'permission' ? [`${name} cannot be read: ${error.message}`] : [];
+    return error && error.kind !== 'permission'
+      ? [healthReason(`unread ${name}`, `${name} cannot be read`, error.message)]
+      : [];
   });
 }
 
 /** The node's health from the data read. Age does not matter: stale data already shows up as a read error. */
-export function assessNode(node: NodeRecord): HealthVerdict {
+export function nodeAssessment(node: NodeRecord): Assessment {
   const { contact, facts } = node;
   if (isSilent(node)) {
     const isOurs = contact.error !== null && isOfTheView(contact.error);
-    const reasons = [contact.error?.message ?? 'is not responding'];
+    const reasons = [
+      { key: 'contact', short: 'not responding', text: contact.error?.message ?? 'is not responding' },
+    ];
     return { health: isOurs ? 'unknown' : 'unhealthy', reasons };
   }
   const status = lastValue(facts.machineStatus);
   if (!status && !isNotAllowed(facts.machineStatus)) {
     const error = contact.error ?? errorOf(facts.machineStatus);
-    return { health: 'unknown', reasons: [error?.message ?? 'no answer yet'] };
+    return {
+      health: 'unknown',
+      reasons: [{ key: 'contact', short: 'cannot be read', text: error?.message ?? 'no answer yet' }],
+    };
   }
-  const degraded = signsOf(node).map(wordsOf);
+  const degraded = signsOf(node).map(reasonOfSign);
   const unread = unreadReasons(node);
   const health = degraded.length > 0 ? 'degraded' : unread.length > 0 ? 'unknown' : 'healthy';
   return { health, reasons: [...degraded, ...unread] };
+}
+
+export function assessNode(node: NodeRecord): HealthVerdict {
+  const { health, reasons } = nodeAssessment(node);
+  return { health, reasons: reasons.map(({ text }) => text) };
 }

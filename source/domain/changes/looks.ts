@@ -1,7 +1,7 @@
 import type { EtcdSummary } from '../etcd.ts';
-import { assessEtcd } from '../health/cluster.ts';
-import type { Health, HealthVerdict } from '../health.ts';
-import { gravityOf } from '../health.ts';
+import { etcdAssessment } from '../health/cluster.ts';
+import type { Assessment, Health } from '../health.ts';
+import { gravityOf, nodeAssessment } from '../health.ts';
 import { isNotAllowed, type Loaded, lastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
 import { listed } from '../words.ts';
@@ -22,9 +22,6 @@ export interface HealthLook extends Look {
   readonly isCordoned: boolean | null;
 }
 
-/** "kubelet failed", of "kubelet failed: exit code 1". The details may change all the time. */
-const headOf = (reason: string): string => reason.split(': ', 1)[0] ?? reason;
-
 /** False until what its health depends on was read, or has certainly failed. */
 const isKnown = ({ contact, facts }: NodeRecord): boolean =>
   contact.failures >= triesUntilUnhealthy ||
@@ -32,36 +29,36 @@ const isKnown = ({ contact, facts }: NodeRecord): boolean =>
     (fact: Loaded<unknown>) => lastValue(fact) !== null || isNotAllowed(fact),
   );
 
-function withKey(look: Omit<HealthLook, keyof Look | 'healthKey'>): HealthLook {
-  const { health, reasons, version, isCordoned } = look;
-  // Why something cannot be reached is worded differently by each try.
-  const heads = health === 'degraded' ? reasons.map(headOf) : [];
-  const healthKey = [health, ...heads].join('; ');
-  const key = [healthKey, version, isCordoned].join('; ');
-  return { ...look, healthKey, key, gravity: gravityOf(health) };
+function lookOf(
+  about: Pick<HealthLook, 'name' | 'version' | 'isCordoned'>,
+  { health, reasons }: Assessment,
+): HealthLook {
+  // Each attempt to reach something can fail differently.
+  const keys = health === 'degraded' ? reasons.map(({ key }) => key) : [];
+  const healthKey = [health, ...keys].join('; ');
+  return {
+    ...about,
+    health,
+    healthKey,
+    key: [healthKey, about.version, about.isCordoned].join('; '),
+    gravity: gravityOf(health),
+    reasons: reasons.map(({ text }) => text),
+    short: reasons[0]?.short ?? null,
+  };
 }
 
 /** null while nothing is known of it. */
-export function lookOfNode(node: NodeRecord, { health, reasons }: HealthVerdict): HealthLook | null {
+export function lookOfNode(node: NodeRecord): HealthLook | null {
   if (!isKnown(node)) return null;
-  const [first] = reasons;
-  return withKey({
-    name: nodeName(node),
-    health,
-    reasons,
-    short: health === 'unhealthy' ? 'not responding' : first === undefined ? null : headOf(first),
-    version: lastValue(node.facts.version)?.talosVersion ?? null,
-    isCordoned: lastValue(node.facts.kubernetes)?.cordoned ?? null,
-  });
+  const version = lastValue(node.facts.version)?.talosVersion ?? null;
+  const isCordoned = lastValue(node.facts.kubernetes)?.cordoned ?? null;
+  return lookOf({ name: nodeName(node), version, isCordoned }, nodeAssessment(node));
 }
 
 /** null while nothing is known of it. */
 export function lookOfEtcd(etcd: EtcdSummary): HealthLook | null {
   if (etcd.isPending) return null;
-  const verdict = assessEtcd(etcd);
-  const reasons = verdict.reasons.map((reason) => reason.replace(/^etcd /, ''));
-  const short = reasons[0] === undefined ? null : headOf(reasons[0]);
-  return withKey({ name: 'etcd', health: verdict.health, reasons, short, version: null, isCordoned: null });
+  return lookOf({ name: 'etcd', version: null, isCordoned: null }, etcdAssessment(etcd));
 }
 
 /** A change that has lasted. */

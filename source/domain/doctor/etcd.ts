@@ -1,8 +1,16 @@
 import { awaitsBootstrap } from '../bootstrap.ts';
-import { type EtcdSummary, isEtcdApart, type MemberCondition, tooFewRead, wipeEtcdCommand } from '../etcd.ts';
+import {
+  type EtcdSummary,
+  freshStatus,
+  isEtcdApart,
+  type MemberCondition,
+  tooFewRead,
+  wipeEtcdCommand,
+} from '../etcd.ts';
 import type { MemberView } from '../etcd-members.ts';
 import { alarmAdvice, etcdWords, statusNotAllowed, unknownEtcd, unlisted } from '../etcd-words.ts';
 import type { Failure } from '../failure.ts';
+import { type HealthReason, healthReason } from '../health.ts';
 import { lastValue } from '../loaded.ts';
 import { isSilent, roleOfNode } from '../node.ts';
 import { counted } from '../words.ts';
@@ -55,10 +63,10 @@ const learnerTrouble: MemberTrouble = {
 };
 
 /** A silent member may be gone; one that lags or complains is there. @param remove - missing if its machine responds */
-function illness(reason: string | null, remove?: string): MemberTrouble {
+function illness(reason: string | null, hasStatus: boolean, remove?: string): MemberTrouble {
   const says = (reason ?? 'is not healthy').replace(/^etcdserver: no/, 'sees no');
   const trouble = { name: 'etcd-member', says } as const;
-  if (reason !== 'is not responding' && reason !== 'has not started') {
+  if (hasStatus) {
     return { ...trouble, next: 'Wait until it catches up; if it does not, check its log.' };
   }
   return remove === undefined
@@ -70,6 +78,22 @@ function illness(reason: string | null, remove?: string): MemberTrouble {
 interface TroubleOfMember extends MemberTrouble {
   readonly member: Pick<MemberCondition, 'id' | 'name' | 'address'>;
   readonly sentence: string;
+  /** The same without "etcd". */
+  readonly reason: HealthReason;
+}
+
+function troubleOf(
+  member: TroubleOfMember['member'],
+  trouble: MemberTrouble,
+  kind: string,
+  words = `member ${member.name} ${trouble.says}`,
+): TroubleOfMember {
+  return {
+    ...trouble,
+    member,
+    sentence: `etcd ${words}`,
+    reason: healthReason(`${member.id} ${kind}`, words),
+  };
 }
 
 /** All that is wrong with the members, alarms first. Everything that judges etcd chooses from it. */
@@ -82,14 +106,16 @@ export function etcdTroubles({ members, alarms }: EtcdSummary): readonly Trouble
     ...(alarms ?? []).map(({ alarm, memberId }) => {
       const member = all.find(({ id }) => id === memberId) ?? nameless(memberId);
       const trouble = alarmTrouble(alarm, member.address);
-      return { ...trouble, member, sentence: `etcd ${trouble.says} on ${member.name}` };
+      return troubleOf(member, trouble, alarm, `${trouble.says} on ${member.name}`);
     }),
-    ...[
-      ...all
-        .filter(({ healthy }) => !healthy)
-        .map((member) => ({ member, ...illness(member.reason, removal(member.id)) })),
-      ...all.filter(({ learner }) => learner).map((member) => ({ member, ...learnerTrouble })),
-    ].map((trouble) => ({ ...trouble, sentence: `etcd member ${trouble.member.name} ${trouble.says}` })),
+    ...all
+      .filter(({ healthy }) => !healthy)
+      .map((member) => {
+        const { id, reason, problem = 'error' } = member;
+        const hasStatus = problem !== 'silent' && problem !== 'not-started';
+        return troubleOf(member, illness(reason, hasStatus, removal(id)), problem);
+      }),
+    ...all.filter(({ learner }) => learner).map((member) => troubleOf(member, learnerTrouble, 'learner')),
   ];
 }
 
@@ -249,8 +275,9 @@ function memberFindings(
   if (foreign) return [...raised, foreign];
   if (role === 'learner' || preparing !== null) return [...raised, joinFinding(patient, preparing)];
   if (standing !== 'unhealthy') return raised;
-  const ill = about(illness(reason), { key: 'etcd:member', opens: { log: 'etcd' } });
-  const stranger = { text: ill.text.replace('its etcd member ', ''), next: 'Check its etcd log.' };
+  const trouble = illness(reason, freshStatus(node) !== null);
+  const ill = about(trouble, { key: 'etcd:member', opens: { log: 'etcd' } });
+  const stranger = { text: trouble.says, next: 'Check its etcd log.' };
   const concerns = others.flatMap(({ address }) => address ?? []);
   return [...raised, { ...ill, ...(!isListed && stranger), since: silentSince, concerns }];
 }

@@ -138,7 +138,7 @@ export function withWayBack(check: DoctorCheck, node: NodeRecord, wayBack: WayBa
     isOfKubernetes(one) && isNew(one)
       ? {
           ...one,
-          next: `${one.next.replace(/\.$/, '')}, or go back to the Kubernetes before.`,
+          next: `${one.next} Or go back to the previous Kubernetes version.`,
           run: `talos-tui upgrade-k8s --to ${from}`,
         }
       : one,

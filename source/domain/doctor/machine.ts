@@ -1,5 +1,5 @@
 import { gibibytesText } from '../bytes.ts';
-import { clockWords } from '../clocks.ts';
+import { clockOffset } from '../clocks.ts';
 import { countServices, serviceReason, signsOf } from '../health.ts';
 import { type Loaded, lastValue } from '../loaded.ts';
 import { isFrom } from '../minors.ts';
@@ -289,9 +289,9 @@ const clockNext = 'etcd and certificates need synchronised clocks. Check that it
 
 /** The distance from the other machines, which is known without asking a time server. */
 export function clockFindings(node: NodeRecord): readonly DoctorFinding[] {
-  const words = clockWords(node);
-  if (words === null) return [];
-  const text = `its ${words.replace('clock ', 'clock is ')}`;
+  const offset = clockOffset(node);
+  if (offset === null) return [];
+  const text = `its clock is ${offset}`;
   return [
     {
       name: 'clock',

@@ -1,24 +1,36 @@
 import { etcdTroubles } from '../doctor/etcd.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import { tooFewRead } from '../etcd.ts';
-import type { HealthVerdict } from '../health.ts';
-import { worst } from '../health.ts';
+import { type Assessment, type HealthReason, type HealthVerdict, healthReason, worst } from '../health.ts';
+
+/** `text` follows the name "etcd"; `sentence` stands alone. */
+interface EtcdReason extends HealthReason {
+  readonly sentence: string;
+}
+
+const ofEtcd = (reason: HealthReason): EtcdReason => ({ ...reason, sentence: `etcd ${reason.text}` });
 
 /** etcd's part in the cluster's health. A learner, an alarm or a lost member means degraded; no quorum is worse. */
-export function assessEtcd(etcd: EtcdSummary): HealthVerdict {
+export function etcdAssessment(etcd: EtcdSummary): Assessment<EtcdReason> {
   if (etcd.isPending) return { health: 'unknown', reasons: [] };
   if (!etcd.quorum || !etcd.members) {
     return etcd.error
-      ? { health: 'unknown', reasons: [`etcd cannot be read: ${etcd.error.message}`] }
+      ? { health: 'unknown', reasons: [ofEtcd(healthReason('unread', 'cannot be read', etcd.error.message))] }
       : { health: 'healthy', reasons: [] };
   }
-  const lines = [
-    ...(etcd.quorum.held ? [] : ['etcd has no quorum']),
-    ...[tooFewRead(etcd)].filter((words) => words !== null),
-    ...etcdTroubles(etcd).map(({ sentence }) => sentence),
+  const few = tooFewRead(etcd);
+  const reasons = [
+    ...(etcd.quorum.held ? [] : [ofEtcd(healthReason('quorum', 'has no quorum'))]),
+    ...(few === null ? [] : [{ ...healthReason(`read ${etcd.readVoters}`, few), sentence: few }]),
+    ...etcdTroubles(etcd).map(({ reason }) => ofEtcd(reason)),
   ];
-  if (!etcd.quorum.held) return { health: 'unhealthy', reasons: lines };
-  return { health: lines.length > 0 ? 'degraded' : 'healthy', reasons: lines };
+  if (!etcd.quorum.held) return { health: 'unhealthy', reasons };
+  return { health: reasons.length > 0 ? 'degraded' : 'healthy', reasons };
+}
+
+export function assessEtcd(etcd: EtcdSummary): HealthVerdict {
+  const { health, reasons } = etcdAssessment(etcd);
+  return { health, reasons: reasons.map(({ sentence }) => sentence) };
 }
 
 /** The cluster is only as healthy as its worst node and etcd. */
@@ -26,14 +38,14 @@ export function assessCluster(
   nodes: readonly { readonly name: string; readonly verdict: HealthVerdict }[],
   etcd: EtcdSummary,
 ): HealthVerdict {
-  const ofEtcd = assessEtcd(etcd);
+  const own = assessEtcd(etcd);
   const healths = nodes.map((node) => node.verdict.health);
   if (healths.every((health) => health === 'unknown')) {
     return { health: 'unknown', reasons: nodes.flatMap(nodeReasons) };
   }
   return {
-    health: worst([...healths, ofEtcd.health]),
-    reasons: [...ofEtcd.reasons, ...nodes.flatMap(nodeReasons)],
+    health: worst([...healths, own.health]),
+    reasons: [...own.reasons, ...nodes.flatMap(nodeReasons)],
   };
 }
 

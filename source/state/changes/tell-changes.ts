@@ -1,15 +1,14 @@
 import { asTold, beganAt, type Followed, follow, tellableAt } from '../../domain/changes/follow.ts';
 import { type HealthLook, lookOfEtcd, lookOfNode, type NoticedChange } from '../../domain/changes/looks.ts';
 import type { EtcdSummary } from '../../domain/etcd.ts';
-import type { NodeRecord } from '../../domain/node.ts';
 import type { ClusterState } from '../cluster.ts';
-import { memoize, selectEtcd, selectNodes, selectVerdict } from '../selectors.ts';
+import { memoize, selectEtcd, selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 
 /** By the address of the node, and "etcd"; null while nothing is known of it. */
 type Looks = ReadonlyMap<string, HealthLook | null>;
 
-const lookOf = memoize((node: NodeRecord) => lookOfNode(node, selectVerdict(node)));
+const lookOf = memoize(lookOfNode);
 
 const looksOf = memoize((nodes: ClusterState['nodes']) =>
   memoize((etcd: EtcdSummary): Looks => {

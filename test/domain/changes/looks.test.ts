@@ -6,12 +6,11 @@ import {
   lookOfNode,
   type NoticedChange,
 } from '../../../source/domain/changes/looks.ts';
-import { assessNode } from '../../../source/domain/health.ts';
-import type { NodeRecord } from '../../../source/domain/node.ts';
+import type { NodeRecord, Service } from '../../../source/domain/node.ts';
 import { failingContact, makeNode } from '../../helpers/nodes.ts';
 
 function lookOf(node: NodeRecord): HealthLook {
-  const look = lookOfNode(node, assessNode(node));
+  const look = lookOfNode(node);
   if (!look) throw new Error(`nothing is known of ${node.address}`);
   return look;
 }
@@ -36,6 +35,15 @@ describe('changes of health', () => {
     expect(healthWords(changes)).toBe(
       'unhealthy: b (not responding); degraded: c (kubelet failed); healthy again: a',
     );
+  });
+
+  it('are told apart by their causes, whatever the details say', () => {
+    const keyOf = (service: Partial<Service>) =>
+      lookOf(makeNode('10.0.0.9', { services: [{ ...failed, ...service }] })).healthKey;
+    const waiting = (message: string) => keyOf({ state: 'Waiting', message });
+    expect(waiting('Waiting for time sync')).toBe(waiting('Waiting for network'));
+    expect(keyOf({ message: 'exit code 1' })).toBe(keyOf({}));
+    expect(keyOf({ id: 'etcd' })).not.toBe(keyOf({}));
   });
 
   it('count many nodes', () => {

@@ -84,7 +84,7 @@ describe('after an upgrade of Kubernetes that can be taken back', () => {
     const lines = linesFor({ ...wanted, wayBack });
     expect(lines.some((line) => line.endsWith(goBack))).toBe(isNamed);
     const text = lines.join(' ').replace(/\s+/g, ' ');
-    expect(text.includes('or go back to the Kubernetes before.')).toBe(isNamed);
+    expect(text.includes('Or go back to the previous Kubernetes version.')).toBe(isNamed);
     expect(linesFor(wanted).join(' ')).not.toContain('go back');
   });
 });
