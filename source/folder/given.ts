@@ -134,10 +134,12 @@ export function givenWords(
   written: WrittenValues,
   patches: readonly Documents[],
   left: readonly LeftToNode[],
-): readonly string[] {
+): { readonly ofCluster: readonly string[]; readonly ofNodes: readonly string[] } {
   const isSaid = (where: (documents: Documents) => string | null): boolean =>
     patches.some((documents) => where(documents) !== null);
-  const lines: readonly (readonly [isSaid: boolean, words: string])[] = [
+  const lacking = (lines: readonly (readonly [isSaid: boolean, words: string])[]): readonly string[] =>
+    lines.flatMap(([isThere, words]) => (isThere ? [] : [sanitizeLine(words)]));
+  const ofCluster = lacking([
     [written.clusterName !== undefined || isSaid(clusterName), `cluster name ${given.clusterName}`],
     [written.endpoint !== undefined || isSaid(endpoint), `endpoint ${given.endpoint}`],
     [written.talosVersion !== undefined, `Talos version ${given.talosVersion}`],
@@ -145,8 +147,10 @@ export function givenWords(
       written.kubernetesVersion !== undefined || isSaid((documents) => factsOf(documents).kubeletImage),
       `Kubernetes version ${given.kubernetesVersion}`,
     ],
+  ]);
+  const ofNodes = lacking([
     [!left.some(({ installer }) => installer), 'installer image of each node'],
     [!left.some(({ disk }) => disk), 'installation disk of each node'],
-  ];
-  return lines.flatMap(([isThere, words]) => (isThere ? [] : [sanitizeLine(words)]));
+  ]);
+  return { ofCluster, ofNodes };
 }

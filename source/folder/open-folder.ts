@@ -11,7 +11,7 @@ import { listFiles } from './list-files.ts';
 import { patchTargetOf } from './patches.ts';
 import { type PlainFolder, plainFolder } from './plain.ts';
 import { createFileReader, type FileReader } from './read-files.ts';
-import { renderPlain } from './render-plain.ts';
+import { type PlainEntries, renderPlain } from './render-plain.ts';
 import { createRenderer } from './renderer.ts';
 import type { RunningCluster } from './running.ts';
 import { type Entries, wholeConfigurations, whyNone, withPatchesBeside } from './whole.ts';
@@ -121,6 +121,12 @@ function oldOutput({ entries }: Entries): readonly FolderNote[] {
   ];
 }
 
+/** What the user can do to make the folder complete. */
+const needsOf = ({ lacksValues, asks }: PlainEntries) => ({
+  ...(lacksValues && { lacksValues }),
+  ...(asks && { asks }),
+});
+
 /** Reads the machine configurations of the user's folder. */
 export function openFolder(options: FolderOptions): OpenFolder {
   const { named, isPractice, workingDirectory, command, trust } = options;
@@ -171,7 +177,7 @@ export function openFolder(options: FolderOptions): OpenFolder {
       given,
       mistakes: [...list.mistakes, ...mistakes],
       ...(notes.length > 0 && { notes }),
-      ...(rendered?.asks && { asks: rendered.asks }),
+      ...(rendered && needsOf(rendered)),
     };
   }
 

@@ -41,6 +41,8 @@ export interface PlainTools extends SecretTools {
 /** The configurations, and the values that were taken from the nodes for them; null if the nodes do not report them. */
 export interface PlainEntries extends Entries {
   readonly values: Given | null;
+  /** The folder lacks one of them that holds for the whole cluster. */
+  readonly lacksValues: boolean;
   readonly notes: readonly FolderNote[];
   /** The program that would decrypt the secrets, while the user has not allowed it. */
   readonly asks?: readonly string[];
@@ -270,22 +272,16 @@ export async function renderPlain(
   );
   const encrypted = [...(closed ? [folder.secrets] : []), ...patches.filter((one) => one.closed)];
   const left = made.flatMap(({ entry }) => entry.leftToNode ?? []);
+  const patched = patches.map(({ documents }) => documents);
+  const { ofCluster, ofNodes } =
+    'missing' in given ? { ofCluster: [], ofNodes: [] } : givenWords(given, folder.written, patched, left);
   return {
     entries: [...made.map(({ entry }) => entry), ...strange],
     mistakes: [...folder.mistakes, ...refused.values()],
     notes: note ? [note, ...notes] : notes,
     values: 'missing' in given ? null : given,
-    given: [
-      ...('missing' in given
-        ? []
-        : givenWords(
-            given,
-            folder.written,
-            patches.map(({ documents }) => documents),
-            left,
-          )),
-      ...encrypted.map(({ file }) => `encrypted values of ${file}`),
-    ],
+    lacksValues: ofCluster.length > 0,
+    given: [...ofCluster, ...ofNodes, ...encrypted.map(({ file }) => `encrypted values of ${file}`)],
     ...(asks && { asks }),
   };
 }

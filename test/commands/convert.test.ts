@@ -69,7 +69,11 @@ const shown: ShownConversion = {
 };
 
 it('shows what moves, what stays and why', () => {
-  expect(conversionLines(shown).join('\n')).toBe(`/talos
+  expect(
+    conversionLines(shown)
+      .map(({ text }) => text)
+      .join('\n'),
+  ).toBe(`/talos
 
 a.yaml, b.yaml
   moves  time → TimeSyncConfig
@@ -90,8 +94,10 @@ talosctl accepts the new configuration of a
 it('does not take a folder that cannot be read for one that is converted', () => {
   const mistakes = [{ file: 'a.yaml', line: 1, reason: 'a tab' }];
   const nothing = { ...shown, files: [], machines: [] };
-  expect(conversionLines(nothing)).toContain('nothing to convert');
-  expect(conversionLines({ ...nothing, mistakes })).toContain('no configuration could be read');
+  expect(conversionLines(nothing).map(({ text }) => text)).toContain('nothing to convert');
+  expect(conversionLines({ ...nothing, mistakes }).map(({ text }) => text)).toContain(
+    'no configuration could be read',
+  );
 });
 
 it('warns that there is no way back, and of an older talosctl', () => {

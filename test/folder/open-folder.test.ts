@@ -225,6 +225,7 @@ describe('secrets with patches', () => {
         'patches/all.yaml: controlplane 127.0.0.32',
       ],
       mistakes: [],
+      lacksValues: true,
       given: [
         'cluster name attic',
         'endpoint https://127.0.0.24:6443',

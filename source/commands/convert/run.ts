@@ -86,7 +86,7 @@ async function convert(
 ): Promise<number> {
   const { shown } = conversion;
   const hasChanges = changedIn(shown).length > 0;
-  await print(conversionLines(shown));
+  await print(conversionLines(shown).map(({ text }) => text));
   if (hasChanges && !isDryRun && !shown.machines.some(isRefused))
     return write(conversion, print, shutdown, demo);
   if (hasChanges) await print(isDryRun ? warningLines(shown) : ['Nothing was written: see above.']);

@@ -1,3 +1,4 @@
+import type { ConversionLine } from '../drift/drift-state.ts';
 import { unknownDocuments } from '../preflight/documents.ts';
 import { counted, listed } from '../words.ts';
 import {
@@ -40,14 +41,21 @@ function partLines(file: ConvertedFile): readonly string[] {
   return [...moves, ...stayLines(file), ...byHandLines(file)];
 }
 
+const heading = (text: string): ConversionLine => ({ kind: 'heading', text });
+const detail = (text: string): ConversionLine => ({ kind: 'detail', text });
+
 /** Files with the same lines have them once. */
-function fileLines(files: readonly ConvertedFile[]): readonly string[] {
+function fileLines(files: readonly ConvertedFile[]): readonly ConversionLine[] {
   const found = new Map<string, string[]>();
   for (const file of files) {
     const text = partLines(file).join('\n');
     if (text !== '') found.set(text, [...(found.get(text) ?? []), file.file]);
   }
-  return [...found].flatMap(([text, names]) => ['', names.join(', '), ...text.split('\n')]);
+  return [...found].flatMap(([text, names]) => [
+    heading(''),
+    heading(names.join(', ')),
+    ...text.split('\n').map(detail),
+  ]);
 }
 
 function proofLines({ name, refused, unchecked, differs }: MachineProof): readonly string[] {
@@ -90,15 +98,13 @@ export function keptLine({ folder }: ShownConversion, copied: readonly string[])
 }
 
 /** The plan as lines. */
-export function conversionLines(shown: ShownConversion): readonly string[] {
+export function conversionLines(shown: ShownConversion): readonly ConversionLine[] {
   const { folder, files, machines, mistakes } = shown;
   const changed = changedIn(shown);
   const byHand = files.filter((file) => file.byHand !== null);
   const isUnread = files.length === 0 && mistakes.length > 0;
   const checked = machines.filter((one) => !isRefused(one) && one.unchecked === null).map(({ name }) => name);
-  return [
-    folder,
-    ...fileLines(files),
+  const summary = [
     '',
     ...machines.flatMap(proofLines),
     ...(checked.length === 0 ? [] : [`talosctl accepts the new configuration of ${listed(checked)}`]),
@@ -106,4 +112,5 @@ export function conversionLines(shown: ShownConversion): readonly string[] {
     ...(changed.length === 0 ? [] : [`${counted(changed.length, 'file')} to change`]),
     ...(hasWork(shown) ? [] : [isUnread ? 'no configuration could be read' : 'nothing to convert']),
   ];
+  return [heading(folder), ...fileLines(files), ...summary.map(heading)];
 }

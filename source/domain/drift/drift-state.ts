@@ -60,8 +60,16 @@ export interface FolderConfiguration extends FolderEntry {
   readonly deletes?: readonly Deletion[];
   /** Values without a place in the folder are defaults of talosctl for a new cluster, which nobody has chosen. */
   readonly hasDefaults?: true;
+  /** Where it begins, if it is one entry of a file. */
+  readonly place?: FolderPlace;
   /** Where a difference comes from; null if that is not known. */
   readonly placeOf?: (difference: Difference) => FolderPlace | null;
+}
+
+/** A line of a conversion's preview. A detail belongs to the heading above it. */
+export interface ConversionLine {
+  readonly kind: 'warning' | 'heading' | 'detail';
+  readonly text: string;
 }
 
 /** A file that could not be read as a configuration. */
@@ -95,6 +103,8 @@ export type FolderReading =
       readonly entries: readonly FolderConfiguration[];
       readonly mistakes: readonly FolderMistake[];
       readonly given: GivenByNodes;
+      /** Some of them hold for the whole cluster, so they can be written into the folder. */
+      readonly lacksValues?: true;
       readonly notes?: readonly FolderNote[];
       /** The program that would make whole configurations, while the user has not allowed it. */
       readonly asks?: readonly string[];
@@ -107,6 +117,8 @@ export type FolderView =
   | (Omit<Extract<FolderReading, { readonly kind: 'read' }>, 'entries'> & {
       /** Files that are for none of the nodes. */
       readonly unmatched: readonly string[];
+      /** Where those of them begin that are one entry of a file. */
+      readonly unmatchedPlaces?: Readonly<Record<string, FolderPlace>>;
       /** When all nodes were last compared with it, in ms since 1970; null before the first time. */
       readonly comparedAt: number | null;
     });
@@ -153,7 +165,7 @@ export interface DriftState {
   /** Files that can leave the form from before Talos 1.14; looked for while the page is open. */
   readonly oldForm?: OldForm | null;
   /** What the conversion of these files does, in lines, while it waits for a confirmation. */
-  readonly conversion?: readonly string[];
+  readonly conversion?: readonly ConversionLine[];
   /** Whether nodes make the same of their converted configuration since their reboot, in a sentence each. */
   readonly proofs?: readonly ConversionProof[];
 }

@@ -112,6 +112,7 @@ function formEntries(
       file: machine ? placeText(node.place) : `${placeText(node.place)} (${node.name})`,
       hostname: machine ? null : node.name,
       addresses: machine ? [machine.address] : [],
+      place: node.place,
       placeOf: placeOf(node),
     };
     const entry = output

@@ -126,13 +126,13 @@ export function openConversions(
         const copied = await opened.uncommitted();
         waiting = { plan: opened, copied };
         // The page may be longer than the screen: what cannot be undone comes first.
-        const lines = [
+        const warnings = [
           ...shown.unread.map((reason) => `! ${reason}`),
           ...warningLines(shown),
           ...keptLine(shown, copied),
-          ...conversionLines(shown),
-        ];
-        store.setState({ conversion: lines.map(sanitizeText) });
+        ].map((text) => ({ kind: 'warning', text }) as const);
+        const lines = [...warnings, ...conversionLines(shown)];
+        store.setState({ conversion: lines.map(({ kind, text }) => ({ kind, text: sanitizeText(text) })) });
         return null;
       } catch (error) {
         return `not possible: ${whyFailed(error)}`;

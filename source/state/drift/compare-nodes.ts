@@ -66,7 +66,15 @@ function viewOf({ entries, ...read }: ReadFolder, none: readonly string[], befor
   // Those that could not be read are among the mistakes.
   const broken = entries.flatMap(({ file, problem }) => (problem === undefined ? [] : [file]));
   const unmatched = none.filter((file) => !broken.includes(file));
-  return { ...read, unmatched, comparedAt };
+  const places = entries.flatMap(({ file, place }) =>
+    place && unmatched.includes(file) ? [[file, place] as const] : [],
+  );
+  return {
+    ...read,
+    unmatched,
+    comparedAt,
+    ...(places.length > 0 && { unmatchedPlaces: Object.fromEntries(places) }),
+  };
 }
 
 const inClear =

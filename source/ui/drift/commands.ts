@@ -135,9 +135,8 @@ async function placeOfRow(screen: Screen): Promise<Place | null> {
   if (finding.kind === 'mistake') return inFolder(finding.mistake.file, finding.mistake.line);
   if (finding.kind === 'note') return inFolder(finding.note.file, finding.note.line);
   if (finding.kind === 'unmatched') {
-    // An entry in a file is named with its line: "talconfig.yaml:47 (raspi)".
-    const [, file = finding.file, line] = /^(.+):(\d+)(?: \(.*\))?$/.exec(finding.file) ?? [];
-    return inFolder(file, line === undefined ? null : Number(line));
+    const place = folder.unmatchedPlaces?.[finding.file];
+    return inFolder(place?.file ?? finding.file, place?.line ?? null);
   }
   if (finding.kind !== 'difference') return null;
   return screen.everyday.drift.place(nodeAtCursor(screen, 'drift') ?? '', finding.difference);
@@ -164,7 +163,5 @@ async function editFile(screen: Screen): Promise<void> {
 /** Each node has its own installer image and disk: there is nothing to write for all. */
 export function whyNoValues(screen: Screen): string | null {
   const { folder } = screen.everyday.drift.getState();
-  const isLacking =
-    folder.kind === 'read' && folder.given.some((one) => /^(cluster name|endpoint|\w+ version) /.test(one));
-  return isLacking ? null : 'the folder lacks no values';
+  return folder.kind === 'read' && folder.lacksValues ? null : 'the folder lacks no values';
 }

@@ -124,10 +124,8 @@ function questionDetails(screen: Screen): readonly Detail[] | null {
   if (kind === 'versions') return versionDetails(state);
   if (kind === 'conversion') {
     // Files stand out from what moves in them.
-    return (state.conversion ?? []).map((text) => ({
-      ...{ label: null, text },
-      tone: text.startsWith('!') ? 'warning' : text.startsWith(' ') ? 'plain' : 'bold',
-    }));
+    const tones = { warning: 'warning', heading: 'bold', detail: 'plain' } as const;
+    return (state.conversion ?? []).map((line) => ({ label: null, text: line.text, tone: tones[line.kind] }));
   }
   return kind !== undefined && kind === programOf(screen) ? programDetails(state.folder) : null;
 }

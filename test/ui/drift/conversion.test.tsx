@@ -17,7 +17,12 @@ it('converts the folder from the page of differences, after it has shown what mo
     open: () => void asked.push('open'),
     close: () => void asked.push('close'),
     async find() {
-      drift.tell({ conversion: ['ryzen.yaml', '  moves  sysctls → SysctlConfig'] });
+      drift.tell({
+        conversion: [
+          { kind: 'heading', text: 'ryzen.yaml' },
+          { kind: 'detail', text: '  moves  sysctls → SysctlConfig' },
+        ],
+      });
       return null;
     },
     async write() {

@@ -32,6 +32,7 @@ const troubled: Partial<DriftState> = {
   folder: {
     ...folderRead,
     given: ['cluster name homelab', 'Kubernetes v1.36.1'],
+    lacksValues: true,
     mistakes: [{ file: 'nodes/attic.yaml', line: 12, reason: 'a tab is used where YAML needs spaces' }],
     unmatched: ['nodes/cellar.yaml'],
   },
@@ -73,6 +74,7 @@ const ofTool: Partial<DriftState> = {
       },
     ],
     unmatched: ['talconfig.yaml:47 (raspi)'],
+    unmatchedPlaces: { 'talconfig.yaml:47 (raspi)': { file: 'talconfig.yaml', line: 47 } },
   },
   nodes: Object.fromEntries(
     [ryzen, intel, m1mac].map((address) => {
@@ -281,7 +283,7 @@ describe('a key on it', () => {
   });
 
   it('w writes what the folder lacks of its cluster, if it lacks something', async () => {
-    const lacking = await openDrift({ folder: { ...folderRead, given: ['endpoint https://10.0.0.1:6443'] } });
+    const lacking = await openDrift({ folder: { ...folderRead, lacksValues: true } });
     await lacking.press('w');
     expect(lacking.drift.asked).toEqual(['write down']);
     const whole = await openDrift({ folder: { ...folderRead, given: ['installer image of each node'] } });
