@@ -199,7 +199,8 @@ export type OpenEditor = (file: string, line: number) => Promise<string | null>;
 /** `changed`: the file has a valid new configuration, with placeholders for secrets. */
 export type EditResult =
   | { readonly kind: 'changed'; readonly file: string }
-  | { readonly kind: 'ended'; readonly sentence: string };
+  /** `keptIn`: the file with the edit, as it is shown, if there is an edit to continue. */
+  | { readonly kind: 'ended'; readonly sentence: string; readonly keptIn?: string };
 
 /** Edits machine configurations. Changes nothing on a node. */
 export interface ConfigurationEditor {

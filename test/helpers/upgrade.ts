@@ -46,7 +46,14 @@ export function check(id: CheckId, findings: readonly Finding[] = [], reading: s
   const [first] = [...open, ...findings];
   const status = open.length > 0 ? 'blocked' : reading !== null ? 'reading' : first ? 'warning' : 'passed';
   const summary = status === 'reading' ? `reading ${reading}` : (first?.reason ?? 'nothing blocks it');
-  return { id, title: titles[id] ?? id.replaceAll('-', ' '), status, summary, findings };
+  return {
+    id,
+    title: titles[id] ?? id.replaceAll('-', ' '),
+    status,
+    summary,
+    findings,
+    ...(status === 'reading' && reading !== null && { awaits: reading }),
+  };
 }
 
 /** All checks passed, but for these. */

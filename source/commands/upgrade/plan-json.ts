@@ -53,7 +53,10 @@ function planObject({ plan, isAnswered }: PlanOutcome, heading: Heading, release
     path: { steps: path.steps, problems: path.problems.map(findingObject) },
     step,
     nodes: nodes.map((node) => nodeObject(node, identity)),
-    checks: checks.map(({ findings, ...check }) => ({ ...check, findings: findings.map(findingObject) })),
+    checks: checks.map(({ findings, awaits: _, ...check }) => ({
+      ...check,
+      findings: findings.map(findingObject),
+    })),
     steps: steps.map(({ title, commands }) => ({
       title,
       commands: commands.map((command) => commandObject(command, identity)),

@@ -189,7 +189,14 @@ function conclude(
   const status = statusOf(blocking !== undefined, reading !== null, findings.length > 0);
   const summary =
     status === 'reading' ? `reading ${reading}` : ((blocking ?? findings[0])?.reason ?? passed[id]);
-  return { id, title: titles[id], status, summary, findings };
+  return {
+    id,
+    title: titles[id],
+    status,
+    summary,
+    findings,
+    ...(status === 'reading' && reading !== null && { awaits: reading }),
+  };
 }
 
 function statusOf(isBlocked: boolean, isReading: boolean, hasFindings: boolean): CheckStatus {

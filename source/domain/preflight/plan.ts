@@ -211,6 +211,8 @@ export interface Check {
   readonly status: CheckStatus;
   /** One line: the result, or what is being read. */
   readonly summary: string;
+  /** Only while its status is `reading`: what is being read, e.g. "the version of intel". */
+  readonly awaits?: string;
   readonly findings: readonly Finding[];
 }
 

@@ -166,7 +166,7 @@ async function stop(why: EditEnd, { edit, mistakes }: Turn, session: EditSession
     return { kind: 'ended', sentence: said(1) };
   }
   const line = await writeEdit(file, edit, { name, mistakes, notes: [] });
-  return { kind: 'ended', sentence: `${said(line)}; your edit is kept in ${shownPath(file, homeDirectory)}` };
+  return { kind: 'ended', sentence: said(line), keptIn: shownPath(file, homeDirectory) };
 }
 
 /** Opens the editor once. */

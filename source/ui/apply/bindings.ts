@@ -12,20 +12,19 @@ import { readOnly } from '../upgrade/upgrade-view.ts';
 function afterEdit(screen: Screen, address: string, file: string): void {
   const why = whyNotOpen(screen, 'apply');
   if (why === null) openPowerFor(screen, { ...applyTask, source: 'edit' }, [address]);
-  else tellWhole(screen, `${why}${isKept} in ${sanitizeLine(file)}`);
+  else tellWhole(screen, why, sanitizeLine(file));
 }
 
 const isKept = '; your edit is kept';
 
 /** Says in any case that the edit is kept, also without the path, because the next edit finds the file itself. */
-export function fitting(sentence: string, columns: number): string {
-  const at = sentence.lastIndexOf(isKept);
-  if (at === -1 || displayWidth(sentence) <= columns) return sentence;
-  return clip(sentence.slice(0, at), columns - displayWidth(isKept)) + isKept;
+export function fitting(why: string, keptIn: string, columns: number): string {
+  const whole = `${why}${isKept} in ${keptIn}`;
+  return displayWidth(whole) <= columns ? whole : clip(why, columns - displayWidth(isKept)) + isKept;
 }
 
-const tellWhole = (screen: Screen, sentence: string): void =>
-  screen.tell(fitting(sentence, screen.layout().needs.columns - 2));
+const tellWhole = (screen: Screen, why: string, keptIn: string | undefined): void =>
+  screen.tell(keptIn === undefined ? why : fitting(why, keptIn, screen.layout().needs.columns - 2));
 
 /** Opens the node's configuration in the user's editor. */
 async function editOf(screen: Screen, address: string): Promise<void> {
@@ -33,7 +32,7 @@ async function editOf(screen: Screen, address: string): Promise<void> {
   screen.tell(`reading the configuration of ${name} …`);
   const result = await screen.everyday.editConfiguration.edit(address, name, screen.takeAway.edit);
   if (result.kind === 'changed') afterEdit(screen, address, result.file);
-  else tellWhole(screen, result.sentence);
+  else tellWhole(screen, result.sentence, result.keptIn);
 }
 
 const editNode = planned((screen) => {

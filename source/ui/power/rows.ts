@@ -83,9 +83,9 @@ function checkRows({ plan: { checks } }: PowerNow): readonly PowerRow[] {
     widest.title,
   );
   return checks.map((check) => {
-    const { id, status, title, summary } = check;
+    const { id, status, title, summary, awaits } = check;
     // The word before it already says "reading".
-    const text = status === 'reading' ? summary.replace(/^reading /, '') : summary;
+    const text = awaits ?? summary;
     return {
       key: `check ${id}`,
       kind: 'check',

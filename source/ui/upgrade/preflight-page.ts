@@ -125,12 +125,10 @@ const widestTitle = 32;
 
 function rowsOf({ checks }: Plan): readonly Line[] {
   const width = Math.min(widestTitle, Math.max(0, ...checks.map(({ title }) => displayWidth(title))));
-  return checks.map(({ status, title, summary }) => [
+  return checks.map(({ status, title, summary, awaits }) => [
     piece(`${statusGlyphs[status]} ${toWidth(status, statusWidth)}`, status),
     // The word before it already says "reading".
-    piece(
-      `${gap}${toWidth(title, width)}${gap}${status === 'reading' ? summary.replace(/^reading /, '') : summary}`,
-    ),
+    piece(`${gap}${toWidth(title, width)}${gap}${awaits ?? summary}`),
   ]);
 }
 

@@ -167,7 +167,8 @@ describe('editing the configuration of a node', () => {
     const given = await editor().edit(address, 'ryzen', typist(broken, same).open);
     expect(given).toEqual({
       kind: 'ended',
-      sentence: expect.stringMatching(/^canceled: line \d+: .*; your edit is kept in .*ryzen\.yaml$/),
+      sentence: expect.stringMatching(/^canceled: line \d+: /),
+      keptIn: expect.stringMatching(/ryzen\.yaml$/),
     });
     const { open, shown } = typist((text) => otherDisk(text.replace('oops\n', '')));
     expect(await editor().edit(address, 'ryzen', open)).toMatchObject({ kind: 'changed' });
@@ -182,7 +183,7 @@ describe('editing the configuration of a node', () => {
     const given = await editor({ validate }).edit(address, 'ryzen', open);
     const line = /line (\d+): needs true or false/.exec(shown[1]?.text ?? '')?.[1];
     expect(given).toMatchObject({
-      sentence: expect.stringMatching(`^canceled: line ${line}: needs true or false; your edit is kept in `),
+      sentence: `canceled: line ${line}: needs true or false`,
     });
   });
 

@@ -12,6 +12,6 @@ it.each([
   ],
 ])('“your edit is kept” is never cut off: %s', (_, reason, shown) => {
   const sentence = `${reason}; your edit is kept in ${file}`;
-  expect(fitting(sentence, 78)).toBe(`${shown}; your edit is kept`);
-  expect(fitting(sentence, 198)).toBe(sentence);
+  expect(fitting(reason, file, 78)).toBe(`${shown}; your edit is kept`);
+  expect(fitting(reason, file, 198)).toBe(sentence);
 });

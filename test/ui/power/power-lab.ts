@@ -31,7 +31,14 @@ export function powerCheck(
   const [first] = [...open, ...findings];
   const status = open.length > 0 ? 'blocked' : reading !== null ? 'reading' : first ? 'warning' : 'passed';
   const summary = status === 'reading' ? `reading ${reading}` : (first?.reason ?? 'nothing blocks it');
-  return { id, title: titles[id], status, summary, findings };
+  return {
+    id,
+    title: titles[id],
+    status,
+    summary,
+    findings,
+    ...(status === 'reading' && reading !== null && { awaits: reading }),
+  };
 }
 
 function commandOf({ task }: PowerRequest): readonly string[] {

@@ -61,7 +61,14 @@ export function conclude(found: CheckFindings, input: PlanInput): Check {
   const named = first ?? findings[0];
   const standing = status === 'skipped' ? skipped : passed;
   const summary = status === 'reading' ? `reading ${reading}` : (named?.reason ?? standing);
-  return { id, title, status, summary, findings };
+  return {
+    id,
+    title,
+    status,
+    summary,
+    findings,
+    ...(status === 'reading' && reading !== null && { awaits: reading }),
+  };
 }
 
 const unread = newNode('', []).facts;
