@@ -1,4 +1,4 @@
-import { X509Certificate } from 'node:crypto';
+import { createHash, X509Certificate } from 'node:crypto';
 import { parseDocument } from 'yaml';
 import { yamlMistake } from '../text/decode.ts';
 import { AppError } from '../text/errors.ts';
@@ -51,6 +51,8 @@ export interface Talosconfig {
   readonly roles: readonly string[] | null;
   /** When the certificate ends, in ms since the epoch; null likewise. */
   readonly certificateNotAfter: number | null;
+  /** Tells clusters of the same name apart, see `clusterKeyOf`; null without a CA, as with Omni. */
+  readonly clusterKey: string | null;
 }
 
 /** The wanted context, and where it comes from: `--context`, `context in config.json`. */
@@ -89,15 +91,28 @@ function readFile(value: unknown) {
   };
 }
 
-/** A context without its `key` and `ca`. */
+/**
+ * 16 hex digits of the SHA-256 of a cluster's CA. Every talosconfig of the cluster has that CA, whatever its role or the name of its
+ * context, so the key is known even while no machine responds.
+ *
+ * @param ca - a PEM certificate in base64
+ */
+function clusterKeyOf(ca: string): string {
+  const pem = Buffer.from(ca, 'base64').toString();
+  const der = Buffer.from(pem.split('-----')[2] ?? ca, 'base64');
+  return createHash('sha256').update(der).digest('hex').slice(0, 16);
+}
+
+/** A context without its `key`. */
 function readContext(value: unknown, where: string) {
-  const { endpoints, target, nodes, crt } = fieldsOf(value ?? {}, where);
+  const { endpoints, target, nodes, crt, ca } = fieldsOf(value ?? {}, where);
   // The one endpoint of an old talosconfig; talosctl adds it to the endpoints.
   const old = textOf(target ?? '', `${where}.target`);
   return {
     endpoints: [...textsOf(endpoints ?? [], `${where}.endpoints`), ...(old === '' ? [] : [old])],
     nodes: textsOf(nodes ?? [], `${where}.nodes`),
     crt: typeof crt === 'string' ? crt : null,
+    clusterKey: typeof ca === 'string' && ca !== '' ? clusterKeyOf(ca) : null,
   };
 }
 

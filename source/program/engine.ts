@@ -3,7 +3,7 @@ import type { Settings } from '../config/settings.ts';
 import { createArchive, type LogArchive } from '../domain/logs/archive.ts';
 import { bootMarkerOf } from '../domain/node.ts';
 import type { LinkState, SshLink } from '../jump/link.ts';
-import { type Audit, openAudit, removedMember } from '../state/audit.ts';
+import { type Audit, openAudit, withIds } from '../state/audit.ts';
 import { type ClusterState, initialCluster } from '../state/cluster.ts';
 import { createFeed, type Feed } from '../state/feed.ts';
 import { createLogStore, createLogTail, type LogStore, type LogTail } from '../state/logs/log-tail.ts';
@@ -162,9 +162,8 @@ export function startEngine(options: EngineOptions): Engine {
   const { settings, way, stateFolder, settleAgain, keepUp } = options;
   const { talosconfig, endpoints, context } = settings;
   if (!talosconfig) throw new Error('no talosconfig');
-  const audit = openAudit(stateFolder);
-  const note = (call: AuditedCall) =>
-    audit.note({ cluster: context ?? '', ...call, ...removedMember(call.what, store.getState()) });
+  const audit = withIds(openAudit(stateFolder), talosconfig.clusterKey, () => store.getState());
+  const note = (call: AuditedCall) => audit.note({ cluster: context ?? '', ...call });
   const store = createClusterStore(beginCluster(settings, options.remembered));
   const notAfter = () => store.getState().certificateNotAfter;
   const opened = openClient(way, settings.talosctlPath, notAfter, note);

@@ -1,29 +1,24 @@
 import { closeSync, constants, fchmodSync, fstatSync, fsyncSync, openSync, readSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
-import type { PastChange } from '../domain/doctor/history.ts';
+import {
+  type AuditLine,
+  changesIn,
+  machineFinder,
+  type PastChange,
+  type WhichCluster,
+} from '../domain/history.ts';
 import { lastValue } from '../domain/loaded.ts';
+import { identityOf } from '../domain/machine.ts';
 import { makePrivateFolderSync, writeAll } from '../run-step/durable.ts';
 import { AppError } from '../text/errors.ts';
 import { whyFailed } from '../text/file-words.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { ClusterState } from './cluster.ts';
+import { selectNodes } from './selectors.ts';
 
-/** One change to a cluster, before or after it was made. */
-export interface AuditEntry {
-  /** The cluster's id or name, or the context if both are unknown. */
-  readonly cluster: string;
-  /** null if it does not concern a single node. */
-  readonly node: string | null;
-  /** The words of the command, the program first; without secrets. */
-  readonly what: readonly string[];
-  /** The host name of the etcd member that is removed. */
-  readonly member?: string;
-  /** Its addresses. */
-  readonly hosts?: readonly string[];
-  /** "begun", or how it ended. */
-  readonly outcome: string;
-}
+/** One change to a cluster, before or after it was made. Its words hold no secret. */
+export type AuditEntry = Omit<AuditLine, 'at'>;
 
 /** The log of every command that changed something, of all runs and all clusters. */
 export interface Audit {
@@ -86,9 +81,14 @@ export function openAudit(stateFolder: string, now: () => number = Date.now): Au
 const lineSchema = z.object({
   at: z.iso.datetime().transform((at) => Date.parse(at)),
   cluster: z.string(),
+  clusterKey: z.string().optional(),
   node: z.string().nullable(),
-  what: z.array(z.string()),
-  member: z.string().optional(),
+  machine: z.string().optional(),
+  what: z.array(z.string().transform((word) => sanitizeLine(word))),
+  member: z
+    .string()
+    .transform((name) => sanitizeLine(name))
+    .optional(),
   hosts: z.array(z.string()).optional(),
   outcome: z.string(),
 });
@@ -96,48 +96,13 @@ const lineSchema = z.object({
 /** The newest part of a log that may be years old. */
 const readBytes = 512_000;
 
-/** The program and whom it asks. */
-const isAddressing = /^(?:-[en]|--nodes|--endpoints)$/;
-
-/** What the requests to the Kubernetes API do, which have no command. */
-const requests: readonly (readonly [RegExp, string])[] = [
-  [/^DELETE \/api\/v1\/nodes\/(\S+)$/, 'Node object $1 deleted'],
-  [/^PATCH \/api\/v1\/nodes\/\S+ .*"unschedulable":true.*$/, 'cordoned'],
-  [/^PATCH \/api\/v1\/nodes\/\S+ .*"unschedulable":null.*$/, 'uncordoned'],
-  [/^POST \/api\/v1\/namespaces\/(\S+)\/pods\/(\S+)\/eviction$/, 'pod $1/$2 evicted'],
-];
-
-function wordsOf(what: readonly string[]): string {
-  const request = what.join(' ');
-  const found = requests.find(([pattern]) => pattern.test(request));
-  return found ? request.replace(...found) : commandIn(what);
-}
-
-/** "upgrade --image …" of ["talosctl", "-e", ENDPOINT, "-n", NODE, "upgrade", …]. */
-const commandIn = (what: readonly string[]): string =>
-  what
-    .slice(1)
-    .filter((word, at, words) => !isAddressing.test(word) && !isAddressing.test(words[at - 1] ?? ''))
-    .join(' ');
-
 /** What was changed in this cluster with this program, oldest first; empty if the log cannot be read. */
-export function readChanges(stateFolder: string, cluster: string): readonly PastChange[] {
-  const changes: PastChange[] = [];
-  for (const line of readEnd(path.join(stateFolder, 'audit.jsonl')).split('\n')) {
-    const entry = lineSchema.safeParse(parsed(line)).data;
-    if (entry?.cluster !== cluster) continue;
-    const { at, node, outcome, hosts } = entry;
-    const member = entry.member === undefined ? '' : ` (${entry.member})`;
-    const what = sanitizeLine(`${wordsOf(entry.what)}${member}`);
-    if (outcome === 'begun') changes.push({ at, node, what, ...(hosts && { removed: hosts }) });
-    const code = /^exit code (\d+)/.exec(outcome)?.[1];
-    if (code === undefined) continue;
-    const begun = changes.findLastIndex((change) => change.node === node && change.what === what);
-    const change = changes[begun];
-    if (change)
-      changes[begun] = { ...change, ...(code === '0' ? { hasSucceeded: true } : { hasFailed: true }) };
-  }
-  return changes;
+export function readChanges(stateFolder: string, cluster: WhichCluster): readonly PastChange[] {
+  const lines = readEnd(path.join(stateFolder, 'audit.jsonl')).split('\n');
+  return changesIn(
+    lines.flatMap((line) => lineSchema.safeParse(parsed(line)).data ?? []),
+    cluster,
+  );
 }
 
 function parsed(line: string): unknown {
@@ -166,11 +131,23 @@ function readEnd(file: string): string {
 }
 
 /** The name and the addresses of the etcd member that a command removes, because its id means nothing afterwards. */
-export function removedMember(
+function removedMember(
   what: readonly string[],
   { etcdMembers }: Pick<ClusterState, 'etcdMembers'>,
 ): Pick<AuditEntry, 'member' | 'hosts'> {
   const id = what.includes('remove-member') ? what.at(-1) : undefined;
   const member = lastValue(etcdMembers)?.find((one) => one.id === id);
   return member ? { member: member.hostname || (member.hosts[0] ?? member.id), hosts: member.hosts } : {};
+}
+
+/** Adds the ids of the cluster and the machine to each entry, because names and addresses are reused. */
+export function withIds({ note }: Audit, clusterKey: string | null, stateNow: () => ClusterState): Audit {
+  return {
+    note(entry) {
+      const state = stateNow();
+      const node = entry.node === null ? undefined : machineFinder(selectNodes(state.nodes))(entry.node);
+      const ids = { clusterKey: clusterKey ?? undefined, machine: (node && identityOf(node)) ?? undefined };
+      note({ ...entry, ...ids, ...removedMember(entry.what, state) });
+    },
+  };
 }

@@ -1,3 +1,4 @@
+import { outcomes } from '../domain/history.ts';
 import { isMutating } from './commands.ts';
 import type { Answer, Call, Runner } from './runner.ts';
 
@@ -7,12 +8,12 @@ export interface AuditedCall {
   readonly node: string | null;
   /** The words, talosctl first; without talosconfig and context. */
   readonly what: readonly string[];
-  /** "begun", or how it ended. */
+  /** One of `outcomes`, or a message. */
   readonly outcome: string;
 }
 
 function outcomeOf({ exitCode, failure }: Answer): string {
-  if (exitCode !== null) return `exit code ${exitCode}`;
+  if (exitCode !== null) return outcomes.exited(exitCode);
   return failure === null ? 'how it ended is not known' : failure.message;
 }
 
@@ -38,7 +39,7 @@ export function auditedRunner(runner: Runner, note: (call: AuditedCall) => void)
     const words = ['talosctl', ...endpoint, ...(node === null ? [] : ['-n', node]), ...call.command];
     const tell = (outcome: string): void => note({ node, what: words, outcome });
     try {
-      tell('begun');
+      tell(outcomes.begun);
     } catch (error) {
       return refusal(error);
     }

@@ -1,7 +1,7 @@
 import { timeSince } from '../domain/age.ts';
 import type { Diagnosis, FindingGroup } from '../domain/doctor/diagnose.ts';
 import { commandsOf, type DoctorCheck, type DoctorFinding, readerOf } from '../domain/doctor/finding.ts';
-import { type PastChange, started } from '../domain/doctor/history.ts';
+import type { Happening } from '../domain/doctor/history.ts';
 import { counted, listed } from '../domain/words.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { DoctorState } from '../state/doctor/doctor.ts';
@@ -62,10 +62,22 @@ const sinceText = ({ since }: DoctorFinding, now: number): string =>
   since == null ? '' : timeSince(since, now);
 
 /** "2 h ago: ryzen started", "2 h ago: ryzen, reboot --mode=force". */
-function changeText({ at, node, what, hasFailed }: PastChange, input: Input): string {
-  const who = node === null ? '' : `${selectNodeNames(input.cluster)(node)}${what === started ? ' ' : ', '}`;
+function changeText(change: Happening, input: Input): string {
+  const { at, node, what, kind } = change;
+  const hasFailed = 'end' in change && change.end === 'failed';
+  const who = node === null ? '' : `${selectNodeNames(input.cluster)(node)}${kind === 'boot' ? ' ' : ', '}`;
   return `${timeSince(at, input.now)} ago: ${who}${what}${hasFailed ? ' (failed)' : ''}`;
 }
+
+const changeJson = (change: Happening) => ({
+  at: new Date(change.at).toISOString(),
+  node: change.node,
+  kind: change.kind,
+  what: change.what,
+  ...('end' in change && change.end === 'failed' && { hasFailed: true }),
+  ...('end' in change && change.end === 'succeeded' && { hasSucceeded: true }),
+  ...(change.kind === 'remove member' && { removed: change.hosts }),
+});
 
 /** In characters: as long an end of a sentence is no chance. */
 const sameEnd = 30;
@@ -254,7 +266,7 @@ export const doctorReport: Report<DoctorState> = {
       nodes: addresses,
       names: nodes,
       follows: follows.map((one) => ({ ...told(one.finding, input.own), names: one.nodes })),
-      before: before.map((change) => ({ ...change, at: new Date(change.at).toISOString() })),
+      before: before.map(changeJson),
     })),
     muted: examined(input).muted,
     starting: examined(input).starting,

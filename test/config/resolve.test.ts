@@ -81,6 +81,7 @@ describe('resolveSettings', () => {
         ],
         "talosconfig": {
           "certificateNotAfter": 4891363200000,
+          "clusterKey": null,
           "contextName": "homelab",
           "contextNames": [
             "homelab",

@@ -11,9 +11,21 @@ const read = (text: string, context?: string) =>
 const error = (text: string, context?: string) => errorOf('', () => read(text, context));
 
 describe('readTalosconfig', () => {
+  it('knows a cluster by its CA, whatever the context is called and however the PEM is wrapped', () => {
+    const keyOf = (name: string, body: string, end = '\n') => {
+      const pem = ['-----BEGIN CERTIFICATE-----', body, '-----END CERTIFICATE-----', ''].join(end);
+      return read(`context: ${name}\ncontexts: { ${name}: { ca: ${btoa(pem)} } }`).clusterKey;
+    };
+    // The SHA-256 of "abc", from FIPS 180-2.
+    expect(keyOf('admin', btoa('abc'))).toBe('ba7816bf8f01cfea');
+    expect(keyOf('backup', btoa('abc'), '\r\n')).toBe('ba7816bf8f01cfea');
+    expect(keyOf('admin', btoa('abd'))).not.toBe('ba7816bf8f01cfea');
+  });
+
   it('reads the current context, with the roles and the end of the certificate', () => {
     expect(read(source)).toEqual({
       path: '/talosconfig',
+      clusterKey: null,
       contextName: 'homelab',
       contextNames: ['homelab', 'expired', 'several-roles', 'garbled', 'without-endpoints', 'hostile'],
       endpoints: ['192.168.1.101', '192.168.1.102', '192.168.1.103'],

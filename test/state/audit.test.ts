@@ -2,10 +2,10 @@ import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync,
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { openAudit, readChanges, removedMember } from '../../source/state/audit.ts';
+import { openAudit, readChanges, withIds } from '../../source/state/audit.ts';
 import { AppError } from '../../source/text/errors.ts';
 import { clusterOf } from '../helpers/cluster.ts';
-import { memberId } from '../helpers/nodes.ts';
+import { homelabNode, memberId } from '../helpers/nodes.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -30,40 +30,34 @@ describe('the audit log', () => {
     expect(statSync(file()).mode & 0o777).toBe(0o600);
   });
 
-  it('names the etcd member that is removed, whose id alone says nothing later', () => {
-    const words = ['talosctl', '-n', '10.0.0.1', 'etcd', 'remove-member', memberId('intel')];
-    expect(removedMember(words, clusterOf([]))).toEqual({ member: 'intel', hosts: ['192.168.1.102'] });
-    expect(removedMember(['talosctl', 'etcd', 'defrag'], clusterOf([]))).toEqual({});
+  const changes = (clusterKey: string | null = null) =>
+    readChanges(path.join(folder, 'state'), { clusterKey, names: ['homelab'] });
+
+  it('names the cluster, the machine and a removed etcd member by what stays true later', () => {
+    const ryzen = homelabNode('ryzen', { identity: 'id-ryzen' });
+    const { note } = withIds(openAudit(path.join(folder, 'state'), now), 'own', () => clusterOf([ryzen]));
+    note({ ...entry, node: ryzen.address, what: ['talosctl', 'etcd', 'remove-member', memberId('intel')] });
+    expect(changes('own')).toMatchObject([
+      { clusterKey: 'own', machine: 'id-ryzen', name: 'intel', hosts: ['192.168.1.102'] },
+    ]);
+    expect(changes('other')).toEqual([]);
   });
 
   it('tells what was begun, and how it ended if that is known', () => {
     const { note } = openAudit(path.join(folder, 'state'), now);
     for (const outcome of ['begun', 'exit code 1', 'begun', 'exit code 0', 'begun'])
       note({ ...entry, outcome });
-    const change = { at: now(), node: '10.0.0.1', what: 'reboot' };
-    expect(readChanges(path.join(folder, 'state'), 'homelab')).toEqual([
-      { ...change, hasFailed: true },
-      { ...change, hasSucceeded: true },
-      change,
-    ]);
+    const change = { at: now(), node: '10.0.0.1', kind: 'reboot' };
+    expect(changes()).toMatchObject(['failed', 'succeeded', 'unknown'].map((end) => ({ ...change, end })));
   });
 
-  it('tells requests to Kubernetes in words', () => {
-    const { note } = openAudit(path.join(folder, 'state'), now);
-    const node = '/api/v1/nodes/lab-3';
-    const all = [
-      ['DELETE', node],
-      ['PATCH', node, '{"spec":{"unschedulable":true}}'],
-      ['PATCH', node, '{"spec":{"unschedulable":null}}'],
-      ['POST', '/api/v1/namespaces/media/pods/web-1/eviction'],
-    ];
-    for (const what of all) note({ ...entry, what });
-    expect(readChanges(path.join(folder, 'state'), 'homelab').map(({ what }) => what)).toEqual([
-      'Node object lab-3 deleted',
-      'cordoned',
-      'uncordoned',
-      'pod media/web-1 evicted',
-    ]);
+  it('keeps escape sequences of its file off the screen', () => {
+    openAudit(path.join(folder, 'state'), now).note({
+      ...entry,
+      what: ['talosctl', 'x\u001b[2J'],
+      member: '\u001b[2Jy',
+    });
+    expect(changes()[0]?.what).not.toContain('\u001b');
   });
 
   it('begins a new line behind one that was cut off', () => {

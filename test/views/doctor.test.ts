@@ -3,6 +3,7 @@ import { reportText } from '../../source/commands/views/run.ts';
 import { doctorReport, doctorView } from '../../source/views/doctor.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../helpers/doctor.ts';
+import { pastChange } from '../helpers/history.ts';
 import { failingContact, homelabNode, readAt } from '../helpers/nodes.ts';
 
 const inputOf = (wanted: Case, nodes: readonly string[] = []) => ({
@@ -35,7 +36,7 @@ describe('the page of the doctor', () => {
     ]);
     const input = inputOf({
       cluster,
-      changes: [{ at: readAt - 180_000, node: addresses.m1mac, what: 'reboot' }],
+      changes: [pastChange(readAt - 180_000, addresses.m1mac, 'reboot')],
     });
     const { text } = reportText(doctorReport, input);
     expect(text).toMatch(/^doctor: too early to judge 1 node; nothing else is wrong$/m);

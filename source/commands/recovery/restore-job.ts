@@ -6,8 +6,8 @@ import type { NodeRecord } from '../../domain/node.ts';
 import type { RestoreOrders, RestoreStep } from '../../domain/recovery/restore.ts';
 import { nextRestore, restoreOrders } from '../../domain/recovery/restore.ts';
 import type { Usage } from '../../domain/tabs/files.ts';
+import { readHistory } from '../../program/history.ts';
 import type { OpenedSnapshot } from '../../program/recovery/snapshots.ts';
-import { readChanges } from '../../state/audit.ts';
 import { pause } from '../../state/pause.ts';
 import { selectEtcd, selectNodes } from '../../state/selectors.ts';
 import type { RecoveryJob } from './replace.ts';
@@ -64,7 +64,7 @@ export async function lookAtRestore({ job: { engine, found }, signal }: Restore)
   if (signal.aborted) return new Promise<never>(() => {});
   const state = engine.store.getState();
   const nodes = selectNodes(state.nodes);
-  const orders = restoreOrders(readChanges(found.stateFolder, found.settings.context ?? ''), nodes);
+  const orders = restoreOrders(readHistory(found, state), nodes);
   return { nodes, orders, step: nextRestore(nodes, selectEtcd(state), orders.restore?.address) };
 }
 

@@ -12,9 +12,9 @@ import {
 import { whyForeign } from '../../domain/recovery/snapshots.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
+import { readHistory } from '../../program/history.ts';
 import { type OpenedSnapshot, openSnapshot } from '../../program/recovery/snapshots.ts';
 import { shownCommand } from '../../program/shown-command.ts';
-import { readChanges } from '../../state/audit.ts';
 import { selectEtcd, selectNodes } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { quoteForShell } from '../../text/shell-quote.ts';
@@ -136,7 +136,7 @@ export async function planRestore(
   }
   const state = engine.store.getState();
   const nodes = selectNodes(state.nodes);
-  const orders = restoreOrders(readChanges(found.stateFolder, found.settings.context ?? ''), nodes);
+  const orders = restoreOrders(readHistory(found, state), nodes);
   const next = nextRestore(nodes, selectEtcd(state), orders.restore?.address);
   const { step, replaced } = withoutReplaced(next, orders);
   const exitCode =

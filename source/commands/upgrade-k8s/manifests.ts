@@ -1,4 +1,5 @@
 import { keptOf } from '../../domain/drift/node-drift.ts';
+import { placeChanges } from '../../domain/history.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { identityOf } from '../../domain/machine.ts';
 import { nodeName, roleOfNode } from '../../domain/node.ts';
@@ -17,8 +18,9 @@ import {
 } from '../../domain/upgrade-k8s/manifests.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
+import { readHistory } from '../../program/history.ts';
 import { pendingOn, readKept } from '../../state/apply/node-has.ts';
-import { readChanges } from '../../state/audit.ts';
+import type { ClusterState } from '../../state/cluster.ts';
 import { aimCommand } from '../../state/find-machine.ts';
 import { planInput } from '../../state/preflight/plan-input.ts';
 import { selectNodes, selectTalosVersions } from '../../state/selectors.ts';
@@ -59,11 +61,10 @@ async function readControlPlanes(engine: Engine) {
 }
 
 /** Whether the last update of the manifests from here failed, or was interrupted. */
-function hasFailed({ stateFolder, settings }: ClusterSetup): boolean {
-  const last = readChanges(stateFolder, settings.context ?? '').findLast(
-    ({ what }) => what.startsWith('upgrade-k8s') && !what.includes('--dry-run'),
-  );
-  return last !== undefined && last.hasSucceeded !== true;
+function hasFailed(found: ClusterSetup, state: ClusterState): boolean {
+  const changes = placeChanges(readHistory(found, state), selectNodes(state.nodes));
+  const last = changes.findLast(({ kind }) => kind === 'manifests');
+  return last !== undefined && last.end !== 'succeeded';
 }
 
 /** By what the control planes have now; null while their parts have different versions: an upgrade is not finished. */
@@ -93,7 +94,7 @@ async function readStanding({ engine, opened }: PlainSession, found: ClusterSetu
     talosctl: lastValue(program.version),
     talos: selectTalosVersions(store.getState().nodes).at(-1) ?? null,
     releases: upgrade.releases,
-    hasFailed: hasFailed(found),
+    hasFailed: hasFailed(found, store.getState()),
     older,
     shown: shownAt(planned),
   };

@@ -1,4 +1,5 @@
 import type { EtcdSummary } from '../etcd.ts';
+import type { PastChange } from '../history.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
 import type { Loaded } from '../loaded.ts';
 import { isSilent, type NodeRecord, nodeName } from '../node.ts';
@@ -16,8 +17,8 @@ import type { DoctorCheck, DoctorFinding, FindingName } from './finding.ts';
 import { byGravity, findingsOf } from './finding.ts';
 import {
   changesBefore,
+  type Happening,
   isAwayToRestart,
-  type PastChange,
   removedCheck,
   shutDown,
   versionCheck,
@@ -65,7 +66,7 @@ export interface ExaminedCluster extends Access {
   readonly etcd: EtcdSummary;
   readonly machines: Loaded<readonly KubernetesMachine[]>;
   readonly warnings: Loaded<readonly PodWarning[]>;
-  /** Oldest first. */
+  /** Oldest first, and placed: see `placeChanges`. */
   readonly changes: readonly PastChange[];
   /** null: there was no upgrade of Kubernetes that can be taken back. */
   readonly wayBack: WayBack | null;
@@ -164,7 +165,7 @@ export interface FindingGroup {
     readonly addresses: readonly string[];
   }[];
   /** What happened to them just before, newest first. */
-  readonly before: readonly PastChange[];
+  readonly before: readonly Happening[];
 }
 
 export interface Diagnosis {

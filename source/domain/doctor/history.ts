@@ -1,5 +1,7 @@
 import { hostOf } from '../address.ts';
+import type { PastChange } from '../history.ts';
 import { lastValue } from '../loaded.ts';
+import { identityOf } from '../machine.ts';
 import { isSilent, nodeName } from '../node.ts';
 import { bootedAt } from '../on-the-way.ts';
 import { compareVersions } from '../versions.ts';
@@ -8,26 +10,18 @@ import { toOurClock } from './finding.ts';
 import { isEnding } from './machine.ts';
 import { type Patient, silentSince } from './patient.ts';
 
-/** Something that was done with this program, from its log. */
-export interface PastChange {
-  /** In ms since the epoch. */
-  readonly at: number;
-  readonly node: string | null;
-  /** The command as talosctl knows it, without whom it was sent to: "upgrade --image …"; or a sentence. */
-  readonly what: string;
-  /** talosctl reported an error. Missing: it did not, or its end is unknown. */
-  readonly hasFailed?: true;
-  /** talosctl reported success. */
-  readonly hasSucceeded?: true;
-  /** The addresses of the etcd member that was removed. */
-  readonly removed?: readonly string[];
-}
+/** What happened to a machine: a change from the audit log, or one that only the machine reports. */
+export type Happening =
+  | PastChange
+  | {
+      readonly kind: 'boot' | 'configured elsewhere';
+      readonly at: number;
+      readonly node: string;
+      readonly what: string;
+    };
 
-/** That of a boot. */
-export const started = 'started';
-
-/** What changes nothing is not told; nor is each pod of a drain, which also cordons. */
-const harmless = /^(?:image pull|etcd snapshot|support|kubeconfig|config |pod .+ evicted$)/;
+/** A drain also cordons, so its single pods are left out. */
+const isHarmless = ({ kind }: PastChange): boolean => kind === 'read' || kind === 'evict';
 
 const minute = 60_000;
 const hour = 60 * minute;
@@ -43,8 +37,8 @@ function changedElsewhere({ node, exam }: Patient, changes: readonly PastChange[
   const at = toOurClock(node, lastValue(exam('configurationAt')));
   if (at === null || at - (bootedAt(node) ?? 0) < readsItMs) return null;
   const isOurs = changes.some(
-    ({ at: begun, node: of, what }) =>
-      (of === node.address ? /^(?:apply-config|patch|upgrade-k8s)/ : /^upgrade-k8s/).test(what) &&
+    ({ at: begun, node: of, kind }) =>
+      (kind === 'manifests' || (of === node.address && (kind === 'configure' || kind === 'install'))) &&
       at > begun - minute &&
       at - begun < longestMs,
   );
@@ -52,13 +46,17 @@ function changedElsewhere({ node, exam }: Patient, changes: readonly PastChange[
 }
 
 /** What only the machine itself tells. */
-function ownChanges(patient: Patient, changes: readonly PastChange[]): readonly PastChange[] {
+function ownChanges(patient: Patient, changes: readonly PastChange[]): readonly Happening[] {
   const { address } = patient.node;
   const told = [
-    { at: bootedAt(patient.node), what: started },
-    { at: changedElsewhere(patient, changes), what: 'configuration changed, not with this talos-tui' },
-  ];
-  return told.flatMap(({ at, what }) => (at === null ? [] : [{ at, node: address, what }]));
+    { kind: 'boot', at: bootedAt(patient.node), what: 'started' },
+    {
+      kind: 'configured elsewhere',
+      at: changedElsewhere(patient, changes),
+      what: 'configuration changed, not with this talos-tui',
+    },
+  ] as const;
+  return told.flatMap(({ at, ...rest }) => (at === null ? [] : [{ ...rest, at, node: address }]));
 }
 
 /** "14:03 rebooted", newest first: what happened to these nodes in the hour before. */
@@ -70,7 +68,7 @@ export function changesBefore(
   changes: readonly PastChange[],
   patients: readonly Patient[],
   now: number,
-): readonly PastChange[] {
+): readonly Happening[] {
   const until = cause.since ?? now;
   const isTheirs = (node: string | null): boolean =>
     addresses.length === 0 || node === null || addresses.includes(node);
@@ -78,7 +76,7 @@ export function changesBefore(
   const own = patients
     .filter(({ node }) => isTheirs(node.address))
     .flatMap((patient) => ownChanges(patient, changes));
-  return [...changes.filter(({ node, what }) => isTheirs(node) && !harmless.test(what)), ...own]
+  return [...changes.filter((change) => isTheirs(change.node) && !isHarmless(change)), ...own]
     .filter(({ at }) => at <= until + minute && until - at < hour)
     .toSorted((a, b) => b.at - a.at)
     .slice(0, mostChanges);
@@ -92,12 +90,15 @@ export function isAwayToRestart(patient: Patient, changes: readonly PastChange[]
   const { node, now } = patient;
   const since = silentSince(patient) ?? node.contact.since;
   if (!isSilent(node) || since === null || now - since > awayMs) return false;
+  const isOver = ({ at, end, waits }: PastChange): boolean =>
+    end === 'failed' || (waits && end === 'succeeded') || (bootedAt(node) ?? 0) > at;
   const isTold = changes.some(
-    ({ at, node: of, what }) =>
-      of === node.address &&
-      /^(?:upgrade|reboot|rollback|reset|apply-config)\b/.test(what) &&
-      at <= since + minute &&
-      since - at < longestMs,
+    (change) =>
+      change.node === node.address &&
+      change.restarts &&
+      !isOver(change) &&
+      change.at <= since + minute &&
+      since - change.at < longestMs,
   );
   return isTold || isEnding(node);
 }
@@ -107,8 +108,8 @@ export function shutDown(
   patient: Patient,
   changes: readonly PastChange[],
 ): Pick<DoctorFinding, 'text' | 'next' | 'gravity' | 'since'> | null {
-  const last = changes.findLast(({ node, what }) => node === patient.node.address && !harmless.test(what));
-  if (!last?.what.startsWith('shutdown') || last.hasFailed) return null;
+  const last = changes.findLast((change) => change.node === patient.node.address && !isHarmless(change));
+  if (last?.kind !== 'shutdown' || last.end === 'failed') return null;
   const since = silentSince(patient);
   if (since !== null && (since < last.at - minute || since - last.at > longestMs)) return null;
   return {
@@ -130,12 +131,11 @@ export function removedCheck(
 ): DoctorCheck | null {
   const own = [node.address, ...node.announced.addresses].map(hostOf);
   const isMember = etcd.members?.some(({ id }) => id === member?.id) ?? true;
-  const deleted = `Node object ${nodeName(node)} deleted`;
-  const last = changes.findLast(
-    ({ removed = [], hasFailed, what }) =>
-      !hasFailed &&
-      (removed.some((host) => own.includes(hostOf(host))) || (what === deleted && object === undefined)),
-  );
+  const removes = (change: PastChange): boolean =>
+    change.kind === 'remove member'
+      ? change.hosts.some((host) => own.includes(hostOf(host)))
+      : change.kind === 'delete node' && change.name === nodeName(node) && object === undefined;
+  const last = changes.findLast((change) => change.end !== 'failed' && removes(change));
   if (isMember || etcd.list !== 'read' || last === undefined) return null;
   const isTyped = node.sources.includes('configuration');
   const isListed = isTyped || node.sources.some((one) => one === 'talosconfig' || one === 'endpoint');
@@ -146,7 +146,7 @@ export function removedCheck(
     node: node.address,
     // Talos forgets it on its own.
     gravity: isListed ? 'warning' : 'notice',
-    text: `was removed from ${last.what === deleted ? 'the cluster' : 'etcd'}, and is still in ${place}`,
+    text: `was removed from ${last.kind === 'delete node' ? 'the cluster' : 'etcd'}, and is still in ${place}`,
     next: `If it is gone for good, take its address out of ${place}: nodes and endpoints.`,
     isAlone: true,
     opens: { tab: 'overview' },
@@ -162,9 +162,11 @@ export function removedCheck(
   };
 }
 
-/** The version in the image of an upgrade; null for any other command. */
-const targetOf = ({ what }: PastChange): string | null =>
-  /^upgrade\b.*:(v\d+\.\d+\.\d+[\w.-]*)/.exec(what)?.[1] ?? null;
+/** These decide which Talos a machine runs. */
+const setsVersion = (change: PastChange): boolean =>
+  change.kind === 'reset'
+    ? !change.keepsConfiguration
+    : ['upgrade', 'rollback', 'install'].includes(change.kind);
 
 /**
  * An upgrade after which the machine has started again, with an older version than it got.
@@ -174,8 +176,10 @@ const targetOf = ({ what }: PastChange): string | null =>
 export function versionCheck({ node }: Patient, own: readonly PastChange[]): DoctorCheck {
   const version = lastValue(node.facts.version)?.talosVersion ?? null;
   const startedAt = bootedAt(node);
-  const last = own.findLast((change) => targetOf(change) !== null || change.what.startsWith('rollback'));
-  const target = last ? targetOf(last) : null;
+  const last = own.findLast(setsVersion);
+  const target = last?.kind === 'upgrade' ? last.version : null;
+  // Without its id, the machine may have been reinstalled since.
+  const isSameMachine = last?.machine != null && last.machine === identityOf(node);
   const isOld =
     last !== undefined &&
     target !== null &&
@@ -183,7 +187,7 @@ export function versionCheck({ node }: Patient, own: readonly PastChange[]): Doc
     startedAt !== null &&
     startedAt > last.at &&
     // One that has failed before the restart, e.g. without its image, has nothing to do with a later one.
-    (!last.hasFailed || startedAt - last.at < hour) &&
+    (last.end === 'failed' ? startedAt - last.at < hour : isSameMachine || startedAt - last.at < 24 * hour) &&
     compareVersions(version, target) < 0;
   return {
     name: 'Talos version',

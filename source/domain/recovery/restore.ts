@@ -1,9 +1,9 @@
 import { hostOf } from '../address.ts';
 import { bytesText } from '../bytes.ts';
 import type { VolumeStatus } from '../disks.ts';
-import type { PastChange } from '../doctor/history.ts';
 import { type EtcdSummary, freshStatus } from '../etcd.ts';
 import { isEtcdAlive, isEtcdEmpty, planesOf } from '../etcd-members.ts';
+import { type PastChange, placeChanges } from '../history.ts';
 import { lastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName, roleOfNode } from '../node.ts';
 import type { Usage } from '../tabs/files.ts';
@@ -43,59 +43,36 @@ export function nextRestore(
 /** What was ordered before, by this program's log. */
 export interface RestoreOrders {
   /** The control plane that was told last to restore etcd; null if there was none, or it was wiped since. `hasFailed`: talosctl said so. */
-  readonly restore:
-    | ({ readonly address: string; readonly at: number } & Pick<PastChange, 'hasFailed'>)
-    | null;
+  readonly restore: { readonly address: string; readonly at: number; readonly hasFailed?: true } | null;
   /** When these addresses were told to wipe the data of etcd. */
   readonly wipes: ReadonlyMap<string, number>;
   /** Names and addresses of the members that were removed from etcd. A successor may have the same ones. */
   readonly removed: readonly string[];
 }
 
-/** Whether a command leaves nothing of etcd: without labels, it wipes the whole disk. */
-function wipesEtcd({ what, hasFailed }: PastChange): boolean {
-  if (hasFailed || !/^reset( |$)/.test(what) || /--wipe-mode[= ]user-disks/.test(what)) return false;
-  const labels = [...what.matchAll(/--system-labels-to-wipe[= ](\S+)/g)].map(([, label]) => label);
-  return labels.length === 0 || /\b(EPHEMERAL|ETCD)\b/.test(labels.join());
-}
-
-/** Then it comes back by itself, with its machine configuration. */
-const keepsState = ({ what }: PastChange): boolean =>
-  /--reboot\b/.test(what) && what.includes('--system-labels-to-wipe') && !/\bSTATE\b/.test(what);
-
-/** An order goes to an address that no other machine can take over. The machine may be listed with another one. */
-function listedAddress(address: string, nodes: readonly NodeRecord[]): string {
-  const isOf = ({ announced }: NodeRecord): boolean =>
-    announced.addresses.map(hostOf).includes(hostOf(address));
-  return (nodes.find((node) => node.address === address) ?? nodes.find(isOf))?.address ?? address;
-}
-
-/** @param changes - the oldest first */
-export function restoreOrders(
-  changes: readonly PastChange[],
-  nodes: readonly NodeRecord[] = [],
-): RestoreOrders {
-  const wipes = changes.filter(wipesEtcd);
-  const order = changes.findLast(({ what }) => what.startsWith('bootstrap --recover-from'));
+/** @param history - the oldest first */
+export function restoreOrders(history: readonly PastChange[], nodes: readonly NodeRecord[]): RestoreOrders {
+  const changes = placeChanges(history, nodes);
+  const wipes = changes.flatMap((one) =>
+    one.kind === 'reset' && one.wipesEtcd && one.end !== 'failed' ? [one] : [],
+  );
+  const order = changes.findLast(({ kind }) => kind === 'restore');
   // Others may be wiped after it, to join the restored one.
   const isOfNow = order?.node && order.at > (wipes.findLast(({ node }) => node === order.node)?.at ?? 0);
   return {
     restore:
       isOfNow && order.node
-        ? {
-            address: listedAddress(order.node, nodes),
-            at: order.at,
-            ...(order.hasFailed && { hasFailed: order.hasFailed }),
-          }
+        ? { address: order.node, at: order.at, ...(order.end === 'failed' && { hasFailed: true }) }
         : null,
-    removed: changes.flatMap(({ what, removed = [] }) => [
-      ...(/^etcd remove-member \S+ \((.+)\)$/.exec(what)?.slice(1) ?? []),
-      ...removed.map(hostOf),
-    ]),
+    removed: changes.flatMap((one) =>
+      one.kind === 'remove member'
+        ? [...(one.name === null ? [] : [one.name]), ...one.hosts.map(hostOf)]
+        : [],
+    ),
     wipes: new Map(
       wipes
-        .filter(keepsState)
-        .flatMap(({ node, at }) => (node === null ? [] : [[listedAddress(node, nodes), at] as const])),
+        .filter(({ restarts, keepsConfiguration }) => restarts && keepsConfiguration)
+        .flatMap(({ node, at }) => (node === null ? [] : [[node, at] as const])),
     ),
   };
 }

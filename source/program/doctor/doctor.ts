@@ -5,7 +5,6 @@ import type { PodWarning, WayBack } from '../../domain/doctor/kubernetes.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { wayBackOf } from '../../domain/run/report.ts';
 import { upgradeIn } from '../../domain/run/turn.ts';
-import { readChanges } from '../../state/audit.ts';
 import { createDoctor, type Doctor } from '../../state/doctor/doctor.ts';
 import { controlPlaneTellers } from '../../state/preflight/cluster-sources.ts';
 import { kubeconfigNow } from '../../state/preflight/survey.ts';
@@ -17,6 +16,7 @@ import { AppError } from '../../text/errors.ts';
 import { quoteForShell } from '../../text/shell-quote.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
+import { readHistory } from '../history.ts';
 import { askClusterId } from '../run/unfinished-run.ts';
 import { dialled } from '../way.ts';
 
@@ -82,7 +82,7 @@ export function openDoctor(engine: Engine, found: ClusterSetup): Doctor {
     // Behind a jump host, this machine does not see them.
     look: async (address, signal) => (way.link === null ? maintenance.look(address, signal) : 'silent'),
     readWarnings,
-    readChanges: () => readChanges(stateFolder, settings.context ?? ''),
+    readChanges: () => readHistory(found, cluster.getState()),
     readWayBack,
     toFailure(error) {
       if (error instanceof AppError) return error.toFailure();

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
@@ -6,6 +7,7 @@ import type { SnapshotToRestore } from '../../domain/etcd.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { backupsOf, newestBackup, revisionIn } from '../../domain/recovery/snapshots.ts';
 import { counted } from '../../domain/words.ts';
+import { processIdentityOf } from '../../run-step/process-identity.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import {
   type BackupJob,
@@ -158,6 +160,15 @@ const fullPath = (typed: string): string => {
   return path.resolve(expandPath(typed, workingDirectory, homeDirectory));
 };
 
+/** Deletes the decrypted copies of programs that were killed. A copy names its process, because a running restore still needs it. */
+async function removeLeftOver(folder: string): Promise<void> {
+  for (const name of (await readdir(folder)).filter((one) => one.endsWith('.decrypted'))) {
+    const pid = /\.(\d+)-[0-9a-f]+\.decrypted$/.exec(name)?.[1];
+    if (pid === undefined || processIdentityOf(Number(pid)) === null)
+      await rm(path.join(folder, name), { force: true });
+  }
+}
+
 /** @returns the decrypted file, which is deleted when the program ends; or why there is none */
 async function decrypted(
   file: string,
@@ -166,11 +177,11 @@ async function decrypted(
   { beforeStop }: Pick<Engine, 'beforeStop'>,
   signal: AbortSignal,
 ): Promise<{ readonly file: string } | { readonly problem: string }> {
-  const to = path.join(folder, `${path.basename(file, '.age')}.decrypted`);
+  const own = `${process.pid}-${randomBytes(4).toString('hex')}`;
+  const to = path.join(folder, `${path.basename(file, '.age')}.${own}.decrypted`);
   const remove = (): Promise<void> => rm(to, { force: true });
   await mkdir(folder, { recursive: true, mode: 0o700 });
-  // One that was killed has left it.
-  await remove();
+  await removeLeftOver(folder);
   beforeStop(remove);
   const { decryptFile } = await import('../../state/recovery/encrypt.ts');
   const problem = await decryptFile(fullPath(ageIdentity), file, to, signal);

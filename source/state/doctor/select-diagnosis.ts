@@ -1,6 +1,7 @@
 import { hostOf } from '../../domain/address.ts';
 import { type Diagnosis, diagnose } from '../../domain/doctor/diagnose.ts';
 import type { Patient } from '../../domain/doctor/patient.ts';
+import { placeChanges } from '../../domain/history.ts';
 import { type Loaded, lastValue } from '../../domain/loaded.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectEtcd, selectMembers, selectNodes } from '../selectors.ts';
@@ -44,7 +45,7 @@ export function diagnosisOf(cluster: ClusterState, read: DoctorState): Diagnosis
       etcd: selectEtcd(cluster),
       machines: cluster.kubernetesNodes,
       warnings: read.warnings,
-      changes: read.changes,
+      changes: placeChanges(read.changes, selectNodes(cluster.nodes)),
       wayBack: read.wayBack,
     },
     read.muted,

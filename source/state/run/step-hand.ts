@@ -1,4 +1,5 @@
 import path from 'node:path';
+import { outcomes } from '../../domain/history.ts';
 import { installedOf, isLostInDrain, type ToldProgress } from '../../domain/run/progress.ts';
 import type { RunEvent, RunNode, RunPlan, Step, StepEnd } from '../../domain/run/types.ts';
 import type { StepState } from '../../run-step/step-state.ts';
@@ -19,7 +20,7 @@ interface StepNotes {
 }
 
 const endWords = (end: StepEnd): string =>
-  end.kind === 'code' ? `exit code ${end.code}` : 'its result is unknown';
+  end.kind === 'code' ? outcomes.exited(end.code) : 'its result is unknown';
 
 function createStepNotes({ note }: Audit, cluster: string): StepNotes {
   const before: StepNotes['before'] = ({ command: { program, endpoint, node, command } }, outcome) =>
@@ -145,7 +146,7 @@ export function createStepHand(options: StepHandOptions): StepHand {
   const folderOf = ({ step }: StepOf): string => stepFolder(journal, step.ticket);
 
   function notStarted(of: StepOf, reason: string): void {
-    notes.after(of.step, `not started: ${reason}`);
+    notes.after(of.step, outcomes.notStarted(reason));
     answer({ type: 'not started', address: of.node.address, ticket: of.step.ticket, reason });
   }
 
@@ -219,7 +220,7 @@ export function createStepHand(options: StepHandOptions): StepHand {
     async start(of, signal) {
       let state: StepState;
       try {
-        notes.before(of.step, 'begun');
+        notes.before(of.step, outcomes.begun);
         state = await begin(of);
       } catch (error) {
         // Its folder is there: it was handed over before, by whomever.

@@ -3,6 +3,7 @@ import type { Diagnosis } from '../../../source/domain/doctor/diagnose.ts';
 import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
+import { failed, pastChange } from '../../helpers/history.ts';
 import { etcdStatusOf, failingContact, homelabMembers, homelabNode, readAt } from '../../helpers/nodes.ts';
 
 function examine(wanted: Case): Diagnosis {
@@ -145,9 +146,9 @@ describe('the doctor', () => {
   it('does not blame an upgrade that failed long before a restart', () => {
     const at = Date.parse('2026-11-20T00:00:00Z');
     const what = 'upgrade --image factory.talos.dev/metal-installer/b8e8:v1.13.3';
-    const change = { at, node: addresses.ryzen, what };
+    const change = pastChange(at, addresses.ryzen, what, { machine: 'identity-ryzen' });
     expect(told(examine({ changes: [change] }))[0]).toMatch(/came back with v1.13.1 after its upgrade/);
-    expect(told(examine({ changes: [{ ...change, hasFailed: true }] }))).toEqual([]);
+    expect(told(examine({ changes: [pastChange(at, addresses.ryzen, what, { ...failed, machine: 'identity-ryzen' })] }))).toEqual([]);
   });
 
   it('explains nothing of Talos with a volume of the user', () => {
@@ -192,14 +193,16 @@ describe('the doctor', () => {
       clusterOf([homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac', {}, silent)], {
         etcdMembers: { status: 'ok', value: members, at: readAt },
       });
-    const what = 'etcd remove-member 00000000000000a3 (m1mac)';
-    const changes = [{ at: readAt - 1, node: addresses.ryzen, what, removed: [addresses.m1mac] }];
+    const what = 'etcd remove-member 00000000000000a3';
+    const changes = [
+      pastChange(readAt - 1, addresses.ryzen, what, { member: 'm1mac', hosts: [addresses.m1mac] }),
+    ];
     expect(told(examine({ cluster: cluster(homelabMembers.slice(0, 2)), changes }))).toEqual([
       'm1mac: was removed from etcd, and is still in the talosconfig',
     ]);
     expect(told(examine({ cluster: cluster(homelabMembers), changes }))[0]).toMatch(/^m1mac: not responding/);
     // After a restore there is no member to remove.
-    const deleted = [{ at: readAt - 1, node: null, what: 'Node object m1mac deleted' }];
+    const deleted = [pastChange(readAt - 1, null, 'DELETE /api/v1/nodes/m1mac')];
     expect(told(examine({ cluster: cluster(homelabMembers.slice(0, 2)), changes: deleted }))).toEqual([
       'm1mac: was removed from the cluster, and is still in the talosconfig',
     ]);
@@ -267,7 +270,7 @@ describe('the doctor', () => {
       return clusterOf([homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac', {}, { contact })]);
     };
     const peer = { name: 'm1mac', state: 'down', handshakeAt: readAt };
-    const change = { at: readAt - 20 * 60_000, node: addresses.m1mac, what: 'upgrade --image x:v1.13.3' };
+    const change = pastChange(readAt - 20 * 60_000, addresses.m1mac, 'upgrade --image x:v1.13.3');
     const during = (minutes: number, changes = [change]) =>
       examine({ cluster: silentFor(minutes), changes, read: { ryzen: { kubeSpanPeers: [peer] } } });
     expect(told(during(2))).toEqual([]);
@@ -303,7 +306,7 @@ describe('the doctor', () => {
         ({ what }) => what,
       );
     expect(happened()).toEqual(['configuration changed, not with this talos-tui']);
-    const own = { at: at - 5000, node: addresses.ryzen, what: 'apply-config --mode=auto' };
+    const own = pastChange(at - 5000, addresses.ryzen, 'apply-config --mode=auto');
     expect(happened([own])).toEqual(['apply-config --mode=auto']);
   });
 });

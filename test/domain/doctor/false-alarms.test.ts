@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
+import { pastChange, succeeded } from '../../helpers/history.ts';
 import { failingContact, homelabNode, readAt } from '../../helpers/nodes.ts';
 
 const minute = 60_000;
@@ -123,11 +124,11 @@ describe('a machine that says nothing', () => {
 
   it('may have been shut down with talos-tui', () => {
     const at = readAt - 3 * hour;
-    const change = { at, node: addresses.m1mac, what: 'shutdown --wait=true', hasSucceeded: true } as const;
+    const change = pastChange(at, addresses.m1mac, 'shutdown --wait=true', succeeded);
     const off = 'is off: it was shut down with talos-tui';
     expect(since(at + minute, [change])).toMatchObject({ text: off, since: at, gravity: 'warning' });
     // It was on again in between.
     expect(since(readAt - hour, [change])?.text).toMatch(/^not responding/);
-    expect(since(at + minute, [{ at, node: addresses.m1mac, what: 'reboot' }])?.text).toMatch(/^not resp/);
+    expect(since(at + minute, [pastChange(at, addresses.m1mac, 'reboot')])?.text).toMatch(/^not resp/);
   });
 });

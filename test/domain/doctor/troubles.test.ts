@@ -4,6 +4,7 @@ import type { Exam } from '../../../source/domain/doctor/patient.ts';
 import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
+import { pastChange } from '../../helpers/history.ts';
 import { failingContact, homelabNode, ok, readAt } from '../../helpers/nodes.ts';
 import { controlPlanes, membersOf, workers } from '../../helpers/plans.ts';
 
@@ -69,11 +70,11 @@ const troubles: readonly (readonly [name: string, first: string, wanted: Case])[
     'ryzen: came back with v1.13.1 after its upgrade to v1.13.3',
     {
       changes: [
-        {
-          at: Date.parse('2026-11-21T00:58:00Z'),
-          node: addresses.ryzen,
-          what: 'upgrade --image factory.talos.dev/metal-installer/b8e8:v1.13.3',
-        },
+        pastChange(
+          Date.parse('2026-11-21T00:58:00Z'),
+          addresses.ryzen,
+          'upgrade --image factory.talos.dev/metal-installer/b8e8:v1.13.3',
+        ),
       ],
     },
   ],

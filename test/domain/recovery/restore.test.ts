@@ -13,6 +13,7 @@ import {
 } from '../../../source/domain/recovery/restore.ts';
 import { selectEtcd, selectNodes } from '../../../source/state/selectors.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
+import { failed, pastChange } from '../../helpers/history.ts';
 import { homelabNode, ok } from '../../helpers/nodes.ts';
 import { etcdStates } from '../../ui/etcd/etcd-states.ts';
 
@@ -73,24 +74,24 @@ it('one that lost the order to restore in a restart gets it again, and no other 
 it('knows from the log who was told to restore etcd, until all is wiped again', () => {
   const wipe = 'reset --graceful=false --reboot --system-labels-to-wipe=EPHEMERAL --wait=false';
   const changes = [
-    { at: 1, node: 'a', what: wipe },
-    { at: 2, node: 'b', what: 'bootstrap --recover-from=/etcd.db' },
-    { at: 3, node: 'b', what: 'etcd remove-member 1f (m1mac)' },
+    pastChange(1, 'a', wipe),
+    pastChange(2, 'b', 'bootstrap --recover-from=/etcd.db'),
+    pastChange(3, 'b', 'etcd remove-member 1f', { member: 'm1mac' }),
   ];
-  expect(restoreOrders(changes)).toEqual({
+  expect(restoreOrders(changes, [])).toEqual({
     restore: { address: 'b', at: 2 },
     wipes: new Map([['a', 1]]),
     removed: ['m1mac'],
   });
-  expect(restoreOrders([...changes, { at: 4, node: 'b', what: wipe }]).restore).toBeNull();
+  expect(restoreOrders([...changes, pastChange(4, 'b', wipe)], []).restore).toBeNull();
   // To join the restored one.
-  expect(restoreOrders([...changes, { at: 4, node: 'c', what: wipe }]).restore?.address).toBe('b');
+  expect(restoreOrders([...changes, pastChange(4, 'c', wipe)], []).restore?.address).toBe('b');
 });
 
 it('an order to restore ends with whatever wipes etcd, but not with what was refused', () => {
-  const order = { at: 1, node: 'a', what: 'bootstrap --recover-from=/etcd.db' };
+  const order = pastChange(1, 'a', 'bootstrap --recover-from=/etcd.db');
   const after = (what: string, rest: object = {}) => {
-    const { restore, wipes } = restoreOrders([order, { at: 2, node: 'a', what, ...rest }]);
+    const { restore, wipes } = restoreOrders([order, pastChange(2, 'a', what, rest)], []);
     return [restore?.address ?? null, wipes.size];
   };
   // The machine then waits for a configuration, and not to join etcd.
@@ -101,7 +102,7 @@ it('an order to restore ends with whatever wipes etcd, but not with what was ref
   ]);
   expect(after('reset --reboot --system-labels-to-wipe EPHEMERAL,ETCD')).toEqual([null, 1]);
   expect(after('reset --wipe-mode user-disks --user-disks-to-wipe /dev/sdb')).toEqual(['a', 0]);
-  expect(after('reset --reboot --wipe-mode all', { hasFailed: true })).toEqual(['a', 0]);
+  expect(after('reset --reboot --wipe-mode all', failed)).toEqual(['a', 0]);
 });
 
 it('names what else a wipe deletes, without the volumes that have a partition of their own', () => {
@@ -127,7 +128,7 @@ it('names what else a wipe deletes, without the volumes that have a partition of
 
 it('a machine that was replaced is known by its name or its address', () => {
   const of = (removed: readonly string[], name: string) =>
-    restoreOrders([{ at: 1, node: 'b', what: `etcd remove-member 1f (${name})`, removed }]);
+    restoreOrders([pastChange(1, 'b', 'etcd remove-member 1f', { member: name, hosts: removed })], []);
   const node = homelabNode('m1mac');
   expect(mayBeReplaced(node, of([], 'm1mac'))).toBe(true);
   expect(mayBeReplaced(node, of([node.address], 'old-name'))).toBe(true);
@@ -138,7 +139,7 @@ it('an order counts for the machine that it went to, also if that is listed with
   const node = homelabNode('intel');
   const listed = { ...node, announced: { ...node.announced, addresses: ['10.0.0.2', 'fd00::2'] } };
   const what = 'bootstrap --recover-from=/etcd.db';
-  const orders = restoreOrders([{ at: 2, node: '10.0.0.2', what, hasFailed: true }], [listed]);
+  const orders = restoreOrders([pastChange(2, '10.0.0.2', what, failed)], [listed]);
   expect(orders.restore).toEqual({ address: node.address, at: 2, hasFailed: true });
 });
 

@@ -1,0 +1,236 @@
+import { hostOf } from './address.ts';
+import { identityOf } from './machine.ts';
+import type { NodeRecord } from './node.ts';
+
+/** What a command, or a request to Kubernetes, does. */
+export type Deed =
+  /** `version`: the tag of the image; null if that is not a version. */
+  | { readonly kind: 'upgrade'; readonly version: string | null }
+  /** `keepsConfiguration`: the machine rejoins without a new one. */
+  | { readonly kind: 'reset'; readonly wipesEtcd: boolean; readonly keepsConfiguration: boolean }
+  /** `mode`: as talosctl names it, e.g. "try". */
+  | { readonly kind: 'configure'; readonly mode: string }
+  /** A successor may have the same `name` and `hosts`. */
+  | { readonly kind: 'remove member'; readonly name: string | null; readonly hosts: readonly string[] }
+  /** `name`: that of the Node object, or NAMESPACE/POD. */
+  | { readonly kind: 'delete node' | 'cordon' | 'uncordon' | 'evict'; readonly name: string }
+  /** `install`: the first configuration. `read`: changes nothing that runs, e.g. a snapshot, an image pull or a dry run. */
+  | {
+      readonly kind:
+        | 'reboot'
+        | 'shutdown'
+        | 'rollback'
+        | 'install'
+        | 'manifests'
+        | 'restore'
+        | 'read'
+        | 'other';
+    };
+
+/** One change that was made with this program, from its audit log. */
+export type PastChange = Deed & {
+  /** When it began and ended, in ms since the epoch; null if no end is recorded. */
+  readonly at: number;
+  readonly endedAt: number | null;
+  readonly end: 'succeeded' | 'failed' | 'unknown';
+  /** The address; null if it concerns no single node. */
+  readonly node: string | null;
+  /** The node id of the machine and the `clusterKey` of its cluster; null in old lines, and if they were unknown. */
+  readonly machine: string | null;
+  readonly clusterKey: string | null;
+  /** Whether the machine restarts. `waits`: the command only succeeds once it is back. */
+  readonly restarts: boolean;
+  readonly waits: boolean;
+  /** For people only: "upgrade --image …", "cordoned". */
+  readonly what: string;
+};
+
+/** One line of the audit log. */
+export interface AuditLine {
+  readonly at: number;
+  /** The name of the context or of the cluster. Several clusters may share it. */
+  readonly cluster: string;
+  readonly clusterKey?: string | undefined;
+  readonly node: string | null;
+  readonly machine?: string | undefined;
+  /** A command with its program first, or the method, path and body of a request. */
+  readonly what: readonly string[];
+  readonly member?: string | undefined;
+  readonly hosts?: readonly string[] | undefined;
+  readonly outcome: string;
+}
+
+/** The stored values of `outcome`. Any other text is a message for people, and leaves the end unknown. */
+export const outcomes = {
+  begun: 'begun',
+  done: 'done',
+  exited: (code: number): string => `exit code ${code}`,
+  notStarted: (reason: string): string => `not started: ${reason}`,
+} as const;
+
+function endOf(outcome: string): PastChange['end'] {
+  if (outcome === outcomes.done || outcome === outcomes.exited(0)) return 'succeeded';
+  return /^(?:exit code \d|not started: )/.test(outcome) ? 'failed' : 'unknown';
+}
+
+const isAddressing = (word: string | undefined): boolean =>
+  ['-e', '-n', '--nodes', '--endpoints'].includes(word ?? '');
+
+/** Every value of `--flag VALUE` and `--flag=VALUE`. */
+const valuesOf = (words: readonly string[], flag: string): readonly string[] =>
+  words.flatMap((word, at) => {
+    if (word === flag) return words.slice(at + 1, at + 2);
+    return word.startsWith(`${flag}=`) ? [word.slice(flag.length + 1)] : [];
+  });
+
+const isOn = (words: readonly string[], flag: string): boolean =>
+  words.includes(flag) || words.includes(`${flag}=true`);
+
+function resetIn(words: readonly string[]): Deed {
+  const labels = valuesOf(words, '--system-labels-to-wipe').flatMap((value) => value.split(','));
+  const wipesSystem = !valuesOf(words, '--wipe-mode').includes('user-disks');
+  // Without labels, Talos wipes the whole system disk.
+  const wipes = (label: string): boolean => wipesSystem && (labels.length === 0 || labels.includes(label));
+  return {
+    kind: 'reset',
+    wipesEtcd: wipes('EPHEMERAL') || wipes('ETCD'),
+    keepsConfiguration: !wipes('STATE'),
+  };
+}
+
+const reads = ['support', 'kubeconfig', 'config', 'etcd snapshot', 'image pull'];
+
+function deedIn(words: readonly string[], line: AuditLine): Deed {
+  const { member = null, hosts = [] } = line;
+  const [command, verb] = words;
+  const isRead = reads.includes(command ?? '') || reads.includes(`${command} ${verb}`);
+  if (isRead || isOn(words, '--dry-run')) return { kind: 'read' };
+  switch (command) {
+    case 'upgrade': {
+      const [image = ''] = valuesOf(words, '--image');
+      return { kind: 'upgrade', version: /:(v\d+\.\d+\.\d+[\w.-]*)/.exec(image)?.[1] ?? null };
+    }
+    case 'reboot':
+    case 'shutdown':
+    case 'rollback':
+      return { kind: command };
+    case 'reset':
+      return resetIn(words);
+    case 'apply-config':
+    case 'patch':
+      if (isOn(words, '--insecure')) return { kind: 'install' };
+      return { kind: 'configure', mode: valuesOf(words, '--mode')[0] ?? 'auto' };
+    case 'upgrade-k8s':
+      return { kind: 'manifests' };
+    case 'bootstrap':
+      return { kind: valuesOf(words, '--recover-from').length > 0 ? 'restore' : 'other' };
+    case 'etcd':
+      return verb === 'remove-member' ? { kind: 'remove member', name: member, hosts } : { kind: 'other' };
+    default:
+      return { kind: 'other' };
+  }
+}
+
+function isRestart(deed: Deed, words: readonly string[]): boolean {
+  if (deed.kind === 'upgrade') return !isOn(words, '--no-reboot');
+  if (deed.kind === 'reset') return isOn(words, '--reboot');
+  if (deed.kind === 'configure') return deed.mode === 'reboot';
+  return deed.kind === 'reboot' || deed.kind === 'rollback' || deed.kind === 'install';
+}
+
+type Meaning = Deed & Pick<PastChange, 'restarts' | 'waits' | 'what'>;
+
+function requestIn([method, path = '', body = '']: readonly string[]): Meaning | null {
+  const [, kind, name = '', , pod] = path.split('/').slice(2);
+  const request = { name, restarts: false, waits: false };
+  if (method === 'DELETE' && kind === 'nodes') {
+    return { ...request, kind: 'delete node', what: `Node object ${name} deleted` };
+  }
+  if (method === 'PATCH' && kind === 'nodes') {
+    const cordons = body.includes('"unschedulable":true');
+    return { ...request, kind: cordons ? 'cordon' : 'uncordon', what: cordons ? 'cordoned' : 'uncordoned' };
+  }
+  if (method !== 'POST' || !path.endsWith('/eviction')) return null;
+  return { ...request, kind: 'evict', name: `${name}/${pod}`, what: `pod ${name}/${pod} evicted` };
+}
+
+function commandIn(line: AuditLine): Meaning {
+  const words = line.what
+    .slice(1)
+    .filter((word, at, all) => !isAddressing(word) && !isAddressing(all[at - 1]));
+  const deed = deedIn(words, line);
+  return {
+    ...deed,
+    restarts: isRestart(deed, words),
+    waits: (deed.kind === 'upgrade' || deed.kind === 'reboot') && !words.includes('--wait=false'),
+    what: `${words.join(' ')}${line.member === undefined ? '' : ` (${line.member})`}`,
+  };
+}
+
+/** Whose history is wanted. */
+export interface WhichCluster {
+  /** null if its talosconfig has no CA, as with Omni. */
+  readonly clusterKey: string | null;
+  /** The context, and the cluster's own name if that is known. */
+  readonly names: readonly string[];
+}
+
+/** A line without a key belongs to the next cluster that wrote under its name; if none has, to whoever has that name now. */
+function linesOf(lines: readonly AuditLine[], { clusterKey, names }: WhichCluster): readonly AuditLine[] {
+  const nextKey = new Map<string, string>();
+  const isOwn = (line: AuditLine): boolean => {
+    if (line.clusterKey !== undefined) nextKey.set(line.cluster, line.clusterKey);
+    const key = nextKey.get(line.cluster);
+    return key === undefined ? names.includes(line.cluster) : key === clusterKey;
+  };
+  return lines.toReversed().filter(isOwn).reverse();
+}
+
+/** The changes of one cluster, oldest first, each with its end. */
+export function changesIn(lines: readonly AuditLine[], cluster: WhichCluster): readonly PastChange[] {
+  const changes: PastChange[] = [];
+  const begun = new Map<string, number>();
+  for (const line of linesOf(lines, cluster)) {
+    const { at, node, machine = null, clusterKey = null } = line;
+    // A step that is resumed ends in another process, so only the command tells which start it belongs to.
+    const command = JSON.stringify([node, line.what]);
+    const index = begun.get(command) ?? -1;
+    const change = changes[index];
+    if (line.outcome === outcomes.begun) {
+      const meaning = requestIn(line.what) ?? commandIn(line);
+      begun.set(command, changes.length);
+      changes.push({ ...meaning, at, endedAt: null, end: 'unknown', node, machine, clusterKey });
+    } else if (change) changes[index] = { ...change, endedAt: at, end: endOf(line.outcome) };
+  }
+  return changes;
+}
+
+/** Finds a machine by the address it is listed with, or by another one of its own. */
+export function machineFinder(nodes: readonly NodeRecord[]): (address: string) => NodeRecord | undefined {
+  const others = nodes.flatMap((node) => node.announced.addresses.map((one) => [hostOf(one), node] as const));
+  const byOther = new Map(others);
+  const byListed = new Map(nodes.map((node) => [node.address, node]));
+  return (address) => byListed.get(address) ?? byOther.get(hostOf(address));
+}
+
+/**
+ * The changes that still concern the cluster, each with the address that its machine is listed with now. Left out: what was done to a
+ * machine whose address another one has now, and old lines about an address that is not listed, because those may be from another
+ * cluster of the same name.
+ */
+export function placeChanges(
+  changes: readonly PastChange[],
+  nodes: readonly NodeRecord[],
+): readonly PastChange[] {
+  const machineAt = machineFinder(nodes);
+  const byId = new Map(nodes.map((node) => [identityOf(node), node]));
+  return changes.flatMap((change): PastChange[] => {
+    if (change.node === null) return [change];
+    const same = change.machine === null ? undefined : byId.get(change.machine);
+    const there = same ?? machineAt(change.node);
+    if (!there) return change.clusterKey === null ? [] : [change];
+    const isReplaced = !same && change.machine !== null && identityOf(there) !== null;
+    // A member stays removed, whichever machine has carried that out.
+    return isReplaced && change.kind !== 'remove member' ? [] : [{ ...change, node: there.address }];
+  });
+}

@@ -1,0 +1,14 @@
+import type { PastChange } from '../domain/history.ts';
+import { lastValue } from '../domain/loaded.ts';
+import { readChanges } from '../state/audit.ts';
+import type { ClusterState } from '../state/cluster.ts';
+import type { ClusterSetup } from './find.ts';
+
+/** What this program has changed in the cluster, oldest first. `placeChanges` finds the machines of today in it. */
+export function readHistory(
+  { stateFolder, settings }: Pick<ClusterSetup, 'stateFolder' | 'settings'>,
+  { clusterName }: Pick<ClusterState, 'clusterName'>,
+): readonly PastChange[] {
+  const names = [settings.context, lastValue(clusterName)].filter((name) => name !== null);
+  return readChanges(stateFolder, { clusterKey: settings.talosconfig?.clusterKey ?? null, names });
+}

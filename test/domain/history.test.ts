@@ -1,0 +1,110 @@
+import { describe, expect, it } from 'vitest';
+import { type AuditLine, changesIn, placeChanges } from '../../source/domain/history.ts';
+import { identityOf } from '../../source/domain/machine.ts';
+import { pastChange } from '../helpers/history.ts';
+import { homelabNode } from '../helpers/nodes.ts';
+
+it.each([
+  [
+    'upgrade --image factory.talos.dev/metal-installer/b8:v1.13.3',
+    { kind: 'upgrade', version: 'v1.13.3', restarts: true, waits: true },
+  ],
+  [
+    'upgrade --image=registry.lan:5000/installer:latest --no-reboot',
+    { kind: 'upgrade', version: null, restarts: false },
+  ],
+  ['reboot --wait=false', { kind: 'reboot', restarts: true, waits: false }],
+  ['rollback', { kind: 'rollback', restarts: true }],
+  ['shutdown --wait=true', { kind: 'shutdown', restarts: false }],
+  ['reset --wipe-mode all', { kind: 'reset', wipesEtcd: true, keepsConfiguration: false, restarts: false }],
+  [
+    'reset --reboot --system-labels-to-wipe=ETCD',
+    { kind: 'reset', wipesEtcd: true, keepsConfiguration: true, restarts: true },
+  ],
+  [
+    'reset --wipe-mode user-disks --user-disks-to-wipe /dev/sdb',
+    { wipesEtcd: false, keepsConfiguration: true },
+  ],
+  [
+    'apply-config --file /dev/fd/3 --mode try --timeout 300s',
+    { kind: 'configure', mode: 'try', restarts: false },
+  ],
+  ['apply-config --file /dev/fd/3 --mode staged', { kind: 'configure', restarts: false }],
+  ['apply-config --file /dev/fd/3 --mode reboot', { kind: 'configure', restarts: true }],
+  [
+    'apply-config --insecure -n 10.0.0.1 -f ryzen.yaml',
+    { kind: 'install', what: 'apply-config --insecure -f ryzen.yaml' },
+  ],
+  ['upgrade-k8s --from 1.35.0 --to 1.35.0', { kind: 'manifests', restarts: false }],
+  ['upgrade-k8s --from 1.35.0 --to 1.35.0 --dry-run', { kind: 'read', restarts: false }],
+  ['bootstrap --recover-from=/etcd.db', { kind: 'restore' }],
+  ['bootstrap', { kind: 'other' }],
+  ['etcd snapshot /reboot', { kind: 'read' }],
+  ['service kubelet restart', { kind: 'other', restarts: false }],
+  ['DELETE /api/v1/nodes/lab-3', { kind: 'delete node', name: 'lab-3', what: 'Node object lab-3 deleted' }],
+  ['PATCH /api/v1/nodes/lab-3 {"spec":{"unschedulable":true}}', { kind: 'cordon', what: 'cordoned' }],
+  ['PATCH /api/v1/nodes/lab-3 {"spec":{"unschedulable":null}}', { kind: 'uncordon', what: 'uncordoned' }],
+  [
+    'POST /api/v1/namespaces/media/pods/web-1/eviction',
+    { kind: 'evict', name: 'media/web-1', what: 'pod media/web-1 evicted' },
+  ],
+])('reads %s', (command, meaning) => {
+  expect(pastChange(1, '10.0.0.1', command)).toMatchObject(meaning);
+});
+
+it.each([
+  ['exit code 0', 'succeeded'],
+  ['done', 'succeeded'],
+  ['exit code 1', 'failed'],
+  ['not started: no such file', 'failed'],
+  ['timed out', 'unknown'],
+])('the outcome "%s" means %s', (outcome, end) => {
+  expect(pastChange(1, null, 'reboot', { outcome })).toMatchObject({ end, endedAt: 1 });
+});
+
+describe('the cluster of a line', () => {
+  const line = (at: number, cluster: string, clusterKey?: string): AuditLine => ({
+    at,
+    cluster,
+    clusterKey,
+    node: null,
+    what: ['talosctl', 'reboot'],
+    outcome: 'begun',
+  });
+  const timesOf = (lines: readonly AuditLine[], clusterKey: string | null = 'own') =>
+    changesIn(lines, { clusterKey, names: ['admin@homelab', 'homelab'] }).map(({ at }) => at);
+
+  it('is known by its key, whatever the context is called', () => {
+    expect(timesOf([line(1, 'homelab', 'other'), line(2, 'renamed', 'own')])).toEqual([2]);
+  });
+
+  it('is known by its name in old lines, unless another cluster has used that name next', () => {
+    const old = [line(1, 'homelab'), line(2, 'admin@homelab'), line(3, 'office')];
+    expect(timesOf(old)).toEqual([1, 2]);
+    expect(timesOf(old, null)).toEqual([1, 2]);
+    expect(timesOf([...old, line(4, 'homelab', 'other'), line(5, 'homelab', 'own')])).toEqual([2, 5]);
+  });
+});
+
+describe('the machine of a change', () => {
+  const [ryzen, intel] = [
+    homelabNode('ryzen', { identity: 'id-ryzen' }),
+    homelabNode('intel', { identity: 'id-intel' }),
+  ];
+  const placed = (node: string, more: Partial<AuditLine>) =>
+    placeChanges([pastChange(1, node, 'reboot', more)], [ryzen, intel]);
+
+  it('is found by its id after two machines have swapped addresses', () => {
+    const [change] = placed(intel.address, { machine: identityOf(ryzen) ?? '' });
+    expect(change?.node).toBe(ryzen.address);
+  });
+
+  it('is not the one that has its address now', () => {
+    expect(placed(intel.address, { machine: 'wiped' })).toEqual([]);
+  });
+
+  it('must be listed if the line does not prove its cluster', () => {
+    expect(placed('10.9.9.9', { clusterKey: undefined })).toEqual([]);
+    expect(placed('10.9.9.9', {})).toHaveLength(1);
+  });
+});

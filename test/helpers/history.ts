@@ -1,0 +1,19 @@
+import { type AuditLine, changesIn, type PastChange } from '../../source/domain/history.ts';
+
+/** What the audit log yields for a talosctl command; a request to Kubernetes starts with its method. */
+export function pastChange(
+  at: number,
+  node: string | null,
+  command: string,
+  { outcome, ...more }: Partial<AuditLine> = {},
+): PastChange {
+  const what = [...(/^[A-Z]/.test(command) ? [] : ['talosctl']), ...command.split(' ')];
+  const begun = { at, cluster: 'homelab', clusterKey: 'ca', node, what, outcome: 'begun', ...more };
+  const lines = outcome === undefined ? [begun] : [begun, { ...begun, outcome }];
+  const [change] = changesIn(lines, { clusterKey: begun.clusterKey ?? null, names: ['homelab'] });
+  if (!change) throw new Error(`no change in ${command}`);
+  return change;
+}
+
+export const failed = { outcome: 'exit code 1' };
+export const succeeded = { outcome: 'exit code 0' };
