@@ -148,7 +148,13 @@ describe('the doctor', () => {
     const what = 'upgrade --image factory.talos.dev/metal-installer/b8e8:v1.13.3';
     const change = pastChange(at, addresses.ryzen, what, { machine: 'identity-ryzen' });
     expect(told(examine({ changes: [change] }))[0]).toMatch(/came back with v1.13.1 after its upgrade/);
-    expect(told(examine({ changes: [pastChange(at, addresses.ryzen, what, { ...failed, machine: 'identity-ryzen' })] }))).toEqual([]);
+    expect(
+      told(
+        examine({
+          changes: [pastChange(at, addresses.ryzen, what, { ...failed, machine: 'identity-ryzen' })],
+        }),
+      ),
+    ).toEqual([]);
   });
 
   it('explains nothing of Talos with a volume of the user', () => {
