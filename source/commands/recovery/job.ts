@@ -1,4 +1,4 @@
-import type { Line } from '../../domain/lines.ts';
+import type { SaidLine } from '../../domain/lines.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { type GuardedCommand, whyNotAllowed } from '../../domain/roles.ts';
 import { openActions } from '../../program/actions/actions.ts';
@@ -20,7 +20,7 @@ import { readDeadlineMs, withAllNodes } from '../shared/read-cluster.ts';
 
 /** Prints sentences, and commands to copy. */
 export interface RecoveryVoice extends Omit<Prompter, 'say'> {
-  say(lines: readonly Line[]): Promise<void>;
+  say(lines: readonly SaidLine[]): Promise<void>;
 }
 
 /** A dialogue about a cluster that changes it, one confirmed step after the other. */
@@ -38,7 +38,7 @@ export interface RecoveryJob {
 }
 
 function wrapping(voice: Prompter): RecoveryVoice {
-  const wrapped = (line: Line): readonly string[] => {
+  const wrapped = (line: SaidLine): readonly string[] => {
     if (typeof line !== 'string') return [`command: ${line.command}`];
     return line === '' ? [line] : wrapWords(line, process.stdout.columns || 80);
   };

@@ -6,7 +6,7 @@ import { nameOfCluster } from '../format/header.ts';
 import { closePageField, openPageField, pageView, refuseField } from '../pages/commands.ts';
 import type { PageField } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
-import { overridable, powerNow } from './plan.ts';
+import { overridableFindings, powerNow } from './plan.ts';
 
 /** The text to type if etcd would lose quorum. */
 const breakQuorum = 'break quorum';
@@ -28,13 +28,13 @@ function overrideWord(screen: Screen, check: PowerCheck, { address }: Finding): 
 
 /** How to override a finding; null if that is impossible or done. */
 export function overrideHint(screen: Screen, check: PowerCheck, finding: Finding): string | null {
-  if (!overridable(check).includes(finding)) return null;
+  if (!overridableFindings(check).includes(finding)) return null;
   return `to override it, press ${userKey('override', 'o')} and type ${overrideWord(screen, check, finding)}`;
 }
 
 /** Names that override this check, without duplicates. */
 function overrideWords(screen: Screen, check: PowerCheck): readonly string[] {
-  return [...new Set(overridable(check).map((one) => overrideWord(screen, check, one)))];
+  return [...new Set(overridableFindings(check).map((one) => overrideWord(screen, check, one)))];
 }
 
 /** The label of the field, e.g. "intel or ryzen". */
@@ -61,7 +61,7 @@ export function whyNoPowerOverride(screen: Screen): string | null {
   const check = checkAtCursor(screen);
   if (!check)
     return `no check selected; press ${userKey('next-finding', 'n')} for the next blocker or warning`;
-  return overridable(check).length > 0 ? null : 'this check cannot be overridden';
+  return overridableFindings(check).length > 0 ? null : 'this check cannot be overridden';
 }
 
 export function openPowerOverride(screen: Screen): void {
@@ -78,7 +78,9 @@ export function overrideLabel(screen: Screen): string {
 export function submitOverride(screen: Screen, field: PageField): void {
   const check = checkAtCursor(screen);
   const { text } = field.state;
-  const found = check ? overridable(check).filter((one) => overrideWord(screen, check, one) === text) : [];
+  const found = check
+    ? overridableFindings(check).filter((one) => overrideWord(screen, check, one) === text)
+    : [];
   if (!check || found.length === 0) {
     refuseField(screen, 'power', field, `you typed ${JSON.stringify(text)}, which does not match`);
     return;

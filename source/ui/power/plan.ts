@@ -114,7 +114,7 @@ export function powerNow(screen: Screen): PowerNow | null {
 }
 
 /** Blocking findings that can be overridden. */
-export function overridable({ findings }: PowerCheck): readonly Finding[] {
+export function overridableFindings({ findings }: PowerCheck): readonly Finding[] {
   return findings.filter((one) => one.status === 'blocked' && one.canOverride && !one.isOverridden);
 }
 

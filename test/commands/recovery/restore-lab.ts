@@ -4,7 +4,7 @@ import path from 'node:path';
 import { onTestFinished, vi } from 'vitest';
 import { restoreEtcd } from '../../../source/commands/recovery/guided-restore.ts';
 import { beginRestore } from '../../../source/commands/recovery/restore-job.ts';
-import type { Line } from '../../../source/domain/lines.ts';
+import type { SaidLine } from '../../../source/domain/lines.ts';
 import { openActions } from '../../../source/program/actions/actions.ts';
 import type { Engine } from '../../../source/program/engine.ts';
 import type { ClusterSetup } from '../../../source/program/find.ts';
@@ -147,7 +147,7 @@ export async function openRestoreLab(scenario: Partial<Scenario> = {}): Promise<
         return new Promise<never>(() => {});
       }
       const voice = {
-        say: (lines: readonly Line[]) =>
+        say: (lines: readonly SaidLine[]) =>
           tell(
             lines.map((line) => (typeof line === 'string' ? line : `command: ${line.command}`)).join('\n'),
           ),
