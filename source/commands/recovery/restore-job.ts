@@ -10,7 +10,7 @@ import { readHistory } from '../../program/history.ts';
 import type { OpenedSnapshot } from '../../program/recovery/snapshots.ts';
 import { pause } from '../../state/pause.ts';
 import { selectEtcd, selectNodes } from '../../state/selectors.ts';
-import type { RecoveryJob } from './replace.ts';
+import type { RecoveryJob } from './job.ts';
 
 /** A dialogue that restores etcd. */
 export interface Restore {

@@ -1,6 +1,7 @@
 import path from 'node:path';
 import { hostOf } from '../../domain/address.ts';
 import { restoreEtcdCommand, type SnapshotToRestore, wipeEtcdCommand } from '../../domain/etcd.ts';
+import type { SaidLine } from '../../domain/lines.ts';
 import { type NodeRecord, nodeName, nodeNames } from '../../domain/node.ts';
 import {
   mayBeReplaced,
@@ -37,7 +38,7 @@ export function restoreLines(
   step: RestoreStep,
   snapshot: SnapshotToRestore,
   talosctl: Shown,
-): readonly string[] {
+): readonly SaidLine[] {
   switch (step.kind) {
     case 'has quorum':
       return [
@@ -58,9 +59,11 @@ export function restoreLines(
               `First try to start ${nodeNames(step.silent)} again: that is better than any restore. If they run and only the network is broken, repair that.`,
             ]),
         `${step.silent.length === 0 ? 'Save' : 'If that is impossible, save'} what each control plane still has, and restore the snapshot with the highest revision:`,
-        ...step.planes.map(({ address }) => `  talos-tui etcd snapshot backups/ -n ${hostOf(address)}`),
+        ...step.planes.map(({ address }) => ({
+          command: `talos-tui etcd snapshot backups/ -n ${hostOf(address)}`,
+        })),
         'Then wipe the data of etcd on every control plane. This also deletes their local volumes and images:',
-        ...step.planes.map((plane) => `  ${talosctl(plane, ...wipeEtcdCommand(false))}`),
+        ...step.planes.map((plane) => ({ command: talosctl(plane, ...wipeEtcdCommand(false)) })),
         'Talos 1.14 can keep etcd on a partition of its own: if `talosctl get volumestatus ETCD` shows one, wipe EPHEMERAL,ETCD.',
         'When they have restarted, run this again.',
       ];
@@ -73,7 +76,7 @@ export function restoreLines(
               `${nodeNames(step.silent)} ${step.silent.length === 1 ? 'does' : 'do'} not respond. If they restart, wait for them and run this again. If they still run etcd, this makes a second cluster: switch them off.`,
             ]),
         `Restore the snapshot on ${nodeName(step.plane)}, and on no other one:`,
-        `  ${talosctl(step.plane, ...restoreEtcdCommand(snapshot))}`,
+        { command: talosctl(step.plane, ...restoreEtcdCommand(snapshot)) },
         'The others join it. One that is off now must be wiped before it joins. When `talos-tui etcd` shows all members, restart the kubelets, the network plugin and the controllers:',
         'their caches miss that the database went back.',
       ];
@@ -98,14 +101,14 @@ function decryptedByHand({ file, encrypted }: OpenedSnapshot, ageIdentity: strin
   if (encrypted === null) return { file, how: [] };
   const name = path.basename(encrypted, '.age');
   const decrypt = quoteForShell(['age', '--decrypt', '-i', ageIdentity ?? '', '-o', name, encrypted]);
-  return { file: name, how: ['The snapshot must be decrypted first:', `  ${decrypt}`] };
+  return { file: name, how: ['The snapshot must be decrypted first:', { command: decrypt }] };
 }
 
 /** What comes next, for a script. */
 function planJson(
   opened: OpenedSnapshot,
   step: RestoreStep,
-  lines: readonly string[],
+  lines: readonly SaidLine[],
   foreign: string | null,
 ) {
   const { file, encrypted, revision, isCopy } = opened;
@@ -114,7 +117,7 @@ function planJson(
       step: step.kind,
       snapshot: { path: encrypted ?? file, isEncrypted: encrypted !== null, revision, isCopy },
       silent: 'silent' in step ? step.silent.map(({ address }) => address) : [],
-      commands: lines.filter((line) => line.startsWith('  ')).map((line) => line.trim()),
+      commands: lines.flatMap((line) => (typeof line === 'string' ? [] : [line.command])),
       warnings: foreign === null ? [] : [foreign],
     },
   });
@@ -152,6 +155,8 @@ export async function planRestore(
     ...replaced,
   ];
   if (isJson) return { text: planJson(opened, step, lines, foreign), exitCode };
-  const wrapped = lines.flatMap((line) => (line.startsWith('  ') ? [line] : wrapWords(line, 80)));
+  const wrapped = lines.flatMap((line) =>
+    typeof line === 'string' ? wrapWords(line, 80) : [`  ${line.command}`],
+  );
   return { text: `${wrapped.join('\n')}\n`, exitCode };
 }
