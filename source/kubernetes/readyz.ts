@@ -1,0 +1,98 @@
+import http from 'node:http';
+import https from 'node:https';
+import { connect } from 'node:tls';
+import type { Readyz } from '../domain/upgrade-k8s/serving.ts';
+import { AppError } from '../text/errors.ts';
+import type { Limits } from './api.ts';
+import { answerFailure, apiFailure, connectionFailure } from './failures.ts';
+import { type ApiConnection, readKubeconfig } from './kubeconfig.ts';
+
+/** In the certificate of every API server of Talos, whatever address it is reached at (secrets/kubernetes_cert_sans.go). */
+const servername = 'kubernetes';
+
+/** The list of all checks has some 2,000. */
+const mostCharacters = 64 * 1024;
+
+/** Not `openApi`: that asks the cluster endpoint, which answers as long as any API server does. */
+function request({ url, tls, token }: ApiConnection, own: URL, { signal, dial }: Limits): http.ClientRequest {
+  const headers = {
+    host: own.host,
+    'user-agent': 'talos-tui',
+    ...(token && { authorization: `Bearer ${token}` }),
+  };
+  const options = { path: '/readyz', headers, signal };
+  // Only the practice cluster has no TLS. Its machines have no real addresses: one local server answers for the named host.
+  if (!tls) return http.request(url, { ...options, agent: false });
+  const port = Number(own.port || 443);
+  const createConnection = () =>
+    connect({
+      ...(dial
+        ? { socket: dial(`${own.hostname}:${port}`) }
+        : { host: own.hostname.replace(/^\[|\]$/g, ''), port }),
+      servername,
+      secureContext: tls.context,
+      // Otherwise NODE_TLS_REJECT_UNAUTHORIZED=0 in the environment would disable the check.
+      rejectUnauthorized: true,
+    });
+  return https.request({ ...options, createConnection });
+}
+
+async function answerOf(
+  sent: http.ClientRequest,
+): Promise<{ readonly status: number; readonly text: string }> {
+  const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
+    sent.on('response', resolve).on('error', reject).end();
+  });
+  let text = '';
+  for await (const piece of response.setEncoding('utf8')) {
+    text += piece;
+    if (text.length > mostCharacters) break;
+  }
+  return { status: response.statusCode ?? 0, text };
+}
+
+/** E.g. "etcd" of "[-]etcd failed: reason withheld" (k8s.io/apiserver, pkg/server/healthz). */
+const failedChecks = (text: string): readonly string[] =>
+  [...text.matchAll(/^\[-\]([\w./-]{1,100}) failed/gm)].flatMap(([, name]) => name ?? []);
+
+async function ask(connection: ApiConnection, own: URL, limits: Limits): Promise<Readyz> {
+  const named = { ...connection, url: own };
+  const over = new AbortController();
+  const timer = setTimeout(() => over.abort(), limits.timeoutMs);
+  try {
+    const signal = AbortSignal.any([limits.signal, over.signal]);
+    const { status, text } = await answerOf(request(connection, own, { ...limits, signal }));
+    if (status === 200) return { kind: 'serving' };
+    if (status >= 500) return { kind: 'failing', checks: failedChecks(text) };
+    return { kind: 'unasked', problem: answerFailure(named, '/readyz', status, '').message };
+  } catch (error) {
+    const { kind, message } = over.signal.aborted
+      ? apiFailure(named, 'timeout', `did not answer within ${limits.timeoutMs / 1000} s`, '')
+      : connectionFailure(named, error);
+    const isOfCertificate = kind === 'certificate' || kind === 'certificate-expired';
+    return { kind: isOfCertificate ? 'unasked' : 'silent', problem: message };
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/**
+ * Asks the API server of one control plane whether it serves. Never rejects for a fault of the cluster or the network.
+ *
+ * @param kubeconfig - from `talosctl kubeconfig`, because Talos allows no anonymous requests; it is neither kept nor written anywhere
+ * @param server - the machine's own address, and the local port of its API server
+ */
+export async function askReadyz(
+  kubeconfig: string,
+  { host, port }: { readonly host: string; readonly port: number },
+  limits: Limits,
+): Promise<Readyz> {
+  const own = URL.parse(`https://${host.includes(':') ? `[${host}]` : host}:${port}`);
+  if (own === null) return { kind: 'unasked', problem: 'its address is not valid' };
+  try {
+    return await ask(readKubeconfig(kubeconfig), own, limits);
+  } catch (error) {
+    if (error instanceof AppError) return { kind: 'unasked', problem: error.message };
+    throw error;
+  }
+}
