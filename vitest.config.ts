@@ -2,15 +2,18 @@ import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { compileCache } from './test/helpers/sandbox.ts';
 
+/** The Kubernetes client reads these, and the machine's own must not decide a test. */
+const withoutProxy = { HTTPS_PROXY: '', https_proxy: '', NO_PROXY: '', no_proxy: '' };
+
 /**
- * `npm test` runs the fast ones: everything but whole programs in a terminal, and real processes. `test:e2e` runs those, and
- * `test:all` adds `test/long`, for which a change does not wait.
+ * `npm test` runs the fast ones: everything but whole programs in a terminal, and real processes. `test:e2e` runs those,
+ * `test:real` what needs a real Kubernetes or etcd, and `test:all` adds `test/long`, for which a change does not wait.
  */
 const shared = {
   deps: { interopDefault: false },
   // Times are shown in the local zone: frames must not depend on the machine's.
   // Programs that tests start find there what Node has compiled before.
-  env: { TZ: 'UTC', NODE_COMPILE_CACHE: compileCache },
+  env: { TZ: 'UTC', NODE_COMPILE_CACHE: compileCache, ...withoutProxy },
   // No statement about speed: they only end what hangs.
   testTimeout: 90_000,
   hookTimeout: 90_000,
@@ -75,7 +78,15 @@ export default defineConfig({
           ...shared,
           name: 'unit',
           include: ['test/**/*.test.{ts,tsx}'],
-          exclude: ['test/e2e/**', 'test/long/**', 'test/release/**', ...slow, ...withOwnModules, ...drawn],
+          exclude: [
+            'test/e2e/**',
+            'test/long/**',
+            'test/real/**',
+            'test/release/**',
+            ...slow,
+            ...withOwnModules,
+            ...drawn,
+          ],
           // What is loaded is loaded once: most of it is pure, and loading took longer than the tests.
           isolate: false,
         },
@@ -132,6 +143,19 @@ export default defineConfig({
           maxWorkers: 1,
           maxConcurrency: 3,
           sequence: { groupOrder: 2 },
+        },
+      },
+      {
+        test: {
+          ...shared,
+          name: 'real',
+          include: ['test/real/**/*.test.ts'],
+          globalSetup: ['test/real/helpers/programs.ts'],
+          // Each file starts its own servers, and an API server takes a whole core while it starts.
+          maxWorkers: 2,
+          sequence: { groupOrder: 3 },
+          testTimeout: 300_000,
+          hookTimeout: 300_000,
         },
       },
       // Only for scripts/check-release.ts, which prepares what they need.

@@ -1,0 +1,88 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { guardFolder, guardGroup } from '../../../source/talosctl/guard.ts';
+import { findProgram, type RealProgram } from './programs.ts';
+
+export function pathOf(program: RealProgram): string {
+  const path = findProgram(program);
+  if (path === null) throw new Error(`${program} is missing: skip this test with describe.skipIf`);
+  return path;
+}
+
+/** A private directory that is deleted when this process ends, even if it is killed. */
+export function scratchDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), 'talos-tui-real-'));
+  guardFolder(directory);
+  return directory;
+}
+
+const given = new Set<number>();
+
+/** A port of 127.0.0.1 that is free now, and that no other server of this process was given. */
+export async function freePort(): Promise<number> {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), 'close');
+  if (given.has(port)) return freePort();
+  given.add(port);
+  return port;
+}
+
+export interface RealServer {
+  readonly pid: number;
+  /** The end of what it has printed. */
+  readonly log: () => string;
+  /**
+   * Waits until the condition holds; one that throws does not hold yet.
+   * @throws with the end of the log if the server exits first, or after two minutes
+   */
+  readonly until: (condition: () => Promise<boolean>) => Promise<void>;
+  /** Kills it, and waits until it is gone. */
+  readonly stop: () => Promise<void>;
+}
+
+const keptCharacters = 16_000;
+const longestWaitMs = 120_000;
+
+/** Starts a server that ends with this process, even if this process is killed. */
+export function startServer(program: RealProgram, flags: readonly string[]): RealServer {
+  // No environment: neither the machine's proxy nor its ETCD_ variables may reach the server.
+  const child = spawn(pathOf(program), flags, { env: {}, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
+  const release = guardGroup(child.pid);
+  let log = '';
+  let hasEnded = false;
+  const keep = (text: string): void => {
+    log = (log + text).slice(-keptCharacters);
+  };
+  for (const output of [child.stdout, child.stderr]) output.setEncoding('utf8').on('data', keep);
+  child.on('error', ({ message }) => keep(message));
+  const ended = new Promise<void>((resolve) => {
+    child.once('close', () => {
+      hasEnded = true;
+      release();
+      resolve();
+    });
+  });
+  return {
+    pid: child.pid ?? 0,
+    log: () => log,
+    async until(condition) {
+      const deadline = Date.now() + longestWaitMs;
+      while (!(await condition().catch(() => false))) {
+        if (hasEnded) throw new Error(`${program} has exited:\n${log}`);
+        if (Date.now() > deadline) throw new Error(`timed out waiting for ${program}:\n${log}`);
+        await sleep(100);
+      }
+    },
+    stop() {
+      child.kill('SIGKILL');
+      return ended;
+    },
+  };
+}
