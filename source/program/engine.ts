@@ -71,6 +71,7 @@ export function beginCluster(settings: Settings, remembered: RememberedNodes = {
   // The name goes to the terminal; what talosctl gets is the settings' own.
   return initialCluster({
     context: sanitizeLine(context),
+    clusterKey: settings.talosconfig?.clusterKey ?? null,
     readOnly,
     production,
     endpoints,

@@ -74,29 +74,36 @@ const pageBytes = 4096;
 /** The pages with the names of its parts, and with its newest change. */
 const pages = { parts: 14, changes: 15 } as const;
 
-/** A page of bbolt with a single key. */
-function leafOf(key: Buffer, value: Buffer): Buffer {
+/** Writes a page of bbolt with a single key. */
+function writeLeaf(database: Buffer, id: number, key: Buffer, value: Buffer): void {
   const head = Buffer.alloc(32);
+  head.writeUInt32LE(id);
   head.writeUInt16LE(2, 8);
   head.writeUInt16LE(1, 10);
   head.writeUInt32LE(16, 20);
   head.writeUInt32LE(key.length, 24);
   head.writeUInt32LE(value.length, 28);
-  return Buffer.concat([head, key, value]);
+  Buffer.concat([head, key, value]).copy(database, id * pageBytes);
 }
 
-/** What bbolt needs to find the newest revision. */
+/** What bbolt needs to know the size of the database, and to find the newest revision. */
 function writePages(database: Buffer, revision: number): void {
   database.fill(0, 0, 80);
   magic.bytes.copy(database, magic.at);
   database.writeUInt32LE(pageBytes, 24);
   database.writeUInt32LE(pages.parts, 32);
+  database.writeUInt32LE(database.length / pageBytes, 56);
+  // The checksum of the meta page is FNV-1a.
+  let sum = 0xcbf29ce484222325n;
+  for (const byte of database.subarray(magic.at, 72))
+    sum = BigInt.asUintN(64, (sum ^ BigInt(byte)) * 0x100000001b3n);
+  database.writeBigUInt64LE(sum, 72);
   const bucket = Buffer.alloc(16);
   bucket.writeUInt32LE(pages.changes);
-  leafOf(Buffer.from('key'), bucket).copy(database, pages.parts * pageBytes);
+  writeLeaf(database, pages.parts, Buffer.from('key'), bucket);
   const key = Buffer.alloc(17);
   key.writeBigUInt64BE(BigInt(revision));
-  leafOf(key, Buffer.from('{}')).copy(database, pages.changes * pageBytes);
+  writeLeaf(database, pages.changes, key, Buffer.from('{}'));
 }
 
 /** The file that `etcd snapshot` writes. etcd itself could not read it. */

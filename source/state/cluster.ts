@@ -21,6 +21,8 @@ export interface Jump {
 export interface ClusterState {
   /** The talosconfig's context in use. */
   readonly context: string;
+  /** From the CA of the talosconfig: it tells clusters of the same name apart. Null without a CA. */
+  readonly clusterKey: string | null;
   /** Everything that changes a node is disabled. */
   readonly readOnly: boolean;
   /** Marked as production: a single key never confirms a change. */
@@ -59,6 +61,7 @@ export interface ClusterState {
 
 export interface Start {
   readonly context: string;
+  readonly clusterKey?: string | null;
   readonly readOnly: boolean;
   /** Default: false. */
   readonly production?: boolean;
@@ -92,6 +95,7 @@ export function initialCluster(start: Start): ClusterState {
   };
   return {
     context,
+    clusterKey: start.clusterKey ?? null,
     readOnly,
     production,
     endpoints,

@@ -7,6 +7,7 @@ import { isThereSync, syncFolder } from '../run-step/durable.ts';
 import type { Reading, Via } from '../talosctl/reading.ts';
 import type { SavedSnapshot, SnapshotInfo } from '../talosctl/run-client.ts';
 import { whyFailed } from '../text/file-words.ts';
+import { type DatabaseState, inspectDatabase } from './etcd-database.ts';
 
 const timeLimitMs = 10 * 60_000;
 
@@ -33,8 +34,10 @@ export interface VerifiedSnapshot {
   readonly info: SnapshotInfo | null;
 }
 
-/** Why there is none. `refused`: only the path is wrong; the cluster was not contacted. */
-export type NotTaken = { readonly problem: string } | { readonly refused: string };
+/** Why there is none. `refused`: only the path is wrong; the cluster was not contacted. `writeError`: this machine could not write the file. */
+export type NotTaken =
+  | { readonly problem: string; readonly writeError?: unknown }
+  | { readonly refused: string };
 
 /** Why this path cannot be written to; creates a missing directory, for this user only. */
 async function whyNoFile(file: string, unverified: string): Promise<string | null> {
@@ -118,34 +121,55 @@ async function soundness(
     : { problem: `the etcd snapshot ${file} is damaged: the checksum at its end does not match` };
 }
 
-/** Where a bbolt database says what it is. */
-const magic = { at: 16, bytes: Buffer.from('edda0ced', 'hex') } as const;
+/** A file that etcd can be restored from. */
+export interface RestorableFile {
+  /** True if it has no checksum at its end, like the database of a member that was copied from its disk. */
+  readonly isCopy: boolean;
+  readonly revision: number;
+}
 
-/** Whether it is the database of a member, copied from its disk: that one has no checksum at its end. */
-export async function isCopyOfDisk(file: string): Promise<boolean> {
-  const handle = await open(file, 'r');
-  try {
-    const { size } = await handle.stat();
-    const { buffer } = await handle.read(Buffer.alloc(magic.bytes.length), 0, magic.bytes.length, magic.at);
-    return size > 0 && size % pageBytes === 0 && buffer.equals(magic.bytes);
-  } finally {
-    await handle.close();
+export interface UnrestorableFile {
+  readonly kind: Exclude<DatabaseState['kind'], 'complete'>;
+  readonly problem: string;
+}
+
+function whyNoDatabase(
+  state: Exclude<DatabaseState, { kind: 'complete' }>,
+  name: string,
+  bytes: number,
+): string {
+  switch (state.kind) {
+    case 'other':
+      return `${name} is not an etcd snapshot`;
+    case 'truncated':
+      return `the etcd snapshot ${name} is incomplete: it has only ${bytes}${state.expectedBytes === null ? '' : ` of at least ${state.expectedBytes}`} bytes; copy it again, or use an older one`;
+    case 'damaged':
+      return `the etcd snapshot ${name} is damaged: parts of its database cannot be read; use another one`;
+    case 'empty':
+      return `the etcd snapshot ${name} has no keys: it is of a new, empty etcd; use an older one`;
   }
 }
 
-/** Why etcd cannot be restored from this file; null if it can. */
-export async function whyNotRestorable(file: string): Promise<string | null> {
-  if (file.endsWith('.age')) {
-    return `the snapshot is encrypted: add --age-identity KEY-FILE, or run: age --decrypt -i KEY-FILE -o ${file.replace(/\.age$/, '')} ${file}`;
+/**
+ * Checks that etcd can be restored from this file. talosctl only finds out after the control planes are wiped.
+ *
+ * @param name - as the user knows it, if the file is a decrypted copy
+ * @throws what the file system says
+ */
+export async function checkRestorable(
+  file: string,
+  signal: AbortSignal,
+  name = file,
+): Promise<RestorableFile | UnrestorableFile> {
+  const { size } = await stat(file);
+  const isCopy = size % pageBytes === 0;
+  const state = await inspectDatabase(file, isCopy);
+  if (state.kind !== 'complete') return { kind: state.kind, problem: whyNoDatabase(state, name, size) };
+  const found = isCopy ? null : await soundness(name, file, size, signal);
+  if (found && 'problem' in found) {
+    return { kind: size % pageBytes === checksumBytes ? 'damaged' : 'truncated', problem: found.problem };
   }
-  try {
-    const { size } = await stat(file);
-    if (await isCopyOfDisk(file)) return null;
-    const found = await soundness(file, file, size, new AbortController().signal);
-    return 'problem' in found ? found.problem : null;
-  } catch (error) {
-    return `${file} cannot be read: ${whyFailed(error)}`;
-  }
+  return { isCopy, revision: state.revision };
 }
 
 /** @param file - as the user knows it; what is looked at lies at `unverified` still */
@@ -184,13 +208,18 @@ export async function keepSnapshot(file: string, unverified: string): Promise<No
   return null;
 }
 
+/** How talosctl ends its message if it cannot write the file. */
+const ofOwnFile = /\.unverified(?:\.part)?: ([^:]+)$/;
+
 async function taken(job: SnapshotJob, unverified: string): Promise<VerifiedSnapshot | NotTaken> {
   const { node, signal } = job;
   const { values, errors } = await job.take(unverified, { timeoutMs: timeLimitMs, signal });
   const saved = values.get(node);
   if (saved === undefined) {
     const why = errors.get(node)?.message ?? 'talosctl gave no reason';
-    return { problem: `could not take an etcd snapshot from ${node}: ${why}` };
+    const local = ofOwnFile.exec(why)?.[1];
+    const problem = `could not take an etcd snapshot from ${node}: ${why}`;
+    return local === undefined ? { problem } : { problem, writeError: new Error(local) };
   }
   const found = await verified(job, unverified, saved);
   return 'snapshot' in found ? ((await keepSnapshot(job.path, unverified)) ?? found) : found;
@@ -208,7 +237,7 @@ export async function takeSnapshot(job: SnapshotJob): Promise<VerifiedSnapshot |
   try {
     return await taken(job, unverified);
   } catch (error) {
-    return { problem: cannotBeKept(job.path, error) };
+    return { problem: cannotBeKept(job.path, error), writeError: error };
   } finally {
     // talosctl writes to a temporary file next to it, because half a snapshot is worse than none.
     await Promise.all([unverified, `${unverified}.part`].map((file) => rm(file, { force: true })));

@@ -8,6 +8,7 @@ import { homelabMembers, homelabNode, ok, readAt } from './nodes.ts';
 export function clusterOf(nodes: readonly NodeRecord[], changes: Partial<ClusterState> = {}): ClusterState {
   return {
     context: 'homelab',
+    clusterKey: null,
     readOnly: false,
     production: false,
     endpoints: ['192.168.1.101', '192.168.1.102', '192.168.1.103'],

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, wr
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { isCopyOfDisk, takeSnapshot, whyNotRestorable } from '../../source/state/snapshot-file.ts';
+import { takeSnapshot } from '../../source/state/snapshot-file.ts';
 import { createClient } from '../../source/talosctl/client.ts';
 import type { Answer } from '../../source/talosctl/runner.ts';
 import { snapshotFile } from '../helpers/etcd-snapshot.ts';
@@ -176,21 +176,4 @@ describe('no snapshot', () => {
     expect(taken).toHaveProperty('problem');
     expect(readdirSync(folder)).toEqual([]);
   });
-});
-
-it('etcd is restored from a sound snapshot, or from the database of a member', async () => {
-  const database = Buffer.alloc(1024);
-  // As bbolt marks its first page.
-  database.writeUInt32LE(0xed0cdaed, 16);
-  const look = async (bytes: Buffer) => {
-    const file = path.join(folder, 'etcd.db');
-    writeFileSync(file, bytes);
-    return { isCopy: await isCopyOfDisk(file), why: await whyNotRestorable(file) };
-  };
-  expect(await look(content)).toEqual({ isCopy: false, why: null });
-  expect(await look(database)).toEqual({ isCopy: true, why: null });
-  expect(await look(Buffer.alloc(1024))).toEqual({ isCopy: false, why: expect.any(String) });
-  const damaged = Buffer.from(content);
-  damaged.write('!');
-  expect(await look(damaged)).toEqual({ isCopy: false, why: expect.stringContaining('is damaged') });
 });

@@ -17,6 +17,7 @@ import type { TakenBackup } from '../../state/recovery/backup.ts';
 import { selectMembers } from '../../state/selectors.ts';
 import type { NotTaken } from '../../state/snapshot-file.ts';
 import { exitCodes } from '../../text/errors.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
 import { etcdView } from '../../views/etcd.ts';
 import { type Output, warn } from '../shared/print.ts';
 
@@ -79,14 +80,19 @@ export async function saveSnapshot(
   const taken = await takeFrom(sources, openSnapshots(engine, found), path, wishes);
   if (!('snapshot' in taken))
     return { text: '', exitCode: isUnread ? exitCodes.nothingRead : exitCodes.notHealthy };
-  const { node, snapshot, info, decrypted, deleted, earlier, notDeleted } = taken;
+  const { node, snapshot, info, decrypted, deleted, earlier, unproven, notDeleted } = taken;
   if (members.some(({ address, standing }) => address === node && standing === 'unhealthy')) {
     warn(`etcd on ${node} is not healthy, so this snapshot may lack the newest changes`);
   }
   for (const problem of notDeleted) warn(`an older snapshot could not be deleted: ${problem}`);
   if (earlier.length > 0) {
     warn(
-      `--keep leaves ${counted(earlier.length, 'older snapshot')} alone: etcd was restored or created again since. Delete what you no longer need.`,
+      `--keep leaves ${counted(earlier.length, 'older snapshot')} alone: the revision went back since, so etcd was restored or created again, or a clock was wrong. Delete what you no longer need.`,
+    );
+  }
+  if (unproven.length > 0) {
+    warn(
+      `--keep leaves ${counted(unproven.length, 'snapshot')} without this cluster's CA fingerprint alone, e.g. ${sanitizeLine(unproven[0] ?? '')}: another cluster may have the same name. Delete what you no longer need.`,
     );
   }
   const secrets = await findSecretsOf(found);
@@ -100,7 +106,7 @@ export async function saveSnapshot(
   const { certificateNotAfter } = found.settings;
   const report = {
     schema: 1,
-    snapshot: { node, ...snapshot, etcd: info, decrypted, deleted, earlier },
+    snapshot: { node, ...snapshot, etcd: info, decrypted, deleted, earlier, unproven },
     secrets,
     certificateNotAfter: certificateNotAfter === null ? null : new Date(certificateNotAfter).toISOString(),
   };

@@ -86,7 +86,22 @@ function checkRecipient(text: string): void {
   if (/^age-secret-key-/i.test(text)) {
     throw usage('--age-recipient: this is a secret key; give its public key, which starts with age1');
   }
+  if (text.startsWith('ssh-')) {
+    throw usage('--age-recipient does not support SSH keys', 'create an age key: age-keygen -o KEY-FILE');
+  }
   if (!/^age1\w+$/.test(text)) throw usage('--age-recipient takes a public key, which starts with age1');
+}
+
+/** An age or SSH secret key, perhaps with the comments of its file around it. */
+const secretKey = /AGE-(?:SECRET-KEY|PLUGIN)-[\w-]*1\w{12}|PRIVATE KEY-----/i;
+
+/** Any later message would repeat the key, as a path or a wrong value. */
+function refuseSecretKey(texts: readonly (string | undefined)[]): void {
+  if (!texts.some((text) => secretKey.test(text ?? ''))) return;
+  throw usage(
+    'an argument is a secret key; --age-identity takes the path of the key file',
+    'remove the key from your shell history',
+  );
 }
 
 /** An option of another part would do nothing: a snapshot with `--dry-run` would be taken. */
@@ -102,6 +117,7 @@ export function readEtcd(words: readonly string[], values: Values<typeof etcdOpt
   const [part, path, ...more] = words;
   const { keep, 'age-recipient': recipients = [], 'age-identity': ageIdentity } = values;
   const { 'dry-run': isDryRun = false } = values;
+  refuseSecretKey([...words, keep, ageIdentity]);
   checkOptions(part, values);
   if (part === 'snapshot') {
     if (!path) throw usage('etcd snapshot needs a path to write to');

@@ -3,62 +3,39 @@ import { inStepEntries } from '../etcd.ts';
 import { type MemberView, memberToAsk } from '../etcd-members.ts';
 import { kubernetesNameOf } from '../kubernetes-nodes.ts';
 import type { NodeRecord } from '../node.ts';
+import { ownershipOf, readSnapshotName, type SnapshotName, type SnapshotOwner } from '../snapshot-names.ts';
+import { type DatedSnapshot, inOrderOfAge, isInFuture } from '../snapshot-order.ts';
 
-/** A snapshot that a scheduled job has written, as its name tells. */
-export interface Backup {
-  /** The name of the file, without its folder. */
-  readonly file: string;
-  /** In ms since the epoch. */
-  readonly at: number;
-  /** Of etcd; 0 if talosctl did not report one. */
-  readonly revision: number;
+/** A snapshot of this cluster, going by its name. */
+export interface Backup extends SnapshotName {
+  /** False if only the name of the cluster matches. Such a file is offered for a restore, but never deleted. */
+  readonly isProven: boolean;
 }
 
-/** "2026-12-21T08-20-06Z": names sort by time. */
-const timeText = (at: number): string => new Date(at).toISOString().replaceAll(':', '-').replace(/\.\d+/, '');
-
-const startOf = (cluster: string, at: number): string => `etcd-${cluster}-${timeText(at)}`;
-
-/**
- * "etcd-homelab-2026-12-21T08-20-06Z-r1199.db". Snapshots of runs and those with a typed name have no revision in it.
- *
- * @param cluster - safe as part of a file name
- */
-export const backupName = (
-  cluster: string,
-  { at, revision }: Omit<Backup, 'file'>,
-  isEncrypted: boolean,
-): string => `${startOf(cluster, at)}-r${revision}.db${isEncrypted ? '.age' : ''}`;
-
-/** What it is called until its revision is known and it is verified. */
-export const unfinishedName = (cluster: string, at: number): string => `${startOf(cluster, at)}.unfinished`;
-
-const pattern =
-  /^etcd-(.+)-(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\dZ)(?:-r(\d{1,15})\.db(?:\.age)?|\.unfinished(?:\..+)?)$/;
-
-function timeOf(
-  file: string,
-  cluster: string,
-): { readonly at: number; readonly revision: string | undefined } | null {
-  const [, name, hour, minute, second, revision] = pattern.exec(file) ?? [];
-  const at = Date.parse(`${hour}:${minute}:${second}`);
-  return name === cluster && !Number.isNaN(at) ? { at, revision } : null;
+function ownFiles(files: readonly string[], owner: SnapshotOwner): readonly Backup[] {
+  return files.flatMap((file) => {
+    const name = readSnapshotName(file);
+    const ownership = name && ownershipOf(name, owner);
+    const isProven = ownership === 'proven';
+    return name && (isProven || ownership === 'likely') ? [{ ...name, isProven }] : [];
+  });
 }
 
 /** The snapshots of this cluster among these files, the oldest first. */
-export function backupsOf(files: readonly string[], cluster: string): readonly Backup[] {
-  const found = files.flatMap((file) => {
-    const time = timeOf(file, cluster);
-    return time?.revision === undefined ? [] : [{ file, at: time.at, revision: Number(time.revision) }];
-  });
-  return found.sort((one, other) => one.at - other.at);
+export const backupsOf = (files: readonly string[], owner: SnapshotOwner): readonly Backup[] =>
+  ownFiles(files, owner)
+    .filter(({ kind }) => kind !== 'unfinished')
+    .toSorted((one, other) => one.at - other.at);
+
+/** Whether the file looks like a snapshot, while its name does not say of which cluster. */
+export function mayBeSnapshot(file: string, owner: SnapshotOwner): boolean {
+  const name = readSnapshotName(file);
+  if (name) return name.kind !== 'unfinished' && ownershipOf(name, owner) === 'unknown';
+  return /^etcd[-.]/.test(file) && !/\.(?:decrypted|unverified|part|log|sha256)$/.test(file);
 }
 
-/** The revision in the name of a snapshot of whatever cluster; null if it has none. */
-export function revisionIn(file: string): number | null {
-  const revision = Number(pattern.exec(file)?.[5] ?? 0);
-  return revision === 0 ? null : revision;
-}
+const firstThree = (names: readonly string[]): string =>
+  `${names.slice(0, 3).join(', ')}${names.length > 3 ? ` and ${names.length - 3} more` : ''}`;
 
 /**
  * Why a snapshot may be of another cluster; null if nothing speaks for that.
@@ -69,9 +46,7 @@ export function whyForeign(inSnapshot: readonly string[], nodes: readonly NodeRe
   const own = nodes.flatMap((node) => kubernetesNameOf(node) ?? []).map(firstLabel);
   const isUnknown = inSnapshot.length === 0 || own.length === 0;
   if (isUnknown || inSnapshot.some((name) => own.includes(firstLabel(name)))) return null;
-  const more = inSnapshot.length > 3 ? ` and ${inSnapshot.length - 3} more` : '';
-  const names = `${inSnapshot.slice(0, 3).join(', ')}${more}`;
-  return `This snapshot has no node of this cluster, but ${names}: it is probably of another cluster.`;
+  return `This snapshot has no node of this cluster, but ${firstThree(inSnapshot)}: it is probably of another cluster.`;
 }
 
 /** One of several snapshots, and why it was chosen. */
@@ -81,23 +56,33 @@ export interface ChosenBackup {
 }
 
 /**
- * The newest of the snapshots in a folder. Revisions only grow: if an older one has a higher revision, etcd was restored or is a new
- * one since, and only the user knows which data are wanted.
+ * The newest of the snapshots in a directory, with every reason to doubt that choice: only the user knows which data is wanted.
  *
- * @param all - the oldest first
+ * @param unknown - the files for which `mayBeSnapshot` holds
  */
-export function newestBackup(all: readonly Backup[]): ChosenBackup | null {
-  const newest = all.at(-1);
+export function chooseBackup(
+  own: readonly Backup[],
+  unknown: readonly Pick<DatedSnapshot, 'file' | 'at'>[],
+  now: number,
+): ChosenBackup | null {
+  const newest = inOrderOfAge(own, now).at(-1);
   if (!newest) return null;
-  const highest = all.reduce((best, one) => (one.revision > best.revision ? one : best));
-  const others =
-    highest.revision > newest.revision
-      ? ` ${highest.file} has a higher revision, ${highest.revision}: etcd was restored or created again after it. If you want its data, name that file.`
-      : '';
-  return {
-    file: newest.file,
-    why: `${newest.file} is ${all.length === 1 ? 'the only snapshot there' : `the newest of ${all.length} snapshots`}, with revision ${newest.revision}.${others}`,
-  };
+  const { file, revision } = newest;
+  const highest = own.reduce((best, one) => (one.revision > best.revision ? one : best));
+  const future = own.filter((one) => isInFuture(one, now)).map((one) => one.file);
+  const newer = unknown.filter(({ at }) => at > Math.min(newest.at, now)).toSorted((a, b) => b.at - a.at);
+  const which = own.length === 1 ? 'the only snapshot' : `the newest of ${own.length} snapshots`;
+  const sentences = [
+    `${file} is ${which} of this cluster there${revision === 0 ? '' : `, with revision ${revision}`}.`,
+    !newest.isProven && 'Its name has no CA fingerprint, so it may be of another cluster with the same name.',
+    revision > 0 &&
+      highest.revision > revision &&
+      `${highest.file} has a higher revision, ${highest.revision}: etcd was restored or created again after it, or a clock was wrong. If you want its data, name that file.`,
+    future.length > 0 && `Dated in the future, so a clock was or is wrong: ${firstThree(future)}.`,
+    newer.length > 0 &&
+      `Newer, but of an unknown cluster: ${firstThree(newer.map((one) => one.file))}. To restore such a file, name it.`,
+  ];
+  return { file, why: sentences.filter(Boolean).join(' ') };
 }
 
 /**
@@ -121,40 +106,10 @@ const day = 24 * 60 * 60_000;
 const longest = 60 * 60_000;
 
 /** What an earlier job has left that was killed. */
-export const abandoned = (files: readonly string[], cluster: string, now: number): readonly string[] =>
-  files.filter((file) => {
-    const time = timeOf(file, cluster);
-    return time !== null && time.revision === undefined && time.at < now - longest;
-  });
-
-export interface Outdated {
-  /** To be deleted. */
-  readonly expired: readonly string[];
-  /** From before etcd was restored or created again: only the user can say whether they are still needed. */
-  readonly earlier: readonly string[];
-}
-
-/**
- * What `--keep` deletes once a new snapshot is verified. Revisions only grow. If they went back, etcd was restored, or is a new
- * and perhaps empty one: the job must not replace the last good snapshots by those of a cluster that has lost everything.
- *
- * @param all - the oldest first
- * @param newest - the file that was just written; it stays, whatever the clock said
- */
-export function outdated(all: readonly Backup[], newest: string, keep: number): Outdated {
-  const own = all.find(({ file }) => file === newest);
-  const others = all.filter((one) => one !== own);
-  const inOrder = own ? [...others, own] : others;
-  const next = inOrder.findLastIndex(
-    ({ revision }, at) => revision > 0 && revision > (inOrder[at + 1]?.revision || Number.POSITIVE_INFINITY),
-  );
-  const earlier = inOrder.slice(0, next + 1);
-  const sinceThen = inOrder.slice(next + 1);
-  return {
-    expired: sinceThen.slice(0, Math.max(0, sinceThen.length - keep)).map(({ file }) => file),
-    earlier: earlier.map(({ file }) => file),
-  };
-}
+export const abandoned = (files: readonly string[], owner: SnapshotOwner, now: number): readonly string[] =>
+  ownFiles(files, owner)
+    .filter(({ kind, at }) => kind === 'unfinished' && at < now - longest)
+    .map(({ file }) => file);
 
 /** True once more than half of the voting members report what they have: the furthest of them has everything. */
 export function hasWholeCopy(members: readonly MemberView[]): boolean {

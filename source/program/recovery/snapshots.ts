@@ -5,10 +5,13 @@ import path from 'node:path';
 import { expandPath, userPlaces } from '../../config/paths.ts';
 import type { SnapshotToRestore } from '../../domain/etcd.ts';
 import { lastValue } from '../../domain/loaded.ts';
-import { backupsOf, newestBackup, revisionIn } from '../../domain/recovery/snapshots.ts';
+import { backupsOf } from '../../domain/recovery/snapshots.ts';
+import { type SnapshotOwner, singleName, withoutRole } from '../../domain/snapshot-names.ts';
 import { counted } from '../../domain/words.ts';
 import { processIdentityOf } from '../../run-step/process-identity.ts';
 import type { ClusterState } from '../../state/cluster.ts';
+import { nodesIn } from '../../state/etcd-database.ts';
+import { ageFormatOf } from '../../state/recovery/age-format.ts';
 import {
   type BackupJob,
   findNewest,
@@ -17,10 +20,11 @@ import {
   type TakenBackup,
   takeBackup,
 } from '../../state/recovery/backup.ts';
-import { isDatabase, nodesIn, revisionOf } from '../../state/recovery/database.ts';
-import { isCopyOfDisk, type NotTaken, whyNotRestorable } from '../../state/snapshot-file.ts';
-import { fileNamePart, timePart, whyFailed } from '../../text/file-words.ts';
+import { chooseSnapshot } from '../../state/recovery/choose-snapshot.ts';
+import { checkRestorable, type NotTaken } from '../../state/snapshot-file.ts';
+import { fileNamePart, whyFailed } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
+import { quoteForShell } from '../../text/shell-quote.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 
@@ -62,10 +66,24 @@ function targetOf(
   return keep === null ? { file } : { refused: `--keep needs a directory, and ${file} is a file` };
 }
 
-/** As in the names of its snapshots. */
-export function clusterIn(store: Engine['store']): string {
-  const { clusterName, context } = store.getState();
-  return fileNamePart(lastValue(clusterName) ?? context);
+/** The cluster, as the names of its snapshots identify it. */
+export function clusterIn(store: Engine['store']): SnapshotOwner {
+  const { clusterName, context, clusterKey } = store.getState();
+  const ofContext = withoutRole(context);
+  return {
+    name: fileNamePart(lastValue(clusterName) ?? ofContext),
+    key: clusterKey,
+    aliases: [context, ofContext].map(fileNamePart),
+  };
+}
+
+/** If the role may not read the cluster's name, or the answer is late, the files keep the name that they have had. */
+async function clusterAt(target: BackupJob['target'], store: Engine['store']): Promise<SnapshotOwner> {
+  const owner = clusterIn(store);
+  if ('file' in target || lastValue(store.getState().clusterName) !== null) return owner;
+  const before = backupsOf(await readdir(target.folder).catch(() => []), owner);
+  const name = before.findLast(({ isProven }) => isProven)?.cluster;
+  return name === undefined ? owner : { ...owner, name, aliases: [owner.name, ...owner.aliases] };
 }
 
 const databaseBytes = ({ nodes }: ClusterState, address: string): number | null => {
@@ -87,7 +105,7 @@ export function openSnapshots(
 
   const folder = path.join(stateFolder, 'snapshots');
 
-  const cluster = (): string => clusterIn(store);
+  const cluster = (): SnapshotOwner => clusterIn(store);
 
   /** A home that cannot be written is no error: the snapshot is there. */
   function note({ snapshot }: TakenBackup): void {
@@ -97,8 +115,8 @@ export function openSnapshots(
   }
 
   return {
-    newest: () => findNewest({ privateFolder: folder, cluster: cluster() }),
-    suggestedPath: () => path.join(folder, `etcd-${cluster()}-${timePart(Date.now())}.db`),
+    newest: () => findNewest({ privateFolder: folder, cluster: cluster() }, Date.now()),
+    suggestedPath: () => path.join(folder, singleName(cluster(), Date.now())),
     async take(address, typed, wishes = { keep: null, recipients: [] }) {
       const wanted = typed.trim();
       if (wanted === '') return { refused: 'type a path' };
@@ -114,7 +132,7 @@ export function openSnapshots(
       const job = takeBackup({
         node: address,
         target,
-        cluster: cluster(),
+        cluster: await clusterAt(target, store),
         keep,
         encrypt: age && ((from, to) => age.encryptFile(recipients, from, to, signal)),
         privateFolder: folder,
@@ -188,6 +206,16 @@ async function decrypted(
   return problem === null ? { file: to } : { problem };
 }
 
+/** How to decrypt a snapshot by hand, into the working directory. age would overwrite a file of the same name. */
+export function decryptionOf(
+  encrypted: string,
+  keyFile: string,
+): { readonly file: string; readonly command: string } {
+  const name = path.basename(encrypted);
+  const file = name.endsWith('.age') ? path.basename(name, '.age') : `decrypted-${name}`;
+  return { file, command: quoteForShell(['age', '--decrypt', '-i', keyFile, '-o', file, encrypted]) };
+}
+
 /**
  * A snapshot as talosctl can read it, verified. An encrypted one is decrypted into the private state directory until the program ends.
  *
@@ -201,27 +229,29 @@ export async function openSnapshot(
 ): Promise<OpenedSnapshot | { readonly problem: string }> {
   const typedPath = fullPath(typed);
   try {
-    const cluster = clusterIn(engine.store);
-    const newest = isDirectory(typedPath)
-      ? newestBackup(backupsOf(await readdir(typedPath), cluster))
-      : undefined;
-    if (newest === null) {
-      return { problem: `${typedPath} has no snapshot named etcd-${cluster}-…; name the file itself` };
+    const chosen = isDirectory(typedPath)
+      ? await chooseSnapshot(typedPath, clusterIn(engine.store), Date.now())
+      : null;
+    if (chosen && 'problem' in chosen) return chosen;
+    const named = chosen ? path.join(typedPath, chosen.file) : typedPath;
+    const isEncrypted = (await ageFormatOf(named)) !== null;
+    if (isEncrypted && ageIdentity === null) {
+      const { command } = decryptionOf(named, 'KEY-FILE');
+      return { problem: `the snapshot is encrypted: add --age-identity KEY-FILE, or run: ${command}` };
     }
-    const named = newest ? path.join(typedPath, newest.file) : typedPath;
-    const isEncrypted = ageIdentity !== null && named.endsWith('.age');
     const folder = path.join(stateFolder, 'snapshots');
-    const plain = isEncrypted ? await decrypted(named, ageIdentity, folder, engine, signal) : { file: named };
+    const plain =
+      isEncrypted && ageIdentity !== null
+        ? await decrypted(named, ageIdentity, folder, engine, signal)
+        : { file: named };
     if ('problem' in plain) return plain;
     const { file } = plain;
-    const isOther = !file.endsWith('.age') && !(await isDatabase(file));
-    const problem = isOther ? `${file} is not an etcd snapshot` : await whyNotRestorable(file);
-    if (problem !== null) return { problem };
+    const checked = await checkRestorable(file, signal, named);
+    if ('problem' in checked) return { problem: checked.problem };
     return {
       file,
-      isCopy: await isCopyOfDisk(file),
-      revision: (await revisionOf(file)) ?? revisionIn(path.basename(named)),
-      why: newest?.why ?? null,
+      ...checked,
+      why: chosen?.why ?? null,
       encrypted: isEncrypted ? named : null,
       nodes: await nodesIn(file, signal),
     };

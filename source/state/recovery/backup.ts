@@ -1,16 +1,18 @@
 import { readdir, rm, stat, statfs } from 'node:fs/promises';
 import path from 'node:path';
 import { bytesText } from '../../domain/bytes.ts';
-import {
-  abandoned,
-  backupName,
-  backupsOf,
-  outdated,
-  unfinishedName,
-} from '../../domain/recovery/snapshots.ts';
+import { abandoned, backupsOf } from '../../domain/recovery/snapshots.ts';
 import type { RunSnapshot } from '../../domain/run/types.ts';
+import {
+  backupName,
+  fingerprintOf,
+  type SnapshotOwner,
+  unfinishedName,
+} from '../../domain/snapshot-names.ts';
+import { type DatedSnapshot, isInFuture, outdated } from '../../domain/snapshot-order.ts';
 import { isThereSync, makePrivateFolderSync, readJson, writeText } from '../../run-step/durable.ts';
 import { whyFailed } from '../../text/file-words.ts';
+import { revisionOf } from '../etcd-database.ts';
 import {
   alreadyThere,
   cannotBeKept,
@@ -24,8 +26,7 @@ import {
 export interface BackupJob extends Omit<SnapshotJob, 'path'> {
   /** Absolute: a folder, where the snapshot gets a name with date and revision; or the file itself. */
   readonly target: { readonly folder: string } | { readonly file: string };
-  /** Safe as part of a file name. */
-  readonly cluster: string;
+  readonly cluster: SnapshotOwner;
   /** How many snapshots of this cluster stay in the folder; null: all. */
   readonly keep: number | null;
   /** Writes an encrypted copy; null: it is not encrypted. @throws what the file system says */
@@ -44,6 +45,8 @@ export interface TakenBackup extends VerifiedSnapshot {
   readonly deleted: readonly string[];
   /** Older ones from before etcd was restored or created again, which are never deleted. */
   readonly earlier: readonly string[];
+  /** Those that `keep` leaves alone, because only the name of the cluster matches. */
+  readonly unproven: readonly string[];
   /** What could not be deleted, and why. */
   readonly notDeleted: readonly string[];
 }
@@ -62,16 +65,23 @@ async function removeAll(folder: string, files: readonly string[]): Promise<read
 /** Deletes older snapshots: only now, because the new one is verified and has its name. */
 async function tidy(
   job: BackupJob,
-  { path: newest }: RunSnapshot,
-): Promise<Pick<TakenBackup, 'deleted' | 'earlier' | 'notDeleted'>> {
+  newest: DatedSnapshot,
+): Promise<Pick<TakenBackup, 'deleted' | 'earlier' | 'unproven' | 'notDeleted'>> {
   const { cluster, keep } = job;
-  if (keep === null) return { deleted: [], earlier: [], notDeleted: [] };
+  if (keep === null) return { deleted: [], earlier: [], unproven: [], notDeleted: [] };
   const folder = folderOf(job);
-  const all = backupsOf(await readdir(folder), cluster);
-  const { expired, earlier } = outdated(all, path.basename(newest), keep);
+  const others = backupsOf(await readdir(folder), cluster).filter(
+    ({ kind, file }) => kind === 'backup' && file !== newest.file,
+  );
+  const { expired, earlier } = outdated(
+    others.filter(({ isProven }) => isProven),
+    newest,
+    keep,
+  );
+  const unproven = others.filter(({ isProven }) => !isProven).map(({ file }) => file);
   const notDeleted = await removeAll(folder, expired);
   const deleted = expired.filter((file) => !isThereSync(path.join(folder, file)));
-  return { deleted, earlier, notDeleted };
+  return { deleted, earlier, unproven, notDeleted };
 }
 
 async function finished(job: BackupJob, plain: VerifiedSnapshot): Promise<TakenBackup | NotTaken> {
@@ -80,22 +90,21 @@ async function finished(job: BackupJob, plain: VerifiedSnapshot): Promise<TakenB
   const encrypted = path.join(folderOf(job), `${unfinishedName(cluster, now)}.age`);
   try {
     const written = encrypt ? await encrypt(snapshot.path, encrypted, signal) : snapshot;
-    const name = backupName(cluster, { at: now, revision: info?.revision ?? 0 }, encrypt !== null);
+    const dated = { at: now, revision: info?.revision ?? (await revisionOf(snapshot.path)) ?? 0 };
+    const name = backupName(cluster, dated, encrypt !== null);
     const file = 'file' in target ? target.file : path.join(target.folder, name);
     const problem = await giveName(file, written.path);
     if (problem) return problem;
     const named = { ...written, path: file };
     const decrypted = encrypt && { bytes: snapshot.bytes, sha256: snapshot.sha256 };
-    return { snapshot: named, info, decrypted, ...(await tidy(job, named)) };
+    return { snapshot: named, info, decrypted, ...(await tidy(job, { ...dated, file: name })) };
   } finally {
     await Promise.all([snapshot.path, encrypted].map((file) => rm(file, { force: true })));
   }
 }
 
-/** How talosctl and this program end their words if this machine cannot write the file. */
-const ofThisMachine = /(?:\.unverified(?:\.part)?|cannot be saved): ([^:]+)$/;
-
-const isFull = /no space left|quota exceeded|disk is full/;
+/** In the words of Node.js and of talosctl, which are those of the operating system. */
+const isFull = (error: unknown): boolean => /no space left|quota exceeded|EDQUOT/i.test(String(error));
 
 /** What is missing on a full disk; nothing if that is unknown. */
 async function missingSpace({ expectedBytes, encrypt, privateFolder }: BackupJob, folder: string) {
@@ -113,7 +122,7 @@ async function missingSpace({ expectedBytes, encrypt, privateFolder }: BackupJob
 /** Nothing can be saved in this folder, from whatever control plane. */
 async function notHere(job: BackupJob, folder: string, error: unknown): Promise<NotTaken> {
   const { target } = job;
-  if (isFull.test(whyFailed(error))) {
+  if (isFull(error)) {
     return { refused: `the disk of ${folder} is full${await missingSpace(job, folder).catch(() => '')}` };
   }
   const place = (error as NodeJS.ErrnoException).path ?? ('file' in target ? target.file : folder);
@@ -136,8 +145,7 @@ export async function takeBackup(job: BackupJob): Promise<TakenBackup | NotTaken
     }
     const taken = await takeSnapshot({ ...job, path: path.join(at, unfinishedName(cluster, now)) });
     if ('snapshot' in taken) return await finished(job, taken);
-    const why = 'problem' in taken ? ofThisMachine.exec(taken.problem)?.[1] : undefined;
-    return why === undefined ? taken : await notHere(job, at, new Error(why));
+    return 'writeError' in taken ? await notHere(job, at, taken.writeError) : taken;
   } catch (error) {
     return notHere(job, folder, error);
   }
@@ -150,30 +158,45 @@ export interface NewestBackup {
   readonly at: number;
 }
 
-const noteOf = ({ privateFolder, cluster }: Pick<BackupJob, 'privateFolder' | 'cluster'>): string =>
-  path.join(privateFolder, `newest-${cluster}.json`);
+type NotePlace = Pick<BackupJob, 'privateFolder' | 'cluster'>;
+
+/** Earlier versions named the note after the cluster. */
+const noteOf = (
+  { privateFolder, cluster }: NotePlace,
+  name = fingerprintOf(cluster) ?? cluster.name,
+): string => path.join(privateFolder, `newest-${name}.json`);
 
 /** Notes it for the live view, which does not know where jobs save theirs. @throws what the file system says */
-export function noteNewest(job: Pick<BackupJob, 'privateFolder' | 'cluster'>, newest: NewestBackup): void {
+export function noteNewest(job: NotePlace, newest: NewestBackup): void {
   makePrivateFolderSync(job.privateFolder);
   writeText(noteOf(job), JSON.stringify(newest));
 }
 
-/** The newest snapshot that is still there; null if none is known. A job on another machine may write to the same folder. */
-export async function findNewest(
-  job: Pick<BackupJob, 'privateFolder' | 'cluster'>,
-): Promise<NewestBackup | null> {
-  const { path: noted, at } = (readJson(noteOf(job)) ?? {}) as Partial<NewestBackup>;
-  if (typeof noted !== 'string' || typeof at !== 'number') return null;
-  const folder = path.dirname(noted);
-  try {
-    const files = await readdir(folder);
-    const newest = backupsOf(files, job.cluster).at(-1);
-    const isNotedThere = files.includes(path.basename(noted));
-    if (newest && (!isNotedThere || newest.at > at))
-      return { path: path.join(folder, newest.file), at: newest.at };
-    return isNotedThere ? { path: noted, at } : null;
-  } catch {
-    return null;
+function readNote(job: NotePlace): NewestBackup | null {
+  const note = readJson(noteOf(job)) ?? readJson(noteOf(job, job.cluster.name)) ?? {};
+  const { path: noted, at } = note as Partial<NewestBackup>;
+  return typeof noted === 'string' && typeof at === 'number' ? { path: noted, at } : null;
+}
+
+/**
+ * The newest snapshot that is still there; null if none is known. Runs save theirs in the private folder, and a job on another
+ * machine may write to the folder of the noted one.
+ */
+export async function findNewest(job: NotePlace, now: number): Promise<NewestBackup | null> {
+  const noted = readNote(job);
+  const found: NewestBackup[] = [];
+  for (const folder of new Set([job.privateFolder, ...(noted ? [path.dirname(noted.path)] : [])])) {
+    const files = await readdir(folder).catch(() => []);
+    if (noted && files.some((file) => path.join(folder, file) === noted.path)) found.push(noted);
+    found.push(
+      ...backupsOf(files, job.cluster).map(({ file, at }) => ({ path: path.join(folder, file), at })),
+    );
   }
+  // A date in the future would hide a job that has stopped.
+  return (
+    found
+      .filter((one) => !isInFuture(one, now))
+      .toSorted((a, b) => a.at - b.at)
+      .at(-1) ?? null
+  );
 }

@@ -6,6 +6,7 @@ import type { ReadableStream } from 'node:stream/web';
 import { Decrypter, Encrypter } from 'age-encryption';
 import type { RunSnapshot } from '../../domain/run/types.ts';
 import { whyFailed } from '../../text/file-words.ts';
+import { ageFormatOf, withoutArmor } from './age-format.ts';
 
 /** What is wrong with an age recipient; null if it can be used. */
 export function recipientProblem(recipient: string): string | null {
@@ -13,14 +14,19 @@ export function recipientProblem(recipient: string): string | null {
     new Encrypter().addRecipient(recipient);
     return null;
   } catch {
+    // A plugin's key has its name between two "1"s. That digit is in no key itself, which has 62 characters.
+    const plugin =
+      recipient.length === 62 ? undefined : /^age1(?!pq1|tag1|tagpq1)([a-z]+)1/.exec(recipient)?.[1];
+    if (plugin) return `age plugins such as ${plugin} are not supported: create a key with \`age-keygen\``;
     return 'an age recipient is mistyped: `age-keygen -y KEY-FILE` prints it again';
   }
 }
 
 type Bytes = globalThis.ReadableStream<Uint8Array>;
 
-const piecesOf = (file: string, signal: AbortSignal): Bytes =>
-  Readable.toWeb(createReadStream(file, { signal })) as ReadableStream<Uint8Array> as Bytes;
+const bytesOf = (stream: Readable): Bytes => Readable.toWeb(stream) as ReadableStream<Uint8Array> as Bytes;
+
+const piecesOf = (file: string, signal: AbortSignal): Bytes => bytesOf(createReadStream(file, { signal }));
 
 /** Writes a new file that only its user can read, in pieces: a database can have gigabytes. */
 async function write(to: string, pieces: Bytes, expected: number | null): Promise<RunSnapshot> {
@@ -73,7 +79,9 @@ export async function decryptFile(
   const decrypter = new Decrypter();
   try {
     const keys = (await readFile(keyFile, 'utf8')).match(/^AGE-SECRET-KEY-\S+/gm) ?? [];
-    if (keys.length === 0) return `${keyFile} has no age key: it has a line that starts with AGE-SECRET-KEY-`;
+    if (keys.length === 0) {
+      return `${keyFile} has no line that starts with AGE-SECRET-KEY-. For an SSH key, a plugin or a passphrase, decrypt the snapshot with \`age --decrypt\` first`;
+    }
     for (const key of keys) decrypter.addIdentity(key);
   } catch (error) {
     const isOfFile = (error as NodeJS.ErrnoException).code !== undefined;
@@ -82,7 +90,9 @@ export async function decryptFile(
       : `an age key in ${keyFile} is incomplete`;
   }
   try {
-    await write(to, await decrypter.decrypt(piecesOf(from, signal)), null);
+    const isArmored = (await ageFormatOf(from)) === 'armored';
+    const pieces = isArmored ? bytesOf(Readable.from(withoutArmor(from, signal))) : piecesOf(from, signal);
+    await write(to, await decrypter.decrypt(pieces), null);
     return null;
   } catch (error) {
     await rm(to, { force: true });

@@ -2,83 +2,56 @@ import { describe, expect, it } from 'vitest';
 import type { MemberView } from '../../../source/domain/etcd-members.ts';
 import {
   abandoned,
-  backupName,
   backupsOf,
+  chooseBackup,
   hasWholeCopy,
+  mayBeSnapshot,
   newerBackup,
-  newestBackup,
-  outdated,
-  revisionIn,
   snapshotSources,
-  unfinishedName,
   whyForeign,
 } from '../../../source/domain/recovery/snapshots.ts';
+import { backupName, singleName, unfinishedName } from '../../../source/domain/snapshot-names.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 
 const day = 24 * 60 * 60_000;
 const first = Date.UTC(2026, 11, 1, 2, 30, 5);
-const nameOf = (days: number, revision: number, cluster = 'homelab', isEncrypted = false): string =>
-  backupName(cluster, { at: first + days * day, revision }, isEncrypted);
+const homelab = { name: 'homelab', key: '3fa91c07aabbccdd', aliases: [] };
+const namesake = { ...homelab, key: '0000000000000000' };
+const nameOf = (days: number, revision: number, owner: Parameters<typeof backupName>[0] = homelab): string =>
+  backupName(owner, { at: first + days * day, revision }, false);
 
-/** One a day, with these revisions; the last one is new. */
-const deletedOf = (revisions: readonly number[], keep: number) => {
-  const files = revisions.map((revision, at) => nameOf(at, revision));
-  const result = outdated(backupsOf(files.toReversed(), 'homelab'), files.at(-1) ?? '', keep);
-  const days = (names: readonly string[]): readonly number[] => names.map((name) => files.indexOf(name));
-  return { expired: days(result.expired), earlier: days(result.earlier) };
-};
-
-it('the name has the date and the revision', () => {
-  expect(nameOf(0, 1199)).toBe('etcd-homelab-2026-12-01T02-30-05Z-r1199.db');
-  expect(nameOf(0, 1199, 'homelab', true)).toBe('etcd-homelab-2026-12-01T02-30-05Z-r1199.db.age');
-});
-
-it('only files with such a name are its own', () => {
-  const own = [nameOf(0, 5), nameOf(1, 6, 'homelab', true)];
-  const others = [
-    nameOf(0, 5, 'homelab-2'),
-    nameOf(0, 5, 'my-homelab'),
-    'etcd-homelab-2026-12-01T02-30-05.123Z.db',
-    'etcd-homelab-ryzen-2026-12-01T02-30-05.123Z.db',
-    'etcd-homelab-2026-12-01T02-30-05Z-r5.db.bak',
-    'etcd-homelab-2026-99-01T02-30-05Z-r5.db',
-    'secrets.yaml',
-    'etcd.db',
-    unfinishedName('homelab', first),
+it('the snapshots of a cluster are those with its CA, and old ones with its name', () => {
+  const own = [
+    nameOf(0, 5, { ...homelab, key: null }),
+    nameOf(1, 6, { ...homelab, name: 'x' }),
+    singleName(homelab, first + 2 * day),
   ];
-  expect(backupsOf([...others, ...own.toReversed()], 'homelab')).toEqual([
-    { file: own[0], at: first, revision: 5 },
-    { file: own[1], at: first + day, revision: 6 },
+  const unknown = [
+    nameOf(0, 5, { ...homelab, name: 'talos-default', key: null }),
+    'etcd.db',
+    'etcd-monday.db.age',
+  ];
+  const others = [
+    nameOf(0, 5, namesake),
+    'secrets.yaml',
+    'etcd.db.1-a.decrypted',
+    unfinishedName(homelab, first),
+  ];
+  const files = [...others, ...unknown, ...own.toReversed()];
+  expect(backupsOf(files, homelab)).toMatchObject([
+    { file: own[0], at: first, revision: 5, isProven: false },
+    { file: own[1], revision: 6, isProven: true },
+    { file: own[2], revision: 0, isProven: true },
   ]);
+  expect(files.filter((file) => mayBeSnapshot(file, homelab))).toEqual(unknown);
 });
 
 it('what a killed job has left is known after an hour', () => {
-  const name = unfinishedName('homelab', first);
+  const name = unfinishedName(homelab, first);
   const files = [name, `${name}.unverified`, `${name}.unverified.part`, nameOf(0, 5), 'etcd.db.unverified'];
-  expect(abandoned(files, 'homelab', first + day)).toEqual(files.slice(0, 3));
-  expect(abandoned(files, 'homelab', first + 60_000)).toEqual([]);
-  expect(abandoned(files, 'other', first + day)).toEqual([]);
-});
-
-describe('--keep', () => {
-  it.each<[string, number[], number, number[], number[]]>([
-    ['the oldest ones go', [1, 2, 3, 4, 5], 3, [0, 1], []],
-    ['fewer than that stay', [1, 2], 3, [], []],
-    ['an idle cluster', [7, 7, 7], 2, [0], []],
-    ['unknown revisions say nothing', [5, 0, 6], 1, [0, 1], []],
-    ['etcd was restored, or is new: what was there before stays', [100, 200, 3, 4, 5], 2, [2], [0, 1]],
-    ['the new one is the first of a new etcd', [100, 200, 3], 1, [], [0, 1]],
-  ])('%s', (_, revisions, keep, expired, earlier) => {
-    expect(deletedOf(revisions, keep)).toEqual({ expired, earlier });
-  });
-
-  it('never deletes the new one, even if the clock went back', () => {
-    const files = [nameOf(0, 9), nameOf(5, 7), nameOf(6, 8)];
-    expect(outdated(backupsOf(files, 'homelab'), nameOf(0, 9), 1)).toEqual({
-      expired: [nameOf(5, 7), nameOf(6, 8)],
-      earlier: [],
-    });
-  });
+  expect(abandoned(files, homelab, first + day)).toEqual(files.slice(0, 3));
+  expect(abandoned(files, homelab, first + 60_000)).toEqual([]);
+  expect(abandoned(files, namesake, first + day)).toEqual([]);
 });
 
 describe('whom to ask', () => {
@@ -125,16 +98,34 @@ describe('the snapshot to restore', () => {
   const of = (...revisions: readonly number[]) =>
     backupsOf(
       revisions.map((revision, at) => nameOf(at, revision)),
-      'homelab',
+      homelab,
     );
+  const now = first + 9 * day;
 
   it('is the newest in the directory; one with a higher revision is named', () => {
-    expect(newestBackup(of(5, 7, 9))).toEqual({
+    expect(chooseBackup(of(5, 7, 9), [], now)).toEqual({
       file: nameOf(2, 9),
-      why: `${nameOf(2, 9)} is the newest of 3 snapshots, with revision 9.`,
+      why: `${nameOf(2, 9)} is the newest of 3 snapshots of this cluster there, with revision 9.`,
     });
-    expect(newestBackup(of(5, 90, 9))?.why).toContain(`${nameOf(1, 90)} has a higher revision, 90`);
-    expect(newestBackup([])).toBeNull();
+    expect(chooseBackup(of(5, 90, 9), [], now)?.why).toContain(`${nameOf(1, 90)} has a higher revision, 90`);
+    expect(chooseBackup([], [], now)).toBeNull();
+  });
+
+  it('is not one that only a wrong clock made the newest', () => {
+    const chosen = chooseBackup(backupsOf([nameOf(1, 7), nameOf(400, 5)], homelab), [], now);
+    expect(chosen).toEqual({ file: nameOf(1, 7), why: expect.stringContaining('Dated in the future') });
+    expect(chosen?.why).not.toContain('restored');
+  });
+
+  it('comes with its doubts: an old name, and newer files of an unknown cluster', () => {
+    const own = backupsOf([nameOf(1, 7, { ...homelab, key: null })], homelab);
+    const unknown = [
+      { file: 'etcd-older.db', at: first },
+      { file: 'etcd-newer.db', at: now },
+    ];
+    const why = chooseBackup(own, unknown, now)?.why;
+    expect(why).toContain('Its name has no CA fingerprint');
+    expect(why).toContain('Newer, but of an unknown cluster: etcd-newer.db.');
   });
 
   it('may lack what a control plane had before it was wiped', () => {
@@ -144,10 +135,6 @@ describe('the snapshot to restore', () => {
     expect(newerBackup(of(5, 7, 9), null, wipedAt)?.revision).toBe(9);
     // From another time.
     expect(newerBackup(of(90, 7, 9), 9, wipedAt)).toBeNull();
-  });
-
-  it('has its revision in its name', () => {
-    expect([nameOf(0, 1199), nameOf(0, 5, 'x', true), 'etcd.db'].map(revisionIn)).toEqual([1199, 5, null]);
   });
 });
 

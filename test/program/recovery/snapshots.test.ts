@@ -1,11 +1,20 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it, vi } from 'vitest';
+import { armor, Encrypter, generateX25519Identity, identityToRecipient } from 'age-encryption';
+import { afterAll, describe, expect, it, vi } from 'vitest';
+import { loading } from '../../../source/domain/loaded.ts';
 import type { Engine } from '../../../source/program/engine.ts';
 import type { ClusterSetup } from '../../../source/program/find.ts';
-import { openSnapshot, openSnapshots } from '../../../source/program/recovery/snapshots.ts';
+import {
+  clusterIn,
+  decryptionOf,
+  openSnapshot,
+  openSnapshots,
+} from '../../../source/program/recovery/snapshots.ts';
+import { snapshotOf } from '../../../source/simulator/etcd-data.ts';
 import { createChannel } from '../../../source/state/channel.ts';
+import type { ClusterState } from '../../../source/state/cluster.ts';
 import { createEndpoints } from '../../../source/state/endpoints.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { createClient } from '../../../source/talosctl/client.ts';
@@ -47,4 +56,108 @@ it('a disk that takes no snapshot is no trouble of the cluster', async () => {
     problem: expect.stringContaining('read-only file system') as string,
   });
   expect(onTrouble).not.toHaveBeenCalled();
+});
+
+const snapshotWith = (revision: number): Buffer =>
+  snapshotOf({ at: 0, revision, cordoned: [], deleted: [], hostnames: [] });
+const storeOf = (changes: Partial<ClusterState> = {}) =>
+  createClusterStore(clusterOf([], { clusterKey: '3fa91c07aabbccdd', ...changes }));
+const open = (typed: string, ageIdentity: string | null = null) =>
+  openSnapshot(
+    { store: storeOf(), beforeStop: () => {} },
+    { stateFolder: folder },
+    { typed, ageIdentity },
+    AbortSignal.any([]),
+  );
+
+it('a job with the role os:etcd:backup names its files like an admin', () => {
+  const store = storeOf({ context: 'etcd:backup@homelab', clusterName: loading });
+  expect(clusterIn(store)).toMatchObject({ name: 'homelab', key: clusterIn(storeOf()).key });
+});
+
+describe('in a directory', () => {
+  function directory(name: string, files: Readonly<Record<string, number>>): string {
+    mkdirSync(join(folder, name));
+    for (const [file, revision] of Object.entries(files))
+      writeFileSync(join(folder, name, file), snapshotWith(revision));
+    return join(folder, name);
+  }
+  const old = 'etcd-homelab-2025-01-01T02-30-00Z-r5.db';
+
+  it.each([
+    ['of an earlier job with os:etcd:backup', 'etcd-etcd-backup-homelab-2025-06-01T02-30-00Z-r9.db'],
+    ['under another name, with the same CA', 'etcd-staging-2025-06-01T02-30-00Z-r9-3fa91c07.db'],
+    ['of a run', 'etcd-homelab-v1.13.7-2025-06-01T02-30-00.000Z.db'],
+  ])('the newest one is found, also %s', async (name, newest) => {
+    const typed = directory(name, {
+      [old]: 5,
+      [newest]: 9,
+      'etcd-homelab-2025-07-01T02-30-00Z-r99-00000000.db': 99,
+    });
+    expect(await open(typed)).toMatchObject({
+      file: join(typed, newest),
+      revision: 9,
+      why: expect.stringContaining('revision 9'),
+    });
+  });
+
+  it('newer files of an unknown cluster are named', async () => {
+    const named = 'etcd-talos-default-2025-06-01T02-30-00Z-r9.db';
+    const typed = directory('unknown', { [old]: 5, [named]: 9, 'etcd-today.db': 9, 'etcd-old.db': 1 });
+    utimesSync(join(typed, 'etcd-old.db'), 1, 1);
+    expect(await open(typed)).toHaveProperty('why', expect.stringContaining(`: etcd-today.db, ${named}.`));
+  });
+
+  it('that of a cluster with the same name is never chosen', async () => {
+    const typed = directory('namesake', { 'etcd-homelab-2025-07-01T02-30-00Z-r99-00000000.db': 99 });
+    expect(await open(typed)).toEqual({
+      problem: expect.stringContaining('has no snapshot of this cluster'),
+    });
+  });
+});
+
+describe('an encrypted snapshot', () => {
+  async function encrypted(name: string, plain: Buffer, form: (bytes: Uint8Array) => Uint8Array | string) {
+    const key = await generateX25519Identity();
+    const encrypter = new Encrypter();
+    encrypter.addRecipient(await identityToRecipient(key));
+    const [file, keyFile] = [join(folder, name), join(folder, `${name}.key`)];
+    writeFileSync(file, form(await encrypter.encrypt(plain)));
+    writeFileSync(keyFile, key);
+    return { file, keyFile };
+  }
+
+  it.each<[string, (bytes: Uint8Array) => Uint8Array | string]>([
+    ['binary.db', (bytes) => bytes],
+    ['armored.db', armor.encode],
+    ['mailed.txt', (bytes) => `\n${armor.encode(bytes)}`.replaceAll('\n', '\r\n')],
+  ])('is known by its content: %s', async (name, form) => {
+    // Long enough for several pieces.
+    const plain = Buffer.concat([snapshotWith(7).subarray(0, -32), Buffer.alloc(512 * 1024)]);
+    const { file, keyFile } = await encrypted(name, plain, form);
+    expect(await open(file)).toEqual({ problem: expect.stringContaining('add --age-identity') });
+    const opened = await open(file, keyFile);
+    expect(opened).toMatchObject({ encrypted: file, revision: 7 });
+    expect('file' in opened && readFileSync(opened.file).equals(plain)).toBe(true);
+  });
+
+  it('that was cut before or after it was encrypted is refused under its own name', async () => {
+    const before = await encrypted('before.age', snapshotWith(7).subarray(0, 32_768), (bytes) => bytes);
+    const after = await encrypted('after.age', snapshotWith(7), (bytes) => armor.encode(bytes).slice(0, -80));
+    for (const { file, keyFile } of [before, after]) {
+      expect(await open(file, keyFile)).toEqual({ problem: expect.stringContaining(`${file} `) });
+    }
+  });
+
+  it('is not one that is only called so', async () => {
+    writeFileSync(join(folder, 'plain.db.age'), snapshotWith(7));
+    expect(await open(join(folder, 'plain.db.age'))).toHaveProperty('encrypted', null);
+  });
+
+  it('is never decrypted onto itself', () => {
+    expect(['a/etcd.db.age', 'etcd.db'].map((file) => decryptionOf(file, 'key').command)).toEqual([
+      'age --decrypt -i key -o etcd.db a/etcd.db.age',
+      'age --decrypt -i key -o decrypted-etcd.db etcd.db',
+    ]);
+  });
 });

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, wr
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { backupName, unfinishedName } from '../../../source/domain/recovery/snapshots.ts';
+import { backupName, unfinishedName } from '../../../source/domain/snapshot-names.ts';
 import { type BackupJob, findNewest, noteNewest, takeBackup } from '../../../source/state/recovery/backup.ts';
 import type { Reading } from '../../../source/talosctl/reading.ts';
 import type { SavedSnapshot } from '../../../source/talosctl/run-client.ts';
@@ -14,8 +14,9 @@ const content = snapshotFile();
 const now = Date.UTC(2026, 11, 21, 2, 30);
 const day = 24 * 60 * 60_000;
 const sha256 = (data: Buffer): string => createHash('sha256').update(data).digest('hex');
+const cluster = { name: 'homelab', key: '3fa91c07aabbccdd', aliases: [] };
 const nameOf = (daysAgo: number, revision: number): string =>
-  backupName('homelab', { at: now - daysAgo * day, revision }, false);
+  backupName(cluster, { at: now - daysAgo * day, revision }, false);
 
 let top = '';
 let folder = '';
@@ -39,7 +40,7 @@ const take = (changes: Partial<BackupJob> = {}) =>
   takeBackup({
     node,
     target: { folder },
-    cluster: 'homelab',
+    cluster,
     keep: null,
     encrypt: null,
     privateFolder: path.join(top, 'private'),
@@ -62,13 +63,14 @@ const backwards: BackupJob['encrypt'] = async (from, to) => {
 
 describe('into a folder', () => {
   it('a snapshot has its date and revision in its name', async () => {
-    const file = path.join(folder, 'etcd-homelab-2026-12-21T02-30-00Z-r1199.db');
+    const file = path.join(folder, 'etcd-homelab-2026-12-21T02-30-00Z-r1199-3fa91c07.db');
     expect(await take()).toEqual({
       snapshot: { path: file, bytes: 544, sha256: sha256(content) },
       info: { hash: 'c608b7a3', revision: 1199, keys: 201 },
       decrypted: null,
       deleted: [],
       earlier: [],
+      unproven: [],
       notDeleted: [],
     });
     expect(readdirSync(folder)).toEqual([path.basename(file)]);
@@ -90,8 +92,8 @@ describe('into a folder', () => {
   });
 
   it('what a killed job has left goes away', async () => {
-    const old = unfinishedName('homelab', now - day);
-    const current = unfinishedName('homelab', now - 60_000);
+    const old = unfinishedName(cluster, now - day);
+    const current = unfinishedName(cluster, now - 60_000);
     for (const name of [old, `${old}.unverified.part`, current])
       writeFileSync(path.join(folder, name), 'half');
     await take();
@@ -169,6 +171,25 @@ describe('--keep', () => {
     if (changes.encrypt) expect(readdirSync(path.join(top, 'private'))).toEqual([]);
   });
 
+  it('never deletes those of a cluster with the same name, nor those that an earlier version named', async () => {
+    const unproven = ['etcd-homelab-2026-12-01T02-30-00Z-r5.db'];
+    const strangers = [
+      'etcd-homelab-2026-12-01T02-30-00Z-r5-00000000.db',
+      'etcd-homelab-apply-2026-12-01T02-30-00.000Z-3fa91c07.db',
+    ];
+    const renamed = 'etcd-staging-2026-12-01T02-30-00Z-r5-3fa91c07.db';
+    for (const name of [...unproven, ...strangers, renamed]) writeFileSync(path.join(folder, name), 'old');
+    expect(await take({ keep: 1 })).toMatchObject({ deleted: [renamed, ...old], unproven });
+    expect(readdirSync(folder)).toEqual([...others, ...unproven, ...strangers, nameOf(0, 1199)].sort());
+  });
+
+  it('deletes nothing without a CA', async () => {
+    expect(await take({ keep: 1, cluster: { ...cluster, key: null } })).toMatchObject({
+      deleted: [],
+      unproven: old,
+    });
+  });
+
   it('keeps what was there before etcd lost its data', async () => {
     expect(await take({ keep: 1, take: writes(content, 7) })).toMatchObject({ deleted: [], earlier: old });
     expect(readdirSync(folder)).toHaveLength(7);
@@ -183,7 +204,7 @@ describe('encrypted', () => {
       return backwards(from, to, signal);
     };
     const taken = await take({ encrypt });
-    const name = 'etcd-homelab-2026-12-21T02-30-00Z-r1199.db.age';
+    const name = 'etcd-homelab-2026-12-21T02-30-00Z-r1199-3fa91c07.db.age';
     expect(taken).toMatchObject({
       snapshot: { path: path.join(folder, name), sha256: sha256(Buffer.from(content).reverse()) },
       decrypted: { bytes: 544, sha256: sha256(content) },
@@ -202,16 +223,32 @@ describe('encrypted', () => {
 });
 
 describe('the newest one', () => {
-  const job = { privateFolder: '', cluster: 'homelab' };
+  const later = now + 2 * day;
+  const job = { privateFolder: '', cluster };
   beforeEach(() => {
     job.privateFolder = path.join(top, 'private');
   });
 
   it('is unknown before one was saved, and once it is deleted', async () => {
-    expect(await findNewest(job)).toBeNull();
+    expect(await findNewest(job, later)).toBeNull();
     noteNewest(job, { path: path.join(folder, 'gone.db'), at: now });
-    expect(await findNewest(job)).toBeNull();
-    expect(await findNewest({ ...job, cluster: 'other' })).toBeNull();
+    expect(await findNewest(job, later)).toBeNull();
+    expect(await findNewest({ ...job, cluster: { ...cluster, key: '0000000000000000' } }, later)).toBeNull();
+  });
+
+  it('may be that of a run, but is never one from the future', async () => {
+    const ofRun = path.join(job.privateFolder, 'etcd-homelab-apply-2026-12-21T02-30-00.000Z-3fa91c07.db');
+    mkdirSync(job.privateFolder);
+    for (const file of [ofRun, path.join(job.privateFolder, nameOf(-400, 1))]) writeFileSync(file, '');
+    expect(await findNewest(job, later)).toEqual({ path: ofRun, at: now });
+  });
+
+  it('is found by the note of an earlier version', async () => {
+    const saved = { path: path.join(folder, 'mine.db'), at: now };
+    mkdirSync(job.privateFolder);
+    writeFileSync(saved.path, '');
+    writeFileSync(path.join(job.privateFolder, 'newest-homelab.json'), JSON.stringify(saved));
+    expect(await findNewest(job, later)).toEqual(saved);
   });
 
   it('is the one that was saved last, or a newer one that another machine wrote there', async () => {
@@ -219,8 +256,8 @@ describe('the newest one', () => {
     writeFileSync(saved.path, '');
     writeFileSync(path.join(folder, nameOf(1, 5)), '');
     noteNewest(job, saved);
-    expect(await findNewest(job)).toEqual(saved);
+    expect(await findNewest(job, later)).toEqual(saved);
     writeFileSync(path.join(folder, nameOf(-1, 9)), '');
-    expect(await findNewest(job)).toEqual({ path: path.join(folder, nameOf(-1, 9)), at: now + day });
+    expect(await findNewest(job, later)).toEqual({ path: path.join(folder, nameOf(-1, 9)), at: now + day });
   });
 });

@@ -32,6 +32,8 @@ it('a recipient with a typing mistake is noticed', () => {
   const recipient = 'age1zvkyg2lqzraa2lnjvqej32nkuu0ues2s82hzrye869xeexvn73equnujwj';
   expect(recipientProblem(recipient)).toBeNull();
   expect(recipientProblem(recipient.replace('zvk', 'zvl'))).toContain('is mistyped');
+  expect(recipientProblem(recipient.replace('zvk', 'zv1'))).toContain('is mistyped');
+  expect(recipientProblem(`age1yubikey1${recipient.slice(4)}`)).toContain('plugins such as yubikey');
 });
 
 it('an encrypted file is decrypted by its key file alone', async () => {
@@ -45,7 +47,7 @@ it('an encrypted file is decrypted by its key file alone', async () => {
     writeFileSync(keys, text);
     return decryptFile(keys, locked, out, signal);
   };
-  expect(await open('# empty\n')).toContain('has no age key');
+  expect(await open('# empty\n')).toContain('has no line that starts with');
   expect(await open(`${own.slice(0, -2)}\n`)).toBe(`an age key in ${keys} is incomplete`);
   expect(await open(`${other}\n`)).toContain('cannot be decrypted');
   expect(existsSync(out)).toBe(false);

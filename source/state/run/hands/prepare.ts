@@ -1,13 +1,16 @@
-import { stat } from 'node:fs/promises';
 import path from 'node:path';
 import { plannedSnapshot } from '../../../domain/preflight/planned-commands.ts';
 import type { Pull, Survey } from '../../../domain/preflight/survey.ts';
 import type { RunNode, RunSnapshot, RunState } from '../../../domain/run/types.ts';
-import { fileNamePart, timePart } from '../../../text/file-words.ts';
+import { singleName } from '../../../domain/snapshot-names.ts';
+import { counted } from '../../../domain/words.ts';
+import { fileNamePart } from '../../../text/file-words.ts';
 import { whenIs } from '../../pause.ts';
 import { readLive } from '../../preflight/read-live.ts';
 import { takeSnapshot as takeVerifiedSnapshot } from '../../snapshot-file.ts';
+import { endedRuns } from '../find-run.ts';
 import type { HandsOptions, Tell } from '../hands.ts';
+import { isStillThere, removeOldSnapshots } from './old-snapshots.ts';
 import { awaitSurvey, inputNow, notWanted } from './read.ts';
 
 /** How the pull of a node's image stands; null where another image was asked for meanwhile. */
@@ -55,15 +58,6 @@ export async function pullImages(
 /** A snapshot, or why there is none. */
 type Taken = { readonly snapshot: RunSnapshot } | { readonly problem: string };
 
-async function isStillThere({ path: file, bytes }: RunSnapshot): Promise<boolean> {
-  try {
-    const { size } = await stat(file);
-    return size === bytes;
-  } catch {
-    return false;
-  }
-}
-
 /** Saves and verifies an etcd snapshot; an existing one of this run is enough. */
 async function takeSnapshot(options: HandsOptions, state: RunState, signal: AbortSignal): Promise<Taken> {
   const { snapshot, plan } = state;
@@ -76,7 +70,8 @@ async function takeSnapshot(options: HandsOptions, state: RunState, signal: Abor
     };
   }
   const names = [plan.clusterName, name].map(fileNamePart).join('-');
-  const file = path.join(options.snapshotsFolder, `etcd-${names}-${timePart(options.now())}.db`);
+  const owner = { name: names, key: options.cluster.getState().clusterKey };
+  const file = path.join(options.snapshotsFolder, singleName(owner, options.now()));
   const { client } = options;
   const { node, endpoint } = planned;
   const taken = await takeVerifiedSnapshot({
@@ -122,6 +117,12 @@ export async function prepare(
   const taken = await takeSnapshot(options, state, signal);
   if ('problem' in taken) return { problems: [taken.problem], snapshot: null };
   const { snapshot } = taken;
+  const ended = endedRuns(path.dirname(options.snapshotsFolder), state.plan.clusterId);
+  const removed = await removeOldSnapshots(
+    snapshot,
+    ended.flatMap((run) => run.state.snapshot ?? []),
+  );
+  if (removed > 0) tell(`deleted ${counted(removed, 'etcd snapshot')} of earlier runs`);
   const problems = signal.aborted
     ? [notWanted]
     : ahead.length === 0

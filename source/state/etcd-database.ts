@@ -1,0 +1,195 @@
+import { createReadStream } from 'node:fs';
+import { type FileHandle, open } from 'node:fs/promises';
+
+/*
+ * Reads a database of etcd without etcd. The format is that of bbolt (internal/common: meta.go, page.go, bucket.go).
+ * All numbers are little endian, except for the revisions.
+ */
+
+const headerBytes = 16;
+/** Of an element in a page. */
+const elementBytes = 16;
+const bucketBytes = 16;
+const metaBytes = 80;
+const flags = { branch: 1, leaf: 2 } as const;
+const magic = 0xed0cdaed;
+/** No tree is deeper, so a damaged file cannot lead in a circle. */
+const mostLevels = 32;
+
+/** The file is not what bbolt writes. Any other error is one of the file system. */
+class Damaged extends Error {}
+
+/** One of the two pages at the start that describe the database. */
+interface Meta {
+  readonly pageBytes: number;
+  readonly root: number;
+  readonly pages: number;
+  readonly transaction: bigint;
+}
+
+interface Database extends Meta {
+  readonly handle: FileHandle;
+  readonly size: number;
+  readonly isThorough: boolean;
+}
+
+async function read(handle: FileHandle, at: number, length: number): Promise<Buffer> {
+  const { buffer, bytesRead } = await handle.read(Buffer.alloc(length), 0, length, at);
+  return buffer.subarray(0, bytesRead);
+}
+
+const fnv1a = (bytes: Buffer): bigint =>
+  bytes.reduce(
+    (hash, byte) => BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n),
+    0xcbf29ce484222325n,
+  );
+
+const hasMagic = (page: Buffer): boolean =>
+  page.length >= headerBytes + 4 && page.readUInt32LE(headerBytes) === magic;
+
+function metaIn(page: Buffer, isThorough: boolean): Meta | null {
+  if (page.length < metaBytes || !hasMagic(page)) return null;
+  if (isThorough && fnv1a(page.subarray(headerBytes, 72)) !== page.readBigUInt64LE(72)) return null;
+  return {
+    pageBytes: page.readUInt32LE(24),
+    root: Number(page.readBigUInt64LE(32)),
+    pages: Number(page.readBigUInt64LE(56)),
+    transaction: page.readBigUInt64LE(64),
+  };
+}
+
+/** Like bbolt, uses the newer meta page unless a power cut has torn it. */
+async function metaOf(handle: FileHandle, isThorough: boolean): Promise<Meta | null> {
+  const first = metaIn(await read(handle, 0, metaBytes), isThorough);
+  const second = metaIn(await read(handle, first?.pageBytes ?? 4096, metaBytes), isThorough);
+  return first && second && second.transaction > first.transaction ? second : (first ?? second);
+}
+
+/** The header of a page of a tree. Every page names itself, so a hole of zeros is noticed. */
+async function headerAt({ handle, pageBytes, size, isThorough }: Database, id: number): Promise<Buffer> {
+  if (id * pageBytes >= size) throw new Damaged();
+  const header = await read(handle, id * pageBytes, headerBytes);
+  const isOfTree = isBranch(header) || header.readUInt16LE(8) === flags.leaf;
+  const isInFile = (id + 1 + header.readUInt32LE(12)) * pageBytes <= size;
+  if (!isOfTree || !isInFile || (isThorough && header.readBigUInt64LE(0) !== BigInt(id))) throw new Damaged();
+  return header;
+}
+
+/** The page, with those that continue it. */
+async function pageAt(database: Database, id: number): Promise<Buffer> {
+  const more = (await headerAt(database, id)).readUInt32LE(12);
+  return read(database.handle, id * database.pageBytes, database.pageBytes * (1 + more));
+}
+
+const isBranch = (page: Buffer): boolean => page.readUInt16LE(8) === flags.branch;
+
+/** Where each element of a page starts. */
+const offsetsOf = (page: Buffer): readonly number[] =>
+  Array.from({ length: page.readUInt16LE(10) }, (_, index) => headerBytes + index * elementBytes);
+
+const childrenOf = (branch: Buffer): readonly number[] =>
+  offsetsOf(branch).map((at) => Number(branch.readBigUInt64LE(at + 8)));
+
+interface Element {
+  readonly key: Buffer;
+  readonly value: Buffer;
+}
+
+const elementsOf = (leaf: Buffer): readonly Element[] =>
+  offsetsOf(leaf).map((at) => {
+    const start = at + leaf.readUInt32LE(at + 4);
+    const end = start + leaf.readUInt32LE(at + 8);
+    return { key: leaf.subarray(start, end), value: leaf.subarray(end, end + leaf.readUInt32LE(at + 12)) };
+  });
+
+/** The page with the last keys below this one. */
+async function lastLeaf(database: Database, id: number, level = 0): Promise<Buffer> {
+  const page = await pageAt(database, id);
+  if (!isBranch(page)) return page;
+  const last = childrenOf(page).at(-1);
+  if (last === undefined || level > mostLevels) throw new Damaged();
+  return lastLeaf(database, last, level + 1);
+}
+
+/** The dozen buckets of etcd fit into one page. */
+const bucketsOf = async (database: Database): Promise<readonly Element[]> =>
+  elementsOf(await lastLeaf(database, database.root));
+
+/** 0 for a small bucket, whose only page follows its header. */
+const rootOf = ({ value }: Element): number => Number(value.readBigUInt64LE(0));
+
+/** The key of the newest change starts with its revision. Null if nothing was ever written. */
+async function newestRevision(database: Database): Promise<number | null> {
+  const changes = (await bucketsOf(database)).find(({ key }) => key.toString('latin1') === 'key');
+  if (!changes) throw new Damaged();
+  const root = rootOf(changes);
+  const leaf = root === 0 ? changes.value.subarray(bucketBytes) : await lastLeaf(database, root);
+  const newest = elementsOf(leaf).at(-1);
+  return newest ? Number(newest.key.readBigUInt64BE(0)) : null;
+}
+
+/** Visits the header of every page that is in use. */
+async function checkPages(database: Database): Promise<void> {
+  const ids = new Set((await bucketsOf(database)).map(rootOf).filter((id) => id !== 0));
+  for (const id of ids) {
+    if (!isBranch(await headerAt(database, id))) continue;
+    for (const child of childrenOf(await pageAt(database, id))) ids.add(child);
+  }
+}
+
+export type DatabaseState =
+  | { readonly kind: 'complete'; readonly revision: number }
+  /** `expectedBytes`: what the meta page says; null if even that is cut off. */
+  | { readonly kind: 'truncated'; readonly expectedBytes: number | null }
+  /** `other`: not a database. `empty`: no key was ever written. */
+  | { readonly kind: 'other' | 'damaged' | 'empty' };
+
+/**
+ * @param isThorough - also checks the meta pages and the header of every page, for a file without a checksum of its own
+ * @throws what the file system says
+ */
+export async function inspectDatabase(file: string, isThorough: boolean): Promise<DatabaseState> {
+  const handle = await open(file, 'r');
+  try {
+    const { size } = await handle.stat();
+    const meta = await metaOf(handle, isThorough);
+    if (meta === null) {
+      if (!hasMagic(await read(handle, 0, metaBytes))) return { kind: 'other' };
+      return size < metaBytes ? { kind: 'truncated', expectedBytes: null } : { kind: 'damaged' };
+    }
+    const expectedBytes = meta.pages * meta.pageBytes;
+    if (size < expectedBytes) return { kind: 'truncated', expectedBytes };
+    const database = { ...meta, handle, size, isThorough };
+    if (isThorough) await checkPages(database);
+    const revision = await newestRevision(database);
+    return revision === null ? { kind: 'empty' } : { kind: 'complete', revision };
+  } catch (error) {
+    // Buffer throws a RangeError for an offset that leads out of its page.
+    if (error instanceof Damaged || error instanceof RangeError) return { kind: 'damaged' };
+    throw error;
+  } finally {
+    await handle.close();
+  }
+}
+
+/** The revision of a snapshot; null if it cannot be read, e.g. because the file is encrypted. */
+export async function revisionOf(file: string): Promise<number | null> {
+  const state = await inspectDatabase(file, false).catch(() => null);
+  return state?.kind === 'complete' ? state.revision : null;
+}
+
+/** Where Kubernetes keeps its nodes. What follows the name is no part of it. */
+const nodeKey = /\/registry\/minions\/([a-z0-9.-]{1,253})[^a-z0-9.-]/g;
+const longestKey = 300;
+
+/** The names of the nodes in a snapshot; perhaps also of some that were deleted. */
+export async function nodesIn(file: string, signal: AbortSignal): Promise<readonly string[]> {
+  const names = new Set<string>();
+  let end = '';
+  for await (const piece of createReadStream(file, { encoding: 'latin1', highWaterMark: 2 ** 20, signal })) {
+    const text = `${end}${piece}`;
+    for (const [, name = ''] of text.matchAll(nodeKey)) names.add(name);
+    end = text.slice(-longestKey);
+  }
+  return [...names];
+}

@@ -1,0 +1,40 @@
+import { readdir, stat } from 'node:fs/promises';
+import path from 'node:path';
+import {
+  backupsOf,
+  type ChosenBackup,
+  chooseBackup,
+  mayBeSnapshot,
+} from '../../domain/recovery/snapshots.ts';
+import { readSnapshotName, type SnapshotOwner } from '../../domain/snapshot-names.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import { revisionOf } from '../etcd-database.ts';
+
+/** The time in its name, otherwise when it was written: a copy may have lost the latter. */
+async function savedAt(folder: string, file: string): Promise<number> {
+  return readSnapshotName(file)?.at ?? (await stat(path.join(folder, file)).catch(() => null))?.mtimeMs ?? 0;
+}
+
+/** The snapshot of this cluster to restore from a directory. @throws what the file system says */
+export async function chooseSnapshot(
+  folder: string,
+  owner: SnapshotOwner,
+  now: number,
+): Promise<ChosenBackup | { readonly problem: string }> {
+  const files = await readdir(folder);
+  const own = [];
+  for (const one of backupsOf(files, owner)) {
+    own.push({ ...one, revision: one.revision || ((await revisionOf(path.join(folder, one.file))) ?? 0) });
+  }
+  const unknown = await Promise.all(
+    files
+      .filter((file) => mayBeSnapshot(file, owner))
+      .map(async (file) => ({ file: sanitizeLine(file), at: await savedAt(folder, file) })),
+  );
+  const chosen = chooseBackup(own, unknown, now);
+  if (chosen) return { ...chosen, why: sanitizeLine(chosen.why) };
+  const others = files.some((file) => file.startsWith('etcd-'))
+    ? ', only files of another cluster, of an earlier CA or with other names'
+    : '';
+  return { problem: `${folder} has no snapshot of this cluster${others}; name the file itself` };
+}
