@@ -54,8 +54,32 @@ describe('a scheduled snapshot', () => {
       { 'age-recipient': ['AGE-SECRET-KEY-1QQ'] },
       '--age-recipient: this is a secret key; give its public key, which starts with age1',
     ],
+    [
+      { 'age-recipient': ['ssh-ed25519 AAAAC3NzaC1lZDI1NTE5 kim'] },
+      '--age-recipient does not support SSH keys',
+    ],
   ])('wrong usage: %j', (values, message) => {
     expect(read(values)).toThrow(expect.objectContaining({ kind: 'configuration', message }));
+  });
+
+  const key = `AGE-SECRET-KEY-1${'Q'.repeat(58)}`;
+  it.each([key, key.toLowerCase(), `# created: today\n${key}`, '-----BEGIN OPENSSH PRIVATE KEY-----\nb3Bl'])(
+    'never repeats a secret key, wherever it was pasted: %#',
+    (text) => {
+      const message = 'an argument is a secret key; --age-identity takes the path of the key file';
+      const slips = [
+        read({ 'age-identity': text }, ['restore', 'etcd.db']),
+        read({}, ['restore', text]),
+        read({}, ['members', text]),
+        read({ keep: text }),
+      ];
+      for (const slip of slips) expect(slip).toThrow(expect.objectContaining({ message }));
+    },
+  );
+
+  it('takes a key file whose name only looks like a key', () => {
+    const ageIdentity = 'age-secret-key-1.txt';
+    expect(read({ 'age-identity': ageIdentity }, ['restore', 'etcd.db'])()).toMatchObject({ ageIdentity });
   });
 
   it('alone has them', () => {
