@@ -112,6 +112,7 @@ interface KubernetesFlags {
   /** The version, without a "v". */
   readonly to: string;
   readonly dryRun: boolean;
+  readonly prunes: boolean;
   /** Without its tag; null for that of Kubernetes. */
   readonly proxyImage: string | null;
 }
@@ -196,6 +197,7 @@ const switches: Readonly<Record<string, string>> = {
   '--recover-skip-hash-check': 'recover-skip-hash-check',
   '--upgrade-kubelet=false': 'no-kubelet',
   '--pre-pull-images=false': 'no-pull',
+  '--manifests-no-prune': 'no-prune',
   '--with-docs=false': 'no-docs',
   '--with-examples=false': 'no-examples',
   // Elsewhere it takes a value.
@@ -268,6 +270,7 @@ export function readArguments(argv: readonly string[]): CommandLine | { readonly
     kubernetesUpgrade: {
       to: last('to') ?? '',
       dryRun: values.has('dry-run'),
+      prunes: !values.has('no-prune'),
       proxyImage: last('proxy-image'),
     },
     apply: {

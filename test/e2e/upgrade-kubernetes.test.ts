@@ -75,16 +75,22 @@ it.concurrent('the manifests are updated once it was seen what goes, and the nam
   const file = lab.sandbox.put('work/talos/m1mac.yaml', own.replace(/^cluster:$/m, `$&\n    ${proxy}`));
   const failing = lab.open(['upgrade-k8s', '--to', 'v1.34.1']);
   const calls = () => lab.talosctl.calls().filter((call) => call.includes('upgrade-k8s'));
-  const preview = [/1 show what it would change/, '1', /deletes ConfigMap\/kube-system\//] as const;
+  const preview = [/1 show what it would change/, '1', /Type delete to delete 1 object/] as const;
   await failing.waitFor(preview[0], patience);
   expect(calls()).toEqual([]);
   await answerPlainly(failing, ...preview);
   expect(failing.text()).toMatch(/kube-proxy gets the new version if it is used/);
   expect(calls()).toEqual([expect.stringContaining('--dry-run')]);
   lab.fault('manifests-unexpected');
-  const typed = [/Type homelab to update them/, 'homelab'] as const;
+  const asked = /Type homelab to update the manifests/;
+  const typed = [asked, 'homelab'] as const;
+  const keep = [/1 keep them/, '1', asked] as const;
+  await answerPlainly(failing, ...keep);
   await answerPlainly(failing, ...typed, /Install its newest patch/);
-  expect(calls()).toEqual([expect.stringContaining('--dry-run'), expect.not.stringContaining('--dry-run')]);
+  expect(calls()).toEqual([
+    expect.stringContaining('--dry-run'),
+    expect.stringContaining('--manifests-no-prune'),
+  ]);
   expect((await failing.waitForExit()).exitCode).toBe(0);
   lab.practice.clearFaults();
 
@@ -93,6 +99,7 @@ it.concurrent('the manifests are updated once it was seen what goes, and the nam
   await answerPlainly(killed, /1 write them/, '1', /written: /);
   expect(readFileSync(file, 'utf8')).toContain(proxy.replace('v1.33.5', 'v1.34.1'));
   await answerPlainly(killed, ...preview);
+  await answerPlainly(killed, ...keep);
   const goOn = lab.talosctl.hold('upgrade-k8s');
   await answerPlainly(killed, ...typed, /updating them/);
   await vi.waitFor(() => expect(lab.mutating()).toHaveLength(1), { timeout: 60_000 });
@@ -104,7 +111,8 @@ it.concurrent('the manifests are updated once it was seen what goes, and the nam
   // Nobody knows how far it came.
   const terminal = lab.open(['upgrade-k8s', '--to', 'v1.34.1']);
   await answerPlainly(terminal, ...preview);
-  await answerPlainly(terminal, ...typed, /The manifests are updated/);
+  await answerPlainly(terminal, keep[0], 'delete', asked);
+  await answerPlainly(terminal, ...typed, /deleted ConfigMap\/kube-system/);
   expect((await terminal.waitForExit()).exitCode).toBe(0);
   expect(terminal.text()).not.toMatch(/left: /);
   const again = await lab.run('upgrade-k8s', '--to', 'v1.34.1', '--dry-run');

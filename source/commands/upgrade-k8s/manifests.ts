@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { keptOf } from '../../domain/drift/node-drift.ts';
 import { placeChanges } from '../../domain/history.ts';
 import { lastValue } from '../../domain/loaded.ts';
@@ -10,11 +11,11 @@ import { controlPlaneVersion } from '../../domain/upgrade-k8s/images.ts';
 import {
   type ControlPlane,
   type ManifestsInput,
-  manifestChanges,
   manifestLines,
   manifestsCommand,
   manifestsFailure,
   oldManifests,
+  whenToUpdate,
 } from '../../domain/upgrade-k8s/manifests.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
@@ -28,6 +29,7 @@ import { readDeployed } from '../../state/upgrade-k8s/deployed-images.ts';
 import type { PlainSession } from '../run/talk.ts';
 import { updateFolder } from '../run/update-folder.ts';
 import { option } from '../shared/question.ts';
+import { updateManifests } from './update-manifests.ts';
 
 interface Standing {
   readonly input: ManifestsInput;
@@ -53,7 +55,15 @@ async function readControlPlanes(engine: Engine) {
     if (!documents) return [];
     const version = controlPlaneVersion(documents, kubernetesVersionOf(record));
     const proxy = proxies.get(record.address) ?? null;
-    return [{ name: nodeName(record), documents, pending: pendingOn(there), proxy, version }];
+    return [
+      {
+        name: nodeName(record),
+        documents,
+        pending: there.disk ? pendingOn(there) : 'unknown',
+        proxy,
+        version,
+      },
+    ];
   });
   const names = read.map(({ name }) => name);
   const unread = records.map(nodeName).filter((name) => !names.includes(name));
@@ -113,53 +123,29 @@ async function readStanding({ engine, opened }: PlainSession, found: ClusterSetu
     : { input: { ...manifests, shown: shownAt(aim.command) }, command, target: aim.command };
 }
 
-const minute = 60_000;
-
-/** Shows what talosctl changes, and has it do so after a typed confirmation. What is staged meanwhile is noticed before each call. */
-async function update(talk: PlainSession, found: ClusterSetup): Promise<void> {
+/** Runs talosctl, unless the cluster has changed since `offered` was made: a configuration may have been staged, for example. */
+function checkedRunner(talk: PlainSession, found: ClusterSetup, offered: readonly string[]) {
   const { engine, dialogue } = talk;
-  const { clusterName, context } = engine.store.getState();
-  const word = lastValue(clusterName) ?? context;
-  const run = async (flags: readonly string[], timeoutMs: number): Promise<string | null> => {
-    const standing = await readStanding(talk, found);
-    const command = standing?.command ?? null;
-    if (!standing?.target || !command || 'instead' in command) {
-      await dialogue.say(command && 'instead' in command ? command.instead : ['Nothing is left to do.']);
+  return async (words: readonly string[], timeoutMs: number): Promise<string | null> => {
+    const { command = null, target, input } = (await readStanding(talk, found)) ?? {};
+    if (command && 'instead' in command) {
+      await dialogue.say(command.instead);
       return null;
     }
-    const { node, endpoint } = standing.target;
-    const via = { endpoint, timeoutMs };
-    const { end, printed } = await engine.client.actTold(node, [...command, ...flags], via);
+    if (!target || !input || !isDeepStrictEqual(command, offered)) {
+      await dialogue.say([
+        'The control planes have changed, so nothing was updated. Run this command again.',
+      ]);
+      return null;
+    }
+    const { node, endpoint } = target;
+    const { end, printed } = await engine.client.actTold(node, words, { endpoint, timeoutMs });
     if (end.kind === 'taken') return printed;
-    const again = standing.input.shown([...command, ...flags]) ?? 'talosctl upgrade-k8s';
-    const when = 'While nothing is staged or on trial, it is safe to run it again:';
+    const when = 'If nothing is staged or on trial, it is safe to run it again; this deletes nothing:';
+    const again = input.shown(words.includes('--dry-run') ? words : offered) ?? '';
     await dialogue.say([`talosctl failed: ${manifestsFailure(end.failure)}`, when, again]);
     return null;
   };
-
-  await dialogue.say(['asking talosctl what it would change, which can take some minutes']);
-  const preview = await run(['--dry-run'], 10 * minute);
-  if (preview === null) return;
-  const changes = manifestChanges(preview);
-  const answer = await dialogue.ask({
-    key: 'update manifests',
-    text: [
-      // Talos makes its manifest from the configuration, which a dry run leaves as it is.
-      'kube-proxy gets the new version if it is used; a dry run does not show that.',
-      ...(changes.length === 0
-        ? ['No other manifest changes.']
-        : ['talosctl would also do this in Kubernetes:', ...changes]),
-    ],
-    typed: { word, prompt: `Type ${word} to update them` },
-    options: [option('leave them')],
-    other: null,
-  });
-  if (answer.kind !== 'typed') return;
-  await dialogue.say(['updating them, which can take some minutes']);
-  if ((await run([], 30 * minute)) === null) return;
-  await dialogue.say(['The manifests are updated.']);
-  // The nodes have a new image of kube-proxy now.
-  await updateFolder(talk, found);
 }
 
 /**
@@ -180,16 +166,18 @@ export async function finishManifests(
   if (command && 'instead' in command) return dialogue.say(command.instead);
   if (command === null || target?.program !== found.settings.talosctlPath)
     return dialogue.say(manifestLines(input));
+  const shown = (words: readonly string[]): string => input.shown(words) ?? '';
   const answer = await dialogue.ask({
     key: 'manifests',
-    text: [
-      oldManifests(input),
-      'Nothing is staged or on trial, so talosctl can update them now:',
-      input.shown(command) ?? '',
-    ],
+    text: [oldManifests(input), whenToUpdate(input), shown(command)],
     typed: null,
-    options: [option('show what it would change and delete'), option('leave them')],
+    options: [option('show what it would change'), option('leave them')],
     other: null,
   });
-  if (answer.kind === 'option' && answer.index === 0) await update(talk, found);
+  if (answer.kind !== 'option' || answer.index !== 0) return;
+  const state = talk.engine.store.getState();
+  const clusterName = lastValue(state.clusterName) ?? state.context;
+  const run = checkedRunner(talk, found, command);
+  // The nodes have a new image of kube-proxy afterwards.
+  if (await updateManifests({ dialogue, clusterName, command, shown, run })) await updateFolder(talk, found);
 }

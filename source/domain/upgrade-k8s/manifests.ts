@@ -3,7 +3,7 @@ import { valueAt } from '../drift/facts-of.ts';
 import type { Pending } from '../drift/node-drift.ts';
 import type { Failure } from '../failure.ts';
 import { parseImage } from '../image-reference.ts';
-import { compareMinors, isVersion, minorOf } from '../minors.ts';
+import { compareMinors, isFrom, isVersion, minorOf } from '../minors.ts';
 import { type ReleaseTable, releaseOf } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 import { listed } from '../words.ts';
@@ -13,7 +13,8 @@ import { hasVersion, imageIn, manifestsAfter, withoutVariant, withRemedy } from 
 export interface ControlPlane {
   readonly name: string;
   readonly documents: readonly ConfigurationDocument[];
-  readonly pending: Pending | null;
+  /** `unknown`: Talos before 1.10 does not report it. */
+  readonly pending: Pending | 'unknown' | null;
   /** The image of kube-proxy that runs there; null if none does, or it is unknown. */
   readonly proxy: string | null;
 }
@@ -141,7 +142,27 @@ export function manifestsLeft(
     : [`this Talos has newer manifests (${listed(older)}); to update them, run: ${command}`];
 }
 
-/** The talosctl command that is safe now, or what to say in its place; null: nothing is left to do. */
+const noPrune = '--manifests-no-prune';
+
+/** Since 1.13, talosctl deletes objects that are no longer in the manifests, unless it is told not to. Older ones lack the flag. */
+const withoutPruning = (
+  command: readonly string[],
+  { talosctl, talos }: ManifestsInput,
+): readonly string[] => (isFrom('1.13', talosctl ?? talos) === false ? command : [...command, noPrune]);
+
+/** The same command, but it deletes the objects that are no longer in the manifests. */
+export const withPruning = (command: readonly string[]): readonly string[] =>
+  command.filter((word) => word !== noPrune);
+
+/** Says why talosctl may be run now, or what could not be checked. */
+export function whenToUpdate({ controlPlanes }: ManifestsInput): string {
+  const unknown = controlPlanes.filter(({ pending }) => pending === 'unknown').map(({ name }) => name);
+  return unknown.length === 0
+    ? 'Nothing is staged or on trial, so talosctl can update them now.'
+    : `Talos before 1.10 does not report whether a configuration is staged or on trial. Continue only if none is on ${listed(unknown)}: talosctl drops a staged one and makes a trial permanent, even in a dry run.`;
+}
+
+/** The talosctl command that is safe now and deletes nothing, or what to say in its place; null: nothing is left to do. */
 export function manifestsCommand(
   input: ManifestsInput,
 ): readonly string[] | { readonly instead: readonly string[] } | null {
@@ -165,7 +186,7 @@ export function manifestsCommand(
     const why = 'the control planes have images from different registries';
     return { instead: [old, `Update them by hand, because ${why}.`] };
   }
-  return first.command;
+  return withoutPruning(first.command, input);
 }
 
 const commandFor = (version: string): string => `talos-tui upgrade-k8s --to ${version.replace(/^v/, '')}`;
@@ -175,13 +196,13 @@ export function manifestLines(input: ManifestsInput): readonly string[] {
   const command = manifestsCommand(input);
   if (command === null) return [];
   if ('instead' in command) return command.instead;
-  const [preview, update] = [input.shown([...command, '--dry-run']), input.shown(command)];
+  const [preview, update] = [input.shown([...withPruning(command), '--dry-run']), input.shown(command)];
   if (preview === null || update === null) return [oldManifests(input)];
   return [
     oldManifests(input),
-    'Nothing is staged or on trial, so talosctl can update them now. First see what it changes and deletes:',
+    `${whenToUpdate(input)} First see what would change, and what is no longer in the manifests:`,
     preview,
-    'Then update them:',
+    'Then update them; this deletes nothing:',
     update,
     `It also writes the version of kube-proxy on the nodes. To have that in your folder, run ${commandFor(input.version)}.`,
   ];
@@ -192,22 +213,3 @@ export const manifestsFailure = ({ kind, message }: Failure): string =>
   kind === 'timeout'
     ? `${message}. It may have lost its connection to Kubernetes. Run it again`
     : withRemedy(message);
-
-const verbs = { created: 'creates', configured: 'changes', deleted: 'deletes' } as const;
-
-/** What a dry run of talosctl would do, deletions first. The diffs between these lines may hold secrets. */
-export function manifestChanges(printed: string): readonly string[] {
-  let manifest = '';
-  const changes = printed.split(/\r?\n/).flatMap((line) => {
-    const [, action, subject] = /^ < (created|configured|deleted) (\S+)$/.exec(line) ?? [];
-    if (action !== undefined) return [{ action: action as keyof typeof verbs, subject }];
-    // For nodes before Talos 1.13, which delete nothing.
-    manifest = /^ > processing manifest (\S+)$/.exec(line)?.[1] ?? manifest;
-    return line === ' < dry run, change skipped'
-      ? [{ action: 'configured' as const, subject: manifest }]
-      : [];
-  });
-  return changes
-    .toSorted((a, b) => Number(b.action === 'deleted') - Number(a.action === 'deleted'))
-    .map(({ action, subject }) => `${verbs[action]} ${subject}`);
-}

@@ -63,7 +63,7 @@ export async function upgradeKubernetes(call: Call): Promise<number> {
 const has = ({ world }: Call, fault: FaultName): boolean => world.faults.some(({ name }) => name === fault);
 
 async function updateManifests(call: Call): Promise<number> {
-  const { dryRun } = call.line.kubernetesUpgrade;
+  const { dryRun, prunes } = call.line.kubernetesUpgrade;
   if (has(call, 'manifests-hang') && !dryRun) await call.wait(Number.POSITIVE_INFINITY);
   const failed = call.world.faults.find(
     ({ name }) => name in failures && (!dryRun || inDryRun.includes(name)),
@@ -72,25 +72,42 @@ async function updateManifests(call: Call): Promise<number> {
     call.stdout('updating manifests\n');
     return fail(call, failures[failed.name] ?? '');
   }
-  call.stdout(dryRun ? previewed : updated);
+  call.stdout(dryRun ? previewed(prunes) : updated(prunes));
   return 0;
 }
 
-const gone = ' < deleted ConfigMap/kube-system/kubeconfig-in-cluster\n';
+/** A line for an object, followed by its diff. */
+function change(action: string, version: string, subject: string, lines: readonly string[]): string {
+  const [before, after] = ['-', '+'].map((mark) => lines.filter((line) => line.startsWith(mark)).length);
+  const hunk = `@@ -1,${before} +${after === 0 ? 0 : 1},${after} @@`;
+  const path = `${version}.${subject}`;
+  return [` < ${action} ${subject}`, `--- a/${path}`, `+++ b/${path}`, hunk, ...lines, '', ''].join('\n');
+}
+
+const configured = (subject: string): string =>
+  change('configured', 'apps/v1', subject, ['-        image: old', '+        image: new']);
+
+const gone = (action: string): string =>
+  change(action, 'v1', 'ConfigMap/kube-system/kubeconfig-in-cluster', [
+    '-apiVersion: v1',
+    '-kind: ConfigMap',
+  ]);
 
 /** Without kube-proxy: its manifest follows from the configuration, which a dry run leaves as it was. */
-const previewed = `updating manifests (dry run)
- < configured Deployment/kube-system/coredns
---- live
-+++ merged
-@@ -1 +1 @@
--  image: old
-+  image: new
-${gone}`;
+const previewed = (prunes: boolean): string =>
+  [
+    'updating manifests (dry run)\n',
+    prunes ? gone('Pruned') : '',
+    configured('Deployment/kube-system/coredns'),
+    ' < unchanged Service/kube-system/kube-dns\n',
+  ].join('');
 
-const updated = `updating manifests
- < configured DaemonSet/kube-system/kube-proxy
- < configured Deployment/kube-system/coredns
-${gone}waiting for kubernetes objects to be fully reconciled
-done
-`;
+const updated = (prunes: boolean): string =>
+  [
+    'updating manifests\n',
+    configured('DaemonSet/kube-system/kube-proxy'),
+    configured('Deployment/kube-system/coredns'),
+    ' > skipped Service/kube-system/kube-dns: no changes\n',
+    prunes ? gone('deleted') : '',
+    'waiting for kubernetes objects to be fully reconciled\ndone\n',
+  ].join('');

@@ -3,8 +3,8 @@ import type { Pending } from '../../../source/domain/drift/node-drift.ts';
 import { releases } from '../../../source/domain/releases.ts';
 import {
   imagesOfTalos,
-  manifestChanges,
   manifestLines,
+  manifestsCommand,
   manifestsFailure,
   olderImages,
 } from '../../../source/domain/upgrade-k8s/manifests.ts';
@@ -17,7 +17,7 @@ import { simulate } from '../../helpers/simulate.ts';
 const node = (
   name: string,
   proxy: string,
-  pending: Pending | null = null,
+  pending: Pending | 'unknown' | null = null,
   running: string | null = null,
 ) => ({
   name,
@@ -27,31 +27,31 @@ const node = (
 });
 const old = 'registry.k8s.io/kube-proxy:v1.35.4';
 
-const lines = (
+const inputOf = (
   nodes: readonly ReturnType<typeof node>[],
   talosctl = 'v1.14.8',
   unread: readonly string[] = [],
   hasFailed = false,
   older: readonly string[] = [],
   talos = 'v1.12.4',
-) =>
-  manifestLines({
-    talos,
-    hasFailed,
-    older,
-    controlPlanes: nodes,
-    unread,
-    version: 'v1.36.3',
-    talosctl,
-    releases,
-    shown: (words) => `talosctl ${words.join(' ')}`,
-  });
+) => ({
+  talos,
+  hasFailed,
+  older,
+  controlPlanes: nodes,
+  unread,
+  version: 'v1.36.3',
+  talosctl,
+  releases,
+  shown: (words: readonly string[]) => `talosctl ${words.join(' ')}`,
+});
+const lines = (...given: Parameters<typeof inputOf>) => manifestLines(inputOf(...given));
 
 describe('the manifests after an upgrade of Kubernetes', () => {
   it('have a command that keeps images from other registries, after one that shows what goes', () => {
     const said = lines([node('intel', 'mirror.lan/kube-proxy:v1.35.4')]);
     expect(said[2]).toMatch(/^talosctl upgrade-k8s .*--proxy-image mirror\.lan\/kube-proxy .*--dry-run$/);
-    expect(`${said[4]} --dry-run`).toBe(said[2]);
+    expect(said[4]).toBe(said[2]?.replace('--dry-run', '--manifests-no-prune'));
   });
 
   it('are left alone while a configuration is staged or on trial anywhere', () => {
@@ -119,28 +119,19 @@ describe('the manifests after an upgrade of Kubernetes', () => {
     expect(olderImages([imagesOfTalos({ flannelEnabled: false, flannelImage: '' })], running)).toEqual([]);
   });
 
-  it('are shown without their diffs, deletions first', () => {
-    const printed = [
-      'updating manifests (dry run)',
-      ' < configured Secret/kube-system/bootstrap-token-a1b2c3',
-      '-  token-secret: b2xk',
-      '+  token-secret: bmV3',
-      ' < unchanged DaemonSet/kube-system/kube-flannel',
-      ' < deleted ConfigMap/kube-system/kubeconfig-in-cluster',
-      '',
-    ];
-    expect(manifestChanges(printed.join('\n'))).toEqual([
-      'deletes ConfigMap/kube-system/kubeconfig-in-cluster',
-      'changes Secret/kube-system/bootstrap-token-a1b2c3',
-    ]);
-    const before113 = [
-      ' > processing manifest DaemonSet/kube-proxy',
-      '-        image: a',
-      ' < dry run, change skipped',
-      ' > processing manifest Service/kube-dns',
-      ' < no changes',
-    ];
-    expect(manifestChanges(before113.join('\r\n'))).toEqual(['changes DaemonSet/kube-proxy']);
+  it('are not pruned, also if the version of talosctl is unknown; before 1.13 it has no such flag', () => {
+    const command = (talosctl: string | null, talos: string) =>
+      manifestsCommand({ ...inputOf([node('intel', old)]), version: 'v1.35.5', talosctl, talos });
+    expect(command('v1.13.0', 'v1.12.4')).toContain('--manifests-no-prune');
+    expect(command(null, 'v1.13.3')).toContain('--manifests-no-prune');
+    expect(command('v1.12.4', 'v1.12.4')).toContain('upgrade-k8s');
+    expect(command('v1.12.4', 'v1.12.4')).not.toContain('--manifests-no-prune');
+  });
+
+  it('do not claim that nothing is staged if Talos does not report it', () => {
+    const said = lines([node('intel', old, 'unknown')]).join('\n');
+    expect(said).toMatch(/does not report .* Continue only if none is on intel/);
+    expect(said).not.toMatch(/Nothing is staged/);
   });
 });
 

@@ -1,6 +1,8 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { releases } from '../../../source/domain/releases.ts';
 import { lastKnownRemovals, removedText, removedUses } from '../../../source/domain/upgrade-k8s/removals.ts';
+import { removedByMinor } from '../../../source/domain/upgrade-k8s/removed-by-minor.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 
 const uses = (text: string, from: string, to: string) =>
@@ -81,5 +83,39 @@ manifest: |
   it('is known up to the newest Kubernetes of the releases', () => {
     const stable = releases.releases.filter(({ latest }) => !latest.includes('-'));
     expect(lastKnownRemovals).toBe(stable.at(-1)?.kubernetesRange?.newest);
+  });
+});
+
+describe('the table of removals', () => {
+  type Printed = Record<string, { gates: string; refused: Record<string, string[]> }>;
+  const file = new URL('../../fixtures/kubernetes/gates-and-flags.json', import.meta.url);
+  const printed = JSON.parse(readFileSync(file, 'utf8')) as Printed;
+  const words = (text = '') => text.split(/\s+/).toSorted();
+  const flagsGoneIn = (...minors: readonly string[]) =>
+    minors
+      .flatMap((minor) => Object.entries(removedByMinor[minor]?.flags ?? {}))
+      .flatMap(([program, flags]) => words(flags).map((flag) => `${program}: unknown flag: --${flag}`))
+      .toSorted();
+  const refusedBy = (minor: string) =>
+    Object.entries(printed[minor]?.refused ?? {})
+      .flatMap(([program, errors]) => errors.map((error) => `${program}: ${error}`))
+      .toSorted();
+
+  it.each([30, 31, 32, 33, 34])('has exactly what the real programs of 1.%i have lost', (number) => {
+    const minor = `1.${number}`;
+    const [before, after] = [words(printed[`1.${number - 1}`]?.gates), words(printed[minor]?.gates)];
+    expect(words(removedByMinor[minor]?.gates)).toEqual(before.filter((gate) => !after.includes(gate)));
+    expect(flagsGoneIn(minor)).toEqual(refusedBy(minor));
+  });
+
+  it('has the flags that were lost between the real programs of 1.25 and 1.29', () => {
+    expect(flagsGoneIn('1.26', '1.27', '1.28', '1.29')).toEqual(refusedBy('1.29'));
+  });
+
+  it('has the gate for user namespaces that 1.35 removes, not the one that it adds', () => {
+    const gates = 'UserNamespacesPodSecurityStandards=true,UserNamespacesHostNetworkSupport=true';
+    expect(
+      uses(`cluster: { apiServer: { extraArgs: { feature-gates: "${gates}" } } }`, '1.34', '1.35'),
+    ).toEqual([expect.stringContaining('UserNamespacesPodSecurityStandards')]);
   });
 });

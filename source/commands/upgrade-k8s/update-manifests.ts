@@ -1,0 +1,108 @@
+import { withPruning } from '../../domain/upgrade-k8s/manifests.ts';
+import { counted } from '../../domain/words.ts';
+import { type ManifestChanges, readManifestChanges } from '../../talosctl/parse/manifest-changes.ts';
+import type { Dialogue } from '../shared/dialogue.ts';
+import { option } from '../shared/question.ts';
+
+type Command = readonly string[];
+
+export interface ManifestsUpdate {
+  readonly dialogue: Pick<Dialogue, 'say' | 'ask'>;
+  readonly clusterName: string;
+  /** The talosctl command that updates the manifests and deletes nothing. */
+  readonly command: Command;
+  readonly shown: (command: Command) => string;
+  /** @returns what talosctl printed; null if it was not run or failed, which has been said */
+  readonly run: (command: Command, timeoutMs: number) => Promise<string | null>;
+}
+
+const minute = 60_000;
+
+const bullets = (lines: readonly string[], verb = ''): readonly string[] =>
+  lines.map((line) => `  ${verb}${line}`);
+
+function previewLines(changes: ManifestChanges | null): readonly string[] {
+  if (changes === null) return ['talosctl printed no list of changes, so they are unknown.'];
+  const { created, changed, deleted, unknown } = changes;
+  const known = [...bullets(created, 'create '), ...bullets(changed, 'change ')];
+  const lines = [
+    ...(known.length > 0 ? ['talosctl would also:', ...known] : []),
+    ...(unknown.length > 0
+      ? ['talosctl printed lines that talos-tui does not understand:', ...bullets(unknown)]
+      : []),
+    ...(deleted.length > 0 ? ['These objects are no longer in the manifests:', ...bullets(deleted)] : []),
+  ];
+  return lines.length === 0 ? ['No other manifest changes.'] : lines;
+}
+
+/** Deleting is offered only from a list that was understood completely. */
+const deletable = (changes: ManifestChanges | null): readonly string[] =>
+  changes === null || changes.unknown.length > 0 ? [] : changes.deleted;
+
+async function confirmDeletion({ dialogue }: ManifestsUpdate, objects: readonly string[]): Promise<boolean> {
+  const answer = await dialogue.ask({
+    key: 'delete objects',
+    text: [
+      'Deleting cannot be undone. A Namespace or CustomResourceDefinition is deleted with everything in it.',
+      'Keep them if another tool, such as Flux or Argo CD, manages them now.',
+    ],
+    typed: { word: 'delete', prompt: `Type delete to delete ${counted(objects.length, 'object')}` },
+    options: [option('keep them')],
+    other: null,
+  });
+  return answer.kind === 'typed';
+}
+
+function resultLines(done: ManifestChanges | null, kept: readonly string[]): readonly string[] {
+  const later = 'talosctl upgrade-k8s will delete them unless you pass --manifests-no-prune.';
+  return [
+    'The manifests are updated.',
+    ...bullets(done?.deleted ?? [], 'deleted '),
+    ...(kept.length > 0 ? [`Kept ${counted(kept.length, 'object')}. A later ${later}`] : []),
+  ];
+}
+
+/**
+ * Shows what talosctl would change, and updates the manifests after a typed confirmation. Deletions need a confirmation of their own.
+ *
+ * @returns whether they were updated
+ */
+export async function updateManifests(update: ManifestsUpdate): Promise<boolean> {
+  const { dialogue, clusterName, command, shown, run } = update;
+  const preview = () => run([...withPruning(command), '--dry-run'], 10 * minute);
+  await dialogue.say(['asking talosctl what it would change, which can take some minutes']);
+  const printed = await preview();
+  if (printed === null) return false;
+  const changes = readManifestChanges(printed);
+  await dialogue.say([
+    // Talos makes its manifest from the configuration, which a dry run leaves as it is.
+    'kube-proxy gets the new version if it is used; a dry run does not show that.',
+    ...previewLines(changes),
+  ]);
+  const objects = deletable(changes);
+  const isPruning = objects.length > 0 && (await confirmDeletion(update, objects));
+  const chosen = isPruning ? withPruning(command) : command;
+  const answer = await dialogue.ask({
+    key: 'update manifests',
+    text: [`This deletes ${isPruning ? counted(objects.length, 'object') : 'nothing'}:`, shown(chosen)],
+    typed: { word: clusterName, prompt: `Type ${clusterName} to update the manifests` },
+    options: [option('leave them')],
+    other: null,
+  });
+  if (answer.kind !== 'typed') return false;
+  await dialogue.say(['updating them, which can take some minutes']);
+  // talosctl takes no list of what to delete, and the configuration may have changed while the user was reading.
+  if (isPruning) {
+    const again = await preview();
+    if (again === null) return false;
+    const now = deletable(readManifestChanges(again));
+    if (now.length === 0 || now.some((one) => !objects.includes(one))) {
+      await dialogue.say(['The list of objects to delete has changed, so nothing was updated.']);
+      return updateManifests(update);
+    }
+  }
+  const done = await run(chosen, 30 * minute);
+  if (done === null) return false;
+  await dialogue.say(resultLines(readManifestChanges(done), isPruning ? [] : (changes?.deleted ?? [])));
+  return true;
+}

@@ -1,0 +1,192 @@
+export type KubernetesComponent =
+  | 'kube-apiserver'
+  | 'kube-controller-manager'
+  | 'kube-scheduler'
+  | 'kube-proxy'
+  | 'kubelet';
+
+interface Removals {
+  /** Flags, by component: with one of them it does not start. */
+  readonly flags?: Partial<Readonly<Record<KubernetesComponent, string>>>;
+  /** Feature gates: no component that is told of one starts. */
+  readonly gates?: string;
+  /** Admission plugins. */
+  readonly plugins?: string;
+  /** Kinds that no longer exist in this version of their API, as "policy/v1beta1 PodDisruptionBudget". */
+  readonly apis?: readonly string[];
+  /** Those without a newer version: their objects are lost. By path, as "scheduling.k8s.io/v1alpha2/workloads". */
+  readonly lost?: readonly string[];
+}
+
+/** The flags of klog, which all components had. */
+const logging = `add-dir-header alsologtostderr log-backtrace-at log-dir log-file log-file-max-size logtostderr
+  one-output skip-headers skip-log-headers stderrthreshold`;
+
+/**
+ * What each minor of Kubernetes no longer knows. A test compares 1.30 to 1.34 with what the real programs printed. The other gates are
+ * from Kubernetes' "Feature Gates (removed)" and the feature lists in its source, the other flags and all of 1.37 from its release
+ * notes, and the APIs from its "Deprecated API Migration Guide".
+ */
+export const removedByMinor: Readonly<Record<string, Removals>> = {
+  '1.25': {
+    flags: {
+      'kube-apiserver': 'service-account-api-audiences',
+      'kube-controller-manager':
+        'deleting-pods-burst deleting-pods-qps experimental-cluster-signing-duration register-retry-count',
+    },
+    gates: `AllowInsecureBackendProxy CSIServiceAccountToken CSIVolumeFSGroupPolicy
+      ConfigurableFSGroupPolicy EndpointSlice EndpointSliceNodeName EndpointSliceProxying
+      GenericEphemeralVolume HugePageStorageMediumSize IPv6DualStack ImmutableEphemeralVolumes
+      IngressClassNamespacedParams PodDisruptionBudget RuntimeClass SelectorIndex SetHostnameAsFQDN
+      StorageObjectInUseProtection StreamingProxyRedirects TTLAfterFinished ValidateProxyRedirects
+      VolumeSubpath WarningHeaders WindowsEndpointSliceProxying`,
+    plugins: 'PodSecurityPolicy',
+    apis: [
+      'batch/v1beta1 CronJob',
+      'discovery.k8s.io/v1beta1 EndpointSlice',
+      'events.k8s.io/v1beta1 Event',
+      'autoscaling/v2beta1 HorizontalPodAutoscaler',
+      'policy/v1beta1 PodDisruptionBudget',
+      'policy/v1beta1 PodSecurityPolicy',
+      'node.k8s.io/v1beta1 RuntimeClass',
+    ],
+    lost: ['policy/v1beta1/podsecuritypolicies'],
+  },
+  '1.26': {
+    flags: {
+      'kube-apiserver': `${logging} identity-lease-duration-seconds identity-lease-renew-interval-seconds`,
+      'kube-controller-manager': `${logging}`,
+      'kube-scheduler': `${logging}`,
+      'kube-proxy': `${logging} udp-timeout`,
+      kubelet: `${logging}`,
+    },
+    gates: `CSIMigrationOpenStack CSRDuration DefaultPodTopologySpread DynamicKubeletConfig IndexedJob
+      NonPreemptingPriority PodAffinityNamespaceSelector PodOverhead PreferNominatedNode
+      ServiceLBNodePortControl ServiceLoadBalancerClass SuspendJob`,
+    apis: [
+      'autoscaling/v2beta2 HorizontalPodAutoscaler',
+      'flowcontrol.apiserver.k8s.io/v1beta1 FlowSchema',
+      'flowcontrol.apiserver.k8s.io/v1beta1 PriorityLevelConfiguration',
+    ],
+  },
+  '1.27': {
+    flags: {
+      'kube-apiserver': 'master-service-namespace',
+      'kube-controller-manager': 'enable-taint-manager pod-eviction-timeout',
+      kubelet: 'container-runtime master-service-namespace',
+    },
+    gates: `CSIInlineVolume CSIMigration CSIMigrationAWS CSIMigrationAzureDisk
+      ControllerManagerLeaderMigration DaemonSetUpdateSurge EphemeralContainers ExpandCSIVolumes
+      ExpandInUsePersistentVolumes ExpandPersistentVolumes IdentifyPodOS LocalStorageCapacityIsolation
+      NetworkPolicyEndPort StatefulSetMinReadySeconds`,
+    apis: ['storage.k8s.io/v1beta1 CSIStorageCapacity'],
+  },
+  '1.28': {
+    flags: {
+      'kube-scheduler': 'lock-object-name lock-object-namespace',
+    },
+    gates: `AdvancedAuditing CSIMigrationGCE CSIStorageCapacity DelegateFSGroupToCSIDriver DevicePlugins
+      DisableAcceleratorUsageMetrics DryRun EndpointSliceTerminatingCondition
+      KubeletCredentialProviders MixedProtocolLBService NetworkPolicyStatus PodHasNetworkCondition
+      PodSecurity ServiceIPStaticSubrange ServiceInternalTrafficPolicy
+      UserNamespacesStatelessPodsSupport WindowsHostProcessContainers`,
+  },
+  '1.29': {
+    gates: `CSIMigrationvSphere CronJobTimeZone DownwardAPIHugePages GRPCContainerProbe
+      JobMutableNodeSchedulingDirectives JobTrackingWithFinalizers
+      LegacyServiceAccountTokenNoAutoGeneration MultiCIDRRangeAllocator OpenAPIV3
+      ProbeTerminationGracePeriod RetroactiveDefaultStorageClass SeccompDefault TopologyManager`,
+    apis: [
+      'networking.k8s.io/v1alpha1 ClusterCIDR',
+      'flowcontrol.apiserver.k8s.io/v1beta2 FlowSchema',
+      'flowcontrol.apiserver.k8s.io/v1beta2 PriorityLevelConfiguration',
+    ],
+    lost: ['networking.k8s.io/v1alpha1/clustercidrs'],
+  },
+  '1.30': {
+    flags: {
+      kubelet: 'azure-container-registry-config',
+    },
+    gates: `APISelfSubjectReview CSIMigrationAzureFile ExpandedDNSConfig
+      ExperimentalHostUserNamespaceDefaulting IPTablesOwnershipCleanup KubeletPodResources
+      KubeletPodResourcesGetAllocatable LegacyServiceAccountTokenTracking MinimizeIPTablesRestore
+      ProxyTerminatingEndpoints RemoveSelfLink SecurityContextDeny`,
+    plugins: 'SecurityContextDeny',
+  },
+  '1.31': {
+    flags: {
+      'kube-apiserver': 'cloud-provider-gce-l7lb-src-cidrs cloud-provider-gce-lb-src-cidrs',
+      'kube-controller-manager': `cloud-provider-gce-lb-src-cidrs horizontal-pod-autoscaler-downscale-delay
+        horizontal-pod-autoscaler-upscale-delay volume-host-allow-local-loopback
+        volume-host-cidr-denylist`,
+      'kube-proxy': 'proxy-port-range',
+      kubelet: 'iptables-drop-bit iptables-masquerade-bit keep-terminated-pod-volumes',
+    },
+    gates: `APIPriorityAndFairness CSIMigrationRBD CSINodeExpandSecret ConsistentHTTPGetHandlers
+      CustomResourceValidationExpressions DefaultHostNetworkHostPortsInPodTemplates
+      InTreePluginAWSUnregister InTreePluginAzureDiskUnregister InTreePluginAzureFileUnregister
+      InTreePluginGCEUnregister InTreePluginOpenStackUnregister InTreePluginRBDUnregister
+      InTreePluginvSphereUnregister JobReadyPods ReadWriteOncePod ServiceNodePortStaticSubrange
+      SkipReadOnlyValidationGCE`,
+  },
+  '1.32': {
+    gates: `CloudDualStackNodeIPs DRAControlPlaneController HPAContainerMetrics KMSv2 KMSv2KDF
+      LegacyServiceAccountTokenCleanUp MinDomainsInPodTopologySpread NewVolumeManagerReconstruction
+      NodeOutOfServiceVolumeDetach PodHostIPs ServerSideApply ServerSideFieldValidation
+      StableLoadBalancerNodeSet ValidatingAdmissionPolicy ZeroLimitedNominalConcurrencyShares`,
+    apis: [
+      'resource.k8s.io/v1alpha3 PodSchedulingContext',
+      'flowcontrol.apiserver.k8s.io/v1beta3 FlowSchema',
+      'flowcontrol.apiserver.k8s.io/v1beta3 PriorityLevelConfiguration',
+    ],
+    lost: ['resource.k8s.io/v1alpha3/podschedulingcontexts'],
+  },
+  '1.33': {
+    flags: {
+      'kube-apiserver': 'cloud-config cloud-provider',
+    },
+    gates: `APIListChunking AdmissionWebhookMatchConditions AggregatedDiscoveryEndpoint AppArmor
+      AppArmorFields CPUManager DisableCloudProviders DisableKubeletCloudCredentialProviders
+      EfficientWatchResumption JobPodFailurePolicy KubeProxyDrainingTerminatingNodes
+      PDBUnhealthyPodEvictionPolicy PersistentVolumeLastPhaseTransitionTime RemainingItemCount
+      VolumeCapacityPriority WatchBookmark`,
+  },
+  '1.34': {
+    flags: {
+      kubelet: 'cloud-config register-schedulable',
+    },
+    gates: `DevicePluginCDIDevices ElasticIndexedJob LegacySidecarContainers PodDisruptionConditions
+      StatefulSetStartOrdinal`,
+  },
+  '1.35': {
+    flags: {
+      kubelet: 'pod-infra-container-image',
+    },
+    gates: `AllowServiceLBStatusOnNonLB ComponentSLIs CronJobsScheduledAnnotation LoadBalancerIPMode
+      PodIndexLabel ProbeHostPodSecurityStandards SizeMemoryBackedVolumes StatefulSetAutoDeletePVC
+      StrictCostEnforcementForVAP StrictCostEnforcementForWebhooks UserNamespacesPodSecurityStandards`,
+  },
+  '1.36': {
+    gates: `CSIMigrationPortworx HonorPVReclaimPolicy InPlacePodVerticalScalingAllocatedStatus
+      InTreePluginPortworxUnregister MemoryManager ServiceTrafficDistribution
+      StructuredAuthorizationConfiguration TopologyAwareHints WatchFromStorageWithoutResourceVersion`,
+  },
+  '1.37': {
+    flags: {
+      'kube-controller-manager': 'concurrent-service-syncs',
+      kubelet: `application-metrics-count-limit boot-id-file container-hints containerd containerd-namespace
+        enable-load-reader event-storage-age-limit event-storage-event-limit
+        global-housekeeping-interval log-cadvisor-usage machine-id-file storage-driver-user
+        storage-driver-password storage-driver-host storage-driver-db storage-driver-table
+        storage-driver-secure storage-driver-buffer-duration`,
+    },
+    // DeclarativeValidationTakeover still exists, but can no longer be set.
+    gates: `APIServerTracing AnyVolumeDataSource BtreeWatchCache ConsistentListFromCache
+      DeclarativeValidationTakeover GangScheduling OrderedNamespaceDeletion
+      PreventStaticPodAPIReferences RelaxedDNSSearchValidation ResilientWatchCacheInitialization
+      RetryGenerateName SidecarContainers StreamingCollectionEncodingToJSON
+      StreamingCollectionEncodingToProtobuf WorkloadAwarePreemption`,
+    apis: ['scheduling.k8s.io/v1alpha2 Workload', 'scheduling.k8s.io/v1alpha2 PodGroup'],
+    lost: ['scheduling.k8s.io/v1alpha2/workloads', 'scheduling.k8s.io/v1alpha2/podgroups'],
+  },
+};

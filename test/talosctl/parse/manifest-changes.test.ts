@@ -1,0 +1,72 @@
+import { describe, expect, it } from 'vitest';
+import { readManifestChanges } from '../../../source/talosctl/parse/manifest-changes.ts';
+import { readRecordings } from '../../helpers/recordings.ts';
+import { simulate } from '../../helpers/simulate.ts';
+
+const none = { created: [], changed: [], deleted: [], unknown: [] };
+const read = (...lines: readonly string[]) =>
+  readManifestChanges(['updating manifests', ...lines].join('\r\n'));
+
+describe('the changes of upgrade-k8s to manifests', () => {
+  it('have the deletions of a real dry run', () => {
+    const [recording] = readRecordings('v1.13.3', 'real-manifests-pruned');
+    expect(readManifestChanges(recording?.stdout ?? '')).toEqual({
+      ...none,
+      deleted: ['Namespace/storage', 'Secret/kube-system/keys'],
+    });
+  });
+
+  it('have no line of a diff, which may hold secrets', () => {
+    const diff = [
+      '--- a/v1.Secret/a/b',
+      '@@ -1,4 +1,4 @@',
+      ' data:',
+      '   id: YQ==',
+      '-  key: b2xk',
+      ' type: Opaque',
+    ];
+    expect(read(' < configured Secret/a/b', ...diff, ' < created ClusterRole/system:a b')).toEqual({
+      ...none,
+      changed: ['Secret/a/b'],
+      created: ['ClusterRole/system:a b'],
+    });
+  });
+
+  it('have each line that is not understood, also right after a diff', () => {
+    const lines = [
+      '-a: b',
+      ' < Removed Job/a/b',
+      '-a: b',
+      ' Pruned Job/a/c',
+      '   key: b2xk',
+      'would delete 3 objects',
+    ];
+    expect(read(...lines)?.unknown).toEqual([
+      '< Removed Job/a/b',
+      'Pruned Job/a/c',
+      'would delete 3 objects',
+    ]);
+  });
+
+  it('are read for nodes before Talos 1.13', () => {
+    const changed = [
+      ' > processing manifest DaemonSet/kube-proxy',
+      '-  image: a',
+      ' < dry run, change skipped',
+    ];
+    expect(read(...changed, ' > processing manifest Service/kube-dns', ' < no changes')).toEqual({
+      ...none,
+      changed: ['DaemonSet/kube-proxy'],
+    });
+  });
+
+  it('are printed by the practice cluster as by talosctl', async () => {
+    const run = async (flags: string) =>
+      (await simulate(`upgrade-k8s -n 192.168.1.101 --to 1.34.1 ${flags}`.trim())).stdout;
+    const preview = await run('--dry-run');
+    expect(preview).toMatch(/\(dry run\)\n < Pruned ConfigMap\/\S+\n--- a\/v1\.ConfigMap\//);
+    expect(readManifestChanges(preview)?.unknown).toEqual([]);
+    expect(await run('')).toContain('\n < deleted ConfigMap/');
+    expect(readManifestChanges(await run('--manifests-no-prune'))?.deleted).toEqual([]);
+  });
+});
