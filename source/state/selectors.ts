@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { ActionPlan } from '../domain/actions/types.ts';
 import { lateness } from '../domain/age.ts';
 import { type EtcdSummary, summarizeEtcd } from '../domain/etcd.ts';
 import { type MemberView, memberViews } from '../domain/etcd-members.ts';
@@ -9,7 +10,7 @@ import { whyIncomplete, whyUncertain } from '../domain/incomplete-list.ts';
 import { lastValue } from '../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../domain/node.ts';
 import { isForeignEndpoint } from '../domain/own-endpoint.ts';
-import type { Remains } from '../domain/recovery/replacement.ts';
+import type { Remains, Removal } from '../domain/recovery/replacement.ts';
 import { compareVersions } from '../domain/versions.ts';
 import type { ClusterState } from './cluster.ts';
 
@@ -121,13 +122,25 @@ export const selectIsVirtual: (state: ClusterState) => boolean = memoize(({ endp
   return isForeignEndpoint(endpoint, selectNodes(nodes), listed);
 });
 
-/** What is left of a machine in etcd and Kubernetes. @param found - as it was listed first, in case it is in no list any more */
-export function remainsIn(state: ClusterState, found: NodeRecord): Remains {
+/**
+ * What is left of a machine in etcd and Kubernetes.
+ *
+ * @param found - as it was listed first, in case it is in no list any more
+ * @param plan - plans a removal
+ */
+export function remainsIn(
+  state: ClusterState,
+  found: NodeRecord,
+  plan: (request: Removal) => ActionPlan,
+): Remains {
+  const { nodes, etcdMembers, kubernetesNodes } = state;
   return {
-    node: state.nodes.byId[found.address] ?? found,
+    node: nodes.byId[found.address] ?? found,
+    nodes: selectNodes(nodes),
     member: selectMembers(state).find(({ address }) => address === found.address) ?? null,
-    listed: (lastValue(state.etcdMembers) ?? []).map(({ id }) => id),
-    objects: lastValue(state.kubernetesNodes),
+    listed: etcdMembers.status === 'ok' ? etcdMembers.value.map(({ id }) => id) : null,
+    objects: kubernetesNodes,
+    blockersOf: (request) => plan(request).steps.flatMap(({ blocked }) => blocked),
   };
 }
 

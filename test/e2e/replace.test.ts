@@ -12,15 +12,16 @@ it('a member is removed once, also if talos-tui was killed after that', async ()
   const removals = (): number =>
     lab.talosctl.calls().filter((call) => call.includes('etcd remove-member')).length;
   const first = lab.view({ args: ['replace', 'm1mac'] });
-  await first.waitFor('Saved the etcd snapshot to');
+  // This cluster has no Kubernetes API.
+  await first.waitFor('Kubernetes cannot be read');
+  await answerPlainly(first, /Type m1mac to confirm that it is dead/, 'm1mac', /Saved the etcd snapshot to/);
   await first.waitFor(/Type m1mac to remove/);
   expect(removals()).toBe(0);
   await answerPlainly(first, /Type m1mac to remove/, 'm1mac', /etcd has 2 members now/);
   first.kill('SIGKILL');
 
-  // This cluster has no Kubernetes API.
   const again = lab.view({ args: ['replace', 'm1mac'] });
-  await again.waitFor('Kubernetes does not report its Node objects');
+  await again.waitFor('blocked: Kubernetes cannot be read');
   expect((await again.waitForExit()).exitCode).toBe(1);
   expect(removals()).toBe(1);
 });
@@ -32,6 +33,29 @@ it('then the Node object is deleted, and the new machine can join', async () => 
   await answerPlainly(terminal, /Type m1mac to remove/, 'm1mac', /etcd has 2 members now/);
   await answerPlainly(terminal, /Type m1mac to delete/, 'm1mac', /Nothing is left of m1mac in etcd/);
   expect((await terminal.waitForExit()).exitCode).toBe(0);
+});
+
+it('a dry run prints the steps without a terminal, and changes nothing', async () => {
+  const lab = openLab(ofDeadNode);
+  const { exitCode, stdout } = await lab.run('replace', 'm1mac', '--dry-run', '--json');
+  expect(JSON.parse(stdout)).toMatchObject({
+    action: 'replace',
+    verdict: 'ready',
+    node: { name: 'm1mac' },
+    steps: [
+      { action: 'snapshot' },
+      { action: 'remove member', command: expect.stringContaining('remove-member') },
+    ],
+    findings: expect.arrayContaining([
+      expect.objectContaining({ reason: expect.stringContaining('Kubernetes') }),
+    ]),
+  });
+  expect(exitCode).toBe(0);
+  expect(await lab.run('replace', 'intel', '--dry-run')).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringContaining('blocked: intel responds'),
+  });
+  expect(lab.talosctl.calls().filter((call) => /remove-member|etcd snapshot/.test(call))).toEqual([]);
 });
 
 it('a machine that responds is left alone', async () => {

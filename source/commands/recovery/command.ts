@@ -7,19 +7,20 @@ export const replace = defineCommand({
   words: 'NODE',
   summary: 'remove a dead machine from etcd and Kubernetes, so that a new one can join',
   details:
-    'Saves an etcd snapshot, then removes the etcd member and the Node object, each after you typed its name. If it was interrupted, run it again (talos-tui docs backup).',
-  options: {},
-  refusesOnce: 'it asks before each step',
+    'Checks that the machine is dead: if Kubernetes still reports it as Ready, waits up to two minutes for that to change. Saves an etcd snapshot, then removes the etcd member and the Node object, each after you typed its name. If it was interrupted, run it again (talos-tui docs backup).',
+  options: { 'dry-run': { type: 'boolean', help: 'print the steps and what blocks them; change nothing' } },
+  refusesOnce: '--dry-run prints what would be done',
   checksAllNodes: true,
-  read({ nodes, json }, words): string {
+  read({ nodes, json, 'dry-run': isDryRun = false }, words) {
     const [node, ...others] = nodesOf([...words, ...(nodes ?? [])]);
     if (node === undefined) throw usage('replace needs a node', 'run: talos-tui replace NODE');
     if (others.length > 0) throw usage('replace takes one node at a time', 'run it once for each node');
-    if (json) throw usage('--json does not work with replace');
-    return node;
+    if (json && !isDryRun) throw usage('--json works only with --dry-run');
+    return { node, isDryRun };
   },
-  async run(program, node, shutdown) {
-    needsTerminal('replace asks for names');
-    return (await import('./replace.ts')).runReplace(program, node, shutdown);
+  async run(program, { node, isDryRun }, shutdown) {
+    if (!isDryRun) needsTerminal('replace asks for names');
+    const { runReplace, runReplaceDry } = await import('./replace.ts');
+    return (isDryRun ? runReplaceDry : runReplace)(program, node, shutdown);
   },
 });

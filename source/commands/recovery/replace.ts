@@ -1,21 +1,30 @@
 import { readTypedAddresses } from '../../domain/deploy/addresses.ts';
+import { durationText } from '../../domain/duration.ts';
 import { type NodeRecord, nodeName, roleOfNode } from '../../domain/node.ts';
-import { nextReplacement, type Remains, type ReplacementStep } from '../../domain/recovery/replacement.ts';
+import {
+  afterReplacementStep,
+  nextReplacement,
+  nothingReplaced,
+  type ReplacementHistory,
+  type ReplacementStep,
+} from '../../domain/recovery/replacement.ts';
 import { snapshotSources } from '../../domain/recovery/snapshots.ts';
-import type { Engine } from '../../program/engine.ts';
+import { type Engine, startEngine, whenWhole } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { openSnapshots, snapshotSentences } from '../../program/recovery/snapshots.ts';
+import { pause } from '../../state/pause.ts';
 import { remainsIn, selectMembers } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
-import { namedNodes, whileAnswered } from '../shared/read-cluster.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import { warn, withCluster } from '../shared/print.ts';
+import { namedNodes, readDeadlineMs, whileAnswered, withAllNodes } from '../shared/read-cluster.ts';
 import { usage } from '../usage.ts';
 import { openLiveView } from '../view/open.ts';
 import { change } from './change.ts';
 import { type RecoveryJob, withJob } from './job.ts';
+import { previewReplacement } from './replace-preview.ts';
 import { takeFrom } from './snapshot.ts';
-
-export type { RecoveryJob };
 
 /** Saves what etcd has before it is changed. @returns whether that went well */
 async function save({ engine, found, voice }: RecoveryJob): Promise<boolean> {
@@ -24,9 +33,7 @@ async function save({ engine, found, voice }: RecoveryJob): Promise<boolean> {
   await voice.say(['saving an etcd snapshot first']);
   const taken = await takeFrom(sources, snapshots, snapshots.suggestedPath());
   const isTaken = 'snapshot' in taken;
-  await voice.say(
-    isTaken ? snapshotSentences(taken) : ['nothing was changed, because there is no etcd snapshot'],
-  );
+  await voice.say(isTaken ? snapshotSentences(taken) : ['blocked: no etcd snapshot could be saved']);
   return isTaken;
 }
 
@@ -40,59 +47,81 @@ const joinLines = (node: NodeRecord): readonly string[] => [
   `If ${nodeName(node)} ever starts again, wipe its disk first.`,
 ];
 
-/**
- * What is left of the node, without what was removed just now.
- *
- * @param found - as it was listed first: a machine that is in no other list leaves the live view with its member
- */
-export async function remainsOf(
-  { store, kubernetesNodes }: Pick<Engine, 'store' | 'kubernetesNodes'>,
-  found: NodeRecord,
-  removed: readonly string[],
-): Promise<Remains> {
-  await kubernetesNodes.read();
-  const remains = remainsIn(store.getState(), found);
-  const isThere = (name: string): boolean => !removed.includes(name);
-  return {
-    ...remains,
-    listed: remains.listed.filter(isThere),
-    objects: remains.objects?.filter(({ name }) => isThere(name)) ?? null,
-  };
-}
+/** Between two readings of the Node objects, and between two lines about the wait. In ms. */
+const lookMs = 3000;
+const silenceMs = 30_000;
 
-function whyUnknown({ store }: Engine): string {
-  const { kubernetesNodes } = store.getState();
-  const why = 'error' in kubernetesNodes ? kubernetesNodes.error.message : 'timed out';
-  return `Kubernetes does not report its Node objects, so one of this node may be left: ${why}. Run the command again later.`;
-}
-
-/** Says how it ended. @returns the exit code */
-async function end(
-  { voice, engine }: RecoveryJob,
+/** @returns whether the step has succeeded */
+async function take(
+  job: RecoveryJob,
   node: NodeRecord,
-  step: Exclude<ReplacementStep, { readonly kind: 'clean up' }>,
-): Promise<number> {
-  if (step.kind === 'join') {
-    await voice.say(joinLines(node));
-    return exitCodes.healthy;
+  step: Extract<ReplacementStep, { readonly request: unknown }>,
+  { waitsSince }: ReplacementHistory,
+): Promise<boolean> {
+  const { voice } = job;
+  switch (step.kind) {
+    case 'wait':
+      if (waitsSince === null) await voice.say([step.message]);
+      else if (Date.now() - voice.saidAt() >= silenceMs) {
+        await voice.say([`still waiting after ${durationText(Date.now() - waitsSince)}`]);
+      }
+      await pause(lookMs);
+      return true;
+    case 'ask':
+      await voice.say([step.message]);
+      await voice.confirm(nodeName(node), 'confirm that it is dead');
+      return true;
+    case 'snapshot':
+      return save(job);
+    case 'remove':
+      return change(job, step.request);
   }
-  await voice.say([step.kind === 'unknown' ? whyUnknown(engine) : step.words]);
-  return exitCodes.notHealthy;
 }
 
+/** @returns the exit code */
 async function replaceNode(job: RecoveryJob, node: NodeRecord): Promise<number> {
-  const removed: string[] = [];
-  for (;;) {
-    const step = nextReplacement(await remainsOf(job.engine, node, removed));
-    if (step.kind !== 'clean up') return end(job, node, step);
-    const { request, needsSnapshot } = step;
-    const isDone = (!needsSnapshot || (await save(job))) && (await change(job, request));
-    if (!isDone) {
-      await job.voice.say([job.left]);
+  const { engine, actions, voice } = job;
+  for (let history = nothingReplaced; ; ) {
+    await engine.kubernetesNodes.read();
+    const now = Date.now();
+    const step = nextReplacement(remainsIn(engine.store.getState(), node, actions.plan), history, now);
+    if (step.kind === 'join') {
+      await voice.say(joinLines(node));
+      return exitCodes.healthy;
+    }
+    if (step.kind === 'blocked') await voice.say([`blocked: ${step.message}`]);
+    if (step.kind === 'blocked' || !(await take(job, node, step, history))) {
+      // A removal that has failed may still have happened.
+      const isUntouched = history.removed.length === 0 && step.kind !== 'remove';
+      await voice.say([isUntouched ? 'Nothing was changed.' : job.left]);
       return exitCodes.notHealthy;
     }
-    removed.push('memberId' in request ? request.memberId : request.name);
+    history = afterReplacementStep(history, step, now);
   }
+}
+
+/** @throws AppError `configuration` if there is no such node */
+function nodeNamed(typed: string, { store }: Engine): NodeRecord {
+  const state = store.getState();
+  const [node] = whileAnswered(state, () => namedNodes([typed], state));
+  if (!node) throw usage(`no node ${JSON.stringify(sanitizeLine(typed))}`);
+  return node;
+}
+
+/** `talos-tui replace NODE --dry-run`. @throws AppError `configuration` for wrong usage, and without a talosconfig */
+export async function runReplaceDry(
+  program: ProgramOptions,
+  typed: string,
+  shutdown: Shutdown,
+): Promise<void> {
+  await withCluster(program, shutdown, async (given) => {
+    const found = withAllNodes(given);
+    const engine = startEngine({ ...found, keepUp: true });
+    shutdown.onCleanUp('processes', engine.stop);
+    if (process.stderr.isTTY) warn('reading the cluster');
+    await whenWhole(engine, readDeadlineMs);
+    return previewReplacement(engine, found, nodeNamed(typed, engine), program.json);
+  });
 }
 
 /** @returns the addresses of the new machine; none: it is added later. Practice machines have no successor */
@@ -116,9 +145,7 @@ async function askForSuccessor({ voice, found }: RecoveryJob): Promise<readonly 
 export async function runReplace(program: ProgramOptions, typed: string, shutdown: Shutdown): Promise<void> {
   const endDialogue = shutdown.beginPart();
   await withJob(program, 'etcd remove member', shutdown, async (job) => {
-    const state = job.engine.store.getState();
-    const [node] = whileAnswered(state, () => namedNodes([typed], state));
-    if (!node) throw usage(`no node ${JSON.stringify(typed)}`);
+    const node = nodeNamed(typed, job.engine);
     const exitCode = await replaceNode(job, node);
     job.conclude();
     const addresses = exitCode === exitCodes.healthy ? await askForSuccessor(job) : [];

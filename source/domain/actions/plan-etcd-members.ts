@@ -4,6 +4,7 @@ import { lastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { quorumOf } from '../quorum.ts';
+import { stillChecking } from './dead-machine.ts';
 import {
   actionStep,
   commandFor,
@@ -122,9 +123,7 @@ function againstLife(member: MemberCondition, node: NodeRecord | null): readonly
   if (node === null) return [];
   const { state, failures } = node.contact;
   if (state !== 'answering') {
-    return failures < triesUntilUnhealthy
-      ? [`still checking whether ${name} responds; try again in a moment`]
-      : [];
+    return failures < triesUntilUnhealthy ? [stillChecking(name)] : [];
   }
   // Two machines may have used the same address.
   const own = memberIdOf(node, null);
@@ -141,7 +140,11 @@ const bootMs = 15 * 60_000;
 function shortSilence(node: NodeRecord | null, now: number): readonly string[] {
   const since = node?.contact.state === 'failing' ? node.contact.since : null;
   if (!node || since === null || now - since >= bootMs) return [];
-  const words = `${nodeName(node)} stopped responding ${timeSince(since, now)} ago`;
+  // If it has never responded to this session, `since` is only the time of the first attempt.
+  const hasResponded = Object.values(node.facts).some(({ status }) => status === 'ok' || status === 'stale');
+  const words = hasResponded
+    ? `${nodeName(node)} stopped responding ${timeSince(since, now)} ago`
+    : `it is unknown how long ${nodeName(node)} has been down`;
   return [`${words}; it may be rebooting, and could not rejoin etcd afterwards`];
 }
 

@@ -7,6 +7,7 @@ import type { KubernetesReport } from '../preflight/survey.ts';
 import { stuckFindings } from '../upgrade/checks/drain.ts';
 import { kubernetesName } from '../upgrade/checks/kubernetes.ts';
 import { counted } from '../words.ts';
+import { stillChecking, stillReady } from './dead-machine.ts';
 import { actionStep, forbidden, nodeAt, unknownNode } from './part.ts';
 import type { ActionStep } from './types.ts';
 
@@ -157,9 +158,7 @@ function machineOf({ nodes }: PlanInput, name: string): NodeRecord | null {
 export function againstNodeObject(name: string, nodes: KubernetesReport['nodes']): readonly string[] {
   const found = nodes.find((node) => node.name === name);
   if (!found) return [`Kubernetes has no Node ${name}`];
-  return found.ready
-    ? [`${name} is Ready in Kubernetes; its kubelet is running and would register it again at once`]
-    : [];
+  return found.ready ? [stillReady(name)] : [];
 }
 
 function againstMachine(name: string, machine: NodeRecord | null): readonly string[] {
@@ -168,9 +167,7 @@ function againstMachine(name: string, machine: NodeRecord | null): readonly stri
   if (contact.state === 'answering') {
     return [`${name} still responds; reset it or shut it down first`];
   }
-  return contact.failures < triesUntilUnhealthy
-    ? [`still checking whether ${name} responds; try again in a moment`]
-    : [];
+  return contact.failures < triesUntilUnhealthy ? [stillChecking(name)] : [];
 }
 
 /** Discovery usually drops a machine on reset, and a lost one after half an hour. */

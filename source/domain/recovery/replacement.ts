@@ -1,33 +1,68 @@
+import { deathUnconfirmed, nodeObjectsOf, silentMachineOf, stillChecking } from '../actions/dead-machine.ts';
 import type { ActionRequest } from '../actions/types.ts';
-import { hostOf } from '../address.ts';
+import { durationText } from '../duration.ts';
 import type { MemberView } from '../etcd-members.ts';
-import { type KubernetesMachine, kubernetesNameOf } from '../kubernetes-nodes.ts';
-import { type NodeRecord, nodeName } from '../node.ts';
+import type { KubernetesMachine } from '../kubernetes-nodes.ts';
+import type { Loaded } from '../loaded.ts';
+import { type NodeRecord, nodeName, roleOfNode } from '../node.ts';
+import { isGivenUp } from '../node-facts.ts';
 
-/** What is left of a machine that is to be replaced. */
+export type Removal = Extract<ActionRequest, { readonly kind: 'remove member' | 'delete node' }>;
+
+/** What the cluster reports about a machine that is to be replaced. */
 export interface Remains {
   readonly node: NodeRecord;
+  /** All known machines. */
+  readonly nodes: readonly NodeRecord[];
   /** Its member, also if that was removed; null for a worker. */
   readonly member: MemberView | null;
-  /** The ids of the members that etcd lists. */
-  readonly listed: readonly string[];
-  /** The Node objects; null if Kubernetes does not report them. */
-  readonly objects: readonly KubernetesMachine[] | null;
+  /** The ids of the members that etcd lists; null if the list cannot be read now. */
+  readonly listed: readonly string[] | null;
+  /** All Node objects. An old list counts as unknown. */
+  readonly objects: Loaded<readonly KubernetesMachine[]>;
+  /** What blocks a removal, e.g. a missing quorum or role. */
+  readonly blockersOf: (request: Removal) => readonly string[];
 }
 
-type Removal = Extract<ActionRequest, { readonly kind: 'remove member' | 'delete node' }>;
+/** What was done in this session. It is not stored: after an interruption, the cluster shows what is left. */
+export interface ReplacementHistory {
+  /** When the wait for Kubernetes began, in ms since the epoch; null before that. */
+  readonly waitsSince: number | null;
+  /** The user has confirmed that the machine is dead, because Kubernetes could not be read. */
+  readonly isDeathConfirmed: boolean;
+  readonly hasSnapshot: boolean;
+  /** The lists may still show these for a moment. */
+  readonly removed: readonly Removal[];
+}
+
+export const nothingReplaced: ReplacementHistory = {
+  waitsSince: null,
+  isDeathConfirmed: false,
+  hasSnapshot: false,
+  removed: [],
+};
 
 export type ReplacementStep =
-  /** It has come back, or its successor has its address. */
-  | { readonly kind: 'responds'; readonly words: string }
-  /** `needsSnapshot`: before etcd changes. */
-  | { readonly kind: 'clean up'; readonly request: Removal; readonly needsSnapshot: boolean }
-  /** Whether it still has a Node object. */
-  | { readonly kind: 'unknown' }
-  /** Nothing is left of it: the new machine can join. */
+  | {
+      readonly kind: 'blocked';
+      readonly cause: 'responds' | 'ready' | 'etcd unknown' | 'kubernetes unknown' | 'refused';
+      readonly message: string;
+    }
+  /** `wait`: until Kubernetes notices the death. `ask`: whether the machine is dead. `request` is the removal that comes next. */
+  | { readonly kind: 'wait' | 'ask'; readonly message: string; readonly request: Removal }
+  /** `snapshot`: of etcd, before `request` changes it. `remove` cannot be undone. */
+  | { readonly kind: 'snapshot' | 'remove'; readonly request: Removal }
+  /** Nothing is left of the machine, so its successor can join. */
   | { readonly kind: 'join' };
 
-function wordsFor(name: string, member: MemberView | null): string {
+/** Kubernetes takes up to 50 s (node-monitor-grace-period), and longer if the dead machine led its controllers. */
+const deathNoticeMs = 120_000;
+
+type Blocked = Extract<ReplacementStep, { readonly kind: 'blocked' }>;
+
+const blocked = (cause: Blocked['cause'], message: string): Blocked => ({ kind: 'blocked', cause, message });
+
+function respondsMessage(name: string, member: MemberView | null): string {
   if (member?.standing === 'healthy' && member.role === 'learner') {
     return `${name} has joined etcd, and does not vote yet: this can take some minutes`;
   }
@@ -36,31 +71,100 @@ function wordsFor(name: string, member: MemberView | null): string {
     : `${name} responds: shut it down or reset it first, or it joins again`;
 }
 
-/**
- * Its Node object. Discovery may know the machine by its full domain name only. Of its addresses, the first alone is certainly not that of
- * another machine.
- */
-function objectOf(node: NodeRecord, objects: readonly KubernetesMachine[]): KubernetesMachine | undefined {
-  const own = kubernetesNameOf(node) ?? nodeName(node);
-  const host = hostOf(node.address);
-  return (
-    objects.find(({ name }) => name === own) ?? objects.find(({ addresses }) => addresses.includes(host))
-  );
+const ownObjects = ({ node, nodes, member, objects }: Remains): readonly KubernetesMachine[] =>
+  objects.status === 'ok' ? nodeObjectsOf(silentMachineOf(node, member), objects.value, nodes) : [];
+
+const targetOf = (request: Removal): string =>
+  request.kind === 'remove member' ? `member ${request.memberId}` : `node ${request.name}`;
+
+/** What is known to be left, in order: a dead member counts against quorum, and a Node object keeps volumes attached. */
+export function removalsOf(remains: Remains, { removed }: ReplacementHistory): readonly Removal[] {
+  const id = remains.member?.id ?? null;
+  const all: readonly Removal[] = [
+    ...(id !== null && remains.listed?.includes(id)
+      ? [{ kind: 'remove member', memberId: id } as const]
+      : []),
+    ...ownObjects(remains).map(({ name }) => ({ kind: 'delete node', name }) as const),
+  ];
+  return all.filter((request) => !removed.map(targetOf).includes(targetOf(request)));
+}
+
+/** Why Kubernetes cannot be read; null if it can. */
+function whyUnread({ objects }: Remains): string | null {
+  if (objects.status === 'ok') return null;
+  return 'error' in objects ? objects.error.message : 'no response yet';
+}
+
+/** What stops the replacement before Kubernetes is consulted. All removals are checked before the first one. */
+function blockerOf(remains: Remains, history: ReplacementHistory, now: number): Blocked | null {
+  const { node, member, listed, blockersOf } = remains;
+  const name = nodeName(node);
+  if (node.contact.state === 'answering') return blocked('responds', respondsMessage(name, member));
+  if (!isGivenUp(node, now)) return blocked('refused', stillChecking(name));
+  const isOutOfEtcd =
+    roleOfNode(node) === 'worker' || history.removed.some(({ kind }) => kind === 'remove member');
+  if (listed === null && !isOutOfEtcd) {
+    return blocked(
+      'etcd unknown',
+      `the etcd member list cannot be read, so ${name} may still be a member; if etcd has lost quorum, run: talos-tui doctor`,
+    );
+  }
+  const reasons = new Set(removalsOf(remains, history).flatMap((request) => blockersOf(request)));
+  return reasons.size === 0 ? null : blocked('refused', [...reasons].join('; '));
 }
 
 /**
- * What comes next, decided by what the cluster reports now. So it also continues after the program was killed. A member that is gone
- * counts against quorum until it is removed; the Node object keeps volumes attached.
+ * What comes next, decided by what the cluster reports now. So it also continues after the program was killed.
+ *
+ * @param now - in ms since the epoch
  */
-export function nextReplacement({ node, member, listed, objects }: Remains): ReplacementStep {
-  if (node.contact.state === 'answering')
-    return { kind: 'responds', words: wordsFor(nodeName(node), member) };
-  if (member?.id && listed.includes(member.id)) {
-    return { kind: 'clean up', request: { kind: 'remove member', memberId: member.id }, needsSnapshot: true };
+export function nextReplacement(remains: Remains, history: ReplacementHistory, now: number): ReplacementStep {
+  const blocker = blockerOf(remains, history, now);
+  if (blocker) return blocker;
+  const name = nodeName(remains.node);
+  const unread = whyUnread(remains);
+  const [request] = removalsOf(remains, history);
+  if (!request) {
+    if (unread === null) return { kind: 'join' };
+    const message = `Kubernetes cannot be read (${unread}), so the Node object of ${name} may be left; try again later`;
+    return blocked('kubernetes unknown', message);
   }
-  if (objects === null) return { kind: 'unknown' };
-  const own = objectOf(node, objects);
-  return own
-    ? { kind: 'clean up', request: { kind: 'delete node', name: own.name }, needsSnapshot: false }
-    : { kind: 'join' };
+  const isReady = ownObjects(remains).some(({ ready }) => ready);
+  const { waitsSince } = history;
+  // After it was seen Ready, a failed reading does not cut the wait short.
+  const isInDoubt = isReady || (unread !== null && waitsSince !== null);
+  if (isInDoubt && now - (waitsSince ?? now) < deathNoticeMs) {
+    const message = `${name} is still Ready in Kubernetes; waiting up to ${durationText(deathNoticeMs)} for that to change`;
+    return { kind: 'wait', message, request };
+  }
+  if (isReady) {
+    return blocked(
+      'ready',
+      `${name} is still Ready in Kubernetes, so it is probably running and only its Talos API does not respond; check its console and firewall, or switch it off first`,
+    );
+  }
+  if (unread !== null && !history.isDeathConfirmed) {
+    return { kind: 'ask', message: deathUnconfirmed(name, unread), request };
+  }
+  return { kind: request.kind === 'remove member' && !history.hasSnapshot ? 'snapshot' : 'remove', request };
+}
+
+/** The history after a step has succeeded. @param now - when the step began, in ms since the epoch */
+export function afterReplacementStep(
+  history: ReplacementHistory,
+  step: ReplacementStep,
+  now: number,
+): ReplacementHistory {
+  switch (step.kind) {
+    case 'wait':
+      return { ...history, waitsSince: history.waitsSince ?? now };
+    case 'ask':
+      return { ...history, isDeathConfirmed: true };
+    case 'snapshot':
+      return { ...history, hasSnapshot: true };
+    case 'remove':
+      return { ...history, removed: [...history.removed, step.request] };
+    default:
+      return history;
+  }
 }

@@ -1,3 +1,9 @@
+import {
+  deathUnconfirmed,
+  nodeObjectsOf,
+  silentMachineOf,
+  stillReady,
+} from '../../domain/actions/dead-machine.ts';
 import { againstCordon, againstNodeObject, againstUncordon } from '../../domain/actions/plan-node-object.ts';
 import type { Sight } from '../../domain/actions/sight.ts';
 import type { ActionPlan, ActionRequest, ActionStep } from '../../domain/actions/types.ts';
@@ -8,6 +14,7 @@ import type { Via } from '../../talosctl/reading.ts';
 import { aimCommand } from '../find-machine.ts';
 import { readLive, whyNoList } from '../preflight/read-live.ts';
 import { updateSurvey, withClusterFact } from '../preflight/survey-store.ts';
+import { selectMembers, selectNodes } from '../selectors.ts';
 import { lookForAction } from './look.ts';
 import { changesNodeObject, nodeObjects } from './node-objects.ts';
 import type { ActionOptions } from './options.ts';
@@ -94,25 +101,49 @@ async function againstRemoving(
   return answers.flat().map((host) => `${name} answers at ${host}, so it is alive; reset its node instead`);
 }
 
+type Findings = Pick<ActionStep, 'blocked' | 'warnings'>;
+
+const blocking = (blocked: readonly string[]): Findings => ({ blocked, warnings: [] });
+
+/** What Kubernetes says about the machine of a member, unless that machine speaks for itself. */
+async function findingsOfKubernetes(
+  options: ActionOptions,
+  memberId: string,
+  signal: AbortSignal,
+): Promise<Findings> {
+  const state = options.cluster.getState();
+  const member = selectMembers(state).find(({ id }) => id === memberId);
+  const node = member?.address ? state.nodes.byId[member.address] : undefined;
+  if (!member || node?.contact.state === 'answering') return blocking([]);
+  const found = await nodeObjects(options, signal);
+  if ('problem' in found) return { blocked: [], warnings: [deathUnconfirmed(member.name, found.problem)] };
+  const own = nodeObjectsOf(silentMachineOf(node ?? null, member), found.nodes, selectNodes(state.nodes));
+  return blocking(own.some(({ ready }) => ready) ? [stillReady(member.name)] : []);
+}
+
 /** Checks that need fresh data. */
 async function foundAnew(
   options: ActionOptions,
   { request, step, signal, tell }: StepCheck,
-): Promise<readonly string[]> {
+): Promise<Findings> {
   tell('reading all nodes again');
   const unread = await readLive(options, signal);
-  if (unread !== null) return [unread];
+  if (unread !== null) return blocking([unread]);
   // Without quorum, no member lists the others.
-  if (['service', 'wipe etcd', 'restore etcd'].includes(request.kind)) return [];
+  if (['service', 'wipe etcd', 'restore etcd'].includes(request.kind)) return blocking([]);
   // Changing a Node object does not involve etcd.
   if (!changesNodeObject(request)) {
     const unlisted = [whyNoList(options)].filter((reason) => reason !== null);
-    if (request.kind !== 'remove member') return unlisted;
-    tell('checking the member itself');
-    return [...unlisted, ...(await againstRemoving(options, request.memberId, signal))];
+    if (request.kind !== 'remove member') return blocking(unlisted);
+    tell('checking the member and its Node object');
+    const [alive, { blocked, warnings }] = await Promise.all([
+      againstRemoving(options, request.memberId, signal),
+      findingsOfKubernetes(options, request.memberId, signal),
+    ]);
+    return { blocked: [...unlisted, ...alive, ...blocked], warnings };
   }
   tell('reading the Node objects');
-  return againstChange(options, request, step, signal);
+  return blocking(await againstChange(options, request, step, signal));
 }
 
 /** Plans a step from values that were read after the call began. */
@@ -124,9 +155,10 @@ export async function checkStep(options: ActionOptions, check: StepCheck): Promi
     const blocked = ['no longer needed, because its target is gone'];
     return { step: { ...step, blocked }, before: null };
   }
-  const blocked = [...new Set([...planned.blocked, ...found])];
+  const blocked = [...new Set([...planned.blocked, ...found.blocked])];
   if (blocked.length > 0) return { step: { ...planned, blocked }, before: null };
-  const checked = await withMachine(options, planned, step, signal);
+  const warnings = [...found.warnings, ...planned.warnings];
+  const checked = await withMachine(options, { ...planned, warnings }, step, signal);
   if (checked.blocked.length > 0) return { step: checked, before: null };
   return { step: checked, before: await lookForAction(options, request, checked, signal) };
 }

@@ -2,7 +2,7 @@ import type { ActionRequest } from '../../domain/actions/types.ts';
 import { memberToAsk } from '../../domain/etcd-members.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
-import { nextReplacement } from '../../domain/recovery/replacement.ts';
+import { nextReplacement, nothingReplaced } from '../../domain/recovery/replacement.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import type { ServiceVerb } from '../../domain/service-verbs.ts';
 import { remainsIn, selectMembers } from '../../state/selectors.ts';
@@ -87,19 +87,18 @@ const replaceNode = planned((screen) => {
   if (screen.cluster().trouble !== null) return 'the cluster cannot be read now';
   const node = onlyTarget(screen);
   if (!node) return 'several nodes are marked; replace one at a time';
-  const step = nextReplacement(remainsIn(screen.cluster(), node));
-  switch (step.kind) {
-    case 'responds':
-      return step.words;
-    case 'unknown':
-      return 'Kubernetes does not list its Node objects now';
-    case 'join':
-      return `nothing is left of ${nodeName(node)}; to add the new machine, run: talos-tui deploy ADDRESS`;
-    case 'clean up':
-      return async () => {
-        if (!step.needsSnapshot || (await saveEtcd(screen))) beginAction(screen, step.request);
-      };
+  const cluster = screen.cluster();
+  const remains = remainsIn(cluster, node, screen.everyday.actions.plan);
+  const step = nextReplacement(remains, nothingReplaced, cluster.clock);
+  if (step.kind === 'blocked') return step.message;
+  if (step.kind === 'join') {
+    return `nothing is left of ${nodeName(node)}; to add the new machine, run: talos-tui deploy ADDRESS`;
   }
+  // The list of Node objects may be minutes old. The action reads it again, and then blocks or warns.
+  const { request } = step;
+  return async () => {
+    if (request.kind !== 'remove member' || (await saveEtcd(screen))) beginAction(screen, request);
+  };
 });
 
 const noNodes = (screen: Screen): string | null =>

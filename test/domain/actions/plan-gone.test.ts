@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { againstNodeObject } from '../../../source/domain/actions/plan-node-object.ts';
-import type { NodeRecord } from '../../../source/domain/node.ts';
-import { failingContact, homelabNode, memberId } from '../../helpers/nodes.ts';
+import { summarizeEtcd } from '../../../source/domain/etcd.ts';
+import { type NodeRecord, newNode } from '../../../source/domain/node.ts';
+import { failingContact, homelabMembers, homelabNode, memberId, ok } from '../../helpers/nodes.ts';
 import { controlPlanes, makeInput } from '../../helpers/plans.ts';
-import { inputOf, intel, ryzen, serviceOf, silent, status, stepOf } from './lab.ts';
+import { inputOf, intel, m1mac, ryzen, serviceOf, silent, status, stepOf } from './lab.ts';
 
 const gone = (name: 'ryzen' | 'intel' | 'm1mac') => homelabNode(name, {}, silent);
 
@@ -51,6 +52,15 @@ describe('remove a member', () => {
     const away = homelabNode('m1mac', {}, { contact: failingContact(2) });
     expect(stepOf(remove(memberId('m1mac')), inputOf({ m1mac: away })).warnings[0]).toBe(
       'm1mac stopped responding <1 min ago; it may be rebooting, and could not rejoin etcd afterwards',
+    );
+  });
+
+  it('that has never responded to this session: the time of its failure is unknown', () => {
+    const unseen = { ...newNode(m1mac, ['etcd']), contact: failingContact(2) };
+    const nodes = [homelabNode('ryzen'), homelabNode('intel'), unseen];
+    const input = makeInput({ nodes, etcd: summarizeEtcd(nodes, ok(homelabMembers)) });
+    expect(stepOf(remove(memberId('m1mac')), input).warnings[0]).toMatch(
+      /^it is unknown how long .* has been down;/,
     );
   });
 
@@ -168,7 +178,7 @@ describe('delete a Node object', () => {
     const node = { name: 'm1mac', cordoned: false, ready: false };
     expect(againstNodeObject('m1mac', [node])).toEqual([]);
     expect(againstNodeObject('m1mac', [{ ...node, ready: true }])).toEqual([
-      'm1mac is Ready in Kubernetes; its kubelet is running and would register it again at once',
+      'm1mac is still Ready in Kubernetes, so it may be running; if it has just failed, try again in a minute',
     ]);
     expect(againstNodeObject('m1mac', [])).toEqual(['Kubernetes has no Node m1mac']);
   });

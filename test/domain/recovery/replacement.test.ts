@@ -2,41 +2,78 @@ import { expect, it } from 'vitest';
 import { memberIdOf } from '../../../source/domain/etcd.ts';
 import type { MemberView } from '../../../source/domain/etcd-members.ts';
 import { loading } from '../../../source/domain/loaded.ts';
-import type { NodeRecord } from '../../../source/domain/node.ts';
-import { nextReplacement, type Remains } from '../../../source/domain/recovery/replacement.ts';
-import { homelabNode } from '../../helpers/nodes.ts';
+import {
+  afterReplacementStep,
+  nextReplacement,
+  nothingReplaced,
+  type Remains,
+  type ReplacementHistory,
+} from '../../../source/domain/recovery/replacement.ts';
+import { denied, failingContact, homelabNode, ok } from '../../helpers/nodes.ts';
 
 const alive = homelabNode('m1mac');
-const dead = { ...alive, contact: { ...alive.contact, state: 'silent' } } as unknown as NodeRecord;
-const member = { id: 'b985', role: 'member', standing: 'unhealthy' } as MemberView;
-const object = (name: string, address = '192.168.1.9') =>
-  ({ name, role: 'controlplane', ready: false, addresses: [address] }) as const;
-const objects = [object('m1mac'), object('intel')];
-const remains: Remains = { node: dead, member, listed: ['b985', 'dfd3'], objects };
+const dead = { ...alive, contact: failingContact(3) };
+const member = { id: 'b985', name: 'm1mac', role: 'member', standing: 'unhealthy' } as MemberView;
+const object = (name: string, ready = false, address = '192.168.1.9') =>
+  ({ name, role: 'controlplane', ready, addresses: [address] }) as const;
+const remains: Remains = {
+  node: dead,
+  nodes: [homelabNode('intel'), dead],
+  member,
+  listed: ['b985', 'dfd3'],
+  objects: ok([object('m1mac'), object('intel', true)]),
+  blockersOf: () => [],
+};
+const ready = { objects: ok([object('m1mac', true)]) };
+const waited = { waitsSince: 0 };
 
-it('first the member, after a snapshot; then the Node object; then the new machine joins', () => {
-  expect(nextReplacement(remains)).toEqual({
-    kind: 'clean up',
-    request: { kind: 'remove member', memberId: 'b985' },
-    needsSnapshot: true,
-  });
-  const withoutMember = { ...remains, listed: ['dfd3'] };
-  expect(nextReplacement(withoutMember)).toEqual({
-    kind: 'clean up',
-    request: { kind: 'delete node', name: 'm1mac' },
-    needsSnapshot: false,
-  });
-  expect(nextReplacement({ ...withoutMember, objects: null })).toEqual({ kind: 'unknown' });
-  expect(nextReplacement({ ...withoutMember, objects: [object('intel')] })).toEqual({ kind: 'join' });
+const next = (seen: Partial<Remains>, done: Partial<ReplacementHistory> = {}, now = 0) =>
+  nextReplacement({ ...remains, ...seen }, { ...nothingReplaced, ...done }, now);
+
+/** All steps, if each succeeds and the lists stay as they are. */
+function stepsFor(seen: Partial<Remains>, history = nothingReplaced): readonly string[] {
+  const step = next(seen, history);
+  if (!('request' in step)) return ['cause' in step ? step.cause : step.kind];
+  const name = step.kind === 'remove' ? step.request.kind : step.kind;
+  return [name, ...stepsFor(seen, afterReplacementStep(history, step, 0))];
+}
+
+it('saves a snapshot, removes the member, deletes the Node object; then the new machine can join', () => {
+  expect(stepsFor({})).toEqual(['snapshot', 'remove member', 'delete node', 'join']);
 });
 
-it('its Node object is also found by its address: it may have the full domain name', () => {
-  const full = { ...remains, member: null, objects: [object('m1mac.lan', dead.address)] };
-  expect(nextReplacement(full)).toMatchObject({ request: { name: 'm1mac.lan' } });
+it('waits two minutes for a Node that is Ready, then blocks', () => {
+  expect(next(ready).kind).toBe('wait');
+  expect(next(ready, waited, 119_000).kind).toBe('wait');
+  expect(next(ready, waited, 120_000)).toMatchObject({ kind: 'blocked', cause: 'ready' });
+  expect(next({}, waited, 30_000).kind).toBe('snapshot');
 });
 
-it('a worker has no member', () => {
-  expect(nextReplacement({ ...remains, member: null })).toMatchObject({ request: { kind: 'delete node' } });
+it('asks if Kubernetes cannot be read, and does not claim that nothing is left', () => {
+  expect(stepsFor({ objects: denied })).toEqual(['ask', 'snapshot', 'remove member', 'kubernetes unknown']);
+  expect(next({ objects: denied }, waited, 30_000).kind).toBe('wait');
+  expect(next({ objects: denied }, waited, 120_000).kind).toBe('ask');
+  expect(next(ready, { isDeathConfirmed: true }).kind).toBe('wait');
+});
+
+it('needs the member list, except for a worker', () => {
+  expect(stepsFor({ listed: null })).toEqual(['etcd unknown']);
+  const node = homelabNode('m1mac', { machineType: 'worker' }, { contact: dead.contact });
+  expect(stepsFor({ node, member: null, listed: null })).toEqual(['delete node', 'join']);
+});
+
+it('checks the last step before the first', () => {
+  expect(stepsFor({ blockersOf: ({ kind }) => (kind === 'delete node' ? ['no'] : []) })).toEqual(['refused']);
+});
+
+it('also finds the Node object by its address', () => {
+  const objects = ok([object('m1mac.lan', false, dead.address)]);
+  expect(next({ member: null, objects })).toMatchObject({ request: { name: 'm1mac.lan' } });
+});
+
+it('leaves the Node object to a successor that already has the name', () => {
+  const successor = { ...alive, address: '192.168.1.104' };
+  expect(stepsFor({ ...ready, nodes: [dead, successor] })).toEqual(['snapshot', 'remove member', 'join']);
 });
 
 it.each<[string, Partial<MemberView>]>([
@@ -44,8 +81,8 @@ it.each<[string, Partial<MemberView>]>([
   ['responds, and is a healthy member of etcd', { standing: 'healthy' }],
   ['has joined etcd, and does not vote yet', { standing: 'healthy', role: 'learner' }],
 ])('nothing is removed of a machine that %s', (words, changes) => {
-  const step = nextReplacement({ ...remains, node: alive, member: { ...member, ...changes } });
-  expect(step).toEqual({ kind: 'responds', words: expect.stringContaining(words) });
+  const step = next({ node: alive, member: { ...member, ...changes } });
+  expect(step).toEqual({ kind: 'blocked', cause: 'responds', message: expect.stringContaining(words) });
 });
 
 it('the member of its successor is not its own, also under the same name', () => {

@@ -1,5 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { deathUnconfirmed, stillReady } from '../../../source/domain/actions/dead-machine.ts';
 import { update } from '../../../source/state/store.ts';
+import { AppError } from '../../../source/text/errors.ts';
 import { intel, m1mac, ryzen } from '../../domain/actions/lab.ts';
 import { createAddresses } from '../../helpers/addresses.ts';
 import { type ActionsLab, answered, startActionsLab, wordsOf } from './lab.ts';
@@ -145,6 +147,45 @@ describe('remove a member', () => {
       expect.stringMatching(`^etcd remove-member ${memberId} -n 192.168.1.10[12] `),
     ]);
     expect(lab.notes.map(([, , outcome]) => outcome)).toEqual(['begun', 'exit code 0']);
+  });
+
+  async function labWithSilentMember() {
+    const lab = await startActionsLab();
+    const request = { kind: 'remove member', memberId: memberOn(lab, m1mac) } as const;
+    lab.runner.fault({ name: 'node-refused', node: m1mac });
+    await vi.advanceTimersByTimeAsync(60_000);
+    return { lab, request };
+  }
+  const readyNode = { name: 'm1mac', ready: true, cordoned: false };
+
+  it.each([readyNode, { ...readyNode, name: 'm1mac.lan', addresses: [m1mac] }])(
+    'not one whose Node $name is Ready: only its Talos API is cut off',
+    async (object) => {
+      const { lab, request } = await labWithSilentMember();
+      lab.listNodes.mockResolvedValue([object]);
+      lab.actions.begin(request);
+      expect((await lab.until('failed')).plan.steps[0]?.blocked).toEqual([stillReady('m1mac')]);
+      expect(lab.changes).toEqual([]);
+    },
+  );
+
+  it('not one whose Node became Ready while the question was open', async () => {
+    const { lab, request } = await labWithSilentMember();
+    lab.actions.begin(request);
+    const { ticket } = await lab.until('confirming');
+    lab.listNodes.mockResolvedValue([readyNode]);
+    lab.actions.confirm(ticket, 'm1mac');
+    expect((await lab.until('failed')).progress[0]?.words).toBe(stillReady('m1mac'));
+    expect(lab.changes).toEqual([]);
+  });
+
+  it('warns in its question if Kubernetes cannot be read', async () => {
+    const { lab, request } = await labWithSilentMember();
+    lab.listNodes.mockRejectedValue(new AppError('timeout', 'timed out'));
+    lab.actions.begin(request);
+    expect((await lab.until('confirming')).plan.steps[0]?.warnings[0]).toBe(
+      deathUnconfirmed('m1mac', 'timed out'),
+    );
   });
 
   it('not one that answers where etcd lists it, though the live view asks an old address', async () => {

@@ -1,0 +1,110 @@
+import { stillReady } from '../../domain/actions/dead-machine.ts';
+import type { ActionStep } from '../../domain/actions/types.ts';
+import { type NodeRecord, nodeName } from '../../domain/node.ts';
+import {
+  nextReplacement,
+  nothingReplaced,
+  type Removal,
+  removalsOf,
+} from '../../domain/recovery/replacement.ts';
+import { openActions } from '../../program/actions/actions.ts';
+import type { Engine } from '../../program/engine.ts';
+import type { ClusterSetup } from '../../program/find.ts';
+import { shownCommand } from '../../program/shown-command.ts';
+import { remainsIn } from '../../state/selectors.ts';
+import { exitCodes } from '../../text/errors.ts';
+import type { ActionsSource } from '../../ui/data-sources.ts';
+import { whenIn } from '../actions/action.ts';
+import { type ActionTarget, type Preview, previewOfStep } from '../actions/preview.ts';
+import { plainText } from '../shared/dialogue.ts';
+import { jsonText, type Output } from '../shared/print.ts';
+
+interface PreviewedStep extends Pick<Preview, 'command' | 'does'> {
+  readonly action: 'snapshot' | Removal['kind'];
+}
+
+/** What `replace` would do. docs/json.md lists the fields. */
+interface ReplacementPreview extends Pick<Preview, 'verdict' | 'findings'> {
+  readonly node: ActionTarget;
+  readonly steps: readonly PreviewedStep[];
+}
+
+const snapshotStep: PreviewedStep = {
+  action: 'snapshot',
+  command: null,
+  does: ['An etcd snapshot is saved in the state directory.'],
+};
+
+/** The step with the checks that come before its question. Nothing is confirmed, so nothing runs. */
+async function checked(actions: ActionsSource, request: Removal): Promise<ActionStep | undefined> {
+  const refusal = actions.begin(request);
+  if (refusal === null) await whenIn(actions, 'confirming', 'failed');
+  const [step] = (actions.getState()?.plan ?? actions.plan(request)).steps;
+  actions.close();
+  return step && refusal !== null ? { ...step, blocked: [refusal] } : step;
+}
+
+async function previewOf(engine: Engine, found: ClusterSetup, node: NodeRecord): Promise<ReplacementPreview> {
+  const actions = openActions(engine, found, () => null);
+  const shown = (step: ActionStep): Preview =>
+    previewOfStep(step, (command) => shownCommand(command, found.way.identity), []);
+  await engine.kubernetesNodes.read();
+  const remains = remainsIn(engine.store.getState(), node, actions.plan);
+  const next = nextReplacement(remains, nothingReplaced, Date.now());
+  const target = { name: nodeName(node), address: node.address };
+  if (next.kind === 'join') return { verdict: 'nothing to do', node: target, steps: [], findings: [] };
+  const blockedBy = (reason: string): ReplacementPreview => ({
+    verdict: 'blocked',
+    node: target,
+    steps: [],
+    findings: [{ status: 'blocked', reason, remedy: null }],
+  });
+  if (next.kind === 'blocked') return blockedBy(next.message);
+  if (next.kind === 'wait') return blockedBy(stillReady(target.name));
+  const first = await checked(actions, next.request);
+  const steps = removalsOf(remains, nothingReplaced).flatMap((request, index): PreviewedStep[] => {
+    const step = index === 0 ? first : actions.plan(request).steps[0];
+    if (!step) return [];
+    const { command, does } = shown(step);
+    const own = { action: request.kind, command, does };
+    return request.kind === 'remove member' ? [snapshotStep, own] : [own];
+  });
+  // The risks of a later step depend on the steps before it.
+  const { verdict, findings } = first ? shown(first) : blockedBy('it cannot be planned');
+  return { verdict, node: target, steps, findings };
+}
+
+const titles: Readonly<Record<PreviewedStep['action'], string>> = {
+  snapshot: 'save an etcd snapshot',
+  'remove member': 'remove the etcd member',
+  'delete node': 'delete the Node object',
+};
+
+function linesOf({ verdict, node, steps, findings }: ReplacementPreview): readonly string[] {
+  const { name, address } = node;
+  return [
+    `replace ${name}${name === address ? '' : ` (${address})`}`,
+    ...(verdict === 'nothing to do' ? [`Nothing is left of ${name} in etcd and Kubernetes.`] : []),
+    ...steps.flatMap(({ action, command, does }, index) => [
+      `${index + 1}. ${titles[action]}`,
+      ...does,
+      // A Node object is deleted through the Kubernetes API, without kubectl.
+      ...(command === null ? [] : [`${action === 'delete node' ? 'same as' : 'command'}: ${command}`]),
+    ]),
+    ...findings.map(({ status, reason }) => `${status}: ${reason}`),
+  ];
+}
+
+/** `talos-tui replace NODE --dry-run`: the steps, and what blocks them. It changes nothing, and does not wait for Kubernetes. */
+export async function previewReplacement(
+  engine: Engine,
+  found: ClusterSetup,
+  node: NodeRecord,
+  isJson: boolean,
+): Promise<Output> {
+  const preview = await previewOf(engine, found, node);
+  return {
+    text: isJson ? jsonText({ action: 'replace', ...preview }) : plainText(linesOf(preview)),
+    exitCode: preview.verdict === 'blocked' ? exitCodes.notHealthy : exitCodes.healthy,
+  };
+}

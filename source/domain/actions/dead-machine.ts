@@ -1,0 +1,54 @@
+import { hostOf } from '../address.ts';
+import type { MemberView } from '../etcd-members.ts';
+import { kubernetesNameOf } from '../kubernetes-nodes.ts';
+import { type NodeRecord, nodeName } from '../node.ts';
+
+/*
+ * A silent Talos API does not prove that a machine is dead: a firewall or a hung apid looks the same. Its Node object is a second
+ * witness, because the kubelet reports over another connection.
+ */
+
+/** The names and addresses by which a silent machine is known. */
+interface SilentMachine {
+  readonly names: readonly string[];
+  readonly hosts: readonly string[];
+}
+
+/** Of the addresses in discovery, only the listed one certainly belongs to no other machine. */
+export const silentMachineOf = (node: NodeRecord | null, member: MemberView | null): SilentMachine => ({
+  names: [...(node ? [kubernetesNameOf(node) ?? nodeName(node)] : []), ...(member ? [member.name] : [])],
+  hosts: [...(node ? [node.address] : []), ...(member?.peerHosts ?? [])],
+});
+
+interface NodeObjectFacts {
+  readonly name: string;
+  readonly addresses?: readonly string[];
+}
+
+/**
+ * Its Node objects, the one with its name first. The address counts too, because Kubernetes may use another name, e.g. without
+ * the domain. An object that belongs to a responding machine is left out: the successor may already have its name.
+ *
+ * @param nodes - all known machines
+ */
+export function nodeObjectsOf<T extends NodeObjectFacts>(
+  { names, hosts }: SilentMachine,
+  objects: readonly T[],
+  nodes: readonly NodeRecord[],
+): readonly T[] {
+  const taken = nodes.filter(({ contact }) => contact.state === 'answering').map(kubernetesNameOf);
+  const free = objects.filter(({ name }) => !taken.includes(name));
+  const byName = free.filter(({ name }) => names.some((one) => one.toLowerCase() === name));
+  const byAddress = free.filter(({ addresses = [] }) => hosts.some((one) => addresses.includes(hostOf(one))));
+  return [...new Set([...byName, ...byAddress])];
+}
+
+export const stillReady = (name: string): string =>
+  `${name} is still Ready in Kubernetes, so it may be running; if it has just failed, try again in a minute`;
+
+export const stillChecking = (name: string): string =>
+  `still checking whether ${name} responds; try again in a moment`;
+
+/** @param why - the reason why Kubernetes cannot be read */
+export const deathUnconfirmed = (name: string, why: string): string =>
+  `Kubernetes cannot be read (${why}), so ${name} may still be running behind a silent Talos API; continue only if you know that it is dead`;
