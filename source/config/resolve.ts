@@ -71,6 +71,12 @@ function misspelledMarks({ contexts }: Config, names: readonly string[]): readon
   });
 }
 
+/** Omni gives its users the role os:operator at most, and its talosconfig lists no nodes. */
+const omniWarnings = ({ nodesFrom }: Pick<Settings, 'nodesFrom'>): readonly string[] => [
+  ...(nodesFrom === 'none' ? ['an Omni talosconfig lists no nodes: name them with --nodes'] : []),
+  'Omni allows reading, reboots and service restarts, but no upgrades, resets, configurations, kubeconfig or restores (talos-tui docs omni)',
+];
+
 export interface ResolveInput extends Places {
   readonly flags: Flags;
   /** The practice cluster: no config.json is read, and no talosconfig but that of the flag. */
@@ -93,15 +99,20 @@ export async function resolveSettings(input: ResolveInput): Promise<Settings> {
     ? await readPracticeTalosconfig(input, config)
     : await readOwnTalosconfig(input, config);
   const marks = marksOf(config, talosconfig?.contextName ?? null);
+  const nodes = nodesOf(flags, loaded, talosconfig);
   return {
     ...fromConfig(loaded),
-    warnings: [...loaded.warnings, ...misspelledMarks(config, talosconfig?.contextNames ?? [])],
+    warnings: [
+      ...loaded.warnings,
+      ...misspelledMarks(config, talosconfig?.contextNames ?? []),
+      ...(talosconfig?.isOmni ? omniWarnings(nodes) : []),
+    ],
     ...(jumpHost?.mode === 'remote' && { talosctlPerMinor: inHomeThere(input, config) }),
     jumpHost,
     talosconfig,
     context: talosconfig?.contextName ?? null,
     endpoints: endpointsOf(flags, loaded, talosconfig),
-    ...nodesOf(flags, loaded, talosconfig),
+    ...nodes,
     talosctlPath:
       flags.talosctl === undefined
         ? config.talosctl.path

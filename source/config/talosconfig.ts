@@ -51,6 +51,8 @@ export interface Talosconfig {
   readonly roles: readonly string[] | null;
   /** When the certificate ends, in ms since the epoch; null likewise. */
   readonly certificateNotAfter: number | null;
+  /** The context signs its calls for Omni instead of using a certificate. */
+  readonly isOmni?: true;
   /** Tells clusters of the same name apart, see `clusterKeyOf`; null without a CA, as with Omni. */
   readonly clusterKey: string | null;
 }
@@ -105,13 +107,14 @@ function clusterKeyOf(ca: string): string {
 
 /** A context without its `key`. */
 function readContext(value: unknown, where: string) {
-  const { endpoints, target, nodes, crt, ca } = fieldsOf(value ?? {}, where);
+  const { endpoints, target, nodes, auth, crt, ca } = fieldsOf(value ?? {}, where);
   // The one endpoint of an old talosconfig; talosctl adds it to the endpoints.
   const old = textOf(target ?? '', `${where}.target`);
   return {
     endpoints: [...textsOf(endpoints ?? [], `${where}.endpoints`), ...(old === '' ? [] : [old])],
     nodes: textsOf(nodes ?? [], `${where}.nodes`),
     crt: typeof crt === 'string' ? crt : null,
+    ...(typeof auth === 'object' && auth !== null && 'siderov1' in auth && { isOmni: true as const }),
     clusterKey: typeof ca === 'string' && ca !== '' ? clusterKeyOf(ca) : null,
   };
 }

@@ -15,7 +15,7 @@ export interface NotedStart {
   readonly kept: Omit<KeptStart, 'names'>;
 }
 
-/** What the next start with these flags can do before it has read its configuration; null by a jump host. */
+/** What the next start with these flags can do before it has read its configuration; null with a jump host or Omni. */
 export function describeStart(
   at: Places,
   flags: Flags,
@@ -23,7 +23,7 @@ export function describeStart(
   way: Transport,
 ): NotedStart | null {
   const { context, talosconfig, configFile } = settings;
-  if (!talosconfig || context === null || way.link !== null) return null;
+  if (!talosconfig || context === null || way.link !== null || talosconfig.isOmni) return null;
   const [call] = firstCalls(settings);
   const files = [
     talosconfig.path,

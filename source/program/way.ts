@@ -6,6 +6,7 @@ import type { Dial } from '../kubernetes/api.ts';
 import type { StepCommand } from '../run-step/step-state.ts';
 import { buildArguments, type Identity, type Program, type Target } from '../talosctl/commands.ts';
 import { asSent } from '../talosctl/early-child.ts';
+import { omniRunner, withoutBrowser } from '../talosctl/omni-runner.ts';
 import { fileArgument } from '../talosctl/private-file.ts';
 import { createProcessRunner } from '../talosctl/process-runner.ts';
 import type { Runner } from '../talosctl/runner.ts';
@@ -32,6 +33,14 @@ export function talosIdentityOf({ talosconfig, context }: Settings): Identity {
   return { talosconfig: talosconfig.path, context };
 }
 
+/** What every talosctl for this cluster has in its environment. */
+export const environmentOf = ({ talosconfig }: Settings): Program['environment'] =>
+  talosconfig?.isOmni ? withoutBrowser : {};
+
+/** With a context of Omni, calls wait for one sign-in. */
+export const throughOmni = ({ talosconfig }: Settings, way: Transport): Transport =>
+  talosconfig?.isOmni ? { ...way, open: (path) => omniRunner(way.open(path)) } : way;
+
 /** Whether the step reads a file that has no name. */
 export const stepInputOf = (command: readonly string[]): Pick<StepCommand, 'hasInput'> =>
   command.includes(fileArgument) ? { hasInput: true } : {};
@@ -42,8 +51,11 @@ export const stepInputOf = (command: readonly string[]): Pick<StepCommand, 'hasI
  * @param program - what is started for the configured talosctl: a practice cluster has a stand-in
  */
 export function wayHere(settings: Settings, program: Program): Transport {
-  const programAt = (path: string): Program =>
-    path === settings.talosctlPath ? program : { file: path, leadingArguments: [], environment: {} };
+  const programAt = (path: string): Program => {
+    const own =
+      path === settings.talosctlPath ? program : { file: path, leadingArguments: [], environment: {} };
+    return { ...own, environment: { ...environmentOf(settings), ...own.environment } };
+  };
   return {
     file: program.file,
     get identity() {

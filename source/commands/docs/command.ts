@@ -23,6 +23,7 @@ export const manualPages = [
   'backup',
   'json',
   'jump-host',
+  'omni',
   'notifications',
   'terminals',
 ] as const;

@@ -1,0 +1,97 @@
+import { describe, expect, it, vi } from 'vitest';
+import { omniRunner } from '../../source/talosctl/omni-runner.ts';
+import type { Answer, StreamCall, StreamEnd } from '../../source/talosctl/runner.ts';
+import { answer } from '../helpers/fake-runner.ts';
+
+const url = 'https://omni.example/authenticate?public-key-id=ab12&flow=cli';
+
+/** What talosctl v1.13.3 printed with BROWSER=echo and without a key. */
+const asking = `Could not authenticate: open /home/kim/.talos/keys/omni-kim@example.com.pgp: no such file or directory
+Please visit this page to authenticate: ${url}
+`;
+const registered = 'Public key ab12 is now registered for user kim@example.com\n';
+
+const call = { command: ['service'], endpoint: 'https://omni.example', nodes: ['a'], timeoutMs: 5000 };
+
+function omni() {
+  const streams: { say(text: string): void; end(exitCode: number): void }[] = [];
+  const run = vi.fn(async (): Promise<Answer> => answer({ stdout: 'services' }));
+  const follow = ({ onErrors, signal }: StreamCall) =>
+    new Promise<StreamEnd>((resolve) => {
+      let stderr = '';
+      const end = (exitCode: number) => resolve(answer({ stderr, exitCode }));
+      signal.addEventListener('abort', () => end(1));
+      const say = (text: string): void => {
+        stderr += text;
+        onErrors?.(text);
+      };
+      streams.push({ say, end });
+    });
+  const runner = omniRunner({ run, follow, stop: async () => {} });
+  const signedIn = async () => {
+    const first = runner.run(call);
+    streams.at(-1)?.end(0);
+    return first;
+  };
+  return { runner, run, streams, signedIn };
+}
+
+describe('with Omni', () => {
+  it('only one talosctl signs in, and all calls fail with its link until it has', async () => {
+    const { runner, run, streams } = omni();
+    const calls = Array.from({ length: 8 }, () => runner.run(call));
+    streams[0]?.say(asking.slice(0, -10));
+    streams[0]?.say(asking.slice(-10));
+    for (const { failure } of await Promise.all([...calls, runner.run(call)])) {
+      expect(failure).toEqual({
+        kind: 'configuration',
+        message: 'you are not signed in to Omni',
+        hint: `sign in at ${url}`,
+      });
+    }
+    expect(run).not.toHaveBeenCalled();
+    streams[0]?.say(registered);
+    streams[0]?.end(0);
+    await vi.waitFor(async () => expect((await runner.run(call)).stdout).toBe('services'));
+    expect(streams).toHaveLength(1);
+  });
+
+  it('a link that nobody has opened is replaced', async () => {
+    const { runner, run, streams } = omni();
+    const first = runner.run(call);
+    streams[0]?.say(asking);
+    await first;
+    streams[0]?.end(1);
+    await vi.waitFor(() => {
+      void runner.run(call);
+      streams[1]?.say(asking);
+      expect(streams).toHaveLength(2);
+    });
+    expect(run).not.toHaveBeenCalled();
+  });
+
+  it('an expired key starts one new sign-in', async () => {
+    const { runner, run, streams, signedIn } = omni();
+    await signedIn();
+    run.mockResolvedValue(answer({ stderr: asking, exitCode: null }));
+    const failed = await Promise.all([runner.run(call), runner.run(call)]);
+    expect(failed.map(({ failure }) => failure?.kind)).toEqual(['configuration', 'configuration']);
+    const again = [runner.run(call), runner.run(call)];
+    streams[1]?.say(asking);
+    expect((await Promise.all(again))[1]?.failure?.hint).toContain(url);
+    expect(streams).toHaveLength(2);
+  });
+
+  it('a stream does not wait for a link that nobody sees', async () => {
+    const { runner, streams, signedIn } = omni();
+    await signedIn();
+    const ended = runner.follow({ ...call, signal: new AbortController().signal, onBytes() {} });
+    await vi.waitFor(() => expect(streams).toHaveLength(2));
+    streams[1]?.say(asking);
+    expect((await ended).failure?.kind).toBe('configuration');
+  });
+
+  it('a call keeps its time limit while Omni says nothing', async () => {
+    expect((await omni().runner.run({ ...call, timeoutMs: 1 })).failure?.kind).toBe('timeout');
+  });
+});
