@@ -15,7 +15,8 @@ import { type FoundByJump, findByJump, type HandOver } from './jump/find-by-jump
 import type { Addressed } from './machine-names.ts';
 import type { Demo, ProgramOptions } from './program-options.ts';
 import { readRemembered } from './remembered-file.ts';
-import { type Transport, wayHere } from './way.ts';
+import { nameInCommands } from './shown-command.ts';
+import { type Transport, throughOmni, wayHere } from './way.ts';
 
 function isExecutable(file: string): boolean {
   try {
@@ -100,6 +101,7 @@ export async function find(
         await (await import('./practice/find-practice.ts')).findPractice(wanted, demo, places);
   // Commands also name keys of the live view.
   setOwnKeys(found.settings.keys);
+  if (demo !== null) nameInCommands(null);
   return found;
 }
 
@@ -123,7 +125,8 @@ async function findReal(
   // With a jump host it may be the path of the talosctl there.
   const own = typed.jumpHost?.mode === 'remote' ? 'talosctl' : typed.talosctlPath;
   const program = { file: own, leadingArguments: [], environment: {} };
-  const way = byJump ?? wayHere(typed, program);
+  const way = throughOmni(typed, byJump ?? wayHere(typed, program));
+  nameInCommands(typed.talosconfig && { settings: typed, identity: way.identity, flags, places });
   const first = origin ?? { flags, context: typed.context };
   const closeLink = (): void | Promise<void> => way.link?.close();
   const { settings, typedNames } = await addressed(typed, way, places);
@@ -144,7 +147,7 @@ async function findReal(
     others: {
       async look(context) {
         const its = await resolveSettings({ ...places, flags: flagsFor(first, settings, context) });
-        return { settings: its, way: wayHere(its, program) };
+        return { settings: its, way: throughOmni(its, wayHere(its, program)) };
       },
       open: (context) =>
         findReal({ ...wanted, flags: flagsFor(first, settings, context) }, places, handOver, first),

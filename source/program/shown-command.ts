@@ -1,23 +1,135 @@
+import { ownTalosconfig } from '../config/find-talosconfig.ts';
+import { expandPath, type Places, variable } from '../config/paths.ts';
+import type { Flags, Settings } from '../config/settings.ts';
+import { setCommandLines } from '../domain/command-line.ts';
 import type { PlannedCommand } from '../domain/preflight/plan.ts';
 import { ownProgram } from '../domain/preflight/planned-commands.ts';
 import { buildArguments, type Identity } from '../talosctl/commands.ts';
 import { quoteForShell } from '../text/shell-quote.ts';
 
-/** The words of a command, the program first: exactly what is started. */
+type Words = readonly string[];
+type Flag = readonly [name: string, value: string | null | undefined];
+
+/** Appends the flags that have a value and are not there yet. */
+const withFlags = (words: Words, flags: readonly Flag[]): Words => [
+  ...words,
+  ...flags.flatMap(([name, value]) => (value && !words.includes(name) ? [name, value] : [])),
+];
+
+/** What another talos-tui needs to open the same cluster. */
+let ownFlags: readonly Flag[] = [];
+
+/** The copy on a jump host is deleted when the program ends. */
+const lastingTalosconfig = ({ talosconfig, jump }: Identity): string => jump?.sentFrom ?? talosconfig;
+
+/** talos-tui finds a talosconfig on the jump host through config.json; its flag names a file here. */
+const talosconfigHere = (identity: Identity): string | null =>
+  identity.jump?.mode === 'remote' && identity.jump.sentFrom === undefined
+    ? null
+    : lastingTalosconfig(identity);
+
+const socksPort = 1080;
+
+/** The line that runs a talosctl command from this machine, also if the cluster is behind a jump host. */
+function talosctlFromHere([program = '', ...words]: Words, { jump }: Identity): string {
+  const here = quoteForShell([program, ...words]);
+  if (!jump) return here;
+  // These read or edit the talosconfig itself.
+  const isOfFile = words[0] === 'config' && words[1] !== 'new';
+  if (jump.mode === 'forward') {
+    // The tunnel closes after a minute, or once talosctl has finished with it.
+    const tunnel = quoteForShell(['ssh', '-fD', String(socksPort), ...jump.ssh, 'sleep', '60']);
+    return isOfFile ? here : `${tunnel}; https_proxy=socks5://127.0.0.1:${socksPort} ${here}`;
+  }
+  const { ssh, sentFrom } = jump;
+  // The shell there expands "~/" only outside of quotes.
+  const there = (args: Words): string =>
+    program.startsWith('~/')
+      ? `~/${quoteForShell([program.slice(2), ...args])}`
+      : quoteForShell([program, ...args]);
+  if (sentFrom === undefined) return quoteForShell(['ssh', ...ssh, there(words)]);
+  if (isOfFile) return quoteForShell(['talosctl', ...words]);
+  // talosctl opens its talosconfig more than once, so it cannot read it from a pipe.
+  const args = words.toSpliced(words.indexOf('--talosconfig'), 2);
+  const script = `f=$(mktemp) && trap "rm $f" EXIT && cat >$f && ${there(args)} --talosconfig $f`;
+  return `${quoteForShell(['ssh', ...ssh, script])} < ${quoteForShell([sentFrom])}`;
+}
+
+/** The words of a planned command, the program first. */
 export function shownWords(
   { program, command, endpoint, node }: PlannedCommand,
   identity: Identity,
 ): readonly string[] {
+  const { context } = identity;
   if (program === ownProgram) {
-    const { talosconfig, context, by } = identity;
-    // With a jump host, this talosconfig is on that machine.
-    return [program, ...command, ...(by ? [] : ['--talosconfig', talosconfig]), '--context', context];
+    const named = withFlags(command, [
+      ['--talosconfig', talosconfigHere(identity)],
+      ['--context', context],
+    ]);
+    return [program, ...withFlags(named, ownFlags)];
   }
-  return [program, ...buildArguments(command, { endpoint, nodes: [node] }, identity)];
+  const lasting = { talosconfig: lastingTalosconfig(identity), context };
+  return [program, ...buildArguments(command, { endpoint, nodes: [node] }, lasting)];
 }
 
-/** The exact command line, as one would type it into a shell. */
+/** A planned command as a line for a shell. It also works after the program has ended. */
 export function shownCommand(command: PlannedCommand, identity: Identity): string {
-  const line = quoteForShell(shownWords(command, identity));
-  return identity.by && command.program !== ownProgram ? quoteForShell([...identity.by, line]) : line;
+  const words = shownWords(command, identity);
+  return command.program === ownProgram ? quoteForShell(words) : talosctlFromHere(words, identity);
+}
+
+/** The file that talosctl uses without a flag. */
+function usualTalosconfig(places: Places): string {
+  const named = variable(places, 'TALOSCONFIG');
+  return named ? expandPath(named, places.workingDirectory, places.homeDirectory) : ownTalosconfig(places);
+}
+
+interface NamedCluster {
+  readonly settings: Pick<
+    Settings,
+    'talosconfig' | 'talosctlPath' | 'endpoints' | 'configFile' | 'configDirectory'
+  >;
+  readonly identity: Identity;
+  readonly flags: Flags;
+  readonly places: Places;
+}
+
+/**
+ * Makes the commands in all advice name this cluster, with only the flags that they need.
+ *
+ * @param cluster - null if there is none that another program could reach, e.g. a practice cluster
+ */
+export function nameInCommands(cluster: NamedCluster | null): void {
+  const talosTui = (words: Words): string => quoteForShell([ownProgram, ...withFlags(words, ownFlags)]);
+  if (!cluster?.settings.talosconfig) {
+    ownFlags = [];
+    setCommandLines({ talosTui, talosctl: (words) => quoteForShell(['talosctl', ...words]) });
+    return;
+  }
+  const { settings, identity, flags, places } = cluster;
+  const { contextNames, endpoints: listed } = cluster.settings.talosconfig;
+  const file = lastingTalosconfig(identity);
+  const isRemote = identity.jump?.mode === 'remote';
+  const isUsual = file === usualTalosconfig(places);
+  const context: Flag = ['--context', contextNames.length > 1 ? identity.context : null];
+  const isListed = settings.endpoints.some((one) => listed.includes(one));
+  const endpoints: Flag = ['--endpoints', isListed ? null : settings.endpoints.join(',')];
+  ownFlags = [
+    ['--talosconfig', isUsual && !flags.talosconfig ? null : talosconfigHere(identity)],
+    context,
+    endpoints,
+    ['--jump', flags.jump],
+    ['--config', flags.config && settings.configFile],
+    ['--talosctl', flags.talosctl && settings.talosctlPath],
+    ['--folder', flags.folder && settings.configDirectory],
+  ];
+  const ofTalosctl: readonly Flag[] = [
+    ['--talosconfig', isUsual && !isRemote ? null : file],
+    context,
+    endpoints,
+  ];
+  setCommandLines({
+    talosTui,
+    talosctl: (words) => talosctlFromHere([settings.talosctlPath, ...withFlags(words, ofTalosctl)], identity),
+  });
 }

@@ -112,8 +112,14 @@ export interface Program {
 export interface Identity {
   readonly talosconfig: string;
   readonly context: string;
-  /** Of a talosctl on another machine: the words that lead there, before a command line that is shown. */
-  readonly by?: readonly string[];
+  /** For commands that are shown; missing without a jump host. */
+  readonly jump?: {
+    readonly mode: 'remote' | 'forward';
+    /** The arguments of ssh that name the host. */
+    readonly ssh: readonly string[];
+    /** The file on this machine, if `talosconfig` is a temporary copy of it on the jump host. */
+    readonly sentFrom?: string;
+  };
 }
 
 export interface Target {

@@ -1,3 +1,4 @@
+import { talosTuiLine } from '../../domain/command-line.ts';
 import type { Failure } from '../../domain/failure.ts';
 import { gravest, type HealthCheck, type HealthState, type LookAt } from '../../domain/health/types.ts';
 import { exitCodes } from '../../text/errors.ts';
@@ -15,10 +16,10 @@ const stateWidth = 'not allowed'.length;
 
 /** The command that shows more. @param nodeName - the name of the node with this address */
 function commandFor(lookAt: LookAt, nodeName: (address: string) => string): string {
-  if (lookAt.kind === 'etcd') return 'talos-tui etcd';
+  if (lookAt.kind === 'etcd') return talosTuiLine('etcd');
   const name = nodeName(lookAt.address);
-  if (lookAt.kind === 'log') return `talos-tui logs ${name} -s ${lookAt.service}`;
-  return lookAt.kind === 'service' ? `talos-tui services ${name}` : 'talos-tui nodes';
+  if (lookAt.kind === 'log') return talosTuiLine('logs', name, '-s', lookAt.service);
+  return lookAt.kind === 'service' ? talosTuiLine('services', name) : talosTuiLine('nodes');
 }
 
 /** Findings are shown below their check, with what to do or what to check. */

@@ -1,5 +1,4 @@
-import { ownTalosconfig } from '../../config/find-talosconfig.ts';
-import { expandPath, userPlaces, variable } from '../../config/paths.ts';
+import { talosctlLine, talosTuiLine } from '../../domain/command-line.ts';
 import type { AsTyped } from '../../domain/doctor/finding.ts';
 import type { PodWarning, WayBack } from '../../domain/doctor/kubernetes.ts';
 import { lastValue } from '../../domain/loaded.ts';
@@ -13,7 +12,6 @@ import { whenSettled } from '../../state/settled.ts';
 import { runProgram } from '../../talosctl/child.ts';
 import { createMaintenanceClient } from '../../talosctl/maintenance.ts';
 import { AppError } from '../../text/errors.ts';
-import { quoteForShell } from '../../text/shell-quote.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 import { readHistory } from '../history.ts';
@@ -23,32 +21,11 @@ import { dialled } from '../way.ts';
 /** For kubeconfig and events together, in ms. */
 const kubernetesMs = 10_000;
 
-/** A command line with the program and the flags that it needs to reach this cluster when it is typed here. */
-function typedFor({ settings, way, faults }: ClusterSetup): AsTyped {
-  const { talosconfig, talosctlPath, endpoints } = settings;
-  // Nobody else reaches a practice cluster.
-  if (faults !== null || talosconfig === null) return (command) => command;
-  const { talosconfig: file, context, by } = way.identity;
-  const places = userPlaces();
-  const named = variable(places, 'TALOSCONFIG');
-  const usual = named
-    ? expandPath(named, places.workingDirectory, places.homeDirectory)
-    : ownTalosconfig(places);
-  const ofContext = by === undefined && talosconfig.contextNames.length < 2 ? [] : ['--context', context];
-  const isListed = endpoints.some((one) => talosconfig.endpoints.includes(one));
-  const flags = [...ofContext, ...(isListed ? [] : ['--endpoints', endpoints.join(',')])];
-  const ofFile = by === undefined && file === usual ? [] : ['--talosconfig', file];
-  const completed = (line: string, more: readonly string[]): string =>
-    more.length === 0 ? line : `${line} ${quoteForShell(more)}`;
-  return (command) => {
-    // With a jump host, the talosconfig is on that machine.
-    if (command.startsWith('talos-tui ')) return completed(command, by ? flags : [...ofFile, ...flags]);
-    if (!command.startsWith('talosctl ')) return command;
-    const line = `${quoteForShell([talosctlPath])}${command.slice('talosctl'.length)}`;
-    const whole = completed(line, [...ofFile, ...flags]);
-    return by ? quoteForShell([...by, whole]) : whole;
-  };
-}
+const asTyped: AsTyped = (command) => {
+  const [program, ...words] = command.split(' ');
+  if (program === 'talosctl') return talosctlLine(...words);
+  return program === 'talos-tui' ? talosTuiLine(...words) : command;
+};
 
 /** What the doctor reads beyond the live view; it ends with the engine at the latest. */
 export function openDoctor(engine: Engine, found: ClusterSetup): Doctor {
@@ -89,7 +66,7 @@ export function openDoctor(engine: Engine, found: ClusterSetup): Doctor {
       throw error;
     },
     muted: settings.doctor.muted,
-    asTyped: typedFor(found),
+    asTyped,
     now: Date.now,
   });
   beforeStop(async () => doctor.stop());

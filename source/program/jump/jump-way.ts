@@ -17,7 +17,7 @@ import { buildArguments } from '../../talosctl/commands.ts';
 import { guardFolder } from '../../talosctl/guard.ts';
 import { fileArgument } from '../../talosctl/private-file.ts';
 import { createProcessRunner } from '../../talosctl/process-runner.ts';
-import { stepInputOf, type Transport, talosIdentityOf } from '../way.ts';
+import { environmentOf, stepInputOf, type Transport, talosIdentityOf } from '../way.ts';
 
 /** A socket's path has room for about 100 characters, of which ssh needs 17 for itself, and our names 27. */
 const longestFolder = 60;
@@ -75,8 +75,10 @@ const nameOfStep = (): string => randomBytes(8).toString('hex');
 /** talosctl on the jump host. @param liesThere - the talosconfig does, too; else it is sent there for as long as we run */
 function wayThere(settings: Settings, link: SshLink, liesThere: boolean): Transport {
   const { wire } = link;
-  const own = { ...talosIdentityOf(settings), by: sshWords(wire) };
-  const identity = liesThere ? own : { ...own, talosconfig: `${link.folder}/talosconfig` };
+  const jump = { mode: 'remote', ssh: sshWords(wire) } as const;
+  const own = { ...talosIdentityOf(settings), jump };
+  const sent = { talosconfig: `${link.folder}/talosconfig`, jump: { ...jump, sentFrom: own.talosconfig } };
+  const identity = liesThere ? own : { ...own, ...sent };
   const shared = createWorkers(() => startThere(wire, workerLine), sessionsKept);
   const apart = createWorkers(() => startThere({ ...wire, controlPath: 'none' }, workerLine), 0);
   return {
@@ -117,9 +119,8 @@ function wayThere(settings: Settings, link: SshLink, liesThere: boolean): Transp
   };
 }
 
-/** As one would type it. */
+/** The arguments of ssh, as one would type them. */
 const sshWords = ({ host: { destination, port } }: SshTarget): readonly string[] => [
-  'ssh',
   ...(port === null ? [] : ['-p', String(port)]),
   destination,
 ];
@@ -127,13 +128,17 @@ const sshWords = ({ host: { destination, port } }: SshTarget): readonly string[]
 /** talosctl on this machine, whose connections go through the jump host. */
 async function wayThrough(settings: Settings, link: SshLink): Promise<Transport> {
   const { wire } = link;
-  const identity = talosIdentityOf(settings);
+  const identity = { ...talosIdentityOf(settings), jump: { mode: 'forward', ssh: sshWords(wire) } } as const;
   const proxy = await openConnectProxy((to) => dialThrough(wire, to));
   return {
     file: settings.talosctlPath,
     identity,
     open(file) {
-      const program = { file, leadingArguments: [], environment: proxy.environment };
+      const program = {
+        file,
+        leadingArguments: [],
+        environment: { ...environmentOf(settings), ...proxy.environment },
+      };
       return heldByLink(createProcessRunner(program, identity), link, null);
     },
     step: (program, command, target) =>

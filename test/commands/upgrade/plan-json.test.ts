@@ -80,7 +80,7 @@ describe('the plan as JSON', () => {
       endpoint: '10.0.0.1',
       node: '10.0.0.1',
     };
-    const there = { ...heading.identity, by: ['ssh', 'jump.lan'] };
+    const there = { ...heading.identity, jump: { mode: 'remote', ssh: ['jump.lan'] } } as const;
     expect(shownCommand(command, there)).toBe('talos-tui upgrade-k8s --context homelab');
   });
 
