@@ -102,6 +102,7 @@ function hasExpired({ certificateNotAfter }: ApiConnection): boolean {
 
 /** What went wrong with a connection, by the code of its error. */
 export function connectionFailure(connection: ApiConnection, error: unknown): AppError {
+  if (error instanceof AppError) return error;
   const code = String((error as { code?: unknown } | null)?.code ?? '');
   // A server that rejects a client certificate may close the connection with or without an alert.
   const isEnded = /^(ECONNRESET|EPIPE|ERR_SSL_.*ALERT.*)$/.test(code);
@@ -191,4 +192,14 @@ export function unreadable(connection: ApiConnection, resource: string, isPage: 
     ? 'answered with a web page: something else answers at this address, such as a login or a proxy'
     : `sent an unreadable answer for ${resource}`;
   return apiFailure(connection, 'parse', what, wrongServer);
+}
+
+/** An answer beyond all limits. */
+export function tooMuch(connection: ApiConnection): AppError {
+  return apiFailure(
+    connection,
+    'output-limit',
+    'sent an answer that is too large',
+    'check the cluster endpoint in the machine configuration; no cluster is that large',
+  );
 }

@@ -3,6 +3,7 @@ import { createSecureContext, type SecureContext } from 'node:tls';
 import { parseDocument } from 'yaml';
 import * as z from 'zod';
 import { AppError } from '../text/errors.ts';
+import { parseProxy } from './proxy.ts';
 
 /** Address and credentials of the API server. Kept in memory only. */
 export interface ApiConnection {
@@ -11,6 +12,8 @@ export interface ApiConnection {
   /** null for `http:`, which is taken for this machine alone. */
   readonly tls: Tls | null;
   readonly token: string | null;
+  /** `proxy-url`, which comes before HTTPS_PROXY and NO_PROXY; null for none. */
+  readonly proxy: URL | null;
   /** When the client certificate ends, in ms since the epoch; null for none. */
   readonly certificateNotAfter: number | null;
 }
@@ -22,16 +25,20 @@ interface Tls {
   readonly serverName: string | null;
 }
 
-/** Only what Talos writes: no paths of files and no programs, which nothing from outside may name. */
+/** A kubeconfig comes from a node, never from the user's files. So no file is read and no program is run that it names. */
 const clusterSchema = z.object({
   server: z.string(),
   'certificate-authority-data': z.base64().nullish(),
   'tls-server-name': z.string().nullish(),
+  'proxy-url': z.string().nullish(),
 });
 const userSchema = z.object({
   'client-certificate-data': z.base64().nullish(),
   'client-key-data': z.base64().nullish(),
   token: z.string().nullish(),
+  // Only to explain why they are not used.
+  exec: z.unknown().optional(),
+  'auth-provider': z.unknown().optional(),
 });
 const fileSchema = z.object({
   'current-context': z.string(),
@@ -60,14 +67,18 @@ export function readKubeconfig(text: string): ApiConnection {
   const token = tokenOf(user);
   const certificate = decoded(user['client-certificate-data']);
   if (token === null && certificate === null) {
-    throw unusable('has neither a client certificate nor a token');
+    throw user.exec || user['auth-provider']
+      ? needsPlugin()
+      : unusable('has neither a client certificate nor a token');
   }
-  if (url.protocol === 'http:') return { url, tls: null, token, certificateNotAfter: null };
+  const proxy = proxyOf(cluster);
+  if (url.protocol === 'http:') return { url, tls: null, token, proxy, certificateNotAfter: null };
   const context = contextOf(cluster, certificate, decoded(user['client-key-data']));
   return {
     url,
     tls: { context, serverName: cluster['tls-server-name'] || null },
     token,
+    proxy,
     certificateNotAfter: certificate === null ? null : endOf(certificate),
   };
 }
@@ -77,6 +88,14 @@ function unusable(why: string): AppError {
     'configuration',
     `the kubeconfig ${why}`,
     'compare it with what `talosctl kubeconfig --merge=false FILE` writes, and keep that file private',
+  );
+}
+
+function needsPlugin(): AppError {
+  return new AppError(
+    'configuration',
+    'the kubeconfig needs a login program (exec), and talos-tui never runs a program that a node names',
+    'use a talosconfig with the role os:admin that reaches the nodes directly, or use kubectl for this step',
   );
 }
 
@@ -120,6 +139,13 @@ function serverOf({ server }: Cluster): URL {
     throw unusable('has a server without TLS, to which no credentials are sent');
   }
   return url;
+}
+
+function proxyOf({ 'proxy-url': text }: Cluster): URL | null {
+  if (!text) return null;
+  const proxy = parseProxy(text);
+  if (proxy === null) throw unusable('has a proxy-url that is not an http, https or socks5 URL');
+  return proxy;
 }
 
 /** What may stand in a header: printable characters. */

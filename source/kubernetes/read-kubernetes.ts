@@ -2,8 +2,8 @@ import * as z from 'zod';
 import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
 import { reportDisruptions } from '../domain/preflight/disruptions.ts';
 import type { KubernetesReport } from '../domain/preflight/survey.ts';
-import { type Api, type Limits, tooMuch, withApi } from './api.ts';
-import { unreadable } from './failures.ts';
+import { type Api, type Limits, withApi } from './api.ts';
+import { tooMuch, unreadable } from './failures.ts';
 import { budgetSchema, machineSchema, nodeSchema, podSchema } from './schemas.ts';
 
 /** What is read of one kind of resource. */

@@ -6,6 +6,8 @@ import { AppError } from '../text/errors.ts';
 import type { Limits } from './api.ts';
 import { answerFailure, apiFailure, connectionFailure } from './failures.ts';
 import { type ApiConnection, readKubeconfig } from './kubeconfig.ts';
+import { bareHost, urlPort } from './proxy.ts';
+import { detourTo } from './requests.ts';
 
 /** In the certificate of every API server of Talos, whatever address it is reached at (secrets/kubernetes_cert_sans.go). */
 const servername = 'kubernetes';
@@ -14,7 +16,8 @@ const servername = 'kubernetes';
 const mostCharacters = 64 * 1024;
 
 /** Not `openApi`: that asks the cluster endpoint, which answers as long as any API server does. */
-function request({ url, tls, token }: ApiConnection, own: URL, { signal, dial }: Limits): http.ClientRequest {
+function request(connection: ApiConnection, own: URL, { signal, dial }: Limits): http.ClientRequest {
+  const { url, tls, token } = connection;
   const headers = {
     host: own.host,
     'user-agent': 'talos-tui',
@@ -23,12 +26,10 @@ function request({ url, tls, token }: ApiConnection, own: URL, { signal, dial }:
   const options = { path: '/readyz', headers, signal };
   // Only the practice cluster has no TLS. Its machines have no real addresses: one local server answers for the named host.
   if (!tls) return http.request(url, { ...options, agent: false });
-  const port = Number(own.port || 443);
+  const detour = detourTo({ ...connection, url: own }, dial);
   const createConnection = () =>
     connect({
-      ...(dial
-        ? { socket: dial(`${own.hostname}:${port}`) }
-        : { host: own.hostname.replace(/^\[|\]$/g, ''), port }),
+      ...(detour ? { socket: detour() } : { host: bareHost(own), port: urlPort(own) }),
       servername,
       secureContext: tls.context,
       // Otherwise NODE_TLS_REJECT_UNAUTHORIZED=0 in the environment would disable the check.

@@ -75,17 +75,19 @@ export interface KubeconfigParts {
   readonly token?: string;
   /** The name that the server's certificate must have instead of its address. */
   readonly serverName?: string;
+  readonly proxy?: string;
 }
 
 const encoded = (name: string) => Buffer.from(pem(name)).toString('base64');
 
 /** A kubeconfig in the form in which Talos writes it. */
 export function kubeconfigOf(parts: KubeconfigParts): string {
-  const { server, authority = 'authority', client = 'client', token, serverName } = parts;
+  const { server, authority = 'authority', client = 'client', token, serverName, proxy } = parts;
   const cluster = {
     server,
     ...(authority === null ? {} : { 'certificate-authority-data': encoded(`${authority}.crt`) }),
     ...(serverName === undefined ? {} : { 'tls-server-name': serverName }),
+    ...(proxy === undefined ? {} : { 'proxy-url': proxy }),
   };
   const user = {
     ...(client === null

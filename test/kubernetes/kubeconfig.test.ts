@@ -67,6 +67,14 @@ describe('a kubeconfig', () => {
     ['has no complete current context', changed((file) => ({ ...file, users: [] }))],
     [
       'has neither a client certificate nor a token',
+      changed((file) => ({ ...file, users: [{ name: 'u', user: { username: secret } }] })),
+    ],
+    [
+      'has a proxy-url that is not an http, https or socks5 URL',
+      kubeconfigOf({ server: 'https://127.0.0.1', proxy: `ftp://u:${secret}@127.0.0.1` }),
+    ],
+    [
+      'needs a login program (exec), and talos-tui never runs a program that a node names',
       changed((file) => ({ ...file, users: [{ name: 'u', user: { exec: { command: secret } } }] })),
     ],
     [

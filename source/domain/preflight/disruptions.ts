@@ -134,7 +134,7 @@ export function isEvicted({
  * its budget is met without it or allows it.
  */
 function refusing(pod: Pod, budgets: readonly DisruptionBudget[]): readonly DisruptionBudget[] {
-  if (pod.phase === 'Pending' || pod.isTerminating || Object.keys(pod.labels).length === 0) return [];
+  if (pod.phase === 'Pending' || pod.isTerminating) return [];
   const its = budgets.filter(({ selector }) => selects(selector, pod.labels));
   const [budget] = its;
   if (budget === undefined || its.length > 1) return its;

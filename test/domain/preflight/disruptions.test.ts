@@ -130,10 +130,10 @@ describe('which evictions are refused', () => {
       true,
     ],
     [
-      'a pod without labels has no budget',
+      'an empty selector also selects a pod without labels',
       { labels: {} },
       budget({ selector: { matchLabels: {}, matchExpressions: [] } }),
-      false,
+      true,
     ],
     ['a pod that is pending', { phase: 'Pending' }, budget(), false],
     ['a pod that is going', { isTerminating: true }, budget(), false],

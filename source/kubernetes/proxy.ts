@@ -1,0 +1,65 @@
+import { BlockList, isIP } from 'node:net';
+import { AppError } from '../text/errors.ts';
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** The proxies that kubectl can use, with their default ports. */
+const proxyPorts: Readonly<Record<string, number>> = {
+  'http:': 80,
+  'https:': 443,
+  'socks5:': 1080,
+  'socks5h:': 1080,
+};
+
+/** Without the brackets of an IPv6 address. */
+export const bareHost = ({ hostname }: URL): string => hostname.replace(/^\[|\]$/g, '');
+
+export const urlPort = ({ port, protocol }: URL): number => Number(port || proxyPorts[protocol]);
+
+/** null if it is not the URL of a proxy that kubectl can use. */
+export function parseProxy(text: string): URL | null {
+  const url = URL.parse(text);
+  return url && Object.hasOwn(proxyPorts, url.protocol) && url.hostname !== '' ? url : null;
+}
+
+/** @param network - an address, or one with a prefix length */
+function isInNetwork(address: string, network: string): boolean {
+  const version = isIP(address);
+  const all = version === 4 ? 32 : 128;
+  const [, first = '', bits = all] = /^([^/]+)(?:\/(\d+))?$/.exec(network) ?? [];
+  if (version === 0 || isIP(first) !== version || Number(bits) > all) return false;
+  const family = version === 4 ? 'ipv4' : 'ipv6';
+  const list = new BlockList();
+  list.addSubnet(first, Number(bits), family);
+  return list.check(address, family);
+}
+
+/** Whether one entry of NO_PROXY names the server. "example.com" includes its subdomains; ".example.com" means only those. */
+function excludes(entry: string, server: URL): boolean {
+  if (entry === '*') return true;
+  const [, name = entry, port] = /^\[(.+)\]:(\d+)$/.exec(entry) ?? /^([^:]+):(\d+)$/.exec(entry) ?? [];
+  if (port !== undefined && Number(port) !== urlPort(server)) return false;
+  const host = bareHost(server);
+  if (isIP(host)) return isInNetwork(host, name);
+  const domain = name.replace(/^\*\./, '.');
+  return domain.startsWith('.') ? host.endsWith(domain) : `.${host}`.endsWith(`.${domain}`);
+}
+
+const isThisComputer = (host: string): boolean =>
+  host === 'localhost' || isInNetwork(host, '127.0.0.0/8') || isInNetwork(host, '::1');
+
+/**
+ * The proxy for an HTTPS server, by the rules of kubectl and talosctl (golang.org/x/net/http/httpproxy); null for none.
+ *
+ * @throws AppError if HTTPS_PROXY applies but is not valid. The message does not quote it, because it may have a password.
+ */
+export function proxyFromEnvironment(server: URL, environment: Environment): URL | null {
+  const text = environment.HTTPS_PROXY || environment.https_proxy;
+  if (!text || isThisComputer(bareHost(server))) return null;
+  const entries = (environment.NO_PROXY || environment.no_proxy || '').toLowerCase().split(',');
+  if (entries.some((entry) => entry.trim() !== '' && excludes(entry.trim(), server))) return null;
+  const proxy = parseProxy(text.includes('://') ? text : `http://${text}`);
+  if (proxy) return proxy;
+  const hint = 'set it to an http, https or socks5 URL, or add the cluster to NO_PROXY';
+  throw new AppError('configuration', 'HTTPS_PROXY is not a valid proxy URL', hint);
+}

@@ -1,0 +1,147 @@
+import { on } from 'node:events';
+import { connect, isIP, type Socket } from 'node:net';
+import { unescape as decoded } from 'node:querystring';
+import { Duplex } from 'node:stream';
+import { connect as connectWithTls } from 'node:tls';
+import type { AppError } from '../text/errors.ts';
+import { apiFailure } from './failures.ts';
+import type { ApiConnection } from './kubeconfig.ts';
+import { bareHost, urlPort } from './proxy.ts';
+
+/** Reads exactly this many bytes. Nothing follows the proxy's answer, because in TLS the client speaks first. */
+type Read = (count: number) => Promise<Buffer>;
+
+/** Asks the proxy for a connection to the server. Returns why it has made none, or null. */
+type Handshake = (socket: Socket, read: Read, proxy: URL, server: URL) => Promise<string | null>;
+
+const wantsLogin = 'needs a valid user name and password';
+const mostHeadBytes = 16 * 1024;
+
+/** RFC 9110, section 9.3.6. */
+const httpConnect: Handshake = async (socket, read, { username, password }, server) => {
+  const target = `${server.hostname}:${urlPort(server)}`;
+  const login = Buffer.from(`${decoded(username)}:${decoded(password)}`).toString('base64');
+  const headers = [`Host: ${target}`, ...(username === '' ? [] : [`Proxy-Authorization: Basic ${login}`])];
+  socket.write([`CONNECT ${target} HTTP/1.1`, ...headers, '', ''].join('\r\n'));
+  let head = '';
+  while (!head.endsWith('\r\n\r\n') && head.length < mostHeadBytes)
+    head += (await read(1)).toString('latin1');
+  const status = /^HTTP\/1\.[01] (\d{3})/.exec(head)?.[1];
+  if (status === undefined) return 'is not an HTTP proxy';
+  if (status === '407') return wantsLogin;
+  return status.startsWith('2') ? null : `answered ${status}`;
+};
+
+const withLength = (text: string): readonly number[] => [Buffer.byteLength(text), ...Buffer.from(text)];
+
+/** RFC 1928, and RFC 1929 for the login. The proxy resolves the name, as it does for kubectl. */
+const socks5: Handshake = async (socket, read, { username, password }, server) => {
+  const [noLogin, login, ipv4, name] = [0, 2, 1, 3];
+  socket.write(Buffer.from(username === '' ? [5, 1, noLogin] : [5, 2, noLogin, login]));
+  const [version, method] = await read(2);
+  if (version !== 5) return 'is not a SOCKS5 proxy';
+  if (method === login) {
+    socket.write(Buffer.from([1, ...withLength(decoded(username)), ...withLength(decoded(password))]));
+    if ((await read(2))[1] !== 0) return wantsLogin;
+  } else if (method !== noLogin) return wantsLogin;
+  const host = bareHost(server);
+  const address = isIP(host) === 4 ? [ipv4, ...host.split('.').map(Number)] : [name, ...withLength(host)];
+  const port = urlPort(server);
+  socket.write(Buffer.from([5, 1, 0, ...address, port >> 8, port & 255]));
+  const [, code, , type, length = 0] = await read(5);
+  if (code !== 0) return `could not connect (SOCKS5 error ${code})`;
+  // The rest of the proxy's own address, and its port.
+  await read((type === name ? length : type === ipv4 ? 3 : 15) + 2);
+  return null;
+};
+
+function readerOf(pieces: AsyncIterator<Buffer[]>): Read {
+  let held = Buffer.alloc(0);
+  return async (count) => {
+    while (held.length < count) {
+      const { done, value } = await pieces.next();
+      if (done) throw new Error('closed');
+      held = Buffer.concat([held, ...value]);
+    }
+    const bytes = held.subarray(0, count);
+    held = held.subarray(count);
+    return bytes;
+  };
+}
+
+function connectToProxy(proxy: URL): Socket {
+  const to = { host: bareHost(proxy), port: urlPort(proxy) };
+  if (proxy.protocol !== 'https:') return connect(to);
+  return connectWithTls({
+    ...to,
+    rejectUnauthorized: true,
+    ...(isIP(to.host) ? {} : { servername: to.host }),
+  });
+}
+
+/** Always `no-route`: it says nothing about the API server. The proxy's password is not in it. */
+function proxyFailure(connection: ApiConnection, proxy: URL, what: string): AppError {
+  const hint =
+    connection.proxy === null
+      ? `check HTTPS_PROXY, or add ${bareHost(connection.url)} to NO_PROXY`
+      : 'check proxy-url in the kubeconfig';
+  return apiFailure(connection, 'no-route', `cannot be reached: the proxy at ${proxy.host} ${what}`, hint);
+}
+
+const socketProblems: Readonly<Record<string, string>> = {
+  ECONNREFUSED: 'refused the connection',
+  ECONNRESET: 'closed the connection',
+  ENOTFOUND: 'has a name that could not be resolved',
+  ETIMEDOUT: 'is not responding',
+};
+
+/** For the proxy's own connection and the one that it makes. */
+const tunnelMs = 10_000;
+
+/** Returns why the proxy has made no connection, or null. */
+async function negotiate(socket: Socket, proxy: URL, server: URL): Promise<string | null> {
+  const late = Object.assign(new Error('timed out'), { code: 'ETIMEDOUT' });
+  const timer = setTimeout(() => socket.destroy(late), tunnelMs);
+  const pieces = on(socket, 'data', { close: ['close'] });
+  try {
+    const handshake = proxy.protocol.startsWith('socks') ? socks5 : httpConnect;
+    return await handshake(socket, readerOf(pieces), proxy, server);
+  } catch (error) {
+    const { code = 'ECONNRESET' } = error as NodeJS.ErrnoException;
+    return socketProblems[code] ?? `failed (${code})`;
+  } finally {
+    clearTimeout(timer);
+    await pieces.return?.();
+  }
+}
+
+/**
+ * A connection to the API server through a proxy. TLS with the server runs inside it, so the proxy sees no credentials.
+ * It returns at once, because an agent limits only the connections that it has; if it cannot connect, it ends with an
+ * AppError.
+ */
+export function openTunnel(connection: ApiConnection, proxy: URL): Duplex {
+  const socket = connectToProxy(proxy);
+  // Its end is reported by the negotiation, or by the end of the stream.
+  socket.on('error', () => {});
+  const isOpen = negotiate(socket, proxy, connection.url).then((problem) => {
+    if (problem !== null) {
+      tunnel.destroy(proxyFailure(connection, proxy, problem));
+      return false;
+    }
+    socket.on('data', (piece: Buffer) => tunnel.push(piece) || socket.pause());
+    socket.on('close', () => tunnel.push(null));
+    return true;
+  });
+  const tunnel: Duplex = new Duplex({
+    read: () => void socket.resume(),
+    write: (piece: Buffer, _, done) => void isOpen.then((is) => is && socket.write(piece, () => done())),
+    final: (done) => void socket.end(() => done()),
+    destroy(error, done) {
+      socket.destroy();
+      done(error);
+    },
+  });
+  // The request sees the error; once that has ended, it does not matter.
+  return tunnel.on('error', () => {});
+}
