@@ -213,7 +213,8 @@ function unaskedNodes({ nodes }: ClusterState): readonly string[] {
 
 function withTrouble(state: ClusterState, failure: Failure, tried: readonly string[]): ClusterState {
   const { kind, message, hint } = endpointTrouble(failure, tried, selectNodes(state.nodes));
-  return state.trouble?.message === message ? state : { ...state, trouble: { kind, message, hint } };
+  const isSame = state.trouble?.message === message && state.trouble.hint === hint;
+  return isSame ? state : { ...state, trouble: { kind, message, hint } };
 }
 
 function withEndpoint(state: ClusterState, endpoint: string | null): ClusterState {

@@ -1,7 +1,8 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Failure } from '../domain/failure.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { Target } from './commands.ts';
-import { cancelled, failureOfEnding, type Runner, type StreamEnd } from './runner.ts';
+import { type Call, cancelled, failureOfEnding, type Runner, type StreamEnd } from './runner.ts';
 
 /*
  * Without a valid key, every talosctl deletes the key file, registers a new key with Omni, opens a browser and waits. The
@@ -16,12 +17,14 @@ const link = /^(?:Please visit this page to authenticate|Attempting to open URL)
 const confirmed = /^Public key \S+ is now registered /m;
 
 /** Other calls must not wait for long on a first call that says nothing. In ms. */
-const streamPatienceMs = 30_000;
+const patienceMs = 30_000;
 
-const signInFailure = (url: string | undefined): Failure => ({
+type Limited = Target & Pick<Call, 'timeoutMs' | 'signal'>;
+
+const signInFailure = (url: string): Failure => ({
   kind: 'configuration',
   message: 'you are not signed in to Omni',
-  hint: url === undefined ? null : `sign in at ${sanitizeLine(url)}`,
+  hint: `sign in at ${sanitizeLine(url)}`,
 });
 
 const refusal = (failure: Failure): StreamEnd => ({ stderr: '', exitCode: null, durationMs: 0, failure });
@@ -42,16 +45,18 @@ function givenUp(timeoutMs: number, signal: AbortSignal): Promise<Failure> {
 /**
  * Lets only one talosctl sign in to Omni. While it waits for the user, all other calls fail with its link; they would
  * replace its key.
+ *
+ * @param settleMs - when a key expires, the calls that are under way have replaced it by then
  */
-export function omniRunner(runner: Runner): Runner {
-  /** Resolves to null if calls may start. Missing until somebody has tried, and after the key has expired. */
+export function omniRunner(runner: Runner, settleMs = 2000): Runner {
+  /** Resolves to null if calls may start. Missing until somebody has tried, and after a try has failed. */
   let access: Promise<Failure | null> | undefined;
 
   function signIn({ endpoint, nodes }: Target): Promise<Failure | null> {
     const { promise, resolve } = Promise.withResolvers<Failure | null>();
     const abort = new AbortController();
     // Only the wait for the user may be long.
-    const timer = setTimeout(() => abort.abort(), streamPatienceMs).unref();
+    const timer = setTimeout(() => abort.abort(), patienceMs).unref();
     let said = '';
     const onErrors = (text: string): void => {
       said += text;
@@ -66,45 +71,39 @@ export function omniRunner(runner: Runner): Runner {
       const isSignedIn = end.failure === null && (!signedOut.test(said) || confirmed.test(said));
       access = isSignedIn ? Promise.resolve(null) : undefined;
       // E.g. Omni is not reachable: each call then reports that in its own words.
-      resolve(end.failure?.kind === 'cancelled' ? failureOfEnding('timeout', streamPatienceMs) : null);
+      resolve(abort.signal.aborted ? failureOfEnding('timeout', patienceMs) : null);
     };
     // What the runner refuses, it refuses again for the call itself.
-    runner
-      .follow({ ...call, onBytes() {}, onErrors })
-      .then(ended, () => ended(refusal(signInFailure(undefined))));
+    runner.follow({ ...call, onBytes() {}, onErrors }).then(ended, () => ended(refusal(cancelled)));
     return promise;
   }
 
-  async function whyNot(target: Target, timeoutMs: number, signal?: AbortSignal): Promise<Failure | null> {
-    if (target.endpoint === null) return null;
-    access ??= signIn(target);
+  async function whyNot(call: Limited): Promise<Failure | null> {
+    const { endpoint, timeoutMs, signal } = call;
+    if (endpoint === null) return null;
+    access ??= signIn(call);
     const done = new AbortController();
     const wanted = AbortSignal.any([done.signal, ...(signal ? [signal] : [])]);
     return Promise.race([access, givenUp(timeoutMs, wanted)]).finally(() => done.abort());
   }
 
-  /** Runs a call once signed in. If the key turns out to have expired, the next call signs in again. */
-  async function guarded<T extends StreamEnd>(
-    start: () => Promise<T>,
-    refuse: (failure: Failure) => T,
-    why: Failure | null,
-  ): Promise<T> {
-    if (why !== null) return refuse(why);
+  /** Runs a call once signed in. If the key turns out to have expired, one talosctl signs in again. */
+  async function guarded<T extends StreamEnd>(call: Limited, start: () => Promise<T>): Promise<T | Failure> {
+    const why = await whyNot(call);
+    if (why !== null) return why;
     const used = access;
     const end = await start();
     if (!link.test(end.stderr) || confirmed.test(end.stderr)) return end;
-    if (access === used) access = undefined;
-    return refuse(signInFailure(undefined));
+    if (access === used) access = delay(settleMs, null, { ref: false }).then(() => signIn(call));
+    return (await whyNot(call)) ?? end;
   }
 
   return {
     ...runner,
-    run: async (call) =>
-      guarded(
-        () => runner.run(call),
-        (failure) => ({ ...refusal(failure), stdout: '' }),
-        await whyNot(call, call.timeoutMs, call.signal),
-      ),
+    async run(call) {
+      const end = await guarded(call, () => runner.run(call));
+      return 'kind' in end ? { ...refusal(end), stdout: '' } : end;
+    },
     async follow(call) {
       // A stream has no time limit, so it would wait for a link that nobody sees.
       const expired = new AbortController();
@@ -115,8 +114,9 @@ export function omniRunner(runner: Runner): Runner {
         else call.onErrors?.(text);
       };
       const signal = AbortSignal.any([call.signal, expired.signal]);
-      const why = await whyNot(call, streamPatienceMs, call.signal);
-      return guarded(() => runner.follow({ ...call, signal, onErrors }), refusal, why);
+      const limited = { ...call, timeoutMs: patienceMs };
+      const end = await guarded(limited, () => runner.follow({ ...call, signal, onErrors }));
+      return 'kind' in end ? refusal(end) : end;
     },
   };
 }

@@ -27,7 +27,7 @@ function omni() {
       };
       streams.push({ say, end });
     });
-  const runner = omniRunner({ run, follow, stop: async () => {} });
+  const runner = omniRunner({ run, follow, stop: async () => {} }, 0);
   const signedIn = async () => {
     const first = runner.run(call);
     streams.at(-1)?.end(0);
@@ -74,11 +74,10 @@ describe('with Omni', () => {
     const { runner, run, streams, signedIn } = omni();
     await signedIn();
     run.mockResolvedValue(answer({ stderr: asking, exitCode: null }));
-    const failed = await Promise.all([runner.run(call), runner.run(call)]);
-    expect(failed.map(({ failure }) => failure?.kind)).toEqual(['configuration', 'configuration']);
-    const again = [runner.run(call), runner.run(call)];
-    streams[1]?.say(asking);
-    expect((await Promise.all(again))[1]?.failure?.hint).toContain(url);
+    const calls = [runner.run(call), runner.run(call)];
+    await vi.waitFor(() => expect(streams).toHaveLength(2));
+    streams[1]?.say(asking.replace('ab12', 'cd34'));
+    for (const { failure } of await Promise.all(calls)) expect(failure?.hint).toContain('cd34');
     expect(streams).toHaveLength(2);
   });
 
@@ -88,6 +87,8 @@ describe('with Omni', () => {
     const ended = runner.follow({ ...call, signal: new AbortController().signal, onBytes() {} });
     await vi.waitFor(() => expect(streams).toHaveLength(2));
     streams[1]?.say(asking);
+    await vi.waitFor(() => expect(streams).toHaveLength(3));
+    streams[2]?.say(asking);
     expect((await ended).failure?.kind).toBe('configuration');
   });
 
