@@ -1,0 +1,229 @@
+import { request } from 'node:https';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { withApi } from '../../source/kubernetes/api.ts';
+import { cordonNode, deleteNode, listNodes } from '../../source/kubernetes/change-nodes.ts';
+import { listWarnings } from '../../source/kubernetes/list-warnings.ts';
+import { listMachines, podsList, readList } from '../../source/kubernetes/read-kubernetes.ts';
+import { readApisInUse } from '../../source/kubernetes/removed-apis.ts';
+import { openHttpProxy, openSocksProxy } from '../helpers/proxy-server.ts';
+import { failureOf } from '../kubernetes/lab.ts';
+import { createAuthority } from './helpers/certificates.ts';
+import { type Access, rawRequest, realKubeconfig } from './helpers/client.ts';
+import { addNode, addPod, podSpec, podsPath } from './helpers/kubelet.ts';
+import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
+import { addNamespace, unhurried } from './helpers/objects.ts';
+import { lacksKubernetes } from './helpers/programs.ts';
+
+let cluster: RealKubernetes;
+
+const nodeNamed = async (name: string) =>
+  (await listNodes(cluster.kubeconfig, unhurried)).find((node) => node.name === name);
+
+describe.skipIf(lacksKubernetes)('with a real API server', () => {
+  beforeAll(async () => {
+    // The cache would keep serving the pages of a list for a while after etcd has forgotten them.
+    cluster = await startKubernetes({ apiServerFlags: ['--watch-cache=false'] });
+  });
+  afterAll(() => cluster?.stop());
+
+  describe('a Node', () => {
+    it('is read with its role, address and readiness', async () => {
+      const labels = { 'node-role.kubernetes.io/control-plane': '' };
+      await addNode(cluster, 'plane', { labels, address: '2001:db8::1' });
+      await addNode(cluster, 'worker', { isReady: false });
+      expect(await listMachines(cluster.kubeconfig, unhurried)).toEqual(
+        expect.arrayContaining([
+          { name: 'plane', role: 'controlplane', ready: true, addresses: ['2001:db8::1'] },
+          { name: 'worker', role: 'worker', ready: false, addresses: ['192.0.2.1'] },
+        ]),
+      );
+    });
+
+    it('is cordoned and uncordoned, and keeps its taints', async () => {
+      await addNode(cluster, 'tainted');
+      const taints = [{ key: 'dedicated', value: 'storage', effect: 'NoSchedule' }];
+      await cluster.must('PATCH', '/api/v1/nodes/tainted', { spec: { taints } });
+      for (const cordoned of [true, true, false]) {
+        await cordonNode(cluster.kubeconfig, 'tainted', cordoned, unhurried);
+        expect(await nodeNamed('tainted')).toMatchObject({ cordoned, taints });
+      }
+    });
+
+    it('is deleted, also twice; then it cannot be cordoned', async () => {
+      for (const name of ['old.example.com', 'kept']) await addNode(cluster, name);
+      await deleteNode(cluster.kubeconfig, 'old.example.com', unhurried);
+      await deleteNode(cluster.kubeconfig, 'old.example.com', unhurried);
+      expect([await nodeNamed('old.example.com'), await nodeNamed('kept')]).toEqual([
+        undefined,
+        expect.anything(),
+      ]);
+      const { kind } = await failureOf(cordonNode(cluster.kubeconfig, 'old.example.com', true, unhurried));
+      expect(kind).toBe('unimplemented');
+    });
+  });
+
+  describe('a list that is longer than a page', () => {
+    const names = Array.from({ length: 260 }, (_, index) => `pod-${String(index).padStart(3, '0')}`);
+    const list = { ...podsList, path: podsPath('many') };
+    const create = (name: string) =>
+      cluster.must('POST', list.path, { metadata: { name }, spec: podSpec('full') });
+
+    beforeAll(async () => {
+      await addNamespace(cluster, 'many');
+      for (let at = 0; at < names.length; at += 20) await Promise.all(names.slice(at, at + 20).map(create));
+    });
+
+    /** The names that the client reads, and which of its requests were answered with a page. */
+    function readPods(afterFirstPage: () => Promise<void>) {
+      return withApi(cluster.kubeconfig, unhurried, async (api) => {
+        const pages: boolean[] = [];
+        async function get(path: string, resource: string): Promise<unknown> {
+          if (pages.length === 1) await afterFirstPage();
+          const page = await api.get(path, resource);
+          pages.push(page !== null);
+          return page;
+        }
+        const pods = await readList({ ...api, get }, list);
+        return { pages, names: pods.map(({ name }) => name) };
+      });
+    }
+
+    it('is read whole', async () => {
+      expect(await readPods(async () => {})).toEqual({ pages: [true, true], names });
+    });
+
+    it('is read again from the start if its continue token has expired', async () => {
+      const read = await readPods(async () => {
+        // It belongs on the first page, so only a new start finds it.
+        const { metadata } = (await create('a-new-one')) as { metadata: { resourceVersion: string } };
+        await cluster.etcd.etcdctl('compact', metadata.resourceVersion, '--physical');
+      });
+      expect(read).toEqual({ pages: [true, false, true, true], names: ['a-new-one', ...names] });
+    });
+  });
+
+  it('a request that it throttles is sent again after Retry-After', async () => {
+    const access = await userWithOneSeat();
+    const release = await occupySeat(access);
+    await addNode(cluster, 'patient');
+    const rejected = async () => {
+      const metrics = await withApi(cluster.kubeconfig, unhurried, (api) => api.text('/metrics', 'metrics'));
+      return Number(
+        /^apiserver_flowcontrol_rejected_requests_total\{.*one-seat.*\} (\d+)/m.exec(metrics ?? '')?.[1],
+      );
+    };
+    const before = await rejected();
+    const cordoning = cordonNode(realKubeconfig(access), 'patient', true, unhurried);
+    await expect.poll(rejected).toBeGreaterThan(before);
+    release();
+    await cordoning;
+    expect(await nodeNamed('patient')).toMatchObject({ cordoned: true });
+  });
+
+  it('the warnings and the waiting pods are found by their field selectors', async () => {
+    const involvedObject = { kind: 'ReplicaSet', namespace: 'default', name: 'web' };
+    const event = { involvedObject, reason: 'FailedCreate', message: 'violates PodSecurity' };
+    for (const type of ['Warning', 'Normal'])
+      await cluster.must('POST', '/api/v1/namespaces/default/events', {
+        ...event,
+        type,
+        metadata: { name: type.toLowerCase() },
+      });
+    await addPod(cluster, { namespace: 'default', name: 'waits', node: 'plane', phase: 'Pending' });
+    const state = { waiting: { reason: 'ErrImagePull', message: 'not found' } };
+    await cluster.must('PATCH', `${podsPath('default')}/waits/status`, {
+      status: { containerStatuses: [{ name: 'main', state }] },
+    });
+    expect(await listWarnings(cluster.kubeconfig, unhurried)).toMatchObject([
+      { object: 'ReplicaSet/web', reason: 'FailedCreate' },
+      { object: 'Pod/waits', reason: 'ErrImagePull' },
+    ]);
+  });
+
+  it('objects are counted beyond the first, and an API that it lacks has none', async () => {
+    const schemas = 'flowcontrol.apiserver.k8s.io/v1/flowschemas';
+    const { items } = await cluster.must<{ items: unknown[] }>('GET', `/apis/${schemas}`);
+    const { lost } = await readApisInUse(
+      cluster.kubeconfig,
+      ['1.34', '1.35'],
+      [schemas, 'no.such.io/v1/things'],
+      unhurried,
+    );
+    expect(lost).toEqual([`${items.length} objects of ${schemas}`]);
+  });
+
+  it('the credentials or the CA of another cluster are refused', async () => {
+    const other = createAuthority();
+    const kindWith = async (change: Partial<Access>) =>
+      (await failureOf(listNodes(realKubeconfig({ ...cluster.access, ...change }), unhurried))).kind;
+    expect(await kindWith({ user: other.client('admin', 'system:masters') })).toBe('permission');
+    expect(await kindWith({ authority: other.certificate })).toBe('certificate');
+  });
+
+  describe('through a proxy', () => {
+    afterEach(() => vi.unstubAllEnvs());
+
+    it.each([
+      ['http', openHttpProxy],
+      ['socks5', openSocksProxy],
+    ])('%s: it is reached by a name that only the proxy knows', async (scheme, openProxy) => {
+      const proxy = await openProxy();
+      vi.stubEnv('HTTPS_PROXY', `${scheme}://${proxy.host}`);
+      const target = `api.cluster.test:${new URL(cluster.access.url).port}`;
+      const kubeconfig = realKubeconfig({ ...cluster.access, url: `https://${target}` });
+      expect(await listNodes(kubeconfig, unhurried)).toEqual(await listNodes(cluster.kubeconfig, unhurried));
+      expect(proxy.targets).toEqual([target]);
+    });
+  });
+});
+
+/** An admin for whom the server works on one request at a time, and rejects the others. system:masters is never throttled. */
+async function userWithOneSeat(): Promise<Access> {
+  const metadata = { name: 'one-seat' };
+  const flowControl = '/apis/flowcontrol.apiserver.k8s.io/v1';
+  const limited = {
+    nominalConcurrencyShares: 0,
+    borrowingLimitPercent: 0,
+    limitResponse: { type: 'Reject' },
+  };
+  await cluster.must('POST', `${flowControl}/prioritylevelconfigurations`, {
+    metadata,
+    spec: { type: 'Limited', limited },
+  });
+  const everything = {
+    verbs: ['*'],
+    apiGroups: ['*'],
+    resources: ['*'],
+    namespaces: ['*'],
+    clusterScope: true,
+  };
+  const rules = [{ subjects: [{ kind: 'Group', group: metadata }], resourceRules: [everything] }];
+  await cluster.must('POST', `${flowControl}/flowschemas`, {
+    metadata,
+    spec: { priorityLevelConfiguration: metadata, rules },
+  });
+  await cluster.must('POST', '/apis/rbac.authorization.k8s.io/v1/clusterrolebindings', {
+    metadata,
+    subjects: [{ kind: 'Group', ...metadata }],
+    roleRef: { kind: 'ClusterRole', name: 'cluster-admin' },
+  });
+  return { ...cluster.access, user: cluster.authority.client('throttled', metadata.name) };
+}
+
+/** Sends requests whose bodies never end, until the server rejects this user. Returns what ends them. */
+async function occupySeat(access: Access): Promise<() => void> {
+  const { url, authority: ca, user } = access;
+  const stop = new AbortController();
+  onTestFinished(() => stop.abort());
+  const options = { method: 'POST', ca, cert: user.certificate, key: user.key, signal: stop.signal };
+  const oneMore = () => {
+    request(`${url}/api/v1/nodes`, options)
+      .on('error', () => {})
+      .write('{');
+    return rawRequest(access, 'GET', '/api/v1/nodes');
+  };
+  await expect
+    .poll(oneMore, { interval: 500 })
+    .toMatchObject({ status: 429, headers: { 'retry-after': expect.any(String) } });
+  return () => stop.abort();
+}
