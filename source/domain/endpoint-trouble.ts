@@ -1,4 +1,5 @@
 import { hostOf } from './address.ts';
+import { talosctlLine } from './command-line.ts';
 import type { Failure, FailureKind } from './failure.ts';
 import type { NodeRecord } from './node.ts';
 
@@ -16,9 +17,10 @@ const kubernetesPort = /:6443\/*$/;
 /**
  * A load balancer forwards calls to a control plane, which may not be able to reach the balancer's address as a node.
  */
-const nameThem =
-  'check the endpoint; if it is a load balancer or a virtual IP, set the nodes: --nodes ADDRESS, or permanently `talosctl config node ADDRESS…`';
-const checkIt = 'check the endpoint: --endpoints ADDRESS, or permanently `talosctl config endpoint ADDRESS…`';
+const nameThem = (): string =>
+  `check the endpoint; if it is a load balancer or a virtual IP, set the nodes: --nodes ADDRESS, or permanently \`${talosctlLine('config', 'node', 'ADDRESS…')}\``;
+const checkIt = (): string =>
+  `check the endpoint: --endpoints ADDRESS, or permanently \`${talosctlLine('config', 'endpoint', 'ADDRESS…')}\``;
 
 /** False for an endpoint that is used as a node because none was named. */
 const isNamed = ({ sources }: Pick<NodeRecord, 'sources'>): boolean =>
@@ -48,9 +50,9 @@ export function endpointTrouble(
       ? `endpoint ${tried[0]} not reachable`
       : `no endpoint reachable (${tried.length} tried)`;
   if (!nodes.some(isNamed)) {
-    return { kind, message: `${who}, and no nodes are set: ${message}`, hint: nameThem };
+    return { kind, message: `${who}, and no nodes are set: ${message}`, hint: nameThem() };
   }
-  return { kind, message: `${who}: ${message}`, hint: hint ?? checkIt };
+  return { kind, message: `${who}: ${message}`, hint: hint ?? checkIt() };
 }
 
 /**

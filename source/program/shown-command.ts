@@ -39,7 +39,7 @@ function talosctlFromHere([program = '', ...words]: Words, { jump }: Identity): 
   if (jump.mode === 'forward') {
     // The tunnel closes after a minute, or once talosctl has finished with it.
     const tunnel = quoteForShell(['ssh', '-fD', String(socksPort), ...jump.ssh, 'sleep', '60']);
-    return isOfFile ? here : `${tunnel}; https_proxy=socks5://127.0.0.1:${socksPort} ${here}`;
+    return isOfFile ? here : `${tunnel}; HTTPS_PROXY=socks5://127.0.0.1:${socksPort} ${here}`;
   }
   const { ssh, sentFrom } = jump;
   // The shell there expands "~/" only outside of quotes.

@@ -132,7 +132,7 @@ describe('with a jump host', () => {
   it('a talosctl on this machine gets a tunnel', () => {
     open({ jump: { mode: 'forward', ssh: ['bastion'] } });
     expect(talosctlLine('health')).toBe(
-      'ssh -fD 1080 bastion sleep 60; https_proxy=socks5://127.0.0.1:1080 talosctl health',
+      'ssh -fD 1080 bastion sleep 60; HTTPS_PROXY=socks5://127.0.0.1:1080 talosctl health',
     );
   });
 });

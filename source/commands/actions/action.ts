@@ -1,4 +1,5 @@
 import type { ActionRequest, ActionState } from '../../domain/actions/types.ts';
+import { talosTuiLine } from '../../domain/command-line.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { openActions } from '../../program/actions/actions.ts';
 import { findClusterId } from '../../program/run/unfinished-run.ts';
@@ -58,7 +59,7 @@ function leftWords(change: ShortChange, name: string, phase: string | null): rea
     case 'drain':
       return [
         `left: ${name} is cordoned, and no more pods are evicted`,
-        `to continue, run: talos-tui drain ${name}; to undo it: talos-tui uncordon ${name}`,
+        `to continue, run: ${talosTuiLine('drain', name)}; to undo it: ${talosTuiLine('uncordon', name)}`,
       ];
     default:
       return [`left: unknown whether the ${change.kind} was done; to see it, run: talos-tui nodes`];
@@ -67,7 +68,7 @@ function leftWords(change: ShortChange, name: string, phase: string | null): rea
 
 /** How to read the log of a service without the live view. */
 export const logCommandHint = (service: string, node: string): string =>
-  `for its log, run: talos-tui logs ${node} -s ${service}`;
+  `for its log, run: ${talosTuiLine('logs', node, '-s', service)}`;
 
 /** From now on the cordon of the node is the user's, and not that of an interrupted run. */
 function forgetOwnCordon({ found, target }: ActionJob, clusterId: string | null): void {

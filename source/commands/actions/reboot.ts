@@ -1,3 +1,4 @@
+import { talosTuiLine } from '../../domain/command-line.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import type { PowerRequest } from '../../domain/power/types.ts';
 import type { RunState } from '../../domain/run/types.ts';
@@ -51,7 +52,7 @@ async function earlierRun(
   if (earlier?.kind === 'none' || (earlier?.kind === 'run' && earlier.state.phase === 'ended')) return null;
   // By now it is known whether it is this cluster's.
   const whole = run.unfinished(lastValue(clusterName) ?? context) ?? words;
-  return blockedPreview(whole, 'finish or watch it first: talos-tui upgrade --plain');
+  return blockedPreview(whole, `finish or watch it first: ${talosTuiLine('upgrade', '--plain')}`);
 }
 
 /**
@@ -131,7 +132,7 @@ function leave(run: RunSource, name: string): readonly string[] {
   }
   return [
     ...run.leftRunning().map((sentence) => `left: ${sentence}`),
-    `to watch it again, run: talos-tui reboot ${name}`,
+    `to watch it again, run: ${talosTuiLine('reboot', name)}`,
   ];
 }
 

@@ -1,5 +1,6 @@
 import path from 'node:path';
 import { createInterface } from 'node:readline';
+import { talosTuiLine } from '../../domain/command-line.ts';
 import { changedIn, hasWork, isRefused, type ShownConversion } from '../../domain/convert/conversion.ts';
 import { conversionLines, keptLine, warningLines } from '../../domain/convert/lines.ts';
 import { userKey } from '../../domain/own-keys.ts';
@@ -32,11 +33,11 @@ function ask(question: string): Promise<string> {
 
 type Print = (lines: readonly string[]) => Promise<unknown>;
 
-const nextLines = [
+const nextLines = (): readonly string[] => [
   'No machine has it yet. Give it to one first, and reboot that: only a reboot proves it.',
-  '  talos-tui apply NODE',
-  '  talos-tui reboot NODE',
-  '  talos-tui convert --verify NODE',
+  `  ${talosTuiLine('apply', 'NODE')}`,
+  `  ${talosTuiLine('reboot', 'NODE')}`,
+  `  ${talosTuiLine('convert', '--verify', 'NODE')}`,
 ];
 
 /** The machines of a practice end with this command. */
@@ -68,7 +69,7 @@ async function write(
   await print([
     ...changedIn(shown).map(({ file }) => `written: ${file}`),
     ...copies.map((file) => `copy: ${path.relative(shown.folder, file)}`),
-    ...(demo === null ? nextLines : practiceLines()),
+    ...(demo === null ? nextLines() : practiceLines()),
   ]);
   return exitCodes.healthy;
 }

@@ -1,4 +1,5 @@
 import { expandPath, userPlaces } from '../../config/paths.ts';
+import { talosTuiLine } from '../../domain/command-line.ts';
 import type { KubeconfigPlan, Offered } from '../../domain/kubeconfig/types.ts';
 import {
   certificateWords,
@@ -17,7 +18,6 @@ import { selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { quoteForShell } from '../../text/shell-quote.ts';
 import { jsonText, type Output, warn, withCluster } from '../shared/print.ts';
 import { usage } from '../usage.ts';
 import type { KubeconfigFlags } from './command.ts';
@@ -49,7 +49,7 @@ function blockedOutput(plan: KubeconfigPlan, reason: string): Output {
   warn(reason);
   if (isAllThere(plan)) return nothing(exitCodes.healthy);
   if (plan.takenIn !== null) {
-    warn(`→ talos-tui kubeconfig ${quoteForShell([plan.takenIn])} --merge --force replaces it`);
+    warn(`→ ${talosTuiLine('kubeconfig', plan.takenIn, '--merge', '--force')} replaces it`);
     warn('→ --context-name NAME uses another name');
     return nothing(exitCodes.notHealthy);
   }

@@ -1,3 +1,4 @@
+import { talosTuiLine } from '../../domain/command-line.ts';
 import { readTypedAddresses } from '../../domain/deploy/addresses.ts';
 import { durationText } from '../../domain/duration.ts';
 import { type NodeRecord, nodeName, roleOfNode } from '../../domain/node.ts';
@@ -39,7 +40,7 @@ async function save({ engine, found, voice }: RecoveryJob): Promise<boolean> {
 
 const joinLines = (node: NodeRecord): readonly string[] => [
   `Nothing is left of ${nodeName(node)} in etcd and Kubernetes.`,
-  'Now boot the new machine from the Talos image. To add it later, run: talos-tui deploy ADDRESS',
+  `Now boot the new machine from the Talos image. To add it later, run: ${talosTuiLine('deploy', 'ADDRESS')}`,
   'It joins with the secrets of this cluster. Never run talosctl bootstrap for it: that would make a second cluster.',
   ...(roleOfNode(node) === 'worker'
     ? []

@@ -1,3 +1,4 @@
+import { talosctlLine } from '../command-line.ts';
 import type { MemberCondition } from '../etcd.ts';
 import { unknownEtcd, unlisted } from '../etcd-words.ts';
 import { lastValue } from '../loaded.ts';
@@ -62,7 +63,7 @@ export function notReachable(input: PlanInput, node: NodeRecord): readonly strin
   if (stage !== null && leaving.includes(stage)) return [`${name} is ${stage}; wait until it is running`];
   if (endpointFor(node.address, input).endpoint === null) {
     return [
-      `no endpoint reaches ${name}; add another control plane as an endpoint: talosctl config endpoint ADDRESS…`,
+      `no endpoint reaches ${name}; add another control plane as an endpoint: ${talosctlLine('config', 'endpoint', 'ADDRESS…')}`,
     ];
   }
   return [];
@@ -98,7 +99,7 @@ export interface KnownEtcd {
 /** @returns the reason if the state is unknown */
 export function knownEtcd({ etcd }: PlanInput): KnownEtcd | { readonly reason: string } {
   const { members, list } = etcd;
-  if (list !== 'read') return { reason: `${unlisted}; run: talosctl etcd members` };
+  if (list !== 'read') return { reason: `${unlisted}; run: ${talosctlLine('etcd', 'members')}` };
   if (members === null) return { reason: `${unknownEtcd(etcd)}; the status of every member is needed first` };
   const voters = members.filter(({ learner }) => !learner);
   return { members, voters, healthyVoters: voters.filter(({ healthy }) => healthy).length };

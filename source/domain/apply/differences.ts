@@ -1,3 +1,4 @@
+import { talosTuiLine } from '../command-line.ts';
 import { type ConfigurationDocument, type Difference, placeText } from '../drift/difference.ts';
 import { valueAt } from '../drift/facts-of.ts';
 import { behindOf, effectOf, versionIn } from '../drift/meaning.ts';
@@ -76,7 +77,7 @@ export function neededUpgrade(
   const running = differences.find((one) => isOfUpgrade(one) && isBehind(one))?.node;
   const image = typeof running === 'string' ? withTag(written, running) : written;
   const changes = found.map(({ path, node, folder }) => `${path[0]} ${shortest(node)} → ${shortest(folder)}`);
-  const command = `talos-tui upgrade${image === null ? '' : ` --image ${image}`}`;
+  const command = talosTuiLine('upgrade', ...(image === null ? [] : ['--image', image]));
   const tag = image === null ? null : (parseImage(image)?.tag ?? null);
   return {
     target: { version: tag !== null && isVersion(tag) ? tag : null, image },
@@ -107,7 +108,7 @@ function whyStays(difference: Difference): string {
   const [new_, old] = [versionIn(folder), versionIn(node)];
   return isBehind(difference)
     ? `stays at ${old}: ${new_} would downgrade ${isOfUpgrade(difference) ? 'Talos' : 'Kubernetes'}`
-    : `stays at ${old}: run talos-tui upgrade-k8s --to ${new_.replace(/^v/, '')}`;
+    : `stays at ${old}: run ${talosTuiLine('upgrade-k8s', '--to', new_.replace(/^v/, ''))}`;
 }
 
 /** A control plane has five images of Kubernetes: one sentence is enough. */

@@ -1,3 +1,4 @@
+import { talosctlLine } from '../command-line.ts';
 import { issuerIn, examineCertificate as talosconfigCheck } from '../doctor/access.ts';
 import { remedyOf } from '../doctor/finding.ts';
 import type { EtcdSummary } from '../etcd.ts';
@@ -21,7 +22,12 @@ export interface TalosView {
 
 function certificateCheck(view: TalosView): HealthCheck {
   const { certificateNotAfter: notAfter } = view;
-  const unknown = healthFinding('warning', 'expiry date unknown', null, 'run: talosctl config info');
+  const unknown = healthFinding(
+    'warning',
+    'expiry date unknown',
+    null,
+    `run: ${talosctlLine('config', 'info')}`,
+  );
   const findings = talosconfigCheck(view, issuerIn(view.nodes)).findings.map((one) =>
     healthFinding(one.gravity === 'bad' ? 'failed' : 'warning', one.text, null, remedyOf(one)),
   );

@@ -1,5 +1,6 @@
 import { deathUnconfirmed, nodeObjectsOf, silentMachineOf, stillChecking } from '../actions/dead-machine.ts';
 import type { ActionRequest } from '../actions/types.ts';
+import { talosTuiLine } from '../command-line.ts';
 import { durationText } from '../duration.ts';
 import type { MemberView } from '../etcd-members.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
@@ -106,7 +107,7 @@ function blockerOf(remains: Remains, history: ReplacementHistory, now: number): 
   if (listed === null && !isOutOfEtcd) {
     return blocked(
       'etcd unknown',
-      `the etcd member list cannot be read, so ${name} may still be a member; if etcd has lost quorum, run: talos-tui doctor`,
+      `the etcd member list cannot be read, so ${name} may still be a member; if etcd has lost quorum, run: ${talosTuiLine('doctor')}`,
     );
   }
   const reasons = new Set(removalsOf(remains, history).flatMap((request) => blockersOf(request)));

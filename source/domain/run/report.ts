@@ -1,3 +1,4 @@
+import { talosTuiLine } from '../command-line.ts';
 import type { KubernetesPart } from '../upgrade-k8s/images.ts';
 import { commandsFor } from '../upgrade-k8s/path.ts';
 import { taskTitle } from './kinds.ts';
@@ -263,7 +264,7 @@ export function nextOf(state: RunState): string | null {
   const { version } = plan.choices.target;
   return version === null || plan.step === null || version === plan.step.to
     ? null
-    : `This was one step on the path to ${version}. For the next one, run: talos-tui upgrade --to ${version}`;
+    : `This was one step on the path to ${version}. For the next one, run: ${talosTuiLine('upgrade', '--to', version)}`;
 }
 
 /** How to leave a new patch of Kubernetes that turns out bad after its trial; empty if there is no older one to go back to. */
@@ -271,7 +272,7 @@ export function wayBackOf({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): re
   const { from, to } = upgradeIn(plan.task) ?? {};
   const isUsed = nodes.some(({ state }) => state === 'done');
   return from && isUsed
-    ? [`If Kubernetes ${to} turns out bad, go back: talos-tui upgrade-k8s --to ${from}`]
+    ? [`If Kubernetes ${to} turns out bad, go back: ${talosTuiLine('upgrade-k8s', '--to', from)}`]
     : [];
 }
 

@@ -1,3 +1,4 @@
+import { talosTuiLine } from '../command-line.ts';
 import type { ConfigurationDocument } from '../drift/difference.ts';
 import { valueAt } from '../drift/facts-of.ts';
 import type { Pending } from '../drift/node-drift.ts';
@@ -136,7 +137,7 @@ export function manifestsLeft(
 ): readonly string[] {
   const known = kubernetes.flatMap((one) => (one === null ? [] : [withoutVariant(one)]));
   const newest = known.toSorted(compareVersions).at(-1);
-  const command = newest === undefined ? 'talos-tui upgrade-k8s' : commandFor(newest);
+  const command = newest === undefined ? talosTuiLine('upgrade-k8s') : commandFor(newest);
   return older.length === 0
     ? []
     : [`this Talos has newer manifests (${listed(older)}); to update them, run: ${command}`];
@@ -189,7 +190,8 @@ export function manifestsCommand(
   return withoutPruning(first.command, input);
 }
 
-const commandFor = (version: string): string => `talos-tui upgrade-k8s --to ${version.replace(/^v/, '')}`;
+const commandFor = (version: string): string =>
+  talosTuiLine('upgrade-k8s', '--to', version.replace(/^v/, ''));
 
 /** What is left to do for the manifests that Talos applies, and the exact commands if they are safe now; empty if nothing is. */
 export function manifestLines(input: ManifestsInput): readonly string[] {

@@ -1,3 +1,4 @@
+import { talosTuiLine } from '../command-line.ts';
 import { compareMinors, minorAfter, minorDistance, minorOf } from '../minors.ts';
 import { blocked, warning } from '../preflight/finding.ts';
 import type { Finding, KubernetesStep, PathStep, TalosStep, UpgradePath } from '../preflight/plan.ts';
@@ -197,6 +198,6 @@ export function stagesTo(target: string, running: Running, table: ReleaseTable):
 /** What is typed for the first of these stages: for Kubernetes always the same, because each run plans the next step. */
 export function commandsFor([first, ...rest]: readonly Stage[], target: string): readonly string[] {
   if (!first) return [];
-  if (first.kind === 'kubernetes') return [`talos-tui upgrade-k8s --to ${target}`];
-  return [`talos-tui upgrade --to ${first.to}`, ...commandsFor(rest, target)];
+  if (first.kind === 'kubernetes') return [talosTuiLine('upgrade-k8s', '--to', target)];
+  return [talosTuiLine('upgrade', '--to', first.to), ...commandsFor(rest, target)];
 }

@@ -1,3 +1,4 @@
+import { talosTuiLine } from '../../domain/command-line.ts';
 import { changedIn, isRefused } from '../../domain/convert/conversion.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { lastValue } from '../../domain/loaded.ts';
@@ -120,9 +121,10 @@ export function openConversions(
         const opened = await plan(false);
         const { shown } = opened;
         const refused = shown.machines.find(isRefused);
-        if (refused) return `not possible for ${refused.name}; to see why, run: talos-tui convert --dry-run`;
+        if (refused)
+          return `not possible for ${refused.name}; to see why, run: ${talosTuiLine('convert', '--dry-run')}`;
         if (changedIn(shown).length === 0)
-          return 'no file can be converted; run: talos-tui convert --dry-run';
+          return `no file can be converted; run: ${talosTuiLine('convert', '--dry-run')}`;
         const copied = await opened.uncommitted();
         waiting = { plan: opened, copied };
         // The page may be longer than the screen: what cannot be undone comes first.

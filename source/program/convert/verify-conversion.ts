@@ -1,3 +1,4 @@
+import { talosTuiLine } from '../../domain/command-line.ts';
 import { changesOf } from '../../domain/convert/derived.ts';
 import { bootMarkerOf, type NodeRecord, nodeName } from '../../domain/node.ts';
 import { counted } from '../../domain/words.ts';
@@ -33,9 +34,9 @@ function judge(name: string, before: DerivedRecord, now: DerivedReading, boot: s
   const isNewer = (now.updatedAt ?? 0) > Date.parse(boot) + bootTakes;
   const next =
     now.configuration === before.configuration
-      ? `still has its configuration of ${since}: talos-tui apply ${name}`
+      ? `still has its configuration of ${since}: ${talosTuiLine('apply', name)}`
       : boot === before.boot || isNewer
-        ? `not rebooted with its new configuration, and only that proves it: talos-tui reboot ${name}`
+        ? `not rebooted with its new configuration, and only that proves it: ${talosTuiLine('reboot', name)}`
         : null;
   const changes = changesOf(before.derived, now.derived);
   const isProof = next === null;

@@ -1,4 +1,5 @@
 import type { ActionRequest } from '../../domain/actions/types.ts';
+import { talosTuiLine } from '../../domain/command-line.ts';
 import { memberToAsk } from '../../domain/etcd-members.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
@@ -92,7 +93,7 @@ const replaceNode = planned((screen) => {
   const step = nextReplacement(remains, nothingReplaced, cluster.clock);
   if (step.kind === 'blocked') return step.message;
   if (step.kind === 'join') {
-    return `nothing is left of ${nodeName(node)}; to add the new machine, run: talos-tui deploy ADDRESS`;
+    return `nothing is left of ${nodeName(node)}; to add the new machine, run: ${talosTuiLine('deploy', 'ADDRESS')}`;
   }
   // The list of Node objects may be minutes old. The action reads it again, and then blocks or warns.
   const { request } = step;

@@ -1,3 +1,4 @@
+import { talosTuiLine } from '../../domain/command-line.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { nodeName, roleOfNode } from '../../domain/node.ts';
 import { userKey } from '../../domain/own-keys.ts';
@@ -129,7 +130,7 @@ function ofUnfinished({ state }: RunProgress): readonly string[] {
   return [
     ...(left.length === 0 ? ['No node is in progress, and none goes down on its own.'] : left),
     ...notDone(state),
-    '`talos-tui upgrade` resumes the run, and asks again before every node.',
+    `\`${talosTuiLine('upgrade')}\` resumes the run, and asks again before every node.`,
   ];
 }
 

@@ -1,4 +1,5 @@
 import { isUnderWay as isActionUnderWay } from '../../domain/actions/machine.ts';
+import { talosTuiLine } from '../../domain/command-line.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { wrapWords } from '../../text/width.ts';
 import type { Screen } from '../screen.ts';
@@ -31,7 +32,8 @@ export function askQuit(screen: Screen): void {
 /** A practice cluster and the files of its run disappear when the program quits. */
 const practiceEnds = '· the practice cluster ends with the program, and the run with it';
 
-const takenUp = '· talos-tui upgrade resumes it: it checks the cluster and asks before every node';
+const takenUp = (): string =>
+  `· ${talosTuiLine('upgrade')} resumes it: it checks the cluster and asks before every node`;
 
 /** What continues without this screen. */
 export function whatStays({ upgrade }: Screen): readonly string[] {
@@ -43,7 +45,9 @@ function ofRun(screen: Screen): readonly string[] {
   if (!isRunUnderWay(screen.upgrade.run.getState())) return [];
   return [
     'A run is in progress. If you quit now:',
-    ...(screen.faults === null ? [...whatStays(screen).map((text) => `· ${text}`), takenUp] : [practiceEnds]),
+    ...(screen.faults === null
+      ? [...whatStays(screen).map((text) => `· ${text}`), takenUp()]
+      : [practiceEnds]),
   ];
 }
 

@@ -1,3 +1,4 @@
+import { talosTuiLine } from '../../domain/command-line.ts';
 import {
   type Difference,
   type KeyStep,
@@ -138,7 +139,7 @@ function oldFormText({ oldForm }: DriftState): string | null {
   const { files, byHand } = oldForm;
   const how =
     files === 0
-      ? 'to see what to write there, run: talos-tui convert --dry-run'
+      ? `to see what to write there, run: ${talosTuiLine('convert', '--dry-run')}`
       : `press ${userKey('convert', 'D')} to convert ${files === 1 ? 'it' : 'them'}`;
   return `▲ ${counted(files || byHand, 'file')} in the form from before Talos 1.14: ${how}`;
 }

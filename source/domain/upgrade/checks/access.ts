@@ -1,3 +1,4 @@
+import { talosctlLine } from '../../command-line.ts';
 import { errorOf, lastValue } from '../../loaded.ts';
 import { isVersion } from '../../minors.ts';
 import { finding } from '../../preflight/finding.ts';
@@ -25,7 +26,7 @@ function roleFindings({ readOnly, roles }: PlanInput): readonly Finding[] {
       finding(
         'warning',
         `could not check whether the talosconfig has the role ${needed}`,
-        'check its roles: talosctl config info',
+        `check its roles: ${talosctlLine('config', 'info')}`,
       ),
     );
   } else if (!roles.includes(needed)) {

@@ -1,3 +1,4 @@
+import { talosctlLine } from '../../command-line.ts';
 import { examineCertificate as talosconfigCheck } from '../../doctor/access.ts';
 import { remedyOf } from '../../doctor/finding.ts';
 import { finding } from '../../preflight/finding.ts';
@@ -19,7 +20,11 @@ function expiryFindings(input: PlanInput, draft: Draft): readonly Finding[] {
   const { certificateNotAfter: notAfter, now, choices } = input;
   if (notAfter === null) {
     return [
-      finding('warning', 'could not check when the client certificate expires', 'run: talosctl config info'),
+      finding(
+        'warning',
+        'could not check when the client certificate expires',
+        `run: ${talosctlLine('config', 'info')}`,
+      ),
     ];
   }
   const controlPlane = draft.nodes.find(({ role }) => role === 'controlplane')?.address ?? 'CONTROL-PLANE';

@@ -1,4 +1,5 @@
 import { hostOf, isAddress } from '../../address.ts';
+import { talosctlLine } from '../../command-line.ts';
 import { endpointFor, undecidedEndpoints, virtualHosts } from '../../preflight/endpoint.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
@@ -15,7 +16,8 @@ import {
   unreadFindings,
 } from './check.ts';
 
-const addAnother = 'add another control plane as an endpoint: talosctl config endpoint ADDRESS…';
+const addAnother = (): string =>
+  `add another control plane as an endpoint: ${talosctlLine('config', 'endpoint', 'ADDRESS…')}`;
 
 const virtualIps = 'the virtual IPs in the machine configuration';
 
@@ -30,7 +32,7 @@ function lostFindings(routes: readonly Route[], isSingle: boolean): readonly Fin
   const none = routes.filter(({ kind }) => kind === 'none').map(({ node }) => node);
   const itself = routes.filter(({ kind }) => kind === 'the node itself').map(({ node }) => node);
   return [
-    ...forAll(none, (names) => finding('blocked', `no endpoint reaches ${names}`, addAnother)),
+    ...forAll(none, (names) => finding('blocked', `no endpoint reaches ${names}`, addAnother())),
     ...forAll(itself, (names) =>
       isSingle
         ? finding(
@@ -41,7 +43,7 @@ function lostFindings(routes: readonly Route[], isSingle: boolean): readonly Fin
         : finding(
             'blocked',
             `the only endpoint for ${names} is the node itself, which goes down during the upgrade`,
-            addAnother,
+            addAnother(),
           ),
     ),
   ];
@@ -54,8 +56,8 @@ function heldFindings(routes: readonly Route[], isSingle: boolean): readonly Fin
       'blocked',
       `the endpoint ${endpoint} is a virtual IP that ${name} may hold; it will move to another node during the upgrade`,
       isSingle
-        ? `use the node's own address as the endpoint: talosctl config endpoint ${address}`
-        : addAnother,
+        ? `use the node's own address as the endpoint: ${talosctlLine('config', 'endpoint', address)}`
+        : addAnother(),
       { address, canOverride: true },
     ),
   );
@@ -65,7 +67,7 @@ function doubtfulFindings(routes: readonly Route[], words: string): readonly Fin
   return [...new Set(routes.map(({ endpoint }) => endpoint))].flatMap((endpoint) =>
     forAll(
       routes.filter((route) => route.endpoint === endpoint).map(({ node }) => node),
-      (names) => finding('warning', `${names}: the endpoint ${endpoint} ${words}`, addAnother),
+      (names) => finding('warning', `${names}: the endpoint ${endpoint} ${words}`, addAnother()),
     ),
   );
 }

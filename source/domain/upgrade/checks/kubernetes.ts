@@ -1,3 +1,4 @@
+import { talosctlLine, talosTuiLine } from '../../command-line.ts';
 import { remedyOf } from '../../doctor/finding.ts';
 import { examineKubernetes as diagnose, formerNames } from '../../doctor/kubernetes.ts';
 import { liveView } from '../../doctor/patient.ts';
@@ -89,7 +90,10 @@ function strangerFindings(nodes: readonly NodePlan[], input: PlanInput): readonl
   if (strangers.length === 0) return left;
   const names = strangers.map(({ name, ready }) => (ready ? name : `${name} (not Ready)`));
   const reason = `Kubernetes has nodes that talos-tui does not know, so they are not checked or upgraded: ${listedNames(names)}`;
-  return [...left, finding('warning', reason, 'add all nodes of the cluster: talosctl config node ADDRESS…')];
+  return [
+    ...left,
+    finding('warning', reason, `add all nodes of the cluster: ${talosctlLine('config', 'node', 'ADDRESS…')}`),
+  ];
 }
 
 /** Is every node Ready in Kubernetes? */
@@ -117,7 +121,7 @@ export const kubernetesCheck: CheckRule = (input, { nodes }) => {
 /** The plan has the exact command. */
 function kubernetesFirst({ from, to, why }: KubernetesStep): Finding {
   const reason = `upgrade Kubernetes ${from} to ${to} first: ${why}`;
-  return finding('blocked', reason, `run talos-tui upgrade-k8s --to ${to}, then plan again`);
+  return finding('blocked', reason, `run ${talosTuiLine('upgrade-k8s', '--to', to)}, then plan again`);
 }
 
 function isWithin(version: string, { oldest, newest }: MinorRange): boolean {

@@ -1,5 +1,6 @@
 import { hostOf } from '../../address.ts';
 import { timeSince } from '../../age.ts';
+import { talosctlLine } from '../../command-line.ts';
 import { errorOf, lastValue } from '../../loaded.ts';
 import { isVersion } from '../../minors.ts';
 import { isSilent, type NodeRecord, nodeName, roleOfNode } from '../../node.ts';
@@ -109,7 +110,9 @@ export function virtualName(
 ): Finding | null {
   if (!virtual.has(hostOf(address))) return null;
   const reason = `${name} is listed by the virtual IP ${address}, which moves to another node when it goes down`;
-  return finding('blocked', reason, 'use its own address: talosctl config node ADDRESS…', { address });
+  return finding('blocked', reason, `use its own address: ${talosctlLine('config', 'node', 'ADDRESS…')}`, {
+    address,
+  });
 }
 
 /** A machine listed twice would go down twice, and would count as its own replacement. */
@@ -119,7 +122,7 @@ export function twiceNamed(nodes: readonly NodeRecord[]): readonly Finding[] {
   return [...machines].flatMap(([identity, names]) => {
     if (identity === null || names.length < 2) return [];
     const addresses = names.map(({ address }) => address).join(' and ');
-    const remedy = 'list it only once: talosctl config node ADDRESS…, or the nodes in config.json';
+    const remedy = `list it only once: ${talosctlLine('config', 'node', 'ADDRESS…')}, or the nodes in config.json`;
     return [finding('blocked', `${addresses} are the same machine`, remedy)];
   });
 }

@@ -1,3 +1,4 @@
+import { talosctlLine } from '../../command-line.ts';
 import { clusterEtcdCheck, etcdUnknown } from '../../doctor/etcd.ts';
 import { remedyOf } from '../../doctor/finding.ts';
 import type { EtcdSummary } from '../../etcd.ts';
@@ -37,7 +38,7 @@ function findingOf({ etcd, nodes }: PlanInput, node: NodePlan): Finding | null {
   if (lost) return finding('blocked', lost.text, remedyOf(lost));
   if (breaks !== null) return finding('blocked', breaks, quorumRemedy(etcd));
   if (role !== 'worker' && !etcd.members?.some(({ id }) => id === memberId)) {
-    const remedy = 'check its etcd: talosctl etcd status, talosctl service etcd';
+    const remedy = `check its etcd: ${talosctlLine('etcd', 'status')}, ${talosctlLine('service', 'etcd')}`;
     return finding('blocked', `${name}: its etcd member is unknown`, remedy);
   }
   const [only] = warnings;
@@ -68,7 +69,7 @@ function leaderFindings(input: PlanInput, draft: Draft): readonly Finding[] {
   }
   const leader = controlPlanes.find(({ address }) => address === leaderAddress);
   if (!leader || leader === controlPlanes.at(-1)) return [];
-  const remedy = `move it after the other control planes, or give up its leadership: talosctl -n ${leader.address} etcd forfeit-leadership`;
+  const remedy = `move it after the other control planes, or give up its leadership: ${talosctlLine('-n', leader.address, 'etcd', 'forfeit-leadership')}`;
   return [
     finding(
       'warning',
