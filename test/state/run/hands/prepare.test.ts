@@ -3,6 +3,8 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { RunState } from '../../../../source/domain/run/types.ts';
+import { snapshotOf } from '../../../../source/simulator/etcd-data.ts';
+import { createJournal } from '../../../../source/state/run/journal.ts';
 import { update } from '../../../../source/state/store.ts';
 import type { Answer, Call } from '../../../../source/talosctl/runner.ts';
 import { snapshotFile } from '../../../helpers/etcd-snapshot.ts';
@@ -21,12 +23,12 @@ const isSnapshot = ({ command }: Call): boolean => command[1] === 'snapshot';
 const isPull = ({ command }: Call): boolean => command[1] === 'pull';
 
 /** talosctl as it writes a snapshot, which the practice cluster in this process does not. */
-function writesSnapshots(lab: HandsLab): void {
+function writesSnapshots(lab: HandsLab, data = content): void {
   lab.intercept = (call) => {
     if (!isSnapshot(call)) return undefined;
     const file = call.command[2] ?? '';
-    writeFileSync(file, content);
-    return Promise.resolve(saved(file, content.length));
+    writeFileSync(file, data);
+    return Promise.resolve(saved(file, data.length));
   };
 }
 
@@ -55,6 +57,28 @@ describe('before the first node', () => {
     expect(callsOf(lab, 'image pull')).toHaveLength(3);
     expect(lab.told).toContain('taking an etcd snapshot');
     expect(lab.told.at(-1)).toBe('image pulled on 3 of 3 nodes');
+  });
+
+  it('older snapshots are deleted, but not that of an unfinished run or of another cluster', async () => {
+    const lab = await startHandsLab();
+    update(lab.store, (state) => ({ ...state, clusterKey: '3fa91c07aabbccdd' }));
+    writesSnapshots(lab, snapshotOf({ at: 0, revision: 5, cordoned: [], deleted: [], hostnames: [] }));
+    async function run(isEnded: boolean, changes: Partial<RunState['plan']> = {}): Promise<string> {
+      const state = lab.begin(changes);
+      const { snapshot } = await prepare(lab, state);
+      const [at, address] = [Date.now(), state.plan.nodes[0]?.address ?? ''];
+      const journal = createJournal(lab.folder, state.plan, at);
+      journal.append({ at, event: { type: 'prepared', problems: [], snapshot, ticket: state.ticket } });
+      if (isEnded) journal.append({ at, event: { type: 'chosen', address, choice: 'abort' } });
+      journal.close();
+      return path.basename(snapshot?.path ?? '');
+    }
+    const kept = [await run(false), await run(true, { clusterId: 'another' })];
+    await run(true);
+    kept.push(await run(true), await run(true), await run(true));
+    expect(snapshots(lab)).toEqual(kept);
+    expect(kept[0]).toMatch(/Z-3fa91c07\.db$/);
+    expect(lab.told).toContain('deleted 1 etcd snapshot of earlier runs');
   });
 
   it('what is done already is not done again', async () => {
