@@ -1,6 +1,7 @@
-import { isMap, isScalar, parseDocument } from 'yaml';
+import { type Document, isMap, isScalar, parseDocument } from 'yaml';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
+import { contextsOf } from './talosconfig.ts';
 
 /** What identifies the client; the rest of a context is the user's own. */
 const fields = ['ca', 'crt', 'key'] as const;
@@ -43,11 +44,36 @@ export function withNewCertificate(source: string, context: string, made: string
     .reduce((text, { from, to, text: value }) => text.slice(0, from) + value + text.slice(to), source);
 }
 
+const ownKeys: readonly string[] = ['context', 'contexts'];
+
 interface TalosconfigEntry {
   /** The name of the context; an older one of this name is replaced. */
   readonly name: string;
   readonly endpoints: readonly string[];
   readonly nodes: readonly string[];
+  /** It becomes the current context only if the file has none. */
+  readonly keepsCurrent?: boolean;
+}
+
+/**
+ * A talosconfig to edit; it may be empty. A kubeconfig has `contexts`, too, so that key alone proves nothing.
+ *
+ * @throws AppError `configuration` for any other file
+ */
+export function openTalosconfig(text: string): Document {
+  const refused = (why: string): AppError =>
+    new AppError(
+      'configuration',
+      `the file ${why}, so it was not changed`,
+      'Repair it, or set another one with --talosconfig.',
+    );
+  const file = parseDocument(text, { logLevel: 'silent' });
+  if (file.errors.length > 0) throw refused('is not valid YAML');
+  if (file.contents === null) return file;
+  const keys = isMap(file.contents) ? file.contents.items.map(({ key }) => String(key)) : null;
+  const isOwn = keys?.every((key) => ownKeys.includes(key)) || ownKeys.every((key) => keys?.includes(key));
+  if (isOwn && contextsOf(text) !== null) return file;
+  throw refused(keys?.includes('clusters') ? 'is a kubeconfig, not a talosconfig' : 'is not a talosconfig');
 }
 
 /**
@@ -55,28 +81,21 @@ interface TalosconfigEntry {
  *
  * @param text - the file that is there; null for none
  * @param made - what `talosctl gen config` has made of the secrets
- * @throws AppError `configuration` if the file that is there is no talosconfig
+ * @throws AppError `configuration` if the existing file is not a talosconfig
  */
 export function mergeTalosconfig(
   text: string | null,
   made: string,
-  { name, endpoints, nodes }: TalosconfigEntry,
+  { name, endpoints, nodes, keepsCurrent = false }: TalosconfigEntry,
 ): string {
   const { contexts = {} } = (parseDocument(made).toJS() ?? {}) as { contexts?: Record<string, object> };
   const [context] = Object.values(contexts);
   if (!context) throw new AppError('other', 'talosctl made a talosconfig without a context');
-  const file = parseDocument(text ?? '');
-  if (file.errors.length > 0 || (file.contents !== null && !isMap(file.contents))) {
-    throw new AppError(
-      'configuration',
-      'the talosconfig is not valid YAML',
-      'Repair it, or name another one.',
-    );
-  }
+  const file = openTalosconfig(text ?? '');
   if (file.contents === null) file.contents = file.createNode({}) as never;
   // An empty `contexts:` is none.
   if (!isMap(file.get('contexts'))) file.set('contexts', file.createNode({}));
   file.setIn(['contexts', name], file.createNode({ ...context, endpoints, nodes }));
-  file.set('context', name);
+  if (!keepsCurrent || !file.get('context')) file.set('context', name);
   return file.toString({ lineWidth: 0 });
 }

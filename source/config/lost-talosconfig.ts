@@ -1,13 +1,16 @@
-import { parseDocument } from 'yaml';
+import { parseDocument, stringify } from 'yaml';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { mergeTalosconfig, withNewCertificate } from './edit-talosconfig.ts';
-import { authorityOf, contextsOf } from './talosconfig.ts';
+import { signClientCertificate, type TalosKeyPair } from './client-certificate.ts';
+import { mergeTalosconfig, openTalosconfig, withNewCertificate } from './edit-talosconfig.ts';
+import { authorityOf, contextsOf, readCertificate } from './talosconfig.ts';
 
-/** How a new context is called, if there is no old one, and whom it asks. */
-export interface NewContext {
+/** What the user has asked for, and what a new context needs. */
+export interface WantedContext {
   /** As the user has named it; null: that of the cluster. */
   readonly named: string | null;
+  /** null: those of the old certificate, or os:admin for a new context. */
+  readonly roles: readonly string[] | null;
   readonly clusterName: string | null;
   readonly endpoints: readonly string[];
 }
@@ -18,49 +21,64 @@ export interface Regained {
   readonly context: string;
   /** False if an old context of this cluster got new credentials. */
   readonly isNew: boolean;
+  readonly roles: readonly string[];
+  /** The context that talosctl uses by default. */
+  readonly currentContext: string;
 }
+
+const currentOf = (text: string): string => String(parseDocument(text).get('context') ?? '');
 
 /** The context of this cluster: the one that is named, else the current one, else any other; null if there is none. */
 function oldContext(text: string, authority: string, named: string | null): string | null {
-  const names = contextsOf(text) ?? [];
-  const own = names.filter((name) => authorityOf(text, name) === authority);
-  if (named === null) return own.find((name) => name === currentOf(text)) ?? own[0] ?? null;
-  if (!names.includes(named) || own.includes(named)) return own.find((name) => name === named) ?? null;
-  throw taken(named);
+  const own = (contextsOf(text) ?? []).filter((name) => authorityOf(text, name) === authority);
+  return (
+    own.find((name) => name === (named ?? currentOf(text))) ?? (named === null ? (own[0] ?? null) : null)
+  );
 }
 
-const currentOf = (text: string): string => String(parseDocument(text).get('context'));
-
-const taken = (name: string): AppError =>
-  new AppError(
+/** @throws AppError `configuration` if they are unknown: a guess could turn a reader into an admin */
+function rolesOf(text: string, context: string): readonly string[] {
+  const crt = parseDocument(text).getIn(['contexts', context, 'crt']);
+  const { roles } = readCertificate(typeof crt === 'string' ? crt : null);
+  if (roles !== null && roles.length > 0) return roles;
+  throw new AppError(
     'configuration',
-    `the context ${sanitizeLine(name)} belongs to another cluster than these secrets`,
-    'Name a new one with --context NAME.',
+    `the role of the context ${sanitizeLine(context)} cannot be read from its certificate`,
+    'Set it with --roles, e.g. --roles os:reader.',
   );
+}
+
+/** @throws AppError `configuration` if the name is taken, or the endpoints are unknown */
+function newContext(text: string, { named, clusterName, endpoints }: WantedContext): string {
+  const name = named ?? clusterName ?? 'talos';
+  if (contextsOf(text)?.includes(name)) {
+    const message = `the context ${sanitizeLine(name)} belongs to another cluster than these secrets`;
+    throw new AppError('configuration', message, 'Name a new one with --context NAME.');
+  }
+  if (endpoints.length > 0) return name;
+  throw new AppError(
+    'configuration',
+    'the addresses of the control planes are unknown',
+    'Set their own addresses, not a virtual IP: --endpoints 10.0.0.1,10.0.0.2',
+  );
+}
 
 /**
- * Puts new credentials into a talosconfig: into the context that the cluster has there, which is known by its certificate; else
- * into a new one. Other contexts stay as they are.
+ * Puts new credentials into a talosconfig: into the context that the cluster has there, which is known by its CA; otherwise into a
+ * new one. Other contexts stay as they are, and so does the choice of the current one.
  *
- * @param text - the file that is there; null for none
- * @param made - what `talosctl gen config` has made of the secrets
- * @throws AppError `configuration` if the name belongs to another cluster, or nobody knows where the control planes are
+ * @param text - the existing file; empty if there is none
+ * @param now - in ms since the epoch
+ * @throws AppError `configuration`, e.g. if the file is not a talosconfig
  */
-export function regain(
-  text: string | null,
-  made: string,
-  { named, clusterName, endpoints }: NewContext,
-): Regained {
-  const [only = ''] = contextsOf(made) ?? [];
-  const old = text === null ? null : oldContext(text, authorityOf(made, only) ?? '', named);
-  if (text !== null && old !== null) {
-    return { text: withNewCertificate(text, old, made), context: old, isNew: false };
-  }
-  const name = named ?? clusterName ?? 'talos';
-  if (text !== null && contextsOf(text)?.includes(name)) throw taken(name);
-  if (endpoints.length === 0) {
-    const hint = 'Name them: --endpoints 10.0.0.1,10.0.0.2';
-    throw new AppError('configuration', 'the addresses of the control planes are unknown', hint);
-  }
-  return { text: mergeTalosconfig(text, made, { name, endpoints, nodes: [] }), context: name, isNew: true };
+export function regain(text: string, authority: TalosKeyPair, wanted: WantedContext, now: number): Regained {
+  openTalosconfig(text);
+  const old = oldContext(text, authority.crt, wanted.named);
+  const context = old ?? newContext(text, wanted);
+  const roles = wanted.roles ?? (old === null ? ['os:admin'] : rolesOf(text, old));
+  const credentials = { ca: authority.crt, ...signClientCertificate(authority, roles, now) };
+  const made = stringify({ contexts: { made: credentials } }, { lineWidth: 0 });
+  const entry = { name: context, endpoints: wanted.endpoints, nodes: [], keepsCurrent: true };
+  const changed = old === null ? mergeTalosconfig(text, made, entry) : withNewCertificate(text, old, made);
+  return { text: changed, context, isNew: old === null, roles, currentContext: currentOf(changed) };
 }

@@ -33,11 +33,16 @@ function isForeign(folder: string, documents: readonly ConfigurationDocument[]):
   if (!existsSync(file)) return false;
   const secrets = parse(readFileSync(file, 'utf8')) as {
     readonly cluster?: { readonly id?: unknown };
+    readonly certs?: { readonly os?: { readonly crt?: unknown } };
   } | null;
-  const id = secrets?.cluster?.id;
+  const id = idOf(documents);
+  // A cluster without an ID is known by its Talos CA. The ID comes first, because it outlasts a rotation of the CA.
+  const [own, theirs] = id
+    ? [secrets?.cluster?.id, id]
+    : [secrets?.certs?.os?.crt, valueAt(documents, 'v1alpha1', 'machine', 'ca', 'crt')];
   // Encrypted with SOPS, so unknown.
-  if (typeof id === 'string' && id.startsWith('ENC[')) return false;
-  return id !== idOf(documents);
+  if (typeof own === 'string' && own.startsWith('ENC[')) return false;
+  return own !== theirs;
 }
 
 /**

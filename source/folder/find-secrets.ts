@@ -12,12 +12,6 @@ import { valuesFile } from './written-values.ts';
 const plainText = (value: unknown): string | null =>
   typeof value === 'string' && value !== '' && !value.startsWith('ENC[') ? value : null;
 
-/** "10.0.0.10" of "https://10.0.0.10:6443". */
-const hostIn = (endpoint: unknown): readonly string[] =>
-  typeof endpoint === 'string' && URL.canParse(endpoint)
-    ? [new URL(endpoint).hostname.replace(/^\[|\]$/g, '')]
-    : [];
-
 const isControlPlane = ({ documents }: GoodFile): boolean => factsOf(documents).role === 'controlplane';
 
 /** A complete configuration of a control plane has all secrets of its cluster; one that was made for showing has no keys. */
@@ -37,7 +31,8 @@ function fromConfigurations(files: readonly ReadFile[]): SecretsFile | null {
     isConfiguration: true,
     authority: plainText(written('machine', 'ca', 'crt')),
     clusterName: plainText(written('cluster', 'clusterName')),
-    addresses: [...new Set([...own, ...hostIn(written('cluster', 'controlPlane', 'endpoint'))])],
+    // Never the Kubernetes endpoint: a virtual IP is gone when etcd loses quorum, and a load balancer may serve port 6443 alone.
+    addresses: [...new Set(own)],
   };
 }
 
@@ -52,7 +47,7 @@ function fromSecrets(folder: PlainFolder): SecretsFile {
     isConfiguration: false,
     authority: certificates.find((one) => one !== null) ?? null,
     clusterName: written.clusterName ?? null,
-    addresses: hostIn(written.endpoint),
+    addresses: [],
   };
 }
 

@@ -5,6 +5,7 @@ import { documentsText } from '../talosctl/parse/configuration-documents.ts';
 import { withPrivateFile } from '../talosctl/private-file.ts';
 import { AppError } from '../text/errors.ts';
 import { givenBy } from './given.ts';
+import { acceptedSecrets } from './joining-secrets.ts';
 import type { OpenFolder } from './open-folder.ts';
 import {
   generateSecrets,
@@ -88,7 +89,7 @@ export async function openPreparedFolder(
         throw new AppError('configuration', 'the folder has no complete configuration of a control plane');
       }
       const secrets = await generateSecrets(given.talosVersion, textOf(found), tools);
-      const text = await withPrivateFile('secrets.yaml', secrets, (file) =>
+      const text = await withPrivateFile('secrets.yaml', acceptedSecrets(secrets) ?? secrets, (file) =>
         generateTalosconfig(file, given, tools),
       );
       return { name: given.clusterName, text };

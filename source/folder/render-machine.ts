@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import { placeText } from '../domain/drift/difference.ts';
 import { closeValues } from '../domain/drift/open-values.ts';
 import type { RunProgram } from '../talosctl/child.ts';
@@ -6,6 +7,7 @@ import { readDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { withPrivateFile } from '../talosctl/private-file.ts';
 import { AppError } from '../text/errors.ts';
 import type { Given } from './given.ts';
+import { acceptedSecrets, withClusterSecrets } from './joining-secrets.ts';
 import { listFiles } from './list-files.ts';
 import { type PatchFile, patchesFor } from './patches.ts';
 import { generateCommand, missingPatch, type PlainFolder, plainFolder } from './plain.ts';
@@ -143,6 +145,7 @@ export function generateTalosconfig(
 /**
  * Makes and checks the configuration of a machine, in a private folder that is removed after use, also after a `kill -9`.
  *
+ * @param running - the configuration of a control plane, if the machine joins its cluster
  * @throws AppError if talosctl refuses the folder
  */
 export async function withRendered<T>(
@@ -150,12 +153,23 @@ export async function withRendered<T>(
   machine: RenderedMachine,
   tools: RenderTools,
   use: (file: string) => Promise<T>,
+  running: string | null = null,
 ): Promise<T> {
-  const make = (plain: PlainFolder): Promise<string> => {
+  const generate = (plain: PlainFolder): Promise<string> => {
     const missing = missingPatch(plain, plain.patches);
     if (missing) throw new AppError('configuration', missing.reason, missing.next);
     const args = generateCommand(plain, plain.patches, machine.role, givenIn(plain));
     return runTalosctl(args, `the configuration of ${machine.hostname} cannot be made`, tools);
+  };
+  const make = async (plain: PlainFolder): Promise<string> => {
+    if (running === null) return generate(plain);
+    const accepted = acceptedSecrets(await readFile(plain.secrets.path, 'utf8'));
+    const made = await (accepted === null
+      ? generate(plain)
+      : withPrivateFile('secrets.yaml', accepted, (path) =>
+          generate({ ...plain, secrets: { ...plain.secrets, path } }),
+        ));
+    return withClusterSecrets(made, running, accepted !== null);
   };
   const text = await withSecrets(folder, tools, make, (all) => patchesFor(all, machine));
   return withChecked(machine.hostname, text, tools, use);

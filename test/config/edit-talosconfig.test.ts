@@ -91,7 +91,14 @@ describe('the talosconfig', () => {
     });
   });
 
-  it.each(['- a\n', 'a: [\n'])('%j is left alone: it is none', (text) => {
-    expect(() => mergeTalosconfig(text, made, entry)).toThrow('not valid YAML');
+  it.each([
+    ['a: [\n', 'is not valid YAML'],
+    ['- a\n', 'is not a talosconfig'],
+    ['version: v1alpha1\nmachine: {}\n', 'is not a talosconfig'],
+    ['contexts: [a]\n', 'is not a talosconfig'],
+    ['apiVersion: v1\nkind: Config\nclusters: []\ncontexts:\n  - name: a\n', 'is a kubeconfig'],
+    ['apiVersion: v1\nkind: Config\nclusters: null\ncontexts: null\n', 'is a kubeconfig'],
+  ])('%j is left alone: it %s', (text, why) => {
+    expect(() => mergeTalosconfig(text, made, entry)).toThrow(why);
   });
 });

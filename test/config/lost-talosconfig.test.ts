@@ -1,61 +1,83 @@
 import { describe, expect, it } from 'vitest';
-import { parse } from 'yaml';
-import { regain } from '../../source/config/lost-talosconfig.ts';
+import { parse, stringify } from 'yaml';
+import { signClientCertificate, type TalosKeyPair } from '../../source/config/client-certificate.ts';
+import { regain, type WantedContext } from '../../source/config/lost-talosconfig.ts';
+import { readCertificate } from '../../source/config/talosconfig.ts';
+import { authorities } from '../helpers/talos-authority.ts';
 
-const credentials = (of: string): string =>
-  `ca: ${of}\n    crt: ${of}-old\n    key: ${of}-old\n`.replaceAll('-', '+');
-const file = `context: work
-contexts:
-  home:
-    endpoints: [10.0.0.1]
-    ${credentials('HOME')}  work:
-    endpoints: [10.9.9.9]
-    ${credentials('WORK')}`;
-const made =
-  'context: talos\ncontexts:\n  talos:\n    endpoints: []\n    ca: HOME\n    crt: NEW\n    key: NEW\n';
-const unknown = { named: null, clusterName: null, endpoints: [] };
+const { os: home, etcd: work, k8s: third } = authorities;
+const now = Date.parse('2027-01-01T00:00:00Z');
+
+const expired = (authority: TalosKeyPair, role: string) => ({
+  endpoints: ['10.0.0.1'],
+  ca: authority.crt,
+  ...signClientCertificate(authority, [role], 0),
+});
+const contexts = {
+  home: expired(home, 'os:admin'),
+  reader: expired(home, 'os:reader'),
+  work: expired(work, 'os:admin'),
+};
+const fileWith = (context: string, all: object = contexts): string =>
+  `# mine\n${stringify({ context, contexts: all }, { lineWidth: 0 })}`;
+const file = fileWith('work');
+
+const run = (text: string, authority: TalosKeyPair, wanted: Partial<WantedContext> = {}) =>
+  regain(text, authority, { named: null, roles: null, clusterName: null, endpoints: [], ...wanted }, now);
+const certificateIn = (text: string, name: string) => readCertificate(parse(text).contexts[name].crt);
 
 describe('a talosconfig that has expired', () => {
   it('gets new credentials in the context of the same cluster, and keeps the rest', () => {
-    const { text, context, isNew } = regain(file, made, unknown);
-    expect([context, isNew]).toEqual(['home', false]);
-    expect(text).toBe(file.replaceAll('HOME+old', 'NEW'));
+    const { text, ...told } = run(file, home);
+    expect(told).toEqual({ context: 'home', isNew: false, roles: ['os:admin'], currentContext: 'work' });
+    const { crt, key } = parse(text).contexts.home;
+    expect(text).toBe(file.replace(contexts.home.crt, crt).replace(contexts.home.key, key));
+    expect(certificateIn(text, 'home').notAfter).toBeGreaterThan(now);
   });
 
-  it('gets them in the current context if the cluster has several', () => {
-    const both = file.replace('context: work', 'context: work # since May').replaceAll('WORK', 'HOME');
-    expect(regain(both, made, unknown).context).toBe('work');
+  it('keeps a reader a reader, unless other roles are asked for', () => {
+    const { text, context } = run(fileWith('reader'), home);
+    expect([context, certificateIn(text, 'reader').roles]).toEqual(['reader', ['os:reader']]);
+    const raised = run(file, home, { named: 'reader', roles: ['os:operator'] });
+    expect(certificateIn(raised.text, 'reader').roles).toEqual(['os:operator']);
+  });
+
+  it('guesses no role for a damaged certificate', () => {
+    const damaged = fileWith('home', { home: { ...contexts.home, crt: 'Q1JU' } });
+    expect(() => run(damaged, home)).toThrow('the role of the context home cannot be read');
+    expect(run(damaged, home, { roles: ['os:reader'] }).roles).toEqual(['os:reader']);
   });
 
   it('is not changed for another cluster', () => {
-    expect(() => regain(file, made, { ...unknown, named: 'work' })).toThrow(
+    expect(() => run(file, home, { named: 'work' })).toThrow(
       'the context work belongs to another cluster than these secrets',
     );
-    const foreign = made.replace('ca: HOME', 'ca: THIRD');
-    expect(() => regain(file, foreign, { ...unknown, clusterName: 'work', endpoints: ['10.1.1.1'] })).toThrow(
+    expect(() => run(file, third, { clusterName: 'work', endpoints: ['10.1.1.1'] })).toThrow(
       'belongs to another cluster',
     );
   });
 });
 
 describe('a talosconfig that is lost', () => {
-  it('gets a context of the cluster’s name, with its control planes', () => {
-    const { text, isNew } = regain(null, made, { ...unknown, clusterName: 'home', endpoints: ['10.0.0.1'] });
-    expect(isNew).toBe(true);
+  it('gets an admin context of the cluster’s name, with its control planes', () => {
+    const { text, isNew } = run('', home, { clusterName: 'home', endpoints: ['10.0.0.1'] });
+    expect([isNew, certificateIn(text, 'home').roles]).toEqual([true, ['os:admin']]);
     expect(parse(text)).toMatchObject({
       context: 'home',
-      contexts: { home: { ca: 'HOME', crt: 'NEW', endpoints: ['10.0.0.1'] } },
+      contexts: { home: { ca: home.crt, endpoints: ['10.0.0.1'] } },
     });
   });
 
-  it('or of the name that the user gives; others stay', () => {
-    const foreign = made.replace('ca: HOME', 'ca: THIRD');
-    const { text, context } = regain(file, foreign, { ...unknown, named: 'lab', endpoints: ['10.1.1.1'] });
-    expect(context).toBe('lab');
-    expect(Object.keys(parse(text).contexts)).toEqual(['home', 'work', 'lab']);
+  it('or of the name that the user gives; the other contexts and the current one stay', () => {
+    const { text } = run(file, third, { named: 'lab', endpoints: ['10.1.1.1'] });
+    expect(parse(text)).toEqual({ context: 'work', contexts: { ...contexts, lab: expect.anything() } });
   });
 
-  it('needs to know whom to ask', () => {
-    expect(() => regain(null, made, unknown)).toThrow('the addresses of the control planes are unknown');
+  it('needs the endpoints', () => {
+    expect(() => run('', home)).toThrow('the addresses of the control planes are unknown');
   });
+});
+
+it('a kubeconfig is refused before anything else is asked for', () => {
+  expect(() => run('kind: Config\nclusters: []\ncontexts: []\n', home)).toThrow('is a kubeconfig');
 });

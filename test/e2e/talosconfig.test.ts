@@ -1,41 +1,57 @@
-import { execFile } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { promisify } from 'node:util';
 import { afterAll, expect, it } from 'vitest';
-import { parse } from 'yaml';
+import { parse, stringify } from 'yaml';
 import { closeLabs, openLab } from '../helpers/lab.ts';
+import { authorities, recordedSecretsFile } from '../helpers/talos-authority.ts';
 
 afterAll(closeLabs);
 
 it('a new talosconfig is made from the secrets in the folder, and the old contexts stay', async () => {
   const lab = openLab();
-  const { workingDirectory: folder } = lab.sandbox;
   const { talosconfigPath } = lab.practice;
+  const read = () => parse(readFileSync(talosconfigPath, 'utf8'));
   expect(await lab.run('talosconfig')).toMatchObject({
     exitCode: 64,
     stderr: expect.stringContaining('no secrets of a cluster were found'),
   });
 
-  // Its answers come from this process.
-  await promisify(execFile)(lab.talosctl.path, ['gen', 'secrets', '-o', path.join(folder, 'secrets.yaml')]);
-  const before = parse(readFileSync(talosconfigPath, 'utf8'));
-  const made = await lab.run('talosconfig', '--context', 'again', '--endpoints', '192.168.1.101', '--json');
-  expect(JSON.parse(made.stdout).talosconfig).toMatchObject({ context: 'again', isNew: true });
-  const after = parse(readFileSync(talosconfigPath, 'utf8'));
-  expect(after.contexts).toMatchObject({ ...before.contexts, again: { endpoints: ['192.168.1.101'] } });
+  copyFileSync(recordedSecretsFile, path.join(lab.sandbox.workingDirectory, 'secrets.yaml'));
+  const before = read();
+  const words = ['talosconfig', '--context', 'again', '--endpoints', '192.168.1.101', '--roles', 'os:reader'];
+  expect(await lab.run(...words, '--read-only')).toMatchObject({
+    exitCode: 64,
+    stderr: expect.stringContaining('--read-only is set'),
+  });
+  expect(read()).toEqual(before);
 
-  // Now it is known by its certificate.
-  const renewed = await lab.run('talosconfig');
-  expect(renewed.stdout).toContain('Renewed the certificate of the context again');
+  const made = await lab.run(...words, '--json');
+  expect(JSON.parse(made.stdout).talosconfig).toMatchObject({ context: 'again', isNew: true });
+  expect(read()).toMatchObject({
+    context: before.context,
+    contexts: { ...before.contexts, again: { endpoints: ['192.168.1.101'] } },
+  });
+
+  // Now it is known by its CA.
+  const { stdout } = await lab.run('talosconfig');
+  expect(stdout).toContain('Renewed the certificate of the context again');
+  expect(stdout).toContain('It is for os:reader');
+  expect(stdout).toContain('It is not the current context');
   const files = readdirSync(path.dirname(talosconfigPath)).filter((name) => name.includes('.bak-'));
   expect(files).toHaveLength(2);
 });
 
-it('a new talosconfig is made from the configuration of a control plane', async () => {
+it('of the configuration of a control plane, only the Talos CA counts', async () => {
   const lab = openLab();
-  const from = path.join(lab.practice.directory, 'configuration', 'ryzen.yaml');
-  const made = await lab.run('talosconfig', '--from', from);
+  const from = path.join(lab.sandbox.workingDirectory, 'controlplane.yaml');
+  const { talosconfigPath } = lab.practice;
+  const old = parse(readFileSync(talosconfigPath, 'utf8'));
+  old.contexts.homelab.ca = authorities.os.crt;
+  writeFileSync(talosconfigPath, stringify(old));
+  const machine = { type: 'controlplane', ca: authorities.os };
+  const cluster = { aescbcEncryptionSecret: 'YQ==', secretboxEncryptionSecret: 'Yg==' };
+  writeFileSync(from, stringify({ version: 'v1alpha1', machine, cluster }));
+  const made = await lab.run('talosconfig', '--from', from, '--roles', 'os:admin');
   expect(made).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('3 of 3 nodes respond') });
   expect(made.stdout).toContain('Renewed the certificate of the context homelab');
 });

@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import { authorityOf } from '../../source/config/talosconfig.ts';
-import { findSecrets, findSecretsFrom } from '../../source/folder/find-secrets.ts';
+import { findSecrets, findSecretsFrom, secretsIn } from '../../source/folder/find-secrets.ts';
 import { copyOf } from '../helpers/folders.ts';
 
 let copy: ReturnType<typeof copyOf> | null = null;
@@ -31,6 +31,18 @@ it('the configuration of a control plane has them, too; that of a worker has not
     isConfiguration: true,
     authority: 'Q0E=',
   });
+});
+
+it('the Kubernetes endpoint is not taken for the address of a control plane', async () => {
+  copy = copyOf('just-jinja');
+  const network =
+    '  network:\n    interfaces:\n      - addresses: [10.0.0.1/24]\n        vip: {ip: 10.0.0.9}\n';
+  const cluster = 'cluster:\n  controlPlane:\n    endpoint: https://10.0.0.9:6443\n';
+  const file = `${copy.top}/made/cp-1.yaml`;
+  copy.put('made/cp-1.yaml', `${configuration('controlplane', 'S0VZ')}${cluster}`);
+  expect((await secretsIn(file))?.addresses).toEqual([]);
+  copy.put('made/cp-1.yaml', `${configuration('controlplane', 'S0VZ')}${network}${cluster}`);
+  expect((await secretsIn(file))?.addresses).toEqual(['10.0.0.1']);
 });
 
 it('they are looked for at the usual places, and not in all of a repository', async () => {

@@ -2,6 +2,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { withClusterSecrets } from '../../source/folder/joining-secrets.ts';
 import { withRendered } from '../../source/folder/render-machine.ts';
 import { encryptIfSetUp } from '../../source/folder/sops.ts';
 import type { LocalProgram, RunProgram } from '../../source/talosctl/child.ts';
@@ -55,6 +57,49 @@ describe('the configuration of a machine', () => {
     expect(make).not.toContain('intel');
     expect(make).toContain('--talos-version v1.13.3 --kubernetes-version 1.36.1');
     expect(check).toBe(`validate --mode metal --config ${file}`);
+  });
+
+  const both = { secretboxEncryptionSecret: 'box', aescbcEncryptionSecret: 'aes' };
+  const identity = { id: 'id', secret: 'shared' };
+
+  it.each<[string, Readonly<Record<string, string>>]>([
+    ['both encryption keys', { ...identity, ...both }],
+    ['only the old encryption key', { ...identity, aescbcEncryptionSecret: 'aes' }],
+    ['no encryption key', identity],
+    ['no ID', { secretboxEncryptionSecret: 'box' }],
+  ])('has exactly the secrets of a running cluster with %s', async (_, own) => {
+    const bundle = {
+      cluster: { id: own.id ?? '', secret: own.secret ?? '' },
+      secrets: {
+        aescbcencryptionsecret: own.aescbcEncryptionSecret,
+        secretboxencryptionsecret: own.secretboxEncryptionSecret,
+      },
+    };
+    const folder = makeFolder({ 'secrets.yaml': `${secrets}${stringify(bundle)}`, 'cluster.yaml': cluster });
+    // As talosctl 1.13: `Validate` in generate/secrets/bundle.go, and generate/init.go.
+    const run: RunProgram = async ({ arguments: words }) => {
+      if (words[0] !== 'gen') return ended;
+      const given = parse(readFileSync(words[words.indexOf('--with-secrets') + 1] ?? '', 'utf8'));
+      const { aescbcencryptionsecret: aescbc, secretboxencryptionsecret: secretbox } = given.secrets;
+      if (!given.cluster.id || !aescbc === !secretbox) return { ...ended, exitCode: 1 };
+      const made = { ...given.cluster, clusterName: 'homelab', secretboxEncryptionSecret: secretbox };
+      return { ...ended, stdout: stringify({ machine: { type: 'controlplane' }, cluster: made }) };
+    };
+    const read = async (file: string) => parse(readFileSync(file, 'utf8'));
+    const made = await withRendered(
+      folder,
+      ryzen,
+      { talosctl, run, signal },
+      read,
+      stringify({ cluster: own }),
+    );
+    expect(made.cluster).toEqual({ clusterName: 'homelab', ...own });
+  });
+
+  it('of a worker gets no encryption key', () => {
+    const made = stringify({ machine: { type: 'worker' }, cluster: identity });
+    const running = stringify({ cluster: { ...identity, ...both } });
+    expect(parse(withClusterSecrets(made, running, true)).cluster).toEqual(identity);
   });
 
   it('is not made without a patch that may be for it', async () => {

@@ -1,10 +1,11 @@
 import type { ProgramOptions } from '../../program/program-options.ts';
-import { regainTalosconfig } from '../../program/recovery/lost-talosconfig.ts';
+import { regainTalosconfig, type TalosconfigRequest } from '../../program/recovery/lost-talosconfig.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { fileWords } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
+import { quoteForShell } from '../../text/shell-quote.ts';
 import { jsonText, warn, withCluster } from '../shared/print.ts';
 import { readCluster } from '../shared/read-cluster.ts';
 import { usage } from '../usage.ts';
@@ -16,11 +17,11 @@ import { usage } from '../usage.ts';
  */
 export async function runTalosconfig(
   program: ProgramOptions,
-  from: string | null,
+  request: TalosconfigRequest,
   shutdown: Shutdown,
 ): Promise<void> {
   if (program.demo !== null) throw usage('talosconfig does not work with --demo');
-  const made = await regainTalosconfig(program.flags, from).catch((error: unknown) => {
+  const made = await regainTalosconfig(program.flags, request).catch((error: unknown) => {
     if (error instanceof AppError) throw error;
     const { why, next } = fileWords(error);
     throw new AppError('configuration', `the talosconfig could not be written: ${why}`, next);
@@ -32,9 +33,13 @@ export async function runTalosconfig(
     const nodes = selectNodes(all);
     const responding = nodes.filter(({ contact }) => contact.state === 'answering').length;
     if (responding === 0) warn(`no node responds to it: ${trouble?.message ?? 'check the endpoints'}`);
+    const switchTo = ['talosctl', '--talosconfig', made.path, 'config', 'context', made.context];
     const lines = [
       `${made.isNew ? 'Added the context' : 'Renewed the certificate of the context'} ${made.context} in ${made.path}.`,
-      `It is for os:admin and valid for a year, made from ${made.from}.`,
+      `It is for ${made.roles.join(', ')} and valid for a year, made from ${made.from}.`,
+      ...(made.currentContext === made.context
+        ? []
+        : [`It is not the current context. To switch, run: ${quoteForShell(switchTo)}`]),
       ...(made.backup === null ? [] : [`The old file is ${made.backup}.`]),
       `${responding} of ${nodes.length} nodes respond.`,
     ];

@@ -1,26 +1,25 @@
 import path from 'node:path';
 import { findTalosconfig, ownTalosconfig } from '../../config/find-talosconfig.ts';
 import { loadConfig } from '../../config/load.ts';
-import { regain } from '../../config/lost-talosconfig.ts';
+import { type Regained, regain } from '../../config/lost-talosconfig.ts';
 import { expandPath, expandProgram, type Places, userPlaces, variable } from '../../config/paths.ts';
 import { createFile, replaceFile } from '../../config/private-file.ts';
 import type { Config } from '../../config/schema.ts';
 import type { Flags } from '../../config/settings.ts';
 import type { SecretsFile } from '../../domain/talosconfig.ts';
 import { findSecrets, findSecretsFrom, secretsIn } from '../../folder/find-secrets.ts';
-import { newTalosconfigText } from '../../folder/new-talosconfig.ts';
+import { readTalosAuthority } from '../../folder/talos-authority.ts';
 import { readKubeconfigTarget, writeTarget } from '../../state/kubeconfig/kubeconfig-target.ts';
 import { runProgram } from '../../talosctl/child.ts';
 import { AppError } from '../../text/errors.ts';
 import { timePart } from '../../text/file-words.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
 import { missingProgram } from '../find.ts';
 
-export interface RegainedTalosconfig {
+export interface RegainedTalosconfig extends Omit<Regained, 'text'> {
   readonly path: string;
   /** The old file; null if there was none. */
   readonly backup: string | null;
-  readonly context: string;
-  readonly isNew: boolean;
   /** The file with the secrets. */
   readonly from: string;
 }
@@ -57,34 +56,55 @@ async function secretsOf(
   );
 }
 
+const readOnly = (why: string): AppError =>
+  new AppError(
+    'configuration',
+    `no talosconfig was made, because ${why}`,
+    'Run it again without that setting.',
+  );
+
+/** As typed after `talos-tui talosconfig`. */
+export interface TalosconfigRequest {
+  /** The file with the secrets; null: that of the user's folder. */
+  readonly from: string | null;
+  readonly roles: readonly string[] | null;
+}
+
 /**
  * Makes a new talosconfig from the secrets of the cluster, once the old one has expired or is lost. No machine is asked.
  *
- * @param from - the file with the secrets, as typed; null: that of the user's folder
  * @throws AppError, or what the file system says
  */
-export async function regainTalosconfig(flags: Flags, from: string | null): Promise<RegainedTalosconfig> {
+export async function regainTalosconfig(
+  flags: Flags,
+  { from, roles }: TalosconfigRequest,
+): Promise<RegainedTalosconfig> {
   const places = userPlaces();
   const { config } = await loadConfig(places, flags.config);
+  if (flags.readOnly ?? config.readOnly)
+    throw readOnly(flags.readOnly ? '--read-only is set' : 'config.json sets readOnly');
   const { workingDirectory, homeDirectory } = places;
-  const file = flags.talosctl
-    ? expandProgram(flags.talosctl, workingDirectory, homeDirectory)
-    : config.talosctl.path;
-  const missing = missingProgram(file);
+  const missing = missingProgram(
+    flags.talosctl ? expandProgram(flags.talosctl, workingDirectory, homeDirectory) : config.talosctl.path,
+  );
   if (missing) throw new AppError('talosctl-missing', missing.message, missing.hint);
   const secrets = await secretsOf(places, flags, config, from);
-  const made = await newTalosconfigText(secrets, {
-    talosctl: { file, leadingArguments: [], environment: {} },
+  const authority = await readTalosAuthority(secrets, {
     run: runProgram,
     signal: new AbortController().signal,
   });
   const target = await readKubeconfigTarget(await placeOf(places, flags, config));
-  const { text, context, isNew } = regain(target.text, made, {
+  const wanted = {
     named: flags.context ?? null,
+    roles,
     clusterName: secrets.clusterName,
     endpoints: flags.endpoints ?? config.endpoints ?? secrets.addresses,
-  });
+  };
+  const { text, ...made } = regain(target.text ?? '', authority, wanted, Date.now());
+  if (config.contexts[made.context]?.readOnly) {
+    throw readOnly(`config.json sets readOnly for the context ${sanitizeLine(made.context)}`);
+  }
   const writers = { createFile, replaceFile };
   const backup = await writeTarget(target, text, { writers, backupEnding: `.bak-${timePart(Date.now())}` });
-  return { path: target.path, backup, context, isNew, from: path.resolve(secrets.path) };
+  return { path: target.path, backup, ...made, from: path.resolve(secrets.path) };
 }

@@ -1,0 +1,79 @@
+import { parse, stringify } from 'yaml';
+import type { ConfigurationDocument } from '../domain/drift/difference.ts';
+import { valueAt } from '../domain/drift/facts-of.ts';
+import { documentsText, readDocuments } from '../talosctl/parse/configuration-documents.ts';
+import { AppError } from '../text/errors.ts';
+
+/*
+ * `talosctl gen config --with-secrets` refuses the secrets of some valid clusters: those with both encryption keys, with none, or
+ * without a cluster ID (pkg/machinery/config/generate/secrets/bundle.go, `Validate`). It also leaves out an aescbc key (init.go), without
+ * which a control plane cannot read old Secrets. So talosctl gets placeholders, and its output gets the cluster's own values.
+ */
+
+/** 32 zero bytes. It never reaches a machine. */
+const placeholder = Buffer.alloc(32).toString('base64');
+
+type Fields = Readonly<Record<string, string | undefined>>;
+
+/** The text of secrets.yaml in a form that talosctl accepts; null if it accepts the file as it is. */
+export function acceptedSecrets(text: string): string | null {
+  const bundle = parse(text) as { readonly cluster?: Fields; readonly secrets?: Fields };
+  const { id, secret } = bundle.cluster ?? {};
+  const {
+    aescbcencryptionsecret: aescbc,
+    secretboxencryptionsecret: secretbox,
+    ...others
+  } = bundle.secrets ?? {};
+  if (id && secret && Boolean(aescbc) !== Boolean(secretbox)) return null;
+  return stringify({
+    ...bundle,
+    cluster: { id: id || placeholder, secret: secret || placeholder },
+    secrets: { ...others, secretboxencryptionsecret: secretbox || placeholder },
+  });
+}
+
+/** Fields of `cluster`, and the documents that have them since Talos 1.14. */
+const identity = { fields: ['id', 'secret'], kinds: ['DiscoveryIdentityConfig'] };
+const withEncryption = {
+  fields: [...identity.fields, 'secretboxEncryptionSecret', 'aescbcEncryptionSecret'],
+  kinds: [...identity.kinds, 'KubeEtcdEncryptionConfig'],
+};
+
+function documentsIn(text: string): readonly ConfigurationDocument[] {
+  const read = readDocuments(text);
+  if ('documents' in read) return read.documents;
+  throw new AppError('other', `a machine configuration cannot be read: ${read.reason}`);
+}
+
+const caIn = (documents: readonly ConfigurationDocument[]): unknown =>
+  valueAt(documents, 'v1alpha1', 'machine', 'ca', 'crt');
+
+const clusterIn = (documents: readonly ConfigurationDocument[]) =>
+  Object.entries(valueAt(documents, 'v1alpha1', 'cluster') ?? {});
+
+/**
+ * The configuration of a joining machine, with the cluster ID and the encryption keys that the cluster runs with.
+ *
+ * @param made - by talosctl
+ * @param running - the configuration of one of the cluster's control planes
+ * @param hasPlaceholders - it was made from `acceptedSecrets`
+ */
+export function withClusterSecrets(made: string, running: string, hasPlaceholders: boolean): string {
+  const [own, theirs] = [documentsIn(made), documentsIn(running)];
+  const lacksKey =
+    valueAt(theirs, 'v1alpha1', 'cluster', 'aescbcEncryptionSecret') && caIn(own) === caIn(theirs);
+  if (!hasPlaceholders && !lacksKey) return made;
+  const { fields, kinds } =
+    valueAt(own, 'v1alpha1', 'machine', 'type') === 'worker' ? identity : withEncryption;
+  const cluster = Object.fromEntries([
+    ...clusterIn(own).filter(([name]) => !fields.includes(name)),
+    ...clusterIn(theirs).filter(([name]) => fields.includes(name)),
+  ]);
+  const documents = [
+    ...own.filter(({ kind }) => !kinds.includes(kind)),
+    ...theirs.filter(({ kind }) => kinds.includes(kind)),
+  ];
+  return documentsText(
+    documents.map(({ kind, value }) => (kind === 'v1alpha1' ? { ...value, cluster } : value)),
+  );
+}

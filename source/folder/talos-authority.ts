@@ -1,0 +1,30 @@
+import type { TalosKeyPair } from '../config/client-certificate.ts';
+import { readConfigurationFile } from '../config/read-file.ts';
+import { valueAt } from '../domain/drift/facts-of.ts';
+import type { SecretsFile } from '../domain/talosconfig.ts';
+import { readDocuments } from '../talosctl/parse/configuration-documents.ts';
+import { AppError } from '../text/errors.ts';
+import { decrypted } from './sops.ts';
+
+/**
+ * The Talos CA with its key, from the secrets of the cluster or the configuration of a control plane. A new talosconfig needs nothing
+ * else of them. Nothing is written to the disk.
+ *
+ * @throws AppError if the file cannot be read or decrypted, or has no such CA
+ */
+export async function readTalosAuthority(
+  { path, isEncrypted, isConfiguration }: SecretsFile,
+  tools: Parameters<typeof decrypted>[1],
+): Promise<TalosKeyPair> {
+  const text = isEncrypted ? await decrypted(path, tools) : await readConfigurationFile(path, 'secrets file');
+  if (text === null) throw new AppError('configuration', `${path} does not exist`);
+  const read = readDocuments(text);
+  const place = isConfiguration ? ['machine', 'ca'] : ['certs', 'os'];
+  const [crt, key] = ['crt', 'key'].map((name) =>
+    'documents' in read ? valueAt(read.documents, 'v1alpha1', ...place, name) : null,
+  );
+  if (typeof crt !== 'string' || typeof key !== 'string') {
+    throw new AppError('configuration', `${path} has no certificate and key in ${place.join('.')}`);
+  }
+  return { crt: crt.replace(/\s/g, ''), key };
+}

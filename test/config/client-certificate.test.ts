@@ -1,0 +1,28 @@
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { expect, it } from 'vitest';
+import { signClientCertificate } from '../../source/config/client-certificate.ts';
+import { readCertificate } from '../../source/config/talosconfig.ts';
+import { authorities } from '../helpers/talos-authority.ts';
+
+const decoded = (text: string): string => Buffer.from(text, 'base64').toString();
+
+it.each([
+  ['os', '2027-01-01T12:00:00Z', '2028-01-01T12:00:00Z'],
+  ['etcd', '2049-06-01T00:00:00Z', '2050-06-01T00:00:00Z'],
+] as const)('OpenSSL accepts what the CA %s signs on %s', (name, now, end) => {
+  const roles = ['os:reader', 'os:etcd:backup'];
+  const { crt, key } = signClientCertificate(authorities[name], roles, Date.parse(now));
+  const authority = new X509Certificate(decoded(authorities[name].crt));
+  const certificate = new X509Certificate(decoded(crt));
+  expect(certificate.checkIssued(authority)).toBe(true);
+  expect(certificate.verify(authority.publicKey)).toBe(true);
+  expect(certificate.checkPrivateKey(createPrivateKey(decoded(key).replaceAll('ED25519 ', '')))).toBe(true);
+  expect([certificate.ca, certificate.keyUsage]).toEqual([false, ['1.3.6.1.5.5.7.3.2']]);
+  expect(readCertificate(crt)).toEqual({ roles, notAfter: Date.parse(end) });
+});
+
+it('a CA with a damaged or foreign key signs nothing', () => {
+  const withKey = (key: string) => () => signClientCertificate({ ...authorities.os, key }, ['os:admin'], 0);
+  expect(withKey('S0VZ')).toThrow('is not a valid certificate with a key');
+  expect(withKey(authorities.etcd.key)).toThrow('does not match its key');
+});
