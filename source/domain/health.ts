@@ -67,22 +67,29 @@ export function countServices(services: readonly Service[]): { readonly up: numb
   return { up: counted.filter(isUp).length, total: counted.length };
 }
 
-/** What Talos puts before the error of a service that ended. */
-const wrapped = /^Service runner\[[^\]]*\] exited with error: (?:task "[^"]*" failed: )?/;
+/** Talos restarts a service that crashes, and lists it as Waiting in between, never as Failed (docs/talos.md, "Reading"). */
+const restarts = /Error running .*?, going to restart (?:forever|until it succeeds): /;
 
-/** The service's last event, without its state and what Talos puts around every error. */
-export function lastEventOf({ state, message }: Pick<Service, 'state' | 'message'>): string {
-  const event = message.startsWith(`${state}: `) ? message.slice(state.length + 2) : message;
-  return event.replace(wrapped, '');
-}
+/** Whether it could not start, or has crashed. */
+export const hasServiceFailed = ({ state, message }: Pick<Service, 'state' | 'message'>): boolean =>
+  state === 'Failed' || (state === 'Waiting' && restarts.test(message));
+
+/** The state in lower case, but "failed" for a service that has crashed. */
+export const serviceStateWord = (service: Service): string =>
+  hasServiceFailed(service) ? 'failed' : service.state.toLowerCase();
+
+/** The service's last event, without what Talos puts before the error of a process. */
+export const lastEventOf = ({ message }: Pick<Service, 'message'>): string =>
+  message.replace(restarts, '').replace(/^.*?task "[^"]*" failed: /, '');
 
 function reasonOfService(service: Service): HealthReason {
-  const { id, state, message } = service;
+  const { id, state } = service;
   const key = `service ${id} ${state}`;
-  const short = `${id} ${state === 'Running' ? 'not healthy' : state.toLowerCase()}`;
-  // Talos repeats the state in the message: "Waiting for file …", "Failed: Service runner[kubelet] exited …".
-  if (message.startsWith(`${state} `)) return { key, short, text: `${short}${message.slice(state.length)}` };
-  return healthReason(key, short, lastEventOf(service) || null);
+  const short = `${id} ${state === 'Running' ? 'not healthy' : serviceStateWord(service)}`;
+  // Talos repeats the state in the message: "Waiting for file …", "Failed to run pre stage: …".
+  const why = lastEventOf(service);
+  if (why.startsWith(`${state} `)) return { key, short, text: `${short}${why.slice(state.length)}` };
+  return healthReason(key, short, why || null);
 }
 
 /** E.g. "kubelet failed: exit code 1", for a service that is not up. */

@@ -163,8 +163,12 @@ export async function findRefused(
 }
 
 /** The line of the field that talosctl does not know, or of the document that it names. */
-function lineOf({ documents, lineOf: find }: PatchFile, words: string): number | null {
-  const field = /unknown field (\S+)$/.exec(words)?.[1]?.split('.') ?? [];
+function lineOf(
+  { documents, lineOf: find }: PatchFile,
+  words: string,
+  unknownField: string | null,
+): number | null {
+  const field = unknownField?.split('.') ?? [];
   const document = documents.find((one) => valueAt([one], one.kind, ...field) !== undefined);
   if (field.length > 0 && document) return find(document, field);
   const line = /\(line (\d+)\)/.exec(words)?.[1];
@@ -172,23 +176,23 @@ function lineOf({ documents, lineOf: find }: PatchFile, words: string): number |
 }
 
 /** undefined: it only has to be corrected. */
-function nextStep(words: string): string | undefined {
+function nextStep(words: string, unknownField: string | null): string | undefined {
   if (words.includes('JSON6902')) {
     return 'Write it as a strategic merge patch, with the fields as they are in a configuration.';
   }
-  if (/unknown field|not registered/.test(words)) {
+  if (unknownField !== null || words.includes('not registered')) {
     return 'Correct it, or use a talosctl as new as the Talos that the patch is for.';
   }
   return undefined;
 }
 
 /** @param reason - in the words of talosctl */
-export function refusedPatch(patch: PatchFile, reason: string): FolderMistake {
+export function refusedPatch(patch: PatchFile, reason: string, unknownField: string | null): FolderMistake {
   const words = reason.replace(/^error parsing config JSON patch: /, '');
-  const next = nextStep(words);
+  const next = nextStep(words, unknownField);
   return {
     file: patch.file,
-    line: lineOf(patch, words),
+    line: lineOf(patch, words, unknownField),
     reason: `talosctl refuses it: ${words}`,
     ...(next !== undefined && { next }),
   };

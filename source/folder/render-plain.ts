@@ -244,7 +244,7 @@ export async function renderPlain(
     const patch = rendered.isRefusal ? await findRefused(own, isRefused) : null;
     if (!patch) return fail(rendered.reason);
     const others = own.filter((one) => one !== patch);
-    const refused = refusedPatch(patch, rendered.reason);
+    const refused = refusedPatch(patch, rendered.reason, rendered.unknownField ?? null);
     return { entry: inPart(others, missingBy(refused), patch), refused };
   }
 

@@ -18,6 +18,8 @@ export type Rendered =
       readonly line: number | null;
       /** The program ran to its end, and did not accept what it was given. */
       readonly isRefusal?: boolean;
+      /** The first field that talosctl does not know, e.g. "machine.sysctl". */
+      readonly unknownField?: string | null;
     };
 
 interface DecryptedFile {
@@ -99,7 +101,14 @@ export function createRenderer(run: RunProgram): Renderer {
   async function start(rendering: Rendering, signal: AbortSignal): Promise<Rendered> {
     const answer = await answerOf(rendering, signal);
     const reason = rendering.whyFailed(answer);
-    if (reason !== null) return { reason, line: null, isRefusal: answer.failure === null };
+    if (reason !== null) {
+      return {
+        reason,
+        line: null,
+        isRefusal: answer.failure === null,
+        unknownField: unknownField(sanitizeText(answer.stderr)),
+      };
+    }
     const read = readDocuments(answer.stdout);
     return 'documents' in read ? read : { ...read, reason: `its output: ${read.reason}` };
   }

@@ -60,7 +60,7 @@ const rules: readonly Rule[] = [
     isWorthAnotherTry: false,
   },
   {
-    pattern: /Permission denied|Too many authentication failures|No supported authentication/i,
+    pattern: /Permission denied|Too many authentication failures/i,
     message: 'refuses the login',
     hint: (destination, wasUp) =>
       wasUp

@@ -147,7 +147,7 @@ function apid({ node }: NodeState, at: number, chance: number): string {
     chance,
   );
   const took = (0.3 + (chance % 90) / 10).toFixed(3);
-  return `${goTime(at)} [/${call}] OK ${took}ms unary Success (authority=${node.address}:50000;user-agent=grpc-go/1.76.0;peer=10.0.0.140)`;
+  return `${goTime(at)} log.go:98: OK [/${call}] ${took}ms stream Success (:authority=${node.address}:50000;runtime=Talos;user-agent=grpc-go/1.76.0)`;
 }
 
 function containerd(_: NodeState, at: number, chance: number): string {

@@ -196,8 +196,9 @@ export function failureEvent(at: number): ServiceEvent {
   };
 }
 
+/** The words of Talos for a service that it does not restart (system/service_runner.go). */
 export function failedMessage(id: string): string {
-  return `Failed: Service runner[${id}] exited with error: task "${id}" failed: exit code 1`;
+  return `Failed running service: error running service: task "${id}" failed: exit code 1`;
 }
 
 /** The kubelet comes back after a fault, the oldest event first. */

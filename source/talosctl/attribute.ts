@@ -24,9 +24,13 @@ function endpointFailureOf(
   const nodes = new Set(asked.map(hostOf));
   for (const failure of failures) {
     if (!failure.connection) continue;
-    // Of a node that boots, or that was reset and has an authority of its own, the endpoint passes this on, unnamed.
-    const mayBePassedOn = failure.handshake && asked.some((node) => hostOf(node) !== host);
     const isUnnamed = failure.dialled === null;
+    const isOfName = failure.kind === 'name' && isUnnamed;
+    if (isOfName && isAddress(host)) continue;
+    // The endpoint passes both on without a node: a handshake with one that boots or was reset, and a name that it can't resolve.
+    const mayBePassedOn = [...nodes].some(
+      (node) => node !== host && (failure.handshake || (isOfName && !isAddress(node))),
+    );
     const certain = (isUnnamed && !mayBePassedOn) || failure.dialled === host;
     const possible = isUnnamed || certain || (!isAddress(host) && !nodes.has(failure.dialled ?? ''));
     if (possible) return { ...plain(failure), connection: true, answered: false, certain };

@@ -41,7 +41,7 @@ const ofOtherService =
 /** Whether talosctl has connected to a program that is not Talos. */
 export const isOtherService = (stderr: string): boolean => ofOtherService.test(stderr);
 
-/** In the order in which they are tried. The wordings stand in the recordings. */
+/** In the order in which they are tried. test/fixtures/matched-words.txt has the source of each wording. */
 const rules: readonly Rule[] = [
   { pattern: ofOwnService, kind: 'unavailable', connection: false, hint: null },
   {
@@ -70,6 +70,21 @@ const rules: readonly Rule[] = [
     connection: true,
     hint: 'the talosconfig belongs to another cluster, or the endpoint is not in the certificate: compare with `talosctl config info`',
   },
+  {
+    // Before the next ones: a name server that can't be reached fails with their words.
+    pattern: /no such host|server misbehaving|lookup \S+ on \S+: /,
+    kind: 'name',
+    connection: true,
+    hint: null,
+  },
+  {
+    // All that gRPC says if a single endpoint has a name that does not exist.
+    pattern: /produced zero addresses/,
+    kind: 'name',
+    connection: true,
+    hint: null,
+    message: 'the host name cannot be resolved',
+  },
   { pattern: /connection refused/, kind: 'refused', connection: true, hint: null },
   {
     pattern: /no route to host|network is unreachable|host is down/,
@@ -77,7 +92,6 @@ const rules: readonly Rule[] = [
     connection: true,
     hint: null,
   },
-  { pattern: /no such host|server misbehaving/, kind: 'name', connection: true, hint: null },
   { pattern: /i\/o timeout|connection timed out/, kind: 'timeout', connection: true, hint: null },
   {
     pattern: /code = PermissionDenied|not authorized/,
@@ -111,16 +125,28 @@ const rules: readonly Rule[] = [
     hint: 'the Talos version of this node is too old or too new for this talosctl: set one that matches with --talosctl PATH',
   },
   {
-    pattern: /code = Unimplemented|is not registered/,
+    pattern: /only available on control plane|is not registered on any nodes/,
+    kind: 'unimplemented',
+    connection: false,
+    hint: null,
+  },
+  {
+    pattern: /code = Unimplemented/,
     kind: 'unimplemented',
     connection: false,
     hint: 'the Talos version of this node is too old or too new for this request',
   },
   {
-    pattern: /failed to determine endpoints|no context is set|context .* is not defined/,
+    pattern: /failed to determine endpoints|no context is set/,
     kind: 'configuration',
     connection: false,
     hint: 'set the endpoints: `talosctl config endpoint ADDRESS…`',
+  },
+  {
+    pattern: /failed to resolve configuration context|context .* is not defined/,
+    kind: 'configuration',
+    connection: false,
+    hint: 'check the talosconfig: `talosctl config contexts` lists its contexts',
   },
   {
     // From 1.9 on it names resources instead, which a Talos that is asked for its table does not have.

@@ -102,7 +102,8 @@ export function readValidation(
   const said = sanitizeText(stderr)
     .replace(/^WARNING: .*$/gm, '')
     .trim();
-  const [, kindAndName = '', at = '', problem = ''] =
+  // Before 1.12.3, talosctl does not say which document it means.
+  const [, kindAndName = '', at, problem = said] =
     /^error decoding document \w*\/(.*?) \(line (\d+)\): ([\s\S]*)/.exec(said) ?? [];
   const [kind = '', name = ''] = kindAndName.split('/');
   const subject = kind === '' ? main : { kind, name: name || null };
@@ -114,9 +115,11 @@ export function readValidation(
       isUnknown: true,
     }));
   }
-  if (problem.endsWith('not registered')) {
-    const reason = `this talosctl knows no document of the kind ${hidden(kind)}`;
-    return [{ reason, line: Number(at), isUnknown: true }];
+  const [, unknownKind] = /^"([^"]*)" "[^"]*": not registered$/.exec(problem) ?? [];
+  if (unknownKind !== undefined) {
+    const reason = `this talosctl knows no document of the kind ${hidden(unknownKind)}`;
+    const line = at === undefined ? find({ kind: unknownKind, name: null }, []) : Number(at);
+    return [{ reason, line, isUnknown: true }];
   }
   const errors = [...said.matchAll(/\bline (\d+): (.+)/g)];
   if (errors.length > 0) {

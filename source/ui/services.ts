@@ -1,4 +1,4 @@
-import { countServices, lastEventOf } from '../domain/health.ts';
+import { countServices, hasServiceFailed, lastEventOf, serviceStateWord } from '../domain/health.ts';
 import { errorOf, isNotAllowed } from '../domain/loaded.ts';
 import type { NodeRecord, Service } from '../domain/node.ts';
 import { memoize } from '../state/selectors.ts';
@@ -45,10 +45,10 @@ const roomForEvents = 44;
 /** "● running, healthy", "✖ failed · exit code 1": glyph, state and last event. */
 export function stateText(service: Service, columns: number): string {
   const standing = serviceStanding(service);
-  const glyph = service.state === 'Failed' ? '✖' : glyphs[standing];
+  const glyph = hasServiceFailed(service) ? '✖' : glyphs[standing];
   const health = service.state === 'Running' ? healthWords[service.health] : '';
   const event = standing === 'down' || columns >= roomForEvents ? lastEventOf(service) : '';
-  return `${glyph} ${service.state.toLowerCase()}${health}${event === '' ? '' : ` · ${event}`}`;
+  return `${glyph} ${serviceStateWord(service)}${health}${event === '' ? '' : ` · ${event}`}`;
 }
 
 /** The note above the list: not loaded yet, not allowed, or outdated and since when. */

@@ -124,7 +124,7 @@ describe('the health of a node', () => {
     };
     const services = [
       { id: 'apid', state: 'Running', health: 'OK', message: 'Health check successful', changedAt: null },
-      { id: 'kubelet', state: 'Failed', health: '?', message: 'Failed: exit code 1', changedAt: null },
+      { id: 'kubelet', state: 'Failed', health: '?', message: 'exit code 1', changedAt: null },
       { id: 'udevd', state: 'Running', health: 'Fail', message: 'health check failed', changedAt: null },
     ] as const;
     expect(assessNode(makeNode('a', { machineStatus, services }))).toEqual({

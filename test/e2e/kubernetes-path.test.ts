@@ -107,7 +107,7 @@ it('each known failure of a step has its verdict and a way out', async () => {
   const failures = [
     ['service-failed', /the kubelet of worker-001 is not healthy: restart it first/],
     ['kubernetes-unpublished', /kubelet:v1\.35\.8: not found\. Check that this version exists/],
-    ['apply-forbidden', /persistence is disabled.*\. Change the image where the platform/],
+    ['apply-forbidden', /API is not implemented in agent mode/],
     ['kubernetes-too-old', /too old to be used with Talos 1\.13\.1.*\. Talos is ahead of Kubernetes/],
   ] as const;
   for (const [name, words] of failures) {

@@ -15,7 +15,7 @@ export const failedKubelet = {
   },
   services: [
     { id: 'apid', state: 'Running', health: 'OK', message: '', changedAt: null },
-    { id: 'kubelet', state: 'Failed', health: '?', message: 'Failed: exit code 1', changedAt: null },
+    { id: 'kubelet', state: 'Failed', health: '?', message: 'exit code 1', changedAt: null },
   ],
 } as const;
 

@@ -119,7 +119,7 @@ describe('a service that is restarted', () => {
     expect(await stateOf(cluster, 'kubelet')).toMatch(/^Running \?/);
     cluster.pass(1500);
     expect(await stateOf(cluster, 'kubelet')).toBe(
-      'Failed ? Failed: Service runner[kubelet] exited with error: task "kubelet" failed: exit code 1',
+      'Failed ? Failed running service: error running service: task "kubelet" failed: exit code 1',
     );
     expect((await machineStatus(cluster)).ready).toBe(false);
     const health = await cluster.run(`health -n ${ryzen} --wait-timeout 1s`);
@@ -167,7 +167,7 @@ describe('a service of an extension', () => {
     await cluster.run(`service ext-iscsid restart -n ${oak}`);
     cluster.pass(2000);
     expect(await stateOf(cluster, 'ext-iscsid', oak)).toMatch(
-      /^Failed \? Failed: Service runner\[ext-iscsid\]/,
+      /^Failed \? Failed running service: .*"ext-iscsid"/,
     );
     expect((await machineStatus(cluster, oak)).reasons).toEqual(['ext-iscsid not running']);
   });

@@ -7,12 +7,19 @@ import { simulate } from '../helpers/simulate.ts';
 
 /** By service: how each of its lines is written. */
 const grammars: Readonly<Record<string, RegExp>> = {
-  apid: /^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d\.\d{6} \[\/[\w.]+\/\w+\] OK \d+\.\d{3}ms unary Success \(authority=[\d.]+:50000;/,
+  apid: /^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d\.\d{6} log\.go:\d+: OK \[\/[\w.]+\/\w+\] \d+\.\d+ms stream Success \(:authority=[\d.]+:50000;/,
   containerd: /^time="\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{9}Z" level=\w+ msg="/,
   cri: /^time="\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{9}Z" level=\w+ msg="/,
   etcd: /^\{"level":"(info|warn)","ts":"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z",.*"caller":"\w+\/\w+\.go:\d+","msg":".*\}$/,
   kubelet: /^[IWE]\d{4} \d\d:\d\d:\d\d\.\d{6} {4}\d{4} \w+\.go:\d+\] /,
   machined: /^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d\.\d{6} (\[talos\]|machined|machined\/authz\/authorizer) /,
+};
+
+/** The recorder's machines made up the lines of apid, so real ones take their place. */
+const realLines: Readonly<Record<string, readonly string[]>> = {
+  apid: readRecordings('v1.13.3', 'real-healthy')
+    .filter(({ argv }) => argv[1] === 'apid')
+    .flatMap(({ stdout }) => stdout.replaceAll(/^\S+: /gm, '').split('\n', 3)),
 };
 
 function recordingsOf(version: string, command: 'dmesg' | 'events' | 'logs') {
@@ -108,6 +115,7 @@ describe.each(recordedVersions())('the streams of talosctl %s', (version) => {
           .slice(0, -1)
           .map((line) => [line.split(': ')[0] ?? '', line.replace(/^.*?: /, '')]),
       );
+    const grammar = grammars[service] ?? /^$/;
     const [said, was] = [lines(simulated.stdout), lines(recording.stdout)];
     expect(Object.keys(said).toSorted()).toEqual(Object.keys(was).toSorted());
     for (const [node, recorded] of Object.entries(was)) {
@@ -116,8 +124,8 @@ describe.each(recordedVersions())('the streams of talosctl %s', (version) => {
         continue;
       }
       expect(said[node]).toHaveLength(Number(tail));
-      for (const line of [...recorded, ...(said[node] ?? [])])
-        expect(line).toMatch(grammars[service] ?? /^$/);
+      for (const line of [...(realLines[service] ?? recorded), ...(said[node] ?? [])])
+        expect(line).toMatch(grammar);
     }
     expect(errors(simulated)).toBe(errors(recording));
     if (recording.exitCode !== null) expect(simulated.exitCode).toBe(recording.exitCode);

@@ -30,7 +30,7 @@ const services: readonly Service[] = [
 ];
 const failedKubelet: readonly Service[] = services.map((service) =>
   service.id === 'kubelet'
-    ? { ...service, state: 'Failed', health: '?', message: 'Failed: exit code 1', changedAt: readAt }
+    ? { ...service, state: 'Failed', health: '?', message: 'exit code 1', changedAt: readAt }
     : service,
 );
 const nodes = [homelabNode('ryzen', { services }), homelabNode('intel', { services }), homelabNode('m1mac')];

@@ -1,3 +1,4 @@
+import { hasServiceFailed } from '../health.ts';
 import { lastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName, roleOfNode, type Service } from '../node.ts';
 import type { PlanInput } from '../preflight/plan.ts';
@@ -59,7 +60,7 @@ function doesWords(name: string, service: string, verb: ServiceVerb, node: NodeR
 
 function warningsAbout(name: string, service: string, node: NodeRecord): readonly string[] {
   const found = (lastValue(node.facts.services) ?? []).find(({ id }) => id === service);
-  const isFailing = found !== undefined && (found.state === 'Failed' || found.health === 'Fail');
+  const isFailing = found !== undefined && (hasServiceFailed(found) || found.health === 'Fail');
   const stage = lastValue(node.facts.machineStatus)?.stage;
   return [
     ...(isFailing ? [`${service} has a problem on ${name}: ${found.message}`] : []),

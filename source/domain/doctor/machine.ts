@@ -1,6 +1,6 @@
 import { gibibytesText } from '../bytes.ts';
 import { clockOffset } from '../clocks.ts';
-import { countServices, serviceReason, signsOf } from '../health.ts';
+import { countServices, hasServiceFailed, serviceReason, signsOf } from '../health.ts';
 import { type Loaded, lastValue } from '../loaded.ts';
 import { isFrom } from '../minors.ts';
 import type { NodeRecord, Service } from '../node.ts';
@@ -165,7 +165,7 @@ interface Reason {
 /** What a service that is not up waits for, by the words of Talos and containerd. */
 const reasons: readonly Reason[] = [
   {
-    words: /failed to pull|failed to resolve reference|ErrImagePull/,
+    words: /failed to pull|failed to resolve reference/,
     name: 'image-pull',
     text: 'cannot start: its image cannot be pulled',
     next: 'Check that the tag exists, and that the machine reaches the registry: name servers, mirror, credentials.',
@@ -179,7 +179,7 @@ const reasons: readonly Reason[] = [
 ];
 
 /** In these states its log says why; otherwise the last event says what it waits for. */
-const withLog: readonly string[] = ['Running', 'Failed', 'Stopping'];
+const withLog: readonly string[] = ['Running', 'Stopping'];
 
 /** What failed before it ran, e.g. because its image is missing, has written nothing. */
 export const placeOfService = ({
@@ -187,16 +187,20 @@ export const placeOfService = ({
   state,
   message,
 }: Pick<Service, 'id' | 'state' | 'message'>): FindingPlace =>
-  withLog.includes(state) && !/failed to run pre stage/i.test(message) ? { log: id } : { tab: 'services' };
+  (withLog.includes(state) || hasServiceFailed({ state, message })) &&
+  !/failed to run pre stage/i.test(message)
+    ? { log: id }
+    : { tab: 'services' };
 
 /** Talos restarts only these on request. An extension that waits misses something in the image. */
-function fixOf({ id, state }: Service): Fix {
-  if (id.startsWith('ext-') && state === 'Waiting') return { does: 'upgrade' };
+function fixOf(service: Service): Fix {
+  const { id, state } = service;
+  if (id.startsWith('ext-') && state === 'Waiting' && !hasServiceFailed(service)) return { does: 'upgrade' };
   return whyTalosDoesNot(id, 'restart') === null ? { does: 'restart', service: id } : { does: 'reboot' };
 }
 
 function serviceFinding(service: Service): Found {
-  const { id, state, message, changedAt } = service;
+  const { id, message, changedAt } = service;
   const isExtension = id.startsWith('ext-');
   const known = reasons.find(({ words }) => words.test(message));
   const usual = isExtension
@@ -209,7 +213,7 @@ function serviceFinding(service: Service): Found {
   return {
     name: known?.name ?? (isExtension ? 'extension' : 'service'),
     key: `service:${id}`,
-    gravity: state === 'Failed' ? 'bad' : 'warning',
+    gravity: hasServiceFailed(service) ? 'bad' : 'warning',
     text,
     next: known?.next ?? usual,
     ...(known === undefined && { fix: fixOf(service) }),

@@ -74,26 +74,15 @@ function isLetter(code: number): boolean {
 
 function plainWords(text: string, { from }: Head): Words {
   const words = text.slice(from);
-  return words.startsWith('[/') ? callWords(words) : splitFields(words);
+  const at = words.endsWith(')') ? words.lastIndexOf(' (:authority=') : -1;
+  // The headers of a request end its line: `OK [/machine.MachineService/Version] 3ms unary Success (:authority=…;runtime=Talos)`.
+  return at < 0 ? splitFields(words) : { message: words.slice(0, at), rest: words.slice(at + 2, -1) };
 }
 
-/** Talos writes the word behind the method up to 1.12, and before it since then. */
-const served = /(?:\bOK \[\/[\w.]+\/\w+\]|\[\/[\w.]+\/\w+\] OK) \S+ \w+ Success\b/;
+/** The same in all versions (pkg/grpc/middleware/log/log.go of Talos). */
+const served = /\bOK \[\/[\w.]+\/\w+\] \S+ \w+ Success\b/;
 
 /** A request to the API of Talos that was served without an error. */
 export function isServedRequest(text: string): boolean {
   return text.includes('[/') && served.test(text);
-}
-
-/**
- * A request served by apid or trustd: `[/machine.MachineService/EtcdStatus] OK 3.390ms unary Success
- * (authority=…;peer=…)`.
- */
-function callWords(words: string): Words {
-  if (!words.endsWith(')')) return { message: words, rest: '' };
-  const authority = words.lastIndexOf(' (authority=');
-  const at = authority < 0 ? words.lastIndexOf(' (') : authority;
-  return at < 0
-    ? { message: words, rest: '' }
-    : { message: words.slice(0, at), rest: words.slice(at + 2, words.length - 1) };
 }

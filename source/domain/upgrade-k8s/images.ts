@@ -287,7 +287,6 @@ const remedies: readonly (readonly [RegExp, string])[] = [
     /too old to be used with Talos/,
     'Talos is ahead of Kubernetes here. Go back to the previous Talos (talosctl rollback), and upgrade Kubernetes first',
   ],
-  [/persistence is disabled/, 'Change the image where the platform has the configuration of this machine'],
   [/: not found$/, 'Check that this version exists; its images may come hours after its release'],
   [/unsupported upgrade path/, 'This talosctl is too old for this version. Install a newer one'],
   [/for unexpected object/, 'This is a fault of early releases of talosctl 1.13. Install its newest patch'],

@@ -127,7 +127,7 @@ function apply(call: Call, state: NodeState, text: string): Answer {
     return rpcError('FailedPrecondition', 'another apply configuration is already in progress');
   }
   if (holds(world.faults, 'apply-forbidden', address)) {
-    return rpcError('FailedPrecondition', 'config persistence is disabled, patching is not supported');
+    return rpcError('Unimplemented', 'API is not implemented in agent mode');
   }
   // As in Talos: before the file is looked at, and for a dry run, too.
   if (line.apply.mode !== 'try') call.record({ at: call.look().now, node: address, keepsTrial: true });

@@ -111,18 +111,18 @@ const clientRules: readonly Rule[] = [
   [/^(cordoning node|node cordoned|draining node)$/, (_, words) => ({ kind: 'cordon', words })],
   [/^node drained$/, (_, words) => ({ kind: 'drained', words })],
   [
-    /^(evicting|deleting|evicted) pod ([^\s/]+)\/(\S+)$/,
+    /^(evicting|deleting|evicted|deleted) pod ([^\s/]+)\/(\S+)$/,
     ([, verb, namespace = '', name = ''], words) => ({
       kind: 'pod',
       namespace,
       name,
-      fate: verb === 'evicted' ? 'gone' : 'asked',
+      fate: verb === 'evicted' || verb === 'deleted' ? 'gone' : 'asked',
       reason: null,
       words,
     }),
   ],
   [
-    /^failed to evict pod ([^\s/]+)\/([^\s:]+): (.*)$/,
+    /^failed to (?:evict|delete) pod ([^\s/]+)\/([^\s:]+): (.*)$/,
     ([, namespace = '', name = '', reason = ''], words) => ({
       kind: 'pod',
       namespace,

@@ -25,12 +25,9 @@ export interface UpgradeProblems {
 const kinds: readonly (readonly [pattern: RegExp, kind: ToldProblemKind])[] = [
   [/code = PermissionDenied|not authorized/, 'permission'],
   [/pull(ing)? (upgrade )?image|installer image|resolve reference|manifest unknown/, 'image'],
-  [
-    /^error (draining|cordoning) node|for drain: |error when (evicting|deleting) pod|when waiting for pod/,
-    'drain',
-  ],
+  [/^error (draining|cordoning) node|for drain: |error when evicting pod|when waiting for pod/, 'drain'],
   [/^error uncordoning node|for uncordon: |to become Ready: /, 'uncordon'],
-  [/exit code -?\d+|running installer|too old to upgrade/, 'install'],
+  [/exit code -?\d+|too old to upgrade/, 'install'],
   [/\betcd\b/, 'etcd'],
 ];
 
@@ -73,7 +70,7 @@ const wrappings: readonly RegExp[] = [
   /^error getting server versions: /,
   /^error from node \S{1,255}: /,
   /^error validating (?:etcd for upgrade|installer image "[^"]{1,500}"): /,
-  /^error draining node "[^"]{1,255}": /,
+  /^(?:error draining nodes: )?error draining node "[^"]{1,255}": (?:failed to drain node "[^"]{1,255}": )?/,
 ];
 
 /** Without what talosctl and gRPC have wrapped around it, and the backslashes of the quotes in it. */
@@ -159,7 +156,7 @@ export interface Evictions {
  * and `error when waiting for pod "web" in namespace "default" to terminate: …`. Several stand in one line.
  */
 const named =
-  /error when (?:evicting|deleting) pods?\/"([^"]{1,253})" -n "([^"]{1,253})"(?: \([^()]*\))?: |error when waiting for pod "([^"]{1,253})" in namespace "([^"]{1,253})" to terminate: /g;
+  /error when evicting pods?\/"([^"]{1,253})" -n "([^"]{1,253})"(?: \([^()]*\))?: |error when waiting for pod "([^"]{1,253})" in namespace "([^"]{1,253})" to terminate: /g;
 
 const keyOf = (namespace: string, name: string) => `${namespace}/${name}`;
 

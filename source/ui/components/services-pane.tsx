@@ -1,6 +1,7 @@
 import { Box, Text } from 'ink';
 import { memo, type ReactElement, useRef } from 'react';
 import { timeSince } from '../../domain/age.ts';
+import { hasServiceFailed } from '../../domain/health.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { nodeName, type Service } from '../../domain/node.ts';
 import { clip, displayWidth, toWidth } from '../../text/width.ts';
@@ -40,7 +41,7 @@ const Row = memo(function Row({ name, state, age, colour, selected, marked }: Ro
 
 function colourOf(service: Service): string | null {
   if (serviceStanding(service) !== 'down') return null;
-  return service.state === 'Failed' ? 'red' : 'yellow';
+  return hasServiceFailed(service) ? 'red' : 'yellow';
 }
 
 /** The texts of all rows, aligned in columns. */

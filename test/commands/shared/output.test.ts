@@ -36,7 +36,7 @@ describe('services', () => {
         "exitCode": 1,
         "text": "NODE      SERVICE    STATE    HEALTH  SINCE  LAST EVENT
       ryzen     apid       Running  OK      –
-      ryzen     kubelet    Failed   ?       –      Failed: exit code 1
+      ryzen     kubelet    Failed   ?       –      exit code 1
       节点一号  apid       Running  OK      1 d    Health check successful
       节点一号  etcd       Running  OK      1 d    Health check successful
       节点一号  kubelet    Running  OK      1 d    Health check successful

@@ -90,7 +90,7 @@ describe('after an upgrade of Kubernetes that can be taken back', () => {
 });
 
 it('says why a service failed before the line is full', () => {
-  const message = 'Failed: Service runner[kubelet] exited with error: task "kubelet" failed: exit code 1';
+  const message = 'Failed running service: error running service: task "kubelet" failed: exit code 1';
   const kubelet = { id: 'kubelet', state: 'Failed', health: '?', message, changedAt: readAt } as const;
   const cluster = clusterOf([homelabNode('ryzen', { services: [kubelet] }), ...homelabNodes.slice(1)]);
   expect(linesFor({ cluster }).join(' ')).toContain('ryzen: kubelet failed: exit code 1 ');

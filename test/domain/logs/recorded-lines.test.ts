@@ -66,7 +66,11 @@ const expected: Readonly<Record<string, (text: string) => LogLine>> = {
 
 describe.each(recordedVersions())('talosctl %s', (version) => {
   it.each(services)('%s', (service) => {
-    const lines = recorded(version, 'healthy', service);
+    // The recorder's machines made up the lines of apid.
+    const lines =
+      service === 'apid'
+        ? recorded('v1.13.3', 'real-healthy', service)
+        : recorded(version, 'healthy', service);
     const expectedOf = expected[service] ?? expected.containerd;
     expect(lines.length).toBeGreaterThanOrEqual(10);
     for (const text of lines) {

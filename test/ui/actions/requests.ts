@@ -100,7 +100,7 @@ export const requests: Readonly<Record<string, ActionState>> = {
   watching: requestAt(1, progress('watching', 'Preparing: Creating service runner', started)),
   failed: requestAt(
     0,
-    progress('failed', 'Failed: Service runner[kubelet] exited: exit code 1; press l for its log', {
+    progress('failed', 'kubelet failed: exit code 1; press l for its log', {
       ...ended,
     }),
   ),

@@ -238,7 +238,7 @@ describe('requests that machined has served', () => {
   const machined = serviceLog('192.168.1.101', 'machined');
   const lines = [
     '2026/12/21 03:43:57 machined 2026/12/21 03:43:57 OK [/cosi.resource.State/List] 26.7ms stream Success (a=b)',
-    '2026/12/21 03:43:58 [/machine.MachineService/EtcdStatus] OK 3.390ms unary Success (authority=a;peer=b)',
+    '2026/12/21 03:43:58 log.go:98: OK [/machine.MachineService/EtcdStatus] 3.390ms unary Success (:authority=a;runtime=b)',
     '2026/12/21 03:43:59 machined 2026/12/21 03:43:59 error [/machine.MachineService/Read] 1ms stream NotFound (a=b)',
     '2026/12/21 03:44:00 [talos] adjusting time',
   ];

@@ -129,7 +129,7 @@ describe('a problem', () => {
   it('of a service is said once, with its last event', () => {
     const node = homelabNode('ryzen', failedKubelet);
     expect(problemsOf(fine, node)).toEqual(['✖ kubelet failed: exit code 1 | kubelet log']);
-    expect(detailsOf(fine, 'problem:service:kubelet', node)).toContain('last event: Failed: exit code 1');
+    expect(detailsOf(fine, 'problem:service:kubelet', node)).toContain('last event: exit code 1');
   });
 
   it('is what the machine waits for, each thing once', () => {
@@ -259,7 +259,7 @@ it('as JSON has the problems and the checks', () => {
       gravity: 'bad',
       text: 'kubelet failed: exit code 1',
       next: expect.any(String),
-      details: ['Failed: exit code 1'],
+      details: ['exit code 1'],
       readFrom: 'service',
     },
   ]);

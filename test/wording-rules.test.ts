@@ -1,0 +1,62 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { findMatchedWords } from './helpers/matched-words.ts';
+
+/*
+ * No rule may depend on the wording of our own messages: give the data a `kind` or a field instead.
+ * Code may match what another program prints, if fixtures/matched-words.txt says where that program prints it.
+ */
+
+const cited = new Set(
+  readFileSync('test/fixtures/matched-words.txt', 'utf8')
+    .split('\n')
+    .filter((line) => !line.startsWith('#'))
+    .flatMap((line) => line.split(' | ')),
+);
+
+it('source/ matches only words of other programs, each with its source', () => {
+  const files = readdirSync('source', { recursive: true, encoding: 'utf8' }).filter(
+    (file) => /\.tsx?$/.test(file) && !file.startsWith('simulator'),
+  );
+  const found = findMatchedWords(
+    new Map(files.map((file) => [file, readFileSync(join('source', file), 'utf8')])),
+  );
+  const uncited = found.filter(({ words }) => !cited.has(words));
+  expect(uncited.map(({ file, line, words }) => `source/${file}:${line}: ${words}`)).toEqual([]);
+  expect(found.length).toBeGreaterThan(100);
+});
+
+describe('the search', () => {
+  const wordsIn = (code: string) => {
+    const sources = { 'a.ts': code, 'b.ts': "export const away = 'is away';" };
+    return [...new Set(findMatchedWords(new Map(Object.entries(sources))).map(({ words }) => words))];
+  };
+
+  it.each([
+    "reason === 'is away'",
+    "'is away' !== one?.failure.message",
+    "(lastProblem ?? '').trim().startsWith('is away')",
+    "line.includes('is away')",
+    'hint.replace(/^is away: /, "")',
+    'const rules = [/\\w+ is away$/];',
+    "switch (why) { case 'is away': }",
+    "['is away'].includes(text)",
+    "import { away } from './b.ts'; remedy === away",
+  ])('finds %s', (code) => {
+    expect(wordsIn(code)).toEqual(['is away']);
+  });
+
+  it('finds a single word that is cut out of a sentence', () => {
+    expect(wordsIn("summary.replace(/^reading /, '')")).toEqual(['reading']);
+  });
+
+  it.each([
+    "type Reason = 'is away'; reason === 'is away'",
+    "text.split('\\n')",
+    "message === ''",
+    "const message = 'is away'; // reason === 'is away'",
+  ])('passes %s', (code) => {
+    expect(wordsIn(code)).toEqual([]);
+  });
+});
