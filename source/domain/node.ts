@@ -23,6 +23,8 @@ export interface MachineStatus {
   readonly ready: boolean;
   readonly unmetConditions: readonly UnmetCondition[];
   readonly bootMarker: string | null;
+  /** When it last changed, by the machine's clock, in ms since the epoch; only outside of `booting` and `running`. */
+  readonly changedAt?: number;
 }
 
 /** What the first picture shows of a machine. */

@@ -267,7 +267,7 @@ const podTroubles: readonly (readonly [
     /violates PodSecurity/,
     { name: 'pod-security', next: 'If its pods need these rights, allow them in the namespace.' },
     (namespace) => `Pod Security refuses pods in the namespace ${namespace}`,
-    'kubectl label namespace NAMESPACE pod-security.kubernetes.io/enforce=privileged',
+    'kubectl label namespace NAMESPACE pod-security.kubernetes.io/enforce=privileged --overwrite',
   ],
   [
     /ErrImage|ImagePull|InvalidImageName/,

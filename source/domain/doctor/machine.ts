@@ -11,8 +11,8 @@ import { isMemoryFull } from '../tabs/diagnostics.ts';
 import { isClockOff, type TimeCheck, timeCheckText } from '../tabs/overview.ts';
 import { counted, listed } from '../words.ts';
 import type { DoctorCheck, DoctorFinding, FindingName, FindingPlace, Fix } from './finding.ts';
-import { checkOf } from './finding.ts';
-import { type MemoryAction, type Patient, silentSince } from './patient.ts';
+import { checkOf, toOurClock } from './finding.ts';
+import { lacksAddress, type MemoryAction, type Patient, silentSince } from './patient.ts';
 
 type Found = Omit<DoctorFinding, 'node'>;
 type Machine = Pick<Patient, 'node' | 'now' | 'exam'>;
@@ -40,6 +40,11 @@ const strangers: Partial<
   },
 };
 
+const unlistedAddress = {
+  text: 'is on, but its certificate does not list this address',
+  next: 'Use an address that the machine has itself, or add this one to machine.certSANs.',
+};
+
 /** Whether it responds at all. A single failure may be a lost packet. @param told - what is known without asking it */
 export function contactCheck(
   patient: Pick<Patient, 'node' | 'object' | 'withoutCredentials'>,
@@ -55,7 +60,9 @@ export function contactCheck(
         text: `is on, but does not respond through the endpoint: ${why}`,
         next: 'Check whether the endpoint reaches its port 50000, and whether this machine or your computer is too busy.',
       }
-    : withoutCredentials && strangers[withoutCredentials];
+    : withoutCredentials === 'configured' && lacksAddress(node)
+      ? unlistedAddress
+      : withoutCredentials && strangers[withoutCredentials];
   const finding: DoctorFinding = {
     name: 'not-responding',
     key: 'contact',
@@ -104,14 +111,16 @@ export const isEnding = ({ facts }: NodeRecord): boolean =>
 /** It is on its way down, but nothing has changed for long: mostly a volume that cannot be unmounted. */
 function stuckFinding({ node, now, exam }: Machine, stage: string): Found | null {
   const changes = (lastValue(node.facts.services) ?? []).map(({ changedAt }) => changedAt ?? 0);
-  const since = Math.max(0, ...changes);
+  // The drain comes first, and changes no service.
+  const stageAt = toOurClock(node, lastValue(node.facts.machineStatus)?.changedAt) ?? 0;
+  const since = Math.max(stageAt, ...changes);
   if (!isEnding(node) || since === 0 || now - since < stuckAfterMs) return null;
   const log = lastValue(exam('kernelLog')) ?? [];
   // Talos names each task that it begins, and the kernel what blocks it. Anything else may be about something else.
   const last = ['[talos] task', 'blocked for more than']
     .map((words) => log.findLast((line) => line.includes(words)))
     .find((line) => line !== undefined);
-  const canForce = isFrom('1.14', lastValue(node.facts.version)?.talosVersion ?? null) === true;
+  const canForce = isFrom('1.12', lastValue(node.facts.version)?.talosVersion ?? null) === true;
   return {
     name: 'stuck',
     key: 'stage',

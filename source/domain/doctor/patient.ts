@@ -111,3 +111,11 @@ export const liveView = (node: NodeRecord, now: number): Pick<Patient, 'node' | 
   now,
   exam: () => loading,
 });
+
+/**
+ * Whether the machine's certificate does not list the address that was dialed, e.g. behind NAT. Go checks that before the
+ * CA (crypto/x509, HostnameError), so it says nothing about the machine's secrets.
+ */
+export const lacksAddress = ({ contact: { error } }: NodeRecord): boolean =>
+  error?.kind === 'certificate' &&
+  /certificate is valid for|contain any IP SANs|not valid for any names/.test(error.message);

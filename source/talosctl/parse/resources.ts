@@ -66,7 +66,9 @@ const machineStatusSpec = z.object({
 export const readMachineStatus: ResourceReader<MachineStatus> = (resources) => {
   const resource = first(resources);
   const spec = machineStatusSpec.parse(resource.spec);
+  const changedAt = ['booting', 'running'].includes(spec.stage) ? null : momentOf(resource.metadata.updated);
   return {
+    ...(changedAt !== null && { changedAt }),
     stage: spec.stage,
     ready: spec.status.ready,
     unmetConditions: spec.status.unmetConditions,

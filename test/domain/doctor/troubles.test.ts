@@ -335,3 +335,32 @@ describe('a healthy cluster shows nothing', () => {
     expect(groupsOf(['cni'])).toEqual([]);
   });
 });
+
+describe('no harmful advice', () => {
+  const causesOf = (wanted: Case) => {
+    const { cluster, own } = doctorInput(wanted);
+    return diagnosisOf(cluster, own).groups.map(({ cause }) => cause.name);
+  };
+
+  it.each([
+    [60_000, 'stage'],
+    [hour, 'stuck'],
+  ])('a machine with old services that began to drain %i ms ago: %s', (agoMs, name) => {
+    const machineStatus = {
+      stage: 'upgrading',
+      ready: false,
+      unmetConditions: [],
+      bootMarker: '2026-11-21T01:00:00Z',
+      changedAt: readAt - agoMs,
+    };
+    const node = homelabNode('ryzen', { machineStatus, services: [service('kubelet', 'Running', '')] });
+    expect(causesOf({ cluster: clusterOf([node, ...others]) })).toEqual([name]);
+  });
+
+  it('a certificate without the address does not prove other secrets', () => {
+    const message = 'x509: certificate is valid for 127.0.0.1, ::1, not 127.0.9.45';
+    const contact = { ...failingContact(3), error: { kind: 'certificate', message, hint: null } } as const;
+    const cluster = clusterOf([...homelabNodes.slice(0, 2), homelabNode('m1mac', {}, { contact })]);
+    expect(causesOf({ cluster, strangers: { [addresses.m1mac]: 'configured' } })).toEqual(['not-responding']);
+  });
+});
