@@ -60,11 +60,11 @@ interface TalosconfigEntry {
  *
  * @throws AppError `configuration` for any other file
  */
-export function openTalosconfig(text: string): Document {
+export function openTalosconfig(text: string, name = 'the file'): Document {
   const refused = (why: string): AppError =>
     new AppError(
       'configuration',
-      `the file ${why}, so it was not changed`,
+      `${sanitizeLine(name)} ${why}, so it was not changed`,
       'Repair it, or set another one with --talosconfig.',
     );
   const file = parseDocument(text, { logLevel: 'silent' });

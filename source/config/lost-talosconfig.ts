@@ -2,7 +2,7 @@ import { parseDocument, stringify } from 'yaml';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { signClientCertificate, type TalosKeyPair } from './client-certificate.ts';
-import { mergeTalosconfig, openTalosconfig, withNewCertificate } from './edit-talosconfig.ts';
+import { mergeTalosconfig, withNewCertificate } from './edit-talosconfig.ts';
 import { authorityOf, contextsOf, readCertificate } from './talosconfig.ts';
 
 /** What the user has asked for, and what a new context needs. */
@@ -69,10 +69,9 @@ function newContext(text: string, { named, clusterName, endpoints }: WantedConte
  *
  * @param text - the existing file; empty if there is none
  * @param now - in ms since the epoch
- * @throws AppError `configuration`, e.g. if the file is not a talosconfig
+ * @throws AppError `configuration`, e.g. if the name belongs to another cluster
  */
 export function regain(text: string, authority: TalosKeyPair, wanted: WantedContext, now: number): Regained {
-  openTalosconfig(text);
   const old = oldContext(text, authority.crt, wanted.named);
   const context = old ?? newContext(text, wanted);
   const roles = wanted.roles ?? (old === null ? ['os:admin'] : rolesOf(text, old));

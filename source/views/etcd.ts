@@ -265,8 +265,9 @@ function defragmentAll(cluster: ClusterState): ActionRequest | string {
   // A dead machine is still known by its id after its member was removed.
   const isMember = (id: string | null): boolean =>
     id !== null && (etcdMembers.status !== 'ok' || etcdMembers.value.some((one) => one.id === id));
-  const addresses = selectMembers(cluster).flatMap(({ id, address }) =>
-    isMember(id) ? (address ?? []) : [],
+  const addresses = selectMembers(cluster).flatMap(({ id, address, role }) =>
+    // etcd refuses to defragment a learner.
+    isMember(id) && role !== 'learner' ? (address ?? []) : [],
   );
   return addresses.length === 0 ? etcdView.none : { kind: 'defragment', addresses };
 }

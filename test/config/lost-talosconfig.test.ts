@@ -78,6 +78,8 @@ describe('a talosconfig that is lost', () => {
   });
 });
 
-it('a kubeconfig is refused before anything else is asked for', () => {
-  expect(() => run('kind: Config\nclusters: []\ncontexts: []\n', home)).toThrow('is a kubeconfig');
+it('a kubeconfig is refused', () => {
+  expect(() => run('kind: Config\nclusters: []\ncontexts: []\n', home, { endpoints: ['10.0.0.1'] })).toThrow(
+    'is a kubeconfig',
+  );
 });

@@ -47,6 +47,12 @@ describe('etcd defrag', () => {
     expect(stderr).toContain(`* ${ryzen}: rpc error: code = Unknown desc = failed to defragment etcd`);
     expect(await sizesOf(cluster, ryzen)).toMatch(/^59 MB/);
   });
+
+  it('is refused by a learner', async () => {
+    const cluster = practised();
+    cluster.break({ fault: 'etcd-learner', node: ryzen });
+    expect((await cluster.run(`etcd defrag -n ${ryzen}`)).stderr).toContain('rpc not supported for learner');
+  });
 });
 
 describe('etcd alarm disarm', () => {

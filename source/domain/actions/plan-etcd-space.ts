@@ -40,14 +40,9 @@ function gainWords(status: EtcdStatus | null): string {
   return `Its database is ${bytesText(db)}, with ${bytesText(inUse)} (${share}%) in use; this would free about ${bytesText(db - inUse)}.`;
 }
 
-function warningsFor(
-  input: PlanInput,
-  node: NodeRecord,
-  status: EtcdStatus | null,
-  hasVote: boolean,
-): readonly string[] {
+function warningsFor(input: PlanInput, node: NodeRecord, status: EtcdStatus | null): readonly string[] {
   const known = knownEtcd(input);
-  const voters = 'reason' in known || !hasVote ? 0 : known.voters.length;
+  const voters = 'reason' in known ? 0 : known.voters.length;
   const use = roomOf(status);
   const isLeader = leaderAddressOf(input.nodes, input.etcd) === node.address;
   return [
@@ -58,13 +53,14 @@ function warningsFor(
   ];
 }
 
-/** No other voter may be unhealthy while this one is unavailable. A learner has no vote, so it affects only itself. */
+/** No other voter may be unhealthy while this one is unavailable. A learner answers "rpc not supported for learner". */
 function againstIt(input: PlanInput, memberId: string | null, name: string): readonly string[] {
   const known = knownEtcd(input);
   if ('reason' in known) return [];
   const own = known.members.filter(({ id, healthy }) => id === memberId && !healthy);
   const isLearner = known.members.some(({ id, learner }) => id === memberId && learner);
-  const others = isLearner ? [] : known.voters.filter(({ id, healthy }) => id !== memberId && !healthy);
+  if (isLearner) return [`${name} is a learner, which etcd refuses to defragment; wait until it votes`];
+  const others = known.voters.filter(({ id, healthy }) => id !== memberId && !healthy);
   return [
     ...(own.length > 0 ? [`the etcd member of ${conditionsText(own)}; check its log first`] : []),
     ...(others.length > 0
@@ -91,16 +87,13 @@ function planOne(input: PlanInput, address: string): ActionStep {
       `etcd on ${name} rewrites its database without unused space.`,
       gainWords(status),
       'The member is unavailable for seconds, or for minutes if its database is large.',
-      ...(own?.member.learner
-        ? ['It is a learner without a vote, so etcd does not need it for quorum.']
-        : []),
     ],
     blocked: [
       ...forbidden(input, 'etcd defragment'),
       ...blocked,
       ...againstIt(input, own?.member.id ?? null, name),
     ],
-    warnings: warningsFor(input, node, status, own?.member.learner !== true),
+    warnings: warningsFor(input, node, status),
     word: wordFor(input, node),
   });
 }
@@ -121,6 +114,9 @@ function noSpaceWarning(input: PlanInput, { memberId }: EtcdAlarm): string {
   const name = nameOfMember(input.etcd, memberId);
   const node = input.nodes.find((one) => memberOn(one, input.etcd) === memberId);
   const use = node ? roomOf(lastValue(node.facts.etcdStatus)) : null;
+  if (input.etcd.members?.some(({ id, learner }) => id === memberId && learner)) {
+    return `${name} is a learner and cannot be defragmented; if the alarm comes back, reset its node so that it joins again`;
+  }
   const first = 'defragment first';
   if (use === null) {
     return `${name} ran out of space; its current size is unknown; ${first}, or the alarm comes back`;

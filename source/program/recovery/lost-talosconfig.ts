@@ -1,4 +1,5 @@
 import path from 'node:path';
+import { openTalosconfig } from '../../config/edit-talosconfig.ts';
 import { findTalosconfig, ownTalosconfig } from '../../config/find-talosconfig.ts';
 import { loadConfig } from '../../config/load.ts';
 import { type Regained, regain } from '../../config/lost-talosconfig.ts';
@@ -88,12 +89,13 @@ export async function regainTalosconfig(
     flags.talosctl ? expandProgram(flags.talosctl, workingDirectory, homeDirectory) : config.talosctl.path,
   );
   if (missing) throw new AppError('talosctl-missing', missing.message, missing.hint);
+  const target = await readKubeconfigTarget(await placeOf(places, flags, config));
+  openTalosconfig(target.text ?? '', target.path);
   const secrets = await secretsOf(places, flags, config, from);
   const authority = await readTalosAuthority(secrets, {
     run: runProgram,
     signal: new AbortController().signal,
   });
-  const target = await readKubeconfigTarget(await placeOf(places, flags, config));
   const wanted = {
     named: flags.context ?? null,
     roles,

@@ -63,8 +63,9 @@ export async function defragment(call: Call): Promise<number> {
   const answers = await askAll(call, '', (state) => {
     const refusal = changeRefusal(world, { byOperator: true });
     if (refusal) return refusal;
-    const isBroken = holds(world.faults, 'defrag-fails', state.node.address);
-    const reason = 'failed to defragment etcd: context deadline exceeded';
+    const isBroken = state.learner || holds(world.faults, 'defrag-fails', state.node.address);
+    const why = state.learner ? 'etcdserver: rpc not supported for learner' : 'context deadline exceeded';
+    const reason = `failed to defragment etcd: ${why}`;
     return isBroken ? { error: `rpc error: code = Unknown desc = ${reason}` } : memberOf(state);
   });
   if (!answers) return 1;

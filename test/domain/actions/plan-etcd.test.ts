@@ -69,11 +69,12 @@ describe('defragment', () => {
     ]);
   });
 
-  it('of a learner takes no vote away, whoever else is ill', () => {
-    const learner = statusOf('intel', { learner: true });
-    expect(stepOf(defragment(intel), inputOf({ intel: learner })).warnings).toEqual([]);
-    const ill = inputOf({ intel: learner, m1mac: homelabNode('m1mac', {}, silent) });
-    expect(stepOf(defragment(intel), ill).blocked).toEqual([]);
+  it('of a learner is blocked, because etcd refuses it', () => {
+    const input = inputOf({ intel: statusOf('intel', { learner: true }) });
+    expect(stepOf(defragment(intel), input).blocked).toEqual([
+      'intel is a learner, which etcd refuses to defragment; wait until it votes',
+    ]);
+    expect(stepOf(defragment(ryzen), input).blocked).toEqual([]);
   });
 
   it('warns where etcd stands still with it', () => {

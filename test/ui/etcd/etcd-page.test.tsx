@@ -130,6 +130,13 @@ describe('orders', () => {
     expect(actions.begun).toEqual([{ kind: 'defragment', addresses: [ryzen, intel] }]);
   });
 
+  it('a learner is not among them either', async () => {
+    const actions = fakeActions();
+    const app = await openPage(etcdStates.learner, { actions });
+    await app.press('A');
+    expect(actions.begun).toEqual([{ kind: 'defragment', addresses: [ryzen, intel] }]);
+  });
+
   it('alarms are taken back by a member that is well', async () => {
     const actions = fakeActions();
     const app = await openPage(etcdStates.degraded, { actions });
