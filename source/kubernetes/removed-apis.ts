@@ -19,14 +19,15 @@ const countSchema = z
   .pipe(
     z.object({
       metadata: z.object({ remainingItemCount: z.number().nullish() }).nullish(),
-      items: z.array(z.unknown()).nullish(),
+      items: z.array(z.unknown()).nullable(),
     }),
   );
 
 /** How many objects there are; 0 for a resource that this Kubernetes does not have. */
 async function countOf(api: Api, resource: string): Promise<number> {
   const text = await api.text(`/apis/${resource}?limit=1`, resource);
-  const { success, data } = countSchema.safeParse(text ?? '{}');
+  if (text === null) return 0;
+  const { success, data } = countSchema.safeParse(text);
   if (!success) throw unreadable(api.connection, resource, false);
   return (data.items?.length ?? 0) + (data.metadata?.remainingItemCount ?? 0);
 }

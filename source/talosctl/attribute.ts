@@ -1,6 +1,7 @@
 import { hostOf, isAddress } from '../domain/address.ts';
 import type { Failure } from '../domain/failure.ts';
 import { type ClassifiedFailure, type ErrorReport, readErrors } from './failures.ts';
+import { quoteOutput } from './parse/not-understood.ts';
 import type { Parser } from './parsers.ts';
 import type { EndpointFailure, NodeFailure, Parsed, Reading } from './reading.ts';
 import type { Answer } from './runner.ts';
@@ -100,7 +101,9 @@ function errorOfNode(
   const [any] = report.unnamed;
   if (any && answer.exitCode !== 0) return ofNode(any);
   return parseFailure(
-    parsed.garbage ? 'talosctl printed unreadable output' : 'talosctl printed nothing about it',
+    parsed.garbage
+      ? `talosctl printed unreadable output, starting with ${quoteOutput(answer.stdout)}`
+      : 'talosctl printed nothing about it',
   );
 }
 

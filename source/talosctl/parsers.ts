@@ -20,6 +20,7 @@ import { readEtcdMember, readEtcdStatus } from './parse/etcd.ts';
 import { readMemory, readTimeCheck } from './parse/hardware.ts';
 import { readJsonStream } from './parse/json-stream.ts';
 import { readConnection } from './parse/network.ts';
+import { quoteOutput } from './parse/not-understood.ts';
 import { readProcess } from './parse/processes.ts';
 import { asResource, type ResourceReader } from './parse/resources.ts';
 import { readService, withWholeMessages } from './parse/services.ts';
@@ -123,7 +124,23 @@ export function resourceParser<T>(read: ResourceReader<T>, absent: 'null-when-no
   };
 }
 
-/** A table: the rows of each node, in order. A row that cannot be read is garbage, not an error of the node. */
+/** The nodes with a row that cannot be read. A line that does not start with a node is the rest of the cell above. */
+function withUnreadableRows(
+  rows: readonly Row[],
+  pieces: readonly unknown[],
+  asked: readonly string[],
+): Map<string, string> {
+  const named = new Set([...asked, ...rows.flatMap(({ NODE }, at) => (pieces[at] && NODE) || [])]);
+  const ownerOf = ownership(asked);
+  return new Map(
+    rows.flatMap((row, at) => {
+      const owner = !pieces[at] && named.has(row.NODE ?? '') && ownerOf(row.NODE);
+      return owner ? [[owner, `unknown row ${quoteOutput(Object.values(row).join(' '))}`] as const] : [];
+    }),
+  );
+}
+
+/** A table: the rows of each node, in order. A list that lacks a row would pass for a whole one, so its node gets none. */
 function tableParser<R, T>(
   firstColumns: readonly string[],
   readRow: (row: Row, now: number) => R | null,
@@ -139,9 +156,9 @@ function tableParser<R, T>(
     // Cut off within a line: of the node that stands there, more rows may be missing.
     const isWhole = stdout === '' || stdout.endsWith('\n');
     const cutOff = isWhole ? null : ownership(asked)(rows?.at(-1)?.NODE);
-    const whole = [...byNode].filter(([node]) => node !== cutOff);
+    const unreadable = withUnreadableRows((rows ?? []).slice(0, isWhole ? undefined : -1), pieces, asked);
+    const whole = [...byNode].filter(([node]) => node !== cutOff && !unreadable.has(node));
     const values = new Map<string, T>();
-    const unreadable = new Map<string, string>();
     for (const [node, list] of whole) {
       try {
         values.set(node, combine(list));

@@ -34,6 +34,10 @@ export function recordedScenarios(version: string): readonly string[] {
   return scenariosIn(version).filter((scenario) => !scenario.startsWith('real-'));
 }
 
+/** Those of real machines, all of v1.13.3. */
+export const realScenarios = (): readonly string[] =>
+  scenariosIn('v1.13.3').filter((scenario) => scenario.startsWith('real-'));
+
 /** All recordings of one scenario; none when there is no such scenario for this version. */
 export function readRecordings(version: string, scenario: string): readonly Recording[] {
   if (!scenariosIn(version).includes(scenario)) return [];

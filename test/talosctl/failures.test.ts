@@ -1,5 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { attribute } from '../../source/talosctl/attribute.ts';
 import { classify, readErrors } from '../../source/talosctl/failures.ts';
+import { parseServices } from '../../source/talosctl/parsers.ts';
+import { answer } from '../helpers/fake-runner.ts';
 import { readRecordings, recordedScenarios, recordedVersions } from '../helpers/recordings.ts';
 
 describe('classifying what talosctl says', () => {
@@ -166,3 +169,31 @@ it.each(['context ', 'dial tcp [', 'lookup ', 'error a: '])(
   },
   10_000,
 );
+
+describe('as talosctl 1.13.3 says it', () => {
+  it.each([
+    [
+      'error constructing client: failed to create client connection: failed to resolve configuration context: context "x" not found in config',
+      'configuration',
+    ],
+    [
+      'error listing services: rpc error: code = Unavailable desc = dns: A record lookup error: lookup cp.example on 10.0.0.1:53: dial udp 10.0.0.1:53: connect: network is unreachable',
+      'name',
+    ],
+  ])('%s', (text, kind) => {
+    expect(classify(text).kind).toBe(kind);
+  });
+
+  it.each([
+    ['cp.example', '10.0.0.1', { kind: 'name', certain: true }],
+    ['cp.example', 'worker.example', { kind: 'name', certain: false }],
+    ['10.0.0.1', 'worker.example', null],
+  ])('a name that does not exist, with the endpoint %s and the node %s', (endpoint, node, ofEndpoint) => {
+    const stderr =
+      'error listing services: rpc error: code = Unavailable desc = name resolver error: produced zero addresses\n';
+    const reader = { fan: 'proxied', parse: parseServices } as const;
+    const { reading } = attribute(answer({ stderr, exitCode: 1 }), [node], endpoint, reader, 0);
+    expect(reading.endpointFailure).toEqual(ofEndpoint && expect.objectContaining(ofEndpoint));
+    expect(reading.errors.get(node)).toMatchObject({ kind: 'name', answered: false });
+  });
+});

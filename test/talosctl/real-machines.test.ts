@@ -3,12 +3,19 @@ import type { FactName } from '../../source/domain/node.ts';
 import { createClient } from '../../source/talosctl/client.ts';
 import { createEventReader } from '../../source/talosctl/parse/events.ts';
 import { createHealthProgress } from '../../source/talosctl/parse/health.ts';
-import { parseImages } from '../../source/talosctl/parsers.ts';
+import {
+  type Parser,
+  parseContainers,
+  parseEtcdMembers,
+  parseEtcdStatus,
+  parseImages,
+  parseServices,
+} from '../../source/talosctl/parsers.ts';
 import type { Via } from '../../source/talosctl/reading.ts';
 import type { Answer } from '../../source/talosctl/runner.ts';
-import type { WantedPart } from '../../source/talosctl/tabs/parts.ts';
+import { parts, type WantedPart } from '../../source/talosctl/tabs/parts.ts';
 import { answer } from '../helpers/fake-runner.ts';
-import { questionOf, readRecordings } from '../helpers/recordings.ts';
+import { questionOf, readRecordings, realScenarios } from '../helpers/recordings.ts';
 
 const [first, second, third, worker] = ['10.77.0.11', '10.77.0.12', '10.77.0.13', '10.77.0.14'] as const;
 const all = [first, second, third, worker];
@@ -197,5 +204,66 @@ describe('real machines with troubles', () => {
     const reading = await clientOf('real-troubles').readPart(part, [worker], via);
     expect([...reading.errors]).toEqual([]);
     expect(reading.values.get(worker)).toMatchSnapshot();
+  });
+});
+
+describe('every real recording of a command that is read', () => {
+  const keyOf = (command: readonly string[]) =>
+    questionOf(command)
+      .key.replace(/ --tail=\d+/, '')
+      .replace(/^logs \w+/, 'logs');
+  const parsers: readonly (readonly [string, Parser<unknown>])[] = [
+    ...Object.values(parts).flatMap((part) => {
+      const readers = part.kind === 'read' ? ['etcd', 'kubelet'].map((word) => part.reader([word])) : [];
+      return readers.map(({ command, parse }) => [keyOf(command), parse] as const);
+    }),
+    ['service', parseServices],
+    ['etcd status', parseEtcdStatus],
+    ['etcd members', parseEtcdMembers],
+    ['containers -k=', parseContainers],
+  ];
+  const cases = realScenarios().flatMap((scenario) =>
+    readRecordings('v1.13.3', scenario)
+      .filter(({ argv, exitCode }) => exitCode === 0 && parsers.some(([key]) => key === keyOf(argv)))
+      .map((recording) => ({ scenario, command: recording.argv.join(' '), ...recording })),
+  );
+
+  it('is in this test, but for the manifests, which have their own', () => {
+    const tested = new Set(cases.map(({ scenario }) => scenario));
+    expect(realScenarios().filter((scenario) => !tested.has(scenario))).toEqual(['real-manifests-pruned']);
+  });
+
+  it.each(cases)('is understood whole: $scenario: $command', ({ argv, stdout }) => {
+    const named = questionOf(argv).nodes;
+    const asked = named.length > 0 ? named : [first, second, third];
+    for (const [, parse] of parsers.filter(([key]) => key === keyOf(argv))) {
+      const { values, unreadable, garbage } = parse(stdout, asked, () => true, readAt);
+      expect({ unreadable: [...unreadable], garbage }).toEqual({ unreadable: [], garbage: false });
+      expect(values.size).toBeGreaterThan(0);
+    }
+  });
+});
+
+describe('real etcd members with faults', () => {
+  it('report the alarm of a learner that is out of space', async () => {
+    const { values } = await clientOf('real-etcd-nospace').readFact(
+      'etcdStatus',
+      [first, second, worker],
+      via,
+    );
+    const alarms = [{ alarm: 'NOSPACE', memberId: 'dffeeb7b5cd4e042' }];
+    expect(values.get(worker)).toMatchObject({
+      memberId: 'dffeeb7b5cd4e042',
+      learner: true,
+      alarms,
+      errors: [],
+    });
+  });
+
+  it('report that there is no leader', async () => {
+    const client = clientOf('real-quorum-lost');
+    const { values } = await client.readFact('etcdStatus', [first], via);
+    expect(values.get(first)).toMatchObject({ leaderId: null, errors: ['etcdserver: no leader'] });
+    expect((await client.readEtcdMembers(first, via)).errors.get(first)).toMatchObject({ answered: true });
   });
 });

@@ -7,6 +7,7 @@ import { lastValue } from '../../domain/loaded.ts';
 import { type Role, roleOfNode } from '../../domain/node.ts';
 import { classify, essence } from '../../talosctl/failures.ts';
 import { createHealthProgress } from '../../talosctl/parse/health.ts';
+import { quoteOutput } from '../../talosctl/parse/not-understood.ts';
 import type { StreamEnd } from '../../talosctl/runner.ts';
 import type { Channel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
@@ -78,6 +79,10 @@ function concludeHealth(steps: readonly HealthStep[], end: StreamEnd): Result<He
   const words = lastWords(end.stderr);
   if (steps.length === 0 && end.exitCode !== 0) {
     return { error: end.failure ?? (classify(words ?? '') satisfies Failure) };
+  }
+  if (steps.length === 0) {
+    const message = `talosctl health listed no checks${words === null ? '' : `; it printed ${quoteOutput(words)}`}`;
+    return { error: { kind: 'parse', message, hint: null } };
   }
   const isWaiting = steps.some(({ state }) => state === 'waiting');
   const said = words === null ? null : classify(words);

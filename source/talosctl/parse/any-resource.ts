@@ -134,6 +134,8 @@ export function readResourceText(printed: string): ResourceText {
 export interface WatchRead {
   readonly watch: ResourceWatch;
   readonly rest: string;
+  /** True once talosctl has printed something that is no event. It is not quoted, because resources can hold secrets. */
+  readonly hasGaps?: true;
 }
 
 export const noWatchRead: WatchRead = { watch: noWatch, rest: '' };
@@ -203,14 +205,18 @@ function eventOf(object: unknown): WatchEvent | null {
 
 /**
  * `get TYPE --watch -o json` of one node: an object an event, first one for each resource there is, as recorded. Pure.
- * What is no event is passed over.
  */
-export function readWatch({ watch, rest }: WatchRead, piece: string): WatchRead {
+export function readWatch({ watch, rest, hasGaps }: WatchRead, piece: string): WatchRead {
   const all = rest + piece;
   // talosctl indents its objects: one ends where a line begins with its brace.
   const end = all.lastIndexOf('\n}\n');
-  if (end === -1) return { watch, rest: all.length > mostRest ? '' : all };
-  const { objects } = readJsonStream(all.slice(0, end + 3));
+  const gaps = (isNew: boolean) => (hasGaps || isNew ? ({ hasGaps: true } as const) : {});
+  if (end === -1) return { watch, rest: all.length > mostRest ? '' : all, ...gaps(/^\s*[^\s{]/.test(all)) };
+  const { objects, broken } = readJsonStream(all.slice(0, end + 3));
   const events = objects.map(eventOf).filter((event) => event !== null);
-  return { watch: withWatchEvents(watch, events), rest: all.slice(end + 3) };
+  return {
+    watch: withWatchEvents(watch, events),
+    rest: all.slice(end + 3),
+    ...gaps(broken || events.length < objects.length),
+  };
 }

@@ -6,6 +6,7 @@ import type { Row } from './table.ts';
 
 const hexId = /^[0-9a-f]{1,16}$/;
 const noId = /^0+$/;
+const isFlag = (cell: string | undefined): boolean => cell === 'true' || cell === 'false';
 
 /** As talosctl prints member ids: sixteen lower-case hexadecimal digits. */
 export function normalizeId(id: string): string {
@@ -64,6 +65,8 @@ export function readEtcdStatus(row: Row): EtcdStatus | null {
   if (!hexId.test(memberId) || !hexId.test(leader) || !Number.isSafeInteger(raftTerm + raftAppliedIndex)) {
     return null;
   }
+  // Without these columns, it would look like a voter without alarms.
+  if (!isFlag(row.LEARNER) || row.ERRORS === undefined) return null;
   return {
     memberId: normalizeId(memberId),
     leaderId: noId.test(leader) ? null : normalizeId(leader),
@@ -74,14 +77,14 @@ export function readEtcdStatus(row: Row): EtcdStatus | null {
     ...readSizes(row),
     protocolVersion: readVersionCell(row.PROTOCOL),
     storageVersion: readVersionCell(row.STORAGE),
-    ...readErrorsCell(row.ERRORS ?? ''),
+    ...readErrorsCell(row.ERRORS),
   };
 }
 
 /** One row of `talosctl etcd members`; null when it cannot be one. An unstarted member has no name. */
 export function readEtcdMember(row: Row): EtcdMember | null {
   const id = row.ID ?? '';
-  if (!hexId.test(id)) return null;
+  if (!hexId.test(id) || !isFlag(row.LEARNER)) return null;
   return {
     id: normalizeId(id),
     hostname: sanitizeLine(row.HOSTNAME ?? ''),

@@ -1,5 +1,6 @@
 import { type MachineEvent, withEvents } from '../../domain/tabs/events.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
+import { quoteOutput } from './not-understood.ts';
 import { firstLineOf } from './table.ts';
 
 /** One event of a node: what changed, not how it is now. It only says what is worth reading again. */
@@ -62,9 +63,13 @@ export function createEventReader(): EventReader {
 export interface EventsRead {
   readonly events: readonly MachineEvent[];
   readonly rest: string;
+  /** The first line, in quotes, while there is output but no event in it. */
+  readonly notUnderstood?: string;
 }
 
 export const noEventsRead: EventsRead = { events: [], rest: '' };
+
+const header = /^(?:NODE +)?ID +EVENT\b/;
 
 /** A line that is longer is none of an event. In characters. */
 const longestRest = 65_536;
@@ -73,7 +78,7 @@ const longestRest = 65_536;
  * `talosctl events` of one node: each event on two lines. Pure. What is no event is passed over, as are the further lines of
  * a message that has several.
  */
-export function readEvents({ events, rest }: EventsRead, piece: string): EventsRead {
+export function readEvents({ events, rest, notUnderstood }: EventsRead, piece: string): EventsRead {
   const lines = (rest + piece).split('\n');
   const open = lines.pop() ?? '';
   // The first line of an event waits for its second one.
@@ -83,5 +88,9 @@ export function readEvents({ events, rest }: EventsRead, piece: string): EventsR
     ({ id, kind, subject, message }): MachineEvent => ({ id, at: eventTime(id), kind, subject, message }),
   );
   const left = begun + open;
-  return { events: withEvents(events, more), rest: left.length > longestRest ? '' : left };
+  const read = { events: withEvents(events, more), rest: left.length > longestRest ? '' : left };
+  if (read.events.length > 0) return read;
+  const unknown = lines.find((line) => line.trim() !== '' && !header.test(line) && !firstLine.test(line));
+  const quoted = notUnderstood ?? (unknown && quoteOutput(unknown));
+  return quoted ? { ...read, notUnderstood: quoted } : read;
 }

@@ -8,10 +8,7 @@ import { firstLineOf, type Row, readDuration } from './table.ts';
  */
 const unchecked = /^(ext-|dashboard$)/;
 
-function healthOf(id: string, cell: string): Service['health'] {
-  if (unchecked.test(id)) return '?';
-  return cell === 'OK' || cell === 'Fail' ? cell : '?';
-}
+const healths: readonly Service['health'][] = ['OK', 'Fail', '?'];
 
 /** LAST CHANGE is the time since, as in "2m3s ago". */
 function changedAt(cell: string, now: number): number | null {
@@ -27,18 +24,19 @@ function changedAt(cell: string, now: number): number | null {
 export function readService(row: Row, now: number): Service | null {
   const id = sanitizeLine(row.SERVICE ?? '');
   const state = sanitizeLine(row.STATE ?? '');
-  if (!/^[\w.-]+$/.test(id) || !/^[A-Z][A-Za-z]*$/.test(state)) return null;
+  const health = healths.find((one) => one === row.HEALTH);
+  if (!/^[\w.-]+$/.test(id) || !/^[A-Z][A-Za-z]*$/.test(state) || health === undefined) return null;
   return {
     id,
     state,
-    health: healthOf(id, row.HEALTH ?? ''),
+    health: unchecked.test(id) ? '?' : health,
     message: sanitizeLine(row['LAST EVENT'] ?? ''),
     changedAt: changedAt(row['LAST CHANGE'] ?? '', now),
   };
 }
 
-/** NODE where it is told, SERVICE, STATE and HEALTH. */
-const rowStart = /^(?:\S+ {3,})?[\w.-]+ {3,}[A-Z][A-Za-z]* {3,}(?:OK|Fail|\?)(?: |$)/;
+/** Three columns, whatever is in them: a row that is not understood must not vanish in the message above it. */
+const rowStart = /^\S+ {3,}\S+ {3,}\S/;
 
 /** Of one message: the first ones say enough. */
 const mostLines = 10;

@@ -235,9 +235,11 @@ const securityParts = {
 /** `service ID` of one node: what it is, and its events. */
 const parseServiceEvents: Parser<readonly ServiceEvent[]> = (stdout, asked, answered, now) => {
   const [node] = asked;
-  const isTold = node !== undefined && answered(node) && /^(ID|EVENTS)\b/m.test(stdout);
+  const events = readServiceEvents(stdout, now);
+  const isUnderstood = /^EVENTS\b/m.test(stdout) ? events.length > 0 : /^ID\b/m.test(stdout);
+  const isTold = node !== undefined && answered(node) && isUnderstood;
   return {
-    values: isTold ? new Map([[node, readServiceEvents(stdout, now)]]) : new Map(),
+    values: isTold ? new Map([[node, events]]) : new Map(),
     unreadable: new Map(),
     unnamed: false,
     garbage: !isTold && stdout.trim() !== '',

@@ -48,7 +48,9 @@ export const eventsTab: TabDefinition = {
           columns,
           rows: events.map((event) => rowOf(event, now)).toReversed(),
           from: [wantedKey('events')],
-          none: 'no events since boot',
+          none: told?.notUnderstood
+            ? `talosctl printed unreadable output: ${told.notUnderstood}`
+            : 'no events since boot',
         },
       ],
       notes: isBroken
@@ -62,5 +64,8 @@ export const eventsTab: TabDefinition = {
         : [],
     };
   },
-  json: ({ read }) => ({ events: lastValue(read('events').loaded)?.events ?? null }),
+  json({ read }) {
+    const told = lastValue(read('events').loaded);
+    return { events: told && !told.notUnderstood ? told.events : null };
+  },
 };

@@ -139,7 +139,7 @@ function shower(input: TabInput): {
 
 /** `get TYPE --watch`: changes since the watch started, and all existing resources. */
 export function resourceWatchSheet(input: TabInput, type: string): Sheet {
-  const watch = lastValue(input.read('resourceWatch', [type]).loaded)?.watch ?? noWatch;
+  const { watch = noWatch, hasGaps } = lastValue(input.read('resourceWatch', [type]).loaded) ?? {};
   const { show, isHidden } = shower(input);
   const table = lastValue(input.read('resourceTable', [type]).loaded);
   const [id, version] = ['ID', 'VERSION'].map((title) => table?.columns.indexOf(title) ?? -1);
@@ -169,10 +169,13 @@ export function resourceWatchSheet(input: TabInput, type: string): Sheet {
       section('resources', 'Current state', {
         columns: resourceColumns(own),
         rows: resourceRows(watch, { own, show, changes }),
-        none: `this node has no ${type}`,
+        none: hasGaps ? 'unknown' : `this node has no ${type}`,
       }),
     ],
     notes: [
+      ...(hasGaps
+        ? [{ label: null, text: '▲ talosctl printed unreadable output; this list may be incomplete' }]
+        : []),
       ...(watch.isCut ? [{ label: null, text: '▲ more than 2,000; only the first 2,000 are shown' }] : []),
       ...(hasSecrets ? [input.choices.resources.showsSecrets ? secretsShown : secretsHidden] : []),
     ],

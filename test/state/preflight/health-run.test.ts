@@ -119,3 +119,10 @@ describe('the command', () => {
     expect(healthCommand(clusterOf([]))).toEqual(named());
   });
 });
+
+it('output without a check is shown, and is no success', async () => {
+  const { result } = await run('all is well\n', { exitCode: 0 });
+  expect(result).toMatchObject({
+    error: { kind: 'parse', message: expect.stringContaining('"all is well"') },
+  });
+});

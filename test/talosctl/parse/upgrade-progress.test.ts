@@ -573,3 +573,25 @@ describe('output that breaks off', () => {
     expect(following.progress()).toMatchObject({ evictions: [], problems: [{ kind: 'drain' }] });
   });
 });
+
+it('a drain without the eviction API deletes pods, in the words of talosctl 1.14', () => {
+  const said = [
+    'pulled image a',
+    'upgrade completed',
+    'deleting pod a/b',
+    'deleting pod a/c',
+    'deleted pod a/b',
+    'failed to delete pod a/c: no',
+  ];
+  const { evictions } = told(upgrade, ...lines(...said.map((line) => `${node}: ${line}`)));
+  expect(evictions).toMatchObject([{ name: 'c', reason: 'no' }]);
+});
+
+it('output that is not understood proves no step', () => {
+  const progress = told(
+    upgrade,
+    ...lines('something new', `${node}: something new`, `"${node}": something new`),
+  );
+  expect(progress.steps.filter(({ state }) => state === 'done')).toEqual([]);
+  expect(progress.isPostCheckPassed).toBe(false);
+});

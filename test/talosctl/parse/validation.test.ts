@@ -51,3 +51,14 @@ describe('what talosctl says against a configuration', () => {
     ]);
   });
 });
+
+it('talosctl before 1.12.3 does not name the document, and means the same', () => {
+  const text = 'machine:\n  type: worker\n  sysctl:\n    a: b\n---\napiVersion: v1alpha1\nkind: NewConfig\n';
+  const field = 'unknown keys found during decoding:\nmachine:\n    sysctl:\n        a: b\n';
+  expect(readValidation(field, text, [])).toEqual([
+    { reason: 'unknown field machine.sysctl', line: 3, isUnknown: true },
+  ]);
+  expect(readValidation('"NewConfig" "v1alpha1": not registered\n', text, [])).toMatchObject([
+    { reason: expect.stringContaining('NewConfig'), line: expect.any(Number), isUnknown: true },
+  ]);
+});

@@ -1,0 +1,17 @@
+import { isSecretText } from '../../domain/tabs/resources.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import { clip } from '../../text/width.ts';
+
+const longest = 100;
+
+/** The first line of output that no parser understands, in quotes, so that people can see and report it. */
+export function quoteOutput(output: string): string {
+  const line = sanitizeLine(
+    output
+      .trim()
+      .split('\n', 1)
+      .join()
+      .slice(0, 10 * longest),
+  );
+  return isSecretText(line) ? 'a line that may contain a secret' : `"${clip(line, longest)}"`;
+}

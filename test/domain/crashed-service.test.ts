@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest';
+import { placeOfService } from '../../source/domain/doctor/machine.ts';
+import { hasServiceFailed, serviceReason } from '../../source/domain/health.ts';
+import type { Service } from '../../source/domain/node.ts';
+
+const waiting = (message: string): Service => ({
+  id: 'kubelet',
+  state: 'Waiting',
+  health: 'Fail',
+  message,
+  changedAt: 0,
+});
+
+// The words are those of internal/app/machined/pkg/system/runner of Talos.
+it.each([
+  'Error running Containerd(kubelet), going to restart forever: task "kubelet" failed: exit code 1',
+  'Error running Containerd(kubelet), going to restart until it succeeds: task "kubelet" failed: exit code 1',
+])('a service that waits for its restart has failed, and its log says why: %s', (message) => {
+  expect(hasServiceFailed(waiting(message))).toBe(true);
+  expect(serviceReason(waiting(message))).toBe('kubelet failed: exit code 1');
+  expect(placeOfService(waiting(message))).toEqual({ log: 'kubelet' });
+});
+
+it('a service that waits for another has not failed', () => {
+  const service = waiting('Waiting for service "cri" to be "up"');
+  expect(hasServiceFailed(service)).toBe(false);
+  expect(placeOfService(service)).toEqual({ tab: 'services' });
+});
