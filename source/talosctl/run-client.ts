@@ -1,6 +1,7 @@
 import { newTalosconfigCommand } from '../domain/talosconfig.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { attribute } from './attribute.ts';
+import { quoteOutput } from './parse/not-understood.ts';
 import { type Parser, wholeText } from './parsers.ts';
 import type { Reader, Reading, Via } from './reading.ts';
 import type { Answer, Call, Runner } from './runner.ts';
@@ -74,6 +75,9 @@ export function readSupportProblems(stderr: string): readonly SupportProblem[] {
   const lines = stderr.split('\n');
   const below = problemsBelow(lines);
   const start = lines.findIndex((line) => headings.test(line));
+  if (start < 0 && !isBundleWritten(stderr) && stderr.trim() !== '') {
+    return [{ source: 'talosctl', message: `unreadable output, starting with ${quoteOutput(stderr)}` }];
+  }
   if (start < 0) return below;
   const problems: SupportProblem[] = [];
   for (const line of lines.slice(start + 1)) {

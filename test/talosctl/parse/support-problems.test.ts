@@ -52,3 +52,9 @@ it('takes neither escapes nor more than is worth reading', () => {
   expect(problems).toHaveLength(200);
   expect(problems[0]).toEqual({ source: 'n0', message: 'bad' });
 });
+
+it('shows output that is neither the table nor the last line', () => {
+  expect(readSupportProblems('3 things went wrong\n')).toEqual([
+    { source: 'talosctl', message: expect.stringContaining('"3 things went wrong"') },
+  ]);
+});
