@@ -8,8 +8,8 @@ const options = {
     value: 'DURATION',
     help: 'how long a new configuration is on trial, e.g. 90s or 5m; default: 2m',
   },
-  kubernetes: { type: 'boolean', help: 'apply Kubernetes versions, too, even older ones' },
-  remove: { type: 'boolean', help: 'remove what only the node has; without it, that stays' },
+  kubernetes: { type: 'boolean', help: 'apply Kubernetes versions, too, within the cluster’s minor' },
+  remove: { type: 'boolean', help: 'remove what only the node has, except Kubernetes images' },
   'dry-run': { type: 'boolean', help: 'print what would change, and every command; change nothing' },
   plain: { type: 'boolean', help: 'has no effect: apply always prints lines' },
 } as const;

@@ -97,6 +97,13 @@ function imageAt(documents: Documents, place: ImagePlace): string | null {
 export const imageIn = (documents: Documents, part: keyof typeof places): string | null =>
   imageAt(documents, places[part]);
 
+/** Where this configuration has each Kubernetes image, or would have it. */
+export const imagePlacesIn = (documents: Documents) =>
+  ([...kubernetesParts, 'kube-proxy'] as const).map((part) => ({
+    part,
+    ...placeIn(documents, places[part]),
+  }));
+
 interface Refused {
   readonly reason: string;
   readonly remedy: string | null;
@@ -205,6 +212,16 @@ export function partsIn(differences: readonly Difference[]): readonly Kubernetes
     const { kind, path } = places[part];
     return changed.includes(`${kind} image`) || changed.includes(`v1alpha1 ${path.join('.')}`);
   });
+}
+
+/** Whether the folder's value may give a Kubernetes component another version: it adds, removes or retags its image. */
+export function changesKubernetes(difference: Difference): boolean {
+  const { folder, node } = difference;
+  if (typeof folder === 'string' && versionIn(folder) === versionIn(node)) return false;
+  const changed = placesOf(difference);
+  return Object.values(places).some(
+    ({ kind, path }) => changed.includes(`${kind} image`) || changed.includes(`v1alpha1 ${path.join('.')}`),
+  );
 }
 
 /** Whether these differences give a part of Kubernetes an older image. */

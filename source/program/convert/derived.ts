@@ -7,7 +7,7 @@ import { comparedTypes, type DerivedResource, derivedFrom } from '../../domain/c
 import { keptOf } from '../../domain/drift/node-drift.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { bootMarkerOf, type NodeRecord } from '../../domain/node.ts';
-import { digestOf } from '../../state/apply/digest.ts';
+import { digestOf } from '../../talosctl/parse/configuration-digest.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 import type { Engine } from '../engine.ts';
 

@@ -28,6 +28,7 @@ import { folderOptions } from '../drift/drift.ts';
 import { type ClusterSetup, missingProgram } from '../find.ts';
 import type { WantedDeployment } from '../program-options.ts';
 import { openReleases } from '../upgrade/upgrade.ts';
+import { whenFitting } from './check-joining.ts';
 import { prepareFolder, prepareTalosconfig } from './prepare-folder.ts';
 
 /** How machines without a configuration are reached: directly, because no other node can forward a request to them. */
@@ -144,15 +145,8 @@ async function joinable(
   }
 }
 
-/**
- * Continues an unfinished deployment, unless other machines are named.
- *
- * @throws AppError if nothing may be changed, or without talosctl
- */
-export async function openDeployment(
-  found: ClusterSetup,
-  { deploy: addresses, replacesControlPlane = false }: WantedDeployment,
-): Promise<DeploySource> {
+/** @throws AppError if nothing may be changed, or without talosctl */
+function checkCanDeploy(found: ClusterSetup): void {
   if (found.settings.readOnly) {
     throw new AppError(
       'configuration',
@@ -162,6 +156,18 @@ export async function openDeployment(
   }
   const missing = missingProgram(found.program.file);
   if (missing) throw new AppError('talosctl-missing', missing.message, missing.hint);
+}
+
+/**
+ * Continues an unfinished deployment, unless other machines are named.
+ *
+ * @throws AppError if nothing may be changed, or without talosctl
+ */
+export async function openDeployment(
+  found: ClusterSetup,
+  { deploy: addresses, replacesControlPlane = false }: WantedDeployment,
+): Promise<DeploySource> {
+  checkCanDeploy(found);
   const { settings, stateFolder } = found;
   const reach = await reachMachines(found);
   const { program } = reach;
@@ -182,6 +188,8 @@ export async function openDeployment(
   const cluster = (): string => deployment.store.getState().record?.name ?? '';
   const members = memberSource(found, program, (call) => audit.note({ cluster: cluster(), ...call }));
 
+  /** Whether the machines join the running cluster; undefined until that is chosen. */
+  let joins: boolean | undefined;
   const tools: DeployTools = {
     now: Date.now,
     maintenance: createMaintenanceClient(program, runProgram),
@@ -194,6 +202,7 @@ export async function openDeployment(
             planFiles(folder, choices, machines, { factory, running: running ?? null }),
           ),
     async prepare(choices, machines, files, signal) {
+      joins = choices.cluster.joins;
       // A practice cluster installs nothing that would have to be downloaded.
       if (!prepared && !isPractice) {
         await registerImages(factoryUrl, choices.cluster.talos, machineImages(choices, machines));
@@ -211,10 +220,12 @@ export async function openDeployment(
         prepared ? prepareTalosconfig(options, prepared) : prepareFolder(options),
       );
     },
-    withConfiguration: (machine, use, signal) =>
-      prepared
-        ? prepared.withConfiguration(machine, toolsOf(signal), use)
-        : withRendered(folder, machine, toolsOf(signal), use),
+    async withConfiguration(machine, use, signal) {
+      const checked = whenFitting(machine, (joins ?? unfinished?.isAddition) ? await joining : null, use);
+      return prepared
+        ? prepared.withConfiguration(machine, toolsOf(signal), checked)
+        : withRendered(folder, machine, toolsOf(signal), checked);
+    },
     note: (node, what, outcome) => audit.note({ cluster: cluster(), node, what, outcome }),
     save: records.save,
   };

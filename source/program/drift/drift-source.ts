@@ -9,6 +9,7 @@ import {
   type VersionEdits,
 } from '../../domain/drift/drift-state.ts';
 import { leftBehind } from '../../domain/drift/meaning.ts';
+import { changesKubernetes } from '../../domain/upgrade-k8s/images.ts';
 import type { OpenFolder } from '../../folder/open-folder.ts';
 import { patchForFolder, patchText } from '../../folder/patches.ts';
 import type { WrittenIn } from '../../folder/written-values.ts';
@@ -155,7 +156,10 @@ export function driftSource(reader: DriftReader, open: () => Promise<OpenFolder>
         return reader.read();
       });
     },
-    patch: patchText,
+    patch: (difference) =>
+      changesKubernetes(difference)
+        ? { why: 'it would change the Kubernetes version without checks: use talos-tui upgrade-k8s' }
+        : patchText(difference),
     forFolder,
     async place(address, difference) {
       const { folder: view, nodes } = store.getState();

@@ -13,6 +13,7 @@ import type { UpgradeTarget } from '../../domain/image-reference.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import type { ApplyTask } from '../../domain/power/types.ts';
+import { ownImagePlaces } from '../../domain/upgrade-k8s/version-changes.ts';
 import { listed } from '../../domain/words.ts';
 import { changedConfiguration } from '../../talosctl/parse/changed-configuration.ts';
 import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
@@ -120,12 +121,27 @@ const unchosen = ({ hasDefaults, placeOf }: FolderConfiguration, differences: re
       return { kind, name, path: (end === -1 ? path : path.slice(0, end)) as readonly string[] };
     });
 
+/** The folder's documents, with the Kubernetes images that must stay as the node has them. */
+function withOwnImages(
+  folder: readonly ConfigurationDocument[],
+  kept: readonly ConfigurationDocument[],
+  { node, task }: FromFolderInput,
+): readonly ConfigurationDocument[] {
+  const places = ownImagePlaces(folder, kept, lastValue(node.facts.kubernetesVersion), task.kubernetes);
+  // An image may need a document that the folder lacks.
+  const headers = places
+    .filter(({ kind }) => !folder.some((one) => one.kind === kind))
+    .flatMap((place) => ['apiVersion', 'kind'].map((field) => ({ ...place, path: [field] })));
+  return withOwnAt(folder, kept, [...headers, ...places]);
+}
+
 /** What a node should have: unless the user wants that to be removed, also what the folder does not mention. */
-function wantedFor({ node, there, task, publicKeyOf }: FromFolderInput, entry: FolderConfiguration) {
+function wantedFor(input: FromFolderInput, entry: FolderConfiguration) {
+  const { node, there, task, publicKeyOf } = input;
   const { documents: read, drift, missing } = compareNode(node, entry, there, publicKeyOf);
   const kept = keptOf(there);
   if (missing || !drift || !kept) return { documents: read, drift, missing, stays: [], unset: [] };
-  const said = withOwnSecrets(read, kept);
+  const said = withOwnImages(withOwnSecrets(read, kept), kept, input);
   const all = task.removes ? said : withOwnValues(said, kept, entry.deletes ?? [], publicKeyOf);
   const open = task.removes ? [] : unchosen(entry, compareConfigurations(all, kept, publicKeyOf));
   const documents = withOwnAt(all, kept, open);

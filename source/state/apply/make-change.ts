@@ -16,12 +16,12 @@ import { hiddenMark } from '../../domain/tabs/secrets.ts';
 import { counted } from '../../domain/words.ts';
 import type { RunProgram } from '../../talosctl/child.ts';
 import type { Program } from '../../talosctl/commands.ts';
+import { digestOf } from '../../talosctl/parse/configuration-digest.ts';
 import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { resemblesPlaceholder } from '../../talosctl/parse/secret-placeholders.ts';
 import { validateConfiguration } from '../../talosctl/validate-configuration.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { matchedNode } from '../drift/compare-nodes.ts';
-import { digestOf } from './digest.ts';
 import type { NewText } from './from-folder.ts';
 
 /** Each is a process of its own. */

@@ -3,10 +3,13 @@ import { keptOf } from '../../domain/drift/node-drift.ts';
 import type { PublicKeyOf } from '../../domain/drift/open-values.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import type { NodeRecord } from '../../domain/node.ts';
-import { isSilent } from '../../domain/node.ts';
+import { isSilent, roleOfNode } from '../../domain/node.ts';
+import { isControlPlane, kubernetesVersionOf } from '../../domain/node-facts.ts';
 import type { ApplyTask } from '../../domain/power/types.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import type { Observation, Replacement } from '../../domain/run/types.ts';
+import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
 import { inGroups } from '../batches.ts';
 import type { ClusterState } from '../cluster.ts';
 import { whyForbidden } from '../drift/compare-nodes.ts';
@@ -90,6 +93,33 @@ async function whenChecked(
   return { ...made, standing: { kind: 'ready', change: { ...change, notes: [...change.notes, note] } } };
 }
 
+/** A folder or an edit may change the Kubernetes version, too. */
+async function withCheckedVersions(
+  { cluster }: NewConfigurationsOptions,
+  task: ApplyTask,
+  node: NodeRecord,
+  there: Kept,
+  made: NewText | NotReady,
+): Promise<NewText | NotReady> {
+  if ('kind' in made || task.upgrade || made.text === there.kept) return made;
+  const read = readDocuments(made.text);
+  // What is not valid is refused later.
+  if (!('documents' in read)) return made;
+  const { checkVersions } = await import('../../domain/upgrade-k8s/version-changes.ts');
+  const controlPlanes = selectNodes(cluster.getState().nodes).filter(isControlPlane);
+  const answer = checkVersions({
+    before: keptOf(there) ?? [],
+    after: read.documents,
+    role: roleOfNode(node),
+    running: lastValue(node.facts.kubernetesVersion),
+    others: controlPlanes.filter(({ address }) => address !== node.address).map(kubernetesVersionOf),
+    isWanted: task.source === 'edit' || task.kubernetes,
+  });
+  return 'problem' in answer
+    ? { kind: 'blocked', reason: sanitizeLine(answer.problem), remedy: answer.remedy }
+    : { ...made, notes: [...made.notes, ...answer.notes] };
+}
+
 async function changeOf(
   options: NewConfigurationsOptions,
   { task, folder }: Source,
@@ -102,11 +132,12 @@ async function changeOf(
   const pending = whyPending(there);
   if (pending) return pending;
   // Few starts need them, and they need the rules of the new documents.
-  const made = task.upgrade
+  const text = task.upgrade
     ? (await import('./from-upgrade.ts')).textFromUpgrade(task.upgrade, node, there, options.releases)
     : folder
       ? (await import('./from-folder.ts')).textFromFolder({ folder, node, there, task, publicKeyOf })
       : await editedText(node.address, there.kept);
+  const made = await withCheckedVersions(options, task, node, there, text);
   if ('kind' in made) return made;
   const talosVersion = lastValue(node.facts.version)?.talosVersion ?? null;
   const change = makeChange({ ...made, kept: keptOf(there) ?? [], talosVersion, publicKeyOf });

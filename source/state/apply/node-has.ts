@@ -1,8 +1,8 @@
 import { type NodeConfigurations, newerOf, type Pending } from '../../domain/drift/node-drift.ts';
 import type { Observation, Replacement } from '../../domain/run/types.ts';
 import type { Client } from '../../talosctl/client.ts';
+import { digestOf } from '../../talosctl/parse/configuration-digest.ts';
 import type { Channel } from '../channel.ts';
-import { digestOf } from './digest.ts';
 import type { NotReady } from './from-folder.ts';
 
 /** What a node has, with the text of its disk; before Talos 1.10, the active one. Full of secrets. */

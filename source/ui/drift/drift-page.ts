@@ -2,6 +2,7 @@ import { isOfUpgrade } from '../../domain/apply/differences.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { behindOf, leftBehind } from '../../domain/drift/meaning.ts';
 import { userKey } from '../../domain/own-keys.ts';
+import { changesKubernetes } from '../../domain/upgrade-k8s/images.ts';
 import { memoize } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { programDetails, untrustedCommand } from '../../views/drift/drift.ts';
@@ -136,6 +137,8 @@ function howToFix({ difference }: Extract<DriftRow['finding'], { kind: 'differen
     return `${userKey('write-versions', 'v')} writes the newer version into the folder; it shows the line first`;
   if (isOfUpgrade(difference))
     return `${apply}, then ${userKey('upgrade', 'u')}: opens the upgrade to the image that the folder names`;
+  if (difference.folder === undefined && changesKubernetes(difference))
+    return `add the image to the folder; ${apply} never removes it, because that would change the Kubernetes version`;
   return difference.folder === undefined
     ? `${apply} keeps what only the node has; \`talos-tui apply --remove\` removes it`
     : `${apply} applies the folder’s configuration; it shows the changes first`;

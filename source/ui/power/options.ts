@@ -252,8 +252,8 @@ function applyOptions({ removes = false, ...rest }: ApplyTask): readonly PowerOp
       },
       {
         value: 'yes',
-        short: 'as the configuration says, also older ones',
-        means: 'Kubernetes does not support going back a minor version, and needs the control plane first.',
+        short: 'as the configuration says, within the minor',
+        means: 'A new minor is blocked: talos-tui upgrade-k8s upgrades to it, with its checks.',
         change: { kubernetes: true },
       },
     ]),

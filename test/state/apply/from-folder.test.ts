@@ -196,3 +196,31 @@ describe('a configuration that is pending', () => {
     );
   });
 });
+
+describe('the Kubernetes images of a node', () => {
+  const image = 'ghcr.io/siderolabs/kubelet:v1.34.1';
+  const old = own.replace('    sysctls:', `    kubelet:\n        image: ${image}\n$&`);
+  const withProxy = `${old}    proxy:\n        image: registry.k8s.io/kube-proxy:v1.34.1\n`;
+  const modern = `${own}---\napiVersion: v1alpha1\nkind: KubeletConfig\nimage: ${image}\n`;
+  const make = (wanted: string, text: string, removes: boolean, kubernetes = false) =>
+    textFromFolder({
+      folder: matchFolder(folder(entry(wanted)), [node]),
+      ...{ node, there: kept(text), task: { kubernetes, removes }, publicKeyOf },
+    });
+
+  it.each([withProxy, modern])('are never removed, and never offered for removal (%#)', (text) => {
+    expect(make(own, text, false)).toMatchObject({ text, stays: [] });
+    expect(make(own, text, true)).toMatchObject({ text });
+    expect(make(own, text, true, true)).toMatchObject({ text });
+  });
+
+  it('stay while the settings beside them are removed', () => {
+    expect(make(own, `${modern}clusterDNS:\n    - 10.96.0.11\n`, true)).toMatchObject({ text: modern });
+  });
+
+  it('are added only on request, unless the node runs that version', () => {
+    const newer = old.replace('v1.34.1', 'v1.36.1');
+    expect(make(newer, own, false)).toMatchObject({ text: own });
+    expect(make(newer, own, false, true)).toMatchObject({ text: expect.stringContaining('v1.36.1') });
+  });
+});

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { digestOf } from '../../../source/state/apply/digest.ts';
 import { makeChange } from '../../../source/state/apply/make-change.ts';
+import { digestOf } from '../../../source/talosctl/parse/configuration-digest.ts';
 import { documentsOf, publicKeyOf } from '../../helpers/configurations.ts';
 
 const node = 'machine:\n  type: worker\n  token: FAKE-SECRET.a\n  sysctls: {vm.swappiness: "60"}\n';

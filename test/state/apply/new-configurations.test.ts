@@ -85,3 +85,11 @@ it('what talosctl validate refuses blocks the plan', async () => {
     },
   });
 });
+
+it('an edit cannot give a node another minor of Kubernetes', async () => {
+  const text = own.replace('sysctls', 'kubelet: {image: "ghcr.io/siderolabs/kubelet:v1.99.0"}, sysctls');
+  const { make } = open({ editedText: async () => ({ text, notes: [] }) });
+  expect(await make(answering)).toMatchObject({
+    [answering]: { kind: 'blocked', remedy: expect.stringContaining('upgrade-k8s') },
+  });
+});

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { digestOf } from '../../../source/state/apply/digest.ts';
 import { digestsOf } from '../../../source/state/apply/node-has.ts';
+import { digestOf } from '../../../source/talosctl/parse/configuration-digest.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 
 const written = 'machine: {type: worker, network: {}, pods: [], kubelet: {extraArgs: {}, image: a}}';

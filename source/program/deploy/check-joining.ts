@@ -1,0 +1,36 @@
+import { readFile } from 'node:fs/promises';
+import { whyNotJoining } from '../../domain/upgrade-k8s/version-changes.ts';
+import type { DeployedRecord } from '../../state/deploy/record.ts';
+import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
+import { AppError } from '../../text/errors.ts';
+
+type JoiningMachine = Pick<DeployedRecord, 'hostname' | 'role'>;
+
+/**
+ * A folder often still names the Kubernetes version from before an upgrade.
+ *
+ * @param kubernetes - the version that the cluster runs
+ * @throws AppError `configuration` if the machine would run another minor
+ */
+function checkJoining({ hostname, role }: JoiningMachine, configuration: string, kubernetes: string): void {
+  const read = readDocuments(configuration);
+  const why = 'documents' in read ? whyNotJoining(read.documents, role, kubernetes) : read.reason;
+  if (why === null) return;
+  throw new AppError(
+    'configuration',
+    `the configuration of ${hostname} does not fit the cluster's Kubernetes ${kubernetes}: ${why}`,
+    `Set the Kubernetes version in your folder to ${kubernetes}, then try again.`,
+  );
+}
+
+/** Uses the configuration file of a machine only if it fits the cluster. @param cluster - null for a new one */
+export const whenFitting =
+  <T>(
+    machine: JoiningMachine,
+    cluster: { readonly kubernetes: string } | null,
+    use: (file: string) => Promise<T>,
+  ) =>
+  async (file: string): Promise<T> => {
+    if (cluster) checkJoining(machine, await readFile(file, 'utf8'), cluster.kubernetes);
+    return use(file);
+  };
