@@ -1,5 +1,5 @@
 import { hostOf } from './address.ts';
-import { hasNoEtcdYet } from './bootstrap.ts';
+import { awaitsData, etcdServiceOf, hasNoEtcdYet } from './bootstrap.ts';
 import { type EtcdMember, type EtcdSummary, freshStatus, memberIdOf, memberName } from './etcd.ts';
 import { isNotAllowed, type Loaded, lastValue } from './loaded.ts';
 import { type EtcdStatus, type NodeRecord, nodeName, roleOfNode, triesUntilUnhealthy } from './node.ts';
@@ -205,8 +205,22 @@ export function memberToAsk(
 
 /** Its etcd has no data, and waits until it may join others or is bootstrapped. */
 export function isEtcdEmpty(node: NodeRecord): boolean {
-  const service = lastValue(node.facts.services)?.find(({ id }) => id === 'etcd');
-  return service?.state === 'Preparing' && freshStatus(node) === null;
+  return awaitsData(node) && freshStatus(node) === null;
+}
+
+/** Its health check needs a leader, and passes: only its status cannot be read. */
+export function isWellWithoutStatus(node: NodeRecord): boolean {
+  const service = etcdServiceOf(node);
+  return freshStatus(node) === null && service?.state === 'Running' && service.health === 'OK';
+}
+
+/** How many members have the alarm CORRUPT. `all`: every member that reports, including the leader. */
+export function corruptionOf(nodes: readonly NodeRecord[]): 'none' | 'some' | 'all' {
+  const statuses = nodes.map(freshStatus).filter((status) => status !== null);
+  const raised = statuses.flatMap(({ alarms }) => alarms.filter(({ alarm }) => alarm === 'CORRUPT'));
+  if (raised.length === 0) return 'none';
+  const members = statuses.flatMap(({ memberId, leaderId }) => [memberId, leaderId ?? memberId]);
+  return members.every((id) => raised.some(({ memberId }) => memberId === id)) ? 'all' : 'some';
 }
 
 /** Enough members agree on a leader. Unhealthy ones may do so, too: then nothing is lost. */

@@ -71,10 +71,10 @@ export interface EtcdSummary {
 export const isEtcdApart = (volumes: readonly VolumeStatus[]): boolean =>
   volumes.some(({ name, path }) => name === 'ETCD' && path !== null);
 
-/** Leaves nothing of etcd on a machine, but its configuration. */
+/** Deletes the data of etcd on a machine, and keeps its configuration. Without an ETCD partition, all of EPHEMERAL is deleted. */
 export const wipeEtcdCommand = (isApart: boolean): readonly string[] => [
   ...['reset', '--graceful=false', '--reboot'],
-  `--system-labels-to-wipe=${isApart ? 'EPHEMERAL,ETCD' : 'EPHEMERAL'}`,
+  `--system-labels-to-wipe=${isApart ? 'ETCD' : 'EPHEMERAL'}`,
 ];
 
 /** What etcd is restored from. `isCopy`: it was copied from a disk, and has no checksum. */

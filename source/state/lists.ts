@@ -1,3 +1,4 @@
+import { isEtcdOff } from '../domain/bootstrap.ts';
 import { type NodeRecord, roleOfNode } from '../domain/node.ts';
 import type { Client } from '../talosctl/client.ts';
 import type { NodeFailure, Reading, Via } from '../talosctl/reading.ts';
@@ -27,7 +28,9 @@ function candidates(nodes: readonly NodeRecord[], name: ListName): readonly stri
   const good = nodes.filter((node) => node.contact.state === 'answering');
   const controlPlanes = good.filter((node) => roleOfNode(node) === 'controlplane');
   const chosen = name === 'etcdMembers' || controlPlanes.length > 0 ? controlPlanes : good;
-  return chosen.map(({ address }) => address);
+  // A request for etcd's list blocks on a machine where etcd is not running.
+  const running = name === 'etcdMembers' ? chosen.filter((node) => !isEtcdOff(node)) : chosen;
+  return (running.length > 0 ? running : chosen).map(({ address }) => address);
 }
 
 /**

@@ -1,11 +1,16 @@
+import { isEtcdOff } from '../domain/bootstrap.ts';
+import { freshStatus } from '../domain/etcd.ts';
+import { planesOf } from '../domain/etcd-members.ts';
+import type { Failure } from '../domain/failure.ts';
 import type { FactName, NodeRecord } from '../domain/node.ts';
-import { isSilent } from '../domain/node.ts';
+import { isSilent, roleOfNode } from '../domain/node.ts';
 import type { ContactKeeper } from './contact-keeper.ts';
 import type { FactReader } from './fact-reader.ts';
 import type { ListReader } from './lists.ts';
 import { pause } from './pause.ts';
 import { selectNodes } from './selectors.ts';
-import type { ClusterStore } from './store.ts';
+import { type ClusterStore, update } from './store.ts';
+import { applyList, applyReading } from './updates.ts';
 
 export interface ReadNowOptions {
   readonly store: ClusterStore;
@@ -16,15 +21,13 @@ export interface ReadNowOptions {
   readonly askNew: () => void;
 }
 
-/** What a preflight looks at. */
+/** What a preflight looks at, besides the services and the etcd status. */
 const looked: readonly FactName[] = [
   'machineStatus',
   'version',
-  'services',
   'kubernetes',
   'kubernetesVersion',
   'extensions',
-  'etcdStatus',
   'etcdMemberId',
 ];
 
@@ -32,6 +35,15 @@ const looked: readonly FactName[] = [
 const betweenTriesMs = 1000;
 
 const isAnswering = ({ contact }: NodeRecord): boolean => contact.state === 'answering';
+
+const notRunning: Failure = { kind: 'unavailable', message: 'etcd is not running', hint: null };
+const noLeader: Failure = { kind: 'unavailable', message: 'etcd has no leader', hint: null };
+
+/** `etcd status` and `etcd members` block until their time limit on a machine where etcd is not running. */
+const mayBlock = (node: NodeRecord): boolean =>
+  isAnswering(node) &&
+  roleOfNode(node) !== 'worker' &&
+  (isEtcdOff(node) || node.facts.services.status === 'loading');
 
 /** Settles with the work, or as soon as the signal is aborted; the work then continues in the background. */
 function unlessAborted(work: Promise<unknown>, signal: AbortSignal): Promise<unknown> {
@@ -51,9 +63,36 @@ export function createReadNow(options: ReadNowOptions): (signal: AbortSignal) =>
 
   const nodeAt = (address: string): NodeRecord | undefined => store.getState().nodes.byId[address];
 
-  async function readLists(): Promise<void> {
-    await Promise.all([lists.read('members'), lists.read('etcdMembers')]);
+  /** @param statuses - settles once the etcd statuses are read */
+  async function readEtcdList(statuses: Promise<unknown>): Promise<void> {
+    const all = (): readonly NodeRecord[] => selectNodes(store.getState().nodes);
+    if (all().some(mayBlock)) await statuses;
+    const { responding } = planesOf(all());
+    // Without a leader, no member lists the others.
+    const isLeaderless = responding.every((node) => isEtcdOff(node) || freshStatus(node)?.leaderId === null);
+    if (isLeaderless && responding.some(isEtcdOff)) {
+      update(store, (state) => applyList(state, 'etcdMembers', { error: noLeader }, Date.now(), true));
+    } else await lists.read('etcdMembers');
+  }
+
+  async function readLists(statuses: Promise<unknown>): Promise<void> {
+    await Promise.all([lists.read('members'), readEtcdList(statuses)]);
     askNew();
+  }
+
+  async function readServicesAndEtcd(nodes: readonly NodeRecord[]): Promise<void> {
+    const addresses = nodes.map(({ address }) => address);
+    const services = facts.read('services', addresses);
+    if (nodes.some(mayBlock)) await services;
+    const off = addresses.filter((address) => {
+      const node = nodeAt(address);
+      return node?.facts.services.status === 'ok' && isEtcdOff(node);
+    });
+    const errors = new Map(off.map((address) => [address, notRunning]));
+    if (off.length > 0)
+      update(store, (state) => applyReading(state, 'etcdStatus', new Map(), errors, Date.now()));
+    const running = addresses.filter((address) => !errors.has(address));
+    await Promise.all([services, facts.read('etcdStatus', running)]);
   }
 
   /** @returns those of which all was read. */
@@ -67,7 +106,7 @@ export function createReadNow(options: ReadNowOptions): (signal: AbortSignal) =>
         roleless.map(({ address }) => address),
       );
     }
-    await Promise.all(looked.map((fact) => facts.read(fact, addresses)));
+    await Promise.all([...looked.map((fact) => facts.read(fact, addresses)), readServicesAndEtcd(nodes)]);
     return addresses.filter((address) => {
       const node = nodeAt(address);
       return node !== undefined && isAnswering(node);
@@ -84,10 +123,11 @@ export function createReadNow(options: ReadNowOptions): (signal: AbortSignal) =>
       const answering = open.filter(isAnswering);
       const others = open.filter((node) => !isAnswering(node));
       if (round > 0 && answering.length === 0) await pause(betweenTriesMs, signal);
+      const reading = readAnswering(answering);
       const [done] = await Promise.all([
-        readAnswering(answering),
+        reading,
         // Whom they make known is read in the next round.
-        round === 0 ? readLists() : null,
+        round === 0 ? readLists(reading) : null,
         ...others.map(({ address }) => contacts.ask(address)),
       ]);
       for (const address of done) read.add(address);

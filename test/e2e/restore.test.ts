@@ -30,7 +30,8 @@ it('an encrypted snapshot brings its data back, once, also if talos-tui is kille
 
   const first = lab.view({ args });
   await first.waitFor(/Saved what etcd has on ryzen, revision 1201/, patience);
-  await answerPlainly(first, /Type ryzen to wipe the data of etcd/, 'ryzen', /etcd data is wiped/);
+  await answerPlainly(first, /or "mine" to restore your snapshot/, 'mine', /Type ryzen to wipe/);
+  await answerPlainly(first, /Type ryzen to wipe EPHEMERAL/, 'ryzen', /etcd data is wiped/);
   first.kill('SIGKILL');
 
   const { restore } = JSON.parse((await lab.run(...args, '--json')).stdout);
@@ -41,7 +42,6 @@ it('an encrypted snapshot brings its data back, once, also if talos-tui is kille
   ]);
 
   const second = lab.view({ args });
-  await answerPlainly(second, /or "mine" to restore your snapshot/, 'mine', /Type ryzen to restore etcd/);
   await answerPlainly(second, /Type ryzen to restore etcd/, 'ryzen', /etcd is running and healthy/);
   second.kill('SIGKILL');
   // What talosctl was given.
@@ -68,7 +68,7 @@ it('a silent control plane is given up by name before anything is wiped, and wha
   const backup = snapshotOf({ ...{ at: 0, revision: 1, cordoned: [], deleted: [] }, hostnames: [] });
   writeFileSync(path.join(lab.sandbox.workingDirectory, 'backup.db'), backup);
   const terminal = lab.view({ args: ['etcd', 'restore', 'backup.db'] });
-  await terminal.waitFor(/m1mac .*does not respond\. First try to start it again/, patience);
+  await terminal.waitFor(/m1mac .*is not responding\.\s+First try to start it again/, patience);
   expect(terminal.text()).not.toContain('Type ryzen to wipe');
   await answerPlainly(terminal, /Type m1mac to continue without it/, 'm1mac', /Type ryzen to wipe/);
   expect(terminal.text()).toContain('Nothing could be saved on ryzen');

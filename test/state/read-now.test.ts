@@ -119,3 +119,16 @@ it('what somebody else has read is as good: of a node that has booted all is rea
   await vi.advanceTimersByTimeAsync(5000);
   expect(callsOf()).toBeGreaterThan(calls);
 });
+
+it('does not wait for an etcd without data, which blocks `etcd status` and `etcd members`', async () => {
+  await begin({
+    faults: [{ name: 'quorum-lost', node: null }],
+    async intercept(call, answer) {
+      const isBlocked =
+        /\betcd\b/.test(JSON.stringify(call)) && /\.10[23]\b/.test(JSON.stringify(call.nodes));
+      if (isBlocked) await new Promise((resolve) => setTimeout(resolve, 30_000));
+      return answer();
+    },
+  });
+  expect(await readNow()).toBeLessThan(2000);
+});

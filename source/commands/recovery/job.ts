@@ -45,7 +45,9 @@ function wrapping(voice: Prompter): RecoveryVoice {
   return { ...voice, say: (lines) => voice.say(lines.flatMap(wrapped)) };
 }
 
-const isNamed = (state: ClusterState): boolean => isSettled(state) || state.clusterName.status === 'ok';
+/** A restore needs no more than this to start: without quorum, neither etcd nor Kubernetes answers. */
+export const isNamed = (state: ClusterState): boolean =>
+  isSettled(state) || state.clusterName.status === 'ok';
 
 const leftWords = 'What was done until now stays. To continue, run the same command again.';
 const practiceWords = 'The practice cluster ends with talos-tui.';
@@ -72,7 +74,6 @@ export async function withJob(
     const engine = startEngine({ ...found, keepUp: true });
     shutdown.onCleanUp('processes', engine.stop);
     warn('reading the cluster');
-    // Without quorum, neither etcd nor Kubernetes answers. A restore reads the nodes again before each step.
     if (needed === 'bootstrap') await whenSettled(engine.store, readDeadlineMs, isNamed);
     else await whenWhole(engine, readDeadlineMs);
     const state = engine.store.getState();

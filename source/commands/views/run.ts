@@ -15,10 +15,11 @@ import { etcdView } from '../../views/etcd.ts';
 import { type Detail, linesOfDetail } from '../../views/sheet.ts';
 import { servicesReport } from '../../views/tabs/services-tab.ts';
 import type { Report, ReportSection, ViewInput } from '../../views/view.ts';
+import { isNamed } from '../recovery/job.ts';
 import { planRestore } from '../recovery/restore.ts';
 import { canSave, saveSnapshot } from '../recovery/snapshot.ts';
 import { jsonText, type Output, warn, withCluster } from '../shared/print.ts';
-import { readNodes } from '../shared/read-cluster.ts';
+import { readCluster, readNodes, withAllNodes } from '../shared/read-cluster.ts';
 import { hasTerminal } from '../usage.ts';
 import type { ReportWanted } from './command.ts';
 
@@ -147,12 +148,13 @@ export async function runView(
     );
   }
   await withCluster(program, shutdown, async (found) => {
+    if (wanted.restore !== undefined) {
+      const engine = await readCluster(withAllNodes(found), shutdown, isNamed);
+      return planRestore(engine, found, wanted.restore, wanted.ageIdentity ?? null, program.json);
+    }
     const { report, isWhole, read }: Entry<unknown> = reports[name] as Entry<unknown>;
     const isEnough = wanted.snapshot && canSave;
     const { engine, nodes } = await readNodes(found, wanted.nodes ?? [], shutdown, isWhole, isEnough);
-    if (wanted.restore !== undefined) {
-      return planRestore(engine, found, wanted.restore, wanted.ageIdentity ?? null, program.json);
-    }
     if (wanted.snapshot) return saveSnapshot(engine, found, wanted.snapshot, program.json);
     const own = await read(engine, found, wanted);
     const input = {

@@ -194,6 +194,10 @@ function judgeWiped(looked: Looked): Judgement {
   return notYet(eventText(service));
 }
 
+function judgeGone({ now: { answers, service } }: Looked): Judgement {
+  return answers && service?.state === 'Running' ? notYet('etcd is still running') : so('etcd has stopped');
+}
+
 export function serviceTargetOf(request: ActionRequest, step: ActionStep): ServiceTarget | null {
   if (request.kind === 'wipe etcd' || request.kind === 'restore etcd') {
     return { address: request.address, service: 'etcd' };
@@ -231,7 +235,7 @@ export function judge(request: ActionRequest, step: ActionStep, looked: Looked):
     case 'uncordon':
       return judgeCordon(step.word, false, looked);
     case 'wipe etcd':
-      return judgeWiped(looked);
+      return request.isCorrupt ? judgeGone(looked) : judgeWiped(looked);
     case 'restore etcd':
       return judgeService('etcd', 'start', looked);
   }

@@ -35,7 +35,7 @@ function titleOf(request: ActionRequest): string {
     case 'uncordon':
       return request.isAnyones ? 'uncordon a node' : 'uncordon nodes that a run left cordoned';
     case 'wipe etcd':
-      return 'wipe the data of etcd';
+      return request.isApart ? 'wipe its ETCD partition' : 'wipe EPHEMERAL: etcd, local volumes and images';
     case 'restore etcd':
       return 'restore etcd';
   }

@@ -1,7 +1,6 @@
-import { freshStatus, restoreEtcdCommand, wipeEtcdCommand } from '../etcd.ts';
-import { isEtcdAlive, isEtcdEmpty, planesOf } from '../etcd-members.ts';
-import { lastValue } from '../loaded.ts';
-import { type NodeRecord, nodeName, nodeNames } from '../node.ts';
+import { restoreEtcdCommand, wipeEtcdCommand } from '../etcd.ts';
+import { corruptionOf, isEtcdAlive, isEtcdEmpty, isWellWithoutStatus, planesOf } from '../etcd-members.ts';
+import { nodeName, nodeNames } from '../node.ts';
 import { isContainer } from '../node-facts.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { actionStep, commandFor, forbidden, nodeAt, notReachable, unknownNode } from './part.ts';
@@ -14,20 +13,16 @@ type Of<Kind extends ActionRequest['kind']> = Extract<ActionRequest, { readonly 
 const againstLife = ({ nodes, etcd }: PlanInput): readonly string[] =>
   isEtcdAlive(nodes, etcd) ? ['etcd has a leader again, so nothing is lost'] : [];
 
-/** Its health check needs a leader, and passes: only its status cannot be read. */
-function isWell(node: NodeRecord): boolean {
-  const service = lastValue(node.facts.services)?.find(({ id }) => id === 'etcd');
-  return freshStatus(node) === null && service?.state === 'Running' && service.health === 'OK';
-}
-
 /** Wipes what etcd has on one control plane: with old data, it would refuse the restore, or be a second cluster. */
-export function planWipeEtcd(input: PlanInput, { address, isApart }: Of<'wipe etcd'>): ActionStep {
+export function planWipeEtcd(input: PlanInput, { address, isApart, isCorrupt }: Of<'wipe etcd'>): ActionStep {
   const key = `wipe etcd ${address}`;
   const node = nodeAt(input, address);
   if (node === null) return unknownNode(key, 'etcd on', address);
   const name = nodeName(node);
   const isEmpty = isEtcdEmpty(node) ? [`etcd has no data on ${name}`] : [];
-  const well = isWell(node) ? [`etcd on ${name} is healthy, although its status cannot be read`] : [];
+  const well = isWellWithoutStatus(node)
+    ? [`etcd on ${name} is healthy, although its status cannot be read`]
+    : [];
   const inContainer = isContainer(node)
     ? [`${name} runs in a container, which a reset only stops; delete its data of etcd where that is kept`]
     : [];
@@ -37,8 +32,7 @@ export function planWipeEtcd(input: PlanInput, { address, isApart }: Of<'wipe et
     name: `etcd on ${name}`,
     command: commandFor(input, node, [...wipeEtcdCommand(isApart), '--wait=false']),
     does: [
-      `${name} wipes ${isApart ? 'its partitions EPHEMERAL and ETCD' : 'its partition EPHEMERAL'}, and restarts. Its machine configuration stays.`,
-      'EPHEMERAL also has its local volumes, its images and its logs: they are deleted, too.',
+      `${name} wipes its ${isApart ? 'ETCD' : 'EPHEMERAL'} partition and restarts. Its machine configuration stays.`,
     ],
     blocked: [
       ...forbidden(input, 'reset'),
@@ -46,12 +40,8 @@ export function planWipeEtcd(input: PlanInput, { address, isApart }: Of<'wipe et
       ...inContainer,
       ...isEmpty,
       ...well,
-      ...againstLife(input),
+      ...(isCorrupt && corruptionOf(input.nodes) !== 'none' ? [] : againstLife(input)),
     ],
-    warnings:
-      freshStatus(node) === null
-        ? [`etcd on ${name} reports nothing; first check why: talos-tui logs ${name} -s etcd`]
-        : [],
     word: name,
   });
 }

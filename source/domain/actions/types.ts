@@ -24,8 +24,16 @@ export type ActionRequest =
   | { readonly kind: 'cordon' | 'drain'; readonly address: string }
   /** Removes cordons through the Kubernetes API: those that our runs left, or with `isAnyones` any other, too. */
   | { readonly kind: 'uncordon'; readonly addresses: readonly string[]; readonly isAnyones?: boolean }
-  /** Wipes the etcd data of a control plane after quorum is lost for good. `isApart`: they are on a partition of their own. */
-  | { readonly kind: 'wipe etcd'; readonly address: string; readonly isApart: boolean }
+  /**
+   * Wipes the etcd data of a control plane for a restore. `isApart`: it is on a partition of its own. `isCorrupt`: etcd has a leader,
+   * but no sound data; the step ends once the machine goes down, so that the next one can follow before this one rejoins.
+   */
+  | {
+      readonly kind: 'wipe etcd';
+      readonly address: string;
+      readonly isApart: boolean;
+      readonly isCorrupt?: boolean;
+    }
   /** Starts etcd on one control plane from a snapshot. `isCopy`: the file was copied from a disk, and has no checksum. */
   | {
       readonly kind: 'restore etcd';

@@ -224,14 +224,16 @@ function joinFinding(patient: Patient, since: number | null): DoctorFinding {
 function foreignData({ node, exam }: Patient): DoctorFinding | null {
   const line = lastValue(exam('etcdLog'))?.findLast((one) => one.includes('cluster ID mismatch'));
   if (line === undefined) return null;
-  const command = wipeEtcdCommand(isEtcdApart(lastValue(exam('volumes')) ?? []));
+  const isApart = isEtcdApart(lastValue(exam('volumes')) ?? []);
+  const command = wipeEtcdCommand(isApart);
+  const wiped = isApart ? 'the ETCD partition here' : 'EPHEMERAL here, with its local volumes';
   return {
     name: 'etcd-member',
     key: otherData,
     node: node.address,
     gravity: 'bad',
     text: 'its etcd has the data of another cluster, e.g. from before a restore',
-    next: 'If etcd was restored on another machine, wipe it here with the partition EPHEMERAL, and start no other old control plane before. If it was restored here, never wipe it: switch the old control planes off.',
+    next: `If etcd was restored on another machine, wipe ${wiped}, and start no other old control plane before. If it was restored here, never wipe it: switch the old control planes off.`,
     run: `talosctl -n ${node.address} ${command.join(' ')}`,
     opens: { log: 'etcd' },
     evidence: [{ label: 'etcd log', text: line }],

@@ -4,7 +4,7 @@ import { expect, it, vi } from 'vitest';
 import { snapshotOf } from '../../../source/simulator/etcd-data.ts';
 import type { Fault } from '../../../source/simulator/practice.ts';
 import { homelab } from '../../../source/simulator/practice.ts';
-import { openRestoreLab, type RestoreLab } from './restore-lab.ts';
+import { openRestoreLab, type RestoreLab, type Session } from './restore-lab.ts';
 
 const [ryzen, intel, m1mac, nas] = ['192.168.1.101', '192.168.1.102', '192.168.1.103', '192.168.1.104'];
 
@@ -65,7 +65,7 @@ const troubles = [
   {
     name: 'the clock is wrong',
     faults: [on('clock-off', ryzen)],
-    says: /etcd does not start yet on ryzen: .*time sync/,
+    says: /waiting for time sync on ryzen/,
     changes: [wiped, ordered, restarted],
   },
   {
@@ -171,7 +171,7 @@ it('the snapshot of another cluster is questioned before anything is wiped', asy
   writeFileSync(file, snapshotOf({ at: 0, revision: 5, cordoned: [], deleted: [], hostnames: ['work-1'] }));
   const { said } = await lab.restore(file, { killedAfter: 3 });
   expect(said).toEqual([
-    expect.stringContaining('Nothing is changed before you typed a name'),
+    expect.stringContaining('Nothing is changed before you type a name'),
     expect.stringContaining('has no node of this cluster, but work-1: it is probably of another cluster'),
     'Type other to continue with this snapshot',
   ]);
@@ -203,4 +203,59 @@ it('a machine that came back with its old data is wiped again', async () => {
   });
   expect(said.join('\n')).toContain('ryzen started again with old data, so it must be wiped again');
   expect(exitCode).toBe(0);
+}, 60_000);
+
+it('a restore that continues does not ask again about lost machines, and is never silent for long', async () => {
+  const lab = await openRestoreLab();
+  const file = await lab.save();
+  for (const node of [intel, m1mac]) lab.runner.fault(on('node-down', node));
+  const first = await lab.restore(file, { killedAt: /etcd data is wiped/ });
+  const second = await lab.restore(file);
+  const questions = ({ said }: Session) => said.filter((words) => words.startsWith('Type'));
+  expect(questions(first)).toEqual([
+    'Type intel to continue without it',
+    'Type m1mac to continue without it',
+    'Type ryzen to wipe EPHEMERAL: etcd, local volumes and images',
+  ]);
+  expect([questions(second), second.exitCode]).toEqual([['Type ryzen to restore etcd'], 0]);
+  expect(Math.max(first.longestSilenceMs, second.longestSilenceMs)).toBeLessThan(20_000);
+}, 60_000);
+
+it('answers are asked again if nothing was changed after them', async () => {
+  const lab = await openRestoreLab();
+  const file = await lab.save();
+  for (const node of [intel, m1mac]) lab.runner.fault(on('node-down', node));
+  await lab.restore(file, { killedAt: /^Type ryzen/ });
+  expect((await lab.restore(file, { killedAt: /^Type/ })).said.at(-1)).toBe(
+    'Type intel to continue without it',
+  );
+});
+
+it('reports the wipe if the old etcd comes back afterwards', async () => {
+  const lab = await openRestoreLab();
+  const file = await lab.save();
+  for (const node of [intel, m1mac]) lab.runner.fault(on('node-down', node));
+  const { said } = await lab.restore(file, {
+    meanwhile(words) {
+      if (words === 'it restarts') lab.runner.clear('node-down', null);
+    },
+  });
+  expect(said.at(-1)).toMatch(/the snapshot was not restored\.\nryzen was wiped/);
+  expect(lab.changes()).toEqual([wiped]);
+}, 60_000);
+
+it('restores an etcd whose members are all corrupt', async () => {
+  const lab = await openRestoreLab({}, async (_, answer) => {
+    const given = await answer();
+    return { ...given, stdout: given.stdout.replaceAll('NOSPACE', 'CORRUPT') };
+  });
+  const file = await lab.save();
+  for (const node of [ryzen, intel, m1mac]) lab.runner.fault(on('etcd-alarm', node));
+  const { said, exitCode } = await lab.restore(file, {
+    meanwhile(words) {
+      if (words === 'Type ryzen to restore etcd') lab.runner.clear('etcd-alarm', null);
+    },
+  });
+  expect(said).toContain('Type corrupt to replace the data of all members');
+  expect([exitCode, lab.changes()]).toEqual([0, [wiped, `reset ${intel}`, `reset ${m1mac}`, ordered]]);
 }, 60_000);

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { onTestFinished, vi } from 'vitest';
+import { logCommandHint } from '../../../source/commands/actions/action.ts';
 import { restoreEtcd } from '../../../source/commands/recovery/guided-restore.ts';
-import { beginRestore } from '../../../source/commands/recovery/restore-job.ts';
 import type { SaidLine } from '../../../source/domain/lines.ts';
 import { openActions } from '../../../source/program/actions/actions.ts';
 import type { Engine } from '../../../source/program/engine.ts';
@@ -15,7 +15,7 @@ import { createSurvey } from '../../../source/state/preflight/survey.ts';
 import { createSurveyStore } from '../../../source/state/preflight/survey-store.ts';
 import { auditedRunner } from '../../../source/talosctl/audited-runner.ts';
 import { createClient } from '../../../source/talosctl/client.ts';
-import { type FeedLab, standardPoll, startLab } from '../../helpers/feed-lab.ts';
+import { type FeedLab, type FeedLabOptions, standardPoll, startLab } from '../../helpers/feed-lab.ts';
 
 const realImmediate = setImmediate;
 const hour = 3_600_000;
@@ -32,6 +32,8 @@ export interface Session {
   /** The exit code; null while it runs, or if it was killed. */
   exitCode: number | null;
   isKilled: boolean;
+  /** Between two lines, in ms. */
+  longestSilenceMs: number;
 }
 
 export interface RestoreLab extends FeedLab {
@@ -48,6 +50,7 @@ export interface RestoreLab extends FeedLab {
     file: string,
     how?: {
       readonly killedAfter?: number;
+      readonly killedAt?: RegExp;
       readonly wants?: string | null;
       readonly meanwhile?: (words: string) => void;
     },
@@ -57,11 +60,20 @@ export interface RestoreLab extends FeedLab {
 }
 
 /** The practice cluster and `talos-tui etcd restore` in simulated time. */
-export async function openRestoreLab(scenario: Partial<Scenario> = {}): Promise<RestoreLab> {
+export async function openRestoreLab(
+  scenario: Partial<Scenario> = {},
+  intercept?: FeedLabOptions['intercept'],
+): Promise<RestoreLab> {
   vi.useFakeTimers({ now: Date.UTC(2026, 11, 21, 3) });
   const folder = mkdtempSync(path.join(tmpdir(), 'talos-tui-restore-'));
   const nodes = scenario.nodes?.map(({ address }) => address);
-  const feedLab = startLab({ scenario, poll: rarely, writesFiles: true, ...(nodes && { nodes }) });
+  const feedLab = startLab({
+    scenario,
+    poll: rarely,
+    writesFiles: true,
+    ...(nodes && { nodes }),
+    ...(intercept && { intercept }),
+  });
   const { runner, store, feed } = feedLab;
   const stops: (() => Promise<void>)[] = [];
   const found = {
@@ -131,17 +143,20 @@ export async function openRestoreLab(scenario: Partial<Scenario> = {}): Promise<
     },
     async restore(
       typed,
-      { killedAfter = Number.POSITIVE_INFINITY, wants = null, meanwhile = () => {} } = {},
+      { killedAfter = Number.POSITIVE_INFINITY, killedAt, wants = null, meanwhile = () => {} } = {},
     ) {
-      const session: Session = { said: [], exitCode: null, isKilled: false };
+      const session: Session = { said: [], exitCode: null, isKilled: false, longestSilenceMs: 0 };
       const { engine, stop } = openEngine();
       const ending = new AbortController();
       engine.beforeStop(async () => ending.abort());
+      let saidAt = Date.now();
       async function tell(words: string): Promise<void> {
         if (session.isKilled) return new Promise<never>(() => {});
+        session.longestSilenceMs = Math.max(session.longestSilenceMs, Date.now() - saidAt);
+        saidAt = Date.now();
         session.said.push(words);
         meanwhile(words);
-        if (session.said.length < killedAfter) return;
+        if (session.said.length < killedAfter && !killedAt?.test(words)) return;
         session.isKilled = true;
         void stop();
         return new Promise<never>(() => {});
@@ -151,7 +166,7 @@ export async function openRestoreLab(scenario: Partial<Scenario> = {}): Promise<
           tell(
             lines.map((line) => (typeof line === 'string' ? line : `command: ${line.command}`)).join('\n'),
           ),
-        saidAt: Date.now,
+        saidAt: () => saidAt,
         setStanding: () => {},
         confirm: (name: string, purpose: string) => tell(`Type ${name} to ${purpose}`),
         async request(wanted: string, without: string) {
@@ -161,9 +176,9 @@ export async function openRestoreLab(scenario: Partial<Scenario> = {}): Promise<
       };
       const snapshot = await openSnapshot(engine, found, { typed, ageIdentity: null }, ending.signal);
       if ('problem' in snapshot) throw new Error(snapshot.problem);
-      const actions = openActions(engine, found, () => null);
+      const actions = openActions(engine, found, () => null, logCommandHint);
       const job = { engine, found, voice, actions, warnings: [], left: 'it stays', conclude: () => {} };
-      void restoreEtcd(beginRestore(job, snapshot, ending.signal)).then((code) => {
+      void restoreEtcd(job, snapshot, ending.signal).then((code) => {
         session.exitCode = code;
       });
       await pass(

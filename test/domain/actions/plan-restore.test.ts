@@ -26,11 +26,11 @@ const after = (nodes: Partial<Record<Name, NodeRecord>>) => {
 const wipe = { kind: 'wipe etcd', address: ryzen, isApart: false } as const;
 const restore = { kind: 'restore etcd', address: ryzen, file: '/backup.db', isCopy: false } as const;
 
-it('what etcd has is wiped on one control plane, with a partition of its own', () => {
+it('only the ETCD partition is wiped if there is one', () => {
   const input = after({ ryzen: leaderless('ryzen'), intel: gone('intel'), m1mac: gone('m1mac') });
   const step = stepOf({ ...wipe, isApart: true }, input);
   expect(step).toMatchObject({ blocked: [], warnings: [], word: 'ryzen' });
-  expect(step.command?.command).toContain('--system-labels-to-wipe=EPHEMERAL,ETCD');
+  expect(step.command?.command).toContain('--system-labels-to-wipe=ETCD');
   expect(stepOf(wipe, input).command?.command).toContain('--system-labels-to-wipe=EPHEMERAL');
 });
 
@@ -94,4 +94,13 @@ it('a machine is wiped once it is back and its etcd waits', () => {
   expect(is({ service: serviceOf('etcd') }, 600_000)).toBe('not yet');
   const stopped = { service: serviceOf('etcd', { state: 'Finished', changedAt: readAt + 5000 }) };
   expect([is(stopped, 60_000), is(stopped, 300_000)]).toEqual(['not yet', 'never']);
+});
+
+it('an etcd with a leader is wiped only for a restore of corrupt data, and only while it has the alarm', () => {
+  const alarms = [{ memberId: '00000000000000a1', alarm: 'CORRUPT' }];
+  const corrupt = inputOf({ ryzen: homelabNode('ryzen', { etcdStatus: status('ryzen', { alarms }) }) });
+  const request = { ...wipe, isCorrupt: true };
+  expect(stepOf(request, corrupt).blocked).toEqual([]);
+  expect(stepOf(wipe, corrupt).blocked).toHaveLength(1);
+  expect(stepOf(request).blocked).toHaveLength(1);
 });

@@ -1,0 +1,45 @@
+import { durationText } from '../../domain/duration.ts';
+import type { RecoveryVoice } from './job.ts';
+
+/** After this much silence, a sign of life is printed. In ms. */
+const silenceMs = 15_000;
+
+export interface TalkingVoice extends RecoveryVoice {
+  /** Sets what is in progress, e.g. "waiting for intel to restart". @returns whether that is news */
+  doing(words: string): boolean;
+  stop(): void;
+}
+
+/** A voice that is never silent for long unless it waits for an answer, and that says what is in progress on Enter. */
+export function keepTalking(voice: RecoveryVoice): TalkingVoice {
+  let current = { words: 'reading the cluster', since: Date.now() };
+  let isAsking = false;
+  let activeAt = Date.now();
+  const lines = (): readonly string[] =>
+    isAsking ? [] : [`still ${current.words} (${durationText(Date.now() - current.since)})`];
+  const timer = setInterval(() => {
+    if (!isAsking && Date.now() - Math.max(activeAt, voice.saidAt()) >= silenceMs) void voice.say(lines());
+  }, 1000);
+  voice.setStanding(lines);
+
+  async function asking<T>(answer: () => Promise<T>): Promise<T> {
+    isAsking = true;
+    const given = await answer();
+    isAsking = false;
+    activeAt = Date.now();
+    current = { ...current, since: activeAt };
+    return given;
+  }
+
+  return {
+    ...voice,
+    confirm: (name, purpose) => asking(() => voice.confirm(name, purpose)),
+    request: (wanted, without) => asking(() => voice.request(wanted, without)),
+    doing(words) {
+      if (words === current.words) return false;
+      current = { words, since: Date.now() };
+      return true;
+    },
+    stop: () => clearInterval(timer),
+  };
+}

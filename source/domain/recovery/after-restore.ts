@@ -1,0 +1,87 @@
+import { etcdServiceOf, hasGivenUpJoining } from '../bootstrap.ts';
+import { freshStatus } from '../etcd.ts';
+import { planesOf } from '../etcd-members.ts';
+import { lastValue } from '../loaded.ts';
+import { type NodeRecord, roleOfNode } from '../node.ts';
+import {
+  type JoinProblem,
+  type RestoreMemory,
+  type RestoreSight,
+  type RestoreStep,
+  restoreLimits,
+  unchangedMs,
+} from './restore-state.ts';
+
+/* What comes next once etcd has a leader. */
+
+function leaderOf(node: NodeRecord | undefined): string | null {
+  return (node && freshStatus(node)?.leaderId) ?? null;
+}
+
+const isVoter = (node: NodeRecord): boolean => freshStatus(node)?.learner === false;
+
+/** Control planes that respond, and do not vote in the restored etcd; null if that has no leader, so nothing is known of them. */
+export function missingMembers(nodes: readonly NodeRecord[], restored: string): readonly NodeRecord[] | null {
+  const leader = leaderOf(nodes.find(({ address }) => address === restored));
+  if (leader === null) return null;
+  return planesOf(nodes).responding.filter((node) => !isVoter(node) || leaderOf(node) !== leader);
+}
+
+/** Workers whose kubelet has run since before the restore: it knows newer revisions than exist now, and misses changes. */
+const staleKubelets = (nodes: readonly NodeRecord[], restoredAt: number): readonly NodeRecord[] =>
+  nodes.filter((node) => {
+    const kubelet = lastValue(node.facts.services)?.find(({ id }) => id === 'kubelet');
+    const isOld =
+      kubelet?.state === 'Failed' || (kubelet?.changedAt ?? Number.POSITIVE_INFINITY) < restoredAt;
+    return node.contact.state === 'answering' && roleOfNode(node) === 'worker' && isOld;
+  });
+
+function problemOf(node: NodeRecord, waitedMs: number): JoinProblem | null {
+  const service = etcdServiceOf(node);
+  if (service && hasGivenUpJoining(service)) return 'gave up';
+  // A voter follows another leader, or none, only for a moment during an election.
+  if (isVoter(node)) return waitedMs < restoreLimits.broken ? null : 'old data';
+  return waitedMs < restoreLimits.join ? null : 'late';
+}
+
+/** The other control planes join, then the kubelets restart. */
+export function afterRestore(
+  sight: RestoreSight,
+  memory: RestoreMemory,
+  order: { readonly address: string; readonly at: number },
+): RestoreStep {
+  const { nodes } = sight;
+  const waitedMs = unchangedMs(sight, memory);
+  const missing = missingMembers(nodes, order.address);
+  if (missing === null) {
+    const planes = nodes.filter(({ address }) => address === order.address);
+    return waitedMs < restoreLimits.broken
+      ? { kind: 'wait', what: 'leader', planes }
+      : { kind: 'leaderless', planes };
+  }
+  const wasTold = ({ address }: NodeRecord, problem?: JoinProblem): boolean =>
+    memory.advised.some((one) => one.address === address && one.problem === (problem ?? one.problem));
+  for (const plane of missing) {
+    const problem = problemOf(plane, waitedMs);
+    if (problem !== null && !wasTold(plane, problem)) return { kind: 'advise', plane, problem };
+  }
+  if (missing.length > 0) return { kind: 'wait', what: 'join', planes: missing };
+  const { silent } = planesOf(nodes);
+  const restarting = silent.filter((node) => wasTold(node) && waitedMs < restoreLimits.restart);
+  if (restarting.length > 0) return { kind: 'wait', what: 'restart', planes: restarting };
+  const [plane] = staleKubelets(nodes, order.at);
+  if (plane) return { kind: 'restart kubelet', plane };
+  return { kind: 'finished', planes: silent.filter(({ address }) => memory.lost.includes(address)) };
+}
+
+/** etcd has its quorum without a restore. A wipe is reported while it is recent, or its machine has not rejoined. */
+export function withoutRestore({ nodes, orders, now }: RestoreSight): RestoreStep {
+  const { responding, silent } = planesOf(nodes);
+  const restoredAt = orders.restore && !orders.restore.hasFailed ? orders.restore.at : 0;
+  const planes = [...responding, ...silent].filter((node) => {
+    const at = orders.wipes.get(node.address) ?? 0;
+    return at > restoredAt && (now - at < restoreLimits.resume || !isVoter(node));
+  });
+  if (planes.length === 0) return { kind: 'has quorum' };
+  return { kind: 'quorum returned', planes, missing: planes.filter((node) => !isVoter(node)) };
+}

@@ -1,0 +1,251 @@
+import { corruptionOf, isEtcdAlive, isWellWithoutStatus, planesOf } from '../etcd-members.ts';
+import type { NodeRecord } from '../node.ts';
+import { isContainer } from '../node-facts.ts';
+import { afterRestore, missingMembers, withoutRestore } from './after-restore.ts';
+import { detailsOf, type EtcdOnPlane, etcdOn, isApartOn, isRestarting, waitsForClock } from './planes.ts';
+import {
+  type RestoreMemory,
+  type RestoreObstacle,
+  type RestoreRisk,
+  type RestoreSight,
+  type RestoreStep,
+  type RestoreWait,
+  restoreLimits,
+  unchangedMs,
+} from './restore-state.ts';
+import { whyForeign } from './snapshots.ts';
+
+/** The control planes, as the rules need them. */
+interface Scene {
+  readonly sight: RestoreSight;
+  readonly memory: RestoreMemory;
+  readonly responding: readonly NodeRecord[];
+  /** Those that do not respond, and were not given up. */
+  readonly away: readonly NodeRecord[];
+  /** Those that respond, and whose etcd is in one of these states. */
+  readonly where: (...states: readonly EtcdOnPlane[]) => readonly NodeRecord[];
+  /** Those that must be wiped. */
+  readonly withData: readonly NodeRecord[];
+  /** True if a corrupt etcd still has a leader. */
+  readonly hasLeader: boolean;
+}
+
+function sceneOf(sight: RestoreSight, memory: RestoreMemory): Scene {
+  const { responding, silent } = planesOf(sight.nodes);
+  const where: Scene['where'] = (...states) =>
+    responding.filter((node) => states.includes(etcdOn(sight, node)));
+  return {
+    sight,
+    memory,
+    responding,
+    away: silent.filter(({ address }) => !memory.lost.includes(address)),
+    where,
+    withData: where('reports', 'mute', 'crashes', 'restore failed'),
+    hasLeader: isEtcdAlive(sight.nodes, sight.etcd),
+  };
+}
+
+/** The first of these steps that concerns any control plane. */
+const first = (...steps: readonly Extract<RestoreStep, { planes: unknown }>[]): RestoreStep | null =>
+  steps.find(({ planes }) => planes.length > 0) ?? null;
+
+const wait = (what: RestoreWait, planes: readonly NodeRecord[]) => ({ kind: 'wait', what, planes }) as const;
+const blocked = (obstacle: RestoreObstacle, planes: readonly NodeRecord[]) =>
+  ({ kind: 'blocked', obstacle, planes }) as const;
+
+/** A wiped machine that rejoins a corrupt etcd gets its data, but no alarm of its own. */
+function isCorrupt({ nodes }: RestoreSight, { accepted }: RestoreMemory): boolean {
+  const corruption = corruptionOf(nodes);
+  return corruption === 'all' || (corruption === 'some' && accepted.includes('corrupt'));
+}
+
+/** Nothing is decided while a machine is on its way down or up, except that a corrupt etcd must lose its leader first. */
+function whileRestarting({ sight, away, where, hasLeader, withData }: Scene): RestoreStep | null {
+  const leaving = where('leaving');
+  const hanging = leaving.filter(
+    (node) => sight.orders.wipes.has(node.address) && !isRestarting(sight, node),
+  );
+  const restarting = [...leaving, ...away.filter((node) => isRestarting(sight, node))];
+  return first(
+    blocked('hangs', hanging),
+    wait('restart', hasLeader && withData.length > 0 ? [] : restarting),
+  );
+}
+
+/** A control plane that starts again may save etcd. One that is given up must never come back with its old data. */
+function aboutSilent({ sight, away, responding }: Scene): RestoreStep | null {
+  if (responding.length === 0) return { kind: 'unreachable' };
+  const plane = away.find((node) => !isRestarting(sight, node));
+  return plane ? { kind: 'give up', plane } : null;
+}
+
+/** A problem of any control plane stops the restore before the first one is wiped. */
+function obstacles({ sight, memory, responding, where, withData, hasLeader }: Scene): RestoreStep | null {
+  const staying = responding.filter((node) => etcdOn(sight, node) !== 'leaving');
+  const isUnread = (node: NodeRecord): boolean =>
+    detailsOf(sight, node).isInit === null ||
+    etcdOn(sight, node) === 'unread' ||
+    (withData.includes(node) && isApartOn(sight, node) === null);
+  // Waiting for a wiped machine would let it rejoin the corrupt etcd.
+  const open = (nodes: readonly NodeRecord[]) =>
+    nodes.filter(
+      (node) => !(hasLeader && withData.length > 0 && isRestarting(sight, node) && !withData.includes(node)),
+    );
+  const unread = open(staying.filter(isUnread));
+  return first(
+    blocked(
+      'init',
+      staying.filter((node) => detailsOf(sight, node).isInit),
+    ),
+    blocked('container', withData.filter(isContainer)),
+    blocked('pull failed', where('pull failed')),
+    wait('clock', open(staying.filter(waitsForClock))),
+    wait('start', open(where('starting'))),
+    wait('image', open(where('pulling'))),
+    unchangedMs(sight, memory) < restoreLimits.broken ? wait('status', unread) : blocked('unread', unread),
+  );
+}
+
+/** Those of these control planes that got the order to restore within this time. */
+function ordered({ now, orders: { restore } }: RestoreSight, nodes: readonly NodeRecord[], limit: number) {
+  return nodes.filter(
+    ({ address }) => address === restore?.address && !restore.hasFailed && now - restore.at < limit,
+  );
+}
+
+/** An etcd that was just restored needs time to find its leader, and must not be wiped unless it has failed. */
+function whileRestoring({ sight, memory, where, withData }: Scene): RestoreStep | null {
+  const planes = ordered(sight, where('reports', 'mute'), restoreLimits.settle);
+  const limit = memory.isRestored ? restoreLimits.broken : restoreLimits.join;
+  return first(
+    unchangedMs(sight, memory) < limit ? wait('leader', planes) : { kind: 'leaderless', planes },
+    wait('order', withData.length > 0 ? [] : ordered(sight, where('empty'), restoreLimits.order)),
+  );
+}
+
+/** An etcd that reports nothing may be starting, or even healthy. */
+function whileMute({ sight, memory, where, withData, hasLeader }: Scene): RestoreStep | null {
+  const isEarly = !hasLeader && unchangedMs(sight, memory) < restoreLimits.broken;
+  return first(
+    wait('status', isEarly ? where('mute') : []),
+    blocked('healthy', withData.filter(isWellWithoutStatus)),
+  );
+}
+
+/**
+ * A member without a leader proves that others are missing. The known control planes explain that only if most of them are down,
+ * and they look like a whole cluster: discovery forgets a machine after 30 minutes.
+ */
+function mayHaveUnseen({ sight, where, hasLeader }: Scene): boolean {
+  const { responding, silent } = planesOf(sight.nodes);
+  const [running, known] = [where('reports').length, responding.length + silent.length];
+  return running > 0 && !hasLeader && (running * 2 > known || known % 2 === 0 || sight.isListIncomplete);
+}
+
+function aboutRisks(scene: Scene): RestoreStep | null {
+  const { sight, memory, where, responding } = scene;
+  const reporting = where('reports');
+  const risks: readonly (readonly [RestoreRisk, readonly NodeRecord[]])[] = [
+    ['corrupt', isCorrupt(sight, memory) ? reporting : []],
+    ['unseen members', mayHaveUnseen(scene) ? reporting : []],
+    ['crashes', memory.accepted.includes('corrupt') ? [] : where('crashes', 'mute')],
+    ['foreign', whyForeign(sight.snapshot.nodes, sight.nodes) === null ? [] : responding],
+    ['no checksum', sight.snapshot.isCopy ? responding : []],
+  ];
+  const open = risks.filter(([risk]) => !memory.accepted.includes(risk));
+  return first(...open.map(([risk, planes]) => ({ kind: 'accept', risk, planes }) as const));
+}
+
+/** The saved data, if it is newer than the named snapshot. Corrupt data is never offered. */
+function newerData({ sight: { newestSaved, snapshot }, memory }: Scene) {
+  const isNewer = newestSaved !== null && newestSaved.revision > (snapshot.revision ?? 0);
+  return isNewer && !memory.accepted.includes('corrupt') ? newestSaved : null;
+}
+
+/** Saves every control plane, has the data chosen, and finds out what else is lost. */
+function preparations(scene: Scene): RestoreStep | null {
+  const { sight, memory, where, withData } = scene;
+  const plane = where('reports', 'mute', 'crashes').find(({ address }) => !memory.saved.has(address));
+  if (plane) return { kind: 'save', plane, canAsk: etcdOn(sight, plane) !== 'crashes' };
+  const saved = newerData(scene);
+  if (saved && saved.revision !== memory.choice?.revision) return { kind: 'choose', saved };
+  const planes = withData.filter((node) => !isApartOn(sight, node) && !memory.measured.has(node.address));
+  return first({ kind: 'measure', planes });
+}
+
+/** A control plane with old data refuses the restore or forms a second cluster, so all are wiped before one is restored. */
+function nextChange(scene: Scene): RestoreStep {
+  const { sight, memory, where, withData, hasLeader } = scene;
+  const [wiped] = withData;
+  if (wiped) return { kind: 'wipe', plane: wiped, planes: withData, hasLeader };
+  const empty = where('empty');
+  // One that lost the order in a restart gets it again.
+  const plane = empty.find(({ address }) => address === sight.orders.restore?.address) ?? empty[0];
+  if (!plane) return { kind: 'unreachable' };
+  return { kind: 'recover', plane, saved: memory.choice?.takesSaved ? newerData(scene) : null };
+}
+
+/** The order that started the etcd that runs now; null if it is the old one, or the restore is long over. */
+function orderOf({ now, orders: { restore } }: RestoreSight, { isRestored }: RestoreMemory) {
+  return restore && (isRestored || !restore.hasFailed) && now - restore.at < restoreLimits.resume
+    ? restore
+    : null;
+}
+
+/** True if etcd has a leader and sound data. */
+export const isEtcdUsable = (sight: RestoreSight, memory: RestoreMemory): boolean =>
+  isEtcdAlive(sight.nodes, sight.etcd) && !isCorrupt(sight, memory);
+
+/**
+ * What comes next between a lost etcd and a restored one. It depends only on what was seen and done, so a restore also continues
+ * after a `kill -9`. Every check and question comes before the first wipe.
+ *
+ * @param memory - after `withSight`
+ */
+export function nextRestore(sight: RestoreSight, memory: RestoreMemory): RestoreStep {
+  if (isEtcdUsable(sight, memory)) {
+    const order = orderOf(sight, memory);
+    return order ? afterRestore(sight, memory, order) : withoutRestore(sight);
+  }
+  const scene = sceneOf(sight, memory);
+  return (
+    whileRestarting(scene) ??
+    whileRestoring(scene) ??
+    aboutSilent(scene) ??
+    obstacles(scene) ??
+    whileMute(scene) ??
+    aboutRisks(scene) ??
+    preparations(scene) ??
+    nextChange(scene)
+  );
+}
+
+/** Changes whenever something happens that the restore may be waiting for. A crashing etcd runs for a moment every few seconds. */
+function progressKey(sight: RestoreSight, memory: RestoreMemory): string {
+  const order = isEtcdUsable(sight, memory) ? orderOf(sight, memory) : null;
+  if (order)
+    return JSON.stringify(missingMembers(sight.nodes, order.address)?.map(({ address }) => address) ?? null);
+  const states = planesOf(sight.nodes).responding.map((node) => {
+    const state = etcdOn(sight, node);
+    return [node.address, state === 'crashes' ? 'mute' : state];
+  });
+  return JSON.stringify({ states });
+}
+
+/** Updates the memory with a new sight: a machine that responds is not lost, and what a wiped one gets later is not saved. */
+export function withSight(memory: RestoreMemory, sight: RestoreSight): RestoreMemory {
+  const states = new Map(planesOf(sight.nodes).responding.map((node) => [node.address, etcdOn(sight, node)]));
+  const key = progressKey(sight, memory);
+  const isNew = memory.unchanged?.key !== key;
+  const hasData = ([address]: readonly [string, unknown]): boolean => states.get(address) !== 'empty';
+  // An etcd that was broken may have come back, and can be saved now.
+  const isSettled = ([address, isSaved]: readonly [string, boolean]): boolean =>
+    isSaved || !isNew || states.get(address) !== 'reports';
+  return {
+    ...memory,
+    lost: memory.lost.filter((address) => !states.has(address)),
+    saved: new Map([...memory.saved].filter(hasData).filter(isSettled)),
+    measured: new Map([...memory.measured].filter(hasData)),
+    unchanged: isNew ? { key, since: sight.now } : memory.unchanged,
+  };
+}

@@ -1,0 +1,150 @@
+import { hostOf } from '../address.ts';
+import { restoreEtcdCommand, type SnapshotToRestore, wipeEtcdCommand } from '../etcd.ts';
+import type { SaidLine } from '../lines.ts';
+import { type NodeRecord, nodeName } from '../node.ts';
+import { isEtcdUsable, nextRestore } from './next-restore.ts';
+import { isApartOn } from './planes.ts';
+import {
+  type RestoreMemory,
+  type RestoreQuestion,
+  type RestoreSight,
+  type RestoreStep,
+  withAnswer,
+} from './restore-state.ts';
+import {
+  adviceLines,
+  askedLines,
+  copyLines,
+  endLines,
+  type RestoreContext,
+  waitWords,
+  wipeReasons,
+} from './restore-words.ts';
+import { lossWarnings } from './wipe-loss.ts';
+
+type SaveStep = Extract<RestoreStep, { readonly kind: 'save' }>;
+
+/** What the dialogue would do if the user agreed to everything, up to the first step that needs the cluster. */
+export interface RestorePreview {
+  readonly questions: readonly RestoreQuestion[];
+  readonly saves: readonly SaveStep[];
+  readonly step: Exclude<RestoreStep, RestoreQuestion | SaveStep>;
+  readonly memory: RestoreMemory;
+}
+
+export function previewRestore(sight: RestoreSight, start: RestoreMemory): RestorePreview {
+  const questions: RestoreQuestion[] = [];
+  const saves: SaveStep[] = [];
+  for (let memory = start; ; ) {
+    const step = nextRestore(sight, memory);
+    if (step.kind === 'save') {
+      saves.push(step);
+      memory = { ...memory, saved: new Map(memory.saved).set(step.plane.address, step.canAsk) };
+    } else if (step.kind === 'give up' || step.kind === 'accept' || step.kind === 'choose') {
+      questions.push(step);
+      memory = withAnswer(memory, step);
+    } else return { questions, saves, step, memory };
+  }
+}
+
+/** `step` in the JSON of `etcd restore`. */
+export function outlookOf(sight: RestoreSight, { step, memory }: RestorePreview) {
+  if (isEtcdUsable(sight, memory)) return 'has quorum';
+  return step.kind === 'wipe' || step.kind === 'recover' || step.kind === 'blocked' ? step.kind : 'unknown';
+}
+
+/** The snapshot as a user would restore it by hand. `before`: how to get that file. */
+export interface SnapshotByHand extends SnapshotToRestore {
+  readonly before: readonly SaidLine[];
+}
+
+function saveLines(context: RestoreContext, saves: readonly SaveStep[]): readonly SaidLine[] {
+  const running = saves.filter(({ canAsk }) => canAsk);
+  return [
+    ...(running.length === 0
+      ? []
+      : ['Save what each control plane still has. It may be newer than your snapshot:']),
+    ...running.map(({ plane }) =>
+      context.talosTui('etcd', 'snapshot', 'backups/', '-n', hostOf(plane.address)),
+    ),
+    ...saves.filter(({ canAsk }) => !canAsk).flatMap(({ plane }) => copyLines(context, plane)),
+  ];
+}
+
+function stepLines(
+  context: RestoreContext,
+  preview: RestorePreview,
+  snapshot: SnapshotByHand,
+): readonly SaidLine[] {
+  const { sight, talosctl, talosTui } = context;
+  const { step } = preview;
+  const wipe = (node: NodeRecord): SaidLine =>
+    talosctl(node, ...wipeEtcdCommand(isApartOn(sight, node) ?? false));
+  switch (step.kind) {
+    case 'wipe':
+      return [
+        ...wipeReasons(sight, step),
+        ...lossWarnings(sight, preview.memory, step.planes),
+        'Wipe every control plane that has data:',
+        ...step.planes.map(wipe),
+        'When they have restarted, run this again.',
+      ];
+    case 'recover':
+      return [
+        'etcd has no data on any control plane that responds.',
+        ...snapshot.before,
+        `Restore the snapshot on ${nodeName(step.plane)}, and on no other one:`,
+        talosctl(step.plane, ...restoreEtcdCommand(snapshot)),
+        'The others join it. One that is off now must be wiped before it joins. When `talos-tui etcd` shows all members, restart the kubelets, the network plugin and the controllers, because their caches do not notice that the database went back.',
+      ];
+    case 'wait':
+      return [
+        `Nothing can be done yet: ${waitWords(step)}.`,
+        'Run this again in a moment, or on a terminal without --dry-run.',
+      ];
+    case 'advise':
+      return adviceLines(context, step);
+    case 'restart kubelet':
+      return [
+        'etcd is restored. Restart the kubelet of each worker, starting with:',
+        talosTui('restart', nodeName(step.plane), 'kubelet'),
+      ];
+    case 'measure':
+      return [];
+    default:
+      return endLines(context, step);
+  }
+}
+
+/** What to do now, with the commands for this cluster. */
+export function restorePreviewLines(
+  context: RestoreContext,
+  preview: RestorePreview,
+  snapshot: SnapshotByHand,
+): readonly SaidLine[] {
+  return [
+    ...preview.questions.flatMap((question) => askedLines(context, question)),
+    ...saveLines(context, preview.saves),
+    ...stepLines(context, preview, snapshot),
+  ];
+}
+
+/** What a script must know before it runs the commands. */
+export function restoreWarnings(
+  context: RestoreContext,
+  { questions, step, memory }: RestorePreview,
+): readonly string[] {
+  const { sight } = context;
+  const risks = questions
+    .filter(({ kind }) => kind !== 'give up')
+    .flatMap((one) => askedLines(context, one).slice(0, 1));
+  const ofStep =
+    step.kind === 'wipe'
+      ? [...wipeReasons(sight, step), ...lossWarnings(sight, memory, step.planes)]
+      : step.kind === 'blocked' || step.kind === 'quorum returned'
+        ? endLines(context, step)
+        : step.kind === 'wait'
+          ? [waitWords(step)]
+          : [];
+  return [...risks, ...ofStep].filter((line) => typeof line === 'string');
+}

@@ -1,0 +1,70 @@
+import { bytesText } from '../bytes.ts';
+import type { VolumeStatus } from '../disks.ts';
+import { type NodeRecord, nodeName, nodeNames } from '../node.ts';
+import type { Usage } from '../tabs/files.ts';
+import { detailsOf, isApartOn } from './planes.ts';
+import type { RestoreMemory, RestoreSight } from './restore-state.ts';
+
+/** Talos and Kubernetes create these again. */
+const ownFolders = /^(\.|lib|log|run|cache|tmp|mnt|lib\/(cni|containerd|etcd|kubelet))$/;
+
+/** Smaller directories are not worth mentioning. In bytes. */
+const leastBytes = 1_000_000;
+
+/**
+ * What else a wipe of EPHEMERAL deletes for good, the largest first, e.g. "/var/lib/longhorn (80 GB)".
+ *
+ * @param usage - of /var. The user's volumes are mounted there, too; those with a partition of their own are not wiped.
+ */
+export function lostWithEphemeral({ folders }: Usage, volumes: readonly VolumeStatus[]): readonly string[] {
+  const apart = volumes
+    .filter(({ type }) => type !== 'directory')
+    .map(({ name }) => name.replace(/^[a-z]-/, 'mnt/'));
+  return folders
+    .filter(
+      ({ name }) => /^((lib|mnt)\/)?[^/]+$/.test(name) && !ownFolders.test(name) && !apart.includes(name),
+    )
+    .filter(({ bytes }) => bytes >= leastBytes)
+    .toSorted((one, other) => other.bytes - one.bytes)
+    .map(({ name, bytes }) => `/var/${name} (${bytesText(bytes)})`);
+}
+
+/** From Talos 1.14 on, images can have a partition of their own. */
+const losesImages = (sight: RestoreSight, node: NodeRecord): boolean =>
+  !detailsOf(sight, node).volumes?.some(({ name, path }) => name === 'CRI' && path !== null);
+
+function imageWarning(sight: RestoreSight, planes: readonly NodeRecord[]): readonly string[] {
+  const pulling = planes.filter((node) => losesImages(sight, node));
+  if (pulling.length === 0) return [];
+  const image = pulling.map((node) => detailsOf(sight, node).etcdImage).find((one) => one !== null);
+  return [
+    `A wiped machine must pull the etcd image${image ? ` (${image})` : ''} and the Kubernetes images again. Make sure that its registry, mirror and DNS server work without this cluster, or etcd cannot start.`,
+  ];
+}
+
+/** What is lost when these control planes are wiped, one sentence each. */
+export function lossWarnings(
+  sight: RestoreSight,
+  { measured }: Pick<RestoreMemory, 'measured'>,
+  planes: readonly NodeRecord[],
+): readonly string[] {
+  const apart = planes.filter((node) => isApartOn(sight, node));
+  const shared = planes.filter((node) => !apart.includes(node));
+  const ofApart =
+    apart.length === 0
+      ? []
+      : [`Only the ETCD partition is wiped on ${nodeNames(apart)}. Local volumes and images stay.`];
+  if (shared.length === 0) return ofApart;
+  const found = shared.flatMap((node) => {
+    const others = measured.get(node.address);
+    if (!others)
+      return [`What else ${nodeName(node)} loses is unknown, because its disk usage could not be read.`];
+    return others.length === 0 ? [] : [`${nodeName(node)} also loses ${others.join(', ')}.`];
+  });
+  return [
+    ...ofApart,
+    `The restore wipes all of EPHEMERAL on ${nodeNames(shared)}: not only etcd, but also local volumes, images and logs. A volume whose replicas are all on wiped control planes (e.g. Longhorn or Rook) loses every replica. The snapshot does not contain volumes.`,
+    ...found,
+    ...imageWarning(sight, shared),
+  ];
+}

@@ -1,0 +1,142 @@
+import { readdir } from 'node:fs/promises';
+import path from 'node:path';
+import * as z from 'zod';
+import { etcdServiceOf } from '../../domain/bootstrap.ts';
+import { planesOf } from '../../domain/etcd-members.ts';
+import { bootMarkerOf, type NodeRecord } from '../../domain/node.ts';
+import { detailsOf, isCrashing } from '../../domain/recovery/planes.ts';
+import { type RestoreOrders, restoreOrders } from '../../domain/recovery/restore-orders.ts';
+import type {
+  PlaneDetails,
+  RestoreMemory,
+  RestoreSight,
+  SavedData,
+} from '../../domain/recovery/restore-state.ts';
+import { backupsOf, newerBackup } from '../../domain/recovery/snapshots.ts';
+import { lostWithEphemeral } from '../../domain/recovery/wipe-loss.ts';
+import { openAnswers, type StoredAnswers } from '../../state/recovery/restore-answers.ts';
+import { selectEtcd, selectNodes, selectWhyIncomplete } from '../../state/selectors.ts';
+import type { PartName, PartValue } from '../../talosctl/tabs/parts.ts';
+import { fileNamePart } from '../../text/file-words.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import type { Engine } from '../engine.ts';
+import type { ClusterSetup } from '../find.ts';
+import { readHistory } from '../history.ts';
+import { clusterIn, type OpenedSnapshot } from './snapshots.ts';
+
+/** Reads what `nextRestore` decides on. It changes nothing in the cluster. */
+export interface RestoreReader {
+  look(): Promise<RestoreSight>;
+  /** Adds what else a wipe deletes on these control planes. */
+  measure(sight: RestoreSight, memory: RestoreMemory, planes: readonly NodeRecord[]): Promise<RestoreMemory>;
+  readonly answers: StoredAnswers;
+  /** The directory for what the control planes had. */
+  readonly savedIn: string;
+}
+
+/** In ms. Talos looks at every file to find the disk usage, which can take too long on a large disk. */
+const limits = { part: 10_000, usage: 60_000 } as const;
+
+const etcdSpec = z.object({ image: z.string().min(1) });
+
+export function openRestoreReader(
+  { feed, client, store }: Pick<Engine, 'feed' | 'client' | 'store'>,
+  found: Pick<ClusterSetup, 'stateFolder' | 'settings'>,
+  snapshot: OpenedSnapshot,
+  signal: AbortSignal,
+): RestoreReader {
+  const savedIn = path.join(found.stateFolder, 'snapshots');
+  /** These do not change until the machine restarts. */
+  const ofBoot = new Map<string, Pick<PlaneDetails, 'isInit' | 'volumes' | 'etcdImage'>>();
+
+  async function read<K extends PartName>({ address }: NodeRecord, part: K, ...words: readonly string[]) {
+    const { values } = await feed.askAll(
+      [address],
+      (nodes, via) => client.readPart({ part, words }, nodes, via),
+      {
+        signal,
+        timeoutMs: part === 'usage' ? limits.usage : limits.part,
+      },
+    );
+    return (values.get(address) as PartValue<K> | undefined) ?? null;
+  }
+
+  async function readOfBoot(node: NodeRecord) {
+    const service = etcdServiceOf(node);
+    // Volumes and etcd's image appear while the machine boots.
+    const key = JSON.stringify([node.address, bootMarkerOf(node), service?.state]);
+    const known = ofBoot.get(key);
+    if (known) return known;
+    const [types, volumes, specs] = await Promise.all([
+      read(node, 'derived', 'machinetype'),
+      read(node, 'volumes'),
+      read(node, 'derived', 'etcdspecs'),
+    ]);
+    const image = etcdSpec.safeParse(specs?.[0]?.spec).data?.image;
+    const details = {
+      isInit: types?.[0] ? types[0].spec === 'init' : null,
+      volumes,
+      etcdImage: image === undefined ? null : sanitizeLine(image),
+    };
+    if (details.isInit === false && volumes) ofBoot.set(key, details);
+    return details;
+  }
+
+  async function readDetails(node: NodeRecord): Promise<readonly [string, PlaneDetails]> {
+    const service = etcdServiceOf(node);
+    const [fixed, images, log] = await Promise.all([
+      readOfBoot(node),
+      service?.state === 'Preparing' ? read(node, 'images', 'system') : null,
+      service && isCrashing(service) ? read(node, 'etcdLog') : null,
+    ]);
+    // A panic is followed by its stack.
+    const crashLine =
+      log?.findLast((line) => /^panic: |"level":"(fatal|panic)"/.test(line)) ?? log?.at(-1) ?? null;
+    return [node.address, { ...fixed, images: images?.map(({ name }) => name) ?? null, crashLine }];
+  }
+
+  async function newestSaved({ wipes }: RestoreOrders): Promise<SavedData | null> {
+    const all = backupsOf(await readdir(savedIn).catch(() => []), clusterIn(store));
+    const newest = newerBackup(all, null, Math.min(Date.now(), ...wipes.values()));
+    return newest && { file: path.join(savedIn, newest.file), revision: newest.revision };
+  }
+
+  const { settings } = found;
+  return {
+    savedIn,
+    answers: openAnswers(
+      found.stateFolder,
+      fileNamePart(settings.talosconfig?.clusterKey ?? settings.context ?? 'cluster'),
+      `${snapshot.encrypted ?? snapshot.file} ${snapshot.revision}`,
+    ),
+    async look() {
+      await feed.readNow(signal);
+      const state = store.getState();
+      const nodes = selectNodes(state.nodes);
+      const orders = restoreOrders(readHistory(found, state), nodes);
+      const details = new Map(await Promise.all(planesOf(nodes).responding.map(readDetails)));
+      return {
+        nodes,
+        etcd: selectEtcd(state),
+        isListIncomplete: selectWhyIncomplete(state) !== null,
+        details,
+        orders,
+        snapshot,
+        newestSaved: await newestSaved(orders),
+        now: Date.now(),
+      };
+    },
+    async measure(sight, memory, planes) {
+      const measured = await Promise.all(
+        planes.map(async (node) => {
+          const usage = await read(node, 'usage', '/var');
+          return [
+            node.address,
+            usage && lostWithEphemeral(usage, detailsOf(sight, node).volumes ?? []),
+          ] as const;
+        }),
+      );
+      return { ...memory, measured: new Map([...memory.measured, ...measured]) };
+    },
+  };
+}

@@ -1,0 +1,67 @@
+import { rmSync } from 'node:fs';
+import path from 'node:path';
+import * as z from 'zod';
+import type { RestoreOrders } from '../../domain/recovery/restore-orders.ts';
+import {
+  noAnswers,
+  type RestoreAnswers,
+  restoreLimits,
+  restoreRisks,
+} from '../../domain/recovery/restore-state.ts';
+import { makePrivateFolderSync, readJson, writeJson } from '../../run-step/durable.ts';
+
+const schema = z.object({
+  version: z.literal(1),
+  /** When the first answer was given, in ms since the epoch. */
+  at: z.number(),
+  /** The snapshot that the answers are about. */
+  snapshot: z.string(),
+  lost: z.array(z.string()),
+  accepted: z.array(z.enum(restoreRisks)),
+  choice: z.object({ revision: z.number(), takesSaved: z.boolean() }).nullable(),
+});
+
+/** The answers of an unfinished restore. If they cannot be read or written, the user is asked again. */
+export interface StoredAnswers {
+  /** Answers count only if a wipe or an order followed them: whoever stopped before that may have changed their mind. */
+  read(orders: RestoreOrders, now: number): RestoreAnswers;
+  write(answers: RestoreAnswers, now: number): void;
+  forget(): void;
+}
+
+/**
+ * @param cluster - safe as a file name
+ * @param snapshot - differs for every snapshot
+ */
+export function openAnswers(stateFolder: string, cluster: string, snapshot: string): StoredAnswers {
+  const file = path.join(stateFolder, 'restores', `${cluster}.json`);
+  let firstAt: number | null = null;
+  const tried = (work: () => void): void => {
+    try {
+      work();
+    } catch {}
+  };
+  return {
+    read({ wipes, restore }, now) {
+      const { data } = schema.safeParse(readJson(file));
+      const changedAt = Math.max(restore?.at ?? 0, ...wipes.values());
+      if (!data || changedAt < data.at || now - data.at > restoreLimits.resume) return noAnswers;
+      const { at, lost, accepted, choice } = data;
+      firstAt = at;
+      if (data.snapshot === snapshot) return { lost, accepted, choice };
+      return {
+        lost,
+        accepted: accepted.filter((risk) => risk !== 'foreign' && risk !== 'no checksum'),
+        choice: null,
+      };
+    },
+    write({ lost, accepted, choice }, now) {
+      firstAt ??= now;
+      tried(() => {
+        makePrivateFolderSync(path.dirname(file));
+        writeJson(file, { version: 1, at: firstAt, snapshot, lost, accepted, choice });
+      });
+    },
+    forget: () => tried(() => rmSync(file, { force: true })),
+  };
+}

@@ -1,0 +1,227 @@
+import { describe, expect, it } from 'vitest';
+import { type NodeRecord, nodeName } from '../../../source/domain/node.ts';
+import { nextRestore, withSight } from '../../../source/domain/recovery/next-restore.ts';
+import {
+  outlookOf,
+  previewRestore,
+  restorePreviewLines,
+} from '../../../source/domain/recovery/restore-preview.ts';
+import { type RestoreSight, startMemory } from '../../../source/domain/recovery/restore-state.ts';
+import { selectEtcd, selectNodes } from '../../../source/state/selectors.ts';
+import { homelabNode, readAt } from '../../helpers/nodes.ts';
+import { etcdStates } from '../../ui/etcd/etcd-states.ts';
+import { addressOf, type Plane, sightOf } from './restore-world.ts';
+
+const minute = 60_000;
+const [runs, waits, off] = [{ etcd: 'runs' }, { etcd: 'waits' }, { etcd: 'runs', isOff: true }] as const;
+const led: Plane = { etcd: 'runs', leader: 1 };
+
+const named = (value: unknown) =>
+  JSON.parse(JSON.stringify(value, (_key, one) => (one?.contact ? nodeName(one) : one)));
+
+/** The dry run, after nothing has changed for so long. */
+function dryRun(planes: readonly Plane[], rest: Partial<RestoreSight> = {}, waitedMs = 0) {
+  const sight = sightOf(planes, rest);
+  const measured = new Map(sight.nodes.map(({ address }) => [address, []]));
+  const memory = { ...withSight(startMemory(), { ...sight, now: sight.now - waitedMs }), measured };
+  const preview = previewRestore(sight, memory);
+  const context = {
+    sight,
+    talosctl: (node: NodeRecord, ...words: readonly string[]) => ({
+      command: `talosctl ${words.join(' ')} -n ${nodeName(node)}`,
+    }),
+    talosTui: (...words: readonly string[]) => ({ command: `talos-tui ${words.join(' ')}` }),
+  };
+  const lines = restorePreviewLines(context, preview, {
+    file: 'db',
+    isCopy: sight.snapshot.isCopy,
+    before: [],
+  });
+  return {
+    step: named(preview.step),
+    outlook: outlookOf(sight, preview),
+    asked: preview.questions.map((one) => (one.kind === 'accept' ? one.risk : one.kind)),
+    commands: lines.flatMap((line) => (typeof line === 'string' ? [] : [line.command])),
+    text: lines.filter((line) => typeof line === 'string').join('\n'),
+  };
+}
+
+const wipedAgo = (index: number, ms: number) => ({
+  orders: { restore: null, wipes: new Map([[addressOf(index), readAt - ms]]), removed: [] },
+});
+const orderedAgo = (index: number, ms: number) => ({
+  orders: { restore: { address: addressOf(index), at: readAt - ms }, wipes: new Map(), removed: [] },
+});
+
+it.each(['healthy', 'degraded', 'alarm', 'learner'] as const)('%s: there is nothing to restore', (name) => {
+  const state = etcdStates[name];
+  const sight = sightOf([], { nodes: selectNodes(state.nodes), etcd: selectEtcd(state) });
+  expect(nextRestore(sight, startMemory())).toEqual({ kind: 'has quorum' });
+});
+
+describe('before the first wipe', () => {
+  it('each silent control plane is given up, and the data is saved', () => {
+    expect(dryRun([runs, off, off])).toMatchObject({
+      asked: ['give up', 'give up'],
+      step: { kind: 'wipe', planes: ['cp1'] },
+      commands: [
+        'talos-tui etcd snapshot backups/ -n 10.0.0.1',
+        'talosctl reset --graceful=false --reboot --system-labels-to-wipe=EPHEMERAL -n cp1',
+      ],
+    });
+  });
+
+  it('a member without a leader proves that there are others, even if discovery has forgotten them', () => {
+    const forgotten = { ...off, isForgotten: true };
+    expect(dryRun([runs, forgotten, forgotten]).asked).toEqual(['unseen members']);
+    expect(dryRun([runs, off, forgotten]).asked).toEqual(['give up', 'unseen members']);
+    expect(dryRun([runs, runs, runs]).asked).toEqual(['unseen members']);
+    expect(dryRun([runs, waits, waits], { isListIncomplete: true }).asked).toEqual(['unseen members']);
+  });
+
+  it('the snapshot is questioned, and newer data is offered', () => {
+    const snapshot = { isCopy: true, revision: 5, nodes: ['work-1'] };
+    const newestSaved = { file: 'saved.db', revision: 6 };
+    expect(dryRun([runs, waits, waits], { snapshot, newestSaved }).asked).toEqual([
+      'foreign',
+      'no checksum',
+      'choose',
+    ]);
+  });
+
+  it.each([
+    [
+      { etcd: 'runs', isInit: true },
+      { kind: 'blocked', obstacle: 'init' },
+    ],
+    [
+      { etcd: 'runs', isContainer: true },
+      { kind: 'blocked', obstacle: 'container' },
+    ],
+    [{ etcd: 'no image' }, { kind: 'blocked', obstacle: 'pull failed' }],
+    [
+      { etcd: 'runs', isUnread: true },
+      { kind: 'blocked', obstacle: 'unread' },
+    ],
+    [
+      { etcd: 'runs', isClockOff: true },
+      { kind: 'wait', what: 'clock' },
+    ],
+    [{ etcd: 'pulls' }, { kind: 'wait', what: 'image' }],
+    [{ etcd: 'starts' }, { kind: 'wait', what: 'start' }],
+  ] satisfies [Plane, object][])('the last control plane can stop it: %j', (last, step) => {
+    expect(dryRun([runs, waits, last], {}, 2 * minute).step).toEqual({ ...step, planes: ['cp3'] });
+  });
+
+  it('an ETCD partition is wiped alone', () => {
+    expect(dryRun([{ ...runs, partitions: ['ETCD'] }, waits, waits]).commands.at(-1)).toContain(
+      '-to-wipe=ETCD -n',
+    );
+  });
+});
+
+describe('a damaged etcd', () => {
+  it('that crashes everywhere is restored, with its panic and the commands that copy its files', () => {
+    const { asked, outlook, text, commands } = dryRun([
+      { etcd: 'crashes' },
+      { etcd: 'crashes' },
+      { etcd: 'crashes' },
+    ]);
+    expect([asked, outlook]).toEqual([['crashes'], 'wipe']);
+    expect(text).toContain('cp2: panic: freepages');
+    expect(commands.filter((one) => one.startsWith('talosctl copy'))).toHaveLength(3);
+  });
+
+  it('that reports nothing gets a minute', () => {
+    expect(dryRun([{ etcd: 'hangs' }]).outlook).toBe('unknown');
+    expect(dryRun([{ etcd: 'hangs' }], {}, minute)).toMatchObject({ asked: ['crashes'], outlook: 'wipe' });
+  });
+
+  it('is restored if all members are corrupt, and their data is not offered', () => {
+    const corrupt = { ...led, isCorrupt: true };
+    expect(
+      dryRun([corrupt, corrupt, corrupt], { newestSaved: { file: 'saved.db', revision: 900 } }),
+    ).toMatchObject({
+      asked: ['corrupt'],
+      step: { kind: 'wipe', hasLeader: true },
+    });
+    expect(dryRun([corrupt, corrupt, led]).outlook).toBe('has quorum');
+    // The leader is sound, but cannot be reached from here.
+    expect(dryRun([off, corrupt, corrupt]).outlook).toBe('has quorum');
+  });
+
+  it('whose restore failed on the machine shows the error, also if somebody else gave the order', () => {
+    const { step, text } = dryRun([{ etcd: 'bad restore' }, waits, waits]);
+    expect(step).toMatchObject({ kind: 'wipe', planes: ['cp1'] });
+    expect(text).toMatch(/cp1 could not be restored: .*no space left/);
+  });
+});
+
+describe('after the wipes', () => {
+  it('an etcd that gave up joining after 30 minutes is still empty', () => {
+    const snapshot = { isCopy: true, revision: 5, nodes: [] };
+    expect(dryRun([{ etcd: 'gave up' }, { etcd: 'gave up' }, waits], { snapshot }).commands).toEqual([
+      'talosctl bootstrap --recover-from=db --recover-skip-hash-check -n cp1',
+    ]);
+  });
+
+  it('a control plane that lost the order in a restart gets it again, and no other one', () => {
+    expect(dryRun([waits, waits, waits], orderedAgo(1, minute)).step).toMatchObject({
+      kind: 'wait',
+      what: 'order',
+    });
+    expect(dryRun([waits, waits, waits], orderedAgo(1, 3 * minute)).step).toMatchObject({
+      kind: 'recover',
+      plane: 'cp2',
+    });
+  });
+
+  it('a machine that restarts is waited for, and not given up', () => {
+    expect(dryRun([off, runs, waits], wipedAgo(0, minute))).toMatchObject({
+      asked: [],
+      step: { what: 'restart' },
+    });
+  });
+
+  it('the old etcd may come back: then the wipe is reported', () => {
+    const { step, text, outlook } = dryRun([led, led, waits], wipedAgo(2, 5 * minute));
+    expect([step, outlook]).toEqual([
+      { kind: 'quorum returned', planes: ['cp3'], missing: ['cp3'] },
+      'has quorum',
+    ]);
+    expect(text).toContain('cp3 was wiped 5 min ago, and is not an etcd member now');
+    expect(dryRun([led, led, led], wipedAgo(2, 5 * minute)).step).toMatchObject({ missing: [] });
+    expect(dryRun([led, led, led], wipedAgo(2, 3000 * minute)).step.kind).toBe('has quorum');
+  });
+});
+
+describe('after the restore', () => {
+  it.each([
+    [waits, 0, 'wait', undefined],
+    [waits, 5, 'advise', 'talosctl dmesg -n cp3'],
+    [{ ...led, isLearner: true }, 5, 'advise', 'talos-tui logs cp3 -s etcd'],
+    [{ etcd: 'gave up' }, 0, 'advise', 'talosctl reboot --wait=false -n cp3'],
+    [runs, 0, 'wait', undefined],
+    [
+      { ...runs, leader: 3, partitions: ['ETCD'] },
+      1,
+      'advise',
+      'talosctl reset --graceful=false --reboot --system-labels-to-wipe=ETCD -n cp3',
+    ],
+  ] satisfies [Plane, number, string, string | undefined][])(
+    '%j, after %i min',
+    (last, minutes, kind, command) => {
+      const { step, commands } = dryRun([led, led, last], orderedAgo(0, 10 * minute), minutes * minute);
+      expect([step.kind, commands[0]]).toEqual([kind, command]);
+    },
+  );
+
+  it('kubelets of workers that ran before are restarted', () => {
+    const stepWith = (changedAt: number) => {
+      const kubelet = { id: 'kubelet', state: 'Running', health: 'OK', message: '', changedAt } as const;
+      const worker = homelabNode('m1mac', { machineType: 'worker', services: [kubelet] });
+      return dryRun([led], { ...orderedAgo(0, minute), nodes: [...sightOf([led]).nodes, worker] }).step.kind;
+    };
+    expect([stepWith(readAt - 2 * minute), stepWith(readAt)]).toEqual(['restart kubelet', 'finished']);
+  });
+});
