@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { afterAll, expect, it } from 'vitest';
@@ -46,7 +46,8 @@ it('an encrypted snapshot brings its data back, once, also if talos-tui is kille
   second.kill('SIGKILL');
   // What talosctl was given.
   const snapshots = path.join(lab.sandbox.environment.XDG_STATE_HOME ?? '', 'talos-tui', 'snapshots');
-  const decrypted = path.join(snapshots, `${path.basename(snapshot.path, '.age')}.decrypted`);
+  const name = readdirSync(snapshots).find((file) => file.endsWith('.decrypted')) ?? '';
+  const decrypted = path.join(snapshots, name);
   expect(readFileSync(decrypted)).toHaveLength(snapshot.decrypted.bytes);
 
   const third = lab.view({ args });

@@ -14,9 +14,9 @@ import {
 import {
   adviceLines,
   askedLines,
-  copyLines,
   type RestoreContext,
   riskConfirmations,
+  unsavedLines,
   waitWords,
   whyRetry,
   wipeReasons,
@@ -86,10 +86,10 @@ async function save(tools: RestoreTools, { plane, canAsk }: Of<'save'>): Outcome
     await job.voice.say(lines);
     return { ...memory, saved: new Map(memory.saved).set(plane.address, isSaved) };
   };
-  if (!canAsk) return noted(false, copyLines(tools, plane));
+  if (!canAsk) return noted(false, unsavedLines(tools, plane));
   await announce(tools, `saving what etcd has on ${name}`);
   const taken = await takeFrom([plane.address], openSnapshots(job.engine, job.found), `${reader.savedIn}/`);
-  if ('problem' in taken) return noted(false, copyLines(tools, plane));
+  if ('problem' in taken) return noted(false, unsavedLines(tools, plane));
   if ('snapshot' in taken) {
     const revision = taken.info?.revision ?? 'unknown';
     return noted(true, [`Saved what etcd has on ${name}, revision ${revision}: ${taken.snapshot.path}`]);

@@ -2,8 +2,8 @@ import path from 'node:path';
 import { planesOf } from '../../domain/etcd-members.ts';
 import { withSight } from '../../domain/recovery/next-restore.ts';
 import {
-  outlookOf,
   previewRestore,
+  restoreOutlook,
   restorePreviewLines,
   restoreWarnings,
   type SnapshotByHand,
@@ -62,7 +62,7 @@ export async function planRestore(
     ...(opened.why === null ? [] : [opened.why]),
     ...restorePreviewLines(context, preview, byHand(opened, ageIdentity)),
   ];
-  const step = outlookOf(sight, preview);
+  const step = restoreOutlook(sight, preview);
   const exitCode = exitCodeOf[step];
   if (!isJson) {
     const wrapped = lines.flatMap((line) =>

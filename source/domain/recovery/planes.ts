@@ -50,10 +50,10 @@ function failureOf(service: Service): EtcdOnPlane {
   return service.message.includes('error recovering from the snapshot') ? 'restore failed' : 'crashes';
 }
 
-/** An etcd with data prepares for a moment, too. In ms. */
+/** An etcd with data prepares for a moment, too; the step that wipes a machine waits that long itself. In ms. */
 const preparesMs = 10_000;
 
-export function etcdOn(sight: Pick<RestoreSight, 'details' | 'now'>, node: NodeRecord): EtcdOnPlane {
+export function etcdOn(sight: RestoreSight, node: NodeRecord): EtcdOnPlane {
   const stage = lastValue(node.facts.machineStatus)?.stage ?? '';
   if (['resetting', 'rebooting', 'shutting down', 'upgrading'].includes(stage)) return 'leaving';
   if (freshStatus(node) !== null) return 'reports';
@@ -63,7 +63,8 @@ export function etcdOn(sight: Pick<RestoreSight, 'details' | 'now'>, node: NodeR
   if (service.state === 'Failed') return failureOf(service);
   if (['Initialized', 'Starting', 'Waiting'].includes(service.state)) return 'starting';
   if (service.state !== 'Preparing') return 'mute';
-  if (service.changedAt !== null && Math.abs(sight.now - service.changedAt) < preparesMs) return 'starting';
+  const isNew = service.changedAt !== null && Math.abs(sight.now - service.changedAt) < preparesMs;
+  if (isNew && !isRestarting(sight, node)) return 'starting';
   const { images, etcdImage } = detailsOf(sight, node);
   if (images === null) return 'unread';
   return hasImage(images, etcdImage) ? 'empty' : 'pulling';

@@ -14,9 +14,9 @@ import {
 import {
   adviceLines,
   askedLines,
-  copyLines,
   endLines,
   type RestoreContext,
+  unsavedLines,
   waitWords,
   wipeReasons,
 } from './restore-words.ts';
@@ -48,7 +48,7 @@ export function previewRestore(sight: RestoreSight, start: RestoreMemory): Resto
 }
 
 /** `step` in the JSON of `etcd restore`. */
-export function outlookOf(sight: RestoreSight, { step, memory }: RestorePreview) {
+export function restoreOutlook(sight: RestoreSight, { step, memory }: RestorePreview) {
   if (isEtcdUsable(sight, memory)) return 'has quorum';
   return step.kind === 'wipe' || step.kind === 'recover' || step.kind === 'blocked' ? step.kind : 'unknown';
 }
@@ -67,7 +67,7 @@ function saveLines(context: RestoreContext, saves: readonly SaveStep[]): readonl
     ...running.map(({ plane }) =>
       context.talosTui('etcd', 'snapshot', 'backups/', '-n', hostOf(plane.address)),
     ),
-    ...saves.filter(({ canAsk }) => !canAsk).flatMap(({ plane }) => copyLines(context, plane)),
+    ...saves.filter(({ canAsk }) => !canAsk).flatMap(({ plane }) => unsavedLines(context, plane)),
   ];
 }
 

@@ -246,7 +246,7 @@ export function adviceLines(
 }
 
 /** For a control plane whose etcd cannot give a snapshot. */
-export const copyLines = ({ talosctl }: RestoreContext, plane: NodeRecord): readonly SaidLine[] => [
+export const unsavedLines = ({ talosctl }: RestoreContext, plane: NodeRecord): readonly SaidLine[] => [
   `Nothing could be saved on ${nodeName(plane)}. To keep its database file, copy it before the wipe:`,
   talosctl(plane, 'copy', '/var/lib/etcd/member/snap/db', `etcd-${nodeName(plane)}`),
 ];

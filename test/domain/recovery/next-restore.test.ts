@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { type NodeRecord, nodeName } from '../../../source/domain/node.ts';
 import { nextRestore, withSight } from '../../../source/domain/recovery/next-restore.ts';
 import {
-  outlookOf,
   previewRestore,
+  restoreOutlook,
   restorePreviewLines,
 } from '../../../source/domain/recovery/restore-preview.ts';
 import { type RestoreSight, startMemory } from '../../../source/domain/recovery/restore-state.ts';
@@ -39,7 +39,7 @@ function dryRun(planes: readonly Plane[], rest: Partial<RestoreSight> = {}, wait
   });
   return {
     step: named(preview.step),
-    outlook: outlookOf(sight, preview),
+    outlook: restoreOutlook(sight, preview),
     asked: preview.questions.map((one) => (one.kind === 'accept' ? one.risk : one.kind)),
     commands: lines.flatMap((line) => (typeof line === 'string' ? [] : [line.command])),
     text: lines.filter((line) => typeof line === 'string').join('\n'),
