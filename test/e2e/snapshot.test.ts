@@ -172,7 +172,7 @@ describe.concurrent.each(versions)('--json on the recordings of $talosctl', (ver
       id: 'kubelet',
       state: 'Failed',
       health: '?',
-      message: 'Failed running service: error running service: task "kubelet" failed: exit code 1',
+      message: 'Failed: Service runner[kubelet] exited with error: task "kubelet" failed: exit code 1',
     });
     expect(intel).toMatchObject({
       // A cordon alone is no illness, and the alarm is the cluster's.

@@ -136,6 +136,7 @@ describe('talosctl health on demand', () => {
     expect(lab.child(0).stream.signal.aborted).toBe(true);
     expect(lab.children).toHaveLength(2);
     expect(lab.state()).toMatchObject({ isRunning: true, report: null });
+    lab.child(1).print('waiting for apid to be ready: OK\n');
     await lab.child(1).end({ exitCode: 0 });
     expect(lab.state().isRunning).toBe(false);
   });
