@@ -1,5 +1,6 @@
 import { klog, type LogVoice } from './log-texts.ts';
 import { pick, seeded } from './seeded.ts';
+import { apiServerExits } from './static-pods.ts';
 import type { NodeState, World } from './world.ts';
 
 /** A container of Kubernetes on one machine, as `containers -k` lists it below its pod. */
@@ -13,6 +14,7 @@ export interface SimulatedContainer {
   readonly pid: number;
   readonly stream: 'stdout' | 'stderr';
   readonly voice: LogVoice;
+  readonly hasExited?: boolean;
 }
 
 interface Entry {
@@ -89,14 +91,18 @@ const workload: Entry = {
   voice: access,
 };
 
+/** What kube-apiserver 1.34.3 logs last if it cannot reach etcd. */
+const lastWords: LogVoice = {
+  ...speaks(''),
+  text: (_, at) => klog('E', at, 1, 'run.go:72', '"command failed" err="context deadline exceeded"'),
+};
+
 const firstPid = 3000;
 const pidsApart = 17;
 
 /** The containers of Kubernetes on a machine, by their pods' names. */
-export function containersOf(
-  { scenario }: World,
-  { node, drained }: NodeState,
-): readonly SimulatedContainer[] {
+export function containersOf(world: World, state: NodeState): readonly SimulatedContainer[] {
+  const [{ scenario }, { node, drained }] = [world, state];
   const number = String(scenario.nodes.findIndex(({ address }) => address === node.address)).padStart(5, '0');
   // In the order in which they got their process ids.
   const entries = [
@@ -116,5 +122,10 @@ export function containersOf(
       voice,
     };
   });
-  return all.toSorted((a, b) => (a.pod < b.pod ? -1 : 1));
+  const exits = apiServerExits(state, world);
+  const server = all.find(({ pod }) => pod.startsWith('kube-system/kube-apiserver-'));
+  const exited = exits &&
+    server && { ...server, id: `${server.id.slice(0, -12)}${String(exits).padStart(12, 'c')}` };
+  const dead = exited ? [{ ...exited, voice: lastWords, hasExited: true }] : [];
+  return [...all, ...dead].toSorted((a, b) => Number(a.pod > b.pod) - Number(a.pod < b.pod));
 }

@@ -88,6 +88,10 @@ const catalogue = {
   },
   'kubernetes-unpublished': { where: 'node', seen: 'The node finds no newer image of Kubernetes.' },
   'kubelet-hangs': { where: 'node', seen: 'The next new kubelet hangs until the node reboots.' },
+  'api-server-never-serves': {
+    where: 'either',
+    seen: 'A changed API server is “ready”, never serves, and keeps exiting.',
+  },
   'manifests-conflict': {
     where: 'cluster',
     seen: 'kube-proxy was edited by hand, so its manifest cannot be updated.',

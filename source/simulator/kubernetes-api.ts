@@ -70,7 +70,9 @@ async function serve(look: () => Surroundings, plane: string | null) {
   const server = createServer((request, response) => {
     const surroundings = look();
     const { world } = surroundings;
-    const own = world.nodes.find(({ node }) => node.address === plane);
+    // Its machines have no real addresses, so a request for one of them names it as the host.
+    const host = URL.parse(`http://${request.headers.host}`)?.hostname.replace(/^\[|\]$/g, '');
+    const own = world.nodes.find(({ node }) => node.address === (plane ?? host));
     if (own && !servesKubernetes(own, world)) request.socket.resetAndDestroy();
     else void answer(request, response, surroundings);
   });
@@ -129,6 +131,10 @@ async function answer(
     return;
   }
   const isKnown = request.headers.authorization === `Bearer ${token}`;
+  if (isKnown && request.url === '/readyz') {
+    response.writeHead(200, { 'content-type': 'text/plain' }).end('ok');
+    return;
+  }
   const body = isKnown && ['PATCH', 'POST'].includes(request.method ?? '') ? await bodyOf(request) : '';
   const { code, value } = isKnown ? found(request, body, world, record) : refusal(401, 'Unauthorized');
   response.writeHead(code, { 'content-type': 'application/json' });

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import {
   changeInUse,
   controlPlanePods,
@@ -64,8 +65,38 @@ function restartOf(state: NodeState, name: PodName) {
   };
 }
 
+/** How long an API server runs that cannot reach etcd, in ms at the pace of the practice. */
+const crashesAfter = 22_000;
+
+/** How often a changed API server has exited by the fault `api-server-never-serves`; null if it is a good one. */
+export function apiServerExits(state: NodeState, { now, scenario }: World): number | null {
+  if (!state.has('api-server-never-serves')) return null;
+  const [own, first] = [state.node, state.declared].map((node) => containerOf(state, 'kube-apiserver', node));
+  if (isDeepStrictEqual(own, first)) return null;
+  const age = (now - restartOf(state, 'kube-apiserver').ownAt) / scenario.pace - restartTakes.done;
+  return Math.max(0, Math.floor(age / crashesAfter));
+}
+
+/** As in the recording real-api-server-ready-but-not-serving: the pod is ready all the while. */
+function crashesOf(state: NodeState, world: World): object {
+  const exits = apiServerExits(state, world);
+  if (!exits) return {};
+  const ran = (restartTakes.done + exits * crashesAfter) * world.scenario.pace;
+  const at = new Date(restartOf(state, 'kube-apiserver').ownAt + ran).toISOString().replace(/\.\d+/, '');
+  const idOf = (count: number) => `containerd://${String(count).padStart(64, 'c')}`;
+  return {
+    containerID: idOf(exits),
+    lastState: {
+      terminated: { containerID: idOf(exits - 1), exitCode: 255, finishedAt: at, reason: 'Error' },
+    },
+    restartCount: exits,
+    state: { running: { startedAt: at } },
+  };
+}
+
 /** As the kubelet tells it; of the machines in the recordings it told less. */
-export function staticPodStatus(state: NodeState, name: PodName, { now, scenario }: World): Resource {
+export function staticPodStatus(state: NodeState, name: PodName, world: World): Resource {
+  const { now, scenario } = world;
   const restart = restartOf(state, name);
   const age = (now - restart.at) / scenario.pace;
   const isRestarting = age >= restartTakes.told && age < restartTakes.done;
@@ -87,7 +118,14 @@ export function staticPodStatus(state: NodeState, name: PodName, { now, scenario
   const own = isTold
     ? {
         containerStatuses: [
-          { image, name, ready: isReady, restartCount: hasQuorum ? 0 : 4, started: isReady },
+          {
+            image,
+            name,
+            ready: isReady,
+            restartCount: hasQuorum ? 0 : 4,
+            started: isReady,
+            ...(name === 'kube-apiserver' && crashesOf(state, world)),
+          },
         ],
         hostIP: state.node.address,
         podIP: state.node.address,
@@ -98,7 +136,9 @@ export function staticPodStatus(state: NodeState, name: PodName, { now, scenario
 }
 
 /** Whether its API server answers, whatever the kubelet tells of it. */
-export function servesKubernetes(state: NodeState, { now, scenario }: World): boolean {
+export function servesKubernetes(state: NodeState, world: World): boolean {
+  const { now, scenario } = world;
+  if (apiServerExits(state, world) !== null) return false;
   const { reachability, booting, rebooting, goingDown } = state;
   if (reachability !== 'answers' || booting || rebooting || goingDown !== null) return false;
   return (now - restartOf(state, 'kube-apiserver').at) / scenario.pace >= restartTakes.done;

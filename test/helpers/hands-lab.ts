@@ -8,6 +8,7 @@ import { runPlanOf } from '../../source/domain/run/plan-run.ts';
 import type { RunNode, RunState } from '../../source/domain/run/types.ts';
 import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
 import type { GateEnd, GateOptions } from '../../source/run-step/run-gate.ts';
+import { servesKubernetes } from '../../source/simulator/static-pods.ts';
 import {
   createNewConfigurations,
   type NewConfigurations,
@@ -134,6 +135,14 @@ export function openHands(
     talosconfig: '/home/me/.talos/config',
     setCordon: async () => {},
     evictPods: async () => [],
+    async askReadyz(_, { host }) {
+      const world = runner.world();
+      const own = world.byName.get(host);
+      const isReached = own && !world.faults.some(({ name }) => name === 'api-down');
+      return isReached && servesKubernetes(own, world)
+        ? { kind: 'serving' }
+        : { kind: 'silent', problem: 'no answer' };
+    },
     note: () => {},
     now: Date.now,
     ...options,

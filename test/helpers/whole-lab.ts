@@ -44,7 +44,9 @@ export interface WholeLab extends FeedLab {
   readonly drained: string[];
   /** Pods that no drain can evict. */
   readonly stuck: string[];
-  readonly open: (options?: Pick<Parameters<typeof openHands>[2] & object, 'editedText'>) => Program;
+  readonly open: (
+    options?: Pick<Parameters<typeof openHands>[2] & object, 'editedText' | 'askReadyz'>,
+  ) => Program;
   /** Lets the time pass until it is so. */
   readonly until: (isSo: () => boolean, what: string, mostMs?: number) => Promise<void>;
 }

@@ -192,7 +192,7 @@ describe('at run time', () => {
   /** Of `apply-config` (apply.test.ts). */
   const ofConfigurations = [
     ...['apply-refused', 'apply-forbidden', 'trial-elsewhere', 'trial-breaks-service'],
-    ...['kubernetes-too-old', 'kubernetes-unpublished', 'kubelet-hangs'],
+    ...['kubernetes-too-old', 'kubernetes-unpublished', 'kubelet-hangs', 'api-server-never-serves'],
   ];
   /** Of `upgrade-k8s` (test/domain/upgrade-k8s/manifests.test.ts). */
   const ofManifests = faultNames.filter((name) => name.startsWith('manifests-'));

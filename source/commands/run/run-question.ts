@@ -43,7 +43,7 @@ const intentOf = (choice: Choice): Intent => ({
 /** In the few words of a line: skip, abort, end talosctl. */
 const short = (choice: Choice): Offer => [option(choice), intentOf(choice)];
 
-const pause: Offer = [option('pause'), { kind: 'pause' }];
+const pause: Offer = [{ ...option('pause'), id: 'pause' }, { kind: 'pause' }];
 const resume = (label: string): Offer => [option(label), { kind: 'resume' }];
 
 function from(key: string, text: readonly string[], offers: readonly Offer[]): RunQuestion {
@@ -124,11 +124,12 @@ function busy({ state }: RunProgress): RunQuestion {
     phase !== 'working'
       ? pause
       : pauseWanted === null
-        ? [option('pause after it'), pause[1]]
+        ? [{ ...pause[0], label: 'pause after it' }, pause[1]]
         : resume('do not pause after it');
   const offers = [afterwards, ...choices.map(short)];
   const key = `${phase} ${state.at} ${pauseWanted !== null} ${choices.join()}`;
-  return from(key, ['Press Enter for the current state.'], offers);
+  const menu = from(key, ['Press Enter for the current state and choices.'], offers);
+  return { ...menu, question: { ...menu.question, isMenu: true } };
 }
 
 /** The confirmation of a choice that ends, leaves or changes something. */

@@ -109,11 +109,14 @@ async function askToWrite(
     : 'make it writable, then run this again';
 }
 
-/** Whether a run that has ended gave any node a new version. */
+/** Whether a run that has ended gave any node a new version. One of Kubernetes does not count if it has failed anywhere. */
 export function hasUpgraded(view: RunView): boolean {
   if (view.kind !== 'ours' || view.run.state.phase !== 'ended') return false;
-  const { plan, nodes } = view.run.state;
-  const isUpgrade = plan.task.kind === 'upgrade' || upgradeIn(plan.task) !== null;
+  const { plan, nodes, outcome, disturbances } = view.run.state;
+  // What was done may have broken later, and stopped the run.
+  const wasStopped = outcome === 'aborted' && disturbances.length > 0;
+  const hasFailed = wasStopped || nodes.some(({ state, starts }) => starts > 0 && state !== 'done');
+  const isUpgrade = plan.task.kind === 'upgrade' || (upgradeIn(plan.task) !== null && !hasFailed);
   return isUpgrade && nodes.some(({ state }) => state === 'done');
 }
 

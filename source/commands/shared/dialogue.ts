@@ -1,5 +1,5 @@
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { answerTo, promptOf, type Question, questionLines, type TypedAnswer } from './question.ts';
+import { answerTo, isAsShown, promptOf, type Question, questionLines, type TypedAnswer } from './question.ts';
 
 /** Where lines come from: a terminal in its own line mode. */
 export interface LineSource {
@@ -151,6 +151,8 @@ const quoted = (line: string): string => {
 export function createDialogue({ source, write, onEnd, now }: DialogueOptions): Dialogue {
   let current: Open | null = null;
   let standing: () => readonly string[] = () => [];
+  /** The question that was printed last; null once it has an answer. */
+  let shown: Question | null = null;
   let saidAt = now();
   let printing: Promise<unknown> = Promise.resolve();
 
@@ -162,12 +164,21 @@ export function createDialogue({ source, write, onEnd, now }: DialogueOptions): 
     await written;
   };
 
-  const promptAgain = (): readonly string[] => (current?.isLive ? [promptOf(current.question)] : []);
+  const promptAgain = (): readonly string[] => {
+    if (!current?.isLive) return [];
+    shown = current.question;
+    return [promptOf(shown)];
+  };
 
   const answer = (open: Open, line: string): void => {
     const meant = answerTo(open.question, line);
-    if (meant) open.onAnswer(meant);
-    else void say([`${quoted(line)} does not match. Nothing was done.`, ...promptAgain()]);
+    if (!meant) void say([`${quoted(line)} does not match. Nothing was done.`, ...promptAgain()]);
+    else if (open.question.isMenu && !isAsShown(open.question, shown, meant)) {
+      void say(['The choices have changed. Nothing was done.', ...promptAgain()]);
+    } else {
+      shown = null;
+      open.onAnswer(meant);
+    }
   };
 
   const hear = ({ tag, lines }: Burst<Open | null>): void => {
@@ -201,7 +212,9 @@ export function createDialogue({ source, write, onEnd, now }: DialogueOptions): 
   const open = (question: Question, onAnswer: Open['onAnswer']): void => {
     const mine: Open = { question, onAnswer, isLive: false };
     current = mine;
-    void say(questionLines(question)).then(() => goLive(mine));
+    const isQuiet = question.isMenu === true && shown?.isMenu === true;
+    if (!isQuiet) shown = question;
+    void say(isQuiet ? [] : questionLines(question)).then(() => goLive(mine));
   };
 
   return {

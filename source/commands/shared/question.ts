@@ -3,6 +3,8 @@ export interface QuestionOption {
   readonly label: string;
   /** What it does, in a sentence; null if the label says it. */
   readonly words: string | null;
+  /** Options with the same id mean the same, whatever their labels. */
+  readonly id?: string;
 }
 
 /** What is asked for at the end of the lines. */
@@ -17,6 +19,8 @@ export interface Question {
   readonly options: readonly QuestionOption[];
   /** What else can be typed, e.g. "a version as v1.13.9"; null for nothing. */
   readonly other: string | null;
+  /** It needs no answer. Of several such menus in a row, only the first is printed; Enter prints the current one. */
+  readonly isMenu?: boolean;
 }
 
 export type TypedAnswer =
@@ -56,6 +60,13 @@ export function questionLines(question: Question): readonly string[] {
     return words === null ? head : `${head}: ${words}`;
   });
   return [...text, ...(isListed ? list : []), promptOf(question)];
+}
+
+/** Whether an answer means what it meant in the question that the user has seen. */
+export function isAsShown(question: Question, shown: Question | null, answer: TypedAnswer): boolean {
+  if (answer.kind !== 'option') return true;
+  const [now, then] = [question, shown].map((one) => one?.options[answer.index]);
+  return (now?.id ?? now?.label) === (then?.id ?? then?.label);
 }
 
 /** What a line means as an answer; null for nothing. A confirmation must match exactly. */

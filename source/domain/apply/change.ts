@@ -70,3 +70,7 @@ export const keepCommand: readonly string[] = applyCommand('written', 0);
 
 /** How long a new image of Kubernetes may take until it runs well, in seconds. */
 export const imageTrial = 300;
+
+/** A static pod needs as long as a new image: a shorter trial would end before it has proven itself. In seconds. */
+export const trialWith = (trial: number, changedPods: readonly string[] = []): number =>
+  changedPods.length === 0 ? trial : Math.max(trial, imageTrial);

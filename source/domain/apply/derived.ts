@@ -1,5 +1,7 @@
 import type { Difference } from '../drift/difference.ts';
 import { placesOf, talosMinor } from '../drift/meaning.ts';
+import type { Role } from '../node.ts';
+import type { NodeChange } from './change.ts';
 
 const links = 'linkstatuses nodeaddresses routestatuses';
 const controlPlane = 'staticpods controllermanagerconfigs schedulerconfigs';
@@ -72,6 +74,20 @@ export function derivedTypes(
   const found = shownBy.filter(([pattern]) => places.some((place) => pattern.test(place)));
   const types = new Set(found.flatMap(([, names]) => names.split(' ')));
   return [...types].map((type) => (type === 'kernelmodules' ? moduleType(talosVersion) : type));
+}
+
+/** Static pods: those that Talos makes for Kubernetes, and those that the configuration lists. */
+export type ChangedPods = readonly ('control plane' | 'own')[];
+
+/** The static pods that the trial of a change may restart. */
+export function podsChangedBy({ differences, method }: NodeChange, role: Role | null): ChangedPods {
+  const places = method === 'trial' ? differences.flatMap(placesOf) : [];
+  const shows = (wanted: string): boolean =>
+    shownBy.some(([pattern, types]) => types === wanted && places.some((place) => pattern.test(place)));
+  return [
+    ...(role !== 'worker' && shows(controlPlane) ? ['control plane' as const] : []),
+    ...(shows('staticpods') ? ['own' as const] : []),
+  ];
 }
 
 /** What a resource of this type is called in a change; others are called by their type. */

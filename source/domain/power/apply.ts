@@ -1,6 +1,13 @@
-import { applyCommand, type ChangeStanding, type Method, type NodeChange } from '../apply/change.ts';
+import {
+  applyCommand,
+  type ChangeStanding,
+  type Method,
+  type NodeChange,
+  trialWith,
+} from '../apply/change.ts';
+import { podsChangedBy } from '../apply/derived.ts';
 import type { Difference } from '../drift/difference.ts';
-import { nodeName } from '../node.ts';
+import { nodeName, roleOfNode } from '../node.ts';
 import { finding } from '../preflight/finding.ts';
 import type { Finding, PlanInput } from '../preflight/plan.ts';
 import { counted, listed } from '../words.ts';
@@ -40,14 +47,22 @@ export function methodOn(input: PlanInput, address: string): Method | null {
 export const staysUp = (input: PlanInput, { kind }: PowerTask, address: string): boolean =>
   kind === 'apply' && methodOn(input, address) !== 'staged';
 
+/** The length of its trial, in seconds. */
+function trialOn(input: PlanInput, { trial }: ApplyTask, address: string): number {
+  const standing = changeOn(input, address);
+  const node = input.nodes.find((one) => one.address === address);
+  if (standing.kind !== 'ready' || !node) return trial;
+  return trialWith(trial, podsChangedBy(standing.change, roleOfNode(node)));
+}
+
 /** null while the new configuration is not ready. */
 export function applyCommandFor(
   input: PlanInput,
-  { trial }: ApplyTask,
+  task: ApplyTask,
   address: string,
 ): readonly string[] | null {
   const method = methodOn(input, address);
-  return method === null ? null : applyCommand(method, trial);
+  return method === null ? null : applyCommand(method, trialOn(input, task, address));
 }
 
 /** E.g. "2 minutes", "90 seconds". */
@@ -72,7 +87,8 @@ export function applyDoes(input: PlanInput, task: ApplyTask, address: string): r
   const { lines, method } = standing.change;
   const { length } = removalsIn(standing.change);
   const removals = length === 0 ? '' : ` (${counted(length, 'removal')})`;
-  return [`${counted(lines.length, 'change')}${removals}, ${ways[method](task)}`, ...lines];
+  const way = ways[method]({ ...task, trial: trialOn(input, task, address) });
+  return [`${counted(lines.length, 'change')}${removals}, ${way}`, ...lines];
 }
 
 /** What is left to do after an upgrade of Kubernetes. What is safe then depends on what is staged or on trial. */

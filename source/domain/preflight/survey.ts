@@ -25,6 +25,8 @@ export interface MachineConfiguration {
   readonly grubUsesImageArguments?: boolean;
   /** From `.cluster.controlPlane` or a KubeClusterConfig (Talos 1.14), e.g. "https://192.168.1.101:6443". */
   readonly clusterEndpoint: string | null;
+  /** The port of this node's own API server; missing for the default. */
+  readonly apiServerPort?: number;
   /** Virtual IPs of all interfaces. */
   readonly virtualAddresses: readonly string[];
   /** kube-proxy runs in the mode `ipvs`; true or missing. The control planes tell it for all nodes. */

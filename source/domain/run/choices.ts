@@ -1,6 +1,6 @@
 import { isDrainedFor } from '../upgrade-k8s/images.ts';
 import { isLeftCordoned } from './health.ts';
-import { isApplied } from './kinds/apply.ts';
+import { isApplied, isKeptBack } from './kinds/apply.ts';
 import { kinds } from './kinds.ts';
 import { cordonsLeft } from './left-running.ts';
 import { halt, stay, type Turn, taskAt, turnOf, upgradeIn, watchAgain, withOwn } from './turn.ts';
@@ -63,7 +63,7 @@ const conditionsToReboot: readonly Condition[] = [
 const conditionsToRollBack: readonly Condition[] = ['not well', 'not as planned'];
 
 function choicesOfFailure(state: RunState, turn: Turn): readonly Choice[] {
-  const { condition, reasons } = turn.own;
+  const { condition, needsReboot } = turn.own;
   const { wanted, mayRetry, mayRollBack } = kinds[turn.task.kind];
   // The node was late. Checking once more is enough.
   const isThere = condition === wanted;
@@ -71,12 +71,12 @@ function choicesOfFailure(state: RunState, turn: Turn): readonly Choice[] {
   // Somebody else may remove the cordon.
   const isOpen = isThere || !settled.includes(condition) || (condition === 'untouched' && isCordonLeft);
   if (state.step?.end === null) return ['watch', 'end talosctl', 'abort'];
+  const isOnTrial = condition === 'on trial' || condition === 'on trial, without an end' || isKeptBack(turn);
   const offers: readonly (readonly [Choice, boolean])[] = [
     ['retry', conditionsToRetry.includes(condition) && !isThere && mayRetry?.(turn) !== false],
     ['watch', state.step !== null && isOpen],
-    ['keep', condition === 'on trial' || condition === 'on trial, without an end' || isApplied(turn)],
-    // What has reverted well has no reasons.
-    ['reboot', conditionsToReboot.includes(condition) || (condition === 'reverted' && reasons.length > 0)],
+    ['keep', isOnTrial || isApplied(turn)],
+    ['reboot', conditionsToReboot.includes(condition) || (condition === 'reverted' && needsReboot === true)],
     ['uncordon', isCordonLeft],
     ['rollback', conditionsToRollBack.includes(condition) && mayRollBack?.(state, turn) === true],
     ['skip', condition !== 'on its way' && !isThere],

@@ -101,12 +101,13 @@ function sequenceDone(state: RunState, { node, step }: Current): Advance {
 function observed(state: RunState, observation: Observation, current: Current): Advance {
   const { task, own, step } = current;
   const verdict = verdictNow(current, observation);
-  const { condition, reasons } = verdict;
+  const { condition, reasons, needsReboot } = verdict;
   const isDone = condition === kinds[task.kind].wanted;
   // Whatever somebody else applies ends the timer of a trial.
   const isEndless = own.before?.configuration && condition === 'not as planned' && step.end !== null;
-  const judged = isEndless ? { ...state, step: { ...step, isTrialOver: true } } : state;
-  const next = withOwn(judged, { seen: observation, condition, reasons });
+  const noted = withWhyNotKept(current, observation);
+  const judged = { ...state, step: isEndless ? { ...noted, isTrialOver: true } : noted };
+  const next = withOwn(judged, { seen: observation, condition, reasons, needsReboot });
   if (state.phase === 'failed') return stay(next);
   if (isDone && step.end !== null) return toNext(next, done(step));
   const follows = kinds[task.kind].follows?.(condition, step) ?? null;
@@ -124,6 +125,13 @@ function observed(state: RunState, observation: Observation, current: Current): 
       ...cordon(current, observation),
     ],
   };
+}
+
+/** Once a trial has reverted, the node no longer shows what was wrong with it. */
+function withWhyNotKept({ own, step }: Current, { configuration, lacks, causes = [] }: Observation): Step {
+  const isActive = configuration && configuration.active === own.before?.configuration?.to;
+  if (!isActive || lacks === undefined) return step;
+  return { ...step, whyNotKept: lacks.length === 0 ? [] : [...causes, ...lacks] };
 }
 
 /** The user stops waiting for the node in progress. Judge it by what was seen so far. */

@@ -1,3 +1,4 @@
+import { trialWith } from '../apply/change.ts';
 import { isCodeZero } from './health.ts';
 import { turnOf, upgradeIn } from './turn.ts';
 import type { Action, Condition, Observation, Replacement, RunState } from './types.ts';
@@ -27,7 +28,7 @@ export function trialEndOf(state: RunState, appliedAt: number | null): number | 
   const { task, own } = turnOf(state) ?? {};
   const isTrial = own?.before?.configuration?.method === 'trial';
   if (task?.kind !== 'apply' || appliedAt === null || !isTrial || state.step?.action !== 'apply') return null;
-  return mayBeOn(state) ? appliedAt + task.trial * 1000 : null;
+  return mayBeOn(state) ? appliedAt + trialWith(task.trial, own.before.configuration.pods) * 1000 : null;
 }
 
 /** @param left - until it reverts, in ms */

@@ -46,7 +46,7 @@ export function proceed(state: RunState): Advance {
   const turn = turnOf(state);
   if (!turn) return end(state, 'complete', []);
   const ticket = state.ticket + 1;
-  const next = { ...state, ticket, asked: null, reasons: [] };
+  const next = { ...state, ticket, asked: null, reasons: [], disturbances: [] };
   if (!state.isPrepared)
     return { state: { ...next, phase: 'preparing' }, effects: [{ type: 'prepare', ticket }] };
   if (!state.isGatePassed)

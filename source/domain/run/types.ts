@@ -1,4 +1,5 @@
 import type { Method } from '../apply/change.ts';
+import type { ChangedPods } from '../apply/derived.ts';
 import type { Role } from '../node.ts';
 import type { Afterwards, PowerOverride, PowerTask } from '../power/types.ts';
 import type { Choices, PlannedCommand, TalosStep } from '../preflight/plan.ts';
@@ -84,6 +85,8 @@ export interface Replacement {
   readonly method: Method;
   readonly from: string;
   readonly to: string;
+  /** The static pods that its trial waits for; missing if it changes none, and in an upgrade of Kubernetes. */
+  readonly pods?: ChangedPods | undefined;
 }
 
 /** What the check found for the node to confirm: what would happen, and its current state. */
@@ -124,8 +127,12 @@ export interface Observation {
   readonly cordoned: boolean | null;
   /** Digests of its configurations; null: it has none, or cannot tell. Only where a configuration is applied. */
   readonly configuration?: { readonly active: string | null; readonly disk: string | null } | undefined;
-  /** What is missing until Kubernetes counts as upgraded. Only in such a step. */
+  /** What is missing until a new image or static pod runs well. Only in such a step. */
   readonly lacks?: readonly string[] | undefined;
+  /** What has exited during that step, with exit code and last log line. */
+  readonly causes?: readonly string[] | undefined;
+  /** True if its own API server has passed /readyz. */
+  readonly servesKubernetes?: boolean | undefined;
   /** State of its etcd member: `healthy` includes in sync; null if it has none. */
   readonly member: 'healthy' | 'behind' | 'gone' | 'not known' | null;
 }
@@ -159,6 +166,8 @@ export interface StepVerdict {
   readonly condition: Condition;
   /** What is missing or wrong, one sentence each; empty for `upgraded`. */
   readonly reasons: readonly string[];
+  /** Its previous configuration is back, and that was not enough. */
+  readonly needsReboot?: true;
   /** False if waiting may still change it. */
   readonly isFinal: boolean;
 }
@@ -188,6 +197,8 @@ export interface Step {
   readonly isSequenceDone: boolean;
   /** The time of the trial is over, with some seconds to spare. */
   readonly isTrialOver?: boolean | undefined;
+  /** Why the configuration was not kept, as last seen during its trial. */
+  readonly whyNotKept?: readonly string[] | undefined;
   /** The user lets the trial revert: do not ask again. */
   readonly isRevertChosen?: boolean | undefined;
   /** talosctl disappeared while it drained the node, so nothing has asked for the reboot. */
@@ -238,6 +249,8 @@ export interface NodeState {
   readonly confirmations: number;
   readonly condition: Condition;
   readonly reasons: readonly string[];
+  /** Of its last verdict. */
+  readonly needsReboot?: true | undefined;
   /** Its state before the current step. Cordon and etcd member are those from before its first step. */
   readonly before: Before | null;
   /** The last observation since its last step began or ended; null if there is none. */

@@ -106,6 +106,13 @@ export function confirmWords(state: RunState): ConfirmWords | null {
   return { word, prompt: `Type ${word} ${purpose}`, purpose, why };
 }
 
+const wellParts = (seen: Observation): readonly string[] => [
+  ...(seen.servicesDown?.length === 0 ? ['services'] : []),
+  ...(seen.member === 'healthy' ? ['etcd in sync'] : []),
+  ...(seen.kubernetesReady === true ? ['Ready'] : []),
+  ...(seen.servesKubernetes ? ['API server serves'] : []),
+];
+
 /**
  * What was verified on a finished node, e.g. "verified: version, boot id, schematic, services, Ready".
  *
@@ -122,9 +129,7 @@ export function verifiedWords(node: RunNode, seen: Observation | null, before: B
     ...(isConfigured ? [] : [isBootIdKnown ? 'boot id' : 'new boot']),
     ...(node.schematic !== null && seen.schematic === node.schematic ? ['schematic'] : []),
     ...(node.extensions.length > 0 && seen.extensions !== null ? ['extensions'] : []),
-    ...(seen.servicesDown?.length === 0 ? ['services'] : []),
-    ...(seen.member === 'healthy' ? ['etcd in sync'] : []),
-    ...(seen.kubernetesReady === true ? ['Ready'] : []),
+    ...wellParts(seen),
   ];
   return `verified: ${found.join(', ')}`;
 }

@@ -16,6 +16,7 @@ import type { RunSource } from '../../ui/screen.ts';
 import { openConfigurations } from '../apply/configurations.ts';
 import type { FolderOpener } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
+import { readyzThrough } from '../readyz.ts';
 import { watchCordons } from '../watch-cordons.ts';
 import { dialled, type Transport } from '../way.ts';
 import { openOnce, unfinishedRunOf } from './unfinished-run.ts';
@@ -112,6 +113,7 @@ export function openRun(options: OpenRunOptions): OpenRun {
         dialled(way, limits),
         before,
       ),
+    askReadyz: readyzThrough(way),
     note: (entry) => audit.note({ cluster: settings.context ?? '', ...entry }),
     now: Date.now,
   });

@@ -3,17 +3,20 @@ import { compareMinors, minorOf } from '../../domain/minors.ts';
 import { kubernetesVersionOf } from '../../domain/node-facts.ts';
 import { finding } from '../../domain/preflight/finding.ts';
 import type { Finding } from '../../domain/preflight/plan.ts';
-import { type KubernetesUpgrade, stepBlockers } from '../../domain/upgrade-k8s/images.ts';
+import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
 import { lostResources, removedText, removedUses } from '../../domain/upgrade-k8s/removals.ts';
+import { unaskedWarning } from '../../domain/upgrade-k8s/serving.ts';
+import { blockersOfStep, serversToRepair } from '../../domain/upgrade-k8s/step-blockers.ts';
 import { listed } from '../../domain/words.ts';
 import { kubeconfigNow } from '../../state/preflight/survey.ts';
-import { controlPlanePods } from '../../state/run/hands/kubernetes-parts.ts';
 import { selectNodes } from '../../state/selectors.ts';
+import { createControlPlanes } from '../../state/upgrade-k8s/control-planes.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { folderOpener, runningCluster } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
+import { readyzThrough } from '../readyz.ts';
 import { dialled } from '../way.ts';
 
 type Minors = readonly [from: string, to: string];
@@ -95,14 +98,29 @@ function removedIn(
 
 /** Whether every API server is well: only one may restart at a time. */
 async function ofControlPlanes(
-  { store, feed, client }: Engine,
+  { store: cluster, feed, client, survey }: Engine,
+  { way }: ClusterSetup,
   to: string,
   signal: AbortSignal,
 ): Promise<readonly Finding[]> {
-  const all = await controlPlanePods({ cluster: store, feed, client }, signal);
-  return stepBlockers({ to, part: 'kube-apiserver' }, all).map((reason) =>
-    finding('blocked', reason, 'wait, or look for the cause: talos-tui doctor'),
-  );
+  const options = { cluster, feed, client, survey, askReadyz: readyzThrough(way), now: Date.now };
+  const all = await createControlPlanes(options).readAll(signal);
+  const remedy = 'wait, or look for the cause: talos-tui doctor';
+  const unasked = all.flatMap(({ name, server }) => (server.kind === 'unasked' ? [{ name, ...server }] : []));
+  const names = unasked.map(({ name }) => name);
+  return [
+    ...blockersOfStep({ to, part: 'kube-apiserver' }, all).map((reason) =>
+      finding('blocked', reason, remedy),
+    ),
+    ...serversToRepair(to, all).map(({ name }) =>
+      finding(
+        'warning',
+        `the API server of ${name} does not serve, and no other is restarted until it does`,
+        remedy,
+      ),
+    ),
+    ...(unasked[0] ? [finding('warning', unaskedWarning(names, unasked[0].why), null)] : []),
+  ];
 }
 
 /** What speaks against an upgrade beyond the single nodes: in the whole cluster, and in the user's folder. */
@@ -116,7 +134,7 @@ export async function findAgainstUpgrade(
   const to = minorOf(upgrade.to) ?? '';
   const running = selectNodes(state.nodes).flatMap((node) => minorOf(kubernetesVersionOf(node) ?? '') ?? []);
   const [from = to] = running.sort(compareMinors);
-  const pods = ofControlPlanes(engine, upgrade.to, signal);
+  const pods = ofControlPlanes(engine, found, upgrade.to, signal);
   if (compareMinors(from, to) >= 0) return pods;
   // Nobody waits for the folder: its program must not ask for a password now.
   const folder = folderOpener(found, false)().then((one) => one.read(runningCluster(state, engine), signal));

@@ -23,10 +23,14 @@ export async function containers(call: Call): Promise<number> {
 }
 
 function ofKubernetes(world: World, state: NodeState): readonly (readonly string[])[] {
-  return containersOf(world, state).flatMap(({ pod, id, image, pid }) => [
-    ['k8s.io', pod, pause, String(pid), 'SANDBOX_READY'],
-    ['k8s.io', `└─ ${id}`, image, String(pid + 1), 'CONTAINER_RUNNING'],
-  ]);
+  return containersOf(world, state).flatMap(({ pod, id, image, pid, hasExited }) =>
+    hasExited
+      ? [['k8s.io', `└─ ${id}`, image, '0', 'CONTAINER_EXITED']]
+      : [
+          ['k8s.io', pod, pause, String(pid), 'SANDBOX_READY'],
+          ['k8s.io', `└─ ${id}`, image, String(pid + 1), 'CONTAINER_RUNNING'],
+        ],
+  );
 }
 
 /** Real machines list neither etcd nor the kubelet, and no images; those of the recordings did. */

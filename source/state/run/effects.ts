@@ -161,6 +161,7 @@ function runStep(context: EffectContext, guard: QuorumGuard, effect: Of<'start' 
       // The user confirmed one machine, but its address may belong to another one by now.
       (await tools.hands.whyOtherMachine(node, step.command, signal).catch(whyFailed)) ??
       (await tools.hands.whyOtherConfiguration(state(), node, step.action, signal).catch(whyFailed)) ??
+      (await tools.hands.whyNoRestart(state(), node, step.action, signal).catch(whyFailed)) ??
       (await guard.mayStart(of, node, signal));
     let reason = await whyNot();
     if (reason === null && !signal.aborted && step.action === 'apply' && isDrainedNow(state())) {

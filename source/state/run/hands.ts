@@ -21,6 +21,7 @@ import type { Feed } from '../feed.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
 import type { SurveyStore } from '../preflight/survey-store.ts';
 import type { ClusterStore } from '../store.ts';
+import type { ControlPlanesOptions } from '../upgrade-k8s/control-planes.ts';
 
 /** Shows the current activity in one line. @param until - its latest end, in ms since the epoch. */
 export type Tell = (words: string, until?: number) => void;
@@ -73,6 +74,8 @@ export interface Hands {
     action: Action,
     signal: AbortSignal,
   ): Promise<string | null>;
+  /** Asks all API servers once more, because a confirmation or a drain takes minutes. @returns why that of the node must stay up */
+  whyNoRestart(state: RunState, node: RunNode, action: Action, signal: AbortSignal): Promise<string | null>;
   /** Whether somebody else has ended the trial on a node; null if that cannot be read. */
   isTrialChanged(state: RunState, node: RunNode, signal: AbortSignal): Promise<boolean | null>;
   /** The new configuration for a node, right after a check has found it; null: there is none. Full of secrets. */
@@ -126,6 +129,7 @@ export interface HandsOptions {
   /** Path of the talosconfig, for the gate command. */
   readonly talosconfig: string;
   readonly setCordon: SetCordon;
+  readonly askReadyz: ControlPlanesOptions['askReadyz'];
   readonly evictPods: ActionOptions['evictPods'];
   /** Writes to the audit log, for changes without talosctl. @throws AppError when it cannot be written. */
   readonly note: (entry: Omit<AuditEntry, 'cluster'>) => void;

@@ -118,7 +118,12 @@ const before = z.object({
   cordoned: maybe.yes,
   memberId: maybe.text,
   configuration: z
-    .object({ method: z.enum(['trial', 'staged', 'written']), from: text, to: text })
+    .object({
+      method: z.enum(['trial', 'staged', 'written']),
+      from: text,
+      to: text,
+      pods: z.array(z.enum(['control plane', 'own'])).optional(),
+    })
     .optional(),
 });
 
@@ -147,6 +152,8 @@ const observation = z.object({
   cordoned: maybe.yes,
   configuration: z.object({ active: maybe.text, disk: maybe.text }).optional(),
   lacks: texts.optional(),
+  causes: texts.optional(),
+  servesKubernetes: z.boolean().optional(),
   member: z.enum(['healthy', 'behind', 'gone', 'not known']).nullable(),
 });
 

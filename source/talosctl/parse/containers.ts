@@ -72,18 +72,39 @@ const condition = z.object({
   message: text.optional(),
   lastTransitionTime: z.string().nullish(),
 });
+const containerState = z.object({
+  running: z.object({ startedAt: z.string().nullish() }).nullish(),
+  terminated: z.object({ containerID: text.optional(), exitCode: z.number() }).nullish(),
+});
+const containerStatus = z.object({
+  containerID: text.optional(),
+  restartCount: z.number().optional(),
+  image: text.optional(),
+  state: containerState.nullish(),
+  lastState: containerState.nullish(),
+});
 /** A v1.PodStatus, as the kubelet serves it (StaticPodStatusController of Talos); only what is looked at. */
 const podStatus = z.object({
   phase: text.optional(),
   conditions: z.array(condition).nullish(),
-  containerStatuses: z
-    .array(z.object({ restartCount: z.number().optional(), image: text.optional() }))
-    .nullish(),
+  containerStatuses: z.array(containerStatus).nullish(),
 });
 
 function unmetText({ type, reason, message }: z.infer<typeof condition>): string {
   const why = [reason, message].filter(Boolean).join(': ');
   return why === '' ? `not ${type}` : `not ${type}: ${why}`;
+}
+
+function processesOf(
+  statuses: readonly z.infer<typeof containerStatus>[],
+): Pick<StaticPod, 'running' | 'lastExit'> {
+  const running = statuses.find(({ state }) => state?.running);
+  const since = momentOf(running?.state?.running?.startedAt);
+  const [exit] = statuses.flatMap(({ state, lastState }) => state?.terminated ?? lastState?.terminated ?? []);
+  return {
+    ...(running && since !== null && { running: { container: running.containerID ?? '', since } }),
+    ...(exit && { lastExit: { container: exit.containerID ?? '', code: exit.exitCode } }),
+  };
 }
 
 export const readStaticPods: ResourceReader<readonly StaticPod[]> = (resources) =>
@@ -98,6 +119,7 @@ export const readStaticPods: ResourceReader<readonly StaticPod[]> = (resources) 
       unmet: (conditions ?? []).filter(({ status }) => status !== 'True').map(unmetText),
       restarts: containerStatuses?.reduce((sum, { restartCount = 0 }) => sum + restartCount, 0) ?? null,
       images: (containerStatuses ?? []).flatMap(({ image }) => image ?? []),
+      ...processesOf(containerStatuses ?? []),
     };
   });
 

@@ -42,7 +42,7 @@ const v1alpha1 = z.object({
     .nullish(),
   cluster: z
     .object({
-      controlPlane: z.object({ endpoint: optional }).nullish(),
+      controlPlane: z.object({ endpoint: optional, localAPIServerPort: z.number().nullish() }).nullish(),
       proxy: z.object({ mode: optional }).nullish(),
     })
     .nullish(),
@@ -56,6 +56,8 @@ const unattendedInstall = z.object({
 });
 /** Talos 1.14 and newer: takes the place of `.cluster.controlPlane.endpoint`. */
 const kubernetesCluster = z.object({ endpoint: optional });
+/** Takes the place of `.cluster.controlPlane.localAPIServerPort`. */
+const apiServer = z.object({ apiPort: z.number().nullish() });
 /** Takes the place of `.cluster.proxy`. */
 const kubernetesProxy = z.object({ mode: optional });
 /** Takes the place of a file for containerd. */
@@ -137,6 +139,8 @@ function readSpec(spec: unknown): MachineConfiguration {
   const unattended = shown(installer?.image);
   const diskSelector = provisioning?.diskSelector?.match;
   const { endpoint } = kubernetesCluster.parse(documentOf('KubeClusterConfig'));
+  const { apiPort } = apiServer.parse(documentOf('KubeAPIServerConfig'));
+  const apiServerPort = apiPort || main.cluster?.controlPlane?.localAPIServerPort;
   const kinds = new Set(others.flatMap(({ kind }) => shown(kind) ?? []));
   return {
     installImage: unattended ?? shown(install?.image),
@@ -145,6 +149,7 @@ function readSpec(spec: unknown): MachineConfiguration {
     extraKernelArguments: (install?.extraKernelArgs ?? []).map(sanitizeLine),
     ...(install?.grubUseUKICmdline ? { grubUsesImageArguments: true } : {}),
     clusterEndpoint: shown(endpoint) ?? shown(main.cluster?.controlPlane?.endpoint),
+    ...(apiServerPort ? { apiServerPort } : {}),
     virtualAddresses: virtualAddressesOf(main, others),
     ...ipvsOf(main, others),
     ...containerdOf(

@@ -104,6 +104,8 @@ export const doctorParts = {
   }),
   etcdLog: logOf('etcd', 200),
   kubeletLog: logOf('kubelet', 50),
+  /** Its argument: the ID of a container of Kubernetes. */
+  containerLogEnd: readPart(([id = '']) => proxied(['logs', '-k', id, '--tail', '1'], parseLogLines)),
   /** Since the last boot, whole: talosctl cannot print only its end and stop. */
   kernelLog: readPart(proxied(['dmesg'], parseLogLines)),
 } as const;

@@ -66,7 +66,7 @@ describe('the question of a run', () => {
   it('offers to pause, to end talosctl and to abort while a node is at work', () => {
     const run = working();
     expect(lines(ours(run.state()))).toEqual([
-      'Press Enter for the current state.',
+      'Press Enter for the current state and choices.',
       'Type a number: 1 pause after it, 2 end talosctl, 3 abort.',
     ]);
     run.send({ type: 'paused' });

@@ -132,3 +132,27 @@ it('hears nothing more once it is stopped', async () => {
   expect(answers).toEqual([]);
   expect(lines()).toEqual([prompt]);
 });
+
+it('prints only the first of several menus, and takes no number whose meaning has changed since', async () => {
+  const { dialogue, type, lines } = plainTerminal();
+  const answers: TypedAnswer[] = [];
+  for (const labels of [
+    ['pause', 'abort'],
+    ['pause', 'stop waiting', 'abort'],
+  ]) {
+    const menu = {
+      ...question(labels.join()),
+      typed: null,
+      options: labels.map((one) => option(one)),
+      isMenu: true,
+    };
+    dialogue.open(menu, (answer) => answers.push(answer));
+    await vi.advanceTimersByTimeAsync(aMoment);
+  }
+  expect(lines()).toEqual(['Type a number: 1 pause, 2 abort.']);
+  await type('2');
+  expect(answers).toEqual([]);
+  expect(lines().at(-1)).toBe('Type a number: 1 pause, 2 stop waiting, 3 abort.');
+  await type('3');
+  expect(answers).toEqual([{ kind: 'option', index: 2 }]);
+});

@@ -7,7 +7,7 @@ import type { RunTask } from '../../../source/domain/run/types.ts';
 import { confirmWords } from '../../../source/domain/run/words.ts';
 import type { KubernetesPart } from '../../../source/domain/upgrade-k8s/images.ts';
 import { ours, startedAt } from '../../commands/upgrade/plain/plain-lab.ts';
-import { beforeApply, has } from './apply-lab.ts';
+import { applyPlan, beforeApply, has, replacement } from './apply-lab.ts';
 import { stepsPlan } from './power-lab.ts';
 import { type Recorder, record } from './recorder.ts';
 import { nodesOfLab } from './run-lab.ts';
@@ -73,13 +73,32 @@ describe('a new image', () => {
 
   it('reverts if it never does, and can be tried again', () => {
     const run = applied('kube-apiserver');
-    run.see({ ...onTrial, lacks: missing });
+    run.see({ ...onTrial, lacks: missing, causes: ['it exited'] });
     const { address = '' } = run.state().plan.nodes[0] ?? {};
     run.send({ type: 'trial over', address, ticket: run.state().step?.ticket ?? -1 });
     run.see({ ...has('old', 'old'), lacks: missing });
     expect(run.state().nodes[0]).toMatchObject({ state: 'failed', condition: 'reverted' });
+    expect(run.state().nodes[0]?.reasons).toEqual([
+      'during the trial: it exited',
+      `during the trial: ${missing}`,
+    ]);
     expect(choicesOf(run.state())).toEqual(['retry', 'skip', 'abort']);
   });
+});
+
+it('a configuration whose static pods are not well can be kept only by somebody who stops waiting', () => {
+  const run = record(applyPlan());
+  run.prepare(null);
+  run.check({
+    before: { ...beforeApply('trial'), configuration: { ...replacement('trial'), pods: ['own'] } },
+  });
+  run.confirm();
+  run.started();
+  run.end({ kind: 'code', code: 0 }, 'not known');
+  run.see({ ...onTrial, lacks: ['not ready: web'] });
+  expect(run.state()).toMatchObject({ phase: 'working', action: 'apply' });
+  run.choose('stop waiting');
+  expect(choicesOf(run.state())).toEqual(['watch', 'keep', 'abort']);
 });
 
 it('a cordon of a drain that was interrupted is taken away afterwards', () => {

@@ -2,14 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { releases } from '../../../source/domain/releases.ts';
 import type { StaticPod } from '../../../source/domain/tabs/containers.ts';
 import {
-  type ControlPlanePods,
   goesBack,
   imageChanges,
   type KubernetesPart,
-  kubernetesParts,
   kubernetesTarget,
   manifestsAfter,
-  stepBlockers,
   unmetConditions,
 } from '../../../source/domain/upgrade-k8s/images.ts';
 
@@ -110,50 +107,10 @@ describe('a step of an upgrade', () => {
     expect(lacks('v1.36.3-fat')).toEqual([]);
     expect(lacks('v1.36.1-fat')).toHaveLength(1);
   });
-
-  it('never goes back, and skips no minor, whatever the configuration says', () => {
-    expect(stepBlockers(upgrade, [['intel', pods('v1.37.0')]])).toEqual([
-      'intel: kube-apiserver is newer than v1.36.3: v1.37.0',
-    ]);
-    expect(stepBlockers(upgrade, [['intel', pods('v1.34.1')]])).toHaveLength(1);
-    expect(stepBlockers(upgrade, [])).toEqual(['no control plane is known']);
-  });
-
-  it('does not start while another API server is not ready or cannot be read', () => {
-    expect(stepBlockers(upgrade, [['intel', pods('v1.36.1')]])).toEqual([]);
-    expect(
-      stepBlockers(upgrade, [
-        ['intel', pods('v1.36.1', false)],
-        ['ryzen', undefined],
-      ]),
-    ).toEqual(['not ready on intel: kube-apiserver-intel', 'the static pods of ryzen cannot be read']);
-  });
-
-  it('never makes a kubelet newer than an API server', () => {
-    const against = stepBlockers({ to: 'v1.36.3', part: 'kubelet' }, [['intel', pods('v1.36.1')]]);
-    expect(against).toEqual(['the API server of intel does not run v1.36.3, and kubelet must not be newer']);
-  });
 });
 
 describe('the way back to an older patch', () => {
-  const server = (isReady: boolean) => [
-    pod('kube-apiserver', 'v1.36.3', isReady),
-    pod('kube-scheduler', 'v1.36.3', false),
-  ];
   const back = (part: KubernetesPart) => ({ to: 'v1.36.1', part });
-
-  it('is open though the bad images are ill, and their kubelet tells nothing', () => {
-    const all: ControlPlanePods = [
-      ['intel', server(true)],
-      ['ryzen', server(false)],
-      ['m1mac', undefined],
-    ];
-    for (const part of kubernetesParts) expect(stepBlockers(back(part), all, 'ryzen')).toEqual([]);
-    expect(stepBlockers(back('kube-apiserver'), all, 'intel')).toEqual([
-      expect.stringMatching(/^only the API server of intel is ready: skip it/),
-    ]);
-    expect(stepBlockers(back('kube-apiserver'), [['intel', server(true)]], 'intel')).toEqual([]);
-  });
 
   it('is known by the images that it changes', () => {
     const change = (from: string, to: string) => ({

@@ -75,6 +75,7 @@ export function createHands(world: World, watches: Set<(reasons: readonly string
     },
     whyOtherMachine: async () => null,
     whyOtherConfiguration: async () => null,
+    whyNoRestart: async () => null,
     isTrialChanged: async () => false,
     async observe(_state, node, signal) {
       calls.push(`observe ${node.address}`);

@@ -33,13 +33,18 @@ export const applyKind: Kind<Extract<RunTask, { readonly kind: 'apply' }>> = {
       isDrained,
       step: { action, end, isTrialOver },
     });
-    const { lacks = [], servicesDown } = now;
-    if (lacks.length === 0) return verdict;
-    // It may hang after a new image, and the old one does not help.
-    if (verdict.condition === 'reverted' && servicesDown?.includes('kubelet')) {
-      return { ...verdict, reasons: ['its kubelet does not run with the previous image either: reboot it'] };
+    if (verdict.condition === 'reverted') {
+      const why = (step.whyNotKept ?? []).map((reason) => `during the trial: ${reason}`);
+      // It may hang after a new image, and the old one does not help.
+      const needsReboot = task.upgrade !== undefined && now.servicesDown?.includes('kubelet') === true;
+      const stuck = 'its kubelet does not run with the previous image either: reboot it';
+      return needsReboot
+        ? { ...verdict, reasons: [...why, stuck], needsReboot }
+        : { ...verdict, reasons: why };
     }
-    // Kubernetes is not asked to be kept before it runs well: until then, the trial protects the node.
+    const { lacks = [] } = now;
+    if (lacks.length === 0) return verdict;
+    // A new image or static pod is not kept before it runs well: until then, the trial protects the node.
     if (verdict.condition === 'on trial') return waiting('on its way', lacks);
     return verdict.condition === 'configured' ? waiting('not well', lacks) : verdict;
   },
@@ -58,6 +63,12 @@ export const applyKind: Kind<Extract<RunTask, { readonly kind: 'apply' }>> = {
   },
   says: { untouched: () => ['UNTOUCHED: the new configuration was not applied.'] },
 };
+
+/** Its static pods are not well, but the user may know better: they may have been broken before the trial. */
+export function isKeptBack({ own: { before, seen, condition } }: Turn): boolean {
+  const { pods, to } = before?.configuration ?? {};
+  return condition === 'on its way' && pods !== undefined && seen?.configuration?.active === to;
+}
 
 /** Somebody else has made the new configuration permanent, so it only has to be accepted. */
 export function isApplied({ own: { before, seen, condition } }: Turn): boolean {

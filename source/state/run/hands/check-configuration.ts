@@ -1,18 +1,28 @@
 import { keepCommand } from '../../../domain/apply/change.ts';
-import { type Derived, derivedChanges, derivedTypes } from '../../../domain/apply/derived.ts';
+import {
+  type ChangedPods,
+  type Derived,
+  derivedChanges,
+  derivedTypes,
+  podsChangedBy,
+} from '../../../domain/apply/derived.ts';
 import type { Difference } from '../../../domain/drift/difference.ts';
 import { lastValue } from '../../../domain/loaded.ts';
 import { commandOn } from '../../../domain/preflight/planned-commands.ts';
 import { ailmentsOf } from '../../../domain/run/health.ts';
 import { taskAt, upgradeIn } from '../../../domain/run/turn.ts';
-import type { Asked, Replacement, RunNode, RunState } from '../../../domain/run/types.ts';
+import type { Asked, Observation, Replacement, RunNode, RunState } from '../../../domain/run/types.ts';
 import { isDrainedFor, type KubernetesUpgrade, withRemedy } from '../../../domain/upgrade-k8s/images.ts';
+import { othersDown } from '../../../domain/upgrade-k8s/step-blockers.ts';
+import { listed } from '../../../domain/words.ts';
 import type { Via } from '../../../talosctl/reading.ts';
 import type { NotReady } from '../../apply/from-folder.ts';
+import type { ControlPlanes } from '../../upgrade-k8s/control-planes.ts';
 import type { CheckResult, HandsOptions, Tell } from '../hands.ts';
 import { blockedBy, check } from './check.ts';
 import { whyNoStep } from './kubernetes-parts.ts';
 import { observe } from './observe.ts';
+import type { PodWatch } from './pod-watch.ts';
 import { inputNow } from './read.ts';
 
 /** For what Talos derived from a configuration, and for the node's own check. */
@@ -41,37 +51,33 @@ export type ConfigurationCheck = (
 
 const changesWords = 'What Talos made of it:';
 
-export function createConfigurationChecks(options: HandsOptions): ConfigurationChecks {
+export function createConfigurationChecks(
+  options: HandsOptions,
+  planes: ControlPlanes,
+  watch: PodWatch,
+): ConfigurationChecks {
   const { client, configurations } = options;
   /** By address. After a restart of this program there is none. */
   const baselines = new Map<string, Baseline>();
 
-  /** null if it cannot be read. */
-  async function readDerived(
-    types: readonly string[],
-    { address }: RunNode,
-    via: Via,
-  ): Promise<Derived | null> {
-    const found = await client.readDerived(types, address, via);
-    return 'problem' in found ? null : found;
-  }
-
-  async function ailmentsNow(state: RunState, node: RunNode, signal: AbortSignal) {
-    const seen = await observe(options, state, node, signal);
-    const { before } = state.nodes[state.at] ?? {};
-    const isMember = node.role === 'controlplane';
-    return ailmentsOf(before ?? seen, { isMember }, seen);
-  }
-
-  /** null if they cannot be compared. */
-  async function changesSince(
-    baseline: Baseline | undefined,
+  /** Before an image or a static pod changes. */
+  async function checkPods(
+    upgrade: KubernetesUpgrade | undefined,
+    pods: ChangedPods,
     node: RunNode,
-    via: Via,
-  ): Promise<readonly string[] | null> {
-    if (!baseline?.derived) return null;
-    const now = await readDerived(baseline.types, node, via);
-    return now && derivedChanges(baseline.derived, now);
+    tell: Tell,
+    signal: AbortSignal,
+  ): Promise<{ readonly blocked: readonly string[]; readonly warnings: readonly string[] }> {
+    if (!upgrade && pods.length === 0) return { blocked: [], warnings: [] };
+    tell('checking the static pods and API servers');
+    const all = upgrade || pods.includes('control plane') ? await planes.readAll(signal) : [];
+    await watch.noteBefore(node, all.find(({ address }) => address === node.address)?.server, signal);
+    if (upgrade)
+      return { blocked: await whyNoStep(options, upgrade, { node, all }, tell, signal), warnings: [] };
+    // The change may be what the others need, too, so the user decides.
+    const down = othersDown(all, node);
+    const restart = `this may restart the API server of ${node.name} while that of ${listed(down)} does not serve`;
+    return { blocked: [], warnings: down.length > 0 ? [restart] : [] };
   }
 
   /** The node checks it in this mode only: any other would end somebody else's trial. */
@@ -88,20 +94,23 @@ export function createConfigurationChecks(options: HandsOptions): ConfigurationC
       if (!('standing' in made)) return blockedBy(`${node.name}: ${whyNone(made)}`);
       const result = await check(options, state, node, 'apply', tell, signal);
       if (result.blocked.length > 0 || !result.found) return result;
-      const against = await whyNoStep(options, task.upgrade, node, tell, signal);
-      if (against.length > 0) return { ...result, blocked: against };
+      const { change } = made.standing;
+      const pods = task.upgrade ? [] : podsChangedBy(change, node.role);
+      const { blocked, warnings } = await checkPods(task.upgrade, pods, node, tell, signal);
+      if (blocked.length > 0) return { ...result, blocked };
       tell(`${node.name} checks its new configuration`);
       const { found } = result;
       const via = { endpoint: found.command.endpoint, timeoutMs: readMs, signal };
-      const types = typesFor(options, node, made.standing.change.differences);
-      const first = await readDerived(types, node, via);
+      const types = typesFor(options, node, change.differences);
+      const first = await readDerived(options, types, node, via);
       const refusal = await whyRefused(node, via);
       if (refusal !== null)
         return { ...result, blocked: [withRemedy(`${node.name} refuses it: ${refusal}`)] };
-      const ailments = await ailmentsNow(state, node, signal);
-      const last = await readDerived(types, node, via);
+      const ailments = ailmentsIn(state, node, await observe(options, state, node, signal));
+      const last = await readDerived(options, types, node, via);
       baselines.set(node.address, { types, derived: first && last && [first, last], ailments });
-      return { ...result, found: withConfiguration(found, made.replacement, task.upgrade) };
+      const warned = { ...found, warnings: [...found.warnings, ...warnings] };
+      return { ...result, found: withConfiguration(warned, withPods(made.replacement, pods), task.upgrade) };
     },
     async beforeKeep(state, node, tell, signal) {
       const { before } = state.nodes[state.at] ?? {};
@@ -109,15 +118,16 @@ export function createConfigurationChecks(options: HandsOptions): ConfigurationC
       tell('comparing the node with before');
       const problem = await configurations.takeActive(node.address, before.configuration, signal);
       if (problem !== null) return blockedBy(problem);
-      const ailments = await ailmentsNow(state, node, signal);
+      const seen = await watch.complete(state, node, await observe(options, state, node, signal), signal);
       const input = inputNow(options, state.plan.choices);
       const record = input.nodes.find(({ address }) => address === node.address);
       const command = record ? commandOn(input, record, keepCommand) : null;
       if (!command) return blockedBy(`no endpoint reaches ${node.name}`);
       const via = { endpoint: command.endpoint, timeoutMs: readMs, signal };
       const baseline = baselines.get(node.address);
-      const changes = await changesSince(baseline, node, via);
-      const worse = ailments.filter((one) => !baseline?.ailments.includes(one));
+      const changes = await changesSince(options, baseline, node, via);
+      const ailments = ailmentsIn(state, node, seen).filter((one) => !baseline?.ailments.includes(one));
+      const worse = [...new Set([...ailments, ...(seen.lacks ?? [])])];
       // Nobody is asked about a new Kubernetes: it is looked at again until it runs well, or reverts.
       const isAsked = upgradeIn(taskAt(state.plan, state.at)) === null;
       if (!isAsked && worse.length > 0) return blockedBy(worse.join('; '));
@@ -136,12 +146,19 @@ export function createConfigurationChecks(options: HandsOptions): ConfigurationC
   };
 }
 
+function ailmentsIn({ nodes, at }: RunState, { role }: RunNode, seen: Observation): readonly string[] {
+  return ailmentsOf(nodes[at]?.before ?? seen, { isMember: role === 'controlplane' }, seen);
+}
+
 /** Why there is no configuration to apply, with what to do. */
 function whyNone(made: NotReady): string {
   if (!('reason' in made)) return 'still reading';
   const remedy = 'remedy' in made ? made.remedy : null;
   return remedy === null ? made.reason : `${made.reason}: ${remedy}`;
 }
+
+const withPods = (replacement: Replacement, pods: ChangedPods): Replacement =>
+  pods.length > 0 ? { ...replacement, pods } : replacement;
 
 /** What is confirmed, with what the step is about. */
 function withConfiguration(found: Asked, configuration: Replacement, upgrade?: KubernetesUpgrade): Asked {
@@ -165,4 +182,27 @@ function typesFor(
 function doesOf(changes: readonly string[] | null): readonly string[] {
   if (changes === null) return ['What Talos made of it could not be compared with before.'];
   return changes.length === 0 ? ['Talos shows no change that follows from it.'] : [changesWords, ...changes];
+}
+
+/** null if it cannot be read. */
+async function readDerived(
+  { client }: HandsOptions,
+  types: readonly string[],
+  { address }: RunNode,
+  via: Via,
+): Promise<Derived | null> {
+  const found = await client.readDerived(types, address, via);
+  return 'problem' in found ? null : found;
+}
+
+/** null if they cannot be compared. */
+async function changesSince(
+  options: HandsOptions,
+  baseline: Baseline | undefined,
+  node: RunNode,
+  via: Via,
+): Promise<readonly string[] | null> {
+  if (!baseline?.derived) return null;
+  const now = await readDerived(options, baseline.types, node, via);
+  return now && derivedChanges(baseline.derived, now);
 }

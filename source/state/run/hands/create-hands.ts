@@ -4,21 +4,24 @@ import { kubernetesVersionOf } from '../../../domain/node-facts.ts';
 import { nodeNow, runNow } from '../../../domain/run/plan-run.ts';
 import type { InstallImage } from '../../../domain/run/report.ts';
 import { isTrialChanged, whyOtherConfiguration } from '../../../domain/run/trial.ts';
+import { taskAt, upgradeIn } from '../../../domain/run/turn.ts';
 import type { Action, RunNode, RunPlan, RunState } from '../../../domain/run/types.ts';
 import { manifestsLeft } from '../../../domain/upgrade-k8s/manifests.ts';
+import { whyNoRestart } from '../../../domain/upgrade-k8s/step-blockers.ts';
 import { runGate } from '../../../run-step/run-gate.ts';
 import { inGroups } from '../../batches.ts';
 import { selectNodes } from '../../selectors.ts';
 import { bundleName, collectBundle, encryptsBundles } from '../../support/support-bundle.ts';
+import { createControlPlanes } from '../../upgrade-k8s/control-planes.ts';
 import { readDeployed } from '../../upgrade-k8s/deployed-images.ts';
 import type { Hands, HandsOptions } from '../hands.ts';
 import { aimed, check, whyOtherMachine } from './check.ts';
 import { type ConfigurationCheck, createConfigurationChecks } from './check-configuration.ts';
 import { drain, listCordons, setCordon } from './cordon.ts';
 import { gate } from './gate.ts';
-import { createPartWatch } from './kubernetes-parts.ts';
 import { askMembers } from './members.ts';
 import { observe } from './observe.ts';
+import { createPodWatch } from './pod-watch.ts';
 import { prepare } from './prepare.ts';
 import { watchCluster } from './watch-cluster.ts';
 
@@ -72,8 +75,9 @@ export function createHands(
   given: Omit<HandsOptions, 'runGate'> & Partial<Pick<HandsOptions, 'runGate'>>,
 ): Hands {
   const options: HandsOptions = { runGate, ...given };
-  const { beforeApply, beforeKeep } = createConfigurationChecks(options);
-  const withParts = createPartWatch(options);
+  const planes = createControlPlanes(options);
+  const watch = createPodWatch(options, planes);
+  const { beforeApply, beforeKeep } = createConfigurationChecks(options, planes, watch);
   /** Actions whose check is not about a node that goes down. */
   const ownChecks: { readonly [Name in Action]?: ConfigurationCheck } = {
     apply: beforeApply,
@@ -109,6 +113,11 @@ export function createHands(
       const told = await digestsNow(run, node, signal);
       return told && whyOtherConfiguration(action, told.replacement, told.found);
     },
+    async whyNoRestart({ plan, at: index }, node, action, signal) {
+      const upgrade = upgradeIn(taskAt(plan, index));
+      if (!upgrade || action !== 'apply' || node.role === 'worker') return null;
+      return whyNoRestart(upgrade, await planes.readAll(signal), at(node));
+    },
     async isTrialChanged(run, node, signal) {
       const told = await digestsNow(run, node, signal);
       return told && isTrialChanged(told.replacement, told.found);
@@ -116,7 +125,7 @@ export function createHands(
     configurationFor: (node) => options.configurations.textFor(at(node).address),
     async observe(run, planned, signal) {
       const [state, node] = [now(run), at(planned)];
-      return withParts(state, node, await observe(options, state, node, signal), signal);
+      return watch.complete(state, node, await observe(options, state, node, signal), signal);
     },
     drain: (run, node, ...rest) => drain(options, run, at(node), ...rest),
     setCordon: (node, ...rest) => setCordon(options, at(node), ...rest),

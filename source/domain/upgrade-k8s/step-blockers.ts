@@ -1,0 +1,120 @@
+import { parseImage } from '../image-reference.ts';
+import { isVersion, minorAfter, minorDistance, minorOf } from '../minors.ts';
+import type { Role } from '../node.ts';
+import type { StaticPod } from '../tabs/containers.ts';
+import { listed } from '../words.ts';
+import { hasVersion, type KubernetesPart, type KubernetesUpgrade } from './images.ts';
+import { isAhead, isPodOf, unreadyOf } from './pods.ts';
+import type { ApiServerState } from './serving.ts';
+
+/** What runs on a control plane now. */
+export interface ControlPlaneNow {
+  readonly name: string;
+  readonly address: string | null;
+  /** undefined if they cannot be read. */
+  readonly pods: readonly StaticPod[] | undefined;
+  readonly server: ApiServerState;
+}
+
+interface StepNode {
+  readonly name: string;
+  readonly address: string;
+  readonly role: Role | null;
+}
+
+const isNode = (plane: ControlPlaneNow, { name, address }: StepNode): boolean =>
+  plane.address === address || plane.name === name;
+
+const hasServer = ({ pods = [] }: ControlPlaneNow, version: string): boolean =>
+  pods.some(
+    (pod) => isPodOf(pod, 'kube-apiserver') && pod.images.some((image) => hasVersion(image, version)),
+  );
+
+/** Why a part cannot go from one version to the other; null if it can. A bad patch can be taken back. */
+function whyNotFrom(
+  version: string,
+  part: KubernetesPart,
+  to: string,
+): { reason: string; remedy: string } | null {
+  const minor = minorOf(version) ?? '';
+  const distance = minorDistance(minor, minorOf(to) ?? '');
+  if (distance < 0) {
+    const remedy = `choose a version of Kubernetes ${minor} or newer: it cannot go back to an older minor`;
+    return { reason: `${part} is newer than ${to}: ${version}`, remedy };
+  }
+  if (distance <= 1) return null;
+  const next = minorAfter(minor);
+  const remedy = `upgrade Kubernetes to ${next} first: --to ${next}`;
+  return { reason: `${part} has ${version}, and Kubernetes cannot skip a minor version`, remedy };
+}
+
+/** Why a part cannot go on from what runs: a configuration without its image does not tell. */
+function againstRunning(
+  { to, part }: KubernetesUpgrade,
+  { name, pods = [] }: ControlPlaneNow,
+): readonly string[] {
+  if (part === undefined) return [];
+  const images = pods.filter((pod) => isPodOf(pod, part)).flatMap((pod) => pod.images);
+  const versions = images.map((image) => parseImage(image)?.tag ?? '').filter(isVersion);
+  return versions
+    .flatMap((version) => whyNotFrom(version, part, to) ?? [])
+    .map(({ reason }) => `${name}: ${reason}`);
+}
+
+/** The other control planes whose API servers are down or unknown; none if that of the node is down itself. */
+export function othersDown(all: readonly ControlPlaneNow[], node: StepNode): readonly string[] {
+  const own = all.find((plane) => isNode(plane, node));
+  if (node.role === 'worker' || own?.server.kind === 'down') return [];
+  const isDown = ({ server, pods }: ControlPlaneNow): boolean =>
+    server.kind === 'down' || (server.kind === 'unasked' && pods === undefined);
+  return all.filter((plane) => plane !== own && isDown(plane)).map(({ name }) => name);
+}
+
+/** An API server that serves never restarts while another is down. A new scheduler or kubelet restarts it, too. */
+export function whyNoRestart(
+  { part }: KubernetesUpgrade,
+  all: readonly ControlPlaneNow[],
+  node: StepNode,
+): string | null {
+  const down = part === 'kube-controller-manager' ? [] : othersDown(all, node);
+  if (down.length === 0) return null;
+  return `this step restarts the API server of ${node.name} while that of ${listed(down)} does not serve: wait, or skip to the step that repairs it and run this again afterwards`;
+}
+
+/** Control planes whose API server is down, and gets another image in this upgrade. */
+export const serversToRepair = (to: string, all: readonly ControlPlaneNow[]): readonly ControlPlaneNow[] =>
+  all.filter((plane) => plane.server.kind === 'down' && !hasServer(plane, to));
+
+function ailmentsOn({ to, part }: KubernetesUpgrade, plane: ControlPlaneNow): readonly string[] {
+  const { name, pods, server } = plane;
+  if (pods === undefined || pods.length === 0) return [`the static pods of ${name} cannot be read`];
+  const unready = unreadyOf(pods, to);
+  const isOld = part !== 'kube-apiserver' && !hasServer(plane, to);
+  return [
+    ...(server.kind === 'down' ? [`the API server of ${name} does not serve: ${server.why}`] : []),
+    ...(unready.length === 0 ? [] : [`not ready on ${name}: ${listed(unready)}`]),
+    ...(isOld ? [`the API server of ${name} does not run ${to}, and ${part} must not be newer`] : []),
+  ];
+}
+
+/**
+ * What blocks the next step. All control planes must be well, unless the upgrade repairs them: with an older patch, or with
+ * another image for an API server that is down.
+ *
+ * @param node - whose step it is; null: of the whole upgrade
+ */
+export function blockersOfStep(
+  upgrade: KubernetesUpgrade,
+  all: readonly ControlPlaneNow[],
+  node: StepNode | null = null,
+): readonly string[] {
+  const { to, part } = upgrade;
+  if (all.length === 0) return ['no control plane is known'];
+  const isBack = all.some(({ pods }) => pods?.some((pod) => isAhead(pod, to)));
+  const isRepair = part === 'kube-apiserver' && serversToRepair(to, all).length > 0;
+  const restart = node && whyNoRestart(upgrade, all, node);
+  return [
+    ...all.flatMap((plane) => againstRunning(upgrade, plane)),
+    ...(isBack || isRepair ? (restart ? [restart] : []) : all.flatMap((plane) => ailmentsOn(upgrade, plane))),
+  ];
+}

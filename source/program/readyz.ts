@@ -1,0 +1,8 @@
+import type { ControlPlanesOptions } from '../state/upgrade-k8s/control-planes.ts';
+import { dialled, type Transport } from './way.ts';
+
+/** Asks one API server whether it serves, through the jump host if there is one. TLS and HTTP are loaded only then. */
+export const readyzThrough =
+  (way: Transport): ControlPlanesOptions['askReadyz'] =>
+  async (kubeconfig, server, limits) =>
+    (await import('../kubernetes/readyz.ts')).askReadyz(kubeconfig, server, dialled(way, limits));

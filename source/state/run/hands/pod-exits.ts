@@ -1,0 +1,78 @@
+import type { Container, StaticPod } from '../../../domain/tabs/containers.ts';
+import { exitWords, partOfPod, podName } from '../../../domain/upgrade-k8s/serving.ts';
+import type { WantedPart } from '../../../talosctl/tabs/parts.ts';
+import type { HandsOptions } from '../hands.ts';
+
+const readMs = 10_000;
+
+type Options = Pick<HandsOptions, 'client' | 'feed'>;
+
+/** Empty if it cannot be read: it only explains a failure. */
+async function readList<T>(
+  { client, feed }: Options,
+  request: WantedPart,
+  address: string,
+  signal: AbortSignal,
+): Promise<readonly T[]> {
+  const { values } = await feed.askAll([address], (asked, via) => client.readPart(request, asked, via), {
+    signal,
+    timeoutMs: readMs,
+  });
+  return (values.get(address) ?? []) as readonly T[];
+}
+
+const readContainers = (options: Options, address: string, signal: AbortSignal) =>
+  readList<Container>(options, { part: 'pods', words: [] }, address, signal);
+
+/** The containers that a node has or had before a step; their exits are not its fault. */
+export async function containersBefore(
+  options: Options,
+  address: string,
+  pods: readonly StaticPod[],
+  signal: AbortSignal,
+): Promise<ReadonlySet<string>> {
+  const listed = await readContainers(options, address, signal);
+  return new Set([
+    ...listed.map(({ id }) => id),
+    ...pods.flatMap(({ running, lastExit }) => [running?.container ?? [], lastExit?.container ?? []].flat()),
+  ]);
+}
+
+/**
+ * Why static pods have exited since the step began, by their names. The list of containers also tells when the kubelet
+ * reports nothing, because no API server is left to authorise Talos. Logs of the user's own pods may hold secrets, and are not read.
+ */
+export async function readExits(
+  options: Options,
+  address: string,
+  { pods, before }: { readonly pods: readonly StaticPod[]; readonly before: ReadonlySet<string> },
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, { readonly words: string; readonly hasLog: boolean }>> {
+  const failed = pods.filter(
+    ({ lastExit }) => lastExit && lastExit.code !== 0 && !before.has(lastExit.container),
+  );
+  const exits = new Map(
+    failed.map((pod) => [
+      pod.id,
+      { words: exitWords(podName(pod), pod.lastExit?.code ?? null, null), hasLog: false },
+    ]),
+  );
+  for (const { id, status } of await readContainers(options, address, signal)) {
+    const pod = { id: id.split(':', 1)[0] ?? id };
+    if (status !== 'CONTAINER_EXITED' || before.has(id) || !partOfPod(pod)) continue;
+    const log = await readList<string>(options, { part: 'containerLogEnd', words: [id] }, address, signal);
+    const code = failed.find((one) => one.id === pod.id)?.lastExit?.code ?? null;
+    exits.set(pod.id, { words: exitWords(podName(pod), code, log.at(-1) ?? null), hasLog: log.length > 0 });
+  }
+  return exits;
+}
+
+/** The same for a kubelet that is not healthy. */
+export async function kubeletTrouble(
+  options: Options,
+  address: string,
+  signal: AbortSignal,
+): Promise<string | null> {
+  const line = (await readList<string>(options, { part: 'kubeletLog', words: [] }, address, signal)).at(-1);
+  return line === undefined ? null : exitWords('kubelet', null, line);
+}

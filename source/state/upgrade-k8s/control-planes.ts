@@ -1,0 +1,121 @@
+import { hostOf } from '../../domain/address.ts';
+import type { StaticPod } from '../../domain/tabs/containers.ts';
+import { type ApiServerState, apiServerStateOf, type Readyz } from '../../domain/upgrade-k8s/serving.ts';
+import type { ControlPlaneNow } from '../../domain/upgrade-k8s/step-blockers.ts';
+import type { Client } from '../../talosctl/client.ts';
+import type { Feed } from '../feed.ts';
+import { kubeconfigNow, type SurveyReader } from '../preflight/survey.ts';
+import { selectMembers } from '../selectors.ts';
+import type { ClusterStore } from '../store.ts';
+
+const readMs = 20_000;
+/** A server that has lost etcd takes some seconds to say so. */
+const readyzMs = 8000;
+const defaultPort = 6443;
+
+export interface ControlPlanesOptions {
+  readonly cluster: ClusterStore;
+  readonly client: Client;
+  readonly feed: Pick<Feed, 'askAll'>;
+  readonly survey: Pick<SurveyReader, 'readKubeconfig' | 'programVersion'>;
+  readonly askReadyz: (
+    kubeconfig: string,
+    server: { readonly host: string; readonly port: number },
+    limits: { readonly signal: AbortSignal; readonly timeoutMs: number },
+  ) => Promise<Readyz>;
+  /** In ms since the epoch. */
+  readonly now: () => number;
+}
+
+type Pods = readonly StaticPod[] | undefined;
+
+/** Reads static pods, and asks API servers whether they serve. It remembers which of them this computer reaches. */
+export interface ControlPlanes {
+  /** undefined if they cannot be read. */
+  readonly podsOf: (address: string, signal: AbortSignal) => Promise<Pods>;
+  /** @param pods - of the same node; they decide if the server cannot be asked */
+  readonly serverOf: (address: string, pods: Pods, signal: AbortSignal) => Promise<ApiServerState>;
+  /** With a fixed list of nodes, etcd still tells of the others. */
+  readonly readAll: (signal: AbortSignal) => Promise<readonly ControlPlaneNow[]>;
+}
+
+export function createControlPlanes(options: ControlPlanesOptions): ControlPlanes {
+  const { cluster, client, feed, survey, askReadyz, now } = options;
+  /** As "address port". */
+  const responded = new Set<string>();
+  const ports = new Map<string, number>();
+  let kubeconfig: string | null = null;
+
+  async function readPods(addresses: readonly string[], signal: AbortSignal) {
+    const { values } = await feed.askAll(
+      addresses,
+      (asked, via) => client.readPart({ part: 'staticPods', words: [] }, asked, via),
+      { signal, timeoutMs: readMs },
+    );
+    return values as ReadonlyMap<string, readonly StaticPod[]>;
+  }
+
+  async function readPort(address: string, signal: AbortSignal): Promise<number> {
+    const { values } = await feed.askAll(
+      [address],
+      (asked, via) => client.readSurvey('configuration', asked, via),
+      {
+        signal,
+        timeoutMs: readMs,
+      },
+    );
+    const found = values.get(address);
+    if (found) ports.set(address, found.apiServerPort ?? defaultPort);
+    return ports.get(address) ?? defaultPort;
+  }
+
+  async function ask(address: string, port: number, signal: AbortSignal): Promise<Readyz> {
+    const read = kubeconfig === null ? await kubeconfigNow(survey, cluster, signal) : { value: kubeconfig };
+    if ('error' in read) return { kind: 'unasked', problem: `no kubeconfig: ${read.error.message}` };
+    const readyz = await askReadyz(
+      read.value,
+      { host: hostOf(address), port },
+      { signal, timeoutMs: readyzMs },
+    );
+    // Its certificate may have expired, or the cluster may have another CA now.
+    kubeconfig = readyz.kind === 'unasked' ? null : read.value;
+    if (readyz.kind === 'serving' || readyz.kind === 'failing') responded.add(`${address} ${port}`);
+    return readyz;
+  }
+
+  async function serverOf(address: string, pods: Pods, signal: AbortSignal): Promise<ApiServerState> {
+    const known = ports.get(address);
+    let port = known ?? (await readPort(address, signal));
+    let readyz = await ask(address, port, signal);
+    if (readyz.kind === 'silent' && known !== undefined) {
+      // A new configuration may have moved it.
+      port = await readPort(address, signal);
+      if (port !== known) readyz = await ask(address, port, signal);
+    }
+    return apiServerStateOf({ readyz, hasResponded: responded.has(`${address} ${port}`), pods, now: now() });
+  }
+
+  return {
+    podsOf: async (address, signal) => (await readPods([address], signal)).get(address),
+    serverOf,
+    async readAll(signal) {
+      const members = selectMembers(cluster.getState());
+      const all = await readPods(
+        members.flatMap(({ address }) => address ?? []),
+        signal,
+      );
+      const nowhere = { kind: 'unasked', why: 'its address is unknown' } as const;
+      return Promise.all(
+        members.map(async ({ name, address }) => {
+          const pods = all.get(address ?? '');
+          return {
+            name,
+            address,
+            pods,
+            server: address === null ? nowhere : await serverOf(address, pods, signal),
+          };
+        }),
+      );
+    },
+  };
+}

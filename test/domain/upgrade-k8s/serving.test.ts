@@ -1,0 +1,87 @@
+import { describe, expect, it } from 'vitest';
+import type { StaticPod } from '../../../source/domain/tabs/containers.ts';
+import {
+  apiServerStateOf,
+  exitWords,
+  type Readyz,
+  steadyAfter,
+  steadyWait,
+} from '../../../source/domain/upgrade-k8s/serving.ts';
+import { createClient } from '../../../source/talosctl/client.ts';
+import { answer } from '../../helpers/fake-runner.ts';
+import { readRecordings } from '../../helpers/recordings.ts';
+
+async function recordedPods(): Promise<readonly StaticPod[]> {
+  const [recorded = {}] = readRecordings('v1.13.3', 'real-api-server-ready-but-not-serving');
+  const client = createClient({
+    run: async () => answer(recorded),
+    follow: () => Promise.reject(new Error('not recorded')),
+    stop: async () => {},
+  });
+  const via = { endpoint: '10.77.0.11', timeoutMs: 1000, signal: new AbortController().signal };
+  const { values } = await client.readPart({ part: 'staticPods', words: [] }, ['10.77.0.11'], via);
+  return values.get('10.77.0.11') as readonly StaticPod[];
+}
+
+const pods = await recordedPods();
+const restartedAt = Date.parse('2026-12-25T21:32:51Z');
+const silent: Readyz = { kind: 'silent', problem: 'timed out' };
+
+describe('the API server that was "ready" and never served', () => {
+  const kindOf = (readyz: Readyz, more: Partial<Parameters<typeof apiServerStateOf>[0]> = {}) =>
+    apiServerStateOf({ readyz, hasResponded: false, pods, now: restartedAt + 600_000, ...more }).kind;
+
+  it('has exited once', () => {
+    expect(pods[0]).toMatchObject({
+      isReady: true,
+      restarts: 1,
+      running: { since: restartedAt },
+      lastExit: { code: 255 },
+    });
+    expect(pods[1]).not.toHaveProperty('lastExit');
+  });
+
+  it('is down by its own word, or by its silence where it has responded before', () => {
+    expect(kindOf({ kind: 'failing', checks: ['etcd'] })).toBe('down');
+    expect(kindOf(silent, { hasResponded: true })).toBe('down');
+    expect(kindOf({ kind: 'serving' }, { pods: [] })).toBe('serving');
+  });
+
+  it('is judged by its pod where it cannot be asked', () => {
+    expect(kindOf(silent, { now: restartedAt + 10_000 })).toBe('down');
+    expect(kindOf(silent, { pods: [] })).toBe('down');
+    expect(kindOf(silent)).toBe('unasked');
+    expect(kindOf({ kind: 'unasked', problem: 'no kubeconfig' }, { hasResponded: true })).toBe('unasked');
+  });
+});
+
+describe('the steady time', () => {
+  it('starts again with a restart that no look has seen', () => {
+    const first = steadyAfter(null, pods, 1);
+    expect(steadyAfter(first, pods, 2).since).toBe(1);
+    expect(
+      steadyAfter(
+        first,
+        pods.map((pod) => ({ ...pod, restarts: 2 })),
+        2,
+      ).since,
+    ).toBe(2);
+  });
+
+  it('is longer if the API server cannot be asked, and says so', () => {
+    const unasked = { kind: 'unasked', why: 'timed out' } as const;
+    expect(steadyWait('kube-apiserver', { kind: 'serving' }, 29_000)).toHaveLength(1);
+    expect(steadyWait('kube-apiserver', { kind: 'serving' }, 30_000)).toEqual([]);
+    expect(steadyWait('kube-apiserver', unasked, 119_000)).toEqual([
+      'its API server cannot be checked from here, so its pods must stay ready for 120 s without a restart',
+    ]);
+    expect(steadyWait('kube-apiserver', unasked, 120_000)).toEqual([]);
+  });
+});
+
+it('an exit has its code and the last log line, without the prefix of the container runtime', () => {
+  expect(exitWords('kube-apiserver-cp1', 1, '2026-12-25T21:32:50.1Z stderr F Error: unknown flag: --x')).toBe(
+    'kube-apiserver-cp1 exited with code 1; last log line: Error: unknown flag: --x',
+  );
+  expect(exitWords('kubelet', null, 'x'.repeat(5000)).length).toBeLessThan(400);
+});

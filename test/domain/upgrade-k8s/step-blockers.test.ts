@@ -1,0 +1,95 @@
+import { describe, expect, it } from 'vitest';
+import { type KubernetesPart, kubernetesParts } from '../../../source/domain/upgrade-k8s/images.ts';
+import { blockersOfStep, type ControlPlaneNow } from '../../../source/domain/upgrade-k8s/step-blockers.ts';
+
+const down = { kind: 'down', why: '/readyz is not responding' } as const;
+
+function plane(
+  name: string,
+  version: string,
+  server: ControlPlaneNow['server'] = { kind: 'serving' },
+  isReady = true,
+): ControlPlaneNow {
+  const images = [`registry.k8s.io/kube-apiserver:${version}`];
+  const pod = {
+    id: `kube-system/kube-apiserver-${name}`,
+    phase: 'Running',
+    isReady,
+    unmet: [],
+    restarts: 0,
+    images,
+  };
+  return { name, address: name, pods: [pod], server };
+}
+
+const unread: ControlPlaneNow = {
+  name: 'm1mac',
+  address: 'm1mac',
+  pods: undefined,
+  server: { kind: 'unasked', why: '' },
+};
+const on = (name: string) => ({ name, address: name, role: 'controlplane' }) as const;
+const restarts = [expect.stringMatching(/^this step restarts the API server of intel while that of /)];
+
+describe('a step of an upgrade', () => {
+  const upgrade = { to: 'v1.36.3', part: 'kube-apiserver' } as const;
+
+  it('never goes back, and skips no minor, whatever the configuration says', () => {
+    expect(blockersOfStep(upgrade, [plane('intel', 'v1.37.0')])).toEqual([
+      'intel: kube-apiserver is newer than v1.36.3: v1.37.0',
+    ]);
+    expect(blockersOfStep(upgrade, [plane('intel', 'v1.34.1')])).toHaveLength(1);
+    expect(blockersOfStep(upgrade, [])).toEqual(['no control plane is known']);
+  });
+
+  it('does not start while a static pod is not ready or cannot be read', () => {
+    expect(blockersOfStep(upgrade, [plane('intel', 'v1.36.1')])).toEqual([]);
+    expect(blockersOfStep(upgrade, [plane('intel', 'v1.36.1', undefined, false), unread])).toEqual([
+      'not ready on intel: kube-apiserver-intel',
+      'the static pods of m1mac cannot be read',
+    ]);
+  });
+
+  it('does not follow an API server that is "ready" and does not serve', () => {
+    const all = [plane('intel', 'v1.36.1'), plane('ryzen', 'v1.36.3', down)];
+    expect(blockersOfStep(upgrade, all, on('intel'))).toEqual([
+      `the API server of ryzen does not serve: ${down.why}`,
+    ]);
+  });
+
+  it('may repair a broken API server with a newer image, and only that one', () => {
+    const all = [
+      plane('intel', 'v1.36.1'),
+      plane('ryzen', 'v1.36.2', down, false),
+      plane('m1mac', 'v1.36.2', down),
+    ];
+    expect(blockersOfStep(upgrade, all)).toEqual([]);
+    expect(blockersOfStep(upgrade, all, on('ryzen'))).toEqual([]);
+    expect(blockersOfStep(upgrade, all, on('intel'))).toEqual(restarts);
+  });
+
+  it('never makes a kubelet newer than an API server', () => {
+    expect(blockersOfStep({ to: 'v1.36.3', part: 'kubelet' }, [plane('intel', 'v1.36.1')])).toEqual([
+      'the API server of intel does not run v1.36.3, and kubelet must not be newer',
+    ]);
+  });
+});
+
+describe('the way back to an older patch', () => {
+  const back = (part: KubernetesPart) => ({ to: 'v1.36.1', part });
+  const all = [plane('intel', 'v1.36.3'), plane('ryzen', 'v1.36.3', down), plane('m1mac', 'v1.36.3')];
+
+  it.each(kubernetesParts)('is open for %s on a broken control plane, and on a worker', (part) => {
+    expect(blockersOfStep(back(part), all, on('ryzen'))).toEqual([]);
+    expect(blockersOfStep(back(part), all, { ...on('worker'), role: 'worker' })).toEqual([]);
+  });
+
+  it('restarts no API server that serves while another is down or unknown', () => {
+    for (const part of ['kube-apiserver', 'kube-scheduler', 'kubelet'] as const) {
+      expect(blockersOfStep(back(part), all, on('intel'))).toEqual(restarts);
+      expect(blockersOfStep(back(part), [plane('intel', 'v1.36.3'), unread], on('intel'))).toEqual(restarts);
+    }
+    expect(blockersOfStep(back('kube-controller-manager'), all, on('intel'))).toEqual([]);
+    expect(blockersOfStep(back('kube-apiserver'), [plane('intel', 'v1.36.3')], on('intel'))).toEqual([]);
+  });
+});

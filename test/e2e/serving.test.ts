@@ -1,0 +1,112 @@
+import { expect, it } from 'vitest';
+import { hasUpgraded } from '../../source/commands/run/update-folder.ts';
+import { choicesOf } from '../../source/domain/run/choices.ts';
+import { homelab } from '../../source/simulator/scenario.ts';
+import { servesKubernetes } from '../../source/simulator/static-pods.ts';
+import {
+  applyRun,
+  kubernetesRun,
+  openWholeLab,
+  type Program,
+  runToEnd,
+  stateIn,
+  type WholeLab,
+} from '../helpers/whole-lab.ts';
+
+const neverServes = { name: 'api-server-never-serves', node: null } as const;
+const exited = expect.stringMatching(
+  /kube-apiserver-\w+ exited with code 255; last log line: E\d+ .*"command failed"/,
+);
+
+/** The node and the mode of each configuration that was applied. */
+const applied = ({ steps }: WholeLab): readonly string[] =>
+  steps.started.map(
+    ({ command: { arguments: words } }) => `${words.at(-1)} ${words[words.indexOf('--mode') + 1]}`,
+  );
+
+async function upgrade(lab: WholeLab, program: Program) {
+  expect(program.runner.begin(await kubernetesRun(lab, program, 'v1.35.8'))).toBeNull();
+  return stateIn(program).plan.nodes[0]?.address;
+}
+
+it.each([
+  ['is asked', []],
+  ['cannot be asked', ['api-down']],
+] as const)(
+  'an API server that is "ready" and never serves is taken back on the first node, if it %s',
+  async (_, faults) => {
+    const lab = await openWholeLab();
+    lab.runner.fault(neverServes);
+    for (const name of faults) lab.runner.fault({ name, node: null });
+    const program = lab.open();
+    const first = await upgrade(lab, program);
+    const end = await runToEnd(lab, program);
+    expect(end).toMatchObject({ phase: 'failed', at: 0 });
+    expect(end.nodes[0]).toMatchObject({ condition: 'reverted', reasons: expect.arrayContaining([exited]) });
+    expect(choicesOf(end)).toEqual(['retry', 'skip', 'abort']);
+    expect(applied(lab)).toEqual([`${first} try`]);
+    const world = () => lab.runner.world();
+    await lab.until(() => world().nodes.every((node) => servesKubernetes(node, world())), 'serving', 60_000);
+    expect(lab.down.most).toBe(1);
+  },
+);
+
+it('a version that fails on the second node is not offered for the folder', async () => {
+  const lab = await openWholeLab();
+  const program = lab.open();
+  await upgrade(lab, program);
+  lab.runner.fault({ ...neverServes, node: stateIn(program).plan.nodes[1]?.address ?? '' });
+  const { nodes } = await runToEnd(lab, program);
+  expect(nodes.slice(0, 3).map(({ state }) => state)).toEqual(['done', 'failed', 'waiting']);
+  program.runner.choose('abort');
+  expect(hasUpgraded(program.runner.getState())).toBe(false);
+});
+
+it('a confirmed step does not start if another API server has gone down since its check', async () => {
+  const lab = await openWholeLab();
+  let isDown = false;
+  const program = lab.open({
+    askReadyz: async (_, { host }) =>
+      isDown && host !== first ? { kind: 'failing', checks: ['etcd'] } : { kind: 'serving' },
+  });
+  const first = await upgrade(lab, program);
+  await lab.until(() => stateIn(program).phase === 'confirming', 'asked');
+  isDown = true;
+  expect((await runToEnd(lab, program)).reasons).toEqual([
+    expect.stringMatching(/^this step restarts the API server/),
+  ]);
+  expect(applied(lab)).toEqual([]);
+});
+
+it('the steps of the only control plane do not say that etcd goes down', async () => {
+  const lab = await openWholeLab({ nodes: homelab(0).nodes.slice(0, 1) });
+  const program = lab.open();
+  await upgrade(lab, program);
+  const end = await runToEnd(lab, program);
+  expect(end.outcome).toBe('complete');
+  expect(end.accepted).toEqual([]);
+});
+
+async function applyFlag(lab: WholeLab) {
+  const flag = '$&\n    apiServer: { extraArgs: { v: "2" } }';
+  const program = lab.open({
+    editedText: async (_, kept) => ({ text: kept.replace(/^cluster:$/m, flag), notes: [] }),
+  });
+  const task = { kind: 'apply', source: 'edit', trial: 30, kubernetes: false } as const;
+  expect(program.runner.begin(await applyRun(lab, program, task, ['192.168.1.103']))).toBeNull();
+  return runToEnd(lab, program);
+}
+
+it('a flag of the API server can be kept once that serves, in a trial that is long enough', async () => {
+  const lab = await openWholeLab();
+  expect((await applyFlag(lab)).outcome).toBe('complete');
+  expect(lab.steps.started[0]?.command.arguments).toContain('300s');
+});
+
+it('a flag that breaks the API server reverts, and says why', async () => {
+  const lab = await openWholeLab();
+  lab.runner.fault(neverServes);
+  const { nodes } = await applyFlag(lab);
+  expect(nodes[0]).toMatchObject({ condition: 'reverted', reasons: expect.arrayContaining([exited]) });
+  expect(applied(lab)).toEqual(['192.168.1.103 try']);
+});

@@ -1,0 +1,59 @@
+import { connect, createServer } from 'node:net';
+import { expect, it } from 'vitest';
+import type { Limits } from '../../source/kubernetes/api.ts';
+import { askReadyz } from '../../source/kubernetes/readyz.ts';
+import { type Answer, kubeconfigOf, listen, openApiServer } from '../helpers/api-server.ts';
+
+/** Its cluster endpoint is never asked. */
+const kubeconfig = kubeconfigOf({ server: 'https://127.0.0.1:1', authority: 'kubernetes' });
+const limits: Limits = { signal: new AbortController().signal, timeoutMs: 30_000 };
+const ok: Answer = (_, response) => response.end('ok');
+const at = (port: number) => ({ host: '127.0.0.1', port });
+
+async function answered(answer: Answer) {
+  const { port } = await openApiServer(answer, { certificate: 'kubernetes' });
+  return askReadyz(kubeconfig, at(port), limits);
+}
+
+it('asks the machine itself, by the name kubernetes and with the client certificate', async () => {
+  const { port, requests } = await openApiServer(ok, { certificate: 'kubernetes' });
+  expect(await askReadyz(kubeconfig, at(port), limits)).toEqual({ kind: 'serving' });
+  expect(requests).toEqual(['/readyz']);
+});
+
+it('goes through a jump host', async () => {
+  const { port } = await openApiServer(ok, { certificate: 'kubernetes' });
+  const dialled: string[] = [];
+  const dial = (to: string) => {
+    dialled.push(to);
+    return connect(port, '127.0.0.1');
+  };
+  expect(await askReadyz(kubeconfig, { host: '::1', port: 443 }, { ...limits, dial })).toEqual({
+    kind: 'serving',
+  });
+  expect(dialled).toEqual(['[::1]:443']);
+});
+
+it('names the checks that fail', async () => {
+  const text =
+    '[+]ping ok\n[-]etcd failed: reason withheld\n[-]poststarthook/rbac/bootstrap-roles failed: reason withheld\nreadyz check failed\n';
+  expect(await answered((_, response) => response.writeHead(500).end(text))).toEqual({
+    kind: 'failing',
+    checks: ['etcd', 'poststarthook/rbac/bootstrap-roles'],
+  });
+});
+
+it('is silent if the port is open and nothing answers, as while the server waits for etcd', async () => {
+  const port = await listen(createServer());
+  expect(await askReadyz(kubeconfig, at(port), { ...limits, timeoutMs: 50 })).toMatchObject({
+    kind: 'silent',
+  });
+});
+
+it('says nothing about a server that refuses the user, or is of another cluster', async () => {
+  expect(await answered((_, response) => response.writeHead(401).end())).toMatchObject({ kind: 'unasked' });
+  const { port, requests } = await openApiServer(ok);
+  expect(await askReadyz(kubeconfig, at(port), limits)).toMatchObject({ kind: 'unasked' });
+  expect(requests).toEqual([]);
+  expect(await askReadyz('', at(port), limits)).toMatchObject({ kind: 'unasked' });
+});
