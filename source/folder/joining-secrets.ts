@@ -45,9 +45,6 @@ function documentsIn(text: string): readonly ConfigurationDocument[] {
   throw new AppError('other', `a machine configuration cannot be read: ${read.reason}`);
 }
 
-const caIn = (documents: readonly ConfigurationDocument[]): unknown =>
-  valueAt(documents, 'v1alpha1', 'machine', 'ca', 'crt');
-
 const clusterIn = (documents: readonly ConfigurationDocument[]) =>
   Object.entries(valueAt(documents, 'v1alpha1', 'cluster') ?? {});
 
@@ -60,9 +57,7 @@ const clusterIn = (documents: readonly ConfigurationDocument[]) =>
  */
 export function withClusterSecrets(made: string, running: string, hasPlaceholders: boolean): string {
   const [own, theirs] = [documentsIn(made), documentsIn(running)];
-  const lacksKey =
-    valueAt(theirs, 'v1alpha1', 'cluster', 'aescbcEncryptionSecret') && caIn(own) === caIn(theirs);
-  if (!hasPlaceholders && !lacksKey) return made;
+  if (!hasPlaceholders && !valueAt(theirs, 'v1alpha1', 'cluster', 'aescbcEncryptionSecret')) return made;
   const { fields, kinds } =
     valueAt(own, 'v1alpha1', 'machine', 'type') === 'worker' ? identity : withEncryption;
   const cluster = Object.fromEntries([

@@ -1,4 +1,6 @@
+import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
+import { parse, stringify } from 'yaml';
 import { answerPlainly } from '../helpers/answer-plainly.ts';
 import { closeLabs, openLab } from '../helpers/lab.ts';
 import { openProgram } from '../helpers/program.ts';
@@ -37,6 +39,11 @@ it('then the Node object is deleted, and the new machine can join', async () => 
 
 it('a dry run prints the steps without a terminal, and changes nothing', async () => {
   const lab = openLab(ofDeadNode);
+  // A context that `talos-tui talosconfig` has made lists no nodes.
+  const { talosconfigPath } = lab.practice;
+  const talosconfig = parse(readFileSync(talosconfigPath, 'utf8'));
+  talosconfig.contexts.homelab.nodes = [];
+  writeFileSync(talosconfigPath, stringify(talosconfig));
   const { exitCode, stdout } = await lab.run('replace', 'm1mac', '--dry-run', '--json');
   expect(JSON.parse(stdout)).toMatchObject({
     action: 'replace',

@@ -221,10 +221,11 @@ export async function openDeployment(
       );
     },
     async withConfiguration(machine, use, signal) {
-      const checked = whenFitting(machine, (joins ?? unfinished?.isAddition) ? await joining : null, use);
+      const joined = (joins ?? unfinished?.isAddition) ? await joining : null;
+      const checked = whenFitting(machine, joined, use);
       return prepared
         ? prepared.withConfiguration(machine, toolsOf(signal), checked)
-        : withRendered(folder, machine, toolsOf(signal), checked);
+        : withRendered(folder, machine, toolsOf(signal), checked, joined?.configuration);
     },
     note: (node, what, outcome) => audit.note({ cluster: cluster(), node, what, outcome }),
     save: records.save,
