@@ -1,3 +1,4 @@
+import { newerOf } from '../domain/drift/node-drift.ts';
 import type { Loaded } from '../domain/loaded.ts';
 import type { MachineConfiguration, NodeSurvey, SurveyFact } from '../domain/preflight/survey.ts';
 import { AppError } from '../text/errors.ts';
@@ -17,12 +18,13 @@ export type SurveyValues = {
 
 /** What is in use, with the documents that are on the disk. */
 function joined(all: readonly PrintedConfiguration[]): MachineConfiguration | null {
-  const active = all.find(({ isOnDisk }) => !isOnDisk)?.value ?? null;
-  const disk = all.find(({ isOnDisk }) => isOnDisk);
-  if (!active || !disk) return active;
-  const { documents: _, ...rest } = active;
+  const [active, disk] = [false, true].map((is) => all.find(({ isOnDisk }) => isOnDisk === is));
+  if (!active?.value || !disk) return active?.value ?? null;
+  const { documents: _, ...rest } = active.value;
   const documents = disk.value?.documents;
-  return disk.value && { ...rest, ...(documents && { documents }) };
+  const [used = null, kept = null] = [active.revision, disk.revision];
+  const pending = used?.digest !== kept?.digest && newerOf({ active: used, disk: kept });
+  return disk.value && { ...rest, ...(documents && { documents }), ...(pending && { pending }) };
 }
 
 /** Where an answer broke off, what there is of its last document may be YAML all the same. */

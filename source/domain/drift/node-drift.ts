@@ -73,7 +73,10 @@ export interface NodeDrift {
 }
 
 /** Which of the two is newer says why they differ. */
-export const newerOf = ({ active, disk }: NodeConfigurations): Pending =>
+export const newerOf = ({
+  active,
+  disk,
+}: Record<keyof NodeConfigurations, Pick<NodeConfiguration, 'updatedAt'> | null>): Pending =>
   (active?.updatedAt ?? 0) > (disk?.updatedAt ?? 0) ? 'trial' : 'staged';
 
 /** The two differ while a configuration is staged or on trial. */

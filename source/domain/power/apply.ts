@@ -126,7 +126,7 @@ export function configurationFindings(
   });
   const isNothing = going.length === 0 && addresses.length > 0;
   return [
-    ...(isNothing ? [finding('blocked', 'nothing to apply', null)] : []),
+    ...(isNothing ? [finding('warning', 'nothing to apply', null)] : []),
     ...own,
     ...(input.survey.upgradeFindings ?? []),
     ...sharedFindings(input, left),

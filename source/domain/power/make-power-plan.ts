@@ -1,6 +1,6 @@
 import { lastValue } from '../loaded.ts';
-import { type NodeRecord, roleOfNode } from '../node.ts';
-import { leaderAddressOf, talosVersionOf } from '../node-facts.ts';
+import { isSilent, type NodeRecord, roleOfNode } from '../node.ts';
+import { isControlPlane, leaderAddressOf, talosVersionOf } from '../node-facts.ts';
 import { userKey } from '../own-keys.ts';
 import { meanwhile } from '../preflight/availability.ts';
 import { finding } from '../preflight/finding.ts';
@@ -27,6 +27,7 @@ import {
 import { doesOf, powerCommand } from './effects-on-node.ts';
 import { drainOf, type Going, type Gone, goingNodes, isLastControlPlane } from './going-down.ts';
 import {
+  bootsFromDisk,
   clusterEndpointFindings,
   documentFindings,
   endpointFindings,
@@ -35,6 +36,7 @@ import {
   nodeFindings,
   platformFindings,
   sessionFindings,
+  virtualIpFindings,
 } from './node-checks.ts';
 import {
   type Afterwards,
@@ -211,6 +213,37 @@ function asPlanned({ address, name, role, version, command, place, meanwhile: up
   return { ...shared, part: 'upgrade', meanwhile: up, confirmation: 'name' };
 }
 
+const restartsApi = (task: PowerTask, going: readonly Going[]): boolean =>
+  task.kind === 'apply' && task.upgrade !== undefined && going.some(({ record }) => isControlPlane(record));
+
+const hasReadEtcd = ({ etcd }: PlanInput): boolean => !etcd.isPending && etcd.list !== 'loading';
+
+/** What each check still waits for. */
+function stillReading(
+  input: PlanInput,
+  task: PowerTask,
+  going: readonly Going[],
+): Partial<Record<PowerCheckId, string | null>> {
+  const { survey } = input;
+  const isEtcdRead = hasReadEtcd(input);
+  const unread = going.find(({ record }) => isVersionOpen(record));
+  const loading = going.find(
+    ({ record }) => !isSilent(record) && surveyOf(survey, record.address).configuration.status === 'loading',
+  );
+  const unmade = task.kind === 'apply' ? unreadChange(input, going) : loading;
+  const configurationOf = (one: Going | null | undefined) =>
+    one ? `the configuration of ${one.name}` : null;
+  return {
+    nodes: unread ? `the version of ${unread.name}` : configurationOf(bootsFromDisk(task) ? loading : null),
+    endpoint: configurationOf(restartsApi(task, going) ? loading : null),
+    etcd: isEtcdRead ? null : 'etcd status and members',
+    quorum: isEtcdRead ? null : 'etcd status and members',
+    kubernetes:
+      survey.cluster.kubernetes.status === 'loading' && input.trouble === null ? 'Kubernetes' : null,
+    configuration: configurationOf(unmade),
+  };
+}
+
 function checksOf(
   input: PlanInput,
   { task, addresses, overrides }: PowerRequest,
@@ -223,8 +256,7 @@ function checksOf(
   const unknown = addresses
     .filter((address) => !input.nodes.some((record) => record.address === address))
     .map((address) => finding('blocked', `${address} is no longer a node of this cluster`, null));
-  const { etcd, survey } = input;
-  const isEtcdRead = !etcd.isPending && etcd.list !== 'loading';
+  const isEtcdRead = hasReadEtcd(input);
   const down = going.filter(({ record }) => !staysUp(input, task, record.address));
   const downTask = task.kind === 'apply' ? rebootOfStaged : task;
   // If the cluster is gone afterwards, nobody needs its API.
@@ -245,6 +277,7 @@ function checksOf(
     endpoint: [
       ...all((one) => endpointFindings(input, task, one)),
       ...clusterEndpointFindings(input, downTask, kept.map(asPlanned)),
+      ...(restartsApi(task, going) ? virtualIpFindings(input) : []),
     ],
     etcd: isEtcdRead ? all((one) => etcdFindings(input, one, isLast(one.record))) : [],
     quorum: isEtcdRead ? all((one) => quorumFindings(input, task, one, isLast(one.record))) : [],
@@ -258,21 +291,20 @@ function checksOf(
         : all((one) => documentFindings(input, one)),
     wipe: wipeFindings(task, going),
   };
-  const unread = going.find(({ record }) => isVersionOpen(record));
-  const unmade =
-    task.kind === 'apply'
-      ? unreadChange(input, going)
-      : going.find(({ record }) => surveyOf(survey, record.address).configuration.status === 'loading');
-  const reading: Partial<Record<PowerCheckId, string | null>> = {
-    nodes: unread ? `the version of ${unread.name}` : null,
-    etcd: isEtcdRead ? null : 'etcd status and members',
-    quorum: isEtcdRead ? null : 'etcd status and members',
-    kubernetes:
-      survey.cluster.kubernetes.status === 'loading' && input.trouble === null ? 'Kubernetes' : null,
-    configuration: unmade ? `the configuration of ${unmade.name}` : null,
-  };
+  const reading = stillReading(input, task, going);
   const ids = (Object.keys(titles) as PowerCheckId[]).filter((id) => only[id]?.includes(task.kind) ?? true);
   return ids.map((id) => conclude(id, found[id], overrides, reading[id] ?? null));
+}
+
+function verdictOf(
+  input: PlanInput,
+  { task, addresses }: PowerRequest,
+  checks: readonly PowerCheck[],
+): PowerPlan['verdict'] {
+  const isUpToDate = (address: string): boolean => changeOn(input, address).kind === 'left out';
+  if (task.kind === 'apply' && addresses.length > 0 && addresses.every(isUpToDate)) return 'nothing to do';
+  const has = (status: CheckStatus) => checks.some((check) => check.status === status);
+  return has('blocked') ? 'blocked' : has('reading') ? 'reading' : 'ready';
 }
 
 /**
@@ -292,12 +324,11 @@ export function makePowerPlan(
   const going = goingNodes(input, task, records, gone);
   const nodes = going.map((one, index) => nodeOf(input, task, one, places[index]?.place ?? null));
   const checks = checksOf(input, request, going, nodes, gone);
-  const has = (status: CheckStatus) => checks.some((check) => check.status === status);
   return {
     request,
     nodes,
     checks,
     afterwards: afterwardsOf(task, going),
-    verdict: has('blocked') ? 'blocked' : has('reading') ? 'reading' : 'ready',
+    verdict: verdictOf(input, request, checks),
   };
 }

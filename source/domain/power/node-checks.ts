@@ -6,6 +6,7 @@ import { isOnTheWay } from '../on-the-way.ts';
 import { configurationAgainst } from '../preflight/documents.ts';
 import { endpointFor, virtualHosts } from '../preflight/endpoint.ts';
 import { finding } from '../preflight/finding.ts';
+import { pendingOrUnknown } from '../preflight/pending.ts';
 import type { Finding, NodePlan, PlanInput } from '../preflight/plan.ts';
 import { programFor } from '../preflight/planned-commands.ts';
 import { surveyOf } from '../preflight/survey.ts';
@@ -13,7 +14,8 @@ import { whyNotAllowed } from '../roles.ts';
 import { endpointOwners } from '../upgrade/checks/endpoint.ts';
 import { twiceNamed, virtualName } from '../upgrade/checks/nodes.ts';
 import { stuckFinding } from '../upgrade/checks/stages.ts';
-import { staysUp } from './apply.ts';
+import { listed } from '../words.ts';
+import { rebootOfStaged, staysUp } from './apply.ts';
 import type { Going } from './going-down.ts';
 import { type PowerCommandTask, type PowerTask, wipesState } from './types.ts';
 
@@ -41,6 +43,12 @@ export function isVersionOpen(record: Going['record']): boolean {
   return record.facts.version.status === 'loading' && !isSilent(record);
 }
 
+/** Whether the node next boots with whatever is on its disk. A run that applies a configuration knows what that is. */
+export function bootsFromDisk(task: PowerTask): boolean {
+  if (task.kind === 'apply' || task === rebootOfStaged) return false;
+  return task.kind !== 'reset' || !wipesState(task);
+}
+
 /** An unhealthy node may be taken down: reboots exist for that. A silent one cannot receive the command. */
 export function nodeFindings(input: PlanInput, task: PowerTask, { record, name }: Going): readonly Finding[] {
   const about = { address: record.address };
@@ -56,6 +64,7 @@ export function nodeFindings(input: PlanInput, task: PowerTask, { record, name }
       : []),
     ...modeFindings(input, task, { name, version, address: record.address }),
     ...rollbackFindings(task, record, name),
+    ...(bootsFromDisk(task) ? pendingOrUnknown(input.survey, { name, address: record.address }) : []),
   ];
 }
 
@@ -167,6 +176,19 @@ export function clusterEndpointFindings(
       address,
     }),
   );
+}
+
+/**
+ * Talos moves a virtual IP only when its holder's etcd stops, or its API server's pod is gone at one of the checks every 15 s
+ * (operator/vip.go), and has no call to move it. The holder's API server must restart in any order of nodes.
+ */
+export function virtualIpFindings({ survey }: PlanInput): readonly Finding[] {
+  const addresses = [...virtualHosts(survey)];
+  if (addresses.length === 0) return [];
+  const reason = `the virtual IP ${listed(addresses)} refuses kubectl for about 50 s whenever its holder's API server restarts, up to three times`;
+  return [
+    finding('warning', reason, 'to avoid that, point kubectl at another control plane or a load balancer'),
+  ];
 }
 
 function untilBack(task: PowerTask): string {

@@ -118,7 +118,7 @@ export interface PowerPlan {
   readonly checks: readonly PowerCheck[];
   /** What remains to do after the last node. */
   readonly afterwards: readonly Afterwards[];
-  readonly verdict: 'reading' | 'ready' | 'blocked';
+  readonly verdict: 'reading' | 'ready' | 'blocked' | 'nothing to do';
 }
 
 export type Reset = Extract<PowerTask, { readonly kind: 'reset' }>;

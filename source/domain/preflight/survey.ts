@@ -1,4 +1,5 @@
 import type { ChangeStanding } from '../apply/change.ts';
+import type { Pending } from '../drift/node-drift.ts';
 import type { HealthReport } from '../health/types.ts';
 import { type Loaded, loading } from '../loaded.ts';
 import type { Taint } from './disruptions.ts';
@@ -37,6 +38,8 @@ export interface MachineConfiguration {
   readonly oldContainerd?: readonly string[];
   /** Kinds of the other documents on the disk, also those staged for the next boot; missing if there are none. */
   readonly documents?: readonly string[];
+  /** Why the next boot brings another configuration; missing if it does not, and before Talos 1.10, which does not report it. */
+  readonly pending?: Pending;
 }
 
 /** A partition that Talos boots from, identified by its label. */

@@ -10,6 +10,7 @@ import { meanwhile } from '../preflight/availability.ts';
 import { configurationAgainst } from '../preflight/documents.ts';
 import { endpointFor } from '../preflight/endpoint.ts';
 import { type EtcdAgainst, etcdAgainst } from '../preflight/etcd.ts';
+import { pendingOrUnknown } from '../preflight/pending.ts';
 import type { Finding, PlanInput } from '../preflight/plan.ts';
 import { commandOn, programFor } from '../preflight/planned-commands.ts';
 import { surveyOf } from '../preflight/survey.ts';
@@ -193,6 +194,7 @@ function foundFor(restarted: Restarted, action: Restart, ofEtcd: readonly string
     meanwhile: meanwhile(input.etcd, goingDown, input.nodes, null),
     warnings: [
       ...(stuck ? [stuck.reason] : []),
+      ...pendingOrUnknown(input.survey, node).map(({ reason }) => reason),
       ...ofEtcd,
       ...wayBackWarnings(restarted, action),
       ...endpointWarnings(node, input),

@@ -3,6 +3,7 @@ import * as YAML from 'yaml';
 import * as z from 'zod';
 import type { MachineConfiguration } from '../../domain/preflight/survey.ts';
 import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
+import { digestOf } from './configuration-digest.ts';
 import { unquoted } from './configuration-text.ts';
 
 /** Configurations with long manifests in them are some 100 kB; more than this is not read. In characters. */
@@ -127,8 +128,7 @@ function containerdOf(
 
 const shown = (value: string | null | undefined): string | null => (value ? sanitizeLine(value) : null);
 
-function readSpec(spec: unknown): MachineConfiguration {
-  const documents = documentsOf(spec).filter((one) => one !== null);
+function readSpec(documents: readonly unknown[]): MachineConfiguration {
   // No machine runs without one: an empty one would say that it has no virtual address, and the like.
   if (documents.length === 0) throw new Error('no document');
   const others = documents.map((one) => document.parse(one));
@@ -167,15 +167,26 @@ export interface PrintedConfiguration {
   readonly isOnDisk: boolean;
   /** null where it cannot be read: nothing may be said about why, as it would quote the configuration. */
   readonly value: MachineConfiguration | null;
+  /** Identifies its values, and says when it was written; missing if it cannot be read. */
+  readonly revision?: { readonly digest: string; readonly updatedAt: number | null };
 }
+
+const resource = z.object({
+  metadata: z.object({ updated: z.string().nullish() }).nullish(),
+  spec: z.unknown(),
+});
 
 function readOne(text: string): PrintedConfiguration {
   const node = /^node: *["']?([^\s"']+)["']? *$/m.exec(text)?.[1] ?? null;
   const isOnDisk = /^ {4}id: *["']?persistent\b/m.test(text);
   if (text.length > longest) return { node, isOnDisk, value: null };
   try {
-    const { spec } = z.object({ spec: z.unknown() }).parse(YAML.parse(text, options));
-    return { node, isOnDisk, value: readSpec(spec) };
+    const { metadata, spec } = resource.parse(YAML.parse(text, options));
+    const documents = documentsOf(spec).filter((one) => one !== null);
+    const fields = documents.map((one) => document.parse(one));
+    const digest = digestOf(fields.map((value) => ({ kind: value.kind ?? 'v1alpha1', name: null, value })));
+    const updatedAt = metadata?.updated ? Date.parse(metadata.updated) : null;
+    return { node, isOnDisk, value: readSpec(documents), revision: { digest, updatedAt } };
   } catch {
     return { node, isOnDisk, value: null };
   }

@@ -124,6 +124,8 @@ function verdictOf({ plan }: PowerNow): { readonly text: string; readonly tone: 
   const note = passed === 0 ? '' : `, ${passed} overridden`;
   if (plan.verdict === 'ready') return { text: `${statusGlyphs.passed} ready${note}`, tone: 'passed' };
   if (plan.verdict === 'reading') return { text: `${statusGlyphs.reading} reading`, tone: 'reading' };
+  if (plan.verdict === 'nothing to do')
+    return { text: `${statusGlyphs.passed} nothing to do`, tone: 'passed' };
   const blocked = plan.checks.filter(({ status }) => status === 'blocked').length;
   const count = blocked === 0 ? '' : `${blocked} `;
   return { text: `${statusGlyphs.blocked} ${count}blocked${note}`, tone: 'blocked' };

@@ -62,3 +62,14 @@ it('Talos in a container gets only what needs no reboot', () => {
     summary: 'w-1 runs in a container, which cannot be rebooted through Talos',
   });
 });
+
+it('has nothing to do, and is not blocked, if every node is up to date', () => {
+  const input = makeInput({ nodes: [...controlPlanes(3), ...workers(1)] });
+  const changes = { [worker]: { kind: 'left out', reason: 'up to date' } as const };
+  const task = { kind: 'apply', source: 'folder', trial: 120, kubernetes: false } as const;
+  const plan = (...addresses: readonly string[]) =>
+    makePowerPlan({ ...input, survey: { ...input.survey, changes } }, { task, addresses, overrides: [] });
+  expect(plan(worker).verdict).toBe('nothing to do');
+  expect(plan(worker).checks.filter(({ status }) => status === 'blocked')).toEqual([]);
+  expect(plan(worker, '10.9.9.9').verdict).toBe('blocked');
+});

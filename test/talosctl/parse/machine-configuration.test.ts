@@ -44,6 +44,7 @@ describe('a machine configuration', () => {
     const recording = readRecordings('v1.13.3', 'healthy').find(({ argv }) => argv.includes('machineconfig'));
     expect(readConfigurations(recording?.stdout ?? '')).toEqual([
       {
+        revision: { digest: expect.stringMatching(/^[\da-f]{64}$/), updatedAt: expect.any(Number) },
         node: '192.168.1.101',
         isOnDisk: false,
         value: {
@@ -192,8 +193,8 @@ name: not-an-address
       documents: ['Layer2VIPConfig'],
     };
     expect(readConfigurations(`${printedOf('a')}---\r\n${printedOf('b')}`)).toEqual([
-      { node: 'a', isOnDisk: false, value },
-      { node: 'b', isOnDisk: false, value },
+      { node: 'a', isOnDisk: false, value, revision: expect.anything() },
+      { node: 'b', isOnDisk: false, value, revision: expect.anything() },
     ]);
   });
 

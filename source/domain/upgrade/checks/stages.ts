@@ -7,6 +7,7 @@ import { isVersion } from '../../minors.ts';
 import type { NodeRecord } from '../../node.ts';
 import { bootedAt, freshBoot, isOnTheWay, notByWaiting, stuckOf } from '../../on-the-way.ts';
 import { finding, overridable } from '../../preflight/finding.ts';
+import { pendingFindings } from '../../preflight/pending.ts';
 import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { surveyOf } from '../../preflight/survey.ts';
 import { compareVersions } from '../../versions.ts';
@@ -17,6 +18,7 @@ import {
   factsAt,
   notSilent,
   readingText,
+  targetsOf,
   unreadFindings,
 } from './check.ts';
 
@@ -50,13 +52,24 @@ export const stagesCheck: CheckRule = (input, draft) => {
   const factsOf = factsAt(input);
   const stages = answersOf(draft.nodes, input, (address) => factsOf(address).machineStatus);
   const services = answersOf(draft.nodes, input, (address) => factsOf(address).services);
+  const targets = notSilent(targetsOf(draft), input);
+  const configurations = answersOf(
+    targets,
+    input,
+    (address) => surveyOf(input.survey, address).configuration,
+  );
   const findings = [
     // A silent node may stay in its last stage for long. The check `nodes` reports the silence.
     ...notSilent(draft.nodes, input).flatMap((node) => findingsFor(node, input)),
     ...unreadFindings('the stage', stages.unread),
     ...unreadFindings('the services', services.unread),
+    ...targets.flatMap((node) => pendingFindings(input.survey, node)),
+    ...unreadFindings('the staged and trial configurations', configurations.unread),
   ];
-  const reading = readingText('the stage', stages.reading) ?? readingText('the services', services.reading);
+  const reading =
+    readingText('the stage', stages.reading) ??
+    readingText('the services', services.reading) ??
+    readingText('the configuration', configurations.reading);
   const passed = 'all nodes are running and ready, and all services are healthy';
   return conclude({ id: 'stages', title: 'Stages', passed, findings, reading }, input);
 };

@@ -1,0 +1,78 @@
+import { describe, expect, it } from 'vitest';
+import { type Loaded, loading } from '../../../source/domain/loaded.ts';
+import { makePowerPlan } from '../../../source/domain/power/make-power-plan.ts';
+import type { PowerTask } from '../../../source/domain/power/types.ts';
+import type { Finding } from '../../../source/domain/preflight/plan.ts';
+import type { MachineConfiguration } from '../../../source/domain/preflight/survey.ts';
+import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
+import { ok } from '../../helpers/nodes.ts';
+import { controlPlanes, makeInput, readSurvey } from '../../helpers/plans.ts';
+
+const address = '10.0.0.2';
+const plain = { installImage: null, extraKernelArguments: [], clusterEndpoint: null, virtualAddresses: [] };
+const inputWith = (configuration: Loaded<MachineConfiguration>) =>
+  makeInput({
+    nodes: controlPlanes(3),
+    surveys: { [address]: readSurvey({ configuration }) },
+    choices: { target: { version: 'v1.13.9', image: null } },
+  });
+const planOf = (task: PowerTask, configuration: Loaded<MachineConfiguration>) =>
+  makePowerPlan(inputWith(configuration), { task, addresses: [address], overrides: [] });
+const said = ({ checks }: { readonly checks: readonly { readonly findings: readonly Finding[] }[] }) =>
+  checks.flatMap(({ findings }) => findings.map(({ status, reason }) => `${status}: ${reason}`)).join('\n');
+
+const reboot = { kind: 'reboot', mode: 'default', drain: true } as const;
+const reset = {
+  kind: 'reset',
+  graceful: true,
+  reboot: true,
+  wipeMode: 'all',
+  userDisks: [],
+  snapshot: false,
+} as const;
+
+describe.each([
+  ['staged', /warning: cp-2 has a staged configuration/],
+  ['trial', /warning: cp-2 has a configuration on trial/],
+] as const)('a configuration that is %s', (pending, words) => {
+  const configuration = ok({ ...plain, pending });
+
+  it('is named before an upgrade', () => {
+    expect(said(makePlan(inputWith(configuration)))).toMatch(words);
+  });
+
+  it.each<PowerTask>([
+    reboot,
+    { kind: 'shutdown', force: false },
+    { kind: 'rollback' },
+    { ...reset, labels: ['EPHEMERAL'] },
+  ])('is named before a $kind', (task) => {
+    expect(said(planOf(task, configuration))).toMatch(words);
+  });
+
+  it('is not named if it is wiped', () => {
+    expect(said(planOf({ ...reset, labels: [] }, configuration))).not.toMatch(words);
+  });
+});
+
+it('a reboot waits for the configuration, and warns if it cannot be read', () => {
+  expect(planOf(reboot, loading).verdict).toBe('reading');
+  const error = { kind: 'permission', message: 'not authorized', hint: null } as const;
+  const plan = planOf(reboot, { status: 'failed', error, at: 0 });
+  expect(plan.verdict).toBe('ready');
+  expect(said(plan)).toMatch(/warning: unknown whether cp-2 has a configuration staged or on trial/);
+});
+
+it('an upgrade of Kubernetes says that a virtual IP refuses kubectl for a while', () => {
+  const task = {
+    kind: 'apply',
+    source: 'upgrade',
+    trial: 300,
+    kubernetes: true,
+    upgrade: { to: 'v1.34.3' },
+  } as const;
+  expect(said(planOf(task, ok({ ...plain, virtualAddresses: ['10.0.0.100'] })))).toMatch(
+    /warning: the virtual IP 10\.0\.0\.100 refuses kubectl for about 50 s/,
+  );
+  expect(said(planOf(task, ok(plain)))).not.toMatch(/kubectl/);
+});
