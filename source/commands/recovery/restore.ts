@@ -1,4 +1,3 @@
-import path from 'node:path';
 import { planesOf } from '../../domain/etcd-members.ts';
 import { withSight } from '../../domain/recovery/next-restore.ts';
 import {
@@ -12,9 +11,8 @@ import { startMemory } from '../../domain/recovery/restore-state.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import { openRestoreReader } from '../../program/recovery/restore-reader.ts';
-import { type OpenedSnapshot, openSnapshot } from '../../program/recovery/snapshots.ts';
+import { decryptionOf, type OpenedSnapshot, openSnapshot } from '../../program/recovery/snapshots.ts';
 import { exitCodes } from '../../text/errors.ts';
-import { quoteForShell } from '../../text/shell-quote.ts';
 import { wrapWords } from '../../text/width.ts';
 import { jsonText, type Output, warn } from '../shared/print.ts';
 import { commandsOfRestore } from './restore-commands.ts';
@@ -22,8 +20,7 @@ import { commandsOfRestore } from './restore-commands.ts';
 /** An encrypted snapshot was decrypted for this check alone. */
 function byHand({ file, encrypted, isCopy }: OpenedSnapshot, ageIdentity: string | null): SnapshotByHand {
   if (encrypted === null) return { file, isCopy, before: [] };
-  const name = path.basename(encrypted, '.age');
-  const command = quoteForShell(['age', '--decrypt', '-i', ageIdentity ?? '', '-o', name, encrypted]);
+  const { file: name, command } = decryptionOf(encrypted, ageIdentity ?? '');
   return { file: name, isCopy, before: ['The snapshot must be decrypted first:', { command }] };
 }
 
@@ -70,10 +67,10 @@ export async function planRestore(
     );
     return { text: `${wrapped.join('\n')}\n`, exitCode };
   }
-  const { file, encrypted, revision, isCopy } = opened;
+  const { file, encrypted, revision, isCopy, why } = opened;
   const restore = {
     step,
-    snapshot: { path: encrypted ?? file, isEncrypted: encrypted !== null, revision, isCopy },
+    snapshot: { path: encrypted ?? file, isEncrypted: encrypted !== null, revision, isCopy, why },
     silent: step === 'has quorum' ? [] : planesOf(sight.nodes).silent.map(({ address }) => address),
     commands: lines.flatMap((line) => (typeof line === 'string' ? [] : [line.command])),
     warnings: restoreWarnings(context, preview),
