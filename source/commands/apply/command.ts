@@ -6,7 +6,7 @@ const options = {
   trial: {
     type: 'string',
     value: 'DURATION',
-    help: 'how long a new configuration is on trial, e.g. 90s or 5m; default: 2m',
+    help: 'how long a new configuration is on trial, e.g. 90s or 5m; default: 2m; at least 5m if a static pod changes',
   },
   kubernetes: { type: 'boolean', help: 'apply Kubernetes versions, too, within the cluster’s minor' },
   remove: { type: 'boolean', help: 'remove what only the node has, except Kubernetes images' },

@@ -10,6 +10,7 @@ import { kubernetesPatchOf, type ReleaseTable } from '../releases.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import { compareVersions } from '../versions.ts';
 import { listed } from '../words.ts';
+import { isPodOf, unreadyOf } from './pods.ts';
 
 /** The parts of Kubernetes that Talos runs, in the order of an upgrade: none may be newer than the API servers. */
 export const kubernetesParts = [
@@ -115,7 +116,7 @@ const versionedTag = /^(v?\d+\.\d+\.\d+)(-(?:fat|slim))?$/;
 export const withoutVariant = (tag: string): string => versionedTag.exec(tag)?.[1] ?? tag;
 
 /** Why a part cannot go from one version to the other; null if it can. A bad patch can be taken back. */
-function whyNotFrom(version: string, part: KubernetesPart, to: string): Refused | null {
+export function whyNotFrom(version: string, part: KubernetesPart, to: string): Refused | null {
   const minor = minorOf(version) ?? '';
   const distance = minorDistance(minor, minorOf(to) ?? '');
   if (distance < 0) {
@@ -255,22 +256,9 @@ export function kubernetesTarget(
   return { to: isAhead ? newest : patch };
 }
 
-const isOf = ({ id }: StaticPod, part: KubernetesPart): boolean => id.startsWith(`kube-system/${part}-`);
-
 /** A tag may have a variant after its version. */
 export const hasVersion = (image: string, version: string): boolean =>
   new RegExp(`:${version.replaceAll('.', '\\.')}(?:-(?:fat|slim))?(?:@|$)`).test(image);
-
-/** Whether a pod has a newer image than the one to come: the upgrade takes a bad patch back. */
-const isAhead = ({ images }: StaticPod, to: string): boolean =>
-  images.some((image) => {
-    const tag = parseImage(image)?.tag ?? '';
-    return isVersion(tag) && compareVersions(tag, to) > 0;
-  });
-
-/** A pod that is still to be taken back may be ill. */
-const unreadyOf = (pods: readonly StaticPod[], to: string): readonly string[] =>
-  pods.filter((pod) => pod.isReady !== true && !isAhead(pod, to)).map(({ id }) => id.split('/').at(-1) ?? id);
 
 /** What runs on a node of Kubernetes; undefined for values that cannot be read. */
 export interface RunningParts {
@@ -287,7 +275,7 @@ export function unmetConditions({ to, part }: KubernetesUpgrade, running: Runnin
   const { pods, kubelet } = running;
   if (pods === undefined) return ['its static pods cannot be read'];
   const unready = unreadyOf(pods, to);
-  const own = pods.find((pod) => part !== undefined && isOf(pod, part));
+  const own = pods.find((pod) => part !== undefined && isPodOf(pod, part));
   const isNew =
     part === 'kubelet'
       ? withoutVariant(kubelet ?? '') === to
@@ -325,58 +313,4 @@ const remedies: readonly (readonly [RegExp, string])[] = [
 export function withRemedy(words: string): string {
   const [, remedy] = remedies.find(([pattern]) => pattern.test(words)) ?? [];
   return remedy === undefined ? words : `${words}. ${remedy}`;
-}
-
-/** The static pods of a control plane, by its name; undefined if they cannot be read. */
-export type ControlPlanePods = readonly (readonly [name: string, pods: readonly StaticPod[] | undefined])[];
-
-/** Why a part cannot go on from what runs: a configuration without its image does not tell. */
-function againstRunning({ to, part }: KubernetesUpgrade, pods: readonly StaticPod[]): readonly string[] {
-  if (part === undefined) return [];
-  const images = pods.filter((pod) => isOf(pod, part)).flatMap((pod) => pod.images);
-  const versions = images.map((image) => parseImage(image)?.tag ?? '').filter(isVersion);
-  return versions.flatMap((version) => whyNotFrom(version, part, to)?.reason ?? []);
-}
-
-/** An older patch cures what is ill. Only the last API server that is well must not restart. */
-function againstWayBack({ part }: KubernetesUpgrade, all: ControlPlanePods, node: string | null) {
-  const well = all.filter(([, pods]) =>
-    pods?.some((pod) => isOf(pod, 'kube-apiserver') && pod.isReady === true),
-  );
-  const isLast = part === 'kube-apiserver' && all.length > 1 && well.length === 1 && well[0]?.[0] === node;
-  return isLast
-    ? [`only the API server of ${node} is ready: skip it now, and run this again afterwards`]
-    : [];
-}
-
-/**
- * What speaks against the next step: one API server may restart only while all others are well.
- *
- * @param node - whose step it is; null: of the whole upgrade
- */
-export function stepBlockers(
-  upgrade: KubernetesUpgrade,
-  all: ControlPlanePods,
-  node: string | null = null,
-): readonly string[] {
-  const { to, part } = upgrade;
-  if (all.length === 0) return ['no control plane is known'];
-  const isBack = all.some(([, pods]) => pods?.some((pod) => isAhead(pod, to)));
-  if (isBack) {
-    const running = all.flatMap(([name, pods = []]) =>
-      againstRunning(upgrade, pods).map((reason) => `${name}: ${reason}`),
-    );
-    return [...running, ...againstWayBack(upgrade, all, node)];
-  }
-  return all.flatMap(([name, pods]) => {
-    if (pods === undefined || pods.length === 0) return [`the static pods of ${name} cannot be read`];
-    const unready = unreadyOf(pods, to);
-    const server = pods.find((pod) => isOf(pod, 'kube-apiserver'));
-    const isOld = part !== 'kube-apiserver' && !server?.images.some((image) => hasVersion(image, to));
-    return [
-      ...(unready.length === 0 ? [] : [`not ready on ${name}: ${listed(unready)}`]),
-      ...(isOld ? [`the API server of ${name} does not run ${to}, and ${part} must not be newer`] : []),
-      ...againstRunning(upgrade, pods).map((reason) => `${name}: ${reason}`),
-    ];
-  });
 }

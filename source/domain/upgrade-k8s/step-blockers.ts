@@ -1,9 +1,9 @@
 import { parseImage } from '../image-reference.ts';
-import { isVersion, minorAfter, minorDistance, minorOf } from '../minors.ts';
+import { isVersion } from '../minors.ts';
 import type { Role } from '../node.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import { listed } from '../words.ts';
-import { hasVersion, type KubernetesPart, type KubernetesUpgrade } from './images.ts';
+import { hasVersion, type KubernetesUpgrade, whyNotFrom } from './images.ts';
 import { isAhead, isPodOf, unreadyOf } from './pods.ts';
 import type { ApiServerState } from './serving.ts';
 
@@ -29,24 +29,6 @@ const hasServer = ({ pods = [] }: ControlPlaneNow, version: string): boolean =>
   pods.some(
     (pod) => isPodOf(pod, 'kube-apiserver') && pod.images.some((image) => hasVersion(image, version)),
   );
-
-/** Why a part cannot go from one version to the other; null if it can. A bad patch can be taken back. */
-function whyNotFrom(
-  version: string,
-  part: KubernetesPart,
-  to: string,
-): { reason: string; remedy: string } | null {
-  const minor = minorOf(version) ?? '';
-  const distance = minorDistance(minor, minorOf(to) ?? '');
-  if (distance < 0) {
-    const remedy = `choose a version of Kubernetes ${minor} or newer: it cannot go back to an older minor`;
-    return { reason: `${part} is newer than ${to}: ${version}`, remedy };
-  }
-  if (distance <= 1) return null;
-  const next = minorAfter(minor);
-  const remedy = `upgrade Kubernetes to ${next} first: --to ${next}`;
-  return { reason: `${part} has ${version}, and Kubernetes cannot skip a minor version`, remedy };
-}
 
 /** Why a part cannot go on from what runs: a configuration without its image does not tell. */
 function againstRunning(
@@ -103,7 +85,7 @@ function ailmentsOn({ to, part }: KubernetesUpgrade, plane: ControlPlaneNow): re
  *
  * @param node - whose step it is; null: of the whole upgrade
  */
-export function blockersOfStep(
+export function stepBlockers(
   upgrade: KubernetesUpgrade,
   all: readonly ControlPlaneNow[],
   node: StepNode | null = null,

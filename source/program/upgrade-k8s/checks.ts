@@ -6,7 +6,7 @@ import type { Finding } from '../../domain/preflight/plan.ts';
 import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
 import { lostResources, removedText, removedUses } from '../../domain/upgrade-k8s/removals.ts';
 import { unaskedWarning } from '../../domain/upgrade-k8s/serving.ts';
-import { blockersOfStep, serversToRepair } from '../../domain/upgrade-k8s/step-blockers.ts';
+import { serversToRepair, stepBlockers } from '../../domain/upgrade-k8s/step-blockers.ts';
 import { listed } from '../../domain/words.ts';
 import { kubeconfigNow } from '../../state/preflight/survey.ts';
 import { selectNodes } from '../../state/selectors.ts';
@@ -109,9 +109,7 @@ async function ofControlPlanes(
   const unasked = all.flatMap(({ name, server }) => (server.kind === 'unasked' ? [{ name, ...server }] : []));
   const names = unasked.map(({ name }) => name);
   return [
-    ...blockersOfStep({ to, part: 'kube-apiserver' }, all).map((reason) =>
-      finding('blocked', reason, remedy),
-    ),
+    ...stepBlockers({ to, part: 'kube-apiserver' }, all).map((reason) => finding('blocked', reason, remedy)),
     ...serversToRepair(to, all).map(({ name }) =>
       finding(
         'warning',

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type KubernetesPart, kubernetesParts } from '../../../source/domain/upgrade-k8s/images.ts';
-import { blockersOfStep, type ControlPlaneNow } from '../../../source/domain/upgrade-k8s/step-blockers.ts';
+import { type ControlPlaneNow, stepBlockers } from '../../../source/domain/upgrade-k8s/step-blockers.ts';
 
 const down = { kind: 'down', why: '/readyz is not responding' } as const;
 
@@ -35,16 +35,16 @@ describe('a step of an upgrade', () => {
   const upgrade = { to: 'v1.36.3', part: 'kube-apiserver' } as const;
 
   it('never goes back, and skips no minor, whatever the configuration says', () => {
-    expect(blockersOfStep(upgrade, [plane('intel', 'v1.37.0')])).toEqual([
+    expect(stepBlockers(upgrade, [plane('intel', 'v1.37.0')])).toEqual([
       'intel: kube-apiserver is newer than v1.36.3: v1.37.0',
     ]);
-    expect(blockersOfStep(upgrade, [plane('intel', 'v1.34.1')])).toHaveLength(1);
-    expect(blockersOfStep(upgrade, [])).toEqual(['no control plane is known']);
+    expect(stepBlockers(upgrade, [plane('intel', 'v1.34.1')])).toHaveLength(1);
+    expect(stepBlockers(upgrade, [])).toEqual(['no control plane is known']);
   });
 
   it('does not start while a static pod is not ready or cannot be read', () => {
-    expect(blockersOfStep(upgrade, [plane('intel', 'v1.36.1')])).toEqual([]);
-    expect(blockersOfStep(upgrade, [plane('intel', 'v1.36.1', undefined, false), unread])).toEqual([
+    expect(stepBlockers(upgrade, [plane('intel', 'v1.36.1')])).toEqual([]);
+    expect(stepBlockers(upgrade, [plane('intel', 'v1.36.1', undefined, false), unread])).toEqual([
       'not ready on intel: kube-apiserver-intel',
       'the static pods of m1mac cannot be read',
     ]);
@@ -52,7 +52,7 @@ describe('a step of an upgrade', () => {
 
   it('does not follow an API server that is "ready" and does not serve', () => {
     const all = [plane('intel', 'v1.36.1'), plane('ryzen', 'v1.36.3', down)];
-    expect(blockersOfStep(upgrade, all, on('intel'))).toEqual([
+    expect(stepBlockers(upgrade, all, on('intel'))).toEqual([
       `the API server of ryzen does not serve: ${down.why}`,
     ]);
   });
@@ -63,13 +63,13 @@ describe('a step of an upgrade', () => {
       plane('ryzen', 'v1.36.2', down, false),
       plane('m1mac', 'v1.36.2', down),
     ];
-    expect(blockersOfStep(upgrade, all)).toEqual([]);
-    expect(blockersOfStep(upgrade, all, on('ryzen'))).toEqual([]);
-    expect(blockersOfStep(upgrade, all, on('intel'))).toEqual(restarts);
+    expect(stepBlockers(upgrade, all)).toEqual([]);
+    expect(stepBlockers(upgrade, all, on('ryzen'))).toEqual([]);
+    expect(stepBlockers(upgrade, all, on('intel'))).toEqual(restarts);
   });
 
   it('never makes a kubelet newer than an API server', () => {
-    expect(blockersOfStep({ to: 'v1.36.3', part: 'kubelet' }, [plane('intel', 'v1.36.1')])).toEqual([
+    expect(stepBlockers({ to: 'v1.36.3', part: 'kubelet' }, [plane('intel', 'v1.36.1')])).toEqual([
       'the API server of intel does not run v1.36.3, and kubelet must not be newer',
     ]);
   });
@@ -80,16 +80,16 @@ describe('the way back to an older patch', () => {
   const all = [plane('intel', 'v1.36.3'), plane('ryzen', 'v1.36.3', down), plane('m1mac', 'v1.36.3')];
 
   it.each(kubernetesParts)('is open for %s on a broken control plane, and on a worker', (part) => {
-    expect(blockersOfStep(back(part), all, on('ryzen'))).toEqual([]);
-    expect(blockersOfStep(back(part), all, { ...on('worker'), role: 'worker' })).toEqual([]);
+    expect(stepBlockers(back(part), all, on('ryzen'))).toEqual([]);
+    expect(stepBlockers(back(part), all, { ...on('worker'), role: 'worker' })).toEqual([]);
   });
 
   it('restarts no API server that serves while another is down or unknown', () => {
     for (const part of ['kube-apiserver', 'kube-scheduler', 'kubelet'] as const) {
-      expect(blockersOfStep(back(part), all, on('intel'))).toEqual(restarts);
-      expect(blockersOfStep(back(part), [plane('intel', 'v1.36.3'), unread], on('intel'))).toEqual(restarts);
+      expect(stepBlockers(back(part), all, on('intel'))).toEqual(restarts);
+      expect(stepBlockers(back(part), [plane('intel', 'v1.36.3'), unread], on('intel'))).toEqual(restarts);
     }
-    expect(blockersOfStep(back('kube-controller-manager'), all, on('intel'))).toEqual([]);
-    expect(blockersOfStep(back('kube-apiserver'), [plane('intel', 'v1.36.3')], on('intel'))).toEqual([]);
+    expect(stepBlockers(back('kube-controller-manager'), all, on('intel'))).toEqual([]);
+    expect(stepBlockers(back('kube-apiserver'), [plane('intel', 'v1.36.3')], on('intel'))).toEqual([]);
   });
 });

@@ -8,7 +8,7 @@ import {
   withoutVariant,
   withRemedy,
 } from '../../../domain/upgrade-k8s/images.ts';
-import { blockersOfStep, type ControlPlaneNow } from '../../../domain/upgrade-k8s/step-blockers.ts';
+import { type ControlPlaneNow, stepBlockers } from '../../../domain/upgrade-k8s/step-blockers.ts';
 import { compareVersions } from '../../../domain/versions.ts';
 import { readDocuments } from '../../../talosctl/parse/configuration-documents.ts';
 import type { HandsOptions, Tell } from '../hands.ts';
@@ -46,7 +46,7 @@ export async function whyNoStep(
   const { address, name } = node;
   const part = upgrade?.part;
   if (!part) return [];
-  const against = [...againstKubelet(options, node, upgrade), ...blockersOfStep(upgrade, all, node)];
+  const against = [...againstKubelet(options, node, upgrade), ...stepBlockers(upgrade, all, node)];
   if (against.length > 0) return against;
   const read = readDocuments(configurations.textFor(address) ?? '');
   const image = 'documents' in read ? imageIn(read.documents, part) : null;
