@@ -14,6 +14,7 @@ import { documentsText } from '../talosctl/parse/configuration-documents.ts';
 import type { Via } from '../talosctl/reading.ts';
 import { writtenContract } from './deploy-files.ts';
 import { givenBy } from './given.ts';
+import { configuredClusterId } from './joining-secrets.ts';
 
 /** The cluster of the talosconfig, as one of its control planes reports it. */
 export interface FoundCluster extends JoinedCluster {
@@ -23,10 +24,6 @@ export interface FoundCluster extends JoinedCluster {
 
 const timeoutMs = 10_000;
 
-const idOf = (documents: readonly ConfigurationDocument[]): unknown =>
-  valueAt(documents, 'v1alpha1', 'cluster', 'id') ??
-  valueAt(documents, 'DiscoveryIdentityConfig', 'clusterID');
-
 /** Whether the folder has the secrets of another cluster. */
 function isForeign(folder: string, documents: readonly ConfigurationDocument[]): boolean {
   const file = path.join(folder, 'secrets.yaml');
@@ -35,7 +32,7 @@ function isForeign(folder: string, documents: readonly ConfigurationDocument[]):
     readonly cluster?: { readonly id?: unknown };
     readonly certs?: { readonly os?: { readonly crt?: unknown } };
   } | null;
-  const id = idOf(documents);
+  const id = configuredClusterId(documents);
   // A cluster without an ID is known by its Talos CA. The ID comes first, because it outlasts a rotation of the CA.
   const [own, theirs] = id
     ? [secrets?.cluster?.id, id]

@@ -34,10 +34,15 @@ export function acceptedSecrets(text: string): string | null {
 
 /** Fields of `cluster`, and the documents that have them since Talos 1.14. */
 const identity = { fields: ['id', 'secret'], kinds: ['DiscoveryIdentityConfig'] };
-const withEncryption = {
-  fields: [...identity.fields, 'secretboxEncryptionSecret', 'aescbcEncryptionSecret'],
-  kinds: [...identity.kinds, 'KubeEtcdEncryptionConfig'],
+const encryption = {
+  fields: ['secretboxEncryptionSecret', 'aescbcEncryptionSecret'],
+  kinds: ['KubeEtcdEncryptionConfig'],
 };
+const discovery = { fields: ['discovery'], kinds: ['DiscoveryServiceConfig'] };
+
+export const configuredClusterId = (documents: readonly ConfigurationDocument[]): unknown =>
+  valueAt(documents, 'v1alpha1', 'cluster', 'id') ??
+  valueAt(documents, 'DiscoveryIdentityConfig', 'clusterID');
 
 function documentsIn(text: string): readonly ConfigurationDocument[] {
   const read = readDocuments(text);
@@ -58,8 +63,13 @@ const clusterIn = (documents: readonly ConfigurationDocument[]) =>
 export function withClusterSecrets(made: string, running: string, hasPlaceholders: boolean): string {
   const [own, theirs] = [documentsIn(made), documentsIn(running)];
   if (!hasPlaceholders && !valueAt(theirs, 'v1alpha1', 'cluster', 'aescbcEncryptionSecret')) return made;
-  const { fields, kinds } =
-    valueAt(own, 'v1alpha1', 'machine', 'type') === 'worker' ? identity : withEncryption;
+  const parts = [
+    identity,
+    ...(valueAt(own, 'v1alpha1', 'machine', 'type') === 'worker' ? [] : [encryption]),
+    // talosctl turns discovery on, which is not valid without an ID.
+    ...(configuredClusterId(theirs) ? [] : [discovery]),
+  ];
+  const [fields, kinds] = [parts.flatMap((part) => part.fields), parts.flatMap((part) => part.kinds)];
   const cluster = Object.fromEntries([
     ...clusterIn(own).filter(([name]) => !fields.includes(name)),
     ...clusterIn(theirs).filter(([name]) => fields.includes(name)),

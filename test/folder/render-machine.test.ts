@@ -96,6 +96,12 @@ describe('the configuration of a machine', () => {
     expect(made.cluster).toEqual({ clusterName: 'homelab', ...own });
   });
 
+  it('has discovery off like a cluster without an ID, because Talos refuses it otherwise', () => {
+    const made = stringify({ cluster: { ...identity, discovery: { enabled: true } } });
+    const cluster = { discovery: { enabled: false } };
+    expect(parse(withClusterSecrets(made, stringify({ cluster }), true)).cluster).toEqual(cluster);
+  });
+
   it('of a worker gets no encryption key', () => {
     const made = stringify({ machine: { type: 'worker' }, cluster: identity });
     const running = stringify({ cluster: { ...identity, ...both } });
