@@ -17,7 +17,6 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { type RecoveryJob, withJob } from './job.ts';
 import { keepTalking } from './keep-talking.ts';
-import { commandsOfRestore } from './restore-commands.ts';
 import { doRestoreStep } from './restore-steps.ts';
 
 function exitCodeOf(end: RestoreEnd): number {
@@ -48,7 +47,6 @@ export async function restoreEtcd(
   signal.addEventListener('abort', voice.stop);
   const job = { ...given, voice };
   const reader = openRestoreReader(job.engine, job.found, snapshot, signal);
-  const commands = commandsOfRestore(job.found);
 
   async function look(): Promise<RestoreSight> {
     const seen = await reader.look();
@@ -61,7 +59,7 @@ export async function restoreEtcd(
   let step = nextRestore(sight, memory);
   if (!isRestoreEnd(step) && !isEtcdUsable(sight, memory)) await voice.say(introduction(sight, memory));
   while (!isRestoreEnd(step)) {
-    const next = await doRestoreStep({ job, reader, sight, memory, snapshot, signal, ...commands }, step);
+    const next = await doRestoreStep({ job, reader, sight, memory, snapshot, signal }, step);
     if (next === null) break;
     memory = next;
     // One question follows the other at once, because what is typed between them is dropped.
@@ -78,7 +76,7 @@ export async function restoreEtcd(
     return exitCodes.notHealthy;
   }
   if (isEtcdUsable(sight, memory) && step.kind !== 'leaderless') reader.answers.forget();
-  await voice.say(endLines({ sight, ...commands }, step));
+  await voice.say(endLines(sight, step));
   return exitCodeOf(step);
 }
 

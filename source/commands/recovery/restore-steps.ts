@@ -14,8 +14,8 @@ import {
 import {
   adviceLines,
   askedLines,
-  type RestoreContext,
   riskConfirmations,
+  talosctlOn,
   unsavedLines,
   waitWords,
   whyRetry,
@@ -33,7 +33,8 @@ import { takeFrom } from './snapshot.ts';
 /* Carries out the steps that `nextRestore` chooses. Each returns the new memory, or null if the restore cannot continue. */
 
 /** What a step works with. */
-export interface RestoreTools extends RestoreContext {
+export interface RestoreTools {
+  readonly sight: RestoreSight;
   readonly job: RecoveryJob & { readonly voice: TalkingVoice };
   readonly reader: RestoreReader;
   readonly memory: RestoreMemory;
@@ -72,7 +73,7 @@ async function openSaved({ job, signal }: RestoreTools, file: string): Promise<O
 
 async function ask(tools: RestoreTools, question: RestoreQuestion): Outcome {
   const { voice } = tools.job;
-  await voice.say(askedLines(tools, question));
+  await voice.say(askedLines(tools.sight, question));
   if (question.kind === 'choose') return choose(tools, question);
   if (question.kind === 'accept') await voice.confirm(...riskConfirmations[question.risk]);
   else await voice.confirm(nodeName(question.plane), 'continue without it');
@@ -86,10 +87,10 @@ async function save(tools: RestoreTools, { plane, canAsk }: Of<'save'>): Outcome
     await job.voice.say(lines);
     return { ...memory, saved: new Map(memory.saved).set(plane.address, isSaved) };
   };
-  if (!canAsk) return noted(false, unsavedLines(tools, plane));
+  if (!canAsk) return noted(false, unsavedLines(plane));
   await announce(tools, `saving what etcd has on ${name}`);
   const taken = await takeFrom([plane.address], openSnapshots(job.engine, job.found), `${reader.savedIn}/`);
-  if ('problem' in taken) return noted(false, unsavedLines(tools, plane));
+  if ('problem' in taken) return noted(false, unsavedLines(plane));
   if ('snapshot' in taken) {
     const revision = taken.info?.revision ?? 'unknown';
     return noted(true, [`Saved what etcd has on ${name}, revision ${revision}: ${taken.snapshot.path}`]);
@@ -113,7 +114,7 @@ async function sayNotWiped(
     isBack
       ? [
           `The kernel log of ${name} shows why, but ends with the restart. Follow it in another terminal during the next try:`,
-          tools.talosctl(plane, 'dmesg', '--follow'),
+          talosctlOn(plane, 'dmesg', '--follow'),
         ]
       : [`If ${name} did not restart, it could not wipe its disk: switch it off and on.`],
   );
@@ -171,7 +172,7 @@ export async function doRestoreStep(tools: RestoreTools, step: Exclude<RestoreSt
     case 'recover':
       return recover(tools, step);
     case 'advise':
-      await job.voice.say(adviceLines(tools, step));
+      await job.voice.say(adviceLines(sight, step));
       return {
         ...memory,
         advised: [...memory.advised, { address: step.plane.address, problem: step.problem }],

@@ -15,7 +15,6 @@ import { decryptionOf, type OpenedSnapshot, openSnapshot } from '../../program/r
 import { exitCodes } from '../../text/errors.ts';
 import { wrapWords } from '../../text/width.ts';
 import { jsonText, type Output, warn } from '../shared/print.ts';
-import { commandsOfRestore } from './restore-commands.ts';
 
 /** An encrypted snapshot was decrypted for this check alone. */
 function byHand({ file, encrypted, isCopy }: OpenedSnapshot, ageIdentity: string | null): SnapshotByHand {
@@ -54,10 +53,9 @@ export async function planRestore(
     if (process.stderr.isTTY) warn('checking what else a wipe would delete');
     preview = previewRestore(sight, await reader.measure(sight, memory, preview.step.planes));
   }
-  const context = { sight, ...commandsOfRestore(found) };
   const lines = [
     ...(opened.why === null ? [] : [opened.why]),
-    ...restorePreviewLines(context, preview, byHand(opened, ageIdentity)),
+    ...restorePreviewLines(sight, preview, byHand(opened, ageIdentity)),
   ];
   const step = restoreOutlook(sight, preview);
   const exitCode = exitCodeOf[step];
@@ -73,7 +71,7 @@ export async function planRestore(
     snapshot: { path: encrypted ?? file, isEncrypted: encrypted !== null, revision, isCopy, why },
     silent: step === 'has quorum' ? [] : planesOf(sight.nodes).silent.map(({ address }) => address),
     commands: lines.flatMap((line) => (typeof line === 'string' ? [] : [line.command])),
-    warnings: restoreWarnings(context, preview),
+    warnings: restoreWarnings(sight, preview),
   };
   return { text: jsonText({ restore }), exitCode };
 }

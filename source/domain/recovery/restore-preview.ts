@@ -15,7 +15,8 @@ import {
   adviceLines,
   askedLines,
   endLines,
-  type RestoreContext,
+  talosctlOn,
+  talosTuiCommand,
   unsavedLines,
   waitWords,
   wipeReasons,
@@ -58,28 +59,27 @@ export interface SnapshotByHand extends SnapshotToRestore {
   readonly before: readonly SaidLine[];
 }
 
-function saveLines(context: RestoreContext, saves: readonly SaveStep[]): readonly SaidLine[] {
+function saveLines(saves: readonly SaveStep[]): readonly SaidLine[] {
   const running = saves.filter(({ canAsk }) => canAsk);
   return [
     ...(running.length === 0
       ? []
       : ['Save what each control plane still has. It may be newer than your snapshot:']),
     ...running.map(({ plane }) =>
-      context.talosTui('etcd', 'snapshot', 'backups/', '-n', hostOf(plane.address)),
+      talosTuiCommand('etcd', 'snapshot', 'backups/', '-n', hostOf(plane.address)),
     ),
-    ...saves.filter(({ canAsk }) => !canAsk).flatMap(({ plane }) => unsavedLines(context, plane)),
+    ...saves.filter(({ canAsk }) => !canAsk).flatMap(({ plane }) => unsavedLines(plane)),
   ];
 }
 
 function stepLines(
-  context: RestoreContext,
+  sight: RestoreSight,
   preview: RestorePreview,
   snapshot: SnapshotByHand,
 ): readonly SaidLine[] {
-  const { sight, talosctl, talosTui } = context;
   const { step } = preview;
   const wipe = (node: NodeRecord): SaidLine =>
-    talosctl(node, ...wipeEtcdCommand(isApartOn(sight, node) ?? false));
+    talosctlOn(node, ...wipeEtcdCommand(isApartOn(sight, node) ?? false));
   switch (step.kind) {
     case 'wipe':
       return [
@@ -94,7 +94,7 @@ function stepLines(
         'etcd has no data on any control plane that responds.',
         ...snapshot.before,
         `Restore the snapshot on ${nodeName(step.plane)}, and on no other one:`,
-        talosctl(step.plane, ...restoreEtcdCommand(snapshot)),
+        talosctlOn(step.plane, ...restoreEtcdCommand(snapshot)),
         'The others join it. One that is off now must be wiped before it joins. When `talos-tui etcd` shows all members, restart the kubelets, the network plugin and the controllers, because their caches do not notice that the database went back.',
       ];
     case 'wait':
@@ -103,46 +103,45 @@ function stepLines(
         'Run this again in a moment, or on a terminal without --dry-run.',
       ];
     case 'advise':
-      return adviceLines(context, step);
+      return adviceLines(sight, step);
     case 'restart kubelet':
       return [
         'etcd is restored. Restart the kubelet of each worker, starting with:',
-        talosTui('restart', nodeName(step.plane), 'kubelet'),
+        talosTuiCommand('restart', nodeName(step.plane), 'kubelet'),
       ];
     case 'measure':
       return [];
     default:
-      return endLines(context, step);
+      return endLines(sight, step);
   }
 }
 
 /** What to do now, with the commands for this cluster. */
 export function restorePreviewLines(
-  context: RestoreContext,
+  sight: RestoreSight,
   preview: RestorePreview,
   snapshot: SnapshotByHand,
 ): readonly SaidLine[] {
   return [
-    ...preview.questions.flatMap((question) => askedLines(context, question)),
-    ...saveLines(context, preview.saves),
-    ...stepLines(context, preview, snapshot),
+    ...preview.questions.flatMap((question) => askedLines(sight, question)),
+    ...saveLines(preview.saves),
+    ...stepLines(sight, preview, snapshot),
   ];
 }
 
 /** What a script must know before it runs the commands. */
 export function restoreWarnings(
-  context: RestoreContext,
+  sight: RestoreSight,
   { questions, step, memory }: RestorePreview,
 ): readonly string[] {
-  const { sight } = context;
   const risks = questions
     .filter(({ kind }) => kind !== 'give up')
-    .flatMap((one) => askedLines(context, one).slice(0, 1));
+    .flatMap((one) => askedLines(sight, one).slice(0, 1));
   const ofStep =
     step.kind === 'wipe'
       ? [...wipeReasons(sight, step), ...lossWarnings(sight, memory, step.planes)]
       : step.kind === 'blocked' || step.kind === 'quorum returned'
-        ? endLines(context, step)
+        ? endLines(sight, step)
         : step.kind === 'wait'
           ? [waitWords(step)]
           : [];

@@ -1,6 +1,7 @@
 import { hostOf } from '../address.ts';
 import { timeSince } from '../age.ts';
 import { etcdServiceOf } from '../bootstrap.ts';
+import { talosctlLine, talosTuiLine } from '../command-line.ts';
 import { wipeEtcdCommand } from '../etcd.ts';
 import { planesOf } from '../etcd-members.ts';
 import type { SaidLine } from '../lines.ts';
@@ -10,12 +11,14 @@ import { mayBeReplaced } from './restore-orders.ts';
 import type { RestoreEnd, RestoreQuestion, RestoreRisk, RestoreSight, RestoreStep } from './restore-state.ts';
 import { whyForeign } from './snapshots.ts';
 
-/** What was seen, and how commands are typed for this cluster. */
-export interface RestoreContext {
-  readonly sight: RestoreSight;
-  readonly talosctl: (node: NodeRecord, ...words: readonly string[]) => SaidLine;
-  readonly talosTui: (...words: readonly string[]) => SaidLine;
-}
+/** Without quorum there is no virtual IP, so each machine is its own endpoint. */
+export const talosctlOn = ({ address }: NodeRecord, ...words: readonly string[]): SaidLine => ({
+  command: talosctlLine(...words, '--endpoints', hostOf(address), '-n', hostOf(address)),
+});
+
+export const talosTuiCommand = (...words: readonly string[]): SaidLine => ({
+  command: talosTuiLine(...words),
+});
 
 type Of<Kind extends RestoreStep['kind']> = Extract<RestoreStep, { readonly kind: Kind }>;
 
@@ -44,7 +47,7 @@ export function waitWords({ what, planes }: Of<'wait'>): string {
   }
 }
 
-function giveUpLines({ sight: { orders, now } }: RestoreContext, plane: NodeRecord): readonly SaidLine[] {
+function giveUpLines({ orders, now }: RestoreSight, plane: NodeRecord): readonly SaidLine[] {
   const { restore } = orders;
   return [
     `${nodeName(plane)} (${hostOf(plane.address)}) is not responding.`,
@@ -62,7 +65,7 @@ function giveUpLines({ sight: { orders, now } }: RestoreContext, plane: NodeReco
   ];
 }
 
-function riskLines({ sight, talosTui }: RestoreContext, { risk, planes }: Of<'accept'>): readonly SaidLine[] {
+function riskLines(sight: RestoreSight, { risk, planes }: Of<'accept'>): readonly SaidLine[] {
   const names = nodeNames(planes);
   switch (risk) {
     case 'unseen members':
@@ -83,7 +86,7 @@ function riskLines({ sight, talosTui }: RestoreContext, { risk, planes }: Of<'ac
           return crashLine === null ? eventsOf([node]) : [`${nodeName(node)}: ${crashLine}`];
         }),
         'A restore repairs a damaged database, but not a wrong setting in cluster.etcd, or a full or failing disk. Check the log first:',
-        ...planes.slice(0, 1).map((node) => talosTui('logs', nodeName(node), '-s', 'etcd')),
+        ...planes.slice(0, 1).map((node) => talosTuiCommand('logs', nodeName(node), '-s', 'etcd')),
       ];
     case 'foreign':
       return [
@@ -98,10 +101,10 @@ function riskLines({ sight, talosTui }: RestoreContext, { risk, planes }: Of<'ac
 }
 
 /** What the user must know to answer. */
-export function askedLines(context: RestoreContext, question: RestoreQuestion): readonly SaidLine[] {
-  if (question.kind === 'give up') return giveUpLines(context, question.plane);
-  if (question.kind === 'accept') return riskLines(context, question);
-  const { revision } = context.sight.snapshot;
+export function askedLines(sight: RestoreSight, question: RestoreQuestion): readonly SaidLine[] {
+  if (question.kind === 'give up') return giveUpLines(sight, question.plane);
+  if (question.kind === 'accept') return riskLines(sight, question);
+  const { revision } = sight.snapshot;
   return [
     `The newest data was saved from a control plane: revision ${question.saved.revision}. Your snapshot has ${revision === null ? 'an unknown revision' : `revision ${revision}`}.`,
     'Restore yours only if you want to go back to its time, e.g. because something was deleted later.',
@@ -117,10 +120,7 @@ export const riskConfirmations: Readonly<Record<RestoreRisk, readonly [word: str
   'no checksum': ['unverified', 'continue with this snapshot'],
 };
 
-function obstacleLines(
-  { talosctl }: RestoreContext,
-  { obstacle, planes }: Of<'blocked'>,
-): readonly SaidLine[] {
+function obstacleLines({ obstacle, planes }: Of<'blocked'>): readonly SaidLine[] {
   const names = nodeNames(planes);
   switch (obstacle) {
     case 'init':
@@ -128,8 +128,8 @@ function obstacleLines(
         `The machine type of ${names} is init. Without data, such a machine starts an empty etcd, and the others join that instead of the snapshot.`,
         'Change machine.type to controlplane and reboot, then run this again:',
         ...planes.flatMap((node) => [
-          talosctl(node, 'edit', 'machineconfig', '--mode=staged'),
-          talosctl(node, 'reboot', '--wait=false'),
+          talosctlOn(node, 'edit', 'machineconfig', '--mode=staged'),
+          talosctlOn(node, 'reboot', '--wait=false'),
         ]),
       ];
     case 'container':
@@ -144,7 +144,7 @@ function obstacleLines(
       return [
         ...eventsOf(planes),
         'etcd cannot start without its image. Repair the registry, mirror or DNS server and reboot, then run this again:',
-        ...planes.map((node) => talosctl(node, 'reboot', '--wait=false')),
+        ...planes.map((node) => talosctlOn(node, 'reboot', '--wait=false')),
       ];
     case 'hangs':
       return [`${names} did not restart after the order to wipe. Power-cycle it, then run this again.`];
@@ -155,10 +155,7 @@ function obstacleLines(
   }
 }
 
-function returnedLines(
-  { sight, talosTui }: RestoreContext,
-  { planes, missing }: Of<'quorum returned'>,
-): readonly SaidLine[] {
+function returnedLines(sight: RestoreSight, { planes, missing }: Of<'quorum returned'>): readonly SaidLine[] {
   const wipes = planes.map((node) => {
     const ago = timeSince(sight.orders.wipes.get(node.address) ?? null, sight.now);
     const state = missing.includes(node) ? 'is not an etcd member now' : 'is an etcd member again';
@@ -172,28 +169,28 @@ function returnedLines(
       ? []
       : [
           'A wiped machine rejoins automatically. If that takes more than 5 minutes, remove its old member on the etcd page. To see the members:',
-          talosTui('etcd'),
+          talosTuiCommand('etcd'),
         ]),
   ];
 }
 
 /** How the restore has ended, and what to do now. */
-export function endLines(context: RestoreContext, end: RestoreEnd): readonly SaidLine[] {
+export function endLines(sight: RestoreSight, end: RestoreEnd): readonly SaidLine[] {
   switch (end.kind) {
     case 'has quorum':
       return [
         'etcd has quorum: there is nothing to restore.',
-        'If a control plane is dead, replace it: talos-tui replace NODE',
+        `If a control plane is dead, replace it: ${talosTuiLine('replace', 'NODE')}`,
         'One that was off during a restore cannot join with its old data: talos-tui doctor says how to wipe it.',
       ];
     case 'quorum returned':
-      return returnedLines(context, end);
+      return returnedLines(sight, end);
     case 'unreachable':
       return [
         'The state of etcd is unknown, because no control plane responds. Start one of them, then run this again.',
       ];
     case 'blocked':
-      return obstacleLines(context, end);
+      return obstacleLines(end);
     case 'leaderless':
       return [
         `etcd on ${nodeNames(end.planes)} was restored, and has no leader now. The others may still have their old data.`,
@@ -207,17 +204,14 @@ export function endLines(context: RestoreContext, end: RestoreEnd): readonly Sai
         'Do the same in the namespaces of your operators, e.g. for storage and certificates.',
         ...end.planes.flatMap((node) => [
           `To remove what is left of ${nodeName(node)}:`,
-          context.talosTui('replace', nodeName(node)),
+          talosTuiCommand('replace', nodeName(node)),
         ]),
       ];
   }
 }
 
 /** Why a control plane does not join the restored etcd, and what to do. */
-export function adviceLines(
-  { sight, talosctl, talosTui }: RestoreContext,
-  { plane, problem }: Of<'advise'>,
-): readonly SaidLine[] {
+export function adviceLines(sight: RestoreSight, { plane, problem }: Of<'advise'>): readonly SaidLine[] {
   const name = nodeName(plane);
   switch (problem) {
     case 'old data': {
@@ -225,30 +219,30 @@ export function adviceLines(
       return [
         `etcd on ${name} has data from before the restore, so it cannot join. Start no other old control plane: together they would be a second cluster.`,
         `Wipe it in another terminal.${isApart ? '' : ' This also deletes its local volumes and images.'}`,
-        talosctl(plane, ...wipeEtcdCommand(isApart)),
+        talosctlOn(plane, ...wipeEtcdCommand(isApart)),
       ];
     }
     case 'gave up':
       return [
         `etcd on ${name} stopped trying to join after 30 minutes. To make it try again, reboot it in another terminal:`,
-        talosctl(plane, 'reboot', '--wait=false'),
+        talosctlOn(plane, 'reboot', '--wait=false'),
       ];
     case 'late':
       return [
         `Kubernetes works already. To see why ${name} does not join, run in another terminal:`,
         // An etcd that has never run has no log.
         ['reports', 'mute', 'crashes'].includes(etcdOn(sight, plane))
-          ? talosTui('logs', name, '-s', 'etcd')
-          : talosctl(plane, 'dmesg'),
+          ? talosTuiCommand('logs', name, '-s', 'etcd')
+          : talosctlOn(plane, 'dmesg'),
         'You can leave with Ctrl+C, and continue later with the same command.',
       ];
   }
 }
 
 /** For a control plane whose etcd cannot give a snapshot. */
-export const unsavedLines = ({ talosctl }: RestoreContext, plane: NodeRecord): readonly SaidLine[] => [
+export const unsavedLines = (plane: NodeRecord): readonly SaidLine[] => [
   `Nothing could be saved on ${nodeName(plane)}. To keep its database file, copy it before the wipe:`,
-  talosctl(plane, 'copy', '/var/lib/etcd/member/snap/db', `etcd-${nodeName(plane)}`),
+  talosctlOn(plane, 'copy', '/var/lib/etcd/member/snap/db', `etcd-${nodeName(plane)}`),
 ];
 
 /** Why these control planes are wiped again, and how urgent it is. */

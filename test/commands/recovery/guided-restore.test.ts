@@ -136,7 +136,9 @@ it('a control plane that was off comes back with its old data, and joins once it
     meanwhile(words) {
       if (words === 'etcd is running and healthy') lab.runner.clear('node-down', intel);
       const [, wipe] =
-        /^etcd on intel has data from before the restore.*command: talosctl (reset .*)-e /s.exec(words) ?? [];
+        /^etcd on intel has data from before the restore.*command: talosctl (reset .*)--endpoints /s.exec(
+          words,
+        ) ?? [];
       if (wipe)
         void lab.runner.supervise([...wipe.trim().split(' '), '--wait=false', '-n', intel], null, () => {});
     },

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type NodeRecord, nodeName } from '../../../source/domain/node.ts';
+import { nodeName } from '../../../source/domain/node.ts';
 import { nextRestore, withSight } from '../../../source/domain/recovery/next-restore.ts';
 import {
   previewRestore,
@@ -25,14 +25,7 @@ function dryRun(planes: readonly Plane[], rest: Partial<RestoreSight> = {}, wait
   const measured = new Map(sight.nodes.map(({ address }) => [address, []]));
   const memory = { ...withSight(startMemory(), { ...sight, now: sight.now - waitedMs }), measured };
   const preview = previewRestore(sight, memory);
-  const context = {
-    sight,
-    talosctl: (node: NodeRecord, ...words: readonly string[]) => ({
-      command: `talosctl ${words.join(' ')} -n ${nodeName(node)}`,
-    }),
-    talosTui: (...words: readonly string[]) => ({ command: `talos-tui ${words.join(' ')}` }),
-  };
-  const lines = restorePreviewLines(context, preview, {
+  const lines = restorePreviewLines(sight, preview, {
     file: 'db',
     isCopy: sight.snapshot.isCopy,
     before: [],
@@ -66,7 +59,7 @@ describe('before the first wipe', () => {
       step: { kind: 'wipe', planes: ['cp1'] },
       commands: [
         'talos-tui etcd snapshot backups/ -n 10.0.0.1',
-        'talosctl reset --graceful=false --reboot --system-labels-to-wipe=EPHEMERAL -n cp1',
+        'talosctl reset --graceful=false --reboot --system-labels-to-wipe=EPHEMERAL --endpoints 10.0.0.1 -n 10.0.0.1',
       ],
     });
   });
@@ -115,7 +108,7 @@ describe('before the first wipe', () => {
 
   it('an ETCD partition is wiped alone', () => {
     expect(dryRun([{ ...runs, partitions: ['ETCD'] }, waits, waits]).commands.at(-1)).toContain(
-      '-to-wipe=ETCD -n',
+      '-to-wipe=ETCD ',
     );
   });
 });
@@ -161,7 +154,7 @@ describe('after the wipes', () => {
   it('an etcd that gave up joining after 30 minutes is still empty', () => {
     const snapshot = { isCopy: true, revision: 5, nodes: [] };
     expect(dryRun([{ etcd: 'gave up' }, { etcd: 'gave up' }, waits], { snapshot }).commands).toEqual([
-      'talosctl bootstrap --recover-from=db --recover-skip-hash-check -n cp1',
+      'talosctl bootstrap --recover-from=db --recover-skip-hash-check --endpoints 10.0.0.1 -n 10.0.0.1',
     ]);
   });
 
@@ -198,15 +191,15 @@ describe('after the wipes', () => {
 describe('after the restore', () => {
   it.each([
     [waits, 0, 'wait', undefined],
-    [waits, 5, 'advise', 'talosctl dmesg -n cp3'],
+    [waits, 5, 'advise', 'talosctl dmesg --endpoints 10.0.0.3 -n 10.0.0.3'],
     [{ ...led, isLearner: true }, 5, 'advise', 'talos-tui logs cp3 -s etcd'],
-    [{ etcd: 'gave up' }, 0, 'advise', 'talosctl reboot --wait=false -n cp3'],
+    [{ etcd: 'gave up' }, 0, 'advise', 'talosctl reboot --wait=false --endpoints 10.0.0.3 -n 10.0.0.3'],
     [runs, 0, 'wait', undefined],
     [
       { ...runs, leader: 3, partitions: ['ETCD'] },
       1,
       'advise',
-      'talosctl reset --graceful=false --reboot --system-labels-to-wipe=ETCD -n cp3',
+      'talosctl reset --graceful=false --reboot --system-labels-to-wipe=ETCD --endpoints 10.0.0.3 -n 10.0.0.3',
     ],
   ] satisfies [Plane, number, string, string | undefined][])(
     '%j, after %i min',
