@@ -45,7 +45,7 @@ export function alarmAdvice(alarm: string): string {
     return 'The database has reached its quota, so Kubernetes cannot write. Defragment every member; once there is space again, disarm the alarm.';
   }
   if (alarm === 'CORRUPT') {
-    return 'The data of this member differs from that of the others. Take a snapshot from a healthy member, then reset the node of this one, so that it joins again.';
+    return 'The data of this member differs from that of the others. Take a snapshot from a healthy member, and remove this one. Reset its node with --graceful=false --reboot --system-labels-to-wipe=EPHEMERAL (or ETCD, if it has that partition), so that it joins again: this deletes the local volumes on EPHEMERAL, but a plain reset wipes the whole disk. Then disarm the alarm.';
   }
   return 'etcd keeps the alarm until you disarm it; the etcd log has more.';
 }

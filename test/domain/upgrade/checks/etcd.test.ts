@@ -153,7 +153,7 @@ describe('etcd', () => {
     expect(etcdCheck({ nodes })).toMatchObject({
       status: 'blocked',
       summary: 'etcd alarm CORRUPT on ffffffffffffffff',
-      findings: [{ address: null, remedy: expect.stringContaining('reset the node of this one') }],
+      findings: [{ address: null, remedy: expect.stringContaining('--system-labels-to-wipe') }],
     });
   });
 
