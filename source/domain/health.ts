@@ -1,3 +1,4 @@
+import { apiServerProblemOf, apiServerWords } from './api-server.ts';
 import { clockOffset } from './clocks.ts';
 import type { Failure, FailureKind } from './failure.ts';
 import { errorOf, isNotAllowed, lastValue } from './loaded.ts';
@@ -189,8 +190,12 @@ export function nodeAssessment(node: NodeRecord): Assessment {
       reasons: [{ key: 'contact', short: 'cannot be read', text: error?.message ?? 'no answer yet' }],
     };
   }
-  const degraded = signsOf(node).map(reasonOfSign);
-  const unread = unreadReasons(node);
+  const problem = apiServerProblemOf(node);
+  // One key, because a server in a crash loop alternates between its problems.
+  const ofServer = problem ? [healthReason('api server', ...apiServerWords(problem))] : [];
+  const isUnread = problem?.kind === 'unread';
+  const degraded = [...signsOf(node).map(reasonOfSign), ...(isUnread ? [] : ofServer)];
+  const unread = [...unreadReasons(node), ...(isUnread ? ofServer : [])];
   const health = degraded.length > 0 ? 'degraded' : unread.length > 0 ? 'unknown' : 'healthy';
   return { health, reasons: [...degraded, ...unread] };
 }

@@ -175,6 +175,12 @@ export interface Remembered {
   readonly at: number;
 }
 
+/** What is wrong with the API server of a control plane (health/judge-api-server.ts). */
+export type ApiServerProblem =
+  | { readonly kind: 'stopped' | 'restarting'; readonly exitCode: number | null }
+  | { readonly kind: 'not serving'; readonly checks: readonly string[] }
+  | { readonly kind: 'unread'; readonly message: string };
+
 export interface NodeRecord {
   /** As passed to `-n`: the key of the node everywhere. */
   readonly address: string;
@@ -198,6 +204,8 @@ export interface NodeRecord {
   /** The displayed values, which only change after a large enough difference (steady.ts). null: unknown. */
   readonly shown: { readonly cpuPercent: number | null; readonly memory: Memory | null };
   readonly remembered?: Remembered;
+  /** null or missing if no problem is known. */
+  readonly apiServer?: ApiServerProblem | null;
 }
 
 /** What is shown of it from the last time; null once its name is known. */

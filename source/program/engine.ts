@@ -1,15 +1,17 @@
 import { type Stats, unwatchFile, watchFile } from 'node:fs';
 import type { Settings } from '../config/settings.ts';
+import { hostOf } from '../domain/address.ts';
 import { createArchive, type LogArchive } from '../domain/logs/archive.ts';
 import { bootMarkerOf } from '../domain/node.ts';
 import type { LinkState, SshLink } from '../jump/link.ts';
 import { type Audit, openAudit, withIds } from '../state/audit.ts';
 import { type ClusterState, initialCluster } from '../state/cluster.ts';
 import { createFeed, type Feed } from '../state/feed.ts';
+import { type ApiServerWatch, watchApiServers } from '../state/health/api-servers.ts';
 import { createLogStore, createLogTail, type LogStore, type LogTail } from '../state/logs/log-tail.ts';
 import { controlPlaneTellers } from '../state/preflight/cluster-sources.ts';
 import { createKubernetesNodes, type KubernetesNodes } from '../state/preflight/kubernetes-nodes.ts';
-import type { SurveyReader } from '../state/preflight/survey.ts';
+import { kubeconfigNow, type SurveyReader } from '../state/preflight/survey.ts';
 import type { SurveyStore } from '../state/preflight/survey-store.ts';
 import { applyReplaced, onRenewal } from '../state/replaced.ts';
 import { isSettled, whenSettled } from '../state/settled.ts';
@@ -24,6 +26,7 @@ import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { openClient } from './client.ts';
 import { openSurvey } from './preflight/survey.ts';
+import { readyzThrough } from './readyz.ts';
 import type { RememberedNodes } from './remembered.ts';
 import { dialled, startNodes, type Transport } from './way.ts';
 
@@ -55,6 +58,7 @@ export interface Engine {
   readonly surveyStore: SurveyStore;
   /** The nodes that only Kubernetes lists. */
   readonly kubernetesNodes: KubernetesNodes;
+  readonly apiServers: ApiServerWatch;
   readonly client: Client;
   /** Every command that changes something goes in there. */
   readonly audit: Audit;
@@ -139,6 +143,9 @@ function showJump(store: ClusterStore, { getState, subscribe, wire }: SshLink): 
   return subscribe(show);
 }
 
+/** An API server that has lost etcd takes 2 s to say so. A snapshot also waits this long behind a firewall. In ms. */
+const readyzMs = { usual: 8000, snapshot: 3000 };
+
 interface EngineOptions {
   readonly settings: Settings;
   readonly way: Transport;
@@ -192,6 +199,20 @@ export function startEngine(options: EngineOptions): Engine {
     isSnapshot: !keepUp,
   });
   if (keepUp) kubernetesNodes.keepUp();
+  const apiServers = watchApiServers({
+    cluster: store,
+    client,
+    askAll: feed.askAll,
+    async askServers(addresses, signal) {
+      const kubeconfig = await kubeconfigNow(survey, store, signal);
+      if ('error' in kubeconfig) return [];
+      const limits = { signal, timeoutMs: keepUp ? readyzMs.usual : readyzMs.snapshot };
+      const ask = (address: string) =>
+        readyzThrough(way)(kubeconfig.value, { host: hostOf(address), port: 6443 }, limits);
+      return Promise.all(addresses.map(ask));
+    },
+  });
+  if (keepUp) apiServers.keepUp();
   const first: (() => Promise<void>)[] = [];
   const unwatch = way.link === null ? () => {} : showJump(store, way.link);
   const watch = onReplaced(talosconfig.path, () => void reload(store, feed, settleAgain));
@@ -204,6 +225,7 @@ export function startEngine(options: EngineOptions): Engine {
     survey,
     surveyStore,
     kubernetesNodes,
+    apiServers,
     client,
     audit,
     async readContainers(address) {
@@ -217,6 +239,7 @@ export function startEngine(options: EngineOptions): Engine {
       unwatch();
       logTail.stop();
       kubernetesNodes.stop();
+      apiServers.stop();
       survey.stop();
       silence?.stop();
       feed.stop();

@@ -3,7 +3,7 @@ import type { ActionPlan } from '../domain/actions/types.ts';
 import { lateness } from '../domain/age.ts';
 import { type EtcdSummary, summarizeEtcd } from '../domain/etcd.ts';
 import { type MemberView, memberViews } from '../domain/etcd-members.ts';
-import { assessCluster } from '../domain/health/cluster.ts';
+import { assessCluster, isApiDown } from '../domain/health/cluster.ts';
 import type { HealthVerdict } from '../domain/health.ts';
 import { assessNode } from '../domain/health.ts';
 import { whyIncomplete, whyUncertain } from '../domain/incomplete-list.ts';
@@ -67,6 +67,7 @@ const clusterVerdictOf = memoize((nodes: ClusterState['nodes']) =>
     assessCluster(
       selectNodes(nodes).map((node) => ({ name: nodeName(node), verdict: selectVerdict(node) })),
       etcd,
+      isApiDown(selectNodes(nodes), etcd),
     ),
   ),
 );

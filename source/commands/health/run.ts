@@ -97,6 +97,7 @@ export async function runHealthCommand(
     if (missing) return exitCodes.nothingRead;
     const sayer = createSayer(openPrint(shutdown), shutdown);
     const engine = await readCluster(found, shutdown);
+    await engine.apiServers.read();
     if (!talosOnly && process.stderr.isTTY)
       warn('talosctl health waits up to a minute if something is unhealthy');
     const outcome = await check({ engine, talosOnly, say: program.json ? null : sayer.say });

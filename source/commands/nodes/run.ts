@@ -90,9 +90,12 @@ function withoutTalosctl(state: ClusterState, { kind, message, hint }: Failure):
  */
 export async function runOnce(program: ProgramOptions, shutdown: Shutdown): Promise<void> {
   const { found, missing } = await findPlainly(program, shutdown);
-  const state = missing
-    ? withoutTalosctl(beginCluster(found.settings), missing)
-    : (await readCluster(found, shutdown)).store.getState();
+  const read = async (): Promise<ClusterState> => {
+    const { apiServers, store } = await readCluster(found, shutdown);
+    await apiServers.read();
+    return store.getState();
+  };
+  const state = missing ? withoutTalosctl(beginCluster(found.settings), missing) : await read();
   const { text, exitCode } = (program.json ? jsonOutput : tableOutput)(state, Date.now());
   await openPrint(shutdown)(text);
   shutdown.begin({ kind: 'quit', exitCode, message: null });

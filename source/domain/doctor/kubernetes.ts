@@ -6,6 +6,7 @@ import { kubernetesVersionOf } from '../node-facts.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import { type Diagnostic, documentationOf } from '../tabs/diagnostics.ts';
 import { counted } from '../words.ts';
+import { apiServerCheck, apiServerKey } from './api-server.ts';
 import {
   checkOf,
   type DoctorCheck,
@@ -102,15 +103,21 @@ export function staticPodsCheck({ node, exam }: Patient): readonly DoctorCheck[]
     fix: restartKubelet,
     opens: { log: 'machined' },
   };
+  const server = apiServerCheck({ node });
+  // Without an API server, the kubelet may report no pods at all.
+  const isExplained = ({ key }: Found): boolean =>
+    server.some(({ findings }) => findings.length > 0) && [apiServerKey, none.key].includes(key);
   return [
+    ...server,
     checkOf(node, {
       name: 'static pods',
       command: 'get staticpodstatus',
       loaded: exam('staticPods'),
       findings: (pods) =>
-        pods.length === 0
+        (pods.length === 0
           ? [none]
-          : pods.filter(({ isReady }) => isReady === false).map((pod) => podFinding(pod, node)),
+          : pods.filter(({ isReady }) => isReady === false).map((pod) => podFinding(pod, node))
+        ).filter((one) => !isExplained(one)),
       fine: (pods) => `${counted(pods.length, 'pod')} ready`,
     }),
   ];

@@ -1,7 +1,9 @@
+import { apiServerProblemOf } from '../api-server.ts';
 import { etcdTroubles } from '../doctor/etcd.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import { tooFewRead } from '../etcd.ts';
 import { type Assessment, type HealthReason, type HealthVerdict, healthReason, worst } from '../health.ts';
+import { type NodeRecord, roleOfNode } from '../node.ts';
 
 /** `text` follows the name "etcd"; `sentence` stands alone. */
 interface EtcdReason extends HealthReason {
@@ -33,10 +35,21 @@ export function assessEtcd(etcd: EtcdSummary): HealthVerdict {
   return { health, reasons: reasons.map(({ sentence }) => sentence) };
 }
 
-/** The cluster is only as healthy as its worst node and etcd. */
+export const noApiServer = 'the Kubernetes API is down: no API server serves';
+
+/** Whether every control plane has an API server that is known not to serve. One that restarts may serve in between. */
+export function isApiDown(nodes: readonly NodeRecord[], { memberCount }: EtcdSummary): boolean {
+  const problems = nodes.filter((node) => roleOfNode(node) === 'controlplane').map(apiServerProblemOf);
+  // With `--nodes`, there may be others.
+  if (memberCount === null || problems.length < memberCount) return false;
+  return problems.every((one) => one?.kind === 'stopped' || one?.kind === 'not serving');
+}
+
+/** The cluster is only as healthy as its worst node, etcd and the Kubernetes API. */
 export function assessCluster(
   nodes: readonly { readonly name: string; readonly verdict: HealthVerdict }[],
   etcd: EtcdSummary,
+  hasNoApi = false,
 ): HealthVerdict {
   const own = assessEtcd(etcd);
   const healths = nodes.map((node) => node.verdict.health);
@@ -44,8 +57,8 @@ export function assessCluster(
     return { health: 'unknown', reasons: nodes.flatMap(nodeReasons) };
   }
   return {
-    health: worst([...healths, own.health]),
-    reasons: [...own.reasons, ...nodes.flatMap(nodeReasons)],
+    health: hasNoApi ? 'unhealthy' : worst([...healths, own.health]),
+    reasons: [...own.reasons, ...(hasNoApi ? [noApiServer] : []), ...nodes.flatMap(nodeReasons)],
   };
 }
 

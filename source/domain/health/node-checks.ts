@@ -1,3 +1,4 @@
+import { apiServerCheck } from '../doctor/api-server.ts';
 import type { DoctorCheck, DoctorFinding } from '../doctor/finding.ts';
 import {
   clockFindings,
@@ -125,3 +126,11 @@ export const servicesCheck = (nodes: readonly NodeRecord[]): HealthCheck =>
       return [{ ...check, findings }];
     },
   });
+
+/** Only if an API server has a problem: that none is known does not prove that they serve. */
+export function apiServersCheck(nodes: readonly NodeRecord[]): readonly HealthCheck[] {
+  const look: Look = (node) => apiServerCheck({ node });
+  const troubled = nodes.filter((node) => !isSilent(node) && look(node).length > 0);
+  const titles = { id: 'api-servers', title: 'API servers serve', passed: '' };
+  return troubled.length === 0 ? [] : [checkNodes(troubled, { ...titles, look })];
+}

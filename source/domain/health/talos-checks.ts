@@ -7,7 +7,7 @@ import { errorOf, isNotAllowed, lastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
 import { compareVersions } from '../versions.ts';
 import { etcdChecks } from './etcd-checks.ts';
-import { answersCheck, servicesCheck, stageCheck } from './node-checks.ts';
+import { answersCheck, apiServersCheck, servicesCheck, stageCheck } from './node-checks.ts';
 import { concludeCheck, type HealthCheck, type HealthFinding, healthFinding } from './types.ts';
 
 /** Data from Talos only, without Kubernetes. */
@@ -99,6 +99,7 @@ export function talosChecks(view: TalosView): readonly HealthCheck[] {
     stageCheck(nodes, view.now),
     servicesCheck(nodes),
     ...etcdChecks(etcd, nodes),
+    ...apiServersCheck(nodes),
     versionsCheck(view),
   ];
 }

@@ -46,7 +46,7 @@ export interface StaticPod {
   /** Its first running container, and when that started by the machine's clock; missing if none is reported. */
   readonly running?: { readonly container: string; readonly since: number };
   /** The first of its containers that has ended, or was restarted; missing if there is none. */
-  readonly lastExit?: { readonly container: string; readonly code: number };
+  readonly lastExit?: { readonly container: string; readonly code: number; readonly ranMs?: number };
 }
 
 /** CPU usage of each container between two readings, in percent of one CPU, by its ID. */

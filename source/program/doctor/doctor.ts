@@ -70,5 +70,12 @@ export function openDoctor(engine: Engine, found: ClusterSetup): Doctor {
     now: Date.now,
   });
   beforeStop(async () => doctor.stop());
-  return doctor;
+  return {
+    ...doctor,
+    async read(signal) {
+      // Only the live view keeps this current.
+      await engine.apiServers.read();
+      await doctor.read(signal);
+    },
+  };
 }

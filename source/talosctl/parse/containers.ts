@@ -74,7 +74,14 @@ const condition = z.object({
 });
 const containerState = z.object({
   running: z.object({ startedAt: z.string().nullish() }).nullish(),
-  terminated: z.object({ containerID: text.optional(), exitCode: z.number() }).nullish(),
+  terminated: z
+    .object({
+      containerID: text.optional(),
+      exitCode: z.number(),
+      startedAt: z.string().nullish(),
+      finishedAt: z.string().nullish(),
+    })
+    .nullish(),
 });
 const containerStatus = z.object({
   containerID: text.optional(),
@@ -101,9 +108,11 @@ function processesOf(
   const running = statuses.find(({ state }) => state?.running);
   const since = momentOf(running?.state?.running?.startedAt);
   const [exit] = statuses.flatMap(({ state, lastState }) => state?.terminated ?? lastState?.terminated ?? []);
+  const [from, to] = [momentOf(exit?.startedAt), momentOf(exit?.finishedAt)];
+  const ran = from !== null && to !== null && { ranMs: to - from };
   return {
     ...(running && since !== null && { running: { container: running.containerID ?? '', since } }),
-    ...(exit && { lastExit: { container: exit.containerID ?? '', code: exit.exitCode } }),
+    ...(exit && { lastExit: { container: exit.containerID ?? '', code: exit.exitCode, ...ran } }),
   };
 }
 

@@ -1,0 +1,20 @@
+import { lastValue } from './loaded.ts';
+import type { ApiServerProblem, NodeRecord } from './node.ts';
+
+/** What is wrong with its API server, unless the machine is starting or going down: the stage says enough then. */
+export const apiServerProblemOf = ({ apiServer, facts }: NodeRecord): ApiServerProblem | null =>
+  (lastValue(facts.machineStatus)?.stage === 'running' && apiServer) || null;
+
+/** E.g. "API server restarting" and "exit code 255". */
+export function apiServerWords(problem: ApiServerProblem): readonly [short: string, details: string | null] {
+  if (problem.kind === 'unread') return ['API server state unknown', problem.message];
+  if (problem.kind === 'not serving') {
+    const { checks } = problem;
+    return [
+      'API server not serving',
+      checks.length === 0 ? null : `/readyz fails for ${checks.slice(0, 3).join(', ')}`,
+    ];
+  }
+  const short = problem.kind === 'stopped' ? 'API server not running' : 'API server restarting';
+  return [short, problem.exitCode === null ? null : `exit code ${problem.exitCode}`];
+}

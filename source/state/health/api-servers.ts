@@ -1,0 +1,146 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Failure, FailureKind } from '../../domain/failure.ts';
+import { apiServerProblem } from '../../domain/health/judge-api-server.ts';
+import { errorOf, lastValue } from '../../domain/loaded.ts';
+import { type ApiServerProblem, type NodeRecord, roleOfNode } from '../../domain/node.ts';
+import type { Readyz } from '../../domain/upgrade-k8s/serving.ts';
+import type { Client } from '../../talosctl/client.ts';
+import type { Channel } from '../channel.ts';
+import type { ClusterState } from '../cluster.ts';
+import { selectNodes } from '../selectors.ts';
+import { whenSettled } from '../settled.ts';
+import { type ClusterStore, update } from '../store.ts';
+import { readTabs } from '../tabs/read-tabs.ts';
+import { noReadings, readingOf } from '../tabs/tab-store.ts';
+
+/** Notes on each control plane what is wrong with its API server. */
+export interface ApiServerWatch {
+  read(): Promise<void>;
+  /** Reads after the first complete refresh, then rarely, and when something suggests a change. */
+  keepUp(): void;
+  stop(): void;
+}
+
+export interface ApiServerWatchOptions {
+  readonly cluster: ClusterStore;
+  readonly client: Pick<Client, 'readPart'>;
+  readonly askAll: Channel['askAll'];
+  /** The response of each of these API servers at `/readyz`; none without a kubeconfig. */
+  readonly askServers: (addresses: readonly string[], signal: AbortSignal) => Promise<readonly Readyz[]>;
+}
+
+/** A crash loop needs no polling: it changes the machine's status, which has events. In ms. */
+const idleMs = 600_000;
+const troubledMs = 30_000;
+/** A restart changes the status several times. */
+const gatherMs = 5000;
+const firstReadingMs = 60_000;
+
+const wanted = [
+  { part: 'pods', words: [] },
+  { part: 'staticPods', words: [] },
+] as const;
+
+/** If the Node objects cannot be listed for such a reason, the API servers may be the cause. */
+const suspicious: readonly FailureKind[] = ['refused', 'timeout', 'unavailable'];
+
+const isSuspect = ({ kubernetesNodes }: ClusterState): boolean =>
+  suspicious.some((kind) => kind === errorOf(kubernetesNodes)?.kind);
+
+const controlPlanes = ({ nodes }: ClusterState): readonly NodeRecord[] =>
+  selectNodes(nodes).filter(
+    (node) => roleOfNode(node) === 'controlplane' && node.contact.state === 'answering',
+  );
+
+/** Whether the state suggests that an API server has changed. */
+function isStirred(now: ClusterState, before: ClusterState): boolean {
+  if (now.refreshed !== before.refreshed || isSuspect(now) !== isSuspect(before)) return true;
+  const statusIn = ({ nodes }: ClusterState, address: string) => {
+    const node = nodes.byId[address];
+    return node?.contact.state === 'answering' ? lastValue(node.facts.machineStatus) : null;
+  };
+  return (
+    now.nodes !== before.nodes &&
+    controlPlanes(now).some(({ address }) => statusIn(now, address) !== statusIn(before, address))
+  );
+}
+
+/** What a role may not read is not counted, as everywhere. */
+const unread = (error: Failure | null): ApiServerProblem | null =>
+  error === null || error.kind === 'permission' ? null : { kind: 'unread', message: error.message };
+
+function withProblem(state: ClusterState, address: string, problem: ApiServerProblem | null): ClusterState {
+  const node = state.nodes.byId[address];
+  if (!node || isDeepStrictEqual(node.apiServer ?? null, problem)) return state;
+  const byId = { ...state.nodes.byId, [address]: { ...node, apiServer: problem } };
+  return { ...state, nodes: { ...state.nodes, byId } };
+}
+
+export function watchApiServers({
+  cluster,
+  client,
+  askAll,
+  askServers,
+}: ApiServerWatchOptions): ApiServerWatch {
+  const stopped = new AbortController();
+  const { signal } = stopped;
+  let timer: NodeJS.Timeout | undefined;
+  let dueAt = Number.POSITIVE_INFINITY;
+  let unsubscribe = (): void => {};
+  let underWay = Promise.resolve();
+
+  async function read(): Promise<void> {
+    const state = cluster.getState();
+    const nodes = controlPlanes(state);
+    if (nodes.length === 0) return;
+    const addresses = nodes.map(({ address }) => address);
+    const isAsked = isSuspect(state) || nodes.some(({ apiServer }) => apiServer?.kind === 'not serving');
+    const [told, responses] = await Promise.all([
+      readTabs(nodes, wanted, { client, askAll, signal, now: Date.now }),
+      isAsked ? askServers(addresses, signal) : [],
+    ]);
+    if (signal.aborted) return;
+    const problems = nodes.map((node, at) => {
+      const own = told.get(node.address) ?? noReadings;
+      const [listed, reported] = [readingOf(own, 'pods').loaded, readingOf(own, 'staticPods').loaded];
+      const [containers, pods] = [lastValue(listed), lastValue(reported)];
+      const response = responses[at];
+      const failing = response?.kind === 'failing' ? response.checks : null;
+      const problem = apiServerProblem(node, { containers, pods, failing }, Date.now());
+      return [node.address, problem ?? (containers || pods ? null : unread(errorOf(listed)))] as const;
+    });
+    update(cluster, (now) => problems.reduce((next, [address, one]) => withProblem(next, address, one), now));
+  }
+
+  /** Reads in so many ms at the latest. */
+  function plan(ms: number): void {
+    const at = performance.now() + ms;
+    if (signal.aborted || at >= dueAt) return;
+    dueAt = at;
+    clearTimeout(timer);
+    timer = setTimeout(() => {
+      dueAt = Number.POSITIVE_INFINITY;
+      underWay = underWay.then(read).then(() => {
+        plan(controlPlanes(cluster.getState()).some(({ apiServer }) => apiServer) ? troubledMs : idleMs);
+      });
+    }, ms);
+  }
+
+  return {
+    read,
+    keepUp() {
+      void whenSettled(cluster, firstReadingMs).then(() => {
+        if (signal.aborted) return;
+        plan(0);
+        unsubscribe = cluster.subscribe((now, before) => {
+          if (isStirred(now, before)) plan(gatherMs);
+        });
+      });
+    },
+    stop() {
+      stopped.abort();
+      clearTimeout(timer);
+      unsubscribe();
+    },
+  };
+}
