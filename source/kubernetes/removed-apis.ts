@@ -75,7 +75,8 @@ export function readApisInUse(
 ): Promise<ApisInUse> {
   return withApi(kubeconfig, limits, async (api) => {
     const metrics = await api.text('/metrics', 'metrics');
-    if (metrics === null) throw unreadable(api.connection, 'metrics', false);
+    // Every API server has metrics of its own; without any, this is some other answer.
+    if (metrics === null || !/^apiserver_/m.test(metrics)) throw unreadable(api.connection, 'metrics', false);
     const counts = await Promise.all(resources.map((one) => countOf(api, one)));
     return {
       requested: requestedApis(metrics, from, to),

@@ -137,8 +137,8 @@ async function answer(
   }
   const body = isKnown && ['PATCH', 'POST'].includes(request.method ?? '') ? await bodyOf(request) : '';
   const { code, value } = isKnown ? found(request, body, world, record) : refusal(401, 'Unauthorized');
-  response.writeHead(code, { 'content-type': 'application/json' });
-  response.end(JSON.stringify(value));
+  if (typeof value === 'string') response.writeHead(code, { 'content-type': 'text/plain' }).end(value);
+  else response.writeHead(code, { 'content-type': 'application/json' }).end(JSON.stringify(value));
 }
 
 /** Empty when the connection breaks in it. */
@@ -154,7 +154,7 @@ async function bodyOf(request: IncomingMessage): Promise<string> {
 
 interface Answer {
   readonly code: number;
-  readonly value: object;
+  readonly value: object | string;
 }
 
 function found(
@@ -178,7 +178,7 @@ function found(
     return 'code' in state ? state : { code: 200, value: nodeObject(state) };
   }
   // Nothing asks for APIs that a newer Kubernetes lacks.
-  if (url.pathname === '/metrics') return { code: 200, value: {} };
+  if (url.pathname === '/metrics') return { code: 200, value: 'apiserver_audit_event_total 0\n' };
   if (!list) return refusal(404, 'the server could not find the requested resource');
   return { code: 200, value: page(list(world), url.searchParams) };
 }

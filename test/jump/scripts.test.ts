@@ -1,6 +1,13 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { behindMark, createMarkFilter, scriptLine } from '../../source/jump/scripts.ts';
+import {
+  behindMark,
+  createMarkFilter,
+  fileLines,
+  keeperLine,
+  noSpaceCode,
+  scriptLine,
+} from '../../source/jump/scripts.ts';
 
 describe('words of a shell on the jump host', () => {
   it('name a script of ours by a word, not by all of it', () => {
@@ -14,4 +21,9 @@ describe('words of a shell on the jump host', () => {
     expect(behindMark('Permission denied (publickey).')).toBe('Permission denied (publickey).');
     expect(createMarkFilter()(Buffer.from('This account is not available.\n'))).toHaveLength(0);
   });
+});
+
+it('the keeper tells by its exit code that it cannot write the talosconfig', () => {
+  const input = `talosconfig\n${fileLines('context: a\n')}`;
+  expect(spawnSync('sh', ['-c', keeperLine('/dev/null/folder')], { input }).status).toBe(noSpaceCode);
 });

@@ -39,6 +39,8 @@ it('what cannot be read is an error, and never none', async () => {
   expect((await failureOf(denied)).kind).toBe('permission');
   const strange = inUse((_, response) => void response.end('<html>'));
   expect((await failureOf(strange)).kind).toBe('parse');
+  const noMetrics = inUse((_, response) => json(response, { items: [] }));
+  expect((await failureOf(noMetrics)).kind).toBe('parse');
   const noList = inUse(({ url }, response) => void response.end(url === '/metrics' ? metrics : '{}'));
   expect((await failureOf(noList)).kind).toBe('parse');
   const missing = inUse((_, response) => status(response, 404, 'not found'));

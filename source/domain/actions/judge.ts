@@ -1,5 +1,6 @@
 import { bytesText } from '../bytes.ts';
 import { durationText } from '../duration.ts';
+import { hasServiceFailed, lastEventOf } from '../health.ts';
 import type { Service } from '../node.ts';
 import { userKey } from '../own-keys.ts';
 import type { ServiceVerb } from '../service-verbs.ts';
@@ -116,7 +117,7 @@ function running(service: Service, verb: ServiceVerb, looked: Looked): Judgement
   const { id, state, health } = service;
   const { forLog = logHint() } = looked;
   const isOld = isOlder(service, looked);
-  if (state === 'Failed' && !isOld) return never(`${id} failed: ${service.message}; ${forLog}`);
+  if (hasServiceFailed(service) && !isOld) return never(`${id} failed: ${lastEventOf(service)}; ${forLog}`);
   if (isOld && (verb === 'restart' || state !== 'Running')) {
     return notYet(`${id} has not changed yet: ${eventText(service)}`);
   }

@@ -10,7 +10,7 @@ import {
 import type { MemberView } from '../etcd-members.ts';
 import { alarmAdvice, etcdWords, statusNotAllowed, unknownEtcd, unlisted } from '../etcd-words.ts';
 import type { Failure } from '../failure.ts';
-import { type HealthReason, healthReason } from '../health.ts';
+import { type HealthReason, hasServiceFailed, healthReason } from '../health.ts';
 import { lastValue } from '../loaded.ts';
 import { isSilent, roleOfNode } from '../node.ts';
 import { counted } from '../words.ts';
@@ -161,7 +161,8 @@ const serviceOf = ({ node }: Patient) => lastValue(node.facts.services)?.find(({
 /** Since when etcd gets ready to join; null if it does not. */
 function preparesSince(patient: Patient): number | null {
   const service = serviceOf(patient);
-  return service && /^(Preparing|Waiting|Starting)$/.test(service.state) ? service.changedAt : null;
+  if (!service || hasServiceFailed(service)) return null;
+  return /^(Preparing|Waiting|Starting)$/.test(service.state) ? service.changedAt : null;
 }
 
 /** An etcd with data starts sooner. */

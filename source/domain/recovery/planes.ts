@@ -1,5 +1,6 @@
 import { etcdServiceOf, hasGivenUpJoining } from '../bootstrap.ts';
 import { freshStatus, isEtcdApart } from '../etcd.ts';
+import { hasServiceFailed } from '../health.ts';
 import { lastValue } from '../loaded.ts';
 import { compareMinors, minorOf } from '../minors.ts';
 import type { NodeRecord, Service } from '../node.ts';
@@ -34,8 +35,8 @@ export const detailsOf = (
 ): PlaneDetails => details.get(address) ?? unread;
 
 /** Talos restarts etcd every 5 s, and reports `Waiting` in between (system/runner/restart/restart.go). */
-export const isCrashing = ({ state, message }: Service): boolean =>
-  state === 'Waiting' && message.includes('going to restart forever');
+export const isCrashing = (service: Service): boolean =>
+  service.state === 'Waiting' && hasServiceFailed(service);
 
 /** Containerd may list it under a longer name, or by its digest alone. After an upgrade, the old image is still there. */
 function hasImage(images: readonly string[], wanted: string | null): boolean {

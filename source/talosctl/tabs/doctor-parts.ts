@@ -70,8 +70,9 @@ export const parseLogLines: Parser<readonly string[]> = (stdout, asked, answered
     return words === undefined ? [] : [{ node, value: sanitizeLine(words) }];
   });
   const { byNode, unnamed, garbage } = sortByNode(pieces, asked);
-  const values = new Map(asked.filter(answered).map((node) => [node, byNode.get(node) ?? []]));
-  return { values, unreadable: new Map(), unnamed, garbage };
+  const isNoLog = pieces.length === 0 && stdout.trim() !== '';
+  const values = new Map(isNoLog ? [] : asked.filter(answered).map((node) => [node, byNode.get(node) ?? []]));
+  return { values, unreadable: new Map(), unnamed, garbage: garbage || isNoLog };
 };
 
 /** When the configuration was changed last, by the node's clock: its name, and below it the date. */

@@ -97,6 +97,9 @@ describe('a service', () => {
       is: 'never',
       words: 'kubelet failed: exit code 1; press l for its log',
     });
+    const crash =
+      'Error running Containerd(kubelet), going to restart forever: task "kubelet" failed: exit code 1';
+    expect(ofKubelet('restart', { state: 'Waiting', message: crash })).toEqual(ofKubelet('restart', failed));
     // That failure was there before.
     expect(ofKubelet('start', { ...failed, changedAt: startedAt - 60_000 })).toEqual({
       is: 'not yet',

@@ -105,6 +105,14 @@ describe('the doctor', () => {
     expect(told(examine({ cluster, read: { ryzen: { staticPods: [] } } }))).toEqual([]);
   });
 
+  it('does not take an etcd that keeps crashing for one that joins', () => {
+    const message =
+      'Error running Containerd(etcd), going to restart forever: task "etcd" failed: exit code 1';
+    const etcd = { id: 'etcd', state: 'Waiting', health: '?', message, changedAt: readAt - 2000 } as const;
+    const cluster = clusterOf([homelabNode('ryzen', { services: [etcd] }), ...homelabNodes.slice(1)]);
+    expect(told(examine({ cluster })).join()).toContain('etcd failed: exit code 1');
+  });
+
   it('waits for a learner, but not for ever', () => {
     const learner = (changedAt: number) => {
       const etcd = { id: 'etcd', state: 'Running', health: 'OK', message: '', changedAt } as const;
