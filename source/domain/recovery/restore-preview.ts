@@ -15,6 +15,7 @@ import {
   adviceLines,
   askedLines,
   endLines,
+  failedRestores,
   talosctlOn,
   talosTuiCommand,
   unsavedLines,
@@ -99,6 +100,7 @@ function stepLines(
       ];
     case 'wait':
       return [
+        ...failedRestores(sight),
         `Nothing can be done yet: ${waitWords(step)}.`,
         'Run this again in a moment, or on a terminal without --dry-run.',
       ];

@@ -245,16 +245,21 @@ export const unsavedLines = (plane: NodeRecord): readonly SaidLine[] => [
   talosctlOn(plane, 'copy', '/var/lib/etcd/member/snap/db', `etcd-${nodeName(plane)}`),
 ];
 
+/** The error of each control plane on which a restore has failed, whoever gave the order. */
+export const failedRestores = (sight: RestoreSight): readonly string[] =>
+  planesOf(sight.nodes)
+    .responding.filter((node) => etcdOn(sight, node) === 'restore failed')
+    .flatMap((node) => [
+      `etcd on ${nodeName(node)} could not be restored: ${etcdServiceOf(node)?.message}`,
+      'Fix that first. Part of the snapshot may be on its disk, so it must be wiped before the next try.',
+    ]);
+
 /** Why these control planes are wiped again, and how urgent it is. */
 export function wipeReasons(sight: RestoreSight, { planes, hasLeader }: Of<'wipe'>): readonly string[] {
   const again = planes.filter((node) => etcdOn(sight, node) === 'reports' && isRestarting(sight, node));
-  const failed = planes.filter((node) => etcdOn(sight, node) === 'restore failed');
   return [
     ...again.map((node) => `${nodeName(node)} started again with old data, so it must be wiped again.`),
-    ...failed.flatMap((node) => [
-      `etcd on ${nodeName(node)} could not be restored: ${etcdServiceOf(node)?.message}`,
-      'Fix that first. Part of the snapshot may be on its disk, so it must be wiped before the next try.',
-    ]),
+    ...failedRestores(sight),
     ...(hasLeader && planes.length > 1
       ? [
           'Wipe the control planes right after one another: while the corrupt etcd has a leader, a wiped machine rejoins it and must be wiped again.',

@@ -147,6 +147,7 @@ describe('a damaged etcd', () => {
     const { step, text } = dryRun([{ etcd: 'bad restore' }, waits, waits]);
     expect(step).toMatchObject({ kind: 'wipe', planes: ['cp1'] });
     expect(text).toMatch(/cp1 could not be restored: .*no space left/);
+    expect(dryRun([{ etcd: 'bad restore' }, { etcd: 'pulls' }]).text).toContain('no space left');
   });
 });
 
