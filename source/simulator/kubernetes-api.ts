@@ -217,8 +217,11 @@ function evicted(path: string, world: World, record: Surroundings['record']): An
   const [, namespace, name] = /^\/api\/v1\/namespaces\/([^/]+)\/pods\/([^/]+)\/eviction$/.exec(path) ?? [];
   for (const state of world.nodes) {
     const pod = evictablePods(world, state).find((one) => one.name === `${namespace}/${name}`);
-    if (pod?.isHeld) return refusal(429, "Cannot evict pod as it would violate the pod's disruption budget.");
     if (!pod) continue;
+    if (pod.isHeld) {
+      const causes = [{ reason: 'DisruptionBudget', message: pod.cause }];
+      return refusal(429, "Cannot evict pod as it would violate the pod's disruption budget.", { causes });
+    }
     record({ at: world.now + evictionMs, node: state.node.address, evicted: true });
     return { code: 201, value: { kind: 'Status', apiVersion: 'v1', status: 'Success' } };
   }
@@ -258,6 +261,6 @@ function page(listed: readonly object[], query: URLSearchParams): object {
   };
 }
 
-function refusal(code: number, message: string): Answer {
-  return { code, value: { kind: 'Status', apiVersion: 'v1', status: 'Failure', message, code } };
+function refusal(code: number, message: string, details?: object): Answer {
+  return { code, value: { kind: 'Status', apiVersion: 'v1', status: 'Failure', message, details, code } };
 }

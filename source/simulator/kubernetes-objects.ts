@@ -134,15 +134,26 @@ export interface EvictablePod {
   readonly name: string;
   /** A disruption budget does not let it go. */
   readonly isHeld: boolean;
+  /** What the API server says about its budget then. */
+  readonly cause: string;
 }
+
+const causeOf = (name: string, healthy: number, desired: number): string =>
+  `The disruption budget ${name} needs ${desired} healthy pods and has ${healthy} currently`;
 
 /** The pods that a drain of the machine evicts; those of daemon sets and static ones stay. */
 export function evictablePods(world: World, state: NodeState): readonly EvictablePod[] {
   const { healthy, desired } = webPods(world);
   const web = containersOf(world, state).filter(({ id }) => id.split(':')[1] === 'web');
   return [
-    ...(isPinned(world, state) ? [{ name: `default/${pinned(state)}-0`, isHeld: true }] : []),
-    ...web.map(({ pod: name }) => ({ name, isHeld: healthy <= desired })),
+    ...(isPinned(world, state)
+      ? [{ name: `default/${pinned(state)}-0`, isHeld: true, cause: causeOf(pinned(state), 1, 1) }]
+      : []),
+    ...web.map(({ pod: name }) => ({
+      name,
+      isHeld: healthy <= desired,
+      cause: causeOf('web', healthy, desired),
+    })),
   ];
 }
 
