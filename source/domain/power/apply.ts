@@ -6,6 +6,7 @@ import {
   trialWith,
 } from '../apply/change.ts';
 import { podsChangedBy } from '../apply/derived.ts';
+import { talosTuiLine } from '../command-line.ts';
 import type { Difference } from '../drift/difference.ts';
 import { nodeName, roleOfNode } from '../node.ts';
 import { finding } from '../preflight/finding.ts';
@@ -130,11 +131,12 @@ export function configurationFindings(
     ...own,
     ...(input.survey.upgradeFindings ?? []),
     ...sharedFindings(input, left),
-    ...sharedFindings(input, kept, howToRemove),
+    ...sharedFindings(input, kept, howToRemove()),
   ];
 }
 
-const howToRemove = 'to remove it, set "only on the node" to remove, or run: talos-tui apply --remove';
+const howToRemove = (): string =>
+  `to remove it, set "only on the node" to remove, or run: ${talosTuiLine('apply', '--remove')}`;
 
 /** One line for all nodes with the same reason: there may be hundreds. */
 function sharedFindings(

@@ -1,3 +1,4 @@
+import { talosctlLine } from '../command-line.ts';
 import { lastValue } from '../loaded.ts';
 import { isSilent, type NodeRecord, roleOfNode } from '../node.ts';
 import { isControlPlane, leaderAddressOf, talosVersionOf } from '../node-facts.ts';
@@ -72,7 +73,7 @@ function afterwardsOf(task: PowerTask, going: readonly Going[]): readonly Afterw
     const sentences = [
       ...(isMember
         ? [
-            `The etcd member of ${name} stays. Remove it from another control plane: talosctl etcd remove-member ${loss.memberId} (${userKey('etcd', 'e')}, then ${userKey('remove-member', 'x')}).`,
+            `The etcd member of ${name} stays. Remove it from another control plane: ${talosctlLine('etcd', 'remove-member', loss.memberId)} (${userKey('etcd', 'e')}, then ${userKey('remove-member', 'x')}).`,
           ]
         : []),
       ...(isGone && kubernetes !== null

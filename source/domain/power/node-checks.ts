@@ -1,3 +1,4 @@
+import { talosctlLine } from '../command-line.ts';
 import { lastValue } from '../loaded.ts';
 import { isFrom, minorAfter, minorOf } from '../minors.ts';
 import { isSilent, type NodeRecord, roleOfNode } from '../node.ts';
@@ -210,7 +211,7 @@ export function endpointFindings(
       finding(
         'blocked',
         reason,
-        'add another control plane as an endpoint: talosctl config endpoint ADDRESS…',
+        `add another control plane as an endpoint: ${talosctlLine('config', 'endpoint', 'ADDRESS…')}`,
         { address },
       ),
     ];
@@ -221,7 +222,7 @@ export function endpointFindings(
     finding(
       'warning',
       reason,
-      'add the other control planes as endpoints: talosctl config endpoint ADDRESS…',
+      `add the other control planes as endpoints: ${talosctlLine('config', 'endpoint', 'ADDRESS…')}`,
       { address },
     ),
   ];

@@ -1,3 +1,4 @@
+import { talosTuiLine } from '../command-line.ts';
 import type { ConfigurationDocument } from '../drift/difference.ts';
 import { parseImage } from '../image-reference.ts';
 import { compareMinors, isVersion, minorOf } from '../minors.ts';
@@ -81,7 +82,7 @@ function whyNotMinor(
     return {
       problem: `this would change Kubernetes from ${from} to ${to} without the checks of an upgrade`,
       remedy: isUp
-        ? `run talos-tui upgrade-k8s --to ${to} first`
+        ? `run ${talosTuiLine('upgrade-k8s', '--to', to ?? 'VERSION')} first`
         : `keep ${from}, because Kubernetes cannot go back to an older minor`,
     };
   }

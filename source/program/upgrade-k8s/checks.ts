@@ -1,3 +1,4 @@
+import { talosTuiLine } from '../../domain/command-line.ts';
 import type { FolderReading } from '../../domain/drift/drift-state.ts';
 import { compareMinors, minorOf } from '../../domain/minors.ts';
 import { kubernetesVersionOf } from '../../domain/node-facts.ts';
@@ -105,7 +106,7 @@ async function ofControlPlanes(
 ): Promise<readonly Finding[]> {
   const options = { cluster, feed, client, survey, askReadyz: readyzThrough(way), now: Date.now };
   const all = await createControlPlanes(options).readAll(signal);
-  const remedy = 'wait, or look for the cause: talos-tui doctor';
+  const remedy = `wait, or look for the cause: ${talosTuiLine('doctor')}`;
   const unasked = all.flatMap(({ name, server }) => (server.kind === 'unasked' ? [{ name, ...server }] : []));
   const names = unasked.map(({ name }) => name);
   return [

@@ -107,7 +107,10 @@ export function watchApiServers({
       const response = responses[at];
       const failing = response?.kind === 'failing' ? response.checks : null;
       const problem = apiServerProblem(node, { containers, pods, failing }, Date.now());
-      return [node.address, problem ?? (containers || pods ? null : unread(errorOf(listed)))] as const;
+      return [
+        node.address,
+        problem ?? (containers || pods?.length ? null : unread(errorOf(listed))),
+      ] as const;
     });
     update(cluster, (now) => problems.reduce((next, [address, one]) => withProblem(next, address, one), now));
   }

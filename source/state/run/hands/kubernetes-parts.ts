@@ -1,3 +1,4 @@
+import { talosctlLine } from '../../../domain/command-line.ts';
 import { isDown } from '../../../domain/health.ts';
 import { lastValue, loading } from '../../../domain/loaded.ts';
 import { kubernetesVersionOf } from '../../../domain/node-facts.ts';
@@ -27,7 +28,7 @@ function againstKubelet(
   if (part === 'kubelet' && running && compareVersions(withoutVariant(running), to) > 0) return [];
   const services = lastValue(record?.facts.services ?? loading);
   const isIll = services?.some((service) => service.id === 'kubelet' && isDown(service)) === true;
-  const remedy = `restart it first (talosctl -n ${address} service kubelet restart), or reboot the node`;
+  const remedy = `restart it first (${talosctlLine('-n', address, 'service', 'kubelet', 'restart')}), or reboot the node`;
   return isIll ? [`the kubelet of ${name} is not healthy: ${remedy}`] : [];
 }
 
