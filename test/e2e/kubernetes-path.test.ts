@@ -135,7 +135,13 @@ it('each known failure of a step has its verdict and a way out', async () => {
   expect(runner.begin(plan)).toBeNull();
   const hung = await runToEnd(lab, program);
   expect(hung.nodes).toMatchObject([
-    { condition: 'reverted', reasons: [expect.stringMatching(/: reboot it$/)] },
+    {
+      condition: 'reverted',
+      reasons: expect.arrayContaining([
+        expect.stringMatching(/kubelet failed; last log line: /),
+        expect.stringMatching(/: reboot it$/),
+      ]),
+    },
   ]);
   expect(choicesOf(hung)).toEqual(['retry', 'reboot', 'skip', 'abort']);
   runner.choose('reboot');

@@ -88,7 +88,8 @@ export function applyDoes(input: PlanInput, task: ApplyTask, address: string): r
   const { lines, method } = standing.change;
   const { length } = removalsIn(standing.change);
   const removals = length === 0 ? '' : ` (${counted(length, 'removal')})`;
-  const way = ways[method]({ ...task, trial: trialOn(input, task, address) });
+  const trial = trialOn(input, task, address);
+  const way = `${ways[method]({ ...task, trial })}${trial > task.trial ? ' (a static pod needs this long)' : ''}`;
   return [`${counted(lines.length, 'change')}${removals}, ${way}`, ...lines];
 }
 

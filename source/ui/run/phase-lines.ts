@@ -176,6 +176,7 @@ function working(input: BodyInput): readonly Line[] {
     ...(pods.length === 0 ? [] : [lineOf(' The drain waits for:', 'bold')]),
     ...items(pods, columns, '▲', 'warning'),
     ...items(options, columns, '→', 'plain'),
+    ...items(turnOf(state)?.own.seen?.lacks ?? [], columns, '· waiting:', 'plain'),
     ...items(state.pauseWanted ?? [], columns, '▲ pauses after this node:', 'warning'),
   ];
 }
