@@ -105,7 +105,7 @@ export function etcdTroubles({ members, alarms }: EtcdSummary): readonly Trouble
   return [
     ...(alarms ?? []).map(({ alarm, memberId }) => {
       const member = all.find(({ id }) => id === memberId) ?? nameless(memberId);
-      const trouble = alarmTrouble(alarm, member.address);
+      const trouble = alarmTrouble(alarm, 'learner' in member && member.learner ? null : member.address);
       return troubleOf(member, trouble, alarm, `${trouble.says} on ${member.name}`);
     }),
     ...all
@@ -241,9 +241,9 @@ function foreignData({ node, exam }: Patient): DoctorFinding | null {
   };
 }
 
-/** Everything that ends the alarm NOSPACE: each member has a database of its own. */
+/** Everything that ends the alarm NOSPACE: each member has a database of its own. etcd refuses to defragment a learner. */
 function spaceCommands({ members }: EtcdSummary): string {
-  const addresses = (members ?? []).flatMap(({ address }) => address ?? []);
+  const addresses = (members ?? []).flatMap(({ address, learner }) => (learner ? [] : (address ?? [])));
   const defragment = addresses.map((address) => `talosctl -n ${address} etcd defrag`);
   return [...defragment, ...addresses.slice(0, 1).map((one) => `talosctl -n ${one} etcd alarm disarm`)].join(
     '\n',
@@ -269,7 +269,10 @@ function memberFindings(
   });
   const raised = alarms.map((alarm) =>
     about(
-      { ...alarmTrouble(alarm, node.address), ...(alarm === 'NOSPACE' && { run: spaceCommands(etcd) }) },
+      {
+        ...alarmTrouble(alarm, role === 'learner' ? null : node.address),
+        ...(alarm === 'NOSPACE' && { run: spaceCommands(etcd) }),
+      },
       { key: `etcd:alarm:${alarm}`, opens },
     ),
   );

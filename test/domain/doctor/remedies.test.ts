@@ -57,6 +57,17 @@ it('an alarm of etcd has every command that ends it, once', () => {
   ]);
 });
 
+it('a learner is left out of these commands, because etcd refuses to defragment it', () => {
+  const alarms = [{ memberId: memberId('intel'), alarm: 'NOSPACE' }];
+  const nodes = (['ryzen', 'intel', 'm1mac'] as const).map((name) =>
+    homelabNode(name, { etcdStatus: { ...etcdStatusOf(name), alarms, learner: name === 'm1mac' } }),
+  );
+  const defragmented = linesFor({ cluster: clusterOf(nodes) }).flatMap(
+    (line) => /-n (\S+) etcd defrag/.exec(line)?.[1] ?? [],
+  );
+  expect(defragmented).toEqual([addresses.ryzen, addresses.intel]);
+});
+
 describe('after an upgrade of Kubernetes that can be taken back', () => {
   const wayBack = { from: 'v1.34.0', to: 'v1.34.1' };
   const goBack = `talos-tui upgrade-k8s --to v1.34.0${context}`;
