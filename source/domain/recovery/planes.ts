@@ -27,7 +27,13 @@ export type EtcdOnPlane =
   /** Part of a snapshot may be on the disk. */
   | 'restore failed';
 
-const unread: PlaneDetails = { isInit: null, volumes: null, etcdImage: null, images: null, crashLine: null };
+const unread: PlaneDetails = {
+  isInit: null,
+  volumes: null,
+  etcdImage: null,
+  hasImage: null,
+  crashLine: null,
+};
 
 export const detailsOf = (
   { details }: Pick<RestoreSight, 'details'>,
@@ -39,7 +45,7 @@ export const isCrashing = (service: Service): boolean =>
   service.state === 'Waiting' && hasServiceFailed(service);
 
 /** Containerd may list it under a longer name, or by its digest alone. After an upgrade, the old image is still there. */
-function hasImage(images: readonly string[], wanted: string | null): boolean {
+export function listsEtcdImage(images: readonly string[], wanted: string | null): boolean {
   const [name = '', digest] = wanted?.split('@') ?? ['etcd'];
   return images.some((image) => image.includes(digest ?? name.slice(name.lastIndexOf('/') + 1)));
 }
@@ -66,9 +72,9 @@ export function etcdOn(sight: RestoreSight, node: NodeRecord): EtcdOnPlane {
   if (service.state !== 'Preparing') return 'mute';
   const isNew = service.changedAt !== null && Math.abs(sight.now - service.changedAt) < preparesMs;
   if (isNew && !isRestarting(sight, node)) return 'starting';
-  const { images, etcdImage } = detailsOf(sight, node);
-  if (images === null) return 'unread';
-  return hasImage(images, etcdImage) ? 'empty' : 'pulling';
+  const { hasImage } = detailsOf(sight, node);
+  if (hasImage === null) return 'unread';
+  return hasImage ? 'empty' : 'pulling';
 }
 
 /** Whether etcd has a partition of its own; null if that is unknown. */

@@ -10,8 +10,8 @@ export interface PlaneDetails {
   readonly volumes: readonly VolumeStatus[] | null;
   /** The image that etcd is configured to run. */
   readonly etcdImage: string | null;
-  /** The names of Talos' own images. Only read while etcd is preparing. */
-  readonly images: readonly string[] | null;
+  /** Whether the image of etcd is there. Only read while etcd is preparing. */
+  readonly hasImage: boolean | null;
   /** The line of the etcd log that says why. Only read while etcd crashes. */
   readonly crashLine: string | null;
 }

@@ -4,7 +4,7 @@ import * as z from 'zod';
 import { etcdServiceOf } from '../../domain/bootstrap.ts';
 import { planesOf } from '../../domain/etcd-members.ts';
 import { bootMarkerOf, type NodeRecord } from '../../domain/node.ts';
-import { detailsOf, isCrashing } from '../../domain/recovery/planes.ts';
+import { detailsOf, isCrashing, listsEtcdImage } from '../../domain/recovery/planes.ts';
 import { type RestoreOrders, restoreOrders } from '../../domain/recovery/restore-orders.ts';
 import type {
   PlaneDetails,
@@ -82,17 +82,25 @@ export function openRestoreReader(
     return details;
   }
 
+  async function readHasImage(node: NodeRecord, image: string | null): Promise<boolean | null> {
+    const names = (await read(node, 'images', 'system'))?.map(({ name }) => name);
+    if (names && listsEtcdImage(names, image)) return true;
+    // Talos logs this every 30 s once it has the image and no data (system/services/etcd.go, `buildInitialCluster`).
+    const isJoining = (await read(node, 'kernelLog'))?.some((line) =>
+      line.includes('etcd is waiting to join the cluster'),
+    );
+    return isJoining || (names ? false : null);
+  }
+
   async function readDetails(node: NodeRecord): Promise<readonly [string, PlaneDetails]> {
     const service = etcdServiceOf(node);
-    const [fixed, images, log] = await Promise.all([
-      readOfBoot(node),
-      service?.state === 'Preparing' ? read(node, 'images', 'system') : null,
-      service && isCrashing(service) ? read(node, 'etcdLog') : null,
-    ]);
+    const fixed = await readOfBoot(node);
+    const hasImage = service?.state === 'Preparing' ? await readHasImage(node, fixed.etcdImage) : null;
+    const log = service && isCrashing(service) ? await read(node, 'etcdLog') : null;
     // A panic is followed by its stack.
     const crashLine =
       log?.findLast((line) => /^panic: |"level":"(fatal|panic)"/.test(line)) ?? log?.at(-1) ?? null;
-    return [node.address, { ...fixed, images: images?.map(({ name }) => name) ?? null, crashLine }];
+    return [node.address, { ...fixed, hasImage, crashLine }];
   }
 
   async function newestSaved({ wipes }: RestoreOrders): Promise<SavedData | null> {

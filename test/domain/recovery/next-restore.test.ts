@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { nodeName } from '../../../source/domain/node.ts';
 import { nextRestore, withSight } from '../../../source/domain/recovery/next-restore.ts';
+import { listsEtcdImage } from '../../../source/domain/recovery/planes.ts';
 import {
   previewRestore,
   restoreOutlook,
@@ -218,4 +219,14 @@ describe('after the restore', () => {
     };
     expect([stepWith(readAt - 2 * minute), stepWith(readAt)]).toEqual(['restart kubelet', 'finished']);
   });
+});
+
+it.each([
+  ['docker.io/library/store:v3.6.5', 'store:v3.6.5', true],
+  ['registry.k8s.io/etcd@sha256:1f', 'registry.k8s.io/etcd:v3.6.5@sha256:1f', true],
+  ['registry.k8s.io/etcd:v3.5.21', 'registry.k8s.io/etcd:v3.6.5', false],
+  ['registry.k8s.io/etcd:v3.5.21', null, true],
+  ['ghcr.io/siderolabs/kubelet:v1.34.1', null, false],
+])('whether %s is the etcd image %s', (listed, wanted, isSo) => {
+  expect(listsEtcdImage([listed], wanted)).toBe(isSo);
 });

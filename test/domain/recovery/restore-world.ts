@@ -80,13 +80,12 @@ function nodeOf(plane: Plane, index: number, all: readonly Plane[]): NodeRecord 
 }
 
 function detailsOf({ etcd, isInit = false, isUnread, partitions = [] }: Plane): PlaneDetails {
-  if (isUnread) return { isInit: null, volumes: null, etcdImage: null, images: null, crashLine: null };
+  if (isUnread) return { isInit: null, volumes: null, etcdImage: null, hasImage: null, crashLine: null };
   return {
     isInit,
     volumes: ['EPHEMERAL', ...partitions].map((name) => ({ name, path: '/dev/sda6' }) as VolumeStatus),
     etcdImage: 'registry.k8s.io/etcd:v3.6.5',
-    // After an upgrade, the old image is still there.
-    images: [`registry.k8s.io/etcd:${etcd === 'pulls' ? 'v3.5.21' : 'v3.6.5'}`],
+    hasImage: etcd !== 'pulls',
     crashLine: etcd === 'crashes' ? 'panic: freepages: failed to get all reachable pages' : null,
   };
 }
