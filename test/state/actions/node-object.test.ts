@@ -60,7 +60,7 @@ it('not of a node that Kubernetes calls ready, or does not know', async () => {
   const lab = await startLab();
   lab.listNodes.mockResolvedValueOnce([{ name: 'gone', cordoned: false, ready: true }]);
   lab.actions.begin(request);
-  expect((await lab.until('failed')).progress[0]?.words).toMatch(/^gone is Ready in Kubernetes/);
+  expect((await lab.until('failed')).progress[0]?.words).toMatch(/^gone is still Ready in Kubernetes/);
   lab.listNodes.mockResolvedValueOnce([]);
   lab.actions.retry();
   await lab.until('checking');
