@@ -70,6 +70,12 @@ function versionChanges({ before, after, role, running }: VersionQuestion): read
   });
 }
 
+/** upgrade-k8s cannot go back to the previous minor, so a user who asks for that gets a warning instead of a refusal. */
+function isOneMinorBack({ from, to }: VersionChange): boolean {
+  const [old = 0, next = 0] = [from, to].map((version) => Number(minorOf(version ?? '')?.split('.')[1]));
+  return next === old - 1;
+}
+
 /** A node may follow the other control planes to their minor: that repairs one that is behind or ahead. */
 function whyNotMinor(
   { from, to }: VersionChange,
@@ -83,7 +89,7 @@ function whyNotMinor(
       problem: `this would change Kubernetes from ${from} to ${to} without the checks of an upgrade`,
       remedy: isUp
         ? `run ${talosTuiLine('upgrade-k8s', '--to', to ?? 'VERSION')} first`
-        : `keep ${from}, because Kubernetes cannot go back to an older minor`,
+        : `keep ${from}, because Kubernetes does not support downgrades`,
     };
   }
   const removed = removedUses(after, old, minor).filter(({ component }) =>
@@ -105,9 +111,22 @@ export function checkVersions(question: VersionQuestion): VersionAnswer {
       remedy: 'keep the image; to change the version, run talos-tui upgrade-k8s',
     };
   }
-  const refusal = changes.map((change) => whyNotMinor(change, question)).find((one) => one !== null);
+  const back = changes.filter(
+    (change) => question.isWanted && isOneMinorBack(change) && whyNotMinor(change, question),
+  );
+  const refusal = changes
+    .filter((change) => !back.includes(change))
+    .map((change) => whyNotMinor(change, question))
+    .find((one) => one !== null);
   if (refusal) return refusal;
   const all = changes.map(described).join(', ');
+  if (back.length > 0) {
+    return {
+      notes: [
+        `downgrades Kubernetes (${all}); Kubernetes does not support that, so save an etcd snapshot first`,
+      ],
+    };
+  }
   return question.isWanted
     ? { notes: [`changes Kubernetes (${all}); only talos-tui upgrade-k8s checks that each component serves`] }
     : {

@@ -25,11 +25,16 @@ describe('a configuration that changes the Kubernetes version', () => {
     });
   });
 
+  it('may go back one minor on request, with a warning', () => {
+    expect(check(kubelet('v1.33.5'))).toEqual({ notes: [expect.stringMatching(/^downgrades Kubernetes/)] });
+  });
+
   it('may not bring the cluster another minor', () => {
     expect(check(kubelet('v1.36.1'))).toMatchObject({
       remedy: 'run talos-tui upgrade-k8s --to v1.36.1 first',
     });
-    expect(check(kubelet('v1.33.5'))).toMatchObject({ remedy: expect.stringMatching(/cannot go back/) });
+    expect(check(kubelet('v1.32.5'))).toHaveProperty('problem');
+    expect(check(kubelet('v1.33.5'), { isWanted: false })).toHaveProperty('problem');
     expect(check(kubelet('v1.35.0'), { others: [] })).toHaveProperty('problem');
     expect(check(kubelet('v1.35.0'), { others: ['v1.35.0', null] })).toHaveProperty('problem');
     const server = `${kubelet('v1.34.1')}\n---\napiVersion: v1alpha1\nkind: KubeAPIServerConfig\nimage: r.io/a:v1.35.0`;
