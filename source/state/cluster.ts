@@ -3,6 +3,7 @@ import type { Failure } from '../domain/failure.ts';
 import type { Member, Nodes } from '../domain/inventory.ts';
 import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
 import { type Loaded, loading } from '../domain/loaded.ts';
+import type { Meters } from '../domain/meters/meters.ts';
 import { type NodeRecord, type NodeSource, newNode, type Remembered } from '../domain/node.ts';
 import type { ReleaseTable } from '../domain/releases.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
@@ -40,6 +41,8 @@ export interface ClusterState {
   readonly kubernetesNodes: Loaded<readonly KubernetesMachine[]>;
   /** The storage systems; missing until they are read. */
   readonly storage?: Loaded<readonly StorageReading[]>;
+  /** The graphs and gauges; only in the live view. */
+  readonly meters?: Meters;
   /** The known releases; missing in commands that show no notice about them. */
   readonly releases?: ReleaseTable;
   /** `doctor.muted`, for the notices. */

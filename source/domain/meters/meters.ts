@@ -1,0 +1,103 @@
+import { cpuSinceBoot } from '../cpu.ts';
+import type { Fullness } from '../file-systems.ts';
+import { lastValue } from '../loaded.ts';
+import type { NodeRecord } from '../node.ts';
+import { emptySeries, keptMinutes, type Series, seriesColumns, unmeasuredMark } from './series.ts';
+
+/** The use of /var. */
+export interface DiskMeter {
+  readonly usedPercent: number;
+  readonly totalBytes: number | null;
+  readonly fullness: Fullness;
+}
+
+export interface TemperatureMeter {
+  readonly celsius: number;
+  /** Judged by the sensor's own limit; null if it is well below that, or has none. */
+  readonly heat: 'hot' | 'critical' | null;
+}
+
+/** The rates of the node's busiest link, between the last two readings. */
+export interface TrafficMeter {
+  readonly link: string;
+  readonly receivedBitsPerSecond: number;
+  readonly sentBitsPerSecond: number;
+}
+
+/** The current values of a node; null: unknown. */
+export interface Gauges {
+  readonly disk: DiskMeter | null;
+  readonly temperature: TemperatureMeter | null;
+  readonly traffic: TrafficMeter | null;
+}
+
+export interface NodeMeters extends Gauges {
+  readonly cpu: Series;
+  readonly memory: Series;
+}
+
+/** What the graphs and gauges of the first screen show. */
+export interface Meters {
+  /** The minute in which every series ends. */
+  readonly minute: number;
+  /** Has a value for each minute in which the cluster was watched. */
+  readonly watched: Series;
+  readonly byAddress: Readonly<Record<string, NodeMeters>>;
+}
+
+export const noGauges: Gauges = { disk: null, temperature: null, traffic: null };
+const noNodeMeters: NodeMeters = { ...noGauges, cpu: emptySeries, memory: emptySeries };
+export const noMeters: Meters = { minute: 0, watched: emptySeries, byAddress: {} };
+
+export const metersOf = ({ byAddress }: Meters, address: string): NodeMeters =>
+  (Object.hasOwn(byAddress, address) ? byAddress[address] : undefined) ?? noNodeMeters;
+
+export interface Graph {
+  /** In percent, newest last; null is a gap. */
+  readonly values: readonly (number | null)[];
+  /** The time that its full width stands for. */
+  readonly minutes: number;
+}
+
+/** Few scales, so that a graph seldom changes its scale. */
+const scales = [20, 10, 5, 2];
+
+/** The longest scale at which about half of the graph is filled. */
+function minutesPerColumn({ watched }: Meters, columns: number, mostMinutes: number): number {
+  const longest = Math.max(1, Math.floor(Math.min(mostMinutes, keptMinutes) / columns));
+  const isFilled = (scale: number): boolean => {
+    const shown = watched.subarray(-scale * columns);
+    return 2 * shown.filter((value) => value !== unmeasuredMark).length > shown.length;
+  };
+  return [longest, ...scales.filter((scale) => scale < longest)].find(isFilled) ?? 1;
+}
+
+/** A graph of this width. All nodes get the same scale. */
+export function graphOf(
+  meters: Meters,
+  address: string,
+  name: 'cpu' | 'memory',
+  columns: number,
+  mostMinutes = keptMinutes,
+): Graph {
+  if (columns < 1) return { values: [], minutes: 0 };
+  const scale = minutesPerColumn(meters, columns, mostMinutes);
+  const values = seriesColumns(metersOf(meters, address)[name], meters.minute, columns, scale);
+  return { values, minutes: scale * columns };
+}
+
+/** The CPU figure to show. `isRough`: it is the average since boot, because there is only one sample so far. */
+export function cpuFigure({ shown, facts }: NodeRecord): { percent: number; isRough: boolean } | null {
+  if (shown.cpuPercent !== null) return { percent: shown.cpuPercent, isRough: false };
+  const sample = lastValue(facts.cpu);
+  const percent = sample && cpuSinceBoot(sample);
+  return percent === null ? null : { percent, isRough: true };
+}
+
+/** What is on the screen, and therefore worth reading. */
+export interface WantedMeters {
+  /** The nodes whose /var and temperature are in the table. */
+  readonly rows: readonly string[];
+  /** The node of the card. */
+  readonly card: string | null;
+}

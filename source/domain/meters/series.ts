@@ -1,0 +1,64 @@
+/**
+ * One percentage for each of the last `keptMinutes` minutes, newest last. It is never changed in place. Bytes keep the
+ * history of 500 nodes below half a megabyte.
+ */
+export type Series = Uint8Array;
+
+export const keptMinutes = 480;
+
+/** The node was not responding in this minute. */
+export const awayMark = 254;
+/** Nothing was measured in this minute. */
+export const unmeasuredMark = 255;
+
+export const emptySeries: Series = new Uint8Array(keptMinutes).fill(unmeasuredMark);
+
+/** Minutes since the epoch. @param at - in ms since the epoch */
+export const minuteOf = (at: number): number => Math.floor(at / 60_000);
+
+/** The same series, ending so many minutes later (negative: earlier). New minutes are unmeasured. */
+export function shiftSeries(series: Series, minutes: number): Series {
+  if (minutes === 0) return series;
+  if (Math.abs(minutes) >= keptMinutes) return emptySeries;
+  const next = emptySeries.slice();
+  if (minutes > 0) next.set(series.subarray(minutes));
+  else next.set(series.subarray(0, minutes), -minutes);
+  return next;
+}
+
+/** Fills the unmeasured ones among the newest minutes with a percentage or a mark. */
+export function fillNewest(series: Series, value: number, minutes: number): Series {
+  const from = keptMinutes - minutes;
+  if (value === unmeasuredMark || !series.includes(unmeasuredMark, from)) return series;
+  return series.map((old, at) => (at >= from && old === unmeasuredMark ? Math.round(value) : old));
+}
+
+/** Fills unmeasured minutes from another series that ends in the same minute. */
+export const fillFrom = (series: Series, other: Series): Series =>
+  series.map((value, at) => (value === unmeasuredMark ? (other[at] ?? value) : value));
+
+/** The mean of the measured minutes. An outage is always a gap, so that a short one stays visible in a long graph. */
+function columnOf(minutes: Series): number | null {
+  if (minutes.includes(awayMark)) return null;
+  const measured = minutes.filter((value) => value !== unmeasuredMark);
+  return measured.length === 0 ? null : measured.reduce((sum, value) => sum + value, 0) / measured.length;
+}
+
+/**
+ * The newest columns of a graph; null is a gap. Columns begin at multiples of their width, so only the newest one changes
+ * until the graph moves on.
+ *
+ * @param newest - the minute in which the series ends
+ */
+export function seriesColumns(
+  series: Series,
+  newest: number,
+  columns: number,
+  minutesEach: number,
+): readonly (number | null)[] {
+  const lastBegin = keptMinutes - 1 - (newest % minutesEach);
+  return Array.from({ length: columns }, (_, column) => {
+    const begin = lastBegin - (columns - 1 - column) * minutesEach;
+    return columnOf(series.subarray(Math.max(0, begin), Math.max(0, begin + minutesEach)));
+  });
+}

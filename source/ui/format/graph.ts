@@ -1,0 +1,55 @@
+/** Percentages, newest last; null is a gap. */
+type Values = readonly (number | null)[];
+
+interface GraphOptions {
+  /** The percentage at full height; 100 by default. */
+  readonly top?: number;
+  /** The type of terminal; TERM by default. */
+  readonly term?: string;
+}
+
+/** One cell, from almost empty to full. */
+const eighths = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
+/** The fonts of the Linux console and of serial terminals have only the half block and the full one. */
+const halves = ['_', '_', '▄', '▄', '▄', '▄', '█', '█'];
+
+const consoles = /^(?:linux|vt\d+|ansi)(?:-|$)/;
+
+/** A graph of several rows, top row first. A gap is blank, and every measured value is visible, even 0. */
+export function graphRows(values: Values, height: number, options: GraphOptions = {}): readonly string[] {
+  const { top = 100, term = process.env.TERM ?? '' } = options;
+  const blocks = consoles.test(term) ? halves : eighths;
+  const levels = values.map((value) =>
+    value === null ? 0 : Math.max(1, Math.ceil((value * height * blocks.length) / top)),
+  );
+  return Array.from({ length: height }, (_, row) => {
+    const below = (height - 1 - row) * blocks.length;
+    return levels.map((level) => blocks[Math.min(blocks.length, level - below) - 1] ?? ' ').join('');
+  });
+}
+
+/** A graph of one row. */
+export const sparkRow = (values: Values, options?: GraphOptions): string =>
+  graphRows(values, 1, options).join('');
+
+/** A `top` at which the graph of a quiet machine is not flat. */
+export function graphTop(values: Values): number {
+  const highest = Math.max(...values.map((value) => value ?? 0));
+  return [25, 50].find((top) => highest <= top) ?? 100;
+}
+
+/** A bar in two parts, which can have different colours. It is only empty at 0 %, and only full from 95 % on. */
+export function meterBar(percent: number, width: number): { filled: string; rest: string } {
+  const [least, most] = [percent > 0 ? 1 : 0, percent >= 95 ? width : width - 1];
+  const cells = Math.max(0, Math.min(most, Math.max(least, Math.round((percent * width) / 100))));
+  return { filled: '█'.repeat(cells), rest: '░'.repeat(width - cells) };
+}
+
+const rateUnits = ['bit/s', 'kbit/s', 'Mbit/s', 'Gbit/s'];
+
+/** E.g. "3.1 Mbit/s", "420 kbit/s". */
+export function bitRateText(bitsPerSecond: number): string {
+  let [value, unit] = [bitsPerSecond, 0];
+  for (; value >= 999.5 && unit < rateUnits.length - 1; unit += 1) value /= 1000;
+  return `${value.toFixed(unit > 0 && value < 9.95 ? 1 : 0)} ${rateUnits[unit]}`;
+}
