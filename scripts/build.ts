@@ -1,6 +1,6 @@
 import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { type BuildOptions, build, type Plugin } from 'esbuild';
-import { manualPages } from '../source/commands/docs/command.ts';
+import { manualPages } from '../source/commands/docs/pages.ts';
 import { forNode, joinStages } from './join-stages.ts';
 import { keptCleanTexts, keptTexts } from './kept-frames.ts';
 import { manPage } from './man-page.ts';

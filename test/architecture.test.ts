@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize, sep } from 'node:path';
 import { describe, expect, it } from 'vitest';
 
-const page = readFileSync('docs/architecture.md', 'utf8');
+const page = readFileSync('docs/dev/architecture.md', 'utf8');
 
 interface Row {
   readonly folder: string;

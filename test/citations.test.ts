@@ -16,7 +16,7 @@ it('comments cite pages and headings that exist', () => {
     [
       ...readFileSync(file, 'utf8')
         .replace(/\n\s*(\*|\/\/) /g, ' ')
-        .matchAll(/\b(docs\/[\w-]+\.md)(?:, "([^"]+)")?/g),
+        .matchAll(/\b(docs\/[\w/-]+\.md)(?:, "([^"]+)")?/g),
     ].map(([, page = '', heading]) => ({ file, page, heading })),
   );
   const wrong = cited.filter(

@@ -1,4 +1,5 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { expect, it } from 'vitest';
 import { isKeyTableStale } from '../scripts/generate-key-table.ts';
 import { staleFiles } from '../scripts/generate-tables.ts';
@@ -13,9 +14,8 @@ it('the keys with which config.json is checked are those of the program (else: n
 });
 
 it('README and docs link to files that are there', () => {
-  const pages = readdirSync('docs').filter((name) => name.endsWith('.md'));
-  for (const file of ['README.md', ...pages.map((name) => `docs/${name}`)]) {
-    const folder = file.includes('/') ? 'docs/' : '';
+  for (const file of globSync(['*.md', 'docs/**/*.md'])) {
+    const folder = `${dirname(file)}/`;
     const links = [...readFileSync(file, 'utf8').matchAll(/\]\((?!https?:)([^)#]+)/g)].map(
       (match) => match[1],
     );
@@ -24,7 +24,7 @@ it('README and docs link to files that are there', () => {
 });
 
 it('what is guaranteed of a run names tests that are there', () => {
-  const files = [...readFileSync('docs/architecture.md', 'utf8').matchAll(/`(test\/[^`]+)`/g)].map(
+  const files = [...readFileSync('docs/dev/architecture.md', 'utf8').matchAll(/`(test\/[^`]+)`/g)].map(
     (match) => match[1] ?? '',
   );
   expect(files.length).toBeGreaterThan(20);
@@ -32,12 +32,12 @@ it('what is guaranteed of a run names tests that are there', () => {
 });
 
 it('docs explain every check of an upgrade, in order', () => {
-  const headings = readFileSync('docs/upgrade-checks.md', 'utf8').matchAll(/^## (\S+)$/gm);
+  const headings = readFileSync('docs/dev/checks.md', 'utf8').matchAll(/^## (\S+)$/gm);
   expect([...headings].map((match) => match[1])).toEqual(checkIds);
 });
 
 it('every health rule in the docs has a test of its number', () => {
-  const numbers = [...readFileSync('docs/health.md', 'utf8').matchAll(/^\| (\d+) \|/gm)].map(
+  const numbers = [...readFileSync('docs/dev/health.md', 'utf8').matchAll(/^\| (\d+) \|/gm)].map(
     (match) => match[1],
   );
   const tests = readFileSync('test/domain/health.test.ts', 'utf8');

@@ -35,8 +35,8 @@ const optionRows = (options: Options): readonly string[] => Object.entries(optio
 
 const titles: Readonly<Record<CommandGroup, string>> = {
   cluster: 'Cluster',
-  change: 'Change one node; asks for its name first (talos-tui docs commands)',
-  machine: 'A machine (talos-tui docs node); without a NODE, all of them',
+  change: 'Change one node; asks for its name first (talos-tui docs maintain)',
+  machine: 'A machine (talos-tui docs screen); without a NODE, all of them',
   setup: 'Setup',
 };
 

@@ -193,7 +193,7 @@ const notify = z.strictObject({
     .enum(['off', 'auto', 'osc9', 'osc777', 'osc99'])
     .default('off')
     .describe(
-      'Have the terminal show a desktop notification. `auto` picks the escape sequence that your terminal knows; `talos-tui docs notifications` lists them.',
+      'Have the terminal show a desktop notification. `auto` picks the escape sequence that your terminal knows; `talos-tui docs screen` lists them.',
     ),
   command: programWithArguments.describe(
     'A program and its arguments to run for each notification. `{text}` is replaced by its text, e.g. ["notify-send", "{text}"]. ' +
@@ -215,7 +215,7 @@ const doctor = z.strictObject({
     .array(z.enum(findingNames))
     .default([])
     .describe(
-      'Problems that you accept, e.g. ["cni"]. They are only counted. `talos-tui docs doctor` lists the names.',
+      'Problems that you accept, e.g. ["cni"]. They are only counted. `talos-tui docs troubleshooting` lists the names.',
     ),
 });
 

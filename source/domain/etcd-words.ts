@@ -47,7 +47,7 @@ function whyUnknown({ error, memberCount }: EtcdSummary): string {
   return memberCount === null ? 'unknown' : 'the status of some members is unknown';
 }
 
-/** Up to Talos 1.9.5, and in 1.10.0, os:reader may not read the status (docs/talos.md, "Reading"). */
+/** Up to Talos 1.9.5, and in 1.10.0, os:reader may not read the status (docs/dev/talos.md, "Reading"). */
 export const statusNotAllowed =
   'The role of this talosconfig cannot read the etcd status: Talos up to 1.9.5, and 1.10.0, requires os:operator or os:admin. Only the member list is known.';
 

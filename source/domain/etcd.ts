@@ -88,7 +88,7 @@ export const restoreEtcdCommand = ({ file, isCopy }: SnapshotToRestore): readonl
   ...(isCopy ? ['--recover-skip-hash-check'] : []),
 ];
 
-/** A member is in sync if its applied index is this close to the highest (docs/talos.md, "Quorum"). */
+/** A member is in sync if its applied index is this close to the highest (docs/dev/talos.md, "Quorum"). */
 export const inStepEntries = 1000;
 
 /** The member id of a node: from its own report, otherwise from the etcd member with its name or address. */

@@ -5,7 +5,7 @@ import { errorOf, isNotAllowed, lastValue } from './loaded.ts';
 import type { NodeRecord, Service } from './node.ts';
 import { isSilent } from './node.ts';
 
-/** docs/health.md explains these rules to users; every row there has a test. */
+/** docs/dev/health.md explains these rules to users; every row there has a test. */
 export type Health = 'healthy' | 'degraded' | 'unhealthy' | 'unknown';
 
 export interface HealthVerdict {
@@ -68,7 +68,7 @@ export function countServices(services: readonly Service[]): { readonly up: numb
   return { up: counted.filter(isUp).length, total: counted.length };
 }
 
-/** Talos restarts a service that crashes, and lists it as Waiting in between, never as Failed (docs/talos.md, "Reading"). */
+/** Talos restarts a service that crashes, and lists it as Waiting in between, never as Failed (docs/dev/talos.md, "Reading"). */
 const restarts = /Error running .*?, going to restart (?:forever|until it succeeds): /;
 
 /** Whether it could not start, or has crashed. */

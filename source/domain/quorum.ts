@@ -1,5 +1,5 @@
 /**
- * The quorum rule (docs/talos.md, "Quorum"): v voting members need ⌊v/2⌋+1 of them. This is its only implementation.
+ * The quorum rule (docs/dev/talos.md, "Quorum"): v voting members need ⌊v/2⌋+1 of them. This is its only implementation.
  */
 export interface Quorum {
   /** Number of members that must agree. */

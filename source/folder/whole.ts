@@ -153,7 +153,7 @@ export function whyNone(files: readonly ReadFile[]): readonly [message: string, 
   if (empty) return [`${empty.file} is empty`, 'Restore it, e.g. from the history of the repository.'];
   return [
     'no machine configuration in this folder',
-    'Name the command that prints the configuration of a node: configCommand in config.json (talos-tui docs configuration-as-code).',
+    'Name the command that prints the configuration of a node: configCommand in config.json (talos-tui docs machine-config).',
   ];
 }
 

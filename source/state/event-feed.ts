@@ -70,7 +70,7 @@ const refusedKinds = /code = (PermissionDenied|Unimplemented)/;
 interface Open {
   /**
    * Nodes that this stream hears, with their boot marker: one that goes away, or boots, is not heard again when it
-   * returns (docs/talos.md, "Events and logs").
+   * returns (docs/dev/talos.md, "Events and logs").
    */
   readonly heard: Map<string, string | null>;
   readonly endpoint: string | null;

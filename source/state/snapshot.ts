@@ -25,7 +25,7 @@ import {
   selectWhyUncertain,
 } from './selectors.ts';
 
-/** What `--json` prints: documented in docs/json.md. Unknown values are null, never made up. */
+/** What `--json` prints: documented in docs/dev/json.md. Unknown values are null, never made up. */
 export interface JsonSnapshot {
   readonly schema: 1;
   readonly cluster: ClusterSnapshot;

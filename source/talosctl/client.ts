@@ -72,7 +72,7 @@ function createDerivedClient(
 /** `version --json` of 1.14 names no node, and says more than `version`, which does. */
 const versionNames = proxied(['version'], parsers.parseVersionNames);
 
-/** Which command gives which value (docs/talos.md, "Reading"). */
+/** Which command gives which value (docs/dev/talos.md, "Reading"). */
 const factReaders: { readonly [K in FactName]: Reader<FactValues[K]> } = {
   machineStatus: resource('machinestatus', resources.readMachineStatus),
   version: { ...proxied(['version', '--json'], parsers.parseVersion), sameWhere: versionNames },

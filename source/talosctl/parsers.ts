@@ -44,7 +44,7 @@ export type Parser<T> = (
 
 /**
  * The node a piece of the answer belongs to. One node asked: it is that one, whatever it calls itself (a
- * worker that is its own endpoint names its peer's address, or nothing; docs/talos.md, "Reading").
+ * worker that is its own endpoint names its peer's address, or nothing; docs/dev/talos.md, "Reading").
  */
 function ownership(asked: readonly string[]): (named: string | null | undefined) => string | null {
   const [only, second] = asked;

@@ -60,7 +60,7 @@ export function merge<T>(a: Reading<T>, b: Reading<T>): Reading<T> {
  * One kind of reading: the command and its parser.
  * `fan` is how talosctl asks several nodes: `proxied` (one call, the endpoint asks them all at once, good
  * answers come whatever the others do) or `sequential` (`get`: one after another, and nothing at all when
- * the first is down; docs/talos.md, "Reading").
+ * the first is down; docs/dev/talos.md, "Reading").
  */
 export interface Reader<T> {
   readonly command: readonly string[];

@@ -59,7 +59,7 @@ const parseConfigurations: Parser<MachineConfiguration> = (
   return { values, unreadable, unnamed, garbage };
 };
 
-/** Which command gives which value (docs/talos.md, "Reading"). */
+/** Which command gives which value (docs/dev/talos.md, "Reading"). */
 const surveyReaders: { readonly [K in SurveyFact]: Reader<SurveyValues[K]> } = {
   security: resource('securitystate', resources.readSecurityState),
   configuration: {

@@ -1,4 +1,4 @@
-/** The project's benches: `npm run bench [-- NAME]`, described in docs/benches.md. */
+/** The project's benches: `npm run bench [-- NAME]`, described in docs/dev/benches.md. */
 import { availableParallelism, cpus, loadavg } from 'node:os';
 import process from 'node:process';
 import { closeAllTerminals } from '../helpers/pty.ts';

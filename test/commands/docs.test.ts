@@ -1,7 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { docs, manualPages } from '../../source/commands/docs/command.ts';
+import { docs } from '../../source/commands/docs/command.ts';
+import { manualPages, pageNamed } from '../../source/commands/docs/pages.ts';
 
 const read = (...words: readonly string[]) => docs.read({}, words);
 
@@ -9,6 +10,13 @@ it('takes a page by its name, or as the documentation links it', () => {
   expect([read(), read('keys'), read('docs/keys.md')]).toEqual([null, 'keys', 'keys']);
   expect(() => read('key')).toThrow('did you mean keys?');
   expect(() => read('keys', 'logs')).toThrow('it takes one page');
+});
+
+it('takes the page names of earlier versions', () => {
+  const released = `install practice keys configuration doctor health commands node logs upgrade upgrade-checks storage
+    upgrade-kubernetes apply configuration-as-code convert deploy backup json jump-host omni notifications terminals`;
+  expect(released.split(/\s+/).filter((name) => pageNamed(name) === null)).toEqual([]);
+  expect(read('doctor')).toBe('troubleshooting');
 });
 
 it('has the pages that messages name', () => {
@@ -21,7 +29,7 @@ it('has the pages that messages name', () => {
     [...line.matchAll(/talos-tui docs ([\w-]+)/g)].map(([, page]) => page),
   );
   expect(named.length).toBeGreaterThan(5);
-  expect(named.filter((page) => !manualPages.some((one) => one === page))).toEqual([]);
+  expect(named.filter((page) => pageNamed(page ?? '') === null)).toEqual([]);
   // An installation need not have the files.
-  expect(messages.filter((line) => /docs\/[\w-]+\.md/.test(line))).toEqual([]);
+  expect(messages.filter((line) => /docs\/[\w/-]+\.md/.test(line))).toEqual([]);
 });

@@ -20,7 +20,7 @@ import {
 
 const healthy = { health: 'healthy', reasons: [] };
 
-/** One test for each row of docs/health.md, by the row's number. */
+/** One test for each row of docs/dev/health.md, by the row's number. */
 describe('row 6a: a clock that is off', () => {
   const sample = { version: 1, busySeconds: 1, totalSeconds: 2 };
   const seen = (...minutesAhead: readonly number[]) => {

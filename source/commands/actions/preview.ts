@@ -121,7 +121,7 @@ export function previewLines(
   ];
 }
 
-/** One JSON object: docs/json.md lists the fields. */
+/** One JSON object: docs/dev/json.md lists the fields. */
 export function previewJson(
   { kind }: RequestedChange,
   { name, address }: ActionTarget,

@@ -74,7 +74,7 @@ export const apply = defineCommand({
   words: '[NODE…]',
   summary: 'apply what your folder of machine configurations says, one node at a time',
   details:
-    'Values that take effect at once are on trial first: they revert unless you keep them. Exit code of --dry-run: 0 ready, or nothing to apply; 1 blocked; 2 not all could be read (talos-tui docs apply).',
+    'Values that take effect at once are on trial first: they revert unless you keep them. Exit code of --dry-run: 0 ready, or nothing to apply; 1 blocked; 2 not all could be read (talos-tui docs machine-config).',
   options,
   refusesOnce: '--dry-run prints the plan',
   read,
@@ -99,7 +99,7 @@ export const upgradeKubernetes = defineCommand({
   group: 'cluster',
   summary: 'upgrade Kubernetes, one image on one node at a time',
   details:
-    'Each image must run well before the next one; otherwise its node returns to the old one by itself. Exit code of --dry-run: 0 ready, or nothing to upgrade; 1 blocked; 2 not all could be read (talos-tui docs upgrade-kubernetes).',
+    'Each image must run well before the next one; otherwise its node returns to the old one by itself. Exit code of --dry-run: 0 ready, or nothing to upgrade; 1 blocked; 2 not all could be read (talos-tui docs upgrade).',
   options: ofUpgrade,
   refusesOnce: '--dry-run prints the plan',
   checksAllNodes: true,

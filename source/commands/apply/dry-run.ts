@@ -23,7 +23,7 @@ const missingOf = (standing: ChangeStanding | undefined): string | null =>
 const removedFrom = (standing: ChangeStanding | undefined): readonly string[] =>
   standing?.kind === 'ready' ? removalsIn(standing.change).map(placeText) : [];
 
-/** The plan as JSON; docs/json.md lists the fields. */
+/** The plan as JSON; docs/dev/json.md lists the fields. */
 function planJson(
   { nodes, checks, verdict, request: { task } }: PowerPlan,
   changes: Readonly<Record<string, ChangeStanding>>,

@@ -102,7 +102,7 @@ export const convert = defineCommand({
   words: '[--verify [NODE…]]',
   summary: 'bring your folder of machine configurations to the documents of Talos 1.14',
   details:
-    'Shows what moves and what stays, and asks before it writes. No machine is changed. Exit code of --dry-run: 0 nothing can be converted, 1 something can, 2 not all could be read (talos-tui docs convert).',
+    'Shows what moves and what stays, and asks before it writes. No machine is changed. Exit code of --dry-run: 0 nothing can be converted, 1 something can, 2 not all could be read (talos-tui docs machine-config).',
   options,
   refusesOnce: '--dry-run prints the plan',
   read,

@@ -1,35 +1,7 @@
 import { didYouMean } from '../../config/names.ts';
 import { defineCommand } from '../command.ts';
 import { refuseWords, usage } from '../usage.ts';
-
-/** The pages for users, in the order to read them. An installation has no docs/, so messages name this command. */
-export const manualPages = [
-  'install',
-  'practice',
-  'keys',
-  'configuration',
-  'doctor',
-  'health',
-  'commands',
-  'node',
-  'logs',
-  'upgrade',
-  'upgrade-checks',
-  'storage',
-  'upgrade-kubernetes',
-  'apply',
-  'configuration-as-code',
-  'convert',
-  'deploy',
-  'backup',
-  'json',
-  'jump-host',
-  'omni',
-  'notifications',
-  'terminals',
-] as const;
-
-export type ManualPage = (typeof manualPages)[number];
+import { type ManualPage, manualPages, pageNamed } from './pages.ts';
 
 export const docs = defineCommand({
   name: 'docs',
@@ -42,7 +14,7 @@ export const docs = defineCommand({
   read(_values, [name, ...words]): ManualPage | null {
     refuseWords('docs', words, ': it takes one page');
     if (name === undefined) return null;
-    const page = manualPages.find((one) => one === name.replace(/^docs\/|\.md$/g, ''));
+    const page = pageNamed(name);
     if (page) return page;
     const meant = didYouMean(name, manualPages);
     throw usage(

@@ -1,6 +1,6 @@
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { openPrint } from '../shared/print.ts';
-import type { ManualPage } from './command.ts';
+import type { ManualPage } from './pages.ts';
 
 /** Written by scripts/build.ts, beside the bundle: also the executable has it. */
 const bundled = new URL('./manual.js', import.meta.url).href;

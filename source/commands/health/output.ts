@@ -79,7 +79,7 @@ export function healthSummary({ talos, talosctl }: HealthOutcome): string {
   ].join(', ');
 }
 
-/** One JSON object: documented in docs/json.md. */
+/** One JSON object: documented in docs/dev/json.md. */
 export function healthJson(outcome: HealthOutcome): string {
   const { cluster, context, talos, talosctl } = outcome;
   return jsonText({ cluster: { name: cluster, context }, verdict: verdictOf(outcome), talos, talosctl });

@@ -35,7 +35,7 @@ function exitCodeOf(state: ClusterState, now: number): number {
   return snapshot.cluster.health === 'healthy' ? exitCodes.healthy : exitCodes.notHealthy;
 }
 
-/** `--json`: one object, documented in docs/json.md. */
+/** `--json`: one object, documented in docs/dev/json.md. */
 export function jsonOutput(state: ClusterState, now: number): Output {
   return { text: `${JSON.stringify(snapshotOf(state, now), null, 2)}\n`, exitCode: exitCodeOf(state, now) };
 }

@@ -23,7 +23,7 @@ interface PreviewedStep extends Pick<Preview, 'command' | 'does'> {
   readonly action: 'snapshot' | Removal['kind'];
 }
 
-/** What `replace` would do. docs/json.md lists the fields. */
+/** What `replace` would do. docs/dev/json.md lists the fields. */
 interface ReplacementPreview extends Pick<Preview, 'verdict' | 'findings'> {
   readonly node: ActionTarget;
   readonly steps: readonly PreviewedStep[];

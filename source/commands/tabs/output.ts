@@ -202,7 +202,7 @@ function valuesOf({ state }: ToldNode): Readonly<Record<string, unknown>> {
   return Object.fromEntries(bestLast.map(({ part, value }) => [part, value]));
 }
 
-/** One JSON object: documented in docs/json.md. */
+/** One JSON object: documented in docs/dev/json.md. */
 export function tabJson(
   nodes: readonly ToldNode[],
   command: TabCommand,

@@ -64,7 +64,7 @@ function planObject({ plan, isAnswered }: PlanOutcome, heading: Heading, release
   };
 }
 
-/** `--json`: one object, documented in docs/json.md. */
+/** `--json`: one object, documented in docs/dev/json.md. */
 export function planJson(
   outcome: PlanOutcome,
   heading: Heading,

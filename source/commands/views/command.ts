@@ -38,7 +38,7 @@ export const doctor = reportCommand({
   name: 'doctor',
   summary: 'what is wrong, why, and what to do',
   details:
-    'Exit code: 0 nothing is wrong, 1 something is, 2 no node responds. Only reads (talos-tui docs doctor).',
+    'Exit code: 0 nothing is wrong, 1 something is, 2 no node responds. Only reads (talos-tui docs troubleshooting).',
 });
 
 export const services = reportCommand({
@@ -50,7 +50,7 @@ export const drift = reportCommand({
   name: 'drift',
   summary: 'where nodes differ from your folder of machine configurations',
   details:
-    'Exit code: 0 all in step, 1 a node differs, 2 something could not be compared. Only reads (talos-tui docs configuration-as-code).',
+    'Exit code: 0 all in step, 1 a node differs, 2 something could not be compared. Only reads (talos-tui docs machine-config).',
 });
 
 const etcdParts = ['members', 'status', 'alarms'] as const;

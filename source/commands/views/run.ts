@@ -73,7 +73,7 @@ export function reportText<Own>(report: Report<Own>, input: ViewInput<Own>, part
   return { text, exitCode: report.exitCode(input) };
 }
 
-/** A report as one JSON object: documented in docs/json.md. */
+/** A report as one JSON object: documented in docs/dev/json.md. */
 export const reportJson = <Own>(report: Report<Own>, input: ViewInput<Own>): Output => ({
   text: jsonText(report.json(input)),
   exitCode: report.exitCode(input),

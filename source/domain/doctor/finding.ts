@@ -5,7 +5,7 @@ import { isSilent, type NodeRecord } from '../node.ts';
 import { releaseFacts } from '../releases/notices.ts';
 
 /**
- * Everything that can be wrong, by the names for `doctor.muted` in config.json. docs/doctor.md explains each. Causes stand
+ * Everything that can be wrong, by the names for `doctor.muted` in config.json. docs/troubleshooting.md explains each. Causes stand
  * before what follows from them.
  */
 export const findingNames = [

@@ -76,7 +76,7 @@ function endingCheck(problem: string): HealthCheck {
 
 /**
  * The steps of `talosctl health`, judged. A step it waited for until the end has failed. Whether nodes are schedulable
- * comes from the nodes themselves (docs/talos.md, "Health").
+ * comes from the nodes themselves (docs/dev/talos.md, "Health").
  */
 export function talosctlSteps(
   report: HealthReport,

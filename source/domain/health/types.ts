@@ -68,7 +68,7 @@ export function concludeCheck({ id, title, passed, findings, reading }: Outcome)
 }
 
 /**
- * The last step of `talosctl health`. If any node is cordoned, it waits until the timeout (docs/talos.md, "Health").
+ * The last step of `talosctl health`. If any node is cordoned, it waits until the timeout (docs/dev/talos.md, "Health").
  */
 export const schedulableStep = 'all k8s nodes to report schedulable';
 

@@ -50,7 +50,7 @@ export type PowerTask =
 /** What has a talosctl command of its own. */
 export type PowerCommandTask = Exclude<PowerTask, ApplyTask>;
 
-/** In display order; docs/commands.md explains each. */
+/** In display order; docs/dev/checks.md explains each. */
 export const powerCheckIds = [
   'session',
   'nodes',

@@ -47,7 +47,7 @@ const nothing: EtcdAgainst = { unknown: null, ill: [], breaks: null, warnings: [
 
 /**
  * The quorum rule for taking a node down on purpose, also for an upgrade: the other members alone must keep quorum. The
- * node's own member may be unhealthy (a typical reason for a reboot) or may not come back (docs/talos.md, "Quorum").
+ * node's own member may be unhealthy (a typical reason for a reboot) or may not come back (docs/dev/talos.md, "Quorum").
  * Unknown never counts as fine.
  */
 export function etcdAgainst(etcd: EtcdSummary, loss: Loss): EtcdAgainst {

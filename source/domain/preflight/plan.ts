@@ -185,7 +185,7 @@ export interface Finding {
   readonly isOverridden: boolean;
 }
 
-/** In display order; docs/upgrade-checks.md explains each. */
+/** In display order; docs/dev/checks.md explains each. */
 export const checkIds = [
   'nodes',
   'path',

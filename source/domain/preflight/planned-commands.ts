@@ -118,7 +118,7 @@ function isCordoned(input: PlanInput, node: NodeRecord): boolean {
 
 /**
  * How to drain the node; null for no drain: nobody could uncordon the only control plane, a drain would remove an
- * administrator's cordon, and without the Kubernetes API or a kubelet it fails after the installation (docs/talos.md,
+ * administrator's cordon, and without the Kubernetes API or a kubelet it fails after the installation (docs/dev/talos.md,
  * "Upgrades").
  */
 function drainOf(input: PlanInput, node: NodeRecord): { readonly timeoutSeconds: number } | null {
@@ -183,7 +183,7 @@ const isCommand = (command: PlannedCommand | null): command is PlannedCommand =>
 
 /**
  * Checks everything that must be healthy before the next node goes down, and reports it by exit code. It never passes
- * while a node is cordoned (docs/talos.md, "Health"); in that case check the etcd members instead.
+ * while a node is cordoned (docs/dev/talos.md, "Health"); in that case check the etcd members instead.
  */
 function gateCommand(input: PlanInput): readonly string[] {
   const isAnyCordoned = input.nodes.some((node) => isCordoned(input, node));

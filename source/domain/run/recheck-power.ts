@@ -237,7 +237,7 @@ function foundFor(restarted: Restarted, action: Restart, ofEtcd: readonly string
   };
 }
 
-/** 30 minutes is talosctl's default; a rollback does not wait (docs/talos.md, "Reboot, shutdown, reset"). */
+/** 30 minutes is talosctl's default; a rollback does not wait (docs/dev/talos.md, "Reboot, shutdown, reset"). */
 function commandFor({ input, record }: Restarted, action: Restart): readonly string[] {
   if (action === 'rollback') return ['rollback'];
   const { version } = programFor(talosVersionOf(record), input.survey.cluster.programs);

@@ -79,7 +79,7 @@ function createRouter(nodes: readonly string[]) {
         return Math.min(length, to - from);
       }
       if (hasPrefixes || nodes.length > 1) return 0;
-      // A worker that is its own endpoint is called by its peer's address (docs/talos.md, "Reading").
+      // A worker that is its own endpoint is called by its peer's address (docs/dev/talos.md, "Reading").
       const end = text.slice(from, Math.min(to, from + 48)).indexOf(prefixEnd);
       return end > 0 && isIP(text.slice(from, from + end)) !== 0 ? end + prefixEnd.length : 0;
     },

@@ -91,7 +91,7 @@ async function untilBegun({ lastPieceAt, graceMs, signal }: StallWatchOptions): 
 }
 
 /**
- * A line of 64 KiB makes talosctl print nothing more for good (docs/talos.md, "Events and logs"). So a follower that is silent is
+ * A line of 64 KiB makes talosctl print nothing more for good (docs/dev/talos.md, "Events and logs"). So a follower that is silent is
  * held against the last line of its logs, read again.
  *
  * @returns true when it has stalled; false when it is not wanted any more.

@@ -60,7 +60,7 @@ const timeLimitMs = 75_000;
 
 /**
  * The last step never passes while a node is cordoned, and is waited for until the end: that a node is cordoned is
- * found out otherwise (docs/talos.md, "Health").
+ * found out otherwise (docs/dev/talos.md, "Health").
  */
 function waitsForSchedulable(steps: readonly HealthStep[]): boolean {
   const last = steps.at(-1);

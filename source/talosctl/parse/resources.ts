@@ -117,7 +117,7 @@ export const readEtcdMemberId: ResourceReader<string | null> = (resources) => {
 };
 
 const extensionSpec = z.object({ metadata: z.object({ name: text, version: text }) });
-/** Rows that are no extensions (docs/talos.md, "Reading"). */
+/** Rows that are no extensions (docs/dev/talos.md, "Reading"). */
 const virtualExtensions = new Set(['schematic', 'modules.dep']);
 
 export const readExtensions: ResourceReader<Extensions> = (resources) => {

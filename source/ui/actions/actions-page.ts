@@ -58,7 +58,7 @@ function entry(
   return { key, focus: 'table', group, title: () => title, commands: () => commands, safer };
 }
 
-/** All actions on nodes and cluster, in display order. docs/commands.md has them as a table. */
+/** All actions on nodes and cluster, in display order. */
 export const catalogue: readonly CatalogueEntry[] = [
   service('t', 'restart'),
   service('S', 'start'),

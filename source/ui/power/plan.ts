@@ -28,7 +28,7 @@ export interface Abilities {
   readonly hasControlPlane: boolean;
 }
 
-/** The first versions with `reboot --drain` and `reboot --mode force`: docs/talos.md, "Reboot, shutdown, reset". */
+/** The first versions with `reboot --drain` and `reboot --mode force`: docs/dev/talos.md, "Reboot, shutdown, reset". */
 const firstMinor = { drain: '1.13', force: '1.12' } as const;
 
 function isBefore(version: string | null, minor: string): boolean {

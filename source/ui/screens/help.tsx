@@ -83,7 +83,7 @@ function keyLines(screen: Screen, columns: number): readonly string[] {
 const notes = [
   '● healthy   ▲ degraded   ✖ unhealthy or not responding   ○ unknown',
   'A node that stops responding keeps its last known values, with the error below them.',
-  'A cordoned node still counts as healthy. All health rules: talos-tui docs health.',
+  'A cordoned node still counts as healthy. All health rules: talos-tui docs screen.',
 ];
 
 export function helpLines(screen: Screen, columns: number): readonly string[] {

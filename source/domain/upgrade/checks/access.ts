@@ -7,7 +7,7 @@ import { programFor, skewOf } from '../../preflight/planned-commands.ts';
 import type { TalosctlProgram } from '../../preflight/survey.ts';
 import { type CheckRule, conclude, type Draft, namesOf, targetsOf } from './check.ts';
 
-/** Required for upgrading, pulling an image and getting the kubeconfig (docs/talos.md, "Reading"). */
+/** Required for upgrading, pulling an image and getting the kubeconfig (docs/dev/talos.md, "Reading"). */
 const needed = 'os:admin';
 
 function roleFindings({ readOnly, roles }: PlanInput): readonly Finding[] {

@@ -24,7 +24,7 @@ const what = 'the cordon';
 
 /**
  * A node that drains itself keeps a cordon it did not set (Talos source: Client.Uncordon without force,
- * NodeApplyController.ApplyCordoned). talosctl 1.13 and newer uncordons every node it drained (docs/talos.md,
+ * NodeApplyController.ApplyCordoned). talosctl 1.13 and newer uncordons every node it drained (docs/dev/talos.md,
  * "Upgrades").
  */
 function targetFinding(node: NodePlan, input: PlanInput): Finding {
@@ -116,7 +116,7 @@ function unreachable(targets: readonly NodePlan[], why: string): readonly Findin
 
 /**
  * talosctl 1.13 and newer installs first and then drains. If the drain fails, the new Talos is installed and starts
- * with the next reboot, whoever triggers it (docs/talos.md, "Upgrades"). An older node continues and stops its pods.
+ * with the next reboot, whoever triggers it (docs/dev/talos.md, "Upgrades"). An older node continues and stops its pods.
  */
 function blockedFindings(
   node: NodePlan,

@@ -1,0 +1,43 @@
+/** The pages for users, in the order to read them. An installation has no docs/, so messages name `talos-tui docs`. */
+export const manualPages = [
+  'install',
+  'screen',
+  'logs',
+  'upgrade',
+  'maintain',
+  'backup',
+  'machine-config',
+  'deploy',
+  'jump-host',
+  'troubleshooting',
+  'commands',
+  'keys',
+  'configuration',
+  'json',
+  'practice',
+] as const;
+
+export type ManualPage = (typeof manualPages)[number];
+
+/** Topics that were pages of their own in earlier versions. */
+const topics: Readonly<Record<string, ManualPage>> = {
+  omni: 'install',
+  health: 'screen',
+  node: 'screen',
+  notifications: 'screen',
+  terminals: 'screen',
+  storage: 'upgrade',
+  'upgrade-kubernetes': 'upgrade',
+  apply: 'machine-config',
+  'configuration-as-code': 'machine-config',
+  convert: 'machine-config',
+  doctor: 'troubleshooting',
+  'upgrade-checks': 'troubleshooting',
+};
+
+/** The page with this name, file name or topic; null if there is none. */
+export function pageNamed(typed: string): ManualPage | null {
+  const name = typed.replace(/^docs\/|\.md$/g, '');
+  if (Object.hasOwn(topics, name)) return topics[name] ?? null;
+  return manualPages.find((page) => page === name) ?? null;
+}
