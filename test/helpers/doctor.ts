@@ -27,9 +27,10 @@ const healthy: Partial<Exam> = {
   ],
 };
 
+/** A part with an argument is written "containerLog ID". */
 function readOf(address: string, exam: Partial<Exam>): TabsState {
-  const entries = Object.entries({ ...healthy, ...exam }).map(([part, value]) => [
-    partKey({ part: part as 'links', words: [] }),
+  const entries = Object.entries({ ...healthy, ...exam }).map(([name, value]) => [
+    partKey({ part: name.split(' ')[0] as 'links', words: name.split(' ').slice(1) }),
     { loaded: { status: 'ok', value, at: readAt }, at: readAt, previous: null },
   ]);
   return { address, readings: Object.fromEntries(entries) };

@@ -47,7 +47,8 @@ const causes: Partial<Record<FindingName, readonly FindingName[]>> = {
   'not-responding': [...wayIsShut, 'stuck', 'etcd-leftover'],
   'file-system': ['disk'],
   kernel: [...brokenMachine, 'out-of-memory'],
-  volume: [...brokenDisk, 'disk-full'],
+  memory: ['out-of-memory'],
+  volume: ['stuck', ...brokenDisk, 'disk-full'],
   link: ['network-card'],
   bond: ['network-card'],
   dns: ['network-card', 'address-overlap', 'link'],
@@ -188,6 +189,7 @@ const lasting: readonly FindingName[] = [
   'kubelet-certificate',
   'two-nodes',
   'pod-security',
+  'driver',
 ];
 
 /** 0 is the most urgent. */

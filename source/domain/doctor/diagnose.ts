@@ -37,7 +37,7 @@ import { examineServices } from './services.ts';
 import { withoutStarts } from './starting.ts';
 import { staticPodsCheck } from './static-pods.ts';
 import { diskHealthChecks, fileSystemsCheck, volumesCheck } from './storage.ts';
-import { stuckPodFindings } from './stuck-pods.ts';
+import { eventFindings, stuckPodFindings } from './stuck-pods.ts';
 import { systemPodChecks } from './system-pods.ts';
 import { unexplainedIn } from './unexplained.ts';
 import { withWitnesses } from './witness.ts';
@@ -120,6 +120,7 @@ function checksOfObjects({
     ]),
     withMore(podsCheck(warnings, now), [
       ...stuckPodFindings(events, away, now),
+      ...eventFindings(events, now),
       ...patients.flatMap((patient) => rebootFindings(patient, ofNodes, changes)),
     ]),
   ];

@@ -139,6 +139,17 @@ export const kernelComplaints: readonly KernelComplaint[] = [
     next: `On a virtual machine, check whether the host is overloaded or paused it. ${newerKernel}`,
   },
   {
+    name: 'driver',
+    key: 'gpu',
+    words: /^NVRM: (?:Xid|.*(?:RmInitAdapter|mismatch))|: GPU (?:HANG|reset begin)/,
+    times: 1,
+    minutes: 60,
+    atBoot: true,
+    isAlone: true,
+    text: () => 'its GPU driver reports an error',
+    next: 'Check that the versions of the driver’s extensions match, and that the driver supports this GPU.',
+  },
+  {
     name: 'kernel',
     key: 'nfs',
     words: /^nfs: server (\S+) not responding/,

@@ -131,6 +131,41 @@ function firmwareFindings(messages: readonly KernelMessage[], patient: Patient):
   ];
 }
 
+/** The driver and the address of a PCI device. */
+const ofDevice = /^([\w-]+):? (\w{4}:\w\w:\w\w\.\d): /;
+const gaveUp = /[Ff]atal error|probe (?:with driver \S+ )?failed/;
+/** These drivers fail on many healthy machines, which need none of them. */
+const dispensable =
+  /^(?:snd_|iwl|mei|i801|piix4|ccp|shpchp|pcieport|intel|proc_thermal|lpc_|skx_|serial|nouveau)/;
+
+const failedDriversIn = oncePerLog((messages: readonly KernelMessage[]) => {
+  const failures = messages.filter(
+    ({ text, level }) => level >= error && ofDevice.test(text) && gaveUp.test(text),
+  );
+  return Map.groupBy(failures, ({ text }) => ofDevice.exec(text)?.[1] ?? '');
+});
+
+/** A device whose driver gave up stays unusable until the next boot, while everything else looks healthy. */
+const driverFindings = (messages: readonly KernelMessage[], patient: Patient): readonly KernelFinding[] =>
+  [...failedDriversIn(messages)]
+    .filter(([driver]) => !dispensable.test(driver))
+    .map(([driver, failures]) => {
+      const own = messages.filter(({ text, level }) => level >= warning && text.startsWith(`${driver} `));
+      const firmware = own.filter(({ text }) => text.includes('Direct firmware load for'));
+      return {
+        name: 'driver',
+        key: `driver:${driver}`,
+        gravity: 'warning',
+        isAlone: true,
+        text: `the ${driver} driver could not start its device${firmware.length > 0 ? ': firmware is missing' : ''}`,
+        next:
+          firmware.length > 0
+            ? 'Upgrade to an image with the system extension that has this firmware. If you do not need the device, mute this problem.'
+            : 'Check the device, its BIOS settings and the kernel log. If you do not need the device, mute this problem.',
+        ...quoteKernel(own, patient, [...firmware.slice(0, 1), ...failures]),
+      };
+    });
+
 function kernelFindings(lines: readonly string[], patient: Patient): readonly KernelFinding[] {
   const messages = kernelMessagesOf(lines);
   const { known, unknown } = sortMessages(messages);
@@ -139,6 +174,7 @@ function kernelFindings(lines: readonly string[], patient: Patient): readonly Ke
     ...kernelMemoryFindings(messages, patient),
     ...[...known].flatMap(([key, all]) => knownFinding(key, all, patient)),
     ...firmwareFindings(messages, patient),
+    ...driverFindings(messages, patient),
     ...stormFindings(unknown.values(), patient),
   ];
 }

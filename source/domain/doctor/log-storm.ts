@@ -1,9 +1,14 @@
 import { lastValue } from '../loaded.ts';
+import { containerParts, isUsableName } from '../logs/source.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
+import { isRunning } from '../tabs/containers.ts';
 import type { DoctorFinding } from './finding.ts';
 import { oncePerLog } from './kernel-log.ts';
 import type { Patient } from './patient.ts';
 import { kindOfMessage, recurrenceOf } from './recurring.ts';
+import { componentOf } from './static-pods.ts';
+import { isSystemPod, workloadOf } from './system-pods.ts';
+import type { LogToRead } from './witness.ts';
 import { readWitnessLine } from './witness-line.ts';
 import { lastWords } from './witness-words.ts';
 
@@ -11,7 +16,7 @@ const minute = 60_000;
 
 /** Healthy nodes repeat these, or they are about a single application. */
 const ordinary =
-  /Accounting not enabled|Nameserver limits|CrashLoopBackOff|ImagePull|ErrImage|PullImage|ExecSync|(?:Start|Create)Container|NotFound|took too long|on client endpoint/;
+  /Accounting not enabled|Nameserver limits|CrashLoopBackOff|ImagePull|ErrImage|PullImage|ExecSync|(?:Start|Create)Container|NotFound|took too long|on client endpoint|context canceled|use of closed network connection|Post-timeout/;
 
 /** Warnings and errors, by their message. */
 const complaintsIn = oncePerLog((lines: readonly string[]) => {
@@ -20,12 +25,65 @@ const complaintsIn = oncePerLog((lines: readonly string[]) => {
     const pod = /(?:"pod":(?:\{"name":)?| pod=)"([^"]+)"/.exec(line)?.[1];
     return level < 3 || time === null || ordinary.test(line) ? [] : { line, level, time, message, pod };
   });
-  return [...Map.groupBy(complaints, ({ message }) => kindOfMessage(message)).values()].toSorted(
-    (a, b) => b.length - a.length,
-  );
+  // CoreDNS names another host in each line, and only the reason at the end stays the same.
+  const kinds = [
+    Map.groupBy(complaints, ({ message }) => kindOfMessage(message)),
+    Map.groupBy(complaints, ({ message }) => kindOfMessage(message.split(': ').at(-1) ?? '')),
+  ];
+  return kinds.flatMap((kind) => [...kind.values()]).toSorted((a, b) => b.length - a.length);
 });
 
-function stormIn(id: string, lines: readonly string[], { node, now }: Patient): readonly DoctorFinding[] {
+/** A service or a container that runs, and its log. */
+interface Running extends Pick<LogToRead, 'part' | 'name'> {
+  /** E.g. "kubelet" or "coredns". */
+  readonly id: string;
+}
+
+/** The control plane, the system pods and the extensions of a node. DNS is first, because all pods need it. */
+function runningOn({ node, exam }: Patient): readonly Running[] {
+  const containers = (lastValue(exam('pods')) ?? []).flatMap((one): readonly Running[] => {
+    const { pod } = containerParts(one.id);
+    const id = componentOf(pod) ?? (isSystemPod(pod) ? workloadOf(pod) : null);
+    return id !== null && one.isInPod && isRunning(one) ? [{ id, part: 'containerLog', name: one.id }] : [];
+  });
+  const extensions = (lastValue(node.facts.services) ?? [])
+    .filter(({ id, state }) => id.startsWith('ext-') && state === 'Running')
+    .map(({ id }): Running => ({ id, part: 'serviceLog', name: id }));
+  const rank = ({ id, name }: Running): number =>
+    id === 'coredns' ? 0 : name.startsWith('kube-system/') || name === id ? 1 : 2;
+  return [...containers, ...extensions]
+    .filter(({ name }) => isUsableName(name))
+    .toSorted((a, b) => rank(a) - rank(b));
+}
+
+const isSettled = ({ node, now }: Patient): boolean =>
+  node.contact.state === 'answering' && now - (bootedAt(node) ?? 0) > freshBoot;
+
+/** Each log costs a process. */
+const mostLogs = 18;
+
+/** The logs in which to look for storms: one of each workload, and then its others while there is room. */
+export function logsOfRunning(patients: readonly Patient[]): readonly LogToRead[] {
+  const all = patients
+    .filter(isSettled)
+    .flatMap((patient) => runningOn(patient).map((one) => ({ ...one, address: patient.node.address })));
+  const logs = [...Map.groupBy(all, ({ name }) => name).values()].flatMap((same) =>
+    same
+      .slice(0, 1)
+      .map((one) => ({ ...one, addresses: same.slice(0, mostLogs).map(({ address }) => address) })),
+  );
+  return [...Map.groupBy(logs, ({ id }) => id).values()]
+    .flatMap((same) => same.map((log, turn) => ({ log, turn })))
+    .toSorted((a, b) => a.turn - b.turn)
+    .slice(0, mostLogs)
+    .map(({ log: { part, name, addresses } }) => ({ part, name, addresses }));
+}
+
+function stormIn(
+  { id, part, name }: Running,
+  lines: readonly string[],
+  { node, now }: Patient,
+): readonly DoctorFinding[] {
   const itsNow = now + node.clockDifferenceMs;
   const storms = complaintsIn(lines).flatMap((same): readonly DoctorFinding[] => {
     // etcd logs nearly everything that goes wrong as a warning.
@@ -39,23 +97,27 @@ function stormIn(id: string, lines: readonly string[], { node, now }: Patient): 
     const isStorm = series.times.length >= 10 && series.lastsMs >= 3 * minute;
     if (!isStorm && errors.length < 0.8 * Math.max(lines.length, 200)) return [];
     const said = errors.map(({ line }) => line);
-    return lastWords(said, { now: itsNow }).map((quote) => ({
-      name: 'log-errors',
-      key: `log-errors:${id}`,
-      node: node.address,
-      gravity: 'warning',
-      text: `${id} is running, but keeps logging the same error`,
-      next: 'No cure is known for this error. The lines around it in the log may say more.',
-      isAlone: true,
-      opens: { log: id },
-      witness: [],
-      since: series.since - node.clockDifferenceMs,
-      evidence: [{ label: `${id} log`, text: quote }],
-      command: `logs ${id}`,
-    }));
+    return lastWords(said, { now: itsNow })
+      .slice(0, 1)
+      .map((quote) => ({
+        name: 'log-errors',
+        key: `log-errors:${id}`,
+        node: node.address,
+        gravity: 'warning',
+        text: `${id} is running, but keeps logging the same error`,
+        next: 'No cure is known for this error. The lines around it in the log may say more.',
+        isAlone: true,
+        opens: part === 'serviceLog' ? { log: id } : { tab: 'containers' },
+        witness: [],
+        since: series.since - node.clockDifferenceMs,
+        evidence: [{ label: `${id} log`, text: quote }],
+        command: part === 'serviceLog' ? `logs ${id}` : `logs -k ${name}`,
+      }));
   });
   return storms.slice(0, 1);
 }
+
+const services = ['kubelet', 'cri', 'etcd'].map((id): Running => ({ id, part: 'serviceLog', name: id }));
 
 /** Errors that keep coming on nodes without another problem. An outage of the cluster makes every node complain. */
 export function logStorms(
@@ -65,12 +127,12 @@ export function logStorms(
   if (found.some(({ gravity }) => gravity === 'bad')) return [];
   const ill = new Set(found.filter(({ isAlone }) => !isAlone).map(({ node }) => node));
   return patients
-    .filter(({ node, now }) => !ill.has(node.address) && now - (bootedAt(node) ?? 0) > freshBoot)
-    .flatMap((patient) =>
-      Object.entries({
-        kubelet: patient.exam('serviceLog', 'kubelet'),
-        cri: patient.exam('serviceLog', 'cri'),
-        etcd: patient.exam('etcdLog'),
-      }).flatMap(([id, log]) => stormIn(id, lastValue(log) ?? [], patient)),
-    );
+    .filter((patient) => !ill.has(patient.node.address) && isSettled(patient))
+    .flatMap((patient) => {
+      const storms = [...services, ...runningOn(patient)].flatMap((one) => {
+        const log = one.id === 'etcd' ? patient.exam('etcdLog') : patient.exam(one.part, one.name);
+        return stormIn(one, lastValue(log) ?? [], patient);
+      });
+      return storms.filter(({ key }, index) => storms.findIndex((one) => one.key === key) === index);
+    });
 }

@@ -63,7 +63,8 @@ const incidents: readonly FindingName[] = ['out-of-memory', 'kernel', 'network-c
 const dated: readonly FindingName[] = ['not-responding', 'stuck'];
 
 function isOfItsTime(cause: DoctorFinding, effect: DoctorFinding): boolean {
-  if (cause.since == null || effect.since == null) return true;
+  // A volume that cannot be closed keeps the time of its last change of phase.
+  if (cause.since == null || effect.since == null || effect.name === 'volume') return true;
   const lead = effect.since - cause.since;
   // What is killed again and again began to fail long before the latest kill.
   if (cause.name === 'out-of-memory' && effect.witness?.some(({ wasKilled }) => wasKilled))

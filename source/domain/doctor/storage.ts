@@ -51,6 +51,10 @@ export const fileSystemsCheck = ({ node, exam }: Patient): DoctorCheck =>
 const volumeAdvice: readonly (readonly [RegExp, string])[] = [
   [/input\/output error/, 'Check its disk: the kernel log shows why it cannot be read or written.'],
   [
+    /still in use|resource busy/,
+    'Something still uses it, usually a pod or a network volume. Its data is intact.',
+  ],
+  [
     /encrypt|\b(?:KMS|TPM|kms|tpm|luks2?)\b|unseal/,
     'Check its key source (KMS or TPM), and undo any change to its encryption settings, the firmware or Secure Boot. Do not wipe it: its data is probably intact.',
   ],

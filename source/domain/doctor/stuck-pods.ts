@@ -64,6 +64,7 @@ const isOfPlatform = ({ reason, message }: Pick<StuckPod, 'reason' | 'message'>)
 
 function isOfCluster(pods: readonly StuckPod[], state: State): boolean {
   const workloads = new Set(pods.map(({ id }) => workloadOf(id).replace(/-\d+$/, ''))).size;
+  if (pods.some(({ id }) => isSystemPod(id))) return true;
   if (state !== 'crashing') return pods.some(isOfPlatform) || workloads >= 2 || pods.length >= 3;
   return workloads >= 3;
 }
@@ -110,4 +111,36 @@ export function stuckPodFindings(
   );
   const groups = Map.groupBy(pods, ({ state, reason }) => `${state}:${reason}`);
   return [...groups].flatMap(([key, same]) => findingOf(same, key));
+}
+
+/** The kubelet, or a controller that provides storage, addresses or pods, warns about these. */
+const platformObjects = /^(?:Node|PersistentVolume(?:Claim)?|Service|DaemonSet|ReplicaSet|StatefulSet)\//;
+/** These have their own findings, or healthy clusters repeat them. */
+const ordinaryEvents =
+  /Rebooted|InvalidDiskCapacity|DNSConfigForming|FailedToUpdateEndpoint|PodSecurity|webhook/;
+
+/** Warning events that Kubernetes has repeated for minutes, and still does. */
+export function eventFindings(warnings: readonly PodWarning[], now: number): readonly DoctorFinding[] {
+  const lasting = warnings.filter(
+    ({ object, reason, message, at, lastAt }) =>
+      platformObjects.test(object) &&
+      !ordinaryEvents.test(`${reason} ${message}`) &&
+      now - (lastAt ?? 0) < 2 * podStartMs &&
+      (lastAt ?? 0) - (at ?? now) >= podStartMs,
+  );
+  return [...Map.groupBy(lasting, ({ reason }) => reason)].map(([reason, same]) => ({
+    name: 'events',
+    key: `events:${reason}`,
+    node: null,
+    gravity: 'warning',
+    text: `Kubernetes keeps warning: ${reason}`,
+    next: 'Fix the error that Kubernetes reports. It then retries automatically.',
+    isAlone: true,
+    opens: { tab: 'overview' },
+    since: Math.min(...same.map(({ at }) => at ?? now)),
+    evidence: same.slice(0, 3).map(({ object, message }) => ({
+      label: 'event',
+      text: `${object}: ${hideLogSecrets(message)}`,
+    })),
+  }));
 }

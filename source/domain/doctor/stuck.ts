@@ -3,6 +3,7 @@ import { lastValue } from '../loaded.ts';
 import { readLine } from '../logs/line.ts';
 import { isFrom } from '../minors.ts';
 import { freshBoot } from '../on-the-way.ts';
+import { cleanError, talosMessagesOf } from './complaint-log.ts';
 import { type DoctorFinding, toOurClock } from './finding.ts';
 import { oncePerLog } from './kernel-log.ts';
 import type { Patient } from './patient.ts';
@@ -33,9 +34,16 @@ const openTaskIn = oncePerLog((lines: readonly string[]): { readonly task: OpenT
   return { task: [...open.values()].at(-1) ?? null };
 });
 
-function evidenceOf(task: OpenTask | null, log: readonly string[]): NonNullable<Found['evidence']> {
+function evidenceOf(task: OpenTask | null, { node, exam }: Machine): NonNullable<Found['evidence']> {
+  const log = lastValue(exam('kernelLog')) ?? [];
+  const from = toOurClock(node, task?.startedAt) ?? Number.POSITIVE_INFINITY;
+  // What the task waits for is done by a controller of the volumes.
+  const failure = talosMessagesOf({ node, exam }).findLast(
+    ({ at, controller, error }) => at >= from && error !== '' && controller?.startsWith('block.'),
+  );
   const blocked = log.findLast((line) => line.includes('blocked for more than'));
   return [
+    ...(failure ? [{ label: 'Talos log', text: cleanError(failure.error) }] : []),
     ...(task && task.lastWords !== 'starting' ? [{ label: task.name, text: cleanLine(task.lastWords) }] : []),
     ...(blocked === undefined ? [] : [{ label: 'kernel', text: cleanLine(blocked) }]),
   ];
@@ -105,12 +113,13 @@ export function stuckEnding(machine: Machine): Found | null {
     ...adviceFor(machine, stage, task),
     opens: { tab: 'events' },
     since,
-    evidence: evidenceOf(task, log),
+    evidence: evidenceOf(task, machine),
   };
 }
 
 /** A boot that does not get past one task. It usually waits for something that is a finding itself. */
-export function stuckBoot({ node, now, exam }: Machine): Found | null {
+export function stuckBoot(machine: Machine): Found | null {
+  const { node, now, exam } = machine;
   if (lastValue(node.facts.machineStatus)?.stage !== 'booting') return null;
   const log = lastValue(exam('kernelLog')) ?? [];
   const { task } = openTaskIn(log);
@@ -124,6 +133,6 @@ export function stuckBoot({ node, now, exam }: Machine): Found | null {
     next: hintFor(task),
     opens: { tab: 'events' },
     since,
-    evidence: evidenceOf(task, log),
+    evidence: evidenceOf(task, machine),
   };
 }

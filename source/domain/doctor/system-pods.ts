@@ -9,10 +9,13 @@ import { componentOf } from './static-pods.ts';
 /** The CNI and kube-proxy: without them, no other pod on the node works. */
 const network = /flannel|cilium|calico|canal|kube-proxy|kube-router|kube-ovn|weave|antrea|multus/;
 
+/** The namespaces in which storage, load balancers and device plugins usually run. */
+const platform = /-system$|rook|ceph|longhorn|openebs|piraeus|\bcsi\b|metallb|gpu-operator|nvidia|tigera/;
+
 /** The logs of the user's own pods may hold secrets, and are not read. */
 export const isSystemPod = (id: string): boolean => {
   const [namespace = ''] = id.split('/');
-  return (namespace === 'kube-system' || network.test(namespace)) && componentOf(id) === undefined;
+  return (platform.test(namespace) || network.test(namespace)) && componentOf(id) === undefined;
 };
 
 /** "coredns" of "kube-system/coredns-97b497d9-c5twl". The hash of a ReplicaSet has no vowels. */
@@ -63,7 +66,7 @@ function findingsOfNode({ node, exam }: Patient, reported: readonly Failing[]): 
   );
 }
 
-/** CoreDNS, the CNI, kube-proxy and the other pods of kube-system, on the nodes that respond. */
+/** CoreDNS, the CNI, kube-proxy and the other system pods, on the nodes that respond. */
 export function systemPodChecks(
   warnings: Loaded<readonly PodWarning[]>,
   patients: readonly Patient[],

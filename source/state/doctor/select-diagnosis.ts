@@ -1,6 +1,7 @@
 import { hostOf } from '../../domain/address.ts';
 import { type Diagnosis, diagnose } from '../../domain/doctor/diagnose.ts';
 import { findingsOf } from '../../domain/doctor/finding.ts';
+import { logsOfRunning } from '../../domain/doctor/log-storm.ts';
 import type { Patient } from '../../domain/doctor/patient.ts';
 import { type LogToRead, logsToRead } from '../../domain/doctor/witness.ts';
 import { placeChanges } from '../../domain/history.ts';
@@ -56,7 +57,7 @@ export function diagnosisOf(cluster: ClusterState, read: DoctorState): Diagnosis
   );
 }
 
-/** The logs that may explain what is shown, those of causes first. */
+/** The logs that may explain what is shown, those of causes first, and those that may show what nothing else does. */
 export function logsWanted(cluster: ClusterState, read: DoctorState, round: number): readonly LogToRead[] {
   const { groups, checks } = diagnosisOf(cluster, read);
   const byPlace = new Map(findingsOf(checks).map((one) => [`${one.key} ${one.node}`, one]));
@@ -66,5 +67,8 @@ export function logsWanted(cluster: ClusterState, read: DoctorState, round: numb
   ].flatMap(({ finding, addresses }) =>
     addresses.flatMap((one) => byPlace.get(`${finding.key} ${one}`) ?? []),
   );
-  return shown.length === 0 ? [] : logsToRead(shown, patientsOf(cluster, read), round);
+  const patients = patientsOf(cluster, read);
+  // In an outage everything complains, and the time is better spent on its witnesses.
+  const looksWell = round === 0 && !shown.some(({ gravity }) => gravity === 'bad');
+  return [...logsToRead(shown, patients, round), ...(looksWell ? logsOfRunning(patients) : [])];
 }

@@ -3,7 +3,7 @@ import type { PodWarning } from '../../../source/domain/doctor/kubernetes.ts';
 import type { KubernetesMachine } from '../../../source/domain/kubernetes-nodes.ts';
 import { processesOf } from '../../../source/domain/tabs/container-status.ts';
 import { machineSchema } from '../../../source/kubernetes/schemas.ts';
-import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
+import { diagnosisOf, logsWanted } from '../../../source/state/doctor/select-diagnosis.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
 import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';
@@ -54,6 +54,75 @@ describe('the logs of a node that looks healthy', () => {
     expect(logged('failed to purge', 1)).toMatchObject([{ evidence: [{ text: 'failed to purge' }] }]);
     expect([...logged('failed to purge', 8), ...logged('CPUAccounting not enabled', 1)]).toEqual([]);
   });
+});
+
+describe('a system pod that runs', () => {
+  const running = (id: string) => ({
+    id,
+    isInPod: true,
+    status: 'CONTAINER_RUNNING',
+    namespace: 'k8s.io',
+    name: '',
+    image: '',
+    pid: 1,
+  });
+  const [dns, own] = ['kube-system/coredns-97b497d9-c5twl:coredns:0a1b', 'media/web-0:web:2c3d'];
+  const timeout = (at: number, index: number): string =>
+    `${iso(at)} stdout F [ERROR] plugin/errors: 2 ${'x'.repeat(index + 1)}.org. A: read udp: i/o timeout`;
+  const logged = (times: number[]): Case => ({
+    read: { ryzen: { pods: [running(own), running(dns)], [`containerLog ${dns}`]: times.map(timeout) } },
+  });
+
+  it('has its log read, unlike an application', () => {
+    const { cluster, own: read } = doctorInput(logged([]));
+    expect(logsWanted(cluster, read, 0).map(({ name }) => name)).toEqual([dns]);
+  });
+
+  it('is a problem while its errors keep coming, whichever host they name', () => {
+    expect(causesOf(logged(every(0.5, 20)))).toMatchObject([
+      { key: 'log-errors:coredns', evidence: [{ text: expect.stringContaining('i/o timeout') }] },
+    ]);
+    expect([...causesOf(logged(every(0.5, 4))), ...causesOf(logged(every(0.5, 20, 9)))]).toEqual([]);
+  });
+});
+
+describe('a driver that gave up during the boot', () => {
+  const booted = (driver: string) => {
+    const said = (level: string, text: string) => `kern: ${level}: [${iso(900)}]: ${text}`;
+    const kernelLog = [
+      said('notice', 'Linux version 6.18.5-talos'),
+      said('warning', `${driver} 0000:04:00.0: Direct firmware load for a.bin failed with error -2`),
+      said('err', `${driver} 0000:04:00.0: probe with driver ${driver} failed with error -2`),
+    ];
+    return causesOf({ read: { ryzen: { kernelLog } } });
+  };
+
+  it('is named with its firmware, unless servers do without it', () => {
+    expect(booted('amdgpu')).toMatchObject([
+      { name: 'driver', evidence: [{ text: expect.stringContaining('a.bin') }, {}] },
+    ]);
+    expect(booted('iwlwifi')).toEqual([]);
+  });
+});
+
+it('static pods that Talos withdrew are shown with the exit before it', () => {
+  const kernelLog = [
+    talos(20, 'service[cri](Waiting): Error running Process, going to restart forever: signal: hangup'),
+    talos(20, 'removed static pod {"controller": "k8s.StaticPodServerController"}'),
+  ];
+  const [found] = causesOf({ read: { ryzen: { kernelLog, staticPods: [], pods: [] } } });
+  expect(found).toMatchObject({
+    since: ago(20),
+    evidence: [{ text: expect.stringContaining('hangup') }, { text: 'removed static pod' }],
+  });
+});
+
+it('a warning event is a problem while Kubernetes keeps repeating it', () => {
+  const event = { namespace: 'a', object: 'PersistentVolumeClaim/db', reason: 'ProvisioningFailed' };
+  const warned = (first: number, last: number) =>
+    causesOf({ warnings: ok([{ ...event, message: 'no space', at: ago(first), lastAt: ago(last) }]) });
+  expect(warned(30, 2)).toMatchObject([{ key: 'events:ProvisioningFailed' }]);
+  expect([...warned(3, 2), ...warned(50, 20)]).toEqual([]);
 });
 
 describe('pods', () => {
