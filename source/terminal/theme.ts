@@ -43,7 +43,7 @@ export const palettes: Readonly<Record<'normal' | 'high-contrast', Readonly<Reco
     },
     light: {
       faint: 241,
-      red: 160,
+      red: 124,
       green: 22,
       yellow: 94,
       blue: 26,
@@ -88,7 +88,10 @@ export const palettes: Readonly<Record<'normal' | 'high-contrast', Readonly<Reco
   },
 };
 
-/** The selected row is a bar in the colours of the opposite palette. */
+/** The selected row is a shade off the background, so that its colours stay as they are. */
+export const tints: Readonly<Record<Background, number>> = { dark: 237, light: 254 };
+
+/** With high contrast, it is a bar in the colours of the opposite palette. */
 export const bars: Readonly<Record<Background, { readonly text: number; readonly background: number }>> = {
   dark: { text: 16, background: 255 },
   light: { text: 231, background: 236 },
@@ -104,6 +107,8 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** The selected row has this background, which is only a name as well: blue, used for nothing else. */
 const bar = '44';
+/** Magenta, for the part of that row that keeps its colours even if the bar cannot. */
+const tint = '45';
 
 /** By parameter of SGR; others stay as they are. An empty one is left out. */
 type Replacements = Readonly<Record<string, string>>;
@@ -114,7 +119,7 @@ function themeFrom(usual: Replacements, selected: Replacements, start: string): 
   const replaced = (style: Style): Style => {
     const parameters = style.split(';');
     const isSelected = parameters.includes(bar);
-    const all = parameters.map((one) => (isSelected ? selected : usual)[one] ?? one);
+    const all = parameters.map((one) => (isSelected ? selected : usual)[one] ?? (one === tint ? '' : one));
     return withSgr('', [isSelected ? start : '', ...all].filter((one) => one !== '').join(';'));
   };
   return (style) => {
@@ -138,9 +143,16 @@ const noColours: Replacements = Object.fromEntries(Object.values(colourNames).ma
 /** Colours would be blocks in an inverse row. A match of a search is underlined instead. */
 const inInverse: Replacements = { ...noColours, [bar]: '', 7: '4' };
 
+/** A problem is worth such a block. */
+const withProblems: Replacements = {
+  ...inInverse,
+  [colourNames.red]: colourNames.red,
+  [colourNames.yellow]: colourNames.yellow,
+};
+
 /** The sixteen colours that users can choose in their terminal. */
-const ownColours = themeFrom({}, inInverse, '7');
-const ownStrongColours = themeFrom({ [colourNames.faint]: '', [colourNames.gray]: '' }, inInverse, '7');
+const ownColours = themeFrom({}, withProblems, '7');
+const ownStrongColours = themeFrom({ [colourNames.faint]: '', [colourNames.gray]: '' }, withProblems, '7');
 
 const withoutColours = themeFrom(noColours, inInverse, '7');
 
@@ -158,7 +170,12 @@ export function themeOf(name: ThemeName, background: Background | null, environm
   if (on === null || !has256Colours(environment)) {
     return name === 'high-contrast' ? ownStrongColours : ownColours;
   }
-  const { dark, light } = palettes[name === 'high-contrast' ? name : 'normal'];
+  if (name !== 'high-contrast') {
+    const behind = `48;5;${tints[on]}`;
+    const colours = { ...parametersOf(palettes.normal[on]), [bar]: behind, [tint]: behind };
+    return themeFrom(colours, colours, '');
+  }
+  const { dark, light } = palettes[name];
   const { text, background: behind } = bars[on];
   const [usual, opposite] = on === 'dark' ? [dark, light] : [light, dark];
   const selected = { ...parametersOf(opposite), [bar]: '' };

@@ -1,6 +1,6 @@
 import type { Health } from '../domain/health.ts';
 import type { Level } from '../domain/logs/level.ts';
-import type { CheckStatus } from '../domain/preflight/plan.ts';
+import type { Tone } from './text/lines.ts';
 
 /** Names of colours. How they look depends on the theme (terminal/theme.ts). */
 export const healthColours: Readonly<Record<Health, string>> = {
@@ -10,8 +10,14 @@ export const healthColours: Readonly<Record<Health, string>> = {
   unknown: 'gray',
 };
 
+/** For keys, the focus and the open tab. It never says that something is good or bad. */
+export const accent = 'cyan';
+
 /** The background of the selected row, and of nothing else. */
 export const selectedRow = 'blue';
+
+/** The background of the part of a selected row whose colours matter. A theme with an inverse bar leaves it out. */
+export const selectedTint = 'magenta';
 
 /** Colours for the severity of log lines; null: the terminal's default. */
 export const levelColours: Readonly<Record<Level, 'gray' | 'yellow' | 'red' | null>> = {
@@ -23,9 +29,22 @@ export const levelColours: Readonly<Record<Level, 'gray' | 'yellow' | 'red' | nu
   5: 'red',
 };
 
-/** Colours for the status of upgrade checks. `reading` and `skipped` are dimmed instead. */
-export const checkColours: Readonly<Record<Exclude<CheckStatus, 'reading' | 'skipped'>, string>> = {
-  passed: 'green',
-  warning: 'yellow',
-  blocked: 'red',
+interface Looks {
+  readonly color?: string;
+  readonly dimColor?: boolean;
+  readonly bold?: boolean;
+}
+
+export const toneLooks: Readonly<Record<Tone, Looks>> = {
+  plain: {},
+  bold: { bold: true },
+  dim: { dimColor: true },
+  accent: { color: accent, bold: true },
+  reading: { dimColor: true },
+  skipped: { dimColor: true },
+  passed: { color: 'green' },
+  warning: { color: 'yellow' },
+  blocked: { color: 'red' },
+  cpu: { color: 'blue' },
+  memory: { color: 'magenta' },
 };

@@ -6,6 +6,7 @@ import {
   bars,
   palettes,
   themeOf,
+  tints,
 } from '../../source/terminal/theme.ts';
 
 type Rgb = readonly number[];
@@ -92,13 +93,14 @@ describe('contrast', () => {
     expect(tooFaint(palettes['high-contrast'][mode], { plain }, 6.5)).toEqual([]);
   });
 
-  it.each(cases)('of the %s colours is at least 4.5:1 on the selected row of a %s terminal', (kind, mode) => {
+  it.each(modes)('of the colours is at least 4.5:1 on the selected row of a %s terminal', (mode) => {
+    expect(tooFaint(palettes.normal[mode], { tint: rgbOf(tints[mode]) }, 4.5)).toEqual([]);
     const { text, background } = bars[mode];
-    const colours = { text, ...palettes[kind][mode === 'dark' ? 'light' : 'dark'] };
+    const colours = { text, ...palettes['high-contrast'][mode === 'dark' ? 'light' : 'dark'] };
     expect(tooFaint(colours, { bar: rgbOf(background) }, 4.5)).toEqual([]);
   });
 
-  it.each(modes)('of the selected row itself is at least 4.5:1 on usual %s backgrounds', (mode) => {
+  it.each(modes)('of the high-contrast bar itself is at least 4.5:1 on usual %s backgrounds', (mode) => {
     const behind = Object.entries(backgrounds[mode]).map(([name, hex]) => [name, rgbOfHex(hex)]);
     expect(tooFaint({ bar: bars[mode].background }, Object.fromEntries(behind), 4.5)).toEqual([]);
   });
@@ -119,20 +121,24 @@ describe('a theme', () => {
     ]);
   });
 
-  it('draws the selected row in the colours of the opposite palette', () => {
+  it('shades the selected row, which keeps its colours', () => {
     const dark = themeOf('dark', null, modern);
-    expect(['44', '1;44', '32;44'].map(dark)).toEqual([
-      '38;5;16;48;5;255',
-      '1;38;5;16;48;5;255',
-      '38;5;22;48;5;255',
+    expect(['44', '32;44', '31;45'].map(dark)).toEqual([
+      '48;5;237',
+      '38;5;114;48;5;237',
+      '38;5;210;48;5;237',
     ]);
-    expect(themeOf('light', null, modern)('32;44')).toBe('38;5;114;48;5;236');
+  });
+
+  it('draws it in the colours of the opposite palette with high contrast', () => {
+    const dark = themeOf('high-contrast', 'dark', modern);
+    expect(['44', '32;44', '31;45'].map(dark)).toEqual(['38;5;16;48;5;255', '38;5;22;48;5;255', '38;5;217']);
   });
 
   it.each([
-    ['auto', 'light', '38;5;160'],
+    ['auto', 'light', '38;5;124'],
     ['auto', 'dark', '38;5;210'],
-    ['light', 'dark', '38;5;160'],
+    ['light', 'dark', '38;5;124'],
     ['dark', 'light', '38;5;210'],
     ['high-contrast', 'light', '38;5;88'],
     ['high-contrast', 'dark', '38;5;217'],
@@ -146,7 +152,9 @@ describe('a theme', () => {
     ['the terminal is a console', 'dark', 'dark', { TERM: 'linux' }],
   ] as const)('keeps the colours of the terminal if %s', (_, name, background, environment) => {
     const theme = themeOf(name, background, environment);
-    expect(['1;31', '2', '44', '33;44', '7;44'].map(theme)).toEqual(['1;31', '2', '7', '7', '4;7']);
+    expect(['1;31', '2', '44', '32;44', '7;44'].map(theme)).toEqual(['1;31', '2', '7', '7', '4;7']);
+    // A problem keeps its colour in the selected row.
+    expect(['33;44', '31;45'].map(theme)).toEqual(['7;33', '31']);
   });
 
   it('has no faint text with high contrast, whatever the terminal', () => {

@@ -11,8 +11,9 @@ import { useEveryday } from '../pages/page-view.tsx';
 import { useRun } from '../run/use-run.ts';
 import type { Screen } from '../screen.ts';
 import { useSurvey, useView } from '../stores.tsx';
-import { type Line, piece, textOf } from '../text/lines.ts';
+import { type Line, piece } from '../text/lines.ts';
 import { type Focus, focusOf } from '../view-state.ts';
+import { Pieces } from './lines.tsx';
 import { TextField } from './text-field.tsx';
 
 /** Help, the way out and the other panes get space first, in this order. */
@@ -20,7 +21,8 @@ const first = [['help'], ['quit', 'back', 'q'], ['tab']];
 const gap = '   ';
 
 interface Item {
-  readonly text: string;
+  readonly label: string;
+  readonly word: string;
   readonly key: Key;
   /** Lower values get space first. */
   readonly rank: number;
@@ -56,7 +58,7 @@ function itemsOf(
     if (!canAct || now === null || said.has(now)) return [];
     said.add(footer).add(now);
     const [key = ''] = keys;
-    return { text: `${keyLabel(key)} ${now}`, key, rank: rankOf(binding, isUrgent), isUrgent };
+    return { label: keyLabel(key), word: now, key, rank: rankOf(binding, isUrgent), isUrgent };
   });
   return [...items.filter(({ isUrgent }) => isUrgent), ...items.filter(({ isUrgent }) => !isUrgent)];
 }
@@ -73,14 +75,18 @@ export function footerLine(
   const fitting = new Set<Item>();
   let room = columns - 1;
   for (const item of byRank) {
-    const width = displayWidth(item.text) + (fitting.size === 0 ? 0 : gap.length);
+    const width = displayWidth(`${item.label} ${item.word}`) + (fitting.size === 0 ? 0 : gap.length);
     if (width > room) continue;
     room -= width;
     fitting.add(item);
   }
   return items
     .filter((item) => fitting.has(item))
-    .flatMap(({ text, key }, index) => [piece(index === 0 ? ' ' : gap, 'dim'), piece(text, 'dim', key)]);
+    .flatMap(({ label, word, key }, index) => [
+      piece(index === 0 ? ' ' : gap),
+      piece(label, 'accent', key),
+      piece(` ${word}`, 'dim', key),
+    ]);
 }
 
 export interface FooterProps {
@@ -145,8 +151,8 @@ function KeysLine({ filter, keys, columns }: KeysLineProps): ReactElement {
       <Text color="yellow" wrap="truncate">
         {filter}
       </Text>
-      <Text dimColor wrap="truncate">
-        {textOf(keys)}
+      <Text wrap="truncate">
+        <Pieces line={keys} />
       </Text>
     </Box>
   );

@@ -1,8 +1,8 @@
 import { Box, Text } from 'ink';
 import type { ReactElement, ReactNode } from 'react';
 import { clip, displayWidth } from '../../text/width.ts';
-import type { Line, Tone } from '../text/lines.ts';
-import { checkColours, selectedRow } from '../theme.ts';
+import type { Line } from '../text/lines.ts';
+import { selectedRow, toneLooks } from '../theme.ts';
 
 interface Props {
   readonly isSelected: boolean;
@@ -44,23 +44,20 @@ export function Rule({ title, columns, focused = false }: RuleProps): ReactEleme
   return (
     <Text wrap="truncate">
       <Text dimColor>─</Text>
-      <Text dimColor={!focused} bold={focused}>
-        {text}
-      </Text>
+      <Text {...toneLooks[focused ? 'accent' : 'plain']}>{text}</Text>
       <Text dimColor>{'─'.repeat(rest)}</Text>
     </Text>
   );
 }
 
-function looksOf(tone: Tone): {
-  readonly color?: string;
-  readonly dimColor?: boolean;
-  readonly bold?: boolean;
-} {
-  if (tone === 'plain') return {};
-  if (tone === 'bold') return { bold: true };
-  if (tone === 'dim' || tone === 'reading' || tone === 'skipped') return { dimColor: true };
-  return { color: checkColours[tone] };
+/** The pieces of a line, inside a `Text`. */
+export function Pieces({ line }: { readonly line: Line }): ReactNode {
+  return line.map(({ text, tone }, index) => (
+    // biome-ignore lint/suspicious/noArrayIndexKey: pieces of one line have no other identity.
+    <Text key={index} {...toneLooks[tone]}>
+      {text}
+    </Text>
+  ));
 }
 
 /** One line, cut if it is too wide. */
@@ -74,12 +71,7 @@ export function LineText({
   return (
     <ListRow isSelected={isSelected}>
       {line.length === 0 ? ' ' : null}
-      {line.map(({ text, tone }, index) => (
-        // biome-ignore lint/suspicious/noArrayIndexKey: pieces of one line have no other identity.
-        <Text key={index} {...looksOf(tone)}>
-          {text}
-        </Text>
-      ))}
+      <Pieces line={line} />
     </ListRow>
   );
 }

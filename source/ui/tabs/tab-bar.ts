@@ -48,7 +48,7 @@ export function tabBar(name: string, open: TabName, columns: number): Line {
     piece(isFirst ? '  ' : '‹ ', 'dim'),
     ...shown.map((tab) =>
       tab === open
-        ? piece(`▸${labelOf(tab)} `, 'bold')
+        ? piece(`▸${labelOf(tab)} `, 'accent')
         : piece(` ${labelOf(tab)} `, 'dim', (screen) => showTab(screen, tab)),
     ),
     piece(isLast ? '' : '›', 'dim'),

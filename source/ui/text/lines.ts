@@ -3,8 +3,8 @@ import { displayWidth, toWidth, wrapWords } from '../../text/width.ts';
 import type { Key } from '../input/keys.ts';
 import type { Screen } from '../screen.ts';
 
-/** The style of a piece: a check's status, or a plain style. */
-export type Tone = 'plain' | 'dim' | 'bold' | CheckStatus;
+/** The style of a piece: a plain style, the accent for keys and the focus, a check's status, or a graph's colour. */
+export type Tone = 'plain' | 'dim' | 'bold' | 'accent' | CheckStatus | 'cpu' | 'memory';
 
 /** What a click on a text does: the same as a key, or something that no single key does. */
 export type Press = Key | ((screen: Screen) => void);
