@@ -20,6 +20,7 @@ import { openDrift } from './drift/drift.ts';
 import type { Engine } from './engine.ts';
 import type { ClusterSetup } from './find.ts';
 import { openKubeconfig } from './kubeconfig/kubeconfig.ts';
+import { openMeters } from './meters/meters.ts';
 import { openSnapshots, type Snapshots, snapshotSentences } from './recovery/snapshots.ts';
 import { openSupport } from './support/support.ts';
 import type { OpenUpgrade } from './upgrade/upgrade.ts';
@@ -168,6 +169,7 @@ export function openEveryday(
     },
     files: openFiles(engine, found),
     tabs: openTabs(engine, found),
+    meters: openMeters(engine, found),
     drift,
     conversion: openConversions(engine, found, reader),
     certificate: openCertificate(engine, found),

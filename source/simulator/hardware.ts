@@ -78,7 +78,7 @@ const others: readonly (readonly [manufacturer: string, productName: string, pro
   ['Supermicro', 'AS -1114S-WN10RT', 'AMD EPYC 7313P 16-Core Processor'],
 ];
 
-function machineOf({ node }: NodeState): Machine {
+export function machineOf({ node }: NodeState): Machine {
   if (node.hardware) {
     const { manufacturer, productName, processor, serialnumber, uuid } = node.hardware.board;
     return { manufacturer, productName, processor, serialnumber, uuid };

@@ -1,3 +1,4 @@
+import { busySeconds, memoryShare } from './meters/load.ts';
 import { seeded } from './seeded.ts';
 import type { NodeState, World } from './world.ts';
 
@@ -51,20 +52,22 @@ interface ProcessorTime {
   readonly uptime: number;
 }
 
-/**
- * The processor time at `now`: the integral of a load that is the node's own and, in a living cluster, swings
- * around it by up to half of it, so that two samples give a percentage that moves gently and counters never run
- * backwards.
- */
-export function processorTime(state: NodeState, now: number): ProcessorTime {
-  const { cores, load } = state.node;
-  const uptime = Math.max(0, (now - state.bootedAt) / 1000);
-  const phase = phaseOf(state);
-  const swing = (period: number) =>
-    (period / (2 * Math.PI)) * (Math.cos(phase) - Math.cos((2 * Math.PI * uptime) / period + phase));
-  const swings = state.life ? 0.3 * swing(420) + 0.2 * swing(97) : 0;
-  const busy = cores * load * (uptime + swings);
+/** The processor time at `now`. The load is constant, unless the cluster lives. */
+export function processorTime({ node, bootedAt, life }: NodeState, now: number): ProcessorTime {
+  const { cores, load } = node;
+  const uptime = Math.max(0, (now - bootedAt) / 1000);
+  const busy = life ? cores * busySeconds(node, bootedAt, bootedAt + 1000 * uptime) : cores * load * uptime;
   return { user: busy * 0.75, system: busy * 0.25, idle: cores * uptime - busy, uptime };
+}
+
+/** The beginning of /proc/stat, in hundredths of a second. */
+export function kernelStatistics({ now }: World, state: NodeState): string {
+  const { user, system, idle } = processorTime(state, now);
+  const times = (cores: number): string =>
+    [user, 0, system, idle, 0, 0, 0, 0, 0, 0].map((part) => Math.floor((100 * part) / cores)).join(' ');
+  const { cores } = state.node;
+  const each = Array.from({ length: cores }, (_, core) => `cpu${core} ${times(cores)}`);
+  return [`cpu  ${times(1)}`, ...each, `btime ${Math.floor(state.bootedAt / 1000)}`].join('\n');
 }
 
 /** Memory in kB. */
@@ -77,12 +80,11 @@ interface MemoryUse {
   readonly available: number;
 }
 
-/** The memory at `now`: about a third in use; in a living cluster it moves by 2 % of the total within ten minutes. */
+/** The memory at `now`: about a third in use. */
 export function memoryUse(state: NodeState, now: number): MemoryUse {
   const total = state.node.memoryMegabytes * 1024;
-  const angle = (2 * Math.PI * (now - state.bootedAt)) / 600_000 + phaseOf(state);
-  const wave = state.life ? Math.sin(angle) : 0;
-  const available = Math.floor(total * (0.65 + 0.02 * wave));
+  const share = state.life ? memoryShare(state.node, now - state.bootedAt, now) : 0.35;
+  const available = Math.floor(total * (1 - share));
   return {
     total,
     free: Math.floor(available / 2),
@@ -91,9 +93,4 @@ export function memoryUse(state: NodeState, now: number): MemoryUse {
     cached: Math.floor(total / 5),
     available,
   };
-}
-
-/** An angle of the node's own, so that the nodes do not move in step. */
-function phaseOf(state: NodeState): number {
-  return [...state.node.address].reduce((sum, letter) => sum * 31 + letter.charCodeAt(0), 7) % 6.28;
 }

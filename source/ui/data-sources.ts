@@ -2,6 +2,7 @@ import type { ActionPlan, ActionRequest, ActionState } from '../domain/actions/t
 import type { Difference } from '../domain/drift/difference.ts';
 import type { DriftState } from '../domain/drift/drift-state.ts';
 import type { Wishes } from '../domain/kubeconfig/types.ts';
+import type { WantedMeters } from '../domain/meters/meters.ts';
 import type { PowerPlan, PowerRequest } from '../domain/power/types.ts';
 import type { PlannedCommand } from '../domain/preflight/plan.ts';
 import type { RenewalState } from '../state/certificate/renewal.ts';
@@ -138,6 +139,12 @@ export interface TabsSource extends DataSource<TabsState> {
   command(command: readonly string[], address: string): PlannedCommand | null;
 }
 
+/** Feeds `meters` in the cluster's state. */
+export interface MetersSource {
+  /** Says what is on the screen; nothing else is read. */
+  want(wanted: WantedMeters): void;
+}
+
 /** The client certificate of the talosconfig in use. */
 export interface CertificateSource extends DataSource<RenewalState> {
   /** The path of the talosconfig, in short form. */
@@ -186,6 +193,7 @@ export interface EverydaySources {
   readonly doctor: DoctorSource;
   readonly files: FilesSource;
   readonly tabs: TabsSource;
+  readonly meters: MetersSource;
   readonly drift: DriftSource;
   readonly conversion: ConversionSource;
   readonly certificate: CertificateSource;

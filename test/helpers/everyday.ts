@@ -108,6 +108,7 @@ export function fakeEveryday(given: Partial<EverydaySources> = {}): EverydaySour
       stop: () => {},
       open: unexpected('open a context'),
     },
+    meters: { want: () => {} },
     editConfiguration: { edit: unexpected('edit a configuration') },
     ...given,
   };

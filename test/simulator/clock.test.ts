@@ -49,7 +49,7 @@ describe('the answers are a function of scenario, actions and clock', () => {
     expect(next?.metadata.version).toBe((first?.metadata.version ?? 0) + 1);
   });
 
-  it('gives a processor load that moves gently around the node’s own', async () => {
+  it('gives a processor load that moves, and stays between half of the node’s own and 100 %', async () => {
     const loads: number[][] = [];
     for (let at = 0; at < 20; at += 1) {
       const before = await samples(start + at * 30 * second);
@@ -59,7 +59,7 @@ describe('the answers are a function of scenario, actions and clock', () => {
     for (const [node, load] of [6, 11, 16].entries()) {
       const course = loads.map((values) => values[node] ?? 0);
       expect(Math.min(...course)).toBeGreaterThanOrEqual(load * 0.49);
-      expect(Math.max(...course)).toBeLessThanOrEqual(load * 1.51);
+      expect(Math.max(...course)).toBeLessThan(100);
       expect(new Set(course.map((value) => value.toFixed(3))).size).toBeGreaterThan(10);
     }
   });

@@ -3,6 +3,7 @@ import { practiceKeys } from '../../config/load.ts';
 import { expandPath, type Places } from '../../config/paths.ts';
 import { resolveSettings } from '../../config/resolve.ts';
 import type { Settings } from '../../config/settings.ts';
+import { readScenario } from '../../simulator/folder.ts';
 import { neighbourMarks } from '../../simulator/practice.ts';
 import { AppError } from '../../text/errors.ts';
 import type { ClusterSetup } from '../find.ts';
@@ -71,6 +72,8 @@ export async function findPractice(
       practiceFingerprint: practice.fingerprint,
       // A folder of the user's own takes its place: config.json counts for nothing here, so it was typed.
       practiceConfiguration: settings.configDirectory === null ? configuration : null,
+      practiceMeters: async () =>
+        (await import('./practice-meters.ts')).practiceMeters(readScenario(practice.directory)),
       reopen: () => open(context),
       others: {
         async look(other) {

@@ -11,7 +11,7 @@ import {
 } from '../call.ts';
 import { findFile, rootFiles, type SimulatedFile, totalOf } from '../file-tree.ts';
 import { table } from '../go-format.ts';
-import { bootId, kernelCommandLine, loadAverage } from '../kernel.ts';
+import { bootId, kernelCommandLine, kernelStatistics, loadAverage } from '../kernel.ts';
 import { deviceCounters } from '../links.ts';
 import { subscribe } from '../stream.ts';
 import type { NodeState, World } from '../world.ts';
@@ -122,6 +122,7 @@ const files: Readonly<Record<string, (world: World, state: NodeState) => string>
   '/proc/cmdline': kernelCommandLine,
   '/proc/loadavg': loadAverage,
   '/proc/net/dev': deviceCounters,
+  '/proc/stat': kernelStatistics,
   '/proc/sys/kernel/random/boot_id': (_, state) => bootId(state),
 };
 

@@ -1,5 +1,6 @@
 import { usageLevels } from '../../domain/tabs/files.ts';
 import type { Parents, Process } from '../../domain/tabs/processes.ts';
+import { meterParts } from '../meters/meter-parts.ts';
 import {
   noWatchRead,
   parseResourceTable,
@@ -278,6 +279,7 @@ export const parts = {
   ...securityParts,
   ...serviceParts,
   ...doctorParts,
+  ...meterParts,
   ...derivedParts,
 } as const;
 

@@ -43,6 +43,7 @@ function withoutCluster({ releases }: DeploySource) {
     doctor: still(),
     files: still(null, { kubeconfig: still(), support: still() }),
     tabs: still(null, { want: ignore }),
+    meters: { want: ignore },
     drift: still({ folder: { kind: 'none' }, nodes: {} }),
     conversion: still(),
     certificate: still(),

@@ -1,0 +1,57 @@
+import { createHash } from 'node:crypto';
+import { readFile, stat } from 'node:fs/promises';
+import path from 'node:path';
+import { z } from 'zod';
+import { type Meters, noGauges } from '../../domain/meters/meters.ts';
+import { awayMark, keptMinutes, type Series } from '../../domain/meters/series.ts';
+import type { ClusterState } from '../../state/cluster.ts';
+import type { MeterStorage } from '../../state/meters/meter-recorder.ts';
+import { keepForNextStart } from '../remembered-file.ts';
+
+const mostNodes = 1000;
+const mostBytes = 2_000_000;
+
+const seriesSchema = z
+  .string()
+  .transform((text): Series => new Uint8Array(Buffer.from(text, 'base64')))
+  .refine((bytes) => bytes.length === keptMinutes && bytes.every((one) => one <= 100 || one >= awayMark));
+
+const fileSchema = z.object({
+  version: z.literal(1),
+  minute: z.number().int(),
+  watched: seriesSchema,
+  nodes: z.array(z.tuple([z.string(), seriesSchema, seriesSchema])).max(mostNodes),
+});
+
+const encoded = (series: Series): string => Buffer.from(series).toString('base64');
+
+async function load(file: string): Promise<Meters | null> {
+  try {
+    const found = await stat(file);
+    if (!found.isFile() || found.size > mostBytes) return null;
+    const { minute, watched, nodes } = fileSchema.parse(JSON.parse(await readFile(file, 'utf8')));
+    const entries = nodes.map(([address, cpu, memory]) => [address, { ...noGauges, cpu, memory }]);
+    return { minute, watched, byAddress: Object.fromEntries(entries) };
+  } catch {
+    // A missing or damaged file only costs the history of the graphs.
+    return null;
+  }
+}
+
+async function save(file: string, { minute, watched, byAddress }: Meters): Promise<void> {
+  const nodes = Object.entries(byAddress)
+    .slice(0, mostNodes)
+    .map(([address, { cpu, memory }]) => [address, encoded(cpu), encoded(memory)]);
+  if (nodes.length > 0)
+    await keepForNextStart(file, { version: 1, minute, watched: encoded(watched), nodes });
+}
+
+/** One file per cluster, whatever its context is called. */
+export function meterFile(
+  stateFolder: string,
+  { clusterKey, context, endpoints }: Pick<ClusterState, 'clusterKey' | 'context' | 'endpoints'>,
+): MeterStorage {
+  const cluster = createHash('sha256').update(clusterKey ?? JSON.stringify([context, ...endpoints]));
+  const file = path.join(stateFolder, 'graphs', `${cluster.digest('hex').slice(0, 16)}.json`);
+  return { load: () => load(file), save: (meters) => save(file, meters) };
+}

@@ -1,0 +1,30 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Meters } from '../../domain/meters/meters.ts';
+import { GaugeReader } from '../../state/meters/gauge-reader.ts';
+import { startMeterRecorder } from '../../state/meters/meter-recorder.ts';
+import type { MetersSource } from '../../ui/data-sources.ts';
+import type { Engine } from '../engine.ts';
+import type { ClusterSetup } from '../find.ts';
+import { meterFile } from './meter-file.ts';
+
+/** The history is loaded after the screen is drawn. In ms. */
+const afterFirstScreenMs = 100;
+
+/** Feeds the graphs and gauges of the first screen until the engine stops. */
+export function openMeters(
+  { store, client, feed, beforeStop }: Pick<Engine, 'store' | 'client' | 'feed' | 'beforeStop'>,
+  found: Pick<ClusterSetup, 'stateFolder' | 'settings' | 'practiceMeters'>,
+): MetersSource {
+  const file = meterFile(found.stateFolder, store.getState());
+  async function load(): Promise<Meters | null> {
+    await delay(afterFirstScreenMs);
+    return (await file.load()) ?? (await found.practiceMeters?.()) ?? null;
+  }
+  const recorder = startMeterRecorder(store, { ...file, load }, found.settings.poll.resources);
+  const reader = new GaugeReader({ store, client, channel: feed });
+  beforeStop(() => {
+    reader.stop();
+    return recorder.stop();
+  });
+  return { want: reader.want };
+}

@@ -1,0 +1,239 @@
+import { isDeepStrictEqual } from 'node:util';
+import pLimit from 'p-limit';
+import { cpuPercent } from '../../domain/cpu.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { diskMeterOf, type TrafficSample, trafficMeterOf } from '../../domain/meters/gauges.ts';
+import { type Gauges, metersOf, noGauges, type WantedMeters } from '../../domain/meters/meters.ts';
+import { withGauges } from '../../domain/meters/record.ts';
+import { bootMarkerOf, type CpuSample, isSilent, type NodeRecord } from '../../domain/node.ts';
+import { whyNotAllowed } from '../../domain/roles.ts';
+import type { Client } from '../../talosctl/client.ts';
+import type { Reading } from '../../talosctl/reading.ts';
+import type { PartName, PartValue } from '../../talosctl/tabs/parts.ts';
+import type { Channel } from '../channel.ts';
+import type { ClusterState } from '../cluster.ts';
+import { selectNodes } from '../selectors.ts';
+import { type ClusterStore, update } from '../store.ts';
+import { findSensor, type ReadOfNode, readSensor, type Sensor } from './read-sensor.ts';
+import { selectMeters } from './select-meters.ts';
+
+type Gauge = keyof Gauges;
+
+/** Each reading starts a talosctl; with three nodes these add up to 1.3 a minute. In ms. */
+const intervals: Readonly<Record<Gauge, number>> = { disk: 300_000, temperature: 300_000, traffic: 120_000 };
+const gauges = Object.keys(intervals) as readonly Gauge[];
+/** What takes one call per node is read for at most this many. */
+const mostNodesAlone = 6;
+const callsAtOnce = 3;
+/** The wait for the selection to rest, and for the CPU counters to move. In ms. */
+const settleMs = 700;
+/** The time between the first two readings of the network counters. In ms. */
+const firstRateMs = 1500;
+
+/** What is known of a node until it reboots or stops responding. */
+interface Visit {
+  readonly address: string;
+  readonly bootMarker: string | null;
+  /** When each gauge is outdated, in ms since the epoch; missing if it has no value. */
+  readonly dueAt: Partial<Record<Gauge, number>>;
+  hasAskedCpu?: boolean;
+  sensor?: Sensor | 'none';
+  counters?: TrafficSample | null;
+}
+
+interface GaugeReaderOptions {
+  readonly store: ClusterStore;
+  readonly client: Pick<Client, 'readPart'>;
+  readonly channel: Pick<Channel, 'askAll'>;
+}
+
+/** The first CPU figure: from Talos' last sample, which is up to 30 s old, to the kernel's counters. */
+function withFirstCpu(state: ClusterState, address: string, now: CpuSample): ClusterState {
+  const node = state.nodes.byId[address];
+  const percent = node?.cpuPercent === null ? cpuPercent(lastValue(node.facts.cpu), now) : null;
+  if (!node || percent === null) return state;
+  const next = { ...node, cpuPercent: percent, shown: { ...node.shown, cpuPercent: percent } };
+  return { ...state, nodes: { ...state.nodes, byId: { ...state.nodes.byId, [address]: next } } };
+}
+
+/** CPU is among the last values that the live view reads of a node, and the health must not wait for a gauge. */
+const isReady = ({ contact, facts }: NodeRecord): boolean =>
+  contact.state === 'answering' && facts.cpu.status !== 'loading';
+
+/** Reads /var, temperatures and network rates while they are on the screen, and the first CPU figure. */
+export class GaugeReader {
+  readonly #options: GaugeReaderOptions;
+  readonly #visits = new Map<string, Visit>();
+  readonly #abort = new AbortController();
+  readonly #limit = pLimit(callsAtOnce);
+  readonly #unsubscribe: () => void;
+  #wanted: WantedMeters = { rows: [], card: null };
+  #timer: NodeJS.Timeout | null = null;
+
+  constructor(options: GaugeReaderOptions) {
+    this.#options = options;
+    this.#unsubscribe = options.store.subscribe((state, before) => {
+      if (state.refreshed !== before.refreshed) this.#outdate();
+      if (state.nodes !== before.nodes || state.clock !== before.clock) this.#lookSoon();
+    });
+    this.#lookSoon();
+  }
+
+  readonly want = (wanted: WantedMeters): void => {
+    if (isDeepStrictEqual(wanted, this.#wanted)) return;
+    this.#wanted = wanted;
+    this.#timer?.refresh();
+    this.#lookSoon();
+  };
+
+  stop(): void {
+    this.#abort.abort();
+    this.#unsubscribe();
+    if (this.#timer) clearTimeout(this.#timer);
+  }
+
+  #outdate(): void {
+    for (const { dueAt } of this.#visits.values()) for (const gauge of gauges) dueAt[gauge] &&= 1;
+    this.#lookSoon();
+  }
+
+  #lookSoon(): void {
+    if (this.#abort.signal.aborted) return;
+    this.#timer ??= setTimeout(() => {
+      this.#timer = null;
+      this.#look();
+    }, settleMs);
+  }
+
+  #look(): void {
+    const state = this.#options.store.getState();
+    this.#forgetVisits(state);
+    const visits = selectNodes(state.nodes)
+      .filter(isReady)
+      .map((node) => this.#visitOf(node));
+    const { rows, card } = this.#wanted;
+    const mayRead = whyNotAllowed(state, 'read file') === null;
+    const isShown = ({ address }: Visit): boolean => address === card || rows.includes(address);
+    const isCard = ({ address }: Visit): boolean => mayRead && address === card;
+    const isSmall = mayRead && state.nodes.ids.length <= mostNodesAlone;
+
+    for (const visit of visits) if (isSmall || isCard(visit)) void this.#readFirstCpu(visit);
+    void this.#readDisks(this.#takeDue('disk', visits, isShown));
+    for (const visit of this.#takeDue('traffic', visits, isCard)) void this.#readTraffic(visit);
+    const hasTemperature = (visit: Visit): boolean => isCard(visit) || (isSmall && isShown(visit));
+    for (const visit of this.#takeDue('temperature', visits, hasTemperature))
+      void this.#readTemperature(visit);
+  }
+
+  #visitOf(node: NodeRecord): Visit {
+    const { address } = node;
+    const visit = this.#visits.get(address) ?? { address, bootMarker: bootMarkerOf(node), dueAt: {} };
+    this.#visits.set(address, visit);
+    return visit;
+  }
+
+  #forgetVisits({ nodes }: ClusterState): void {
+    for (const visit of this.#visits.values()) {
+      const node = nodes.byId[visit.address];
+      if (node && !isSilent(node) && bootMarkerOf(node) === visit.bootMarker) continue;
+      this.#show(visit, noGauges);
+      this.#visits.delete(visit.address);
+    }
+  }
+
+  /** The nodes to read now. An outdated value that is not read again is removed. */
+  #takeDue(gauge: Gauge, visits: readonly Visit[], isWanted: (visit: Visit) => boolean): readonly Visit[] {
+    const now = Date.now();
+    // A time too far ahead means that the clock was set back.
+    const isDue = (at = 0): boolean => at <= now || at > now + intervals[gauge];
+    const due = visits.filter(({ dueAt }) => isDue(dueAt[gauge]));
+    for (const visit of due) {
+      if (isWanted(visit)) visit.dueAt[gauge] = now + intervals[gauge];
+      else if (visit.dueAt[gauge] !== undefined) {
+        delete visit.dueAt[gauge];
+        if (gauge === 'traffic') visit.counters = null;
+        this.#show(visit, { [gauge]: null });
+      }
+    }
+    return due.filter(isWanted);
+  }
+
+  #show(visit: Visit, values: Partial<Gauges>): void {
+    if (this.#abort.signal.aborted || this.#visits.get(visit.address) !== visit) return;
+    update(this.#options.store, (state) => {
+      const meters = selectMeters(state);
+      const old = metersOf(meters, visit.address);
+      if (isDeepStrictEqual(old, { ...old, ...values })) return state;
+      return { ...state, meters: withGauges(meters, visit.address, values) };
+    });
+  }
+
+  /** null once the reader is stopped. */
+  #read<K extends PartName>(part: K, words: readonly string[], addresses: readonly string[]) {
+    const { client, channel } = this.#options;
+    const { signal } = this.#abort;
+    return this.#limit(async () => {
+      if (signal.aborted) return null;
+      const reading = channel.askAll(
+        addresses,
+        (nodes, via) => client.readPart({ part, words }, nodes, via),
+        {
+          signal,
+        },
+      );
+      return (await reading) as Reading<PartValue<K>>;
+    });
+  }
+
+  #readerOf({ address }: Visit): ReadOfNode {
+    return async (part, ...words) => {
+      const reading = await this.#read(part, words, [address]);
+      const value = reading?.values.get(address);
+      if (value !== undefined) return { value };
+      return reading?.errors.get(address)?.answered ? 'refused' : 'failed';
+    };
+  }
+
+  async #readFirstCpu(visit: Visit): Promise<void> {
+    const { store } = this.#options;
+    if (visit.hasAskedCpu || store.getState().nodes.byId[visit.address]?.cpuPercent !== null) return;
+    visit.hasAskedCpu = true;
+    const sample = await this.#readerOf(visit)('kernelCpu');
+    if (typeof sample !== 'string')
+      update(store, (state) => withFirstCpu(state, visit.address, sample.value));
+  }
+
+  async #readDisks(visits: readonly Visit[]): Promise<void> {
+    if (visits.length === 0) return;
+    const addresses = visits.map(({ address }) => address);
+    const reading = await this.#read('mounts', [], addresses);
+    for (const visit of visits) {
+      const disk = diskMeterOf(reading?.values.get(visit.address) ?? []);
+      this.#show(visit, { disk });
+      if (disk === null) this.#retry(visit, 'disk');
+    }
+  }
+
+  async #readTraffic(visit: Visit): Promise<void> {
+    const counters = await this.#readerOf(visit)('deviceCounters');
+    const before = visit.counters;
+    visit.counters = typeof counters === 'string' ? null : { ...counters, at: Date.now() };
+    this.#show(visit, { traffic: before && visit.counters ? trafficMeterOf(before, visit.counters) : null });
+    if (before || !visit.counters) return;
+    visit.dueAt.traffic = Date.now() + firstRateMs;
+    setTimeout(() => this.#lookSoon(), firstRateMs).unref();
+  }
+
+  async #readTemperature(visit: Visit): Promise<void> {
+    const read = this.#readerOf(visit);
+    const sensor = visit.sensor ?? (await findSensor(read));
+    if (sensor === 'failed') return this.#retry(visit, 'temperature');
+    visit.sensor = sensor;
+    if (sensor !== 'none') this.#show(visit, { temperature: await readSensor(read, sensor) });
+  }
+
+  /** A node that has just booted may not have mounted /var yet. */
+  #retry({ dueAt }: Visit, gauge: Gauge): void {
+    dueAt[gauge] = Date.now() + intervals[gauge] / 5;
+  }
+}

@@ -1,0 +1,68 @@
+import type { Meters } from '../../domain/meters/meters.ts';
+import { recordMeters, withMovedMeters, withPastMeters } from '../../domain/meters/record.ts';
+import type { ClusterState } from '../cluster.ts';
+import { type ClusterStore, update } from '../store.ts';
+import { selectMeters } from './select-meters.ts';
+
+/** The series of earlier sessions. Neither function rejects. */
+export interface MeterStorage {
+  load(): Promise<Meters | null>;
+  save(meters: Meters): Promise<void>;
+}
+
+/** The most history that a `kill -9` can cost, in minutes. */
+const saveEveryMinutes = 5;
+
+/**
+ * Records CPU and memory of every node at each step of the store's clock. It reads nothing from the cluster itself.
+ *
+ * @param pollMs - how often the feed reads both
+ */
+export function startMeterRecorder(
+  store: ClusterStore,
+  storage: MeterStorage,
+  pollMs: number,
+): { stop(): Promise<void> } {
+  // A reading may wait for its turn in the schedule.
+  const freshMs = pollMs + 45_000;
+  const change = (next: (meters: Meters, state: ClusterState) => Meters): void =>
+    update(store, (state) => {
+      const meters = next(selectMeters(state), state);
+      return meters === state.meters ? state : { ...state, meters };
+    });
+  const record = (): void =>
+    change((meters, { nodes, clock, trouble }) =>
+      recordMeters(meters, { nodes, clock, freshMs, canSee: trouble === null }),
+    );
+
+  record();
+  let savedMinute = selectMeters(store.getState()).minute;
+  // Saving waits for loading, or a short session would replace the history.
+  let stored = storage.load().then((past) => {
+    if (past) change((meters) => withPastMeters(meters, past));
+  });
+  function save(): Promise<void> {
+    savedMinute = selectMeters(store.getState()).minute;
+    stored = stored.then(() => storage.save(selectMeters(store.getState())));
+    return stored;
+  }
+
+  const unsubscribe = store.subscribe(({ nodes, clock, moved }, before) => {
+    if (nodes === before.nodes && clock === before.clock) return;
+    // Other subscribers get this change first.
+    queueMicrotask(() => {
+      if (moved !== before.moved) {
+        const latest = Object.entries(moved).filter(([from]) => before.moved[from] === undefined);
+        change((meters) => withMovedMeters(meters, Object.fromEntries(latest)));
+      }
+      record();
+      if (Math.abs(selectMeters(store.getState()).minute - savedMinute) >= saveEveryMinutes) void save();
+    });
+  });
+  return {
+    stop() {
+      unsubscribe();
+      return save();
+    },
+  };
+}

@@ -1,0 +1,40 @@
+import { celsiusOf, isCpuChip, likelyCpuChips, temperatureMeterOf } from '../../domain/meters/gauges.ts';
+import type { TemperatureMeter } from '../../domain/meters/meters.ts';
+import type { PartName, PartValue } from '../../talosctl/tabs/parts.ts';
+
+/** Reads a part of one node. `refused`: the node answered with an error; `failed`: it is worth another try. */
+export type ReadOfNode = <K extends PartName>(
+  part: K,
+  ...words: readonly string[]
+) => Promise<{ readonly value: PartValue<K> } | 'refused' | 'failed'>;
+
+/** The CPU's temperature sensor. It stays the same until the next boot. */
+export interface Sensor {
+  readonly file: string;
+  /** In °C; null if the chip has no limit. */
+  readonly critical: number | null;
+}
+
+const hwmon = '/sys/class/hwmon';
+
+/** `none`: the machine has no such sensor, like most virtual ones. Usually takes three calls. */
+export async function findSensor(read: ReadOfNode): Promise<Sensor | 'none' | 'failed'> {
+  const folder = await read('list', hwmon);
+  if (typeof folder === 'string') return folder === 'refused' ? 'none' : folder;
+  for (const chip of likelyCpuChips(folder.value.entries)) {
+    const name = await read('sensorFile', `${hwmon}/${chip}/name`);
+    if (name === 'failed') return name;
+    if (name === 'refused' || !isCpuChip(name.value)) continue;
+    const limit = await read('sensorFile', `${hwmon}/${chip}/temp1_crit`);
+    if (limit === 'failed') return limit;
+    const critical = limit === 'refused' ? null : celsiusOf(limit.value);
+    return { file: `${hwmon}/${chip}/temp1_input`, critical };
+  }
+  return 'none';
+}
+
+export async function readSensor(read: ReadOfNode, sensor: Sensor): Promise<TemperatureMeter | null> {
+  const text = await read('sensorFile', sensor.file);
+  const celsius = typeof text === 'string' ? null : celsiusOf(text.value);
+  return celsius === null ? null : temperatureMeterOf(celsius, sensor.critical);
+}

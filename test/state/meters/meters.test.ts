@@ -1,0 +1,153 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { cpuFigure, type Meters, metersOf } from '../../../source/domain/meters/meters.ts';
+import { awayMark, unmeasuredMark } from '../../../source/domain/meters/series.ts';
+import { fleetScenario } from '../../../source/simulator/clusters.ts';
+import { GaugeReader } from '../../../source/state/meters/gauge-reader.ts';
+import { startMeterRecorder } from '../../../source/state/meters/meter-recorder.ts';
+import { selectMeters } from '../../../source/state/meters/select-meters.ts';
+import { createClient } from '../../../source/talosctl/client.ts';
+import { addresses, type FeedLabOptions, standardPoll, startLab } from '../../helpers/feed-lab.ts';
+
+const now = Date.parse('2026-11-23T05:00:20Z');
+const minute = 60_000;
+const [ryzen, intel, m1mac] = addresses;
+const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms);
+
+let stop: () => Promise<void>;
+beforeEach(() => vi.useFakeTimers({ now }));
+afterEach(async () => {
+  await stop();
+  vi.useRealTimers();
+});
+
+function start(options: FeedLabOptions = {}) {
+  const lab = startLab({ poll: standardPoll, scenario: { life: true }, ...options });
+  const saved: Meters[] = [];
+  const storage = { load: async () => null, save: async (meters: Meters) => void saved.push(meters) };
+  const recorder = startMeterRecorder(lab.store, storage, standardPoll.resources);
+  const reader = new GaugeReader({ store: lab.store, client: createClient(lab.runner), channel: lab.feed });
+  stop = () => {
+    lab.feed.stop();
+    reader.stop();
+    return recorder.stop();
+  };
+  const of = (address: string) => metersOf(selectMeters(lab.state()), address);
+  return {
+    ...lab,
+    saved,
+    of,
+    want: reader.want,
+    /** The last minutes: `x` was measured, `-` the node was down, a space is unmeasured. */
+    marks: (address: string, minutes: number, name: 'cpu' | 'memory' = 'cpu') =>
+      [...of(address)[name].subarray(-minutes)]
+        .map((value) => (value === unmeasuredMark ? ' ' : value === awayMark ? '-' : 'x'))
+        .join(''),
+    calls: (since = 0) =>
+      lab.runner.calls.filter(({ text, at }) => at >= since && /^(read|list|mounts) /.test(text)),
+  };
+}
+
+describe('the first CPU figure', () => {
+  it('is measured within 3 seconds, with one call per node', async () => {
+    const lab = start();
+    await pass(3000);
+    expect(addresses.map((address) => cpuFigure(lab.node(address))?.isRough)).toEqual([false, false, false]);
+    expect(lab.marks(ryzen, 2)).toBe(' x');
+    await pass(2 * minute);
+    expect(lab.calls()).toHaveLength(3);
+  });
+
+  it('is the average since boot if the role may read no files, and that is never drawn', async () => {
+    const lab = start({ scenario: { role: 'os:reader' } });
+    lab.store.setState({ roles: ['os:reader'] });
+    lab.want({ rows: addresses, card: ryzen });
+    await pass(3000);
+    expect(cpuFigure(lab.node(ryzen))).toEqual({ percent: expect.closeTo(6), isRough: true });
+    expect(lab.marks(ryzen, 1)).toBe(' ');
+    expect(lab.of(ryzen)).toMatchObject({ disk: { fullness: null }, temperature: null, traffic: null });
+    expect(lab.calls()).toHaveLength(1);
+  });
+});
+
+describe('the series', () => {
+  it('move once a minute without gaps, and are saved every 5 minutes', async () => {
+    const lab = start();
+    await pass(10_000);
+    let changes = 0;
+    lab.store.subscribe((state, before) => {
+      if (state.meters !== before.meters) changes += 1;
+    });
+    await pass(11 * minute);
+    expect([lab.marks(ryzen, 13), lab.marks(m1mac, 13, 'memory')]).toEqual(Array(2).fill(' xxxxxxxxxxxx'));
+    expect(changes).toBe(11);
+    expect(lab.saved).toHaveLength(2);
+  });
+
+  it('have a gap while a node is down, and its gauges have no values', async () => {
+    const lab = start();
+    lab.want({ rows: addresses, card: intel });
+    await pass(2 * minute);
+    lab.runner.fault({ name: 'node-down', node: intel });
+    await pass(4 * minute);
+    expect(lab.of(intel)).toMatchObject({ disk: null, temperature: null, traffic: null });
+    lab.runner.clear();
+    await pass(3 * minute);
+    expect(lab.marks(intel, 10)).toMatch(/^x{3,4}-{3,4} ?x{2,3}$/);
+    expect(lab.marks(ryzen, 10)).toBe('xxxxxxxxxx');
+    expect(lab.of(intel).disk).not.toBeNull();
+  });
+
+  it('have a gap for a suspend', async () => {
+    const lab = start();
+    await pass(minute + 10_000);
+    vi.setSystemTime(Date.now() + 5 * minute);
+    await pass(20_000);
+    expect(lab.marks(ryzen, 7, 'memory')).toBe('xx    x');
+  });
+});
+
+describe('the gauges', () => {
+  it('of three nodes come within seconds, and then cost less than 1.5 starts a minute', async () => {
+    const lab = start();
+    lab.want({ rows: addresses, card: ryzen });
+    await pass(6000);
+    expect(addresses.map((address) => Math.round(lab.of(address).disk?.usedPercent ?? 0))).toEqual([
+      50, 36, 34,
+    ]);
+    expect(addresses.map((address) => lab.of(address).traffic?.link)).toEqual([
+      'enp5s0',
+      undefined,
+      undefined,
+    ]);
+    const since = Date.now();
+    await pass(12 * minute);
+    expect(lab.calls(since).length).toBeLessThan(1.5 * 12);
+  });
+
+  it('are not read while they are hidden, and old values go away', async () => {
+    const lab = start();
+    lab.want({ rows: addresses, card: ryzen });
+    await pass(6000);
+    lab.want({ rows: [], card: null });
+    const since = Date.now();
+    await pass(6 * minute);
+    expect(lab.calls(since)).toEqual([]);
+    expect(lab.of(ryzen)).toMatchObject({ disk: null, temperature: null, traffic: null });
+  });
+
+  it('of a larger cluster read files only from the node on which the selection rests', async () => {
+    const scenario = fleetScenario(12, now);
+    const rows = scenario.nodes.map(({ address }) => address);
+    const lab = start({ scenario, nodes: rows, endpoints: rows.slice(0, 3) });
+    await pass(3000);
+    for (const card of rows) {
+      lab.want({ rows, card });
+      await pass(200);
+    }
+    await pass(6000);
+    const [mounts, ...others] = lab.calls().toSorted((a, b) => b.text.length - a.text.length);
+    expect(mounts?.text).toMatch(/^mounts /);
+    expect(others.length).toBeGreaterThan(2);
+    expect(others.filter(({ text }) => !text.includes(`-n ${rows.at(-1)}`))).toEqual([]);
+  });
+});
