@@ -191,3 +191,14 @@ function fleetNode(index: number, now: number): SimulatedNode {
     etcdMemberId: isControlPlane ? `f1ee7000000000${String(index + 16).padStart(2, '0')}` : null,
   };
 }
+
+/** The homelab after a night in which intel stopped for four minutes, and the kernel of m1mac killed a pod's process. */
+export function withNight(scenario: Scenario): Scenario {
+  const { startedAt, nodes } = scenario;
+  const back = startedAt - 5 * hour;
+  const changes = ({ hostname, bootedAt }: SimulatedNode): Partial<SimulatedNode> => {
+    if (hostname === 'intel') return { bootedAt: back, crash: { bootedAt, at: back - 4 * minute } };
+    return hostname === 'm1mac' ? { memoryKillAt: startedAt - 2 * hour - 7 * minute } : {};
+  };
+  return { ...scenario, nodes: nodes.map((node) => ({ ...node, ...changes(node) })) };
+}

@@ -1,7 +1,10 @@
 import { containersOf, type SimulatedContainer } from './containers.ts';
 import { digestOf, imagesOf } from './images.ts';
+import { keptKernelLog } from './kept-kernel-log.ts';
+import { simulatedPodUid } from './kernel-lines.ts';
 import { containerLogOf, keptLines } from './logs.ts';
 import { machineConfiguration } from './machine-configuration.ts';
+import { minorOf } from './scenario.ts';
 import { seeded } from './seeded.ts';
 import type { NodeState, World } from './world.ts';
 
@@ -109,7 +112,7 @@ function logText(world: World, state: NodeState, { id }: SimulatedContainer, byt
 }
 
 const podFolder = ({ pod }: SimulatedContainer, { node }: NodeState): string =>
-  `${pod.replace('/', '_')}_${seeded(node.nodeId, pod).toString(16).padStart(8, '0')}`;
+  `${pod.replace('/', '_')}_${simulatedPodUid(node, pod)}`;
 
 /** The log of the web server grows without end; the others are cut by the kubelet. */
 function logBytes(container: SimulatedContainer, { bootedAt, life }: NodeState, now: number, rest: number) {
@@ -140,6 +143,9 @@ function logs(make: Builder, world: World, state: NodeState, rest: number): Simu
     'log',
     ...(state.node.role === 'controlplane' ? [make.folder('audit', audit)] : []),
     make.folder('containers', ...links),
+    ...(minorOf(state.node.talosVersion) >= 12
+      ? [make.file('kernel.log', 18_400, () => keptKernelLog(world, state))]
+      : []),
     make.folder('pods', ...pods),
   );
 }

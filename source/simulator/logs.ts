@@ -1,6 +1,7 @@
 import { containersOf } from './containers.ts';
 import { eventsOf } from './events.ts';
 import type { FaultName } from './faults.ts';
+import { memoryKillLines } from './kernel-lines.ts';
 import { restartCourse } from './life.ts';
 import {
   criLine,
@@ -104,9 +105,11 @@ export function kernelLogOf(world: World, state: NodeState): ServiceLog {
   const at = state.bootedAt + hangsAfter;
   // In the words of runtime/v1alpha1/v1alpha1_controller.go.
   const text = `user: warning: [${new Date(at).toISOString()}]: [talos] task unmountPodMounts (1/1): starting`;
-  return mergedLog(state.has('reboot-hangs') ? [{ at, text }] : [], [
-    calm(world, state, 'kernel', kernelVoice),
-  ]);
+  const kills = memoryKillLines(world, state).filter((line) => line.at > state.bootedAt);
+  return mergedLog(
+    [...kills, ...(state.has('reboot-hangs') ? [{ at, text }] : [])],
+    [calm(world, state, 'kernel', kernelVoice)],
+  );
 }
 
 /** The log of a container; null when the machine has none with this ID, be it given with its hash or without. */

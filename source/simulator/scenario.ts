@@ -32,6 +32,10 @@ export interface SimulatedNode {
   readonly load: number;
   /** In ms since the epoch. */
   readonly bootedAt: number;
+  /** The boot before ended without a shutdown: when it began, and when it stopped. */
+  readonly crash?: { readonly bootedAt: number; readonly at: number };
+  /** When the kernel killed the process of its web pod. */
+  readonly memoryKillAt?: number;
   /** The id of Talos discovery. */
   readonly nodeId: string;
   /** 16 hexadecimal digits; null on workers. */

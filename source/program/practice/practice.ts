@@ -2,6 +2,7 @@ import { getCompileCacheDir } from 'node:module';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { didYouMean } from '../../config/names.ts';
+import { withNight } from '../../simulator/clusters.ts';
 import type { KubernetesApi } from '../../simulator/kubernetes-api.ts';
 import {
   agedScenario,
@@ -41,7 +42,7 @@ function compileCache(): Readonly<Record<string, string>> {
 }
 
 const scenarios = {
-  homelab,
+  homelab: (now: number): Scenario => withNight(homelab(now)),
   storage: (now: number): Scenario => ({ ...homelab(now), storage: true }),
   fleet: livedInFleet,
   aged: agedScenario,

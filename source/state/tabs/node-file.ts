@@ -1,12 +1,8 @@
 import { classify } from '../../talosctl/failures.ts';
-import type { StreamEnd } from '../../talosctl/runner.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import type { Channel } from '../channel.ts';
+import { type TakenFile, takeFile } from '../take-file.ts';
 
-/** The most that is read of a file: enough for a pager, and small enough for memory. In bytes. */
-export const mostBytes = 16 * 1024 * 1024;
-/** Some files below /proc never end. In ms. */
-const longestMs = 60_000;
 /** A text has no NUL in so many bytes, from its beginning: the rule of git and grep. */
 const lookedAt = 8000;
 
@@ -25,41 +21,6 @@ export interface NodeFileReader {
   stop(): void;
 }
 
-interface Taken {
-  readonly bytes: Buffer;
-  /** Why it is incomplete; null if it is complete. */
-  readonly cut: string | null;
-  readonly end: StreamEnd;
-}
-
-async function take(
-  follow: Channel['follow'],
-  address: string,
-  path: string,
-  wanted: AbortSignal,
-): Promise<Taken> {
-  const enough = new AbortController();
-  const limit = AbortSignal.timeout(longestMs);
-  const pieces: Buffer[] = [];
-  let length = 0;
-  const end = await follow([address], {
-    command: ['read', path],
-    signal: AbortSignal.any([wanted, enough.signal, limit]),
-    onBytes(piece) {
-      // The bytes are ours only until this returns.
-      pieces.push(Buffer.from(piece));
-      length += piece.length;
-      if (length > mostBytes) enough.abort();
-    },
-  });
-  const cut = enough.signal.aborted
-    ? `only the first ${mostBytes / 1024 ** 2} MiB are shown`
-    : limit.aborted
-      ? `only what arrived within ${longestMs / 1000} s is shown`
-      : null;
-  return { bytes: Buffer.concat(pieces).subarray(0, mostBytes), cut, end };
-}
-
 /** In kernel files such as /proc/PID/cmdline, each word ends with a NUL. */
 const isOfKernel = (path: string): boolean => path.startsWith('/proc/');
 
@@ -71,7 +32,7 @@ async function* linesOf(bytes: Buffer, path: string, cut: string | null): AsyncG
   if (cut !== null) yield `… ${cut}: talosctl read prints all of it`;
 }
 
-function problemOf({ bytes, cut, end }: Taken, path: string): string | null {
+function problemOf({ bytes, cut, end }: TakenFile, path: string): string | null {
   const { failure, exitCode, stderr } = end;
   if (cut === null && (failure !== null || exitCode !== 0)) {
     const { kind, message } = failure ?? classify(stderr);
@@ -92,7 +53,7 @@ export function createNodeFileReader(follow: Channel['follow']): NodeFileReader 
       current.abort();
       current = new AbortController();
       const { signal } = current;
-      const taken = await take(follow, address, path, signal);
+      const taken = await takeFile(follow, address, path, signal);
       if (signal.aborted) return null;
       const problem = problemOf(taken, path);
       return problem === null ? { lines: linesOf(taken.bytes, path, taken.cut) } : { problem };

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { createNodeFileReader, mostBytes } from '../../../source/state/tabs/node-file.ts';
+import { createNodeFileReader } from '../../../source/state/tabs/node-file.ts';
+import { mostBytes } from '../../../source/state/take-file.ts';
 import type { StreamEnd } from '../../../source/talosctl/runner.ts';
 
 const ended: StreamEnd = { stderr: '', exitCode: 0, durationMs: 1, failure: null };

@@ -1,0 +1,117 @@
+import { kernelHead } from '../logs/format-system.ts';
+
+/** A line of /var/log/kernel.log. */
+export interface KeptLine {
+  /** As it was written. */
+  readonly text: string;
+  /** null for a line that continues the one before it, or was cut off in its header. */
+  readonly writer: 'kernel' | 'talos' | 'other' | null;
+  readonly message: string;
+  /** In ms since the epoch, corrected for a clock that was set later; null if it is unknown. */
+  readonly at: number | null;
+}
+
+/** The lines of one boot. */
+export interface BootLog {
+  readonly lines: readonly KeptLine[];
+  /** False if its first lines were rotated away. */
+  readonly hasStart: boolean;
+  readonly startedAt: number | null;
+}
+
+const talosPrefix = '[talos] ';
+
+function keptLine(text: string): KeptLine {
+  const head = kernelHead(text);
+  if (head === null) return { text, writer: null, message: text, at: null };
+  const message = text.slice(head.from);
+  if (text.startsWith('kern:')) return { text, writer: 'kernel', message, at: head.time };
+  if (!message.startsWith(talosPrefix)) return { text, writer: 'other', message, at: head.time };
+  return { text, writer: 'talos', message: message.slice(talosPrefix.length), at: head.time };
+}
+
+/** A crash can leave half a line, to which Talos appends the first line of the next boot. */
+const firstLine =
+  /kern: {1,8}[a-z]{3,7}: \[[\d:.TZ+-]{20,40}\]: (?:Linux version|Booting Linux on physical CPU) /g;
+
+function linesOf(text: string): readonly KeptLine[] {
+  // After a power loss, the file system may have filled the end of the file with zeros.
+  const lines = text.replace(/\0+/g, '\n').replace(firstLine, '\n$&').split('\n');
+  return lines.flatMap((line) => (line.trim() === '' ? [] : keptLine(line)));
+}
+
+const isOfKernel = (line: KeptLine | undefined, words: RegExp): boolean =>
+  line?.writer === 'kernel' && words.test(line.message);
+
+/** An arm64 kernel prints this before its version. */
+const armStart = /^Booting Linux on physical CPU /;
+
+const startsBoot = (line: KeptLine, before: KeptLine | undefined): boolean =>
+  isOfKernel(line, armStart) || (isOfKernel(line, /^Linux version /) && !isOfKernel(before, armStart));
+
+/** No Talos that keeps its logs is older than this, so an earlier time is from a clock that was not set. */
+const earliest = Date.UTC(2025, 0);
+
+const unitMs: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
+
+/** By how much the first synchronisation moved the clock, in ms. Go prints a duration as "-491234h5m6.7s". */
+function jumpOf({ message }: KeptLine): number {
+  const [, sign, duration = ''] = /^adjusting time \(jump\) by (-?)([\d.hms]{1,40}) /.exec(message) ?? [];
+  const parts = [...duration.matchAll(/([\d.]+)(ms|h|m|s)/g)];
+  const ms = parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (unitMs[unit] ?? 0), 0);
+  return Number.isNaN(ms) ? 0 : sign ? -ms : ms;
+}
+
+/** A smaller jump cannot be told from the time that a boot takes. In ms. */
+const leastJump = 120_000;
+
+/** What to add to the time of each line, because the machine booted with a wrong clock. */
+function correctionOf(lines: readonly KeptLine[]): (at: number, index: number) => number {
+  const start = lines.find(({ at }) => at !== null)?.at ?? 0;
+  const synced = lines.findIndex((line) => line.writer === 'talos' && /^adjusting time /.test(line.message));
+  const sync = lines[synced];
+  const jump = sync ? jumpOf(sync) : 0;
+  if (sync && Math.abs(jump) >= leastJump) {
+    const isOld = (at: number): boolean => Math.abs(at - start) <= Math.abs(at - start - jump);
+    // Depending on its version, Talos keeps the wrong clock for all later lines of this log.
+    const staysOld = isOld(sync.at ?? start);
+    return (at, index) => (staysOld || (index < synced && isOld(at)) ? jump : 0);
+  }
+  const set = lines.findIndex(({ at }) => at !== null && at >= earliest);
+  const lastUnset = lines.slice(0, Math.max(0, set)).findLast(({ at }) => at !== null)?.at ?? null;
+  const step = lastUnset === null ? 0 : (lines[set]?.at ?? 0) - lastUnset;
+  return (_, index) => (index < set ? step : 0);
+}
+
+function bootLogOf(written: readonly KeptLine[], isCorrect: boolean): BootLog {
+  const hasStart = written[0] !== undefined && startsBoot(written[0], undefined);
+  const correction = hasStart && !isCorrect ? correctionOf(written) : () => 0;
+  const lines = written.map((line, index) => {
+    const at = line.at === null ? 0 : line.at + correction(line.at, index);
+    return { ...line, at: at < earliest ? null : Math.round(at) };
+  });
+  return { lines, hasStart, startedAt: hasStart ? (lines[0]?.at ?? null) : null };
+}
+
+/** Talos knows the time of the boot only to the second. */
+const isSameStart = (a: number | null | undefined, b: number | null | undefined): boolean =>
+  typeof a === 'number' && typeof b === 'number' && Math.abs(a - b) <= 2000;
+
+/** Splits a kept kernel log into its boots, oldest first. The lines are not sanitised. */
+export function splitBoots(text: string): readonly BootLog[] {
+  const groups: KeptLine[][] = [];
+  for (const line of linesOf(text)) {
+    const group = groups.at(-1);
+    if (group && !startsBoot(line, group.at(-1))) group.push(line);
+    else groups.push([line]);
+  }
+  const boots: BootLog[] = [];
+  for (const group of groups) {
+    const before = boots.at(-1)?.startedAt;
+    const boot = bootLogOf(group, isSameStart(group[0]?.at, before));
+    // If the controller that writes the file restarts, it writes the whole boot again.
+    if (isSameStart(boot.startedAt, before)) boots.pop();
+    boots.push(boot);
+  }
+  return boots;
+}

@@ -1,0 +1,158 @@
+import { type BootLog, type KeptLine, splitBoots } from './boot-log.ts';
+import type { MemoryKill, PastBoot } from './types.ts';
+
+/* test/fixtures/matched-words.txt has the source of each wording. Only text that a pattern allows leaves this file. */
+
+type Reason = Pick<PastBoot, 'cause' | 'detail'>;
+
+const requested = (detail: string): Reason => ({ cause: 'requested', detail });
+
+/** What starts a way down. */
+const requests: readonly (readonly [RegExp, Reason])[] = [
+  [/^reboot via API received/, requested('reboot')],
+  [/^shutdown via API received/, requested('shutdown')],
+  [/^rollback via API received/, requested('rollback')],
+  [/^reset request received/, requested('reset')],
+  [/^reboot via SIGINT received/, requested('Ctrl+Alt+Del')],
+  [/^shutdown via SIGTERM received/, requested('shutdown')],
+  [/^shutdown via ACPI received/, { cause: 'power-button', detail: null }],
+  [/^upgrade request received/, { cause: 'upgrade', detail: null }],
+];
+
+const sequence = /^(reboot|shutdown|reset|upgrade|stageUpgrade) sequence: \d/;
+
+/** Talos may refuse a request, so it only counts if the machine goes down this soon. An upgrade pulls its image first. */
+const requestHoldsMs = 15 * 60_000;
+
+const isSoon = (from: number | null, to: number | null): boolean =>
+  from === null || to === null || to - from <= requestHoldsMs;
+
+/** The last request among these lines, unless it is too old at this time. */
+function requestIn(lines: readonly KeptLine[], at: number | null): Reason | null {
+  for (const line of lines.toReversed()) {
+    const reason = requests.find(([words]) => words.test(line.message))?.[1];
+    if (reason) return isSoon(line.at, at) ? reason : null;
+  }
+  return null;
+}
+
+/** How a boot was ended; null if nothing says so. */
+function wayDownOf({ lines }: BootLog, nextStart: number | null): Reason | null {
+  const own = lines.filter(({ writer }) => writer === 'talos');
+  const index = own.findLastIndex(({ message }) => sequence.test(message));
+  const begun = own[index];
+  if (!begun) return requestIn(own, nextStart);
+  const name = sequence.exec(begun.message)?.[1] ?? '';
+  if (name === 'upgrade' || name === 'stageUpgrade') return { cause: 'upgrade', detail: null };
+  const asked = requestIn(own.slice(0, index), begun.at);
+  return asked && asked.cause !== 'upgrade' ? asked : requested(name);
+}
+
+function versionOf({ lines }: BootLog): string | null {
+  for (const { writer, message } of lines) {
+    const found = writer === 'talos' ? /booting Talos (v\d[\w.+-]{1,40})/.exec(message) : null;
+    if (found) return found[1] ?? null;
+  }
+  return null;
+}
+
+/** Talos 1.13 logs that it has installed an image, and waits for an ordinary reboot. */
+function hasInstalled({ lines }: BootLog): boolean {
+  const last = lines.findLast(
+    ({ writer, message }) => writer === 'talos' && /^(?:starting upgrade|upgrade failed): /.test(message),
+  );
+  return last?.message.startsWith('starting upgrade') === true;
+}
+
+function reasonOf(before: BootLog | undefined, boot: BootLog): Reason {
+  if (!before) return { cause: 'unknown', detail: 'the kernel log has no earlier boot' };
+  const reason = wayDownOf(before, boot.startedAt);
+  if (reason === null) {
+    const hasPanicked = before.lines.some(
+      ({ writer, message }) => writer === 'kernel' && message.startsWith('Kernel panic'),
+    );
+    return { cause: 'unexpected', detail: hasPanicked ? 'kernel panic' : null };
+  }
+  const [from, to] = [versionOf(before), versionOf(boot)];
+  // Talos 1.14 writes nothing about an upgrade to this log, so only the version tells.
+  const isOther = from !== null && to !== null && from !== to;
+  const isUpgrade =
+    reason.cause === 'upgrade' ||
+    (reason.cause === 'requested' && reason.detail === 'reboot' && (isOther || hasInstalled(before)));
+  return isUpgrade ? { cause: 'upgrade', detail: to } : reason;
+}
+
+/** The most telling first: a processor may report several. */
+const resetReasons: readonly (readonly [RegExp, string])[] = [
+  [/thermal/, 'the CPU reached its thermal limit'],
+  [/uncorrected error|parity error/, 'an uncorrectable hardware error reset the machine'],
+  [/watchdog timer expired/, 'the hardware watchdog reset the machine'],
+  [/power button was pressed/, 'the power button was held down'],
+  [/remote ASF/, 'remote management reset the machine or turned it off'],
+  [/internal CPU shutdown/, 'the CPU shut down after an internal fault'],
+  [/failed boot timer/, 'an earlier attempt to boot timed out'],
+  [/sync flood|failed warm reset/, 'a hardware fault reset the machine'],
+  [/shutdown pin/, 'the mainboard turned the machine off'],
+  [
+    /software wrote|software issued|keyboard reset pin/,
+    'software reset the machine, e.g. after a kernel panic',
+  ],
+  [/system reset pin/, 'the reset button or the mainboard reset the machine'],
+];
+
+function hardwareOf({ lines }: BootLog): string | null {
+  const said = lines.filter(
+    ({ writer, message }) => writer === 'kernel' && message.includes('Previous system reset reason'),
+  );
+  return resetReasons.find(([words]) => said.some(({ message }) => words.test(message)))?.[1] ?? null;
+}
+
+const podUidIn = (cgroup: string): string | null => /\/pod([\da-f-]{32,36})/.exec(cgroup)?.[1] ?? null;
+
+/** The kernel kills all processes of a container, each with a line of its own. In ms. */
+const oneKillMs = 2000;
+
+const killed = /^(?:Memory cgroup )?[Oo]ut of memory[^:]*: Killed process \d+ \(([ -~]{1,16}?)\) /;
+
+/** @param summary - the last one that the kernel printed before a kill; it names the victim's cgroup */
+function killOf({ writer, message, at }: KeptLine, summary: KeptLine | null): MemoryKill | null {
+  if (at === null) return null;
+  if (writer === 'talos' && message.startsWith('Sending SIGKILL to cgroup')) {
+    return { at, podUid: podUidIn(message), process: null };
+  }
+  const process = writer === 'kernel' ? killed.exec(message)?.[1] : undefined;
+  if (process === undefined) return null;
+  const cgroup = at - (summary?.at ?? 0) <= oneKillMs ? summary?.message.split('task_memcg=')[1] : '';
+  return { at, podUid: podUidIn(cgroup ?? ''), process };
+}
+
+function memoryKillsOf(lines: readonly KeptLine[]): readonly MemoryKill[] {
+  const kills: MemoryKill[] = [];
+  let summary: KeptLine | null = null;
+  for (const line of lines) {
+    if (line.writer === 'kernel' && line.message.startsWith('oom-kill:')) summary = line;
+    const kill = killOf(line, summary);
+    if (kill === null) continue;
+    const last = kills.at(-1);
+    const isSame = last?.podUid && last.podUid === kill.podUid && kill.at - last.at <= oneKillMs;
+    if (!isSame) kills.push(kill);
+  }
+  return kills;
+}
+
+/** The boots in the content of /var/log/kernel.log, oldest first. The last one is the current one. */
+export function parseBoots(text: string): readonly PastBoot[] {
+  const logs = splitBoots(text);
+  return logs.map((log, index) => {
+    const before = logs[index - 1];
+    const reason = reasonOf(before, log);
+    return {
+      startedAt: log.startedAt,
+      previousEndedAt: before?.lines.findLast(({ at }) => at !== null)?.at ?? null,
+      ...reason,
+      // An orderly reboot with kexec does not reset the hardware, whose reason may then be an old one.
+      hardware: reason.cause === 'unexpected' ? hardwareOf(log) : null,
+      memoryKills: memoryKillsOf(log.lines),
+    };
+  });
+}

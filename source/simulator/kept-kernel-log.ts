@@ -1,0 +1,93 @@
+import type { FaultName } from './faults.ts';
+import { dmesgLine, memoryKillLines } from './kernel-lines.ts';
+import { kernelLogOf, type LogLine } from './logs.ts';
+import { stretches } from './periods.ts';
+import { releasesOf } from './releases.ts';
+import type { SimulatedNode } from './scenario.ts';
+import type { NodeState, World } from './world.ts';
+
+type Way = 'reboot' | 'shutdown' | 'reset' | 'crash';
+
+interface Boot {
+  readonly at: number;
+  readonly version: string;
+  /** How and when the boot before it ended; null for the first one. */
+  readonly after: { readonly way: Way; readonly at: number } | null;
+}
+
+const day = 86_400_000;
+
+/** The boots before the practice began: the installation, an upgrade from the patch before, and maybe a crash. */
+function declaredBoots(
+  { bootedAt, talosVersion: version, crash }: SimulatedNode,
+  isNew: boolean,
+): readonly Boot[] {
+  if (isNew) return [{ at: bootedAt, version, after: null }];
+  const at = crash?.bootedAt ?? bootedAt;
+  const older = version.replace(/\d+$/, (patch) => String(Math.max(0, Number(patch) - 1)));
+  return [
+    { at: at - 40 * day, version: older, after: null },
+    { at, version, after: { way: 'reboot', at: at - 40_000 } },
+    ...(crash ? [{ at: bootedAt, version, after: { way: 'crash', at: crash.at } } as const] : []),
+  ];
+}
+
+/** The first of them that held before a boot tells how the machine went down. */
+const ways: readonly (readonly [FaultName, Way])[] = [
+  ['rebooting', 'reboot'],
+  ['shutting-down', 'shutdown'],
+  ['resetting', 'reset'],
+  ['powered-off', 'crash'],
+];
+
+function practisedBoots({ history, actions }: World, node: SimulatedNode): readonly Boot[] {
+  return stretches(history, 'booting', node.address).map(({ from: at }, index, all) => {
+    const before = all[index - 1]?.from ?? node.bootedAt;
+    const [after = { way: 'reboot' as Way, at: at - 20_000 }] = ways.flatMap(([fault, way]) =>
+      stretches(history, fault, node.address)
+        .filter(({ from }) => from > before && from <= at)
+        .map(({ from }) => ({ way, at: from })),
+    );
+    const past = history.filter((period) => period.at <= at);
+    return { at, version: releasesOf(node, actions, past, at).running.talosVersion, after };
+  });
+}
+
+function lastLines({ way, at }: NonNullable<Boot['after']>): readonly LogLine[] {
+  if (way === 'crash')
+    return [dmesgLine(at, 'kern: info', 'cni0: port 3(veth1a2b) entered forwarding state')];
+  const request = way === 'reset' ? 'reset request received. actorID' : `${way} via API received. actor id`;
+  return [
+    `${request}: 6f1d2c9e-8a47-4358-a40c-7a1e5f2936b0`,
+    `${way} sequence: 10 phase(s)`,
+    'phase cleanup (1/10): 1 tasks(s)',
+    'task stopAllPods (1/1): starting',
+  ].map((message) => dmesgLine(at, 'talos', message));
+}
+
+/** Of the everyday lines of a boot, only this many of the last are kept. */
+const everydayLines = 60;
+
+/** /var/log/kernel.log: all boots of a machine, one after the other. */
+export function keptKernelLog(world: World, state: NodeState): string {
+  const { scenario, now } = world;
+  const node = scenario.nodes.find(({ address }) => address === state.node.address) ?? state.node;
+  const isNew = scenario.bare !== undefined;
+  const practised = practisedBoots(world, node).filter(({ at }) => !isNew || at > node.bootedAt);
+  const boots = [...declaredBoots(node, isNew), ...practised];
+  const kills = memoryKillLines(world, state);
+  const lines = boots.flatMap(({ at, version }, index) => {
+    const end = boots[index + 1]?.after;
+    const until = end?.at ?? now;
+    const everyday = kernelLogOf(world, { ...state, bootedAt: at }).tail(everydayLines, until);
+    const earlier = kills.filter((line) => line.at > at && line.at < (everyday[0]?.at ?? until));
+    return [
+      dmesgLine(at, 'kern: notice', 'Linux version 6.18.29-talos (root@buildkitsandbox) #1 SMP'),
+      dmesgLine(at, 'talos', `[initramfs] booting Talos ${version}`),
+      ...earlier,
+      ...everyday,
+      ...(end ? lastLines(end) : []),
+    ];
+  });
+  return lines.map(({ text }) => text).join('\n');
+}

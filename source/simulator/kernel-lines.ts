@@ -1,0 +1,44 @@
+import { containersOf } from './containers.ts';
+import type { LogLine } from './logs.ts';
+import type { SimulatedNode } from './scenario.ts';
+import { seeded } from './seeded.ts';
+import type { NodeState, World } from './world.ts';
+
+/** @param pod - with its namespace */
+export function simulatedPodUid({ nodeId }: SimulatedNode, pod: string): string {
+  const digits = [0, 1, 2, 3].map((part) => seeded(nodeId, pod, part).toString(16).padStart(8, '0')).join('');
+  return digits.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12})$/, '$1-$2-4$3-a$4-$5');
+}
+
+/** A line as `dmesg` prints it, and as Talos keeps it. */
+export function dmesgLine(
+  at: number,
+  origin: 'kern: info' | 'kern: notice' | 'kern: err' | 'talos',
+  message: string,
+): LogLine {
+  const time = `[${new Date(at).toISOString()}]`;
+  if (origin === 'talos') return { at, text: `user: warning: ${time}: [talos] ${message}` };
+  return { at, text: `kern: ${origin.slice('kern: '.length).padStart(7)}: ${time}: ${message}` };
+}
+
+/** What the kernel says when the web server reaches its memory limit (mm/oom_kill.c). */
+export function memoryKillLines(world: World, state: NodeState): readonly LogLine[] {
+  const at = state.node.memoryKillAt;
+  if (at === undefined) return [];
+  const web = containersOf(world, { ...state, drained: false }).find(({ pod }) =>
+    pod.startsWith('default/web'),
+  );
+  const group = `/kubepods/burstable/pod${simulatedPodUid(state.node, web?.pod ?? '')}`;
+  return [
+    dmesgLine(
+      at,
+      'kern: info',
+      `oom-kill:constraint=CONSTRAINT_MEMCG,nodemask=(null),mems_allowed=0,oom_memcg=${group},task_memcg=${group}/5d1e,task=nginx,pid=48211,uid=101`,
+    ),
+    dmesgLine(
+      at,
+      'kern: err',
+      'Memory cgroup out of memory: Killed process 48211 (nginx) total-vm:548212kB, anon-rss:521340kB, file-rss:4096kB, UID:101',
+    ),
+  ];
+}

@@ -1,0 +1,43 @@
+import type { StreamEnd } from '../talosctl/runner.ts';
+import type { Channel } from './channel.ts';
+
+/** The most that is read of a file: enough for a pager, and small enough for memory. In bytes. */
+export const mostBytes = 16 * 1024 * 1024;
+/** Some files below /proc never end. In ms. */
+const longestMs = 60_000;
+
+export interface TakenFile {
+  readonly bytes: Buffer;
+  /** Why it is incomplete; null if it is complete. */
+  readonly cut: string | null;
+  readonly end: StreamEnd;
+}
+
+/** Reads a file of a node, up to a limit of size and time. */
+export async function takeFile(
+  follow: Channel['follow'],
+  address: string,
+  path: string,
+  wanted: AbortSignal,
+): Promise<TakenFile> {
+  const enough = new AbortController();
+  const limit = AbortSignal.timeout(longestMs);
+  const pieces: Buffer[] = [];
+  let length = 0;
+  const end = await follow([address], {
+    command: ['read', path],
+    signal: AbortSignal.any([wanted, enough.signal, limit]),
+    onBytes(piece) {
+      // The bytes are ours only until this returns.
+      pieces.push(Buffer.from(piece));
+      length += piece.length;
+      if (length > mostBytes) enough.abort();
+    },
+  });
+  const cut = enough.signal.aborted
+    ? `only the first ${mostBytes / 1024 ** 2} MiB are shown`
+    : limit.aborted
+      ? `only what arrived within ${longestMs / 1000} s is shown`
+      : null;
+  return { bytes: Buffer.concat(pieces).subarray(0, mostBytes), cut, end };
+}

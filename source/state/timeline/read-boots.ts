@@ -1,0 +1,28 @@
+import { parseBoots } from '../../domain/timeline/boots.ts';
+import type { PastBoot } from '../../domain/timeline/types.ts';
+import type { Channel } from '../channel.ts';
+import { type KeptLogProblem, readKeptLog } from '../logs/kept-log.ts';
+
+interface BootsOptions {
+  /** E.g. "v1.13.1"; null if it is unknown. */
+  readonly talosVersion: string | null;
+  readonly signal: AbortSignal;
+  /** How far back boots are wanted, in ms since the epoch; by default to the one before the current one. */
+  readonly since?: number;
+}
+
+/** The boots that a machine remembers, oldest first. The last one is the current one. */
+export async function readBoots(
+  follow: Channel['follow'],
+  address: string,
+  { talosVersion, signal, since }: BootsOptions,
+): Promise<{ readonly boots: readonly PastBoot[] } | KeptLogProblem> {
+  if (Number(/^v?1\.(\d+)\./.exec(talosVersion ?? '')?.[1]) < 12) {
+    return { kind: 'old-talos', problem: 'Talos before 1.12 keeps no kernel log of earlier boots' };
+  }
+  const kept = await readKeptLog(follow, address, { signal, since });
+  if ('problem' in kept) return kept;
+  const boots = parseBoots(kept.text);
+  const isKernelLog = boots.length > 1 || /^\w+: +\w+: \[/m.test(kept.text);
+  return isKernelLog ? { boots } : { kind: 'no-file', problem: 'the kept kernel log has no readable lines' };
+}
