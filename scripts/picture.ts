@@ -144,7 +144,7 @@ async function showDeployment(terminal: Terminal): Promise<void> {
   terminal.write('c');
   await terminal.waitFor(/w write the folder/);
   terminal.write('w');
-  await terminal.waitFor(/type its name to confirm/, { timeoutMs: 60_000 });
+  await terminal.waitFor(/Type \S+ to install Talos on it/, { timeoutMs: 60_000 });
 }
 
 const pictures: readonly Picture[] = [

@@ -21,7 +21,6 @@ import type { Screen } from './screen.ts';
 import { Help } from './screens/help.tsx';
 import { Rehearsal, RehearsalFaults } from './screens/rehearsal.tsx';
 import { useCluster, useView } from './stores.tsx';
-import { Wizard } from './upgrade/wizard.tsx';
 import { focusOf } from './view-state.ts';
 
 export interface AppProps {
@@ -42,7 +41,6 @@ interface BodyProps {
 function Body({ screen, columns, layout, colours }: BodyProps): ReactElement {
   const dialog = useView((view) => view.dialog);
   const pane = useView((view) => view.pane);
-  const isUpgrade = useView((view) => view.upgrade.isOpen);
   const top = useView((view) => view.pages.at(-1));
   const { page, table, panes } = layout;
   if (dialog === 'help') return <Help screen={screen} columns={columns} rows={page} />;
@@ -53,8 +51,7 @@ function Body({ screen, columns, layout, colours }: BodyProps): ReactElement {
   if (dialog === 'sources') {
     return <LogSources screen={screen} columns={columns} rows={page} colours={colours} />;
   }
-  if (top) return <Page name={top} screen={screen} columns={columns} rows={page} />;
-  if (isUpgrade) return <Wizard screen={screen} columns={columns} rows={page} />;
+  if (top) return <Page key={top} name={top} screen={screen} columns={columns} rows={page} />;
   return (
     <>
       {table === 0 ? null : (

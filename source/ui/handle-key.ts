@@ -9,11 +9,7 @@ import { pasteQuery, typeQuery } from './logs/sources-commands.ts';
 import { changePage } from './pages/commands.ts';
 import { movePage, openPageFieldOf } from './pages/content.ts';
 import type { Field, FieldDefinition } from './pages/page.ts';
-import { changeRun } from './run/commands.ts';
-import { runField } from './run/fields.ts';
 import type { Screen } from './screen.ts';
-import { upgradeField } from './upgrade/fields.ts';
-import { changeUpgrade } from './upgrade/upgrade-view.ts';
 import { type Focus, focusOf } from './view-state.ts';
 
 /** The text field at the bottom. At most one is open, whichever page it belongs to. */
@@ -101,7 +97,7 @@ function definedField<F extends Field>(
 /** The open field; null if there is none. */
 export function openFieldOf(screen: Screen): OpenField | null {
   const { view } = screen;
-  const { dialog, helpField, filterField, log, upgrade } = view.getState();
+  const { dialog, helpField, filterField, log } = view.getState();
   if (dialog === 'help') {
     return (
       helpField &&
@@ -116,15 +112,7 @@ export function openFieldOf(screen: Screen): OpenField | null {
     const change = (changed: typeof field | null): void => changePage(screen, name, { field: changed });
     return definedField(screen, field, definition, change, field.ticket !== 0);
   }
-  const { run, field: planField } = upgrade;
-  if (run.field) {
-    const isQuestion = run.field.kind === 'confirm';
-    return definedField(screen, run.field, runField, (field) => changeRun(screen, { field }), isQuestion);
-  }
   if (log.field) return definedField(screen, log.field, logField, (field) => changeLog(screen, { field }));
-  if (planField) {
-    return definedField(screen, planField, upgradeField, (field) => changeUpgrade(screen, { field }));
-  }
   return (
     filterField &&
     searchField(filterField, (field, text) => view.setState({ filterField: field, filter: text }))

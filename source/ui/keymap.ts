@@ -33,16 +33,6 @@ import type { Focus } from './view-state.ts';
 import { viewBindings } from './views/bindings.ts';
 
 const panes: readonly Focus[] = ['table', 'services', 'log'];
-const wizard: readonly Focus[] = [
-  'target',
-  'plan',
-  'preflight',
-  'commands',
-  'run',
-  'report',
-  'sheet',
-  'pull',
-];
 const everywhere: readonly Focus[] = [
   ...panes,
   'logs',
@@ -50,7 +40,6 @@ const everywhere: readonly Focus[] = [
   'dialog',
   'faults',
   'rehearsal',
-  ...wizard,
   ...pageNames,
 ];
 /** Letters are text here, so only other keys act. */
@@ -208,7 +197,7 @@ const ownBindings: readonly Binding[] = [
   {
     name: 'bottom',
     keys: ['G', 'end'],
-    focus: ['table', 'services', 'line', 'dialog', 'faults', 'rehearsal', ...wizard, ...pageNames],
+    focus: ['table', 'services', 'line', 'dialog', 'faults', 'rehearsal', ...pageNames],
     footer: null,
     description: 'go to the last row, or the end',
     run: (screen) => move(screen, everything),

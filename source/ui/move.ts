@@ -1,14 +1,10 @@
-import { shareOf } from './format/layout.ts';
 import { changeLog, pauseAtNewest } from './logs/commands.ts';
 import { moveChoice } from './logs/sources-commands.ts';
 import { movePage, pageLines } from './pages/content.ts';
 import { type PageName, pageNames } from './pages/page.ts';
 import { moveRehearsal } from './rehearsal/bindings.ts';
-import { runLayout } from './run/run-layout.ts';
 import type { Screen } from './screen.ts';
 import { serviceIndex } from './services.ts';
-import { moveInWizard } from './upgrade/commands.ts';
-import { wizardContent } from './upgrade/content.ts';
 import { chosenService, type Focus, focusOf, moveSelection, type Pane } from './view-state.ts';
 
 function moveNode(screen: Screen, steps: number): void {
@@ -66,14 +62,6 @@ const moves: Readonly<Record<Focus, (screen: Screen, steps: number) => void>> = 
   dialog: moveDialog,
   faults: moveFault,
   rehearsal: moveRehearsal,
-  target: moveInWizard,
-  plan: moveInWizard,
-  preflight: moveInWizard,
-  commands: moveInWizard,
-  sheet: moveInWizard,
-  pull: moveInWizard,
-  run: moveInWizard,
-  report: moveInWizard,
   quit: () => {},
   ...movePages,
 };
@@ -91,26 +79,12 @@ export function move(screen: Screen, steps: number): void {
 /** Lines that do not scroll with a page: headings, titles, rules, and one line of overlap. */
 const keptLines: Readonly<Record<Pane, number>> = { table: 3, services: 2, log: 2 };
 
-/** Lines of the wizard's list or text, minus one; null if it does not have the focus. */
-function wizardLines(screen: Screen): number | null {
-  const { dialog, upgrade, pages } = screen.view.getState();
-  if (dialog === 'none' && pages.length > 0) return pageLines(screen);
-  if (dialog !== 'none' || !upgrade.isOpen) return null;
-  const { page, needs } = screen.layout();
-  if (upgrade.page === 'run' && upgrade.sheet === null) {
-    return runLayout(screen, needs.columns, page - 1, screen.now()).bodyRows - 1;
-  }
-  const content = wizardContent(screen, needs.columns);
-  const { rows, details } = shareOf(content, page - 1);
-  return (content.rows.length === 0 ? details : rows) - 1;
-}
-
 /** Number of rows for a page key. */
 export function pageSize(screen: Screen): number {
   const focus = focusOf(screen.view.getState());
   const { page, table, panes } = screen.layout();
   const isPage = focus !== 'table' && focus !== 'services' && focus !== 'log' && focus !== 'logs';
-  if (isPage) return Math.max(1, wizardLines(screen) ?? page - 3);
+  if (isPage) return screen.view.getState().dialog === 'none' ? pageLines(screen) : Math.max(1, page - 3);
   const { log } = screen.view.getState();
   // Wrapped lines take several rows, so a page is exactly what is visible. Otherwise lines would be skipped.
   if ((focus === 'log' || focus === 'logs') && log.wrap) {

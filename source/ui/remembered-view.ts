@@ -68,8 +68,8 @@ export function reopenPage(
 ): void {
   if (remembered.page === null) return;
   const until = screen.now() + longestMs;
-  const placeOf = ({ pages, dialog, pane, selected, filterField, upgrade }: ViewState): string =>
-    JSON.stringify([pages, dialog, pane, selected, filterField, upgrade.isOpen]);
+  const placeOf = ({ pages, dialog, pane, selected, filterField }: ViewState): string =>
+    JSON.stringify([pages, dialog, pane, selected, filterField]);
   const start = placeOf(screen.view.getState());
   const isOver = (): boolean =>
     screen.now() > until || placeOf(screen.view.getState()) !== start || open(screen, remembered);

@@ -13,12 +13,7 @@ import { initialRehearsal, type RehearsalView } from './rehearsal/rehearsal-view
 import { listedOrder, type Sort } from './rows.ts';
 import { notAsked, type SilenceQuestion } from './run/silence.ts';
 import { initialNodeScreen, type NodeScreenView } from './tabs/node-view.ts';
-import {
-  initialUpgradeView,
-  type UpgradeFocus,
-  type UpgradeView,
-  upgradeFocusOf,
-} from './upgrade/upgrade-view.ts';
+import { initialUpgradeView, type UpgradeView } from './upgrade/upgrade-view.ts';
 
 /** The panes of the screen, in Tab order. */
 export const panes = ['table', 'services', 'log'] as const;
@@ -72,9 +67,9 @@ export interface ViewState {
   readonly faultsOf: string;
   /** The selection of faults (dialog `rehearsal`). */
   readonly rehearsal: RehearsalView;
-  /** The wizard is on top of the nodes, a page on top of the wizard, and a dialog on top of that. */
+  /** The choices in the wizard, and its last step. */
   readonly upgrade: UpgradeView;
-  /** Open pages of the daily commands, top page last. */
+  /** Open pages, top page last. They are on top of the nodes, and a dialog is on top of them. */
   readonly pages: readonly PageName[];
   readonly pageViews: Readonly<Partial<Record<PageName, PageView>>>;
   /** Settings for a reboot, shutdown, rollback or reset; null before the first. */
@@ -149,13 +144,11 @@ export type Focus =
   | 'rehearsal'
   | 'sources'
   | 'quit'
-  | PageName
-  | UpgradeFocus;
+  | PageName;
 
-export function focusOf({ dialog, pane, log, upgrade, pages }: ViewState): Focus {
+export function focusOf({ dialog, pane, log, pages }: ViewState): Focus {
   const page = pages.at(-1);
   if (dialog === 'none' && page !== undefined) return page;
-  if (dialog === 'none' && upgrade.isOpen) return upgradeFocusOf(upgrade);
   if (dialog === 'none') return pane === 'log' && log.isFull ? 'logs' : pane;
   return dialog === 'help' ? 'dialog' : dialog;
 }

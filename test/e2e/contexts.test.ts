@@ -71,7 +71,7 @@ it('a certificate that expires soon is renewed in the talosconfig', async () => 
   await terminal.waitFor('! the client certificate ends in 12 days → press N to renew it');
   await terminal.waitFor(/shop-worker-2 .*● healthy/);
   terminal.write('N');
-  await terminal.waitFor('Type shop, then Enter, to renew it');
+  await terminal.waitFor('Type shop to renew the certificate');
   terminal.write('shop');
   await terminal.waitFor('to renew it shop');
   terminal.write('\r');

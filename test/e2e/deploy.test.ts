@@ -29,9 +29,9 @@ afterAll(async () => {
 /** Types the name that is asked for. */
 async function confirm(terminal: Terminal, question: string, name: string): Promise<void> {
   await terminal.waitFor(question);
-  await terminal.waitFor('type its name to confirm:');
+  await terminal.waitFor('on it:');
   terminal.write(name);
-  await terminal.waitFor(`confirm: ${name}`);
+  await terminal.waitFor(`on it: ${name}`);
   terminal.write('\r');
 }
 
@@ -110,7 +110,7 @@ describe.concurrent('talos-tui deploy', () => {
     terminal = openProgram(sandbox, ['deploy', '127.0.0.101-102'], size);
     await toFolder(terminal);
     await writeFolder(terminal);
-    await terminal.waitFor('type its name to confirm:');
+    await terminal.waitFor('on it:');
     await restart();
     const send = talosctl.hold('apply-config');
     await confirm(terminal, 'control-1 gets its configuration', 'control-1');

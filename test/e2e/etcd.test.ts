@@ -25,7 +25,7 @@ async function open(options: LabOptions = {}): Promise<{ readonly lab: Lab; read
 
 /** Waits until the question takes keys, and types the name. */
 async function confirm(terminal: Terminal, name: string): Promise<void> {
-  await terminal.waitFor(new RegExp(`Type the name ${name}, then Enter .*Esc: other keys`));
+  await terminal.waitFor(new RegExp(`Type ${name} to .*Esc: other keys`));
   await typeName(terminal, name);
 }
 

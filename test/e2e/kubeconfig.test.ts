@@ -95,7 +95,7 @@ describe.concurrent('on the screen', () => {
     terminal.write('w');
     await terminal.waitFor('Type y');
     terminal.write('y');
-    await terminal.waitFor(/Type y, then Enter.*y/);
+    await terminal.waitFor(/Type y to replace .* y/);
     terminal.write('\r');
     await terminal.waitFor(/the old file is \//);
     expect(readdirSync(homeOf(sandbox)).filter((name) => name.startsWith('kubeconfig.bak-'))).toHaveLength(1);

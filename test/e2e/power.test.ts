@@ -229,9 +229,9 @@ it.concurrent('a reset that leaves nothing is told so: the dead member is remove
   // One try that failed is not enough to call it dead.
   await sees('x remove this dead member from etcd: The member');
   key('x');
-  await sees(/Type the name intel, then Enter .*Esc: other keys/);
+  await sees(/Type intel to .*Esc: other keys/);
   key('intel');
-  await sees(/then Enter intel/);
+  await sees(/Type intel to .*: intel/);
   key('\r');
   await sees(/✔ etcd member intel +done/);
   expect(audited(lab, 'remove-member')).toHaveLength(2);
@@ -314,7 +314,7 @@ it.concurrent('a quorum is broken only by who types so; a reboot that never goes
     await sees(new RegExp(`^ ▸ .*blocked +${check} `, 'm'));
     key('o');
     for (const typed of [wrong, word]) {
-      await sees(new RegExp(`^ type ${word} to override it: *(✖ .*)?$`, 'm'));
+      await sees(new RegExp(`^ Type ${word} to override it: *(✖ .*)?$`, 'm'));
       key(typed);
       await sees(new RegExp(`to override it: ${typed}`));
       key('\r');

@@ -91,9 +91,9 @@ describe.concurrent('a dead control plane is replaced, and its successor votes i
     await terminal.waitFor('w write the folder', patience);
     terminal.write('w');
     await terminal.waitFor(`${name} gets its configuration`, patience);
-    await terminal.waitFor('type its name to confirm:', patience);
+    await terminal.waitFor('on it:', patience);
     terminal.write(name);
-    await terminal.waitFor(`confirm: ${name}`);
+    await terminal.waitFor(`on it: ${name}`);
     terminal.write('\r');
     await terminal.waitFor('part of the cluster', patience);
     const members = await lab.run('etcd', 'members');

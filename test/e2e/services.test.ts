@@ -39,7 +39,7 @@ describe.concurrent('services', () => {
     await terminal.waitFor(/✔ kubelet on intel +done/);
     await terminal.waitFor('kubelet on m1mac: confirm below');
     terminal.write('\x1b');
-    await terminal.waitFor('Other keys:');
+    await terminal.waitFor('Press Enter, then type');
     terminal.write('s');
     await terminal.waitFor('Restart kubelet · homelab · 1 done, 1 skipped');
     const calls = restarts(lab);

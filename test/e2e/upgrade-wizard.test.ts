@@ -182,7 +182,7 @@ describe('the wizard of an upgrade', () => {
     terminal.write('3');
     await terminal.waitFor(/▸ ✖ blocked {2}Images/);
     terminal.write('!');
-    await terminal.waitFor('type intel or m1mac or ryzen to override it:');
+    await terminal.waitFor('Type intel or m1mac or ryzen to override it:');
     terminal.write('intell\r');
     await terminal.waitFor('"intell" does not match');
     terminal.write('\x15');
@@ -195,7 +195,7 @@ describe('the wizard of an upgrade', () => {
       terminal.write(`${name}\r`);
       await terminal.waitFor(`overridden: ${name}`);
       terminal.write('!');
-      await terminal.waitFor(`type ${others} to override it:`);
+      await terminal.waitFor(`Type ${others} to override it:`);
     }
     terminal.write('ryzen\r');
     await when(terminal, verdict, '✔ ready');

@@ -44,7 +44,7 @@ export async function selectNode(terminal: Terminal, name: string): Promise<void
 /** Types the name that a question asks for. */
 export async function typeName(terminal: Terminal, name: string): Promise<void> {
   terminal.write(name);
-  await terminal.waitFor(new RegExp(`Type the name ${name}, then Enter ${name}`));
+  await terminal.waitFor(new RegExp(`Type ${name} to .*: ${name}`));
   terminal.write('\r');
 }
 

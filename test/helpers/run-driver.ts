@@ -49,7 +49,7 @@ export function drive(lab: RunPractice, terminal: Terminal): RunDriver {
   }
 
   const asked = (name: string): Promise<void> =>
-    sees((shown) => new RegExp(`^ Type ${name}( to |, then Enter).* Esc: other keys`).test(lastRow(shown)));
+    sees((shown) => new RegExp(`^ Type ${name} to .* Esc: other keys`).test(lastRow(shown)));
 
   async function start(label: string): Promise<void> {
     const isRefused = (shown: Terminal): boolean => lastRow(shown).startsWith(' R: ');
@@ -82,7 +82,7 @@ export function drive(lab: RunPractice, terminal: Terminal): RunDriver {
     async choose(key, word) {
       if (lastRow(terminal).includes('Esc: other keys')) await otherKeys();
       terminal.write(key);
-      await sees(`Type ${word}, then Enter`);
+      await sees(`Type ${word} to `);
       await type(word, 'Esc cancels');
     },
     async quit() {

@@ -7,7 +7,7 @@ import { turnOf } from '../../domain/run/turn.ts';
 import type { Choice, RunState } from '../../domain/run/types.ts';
 import { choiceWords, confirmWords } from '../../domain/run/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
-import { choiceWord, isTyped } from '../../ui/run/page-view.ts';
+import { choiceQuestion, isTyped } from '../../ui/run/page-view.ts';
 import { option, type Question, type QuestionOption } from '../shared/question.ts';
 
 /** What an answer asks for. */
@@ -139,25 +139,20 @@ function busy({ state }: RunProgress): RunQuestion {
   return { ...menu, question: { ...menu.question, isMenu: true } };
 }
 
-const purposes: Partial<Readonly<Record<Choice, string>>> = {
-  abort: 'end the run',
-  'end talosctl': 'end talosctl',
-  override: 'override the wait',
-};
-
 /** The confirmation of a choice that ends, leaves or changes something. */
 function wordQuestion({ state, step }: RunProgress, choice: Choice): RunQuestion {
-  const word = isTyped(choice) ? choiceWord(choice, state) : choice;
-  const { does } = choiceWords(choice, state, step?.told ?? null);
   const name = turnOf(state)?.node.name ?? 'it';
-  const what = purposes[choice] ?? `${choice} ${name}`;
+  const { word, purpose } = isTyped(choice)
+    ? choiceQuestion(choice, state)
+    : { word: choice, purpose: `${choice} ${name}` };
+  const { does } = choiceWords(choice, state, step?.told ?? null);
   const { question, options } = from(
     `${word} ${standOf(state)}`,
     [does],
     [[option('back'), { kind: 'back' }]],
   );
   return {
-    question: { ...question, typed: { word, prompt: `Type ${word} to ${what}` } },
+    question: { ...question, typed: { word, prompt: `Type ${word} to ${purpose}` } },
     typed: { kind: 'choose', choice },
     options,
   };

@@ -79,7 +79,7 @@ export interface ConfirmWords {
   readonly word: string;
   /** E.g. "Type intel to continue". */
   readonly prompt: string;
-  /** The end of the prompt, e.g. "to continue". */
+  /** The end of the prompt, e.g. "reboot it". */
   readonly purpose: string;
   readonly why: string;
 }
@@ -105,7 +105,7 @@ export function confirmWords(state: RunState): ConfirmWords | null {
       ? `To confirm a worker, type y. ${what}`
       : `${nameWords(node)} ${what}`;
   const purpose = kinds[task.kind].repairs?.[state.action]?.purpose?.(node) ?? actions[state.action].purpose;
-  return { word, prompt: `Type ${word} ${purpose}`, purpose, why };
+  return { word, prompt: `Type ${word} to ${purpose}`, purpose, why };
 }
 
 const wellParts = (seen: Observation): readonly string[] => [

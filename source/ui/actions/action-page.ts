@@ -1,11 +1,13 @@
 import { isUnderWay } from '../../domain/actions/machine.ts';
+import { stepPurpose } from '../../domain/actions/purpose.ts';
 import type { ActionState, ActionStep } from '../../domain/actions/types.ts';
 import { durationText } from '../../domain/duration.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { clipMiddle, displayWidth, padEnd, toWidth } from '../../text/width.ts';
 import { clusterTitle } from '../format/header.ts';
-import { closePageField, pageView, refuseField } from '../pages/commands.ts';
-import type { FieldDefinition, PageContent, PageDefinition, PageField } from '../pages/page.ts';
+import { pageView } from '../pages/commands.ts';
+import { type ConfirmQuestion, confirmField, confirmHint } from '../pages/confirm-field.ts';
+import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { wheelAt } from '../run/node-lines.ts';
 import type { Screen } from '../screen.ts';
 import {
@@ -173,8 +175,11 @@ function rowsOf(steps: readonly StepAt[], now: number): readonly Line[] {
   });
 }
 
-const typed = (word: string): string =>
-  word === 'y' ? 'Type y, then Enter' : `Type the name ${word}, then Enter`;
+/** What the step in turn asks for; null if there is none. */
+function askedBy(state: ActionState | null): ConfirmQuestion | null {
+  const step = state && stepAtTurn(state)?.step;
+  return step ? { word: step.word, purpose: stepPurpose(state.plan, step) } : null;
+}
 
 /** The question or the next possible keys, in a line that never scrolls. */
 function nextLine(screen: Screen, state: ActionState, columns: number): readonly Line[] {
@@ -191,21 +196,12 @@ function nextLine(screen: Screen, state: ActionState, columns: number): readonly
     return [lineOf(` Escape ${words}.`, 'dim')];
   }
   const { question, isHeld } = screen.view.getState().action;
-  if (question === null || isHeld) return [lineOf(' … preparing the question', 'dim')];
-  if (pageView(screen, 'action').field !== null) {
-    return hanging(
-      ' ▸ ',
-      `${turn.step.name}: confirm below; pasting does not work. Esc, then: ${userKey('skip', 's')} skip`,
-      columns,
-      'bold',
-    );
-  }
-  return hanging(
-    ' ▸ ',
-    `${turn.step.name}: press Enter, then ${typed(turn.step.word)}. Other keys:`,
-    columns,
-    'bold',
-  );
+  const asked = askedBy(state);
+  if (!asked || question === null || isHeld) return [lineOf(' … preparing the question', 'dim')];
+  const hint = confirmHint(asked, pageView(screen, 'action').field !== null, [
+    `${userKey('skip', 's')} skip`,
+  ]);
+  return hanging(' ▸ ', `${turn.step.name}: ${hint}`, columns, 'bold');
 }
 
 function content(screen: Screen, columns: number): PageContent {
@@ -234,33 +230,11 @@ function content(screen: Screen, columns: number): PageContent {
   };
 }
 
-/** Why the typed text does not confirm: it is wrong, or the checks are outdated. */
-function problemOf(text: string, word: string | undefined): string {
-  if (word === undefined) return 'nothing to confirm any more';
-  if (text === word) return 'something has changed; checking again';
-  const what = text === '' ? 'nothing typed' : `you typed ${JSON.stringify(text)}`;
-  return `${what}; type exactly: ${word}`;
-}
-
-function submit(screen: Screen, open: PageField): void {
-  const { actions } = screen.everyday;
-  const state = actions.getState();
-  const word = state ? stepAtTurn(state)?.step.word : undefined;
-  // Closed first, because confirming ends the question.
-  closePageField(screen, 'action');
-  if (actions.confirm(open.ticket, open.state.text)) return;
-  refuseField(screen, 'action', open, problemOf(open.state.text, word));
-}
-
-const field: FieldDefinition = {
-  label: (screen) => {
-    const state = openRequest(screen);
-    return ` ${typed(state ? (stepAtTurn(state)?.step.word ?? '') : '')}`;
-  },
-  hint: () => 'Esc: other keys',
-  submit,
-  confirms: () => true,
-};
+const field = confirmField('action', {
+  ask: (screen) => askedBy(openRequest(screen)),
+  confirmed: ({ everyday }, { ticket, state }) =>
+    everyday.actions.confirm(ticket, state.text) ? null : 'something has changed; checking again',
+});
 
 /** The page of an action: its steps, the question and the results. */
 export const actionPage: PageDefinition = { content, field, isTicking, onClose: leaveAction };

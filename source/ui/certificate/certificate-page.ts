@@ -6,8 +6,9 @@ import type { ClusterState } from '../../state/cluster.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { Binding } from '../binding.ts';
 import { clusterTitle, nameOfCluster } from '../format/header.ts';
-import { closePageField, openPage, openPageField, refuseField } from '../pages/commands.ts';
-import type { PageContent, PageDefinition, PageField } from '../pages/page.ts';
+import { openPage, openPageField } from '../pages/commands.ts';
+import { confirmField } from '../pages/confirm-field.ts';
+import type { PageContent, PageDefinition } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
 import { blank, commandLines, hanging, type Line, lineOf, statusGlyphs } from '../text/lines.ts';
 import type { Focus } from '../view-state.ts';
@@ -78,17 +79,6 @@ export function openCertificatePage(screen: Screen): void {
   certificate.reset();
   openPage(screen, 'certificate');
   if (whyNoRenewal(screen) === null) openConfirm(screen);
-}
-
-function submitConfirm(screen: Screen, field: PageField): void {
-  const word = confirmationOf(screen);
-  const why = whyNoRenewal(screen);
-  if (field.state.text !== word || why !== null) {
-    refuseField(screen, 'certificate', field, why ?? `type exactly: ${word}`);
-    return;
-  }
-  closePageField(screen, 'certificate');
-  screen.everyday.certificate.renew();
 }
 
 function validityLine(screen: Screen): Line {
@@ -168,12 +158,10 @@ function content(screen: Screen, columns: number): PageContent {
 /** The client certificate of the talosconfig, and how to renew it. */
 export const certificatePage: PageDefinition = {
   content,
-  field: {
-    label: (screen) => ` Type ${confirmationOf(screen)}, then Enter, to renew it`,
-    hint: () => 'Esc cancels',
-    submit: submitConfirm,
-    confirms: () => true,
-  },
+  field: confirmField('certificate', {
+    ask: (screen) => ({ word: confirmationOf(screen), purpose: 'renew the certificate' }),
+    confirmed: (screen) => whyNoRenewal(screen) ?? screen.everyday.certificate.renew(),
+  }),
 };
 
 export const certificateBindings: readonly Binding[] = [

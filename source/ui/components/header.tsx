@@ -19,6 +19,7 @@ import { useRunWords } from '../run/use-run.ts';
 import type { Screen } from '../screen.ts';
 import { useCluster, useView } from '../stores.tsx';
 import { healthColours } from '../theme.ts';
+import { isWizardOpen } from '../upgrade/upgrade-view.ts';
 
 const yellow: readonly PlacedPart['kind'][] = [
   'lateness',
@@ -48,7 +49,7 @@ export interface HeaderProps {
 /** One line with the overall health and any upgrade in progress. */
 export function Header({ columns, screen }: HeaderProps): ReactElement {
   const content = useCluster(selectHeader);
-  const isOpen = useView((view) => view.upgrade.isOpen);
+  const isOpen = useView(isWizardOpen);
   const run = useRunWords(screen.upgrade.run, headerWords);
   const marked = useView((view) => view.marked.length);
   const isActionOpen = useView((view) => view.pages.at(-1) === 'action');

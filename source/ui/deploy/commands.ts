@@ -121,7 +121,7 @@ export function toFiles(screen: Screen): void {
   }
 }
 
-function write(screen: Screen): void {
+export function writeDeployFiles(screen: Screen): void {
   const { choices } = screen.view.getState().deploy;
   if (choices === null) return;
   void deployOf(screen)
@@ -137,16 +137,7 @@ function write(screen: Screen): void {
 /** Writes the folder. Files of the user are replaced only after a confirmation. */
 export function writeDeployment(screen: Screen): void {
   if (stateOf(screen).files?.some(isChanged)) openPageField(screen, 'deploy-files', 'replace');
-  else write(screen);
-}
-
-export function submitReplace(screen: Screen, field: PageField): void {
-  if (field.state.text.trim() !== 'replace') {
-    keepField(screen, 'deploy-files', field, 'type replace');
-    return;
-  }
-  closePageField(screen, 'deploy-files');
-  write(screen);
+  else writeDeployFiles(screen);
 }
 
 /** The question before a machine is changed: the user types its name to confirm. */
@@ -158,7 +149,7 @@ interface DeployQuestion {
   readonly kind: 'configure' | 'bootstrap';
 }
 
-function questionOf(screen: Screen): DeployQuestion | null {
+export function deployQuestion(screen: Screen): DeployQuestion | null {
   const { busy, record } = stateOf(screen);
   const step = deployOf(screen).source.step();
   if (busy !== null || (step.kind !== 'configure' && step.kind !== 'bootstrap')) return null;
@@ -171,7 +162,7 @@ function questionOf(screen: Screen): DeployQuestion | null {
 
 /** Opens the line for the name of the machine, if one is asked for. */
 export function openQuestion(screen: Screen): void {
-  const question = questionOf(screen);
+  const question = deployQuestion(screen);
   if (question) openPageField(screen, 'deploy-run', 'confirm', '', question.ticket);
 }
 
@@ -180,7 +171,8 @@ export function deployQuestions(screen: Screen): AskingPage {
   const fieldOf = (): PageField | null => pageView(screen, 'deploy-run').field;
   const isHere = (): boolean => focusOf(screen.view.getState()) === 'deploy-run';
   return {
-    question: () => (isHere() && fieldOf()?.kind !== 'give up' ? (questionOf(screen)?.ticket ?? null) : null),
+    question: () =>
+      isHere() && fieldOf()?.kind !== 'give up' ? (deployQuestion(screen)?.ticket ?? null) : null,
     asked: () => screen.view.getState().deploy.asked,
     isTypedForNothing(question) {
       const field = fieldOf();
@@ -193,28 +185,10 @@ export function deployQuestions(screen: Screen): AskingPage {
   };
 }
 
-/** Changes the machine if its exact name was typed, or gives up the deployment. */
-export function submitConfirmation(screen: Screen, field: PageField): void {
-  const { source, end } = deployOf(screen);
-  const open = questionOf(screen);
-  const question = open?.ticket === field.ticket ? open : null;
-  const word = field.kind === 'give up' ? field.kind : question?.hostname;
-  if (word !== undefined && field.state.text.trim() !== word) {
-    keepField(screen, 'deploy-run', field, `type ${word}`);
-    return;
-  }
-  closePageField(screen, 'deploy-run');
-  if (field.kind === 'give up') {
-    source.finish();
-    end('quit');
-  } else if (question?.kind === 'configure') void source.configure(question.address);
-  else if (question) void source.bootstrap(question.address);
-}
-
 export const isFinished = (screen: Screen): boolean => deployOf(screen).source.step().kind === 'finished';
 
 export function whyNoAnswer(screen: Screen): string | null {
-  return isFinished(screen) || questionOf(screen) ? null : 'nothing to confirm yet';
+  return isFinished(screen) || deployQuestion(screen) ? null : 'nothing to confirm yet';
 }
 
 /** Answers the open question; once the cluster runs, opens the live view. */

@@ -2,10 +2,11 @@ import type { DeployChoices } from '../../domain/deploy/choices.ts';
 import { type DeployFile, isChanged, isNew } from '../../domain/deploy/patches.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { pageView } from '../pages/commands.ts';
+import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
 import { hanging, type Line, lineOf, piece, type Tone } from '../text/lines.ts';
-import { submitReplace } from './commands.ts';
+import { writeDeployFiles } from './commands.ts';
 import { type DeploySource, deployOf, newsLines } from './deploy-view.ts';
 
 /** The file; if it replaces another one, lines of both texts, with those marked that only one has. */
@@ -72,10 +73,8 @@ function content(screen: Screen, columns: number): PageContent {
 /** What is written into the folder. */
 export const filesPage: PageDefinition = {
   content,
-  field: {
-    label: () => ' type replace to write over your files:',
-    hint: () => 'Esc cancels',
-    submit: submitReplace,
-    confirms: () => true,
-  },
+  field: confirmField('deploy-files', {
+    ask: () => ({ word: 'replace', purpose: 'overwrite your files' }),
+    confirmed: writeDeployFiles,
+  }),
 };

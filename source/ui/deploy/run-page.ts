@@ -6,11 +6,12 @@ import type { MemberLook } from '../../state/deploy/members.ts';
 import type { DeployedRecord, DeployRecord } from '../../state/deploy/record.ts';
 import { quoteForShell } from '../../text/shell-quote.ts';
 import { toWidth } from '../../text/width.ts';
-import { pageView } from '../pages/commands.ts';
+import { fieldByKind, pageView } from '../pages/commands.ts';
+import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
 import { blank, commandLines, hanging, type Line, lineOf, piece, type Tone } from '../text/lines.ts';
-import { openQuestion, submitConfirmation } from './commands.ts';
+import { deployQuestion, openQuestion } from './commands.ts';
 import { deployOf, newsLines } from './deploy-view.ts';
 
 /** The cluster of a deployment is not the open one, so its commands always name it. */
@@ -246,15 +247,33 @@ function content(screen: Screen, columns: number): PageContent {
   };
 }
 
+const purposes = { configure: 'install Talos on it', bootstrap: 'bootstrap etcd on it' } as const;
+
+/** Changes the machine if its exact name was typed. */
+const machineField = confirmField('deploy-run', {
+  ask(screen, { ticket }) {
+    const question = deployQuestion(screen);
+    return question?.ticket === ticket ? { word: question.hostname, purpose: purposes[question.kind] } : null;
+  },
+  confirmed(screen) {
+    const question = deployQuestion(screen);
+    if (question) void deployOf(screen).source[question.kind](question.address);
+  },
+});
+
+const giveUpField = confirmField('deploy-run', {
+  ask: () => ({ word: 'give up', purpose: 'end the deployment' }),
+  confirmed(screen) {
+    const { source, end } = deployOf(screen);
+    source.finish();
+    end('quit');
+  },
+  // The question is still there.
+  cancelled: openQuestion,
+});
+
 /** One machine after the other gets its configuration. */
 export const runPage: PageDefinition = {
   content,
-  field: {
-    label: (_, { kind }) => (kind === 'give up' ? ' type give up to confirm:' : ' type its name to confirm:'),
-    hint: ({ kind }) => (kind === 'give up' ? 'Esc cancels' : 'Esc: other keys'),
-    submit: submitConfirmation,
-    confirms: () => true,
-    // The question is still there.
-    cancelled: (screen, { kind }) => (kind === 'give up' ? openQuestion(screen) : undefined),
-  },
+  field: fieldByKind({ 'give up': giveUpField }, machineField),
 };

@@ -18,6 +18,7 @@ import {
   pageView,
   refuseField,
 } from '../pages/commands.ts';
+import { confirmField } from '../pages/confirm-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
 import { commandLines, type Line, labelled } from '../text/lines.ts';
@@ -39,34 +40,17 @@ export function openTrustField(screen: Screen): void {
 /** What a question is about may be longer than the screen: keys that type nothing move it. */
 const scrolls = 1;
 
-/** A field that wants a word before something happens. */
-const question = (
-  word: string,
-  what: string,
-  does: (screen: Screen) => Promise<string>,
-  whyNot: (screen: Screen, kind: string) => string | null = () => null,
-): FieldDefinition => ({
-  label: () => ` type ${word} to ${what}:`,
-  hint: () => 'Esc cancels',
-  submit(screen, field) {
-    const why = whyNot(screen, field.kind);
-    if (why === null && field.state.text !== word) {
-      refuseField(screen, 'drift', field, `type exactly: ${word}`);
-      return;
-    }
-    closePageField(screen, 'drift');
-    if (why !== null) screen.tell(why);
-    else void does(screen).then(screen.tell);
-  },
-  confirms: () => true,
-});
+const question = (word: string, purpose: string, does: (screen: Screen, kind: string) => Promise<string>) =>
+  confirmField('drift', {
+    ask: () => ({ word, purpose }),
+    hint: () => 'Esc cancels',
+    confirmed: (screen, { kind }) => void does(screen, kind).then(screen.tell),
+  });
 
-const trustField = question(
-  'allow',
-  'run it',
-  ({ everyday }) => everyday.drift.trust(),
-  (screen, command) =>
-    programOf(screen) === command ? null : 'not allowed: the command has changed; read it again',
+const trustField = question('allow', 'run it', async (screen, command) =>
+  programOf(screen) === command
+    ? screen.everyday.drift.trust()
+    : 'not allowed: the command has changed; read it again',
 );
 
 const versionsField = question(
@@ -78,7 +62,7 @@ const versionsField = question(
 const conversionField = question('convert', 'write the files', ({ everyday }) => everyday.conversion.write());
 
 const patchesField: FieldDefinition = {
-  label: () => ' type yes to save, or a change:',
+  label: () => ' Type yes to save, or a change:',
   hint: () => 'Esc cancels',
   submit(screen, field) {
     const { drift } = screen.everyday;

@@ -5,7 +5,7 @@ import { whyNotAllowed } from '../../domain/roles.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { KubeconfigWanted } from '../data-sources.ts';
 import { type ChoiceRow, submitChoice } from '../pages/choice-rows.ts';
-import { closePageField, openPage, openPageField, pageView, refuseField } from '../pages/commands.ts';
+import { openPage, openPageField, pageView } from '../pages/commands.ts';
 import type { PageField } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
 
@@ -151,7 +151,7 @@ export function whyNoWrite(screen: Screen): string | null {
   return found.problem ?? found.plan?.blocked ?? null;
 }
 
-async function write(screen: Screen): Promise<void> {
+export async function writeKubeconfigNow(screen: Screen): Promise<void> {
   const { kubeconfig } = screen.everyday.files;
   const { offered } = kubeconfig.getState();
   const result = await kubeconfig.write();
@@ -174,17 +174,11 @@ async function write(screen: Screen): Promise<void> {
 export function writeKubeconfig(screen: Screen): void {
   const { look: found } = screen.everyday.files.kubeconfig.getState();
   if (found?.plan?.replaces) openPageField(screen, 'kubeconfig', 'confirm');
-  else void write(screen);
+  else void writeKubeconfigNow(screen);
 }
 
 export function submitField(screen: Screen, field: PageField): void {
-  if (field.kind !== 'confirm') {
-    submitChoice(screen, 'kubeconfig', settingsOf(screen), field, (change) =>
-      changeKubeconfigView(screen, change),
-    );
-  } else if (field.state.text !== 'y') refuseField(screen, 'kubeconfig', field, 'type y to confirm');
-  else {
-    closePageField(screen, 'kubeconfig');
-    void write(screen);
-  }
+  submitChoice(screen, 'kubeconfig', settingsOf(screen), field, (change) =>
+    changeKubeconfigView(screen, change),
+  );
 }

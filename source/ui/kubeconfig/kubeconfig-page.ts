@@ -7,6 +7,8 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import type { Binding } from '../binding.ts';
 import { clusterTitle } from '../format/header.ts';
 import { changeChoice, choiceLines, whyNoChoice } from '../pages/choice-rows.ts';
+import { fieldByKind } from '../pages/commands.ts';
+import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
 import { hanging, type Line, labelled, lineOf, piece, statusGlyphs, type Tone } from '../text/lines.ts';
@@ -19,6 +21,7 @@ import {
   whyNoKubeconfig,
   whyNoWrite,
   writeKubeconfig,
+  writeKubeconfigNow,
 } from './commands.ts';
 
 export const valueAtCursor = (screen: Screen): string => settingAtCursor(screen)?.value ?? '';
@@ -119,22 +122,26 @@ function content(screen: Screen, columns: number): PageContent {
   };
 }
 
-function label(screen: Screen, { kind }: { readonly kind: string }): string {
-  if (kind === 'path') return ' File:';
-  if (kind === 'context') return ' Context name:';
-  const path = screen.everyday.files.kubeconfig.getState().look?.path ?? '';
-  return ` ${sanitizeLine(path)} already has entries that will be replaced. Type y, then Enter`;
-}
+const replaceField = confirmField('kubeconfig', {
+  ask(screen) {
+    const path = screen.everyday.files.kubeconfig.getState().look?.path ?? '';
+    return { word: 'y', purpose: `replace the entries in ${sanitizeLine(path)}` };
+  },
+  confirmed: (screen) => void writeKubeconfigNow(screen),
+});
 
 /** The cluster's kubeconfig: where to write it, and what that changes. */
 export const kubeconfigPage: PageDefinition = {
   content,
-  field: {
-    label,
-    hint: () => 'Esc cancels',
-    submit: submitField,
-    confirms: ({ kind }) => kind === 'confirm',
-  },
+  field: fieldByKind(
+    { confirm: replaceField },
+    {
+      label: (_, { kind }) => (kind === 'path' ? ' File:' : ' Context name:'),
+      hint: () => 'Esc cancels',
+      submit: submitField,
+      confirms: () => false,
+    },
+  ),
   onClose: (screen) => screen.everyday.files.kubeconfig.close(),
 };
 

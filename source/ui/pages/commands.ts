@@ -4,6 +4,7 @@ import type { Screen } from '../screen.ts';
 import {
   type FieldDefinition,
   initialPageView,
+  isWizardPage,
   type PageField,
   type PageName,
   type PageView,
@@ -92,6 +93,7 @@ export function fieldByKind(
     typed: (screen, field) => of(field).typed?.(screen, field),
     cancelled: (screen, field) => of(field).cancelled?.(screen, field),
     confirms: (field) => of(field).confirms(field),
+    isUndoable: (field) => of(field).isUndoable?.(field) === true,
   };
 }
 
@@ -112,12 +114,15 @@ export function openFilterField(screen: Screen, page: PageName): void {
   changePage(screen, page, { isWhole: false });
 }
 
+/** The wizard has its own keys for these. */
+const sharingKeys = pageNames.filter((name) => !isWizardPage(name));
+
 /** Keys that all pages of the daily commands share. */
 export const pageBindings: readonly Binding[] = [
   {
     name: 'back',
     keys: ['escape', 'q'],
-    focus: pageNames.filter((name) => !name.startsWith('deploy-')),
+    focus: sharingKeys.filter((name) => !name.startsWith('deploy-')),
     footer: 'back',
     description: 'go back',
     run: leavePage,
@@ -125,7 +130,7 @@ export const pageBindings: readonly Binding[] = [
   {
     name: 'details',
     keys: ['d'],
-    focus: [...pageNames],
+    focus: sharingKeys,
     footer: null,
     description: 'toggle the selected row’s details',
     run: toggleWhole,

@@ -17,11 +17,13 @@ export function contentOf(
   return { ...shown, keys, cursor: at ?? 0 };
 }
 
-/** How far a page without rows can scroll, in lines. */
-function pageOverflow(screen: Screen, name: PageName): number {
+/** How many lines of its rows, or else of its text, the page shows. */
+function roomOf(screen: Screen, name: PageName, content: LayoutContent): number {
   const { page, needs } = screen.layout();
-  const content = contentOf(screen, name, needs.columns);
-  return Math.max(0, content.details.length - shareOf(content, page).details);
+  const { first, layout } = pages[name];
+  if (layout) return layout.detailRows(screen, { columns: needs.columns, rows: page });
+  const { rows, details } = shareOf(content, first ? page - 1 : page);
+  return content.rows.length === 0 ? details : rows;
 }
 
 const within = (value: number, most: number): number => Math.min(most, Math.max(0, value));
@@ -31,9 +33,11 @@ export function movePage(screen: Screen, steps: number): void {
   const name = topPage(screen);
   if (name === null) return;
   const { columns } = screen.layout().needs;
-  const { cursor, rows, keys } = contentOf(screen, name, columns);
+  const content = contentOf(screen, name, columns);
+  const { cursor, rows, keys, details } = content;
   if (rows.length === 0) {
-    changePage(screen, name, { top: within(pageView(screen, name).top + steps, pageOverflow(screen, name)) });
+    const overflow = Math.max(0, details.length - roomOf(screen, name, content));
+    changePage(screen, name, { top: within(pageView(screen, name).top + steps, overflow) });
     return;
   }
   changePage(screen, name, { cursor: keys[within(cursor + steps, keys.length - 1)] ?? null });
@@ -43,10 +47,7 @@ export function movePage(screen: Screen, steps: number): void {
 export function pageLines(screen: Screen): number {
   const name = topPage(screen);
   if (name === null) return 1;
-  const { page, needs } = screen.layout();
-  const content = contentOf(screen, name, needs.columns);
-  const { rows, details } = shareOf(content, page);
-  return Math.max(1, (content.rows.length === 0 ? details : rows) - 1);
+  return Math.max(1, roomOf(screen, name, contentOf(screen, name, screen.layout().needs.columns)) - 1);
 }
 
 interface OpenField {

@@ -1,7 +1,7 @@
 import { type ReactElement, useSyncExternalStore } from 'react';
 import { ListPage } from '../components/list-page.tsx';
 import type { EverydaySources } from '../data-sources.ts';
-import { useNow } from '../run/use-run.ts';
+import { useNow, useRun } from '../run/use-run.ts';
 import type { Screen } from '../screen.ts';
 import { useCluster, useSurvey, useView } from '../stores.tsx';
 import { contentOf } from './content.ts';
@@ -39,14 +39,17 @@ export function Page({ name, screen, columns, rows }: PageProps): ReactElement {
   // Subscribes to everything that the page depends on.
   useCluster((state) => state);
   useSurvey(screen);
+  useRun(screen.upgrade.run);
   useEveryday(screen.everyday);
   useNow(screen, pages[name].isTicking?.(screen) === true);
   useView((view) => view);
   const { top } = useView((view) => view.pageViews[name] ?? initialPageView);
+  const { first, layout } = pages[name];
+  if (layout) return <layout.View screen={screen} columns={columns} rows={rows} />;
   return (
     <ListPage
       content={contentOf(screen, name, columns)}
-      first={null}
+      first={first?.(screen, columns) ?? null}
       scrolled={top}
       columns={columns}
       rows={rows}

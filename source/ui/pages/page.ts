@@ -1,9 +1,11 @@
+import type { ReactElement } from 'react';
 import { viewNames } from '../../views/views.ts';
 import { deployPages } from '../deploy/deploy-view.ts';
 import type { LayoutContent } from '../format/layout.ts';
 import type { TextFieldState } from '../input/text-field.ts';
 import type { Screen } from '../screen.ts';
 import { tabPages } from '../tabs/node-view.ts';
+import type { Line } from '../text/lines.ts';
 
 const everydayPages = [
   'actions',
@@ -16,8 +18,16 @@ const everydayPages = [
   'palette',
 ] as const;
 
-/** The pages of the daily commands, of a deployment, and the tabs of the node screen. The top page gets the keys. */
-export const pageNames = [...everydayPages, ...tabPages, ...deployPages] as const;
+/** The steps of the upgrade wizard and of a run. At most one of them is open. */
+export const stepPages = ['target', 'plan', 'preflight', 'commands', 'run', 'report'] as const;
+
+/** With what opens on top of a step: the details of its row, and the question about pulling images. */
+const ofWizard = [...stepPages, 'sheet', 'pull'] as const;
+
+export const isWizardPage = (page: PageName): boolean => ofWizard.some((one) => one === page);
+
+/** The pages of the daily commands, of the wizard, of a deployment, and the tabs of the node screen. The top page gets the keys. */
+export const pageNames = [...everydayPages, ...ofWizard, ...tabPages, ...deployPages] as const;
 export type PageName = (typeof pageNames)[number];
 
 /** A text field at the bottom. */
@@ -50,7 +60,7 @@ export interface PageView {
 
 export const initialPageView: PageView = { cursor: null, top: 0, isWhole: false, field: null, filter: '' };
 
-/** The content of a page: like a wizard page, but each row has a key. */
+/** The content of a page: each row has a key. */
 export interface PageContent extends Omit<LayoutContent, 'cursor'> {
   readonly keys: readonly string[];
   /** The selected row until the cursor is moved; default: the first. */
@@ -78,8 +88,23 @@ export interface FieldDefinition<F extends Field = PageField> {
   readonly movesRows?: true;
 }
 
+export interface PageSize {
+  readonly columns: number;
+  readonly rows: number;
+}
+
+/** How a page is drawn if it is more than a list with details. */
+interface OwnLayout {
+  View(props: PageSize & { readonly screen: Screen }): ReactElement;
+  /** How many lines of its details are visible. */
+  detailRows(screen: Screen, size: PageSize): number;
+}
+
 export interface PageDefinition {
   content(screen: Screen, columns: number): PageContent;
+  /** A line that always stays on top, e.g. the steps of a wizard. */
+  first?(screen: Screen, columns: number): Line;
+  readonly layout?: OwnLayout;
   /** True while something is in progress, so durations update every second. */
   isTicking?(screen: Screen): boolean;
   readonly field?: FieldDefinition;

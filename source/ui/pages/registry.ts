@@ -12,8 +12,10 @@ import { kubeconfigPage } from '../kubeconfig/kubeconfig-page.ts';
 import { palettePage } from '../palette/palette-page.ts';
 import { powerPage } from '../power/power-page.ts';
 import { newestLines, snapshotField, snapshotLines } from '../recovery/snapshot.ts';
+import { runPageDefinitions } from '../run/pages.ts';
 import { supportPage } from '../support/support-page.ts';
 import { tabPageDefinitions } from '../tabs/tab-page.ts';
+import { wizardPageDefinitions } from '../upgrade/pages.ts';
 import { viewPage } from '../views/view-page.ts';
 import type { PageDefinition, PageName } from './page.ts';
 
@@ -32,6 +34,8 @@ export const pages: Readonly<Record<PageName, PageDefinition>> = {
   certificate: certificatePage,
   contexts: contextsPage,
   palette: palettePage,
+  ...wizardPageDefinitions,
+  ...runPageDefinitions,
   ...tabPageDefinitions,
   'deploy-machines': machinesPage,
   'deploy-choices': choicesPage,

@@ -11,7 +11,6 @@ import type { Screen } from '../screen.ts';
 import { leaveLog, openNode, showTab } from '../tabs/commands.ts';
 import { tabOfPage, tabPages } from '../tabs/node-view.ts';
 import { keyOfTab } from '../tabs/tab-bar.ts';
-import { closeUpgrade } from '../upgrade/commands.ts';
 import { type Focus, focusOf } from '../view-state.ts';
 import { bestFirst, type Findable } from './search.ts';
 import { ways } from './ways.ts';
@@ -45,7 +44,6 @@ function goTo(screen: Screen, place: Focus): void {
   }
   closeAllPages(screen);
   leaveLog(screen);
-  if (screen.view.getState().upgrade.isOpen) closeUpgrade(screen);
   focusPane(screen, place === 'services' ? 'services' : 'table');
 }
 

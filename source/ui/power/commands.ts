@@ -4,13 +4,13 @@ import type { PowerTask } from '../../domain/power/types.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import { targetNodes } from '../actions/marks.ts';
 import { changeChoice, submitChoice, whyNoChoice } from '../pages/choice-rows.ts';
-import { changePage, closeAllPages, openPage, pageView } from '../pages/commands.ts';
+import { changePage, openPage, pageView } from '../pages/commands.ts';
 import type { PageField } from '../pages/page.ts';
 import { isRunUnderWay, runOf } from '../run/page-view.ts';
 import type { Screen } from '../screen.ts';
 import { chooseTarget, openWizard } from '../upgrade/commands.ts';
 import { whyNotReady } from '../upgrade/plan-lines.ts';
-import { goToPage } from '../upgrade/upgrade-view.ts';
+import { goToPage, isWizardOpen } from '../upgrade/upgrade-view.ts';
 import { optionsOf, type PowerOption } from './options.ts';
 import { powerNow } from './plan.ts';
 import { type PowerRow, powerRowAtCursor, powerRows } from './rows.ts';
@@ -49,7 +49,7 @@ export function openPowerFor(screen: Screen, task: PowerTask, addresses: readonl
 
 /** When the page closes: stops reading data for the plan, unless a run needs it or comes next. */
 export function closePower(screen: Screen): void {
-  const isNeeded = screen.view.getState().upgrade.isOpen || isRunUnderWay(screen.upgrade.run.getState());
+  const isNeeded = isWizardOpen(screen.view.getState()) || isRunUnderWay(screen.upgrade.run.getState());
   if (!isNeeded) screen.upgrade.stop();
 }
 
@@ -138,7 +138,6 @@ export function whyNoRun(screen: Screen): string | null {
 export function showRun(screen: Screen): void {
   openWizard(screen);
   goToPage(screen, 'run');
-  closeAllPages(screen);
 }
 
 function commandTexts(screen: Screen): readonly string[] {
@@ -209,5 +208,4 @@ export function openNeededUpgrade(screen: Screen): void {
   openWizard(screen);
   chooseTarget(screen, target);
   goToPage(screen, 'target');
-  closeAllPages(screen);
 }

@@ -2,9 +2,9 @@ import { userKey } from '../../domain/own-keys.ts';
 import type { PowerCheck, PowerOverride } from '../../domain/power/types.ts';
 import { nextBlockers } from '../../domain/preflight/finding.ts';
 import type { Finding } from '../../domain/preflight/plan.ts';
-import { listed } from '../../domain/words.ts';
 import { nameOfCluster } from '../format/header.ts';
-import { closePageField, openPageField, pageView, refuseField } from '../pages/commands.ts';
+import { openPageField, pageView } from '../pages/commands.ts';
+import type { ConfirmQuestion } from '../pages/confirm-field.ts';
 import type { PageField } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
 import { powerNow } from './plan.ts';
@@ -40,11 +40,6 @@ function overrideWords(screen: Screen, check: PowerCheck): readonly string[] {
   return [...new Set(overridableFindings(check).map((one) => overrideWord(screen, check, one)))];
 }
 
-/** The label of the field, e.g. "intel or ryzen". */
-function wordsToType(words: readonly string[]): string {
-  return words.length <= 2 ? words.join(' or ') : `one of ${listed(words)}`;
-}
-
 /** The selected check; undefined if another row is selected. */
 function checkAtCursor(screen: Screen): PowerCheck | undefined {
   const { cursor } = pageView(screen, 'power');
@@ -71,28 +66,22 @@ export function openPowerOverride(screen: Screen): void {
   openPageField(screen, 'power', 'override');
 }
 
-export function overrideLabel(screen: Screen): string {
+/** The words that override the next blockers of the selected check. */
+export function askOverride(screen: Screen): ConfirmQuestion | null {
   const check = checkAtCursor(screen);
-  const words = check ? overrideWords(screen, check) : [];
-  return ` type ${wordsToType(words)} to override it:`;
+  const word = check ? overrideWords(screen, check) : [];
+  return word.length === 0 ? null : { word, purpose: 'override it' };
 }
 
-/** Overrides the next blocker of the selected check if the typed text is exact. */
-export function submitOverride(screen: Screen, field: PageField): void {
+/** Overrides the blockers of the selected check that have the typed word. */
+export function overrideTyped(screen: Screen, { state }: PageField): void {
   const check = checkAtCursor(screen);
-  const { text } = field.state;
-  const found = check
-    ? overridableFindings(check).filter((one) => overrideWord(screen, check, one) === text)
-    : [];
-  if (!check || found.length === 0) {
-    refuseField(screen, 'power', field, `you typed ${JSON.stringify(text)}, which does not match`);
-    return;
-  }
+  if (!check) return;
+  const found = overridableFindings(check).filter((one) => overrideWord(screen, check, one) === state.text);
   setOverrides(screen, [
     ...chosen(screen),
     ...found.map(({ address, key }) => ({ check: check.id, address, key })),
   ]);
-  closePageField(screen, 'power');
 }
 
 const overridesHere = (screen: Screen): readonly PowerOverride[] => {

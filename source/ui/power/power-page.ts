@@ -4,12 +4,14 @@ import type { Finding } from '../../domain/preflight/plan.ts';
 import { counted } from '../../domain/words.ts';
 import { clusterTitle } from '../format/header.ts';
 import { choiceDetails } from '../pages/choice-rows.ts';
+import { fieldByKind } from '../pages/commands.ts';
+import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
 import { hanging, type Line, labelled, piece, statusGlyphs, type Tone } from '../text/lines.ts';
 import { findingLines } from '../upgrade/plan-lines.ts';
 import { closePower, submitOption, targetOfUpgrade, whyNoPowerBegin } from './commands.ts';
-import { overrideHint, overrideLabel, submitOverride } from './override.ts';
+import { askOverride, overrideHint, overrideTyped } from './override.ts';
 import { findingsAbout, overridden, type PowerNow, powerNow } from './plan.ts';
 import { type PowerRow, powerRowAtCursor, powerRows } from './rows.ts';
 import { powerTitle, storyOf } from './tasks.ts';
@@ -171,12 +173,14 @@ function content(screen: Screen, columns: number): PageContent {
 /** The page for planning a reboot, shutdown, rollback or reset. */
 export const powerPage: PageDefinition = {
   content,
-  field: {
-    label: (screen, { kind }) => (kind === 'override' ? overrideLabel(screen) : ' user disks to wipe:'),
-    hint: ({ kind }) => (kind === 'override' ? '' : '/dev/sdb, /dev/nvme1n1; nothing for none'),
-    submit: (screen, field) =>
-      field.kind === 'override' ? submitOverride(screen, field) : submitOption(screen, field),
-    confirms: ({ kind }) => kind === 'override',
-  },
+  field: fieldByKind(
+    { override: confirmField('power', { ask: askOverride, confirmed: overrideTyped }) },
+    {
+      label: () => ' user disks to wipe:',
+      hint: () => '/dev/sdb, /dev/nvme1n1; nothing for none',
+      submit: submitOption,
+      confirms: () => false,
+    },
+  ),
   onClose: closePower,
 };

@@ -1,7 +1,7 @@
 import type { Choice } from '../../domain/run/types.ts';
 import type { Binding } from '../binding.ts';
+import { openPage } from '../pages/commands.ts';
 import type { Screen } from '../screen.ts';
-import { openSheet } from '../upgrade/commands.ts';
 import {
   beginUncordon,
   choose,
@@ -95,7 +95,7 @@ const onBoth: readonly Binding[] = [
     description: 'show all checks of the last preflight with their results',
     unavailable: (screen) =>
       runOf(screen.upgrade.run.getState())?.checks.length ? null : 'nothing checked yet',
-    run: (screen) => openSheet(screen, 'details'),
+    run: (screen) => openPage(screen, 'sheet'),
   },
   {
     name: 'run-support',

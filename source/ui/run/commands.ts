@@ -6,18 +6,12 @@ import type { Choice, Phase } from '../../domain/run/types.ts';
 import { confirmWords } from '../../domain/run/words.ts';
 import { beginAction, whyBusy } from '../actions/commands.ts';
 import { fileName } from '../format/file-name.ts';
-import { textField } from '../input/text-field.ts';
+import { changePage, openPageField, pageView } from '../pages/commands.ts';
+import type { ConfirmQuestion } from '../pages/confirm-field.ts';
 import type { Screen } from '../screen.ts';
 import { whyNotReady } from '../upgrade/plan-lines.ts';
 import { changeUpgrade, goToPage, readOnly, upgradeViewOf } from '../upgrade/upgrade-view.ts';
-import {
-  isRunUnderWay,
-  nodeAtTurn,
-  type RunField,
-  type RunPageView,
-  runOf,
-  type TypedChoice,
-} from './page-view.ts';
+import { isRunUnderWay, nodeAtTurn, type RunPageView, runOf, type TypedChoice } from './page-view.ts';
 
 export function changeRun(screen: Screen, change: Partial<RunPageView>): void {
   changeUpgrade(screen, { run: { ...upgradeViewOf(screen).run, ...change } });
@@ -78,27 +72,27 @@ export function whyNoConfirm(screen: Screen): string | null {
   return question !== null && !isHeld ? null : noQuestion[state.phase];
 }
 
-function openField(screen: Screen, field: RunField): void {
-  changeUpgrade(screen, { sheet: null, top: 0 });
-  changeRun(screen, { field });
+function openField(screen: Screen, kind: string, ticket = 0): void {
+  changePage(screen, 'run', { top: 0 });
+  openPageField(screen, 'run', kind, '', ticket);
 }
 
 /** Opens the field for the current question. */
 export function openConfirm(screen: Screen): void {
   const { question } = upgradeViewOf(screen).run;
   if (question === null) return;
-  openField(screen, { kind: 'confirm', ticket: question, state: textField(''), problem: null });
+  openField(screen, 'confirm', question);
 }
 
 /** Opens the field once the question accepts keys, unless the user is typing something else. */
 export function openAskedConfirm(screen: Screen): void {
-  if (whyNoConfirm(screen) === null && upgradeViewOf(screen).run.field === null) openConfirm(screen);
+  if (whyNoConfirm(screen) === null && pageView(screen, 'run').field === null) openConfirm(screen);
 }
 
-/** The exact confirmation text; null if there is no question. */
-export function askedWord(screen: Screen): string | null {
+/** What confirms the current node; null if there is no question. */
+export function askedOfNode(screen: Screen): ConfirmQuestion | null {
   const state = stateOf(screen);
-  return state && (confirmWords(state)?.word ?? null);
+  return state && confirmWords(state);
 }
 
 const notOffered: Readonly<Record<Choice, string>> = {
@@ -130,7 +124,7 @@ export function choose(screen: Screen, choice: Choice): void {
 
 /** Opens the sheet that explains the choice and asks for its confirmation. */
 export function openChoice(screen: Screen, choice: TypedChoice): void {
-  openField(screen, { kind: 'choice', choice, state: textField(''), problem: null });
+  openField(screen, choice);
 }
 
 export function openSaveReport(screen: Screen): void {
@@ -138,11 +132,7 @@ export function openSaveReport(screen: Screen): void {
   if (!state) return;
   const { clusterName, step, task } = state.plan;
   const title = `talos-${task.kind} ${clusterName} ${step?.to ?? ''}`.trim();
-  openField(screen, {
-    kind: 'save',
-    state: textField(fileName(title, 'md', new Date(screen.now()))),
-    problem: null,
-  });
+  openPageField(screen, 'report', 'save', fileName(title, 'md', new Date(screen.now())));
 }
 
 export function whyNoReport(screen: Screen): string | null {

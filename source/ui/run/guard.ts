@@ -2,9 +2,10 @@ import { choicesOf } from '../../domain/run/choices.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { actionSilencePage } from '../actions/action-view.ts';
 import type { ActionsSource } from '../data-sources.ts';
+import { initialPageView, isWizardPage, type PageField } from '../pages/page.ts';
 import type { RunSource } from '../screen.ts';
 import { focusOf, type ViewState, type ViewStore } from '../view-state.ts';
-import { isRunThere, type RunField, type RunPageView, runOf } from './page-view.ts';
+import { isRunThere, isTyped, pageOfRun, type RunPageView } from './page-view.ts';
 import { type AskingPage, createSilence } from './silence.ts';
 
 export interface GuardOptions {
@@ -35,15 +36,16 @@ function questionOf(state: ViewState, view: RunView): number | null {
 }
 
 /** Whether the open field still has a purpose. */
-function isAbout(field: RunField, view: RunView, question: number | null): boolean {
-  if (field.kind === 'save') return true;
+function isAbout({ kind, ticket }: PageField, view: RunView, question: number | null): boolean {
   if (view.kind !== 'ours') return false;
-  return field.kind === 'confirm'
-    ? field.ticket === question
-    : choicesOf(view.run.state).includes(field.choice);
+  return isTyped(kind) ? choicesOf(view.run.state).includes(kind) : ticket === question;
 }
 
-const hasEnded = (view: RunView): boolean => runOf(view)?.state.phase === 'ended';
+/** True if the wizard is open, and the user is not typing or reading a sheet there. */
+function isWizardIdle({ pages, pageViews }: ViewState): boolean {
+  const open = pages.filter(isWizardPage);
+  return open.length === 1 && open.every((page) => !pageViews[page]?.field);
+}
 
 /** The run page, as the guard sees it. */
 function runSilencePage(
@@ -53,23 +55,21 @@ function runSilencePage(
 ): AskingPage {
   const pageOf = (): RunPageView => view.getState().upgrade.run;
 
-  function change(patch: Partial<RunPageView>, note?: string): void {
-    view.setState(({ upgrade, note: before }) => ({
-      note: note ?? before,
-      upgrade: { ...upgrade, run: { ...upgrade.run, ...patch } },
-    }));
-  }
-
   return {
     question: () => questionOf(view.getState(), run.getState()),
     asked: () => ({ question: pageOf().question, isHeld: pageOf().isHeld }),
     isTypedForNothing: (question) => {
-      const { field } = pageOf();
+      const field = view.getState().pageViews.run?.field ?? null;
       return field !== null && !isAbout(field, run.getState(), question);
     },
     isHere: () => ['run', 'report'].includes(focusOf(view.getState())),
-    change: (asked) => change({ ...asked, isReport: hasEnded(run.getState()) }),
-    dropField: () => change({ field: null }, 'the run has moved on; the question is no longer open'),
+    change: (asked) =>
+      view.setState(({ upgrade }) => ({ upgrade: { ...upgrade, run: { ...upgrade.run, ...asked } } })),
+    dropField: () =>
+      view.setState(({ pageViews }) => ({
+        note: 'the run has moved on; the question is no longer open',
+        pageViews: { ...pageViews, run: initialPageView },
+      })),
     openField,
   };
 }
@@ -83,20 +83,22 @@ export function createGuard({ view, run, actions, later, onFound, openField }: G
 
   /** After the run has ended, its page is a report. */
   function settleReport(now: RunView): void {
-    const { isReport } = view.getState().upgrade.run;
-    if (isReport === hasEnded(now)) return;
-    view.setState(({ upgrade }) => ({
-      upgrade: { ...upgrade, run: { ...upgrade.run, isReport: !isReport } },
-    }));
+    const wanted = pageOfRun(now);
+    const other = wanted === 'run' ? 'report' : 'run';
+    const { pages, pageViews } = view.getState();
+    if (!pages.includes(other)) return;
+    view.setState({
+      pages: pages.map((page) => (page === other ? wanted : page)),
+      pageViews: { ...pageViews, report: initialPageView },
+    });
   }
 
   function settle(now: RunView): void {
     for (const silence of silences) silence.settle();
     settleReport(now);
-    const { field, sheet, isOpen } = view.getState().upgrade;
     const isFound = isRunThere(now) && !wasThere;
     wasThere = isRunThere(now);
-    if (!isFound || !isOpen || field !== null || sheet !== null) return;
+    if (!isFound || !isWizardIdle(view.getState())) return;
     onFound();
     settle(now);
   }

@@ -1,31 +1,25 @@
 import { turnOf } from '../../domain/run/turn.ts';
 import type { Choice, RunNode, RunState } from '../../domain/run/types.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
-import type { Field } from '../pages/page.ts';
+import type { ConfirmQuestion } from '../pages/confirm-field.ts';
 import { notAsked, type SilenceQuestion } from './silence.ts';
-
-/** The text field at the bottom of the run page. */
-export type RunField =
-  /** The confirmation for the question with this ticket. */
-  | (Field & { readonly kind: 'confirm'; readonly ticket: number })
-  /** The confirmation for a choice that needs more than one key. */
-  | (Field & { readonly kind: 'choice'; readonly choice: TypedChoice })
-  /** The path for the report. */
-  | (Field & { readonly kind: 'save' });
 
 /** Choices with a typed confirmation. */
 export type TypedChoice = Extract<Choice, 'skip' | 'abort' | 'uncordon' | 'end talosctl' | 'override'>;
 
-const ownWords: Readonly<Record<Exclude<TypedChoice, 'override'>, string>> = {
-  skip: 'skip',
-  abort: 'abort',
-  uncordon: 'uncordon',
-  'end talosctl': 'end',
+type ChoiceQuestion = ConfirmQuestion & { readonly word: string };
+
+const choiceQuestions: Readonly<Record<TypedChoice, (name: string) => ChoiceQuestion>> = {
+  skip: (name) => ({ word: 'skip', purpose: `skip ${name}` }),
+  abort: () => ({ word: 'abort', purpose: 'end the run' }),
+  uncordon: (name) => ({ word: 'uncordon', purpose: `uncordon ${name}` }),
+  'end talosctl': () => ({ word: 'end', purpose: 'end talosctl' }),
+  // As in a plan, an override needs the name of the node.
+  override: (name) => ({ word: name, purpose: 'override the wait' }),
 };
 
-/** The text to type. As in a plan, an override needs the name of the node. */
-export const choiceWord = (choice: TypedChoice, state: RunState | undefined): string =>
-  choice === 'override' ? ((state && turnOf(state)?.node.name) ?? choice) : ownWords[choice];
+export const choiceQuestion = (choice: TypedChoice, state: RunState): ChoiceQuestion =>
+  choiceQuestions[choice](turnOf(state)?.node.name ?? choice);
 
 export const choiceKeys: Readonly<Record<Choice, string>> = {
   retry: 'r',
@@ -43,16 +37,13 @@ export const choiceKeys: Readonly<Record<Choice, string>> = {
 };
 
 /** Whether the choice needs a typed confirmation, because it ends, leaves or changes something at once. */
-export const isTyped = (choice: Choice): choice is TypedChoice => choice in ownWords || choice === 'override';
+export const isTyped = (choice: string): choice is TypedChoice => Object.hasOwn(choiceQuestions, choice);
 
 /** The name of the choice for the user's own keys. */
 export const choiceName = (choice: Choice): string => `run-${choice.replace(' ', '-')}`;
 
 /** The user's position on the run page. */
 export interface RunPageView extends SilenceQuestion {
-  readonly field: RunField | null;
-  /** True once the run has ended: then the page is its report. */
-  readonly isReport: boolean;
   /** Which log to show if there is only space for one. */
   readonly log: 'talosctl' | 'kernel';
   /** True once the user has dismissed the list of what happened while nobody was watching. */
@@ -61,8 +52,6 @@ export interface RunPageView extends SilenceQuestion {
 
 export const initialRunPage: RunPageView = {
   ...notAsked,
-  field: null,
-  isReport: false,
   log: 'talosctl',
   isNewsRead: false,
 };
@@ -80,6 +69,10 @@ export function nodeAtTurn(view: RunView): RunNode | undefined {
   const run = runOf(view);
   return run?.state.phase === 'ended' ? undefined : run?.state.plan.nodes[run.state.at];
 }
+
+/** The page that shows this run. */
+export const pageOfRun = (view: RunView): 'run' | 'report' =>
+  runOf(view)?.state.phase === 'ended' ? 'report' : 'run';
 
 /** True if a run of ours is unfinished. */
 export function isRunUnderWay(view: RunView): boolean {

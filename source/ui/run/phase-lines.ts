@@ -114,12 +114,7 @@ function checkLines(checks: readonly RunCheck[], columns: number): readonly Line
         passed.map(({ title }) => `${statusGlyphs.passed} ${title}`),
         columns,
       )
-    : [
-        lineOf(
-          ` ${statusGlyphs.passed} ${counted(passed.length, 'check')} passed; press ${userKey('details', 'd')} to list them`,
-          'passed',
-        ),
-      ];
+    : [lineOf(` ${statusGlyphs.passed} ${counted(passed.length, 'check')} passed`, 'passed')];
   return [
     ...others.flatMap(({ status, title, summary }) =>
       hanging(` ${statusGlyphs[status]} `, `${title}: ${summary}`, columns, status),

@@ -2,9 +2,9 @@ import { isUnderWay as isActionUnderWay } from '../../domain/actions/machine.ts'
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { wrapWords } from '../../text/width.ts';
+import { closePageField } from '../pages/commands.ts';
+import { isWizardPage } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
-import { changeUpgrade } from '../upgrade/upgrade-view.ts';
-import { changeRun } from './commands.ts';
 import { isRunUnderWay } from './page-view.ts';
 
 /** A short action is in progress: its talosctl ends together with this program. */
@@ -19,8 +19,7 @@ export function askQuit(screen: Screen): void {
     screen.quit();
     return;
   }
-  changeUpgrade(screen, { field: null });
-  changeRun(screen, { field: null });
+  for (const page of screen.view.getState().pages.filter(isWizardPage)) closePageField(screen, page);
   screen.view.setState(({ log }) => ({
     dialog: 'quit',
     dialogTop: 0,

@@ -11,10 +11,12 @@ import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { fitParts } from '../../text/width.ts';
 import { clockTime } from '../../views/words.ts';
 import { practiceMark } from '../format/header.ts';
+import { pageView } from '../pages/commands.ts';
+import { confirmHint } from '../pages/confirm-field.ts';
 import type { Screen } from '../screen.ts';
 import { blank, hanging, type Line, lineOf } from '../text/lines.ts';
 import { nodeRows, windowOfNodes, workLines } from './node-lines.ts';
-import { choiceKeys, choiceName, runOf } from './page-view.ts';
+import { choiceKeys, choiceName, isTyped, pageOfRun, runOf } from './page-view.ts';
 import { type BodyInput, items, phaseLines } from './phase-lines.ts';
 
 interface Body {
@@ -97,12 +99,12 @@ function bodyWithoutRun(view: Exclude<RunView, { readonly kind: 'ours' }>, colum
 
 /** The text that replaces the page while the user confirms a choice; null otherwise. */
 function choiceLinesOf(screen: Screen, columns: number): Body | null {
-  const { field } = screen.view.getState().upgrade.run;
+  const { field } = pageView(screen, 'run');
   const run = runOf(screen.upgrade.run.getState());
-  if (field?.kind !== 'choice' || !run) return null;
+  if (!field || !isTyped(field.kind) || !run) return null;
   const { state, step } = run;
   const told = step?.ticket === state.step?.ticket ? (step?.told ?? null) : null;
-  const { label, does } = choiceWords(field.choice, state, told);
+  const { label, does } = choiceWords(field.kind, state, told);
   // The description of the choice already has some of these sentences.
   const left = leftRunningOf(state).filter((text) => !does.includes(text));
   return {
@@ -143,21 +145,24 @@ function headParts({ state, startedAt, journal }: RunProgress, now: number): rea
 
 function questionOf(screen: Screen, run: RunProgress): Line | null {
   const words = confirmWords(run.state);
-  const { question, isHeld, field } = screen.view.getState().upgrade.run;
+  const { question, isHeld } = screen.view.getState().upgrade.run;
+  const { field } = pageView(screen, 'run');
   if (!words || screen.upgrade.run.getState().kind !== 'ours' || screen.cluster().readOnly) return null;
   if (run.trouble !== null) return null;
   if (question === null || isHeld) return lineOf(' … preparing the question', 'dim');
-  if (field !== null) {
-    const choices = choicesOf(run.state);
-    const others = [
-      ...(['skip', 'revert'] as const).filter((one) => choices.includes(one)).slice(0, 1),
-      'abort' as const,
-    ];
-    const keys = others.map((one) => `${userKey(choiceName(one), choiceKeys[one])} ${one}`);
-    const list = [...keys, `${userKey('pause', 'p')} pause`].join(', ');
-    return lineOf(` ▸ Confirm below; pasting does not work. Esc, then: ${list}`, 'bold');
-  }
-  return lineOf(` ▸ Press Enter, then type ${words.word} ${words.purpose}. Other keys:`, 'bold');
+  // That field is for a choice, which has its own text.
+  if (field && isTyped(field.kind)) return null;
+  const choices = choicesOf(run.state);
+  const others = [
+    ...(['skip', 'revert'] as const).filter((one) => choices.includes(one)).slice(0, 1),
+    'abort' as const,
+  ];
+  const keys = [
+    `${userKey('details', 'd')} checks`,
+    ...others.map((one) => `${userKey(choiceName(one), choiceKeys[one])} ${one}`),
+    `${userKey('pause', 'p')} pause`,
+  ];
+  return lineOf(` ▸ ${confirmHint(words, field !== null, keys)}`, 'bold');
 }
 
 /** A title and two lines. */
@@ -170,7 +175,8 @@ const nodesShare = 0.5;
 export function runLayout(screen: Screen, columns: number, rows: number, now: number): RunLayout {
   const view = screen.upgrade.run.getState();
   const run = runOf(view);
-  const { top: scrolled, run: page } = screen.view.getState().upgrade;
+  const page = screen.view.getState().upgrade.run;
+  const scrolled = pageView(screen, pageOfRun(view)).top;
   if (!run || view.kind === 'looking' || view.kind === 'none' || view.kind === 'broken') {
     const body = view.kind === 'ours' ? { title: '', lines: [] } : bodyWithoutRun(view, columns);
     return { above: [], body, top: 0, bodyRows: rows - 1, logRows: 0, question: null };
@@ -198,7 +204,7 @@ export function runLayout(screen: Screen, columns: number, rows: number, now: nu
   const hasBody = length > 0;
   const room = Math.max(0, rows - above.length - (hasBody ? 1 : 0) - (question ? 1 : 0));
   const isWatched = run.state.phase === 'working' || run.state.phase === 'failed' || page.log === 'kernel';
-  const hasLog = isWatched && !page.isReport && sheet === null && room - length >= leastLog;
+  const hasLog = isWatched && run.state.phase !== 'ended' && sheet === null && room - length >= leastLog;
   const bodyRows = hasLog ? length : room;
   return {
     above,
@@ -208,11 +214,4 @@ export function runLayout(screen: Screen, columns: number, rows: number, now: nu
     logRows: hasLog ? room - length : 0,
     question,
   };
-}
-
-/** How far the text of the page can scroll, in lines. */
-export function runOverflow(screen: Screen): number {
-  const { page, needs } = screen.layout();
-  const { body, bodyRows } = runLayout(screen, needs.columns, page - 1, screen.now());
-  return Math.max(0, body.lines.length - bodyRows);
 }

@@ -11,7 +11,7 @@ import { initialLogView } from '../logs/log-view.ts';
 import { logFormat } from '../logs/window.ts';
 import { notchOfText, textAt, useMouseArea } from '../mouse/areas.tsx';
 import type { Screen } from '../screen.ts';
-import { useCluster, useLog, useReader, useSurvey, useView } from '../stores.tsx';
+import { useCluster, useLog, useReader, useView } from '../stores.tsx';
 import { stepsLine } from '../upgrade/target-page.ts';
 import { nodeAtTurn, runOf } from './page-view.ts';
 import { quitLines } from './quit.ts';
@@ -111,8 +111,6 @@ function titleOf(title: string, from: number, shown: number, all: number): strin
 /** The run: its nodes, the current step or question, and the logs of talosctl and the node. */
 export function RunPage({ screen, columns, rows }: RunPageProps): ReactElement {
   const view = useRun(screen.upgrade.run);
-  useSurvey(screen);
-  useView((state) => state.upgrade);
   const run = runOf(view);
   const now = useNow(screen, run?.state.phase === 'working' || (run?.trialEndsAt ?? null) !== null);
   const shownLog = useView((state) => state.upgrade.run.log);

@@ -1,11 +1,13 @@
 import { imageTrial } from '../../domain/apply/change.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import type { KubernetesStep } from '../../domain/preflight/plan.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { Binding } from '../binding.ts';
+import { closePage, openPage } from '../pages/commands.ts';
+import { stepPages } from '../pages/page.ts';
 import { openPowerFor, whyNotOpen } from '../power/commands.ts';
 import { beginUncordon, startPlannedRun, whyNoBegin, whyNoUncordon } from '../run/commands.ts';
 import type { Screen } from '../screen.ts';
-import type { Focus } from '../view-state.ts';
 import {
   moveInOrder,
   openOverride,
@@ -21,12 +23,11 @@ import {
 } from './choose.ts';
 import {
   chooseAtCursor,
-  closeSheet,
   closeUpgrade,
   confirmPull,
   copyCommands,
   goToFinding,
-  openSheet,
+  openSaveField,
   stepPage,
   updateReleases,
   whyNoCommands,
@@ -36,11 +37,8 @@ import {
   whyNoUpdate,
   whyNoUpgradeChoice,
 } from './commands.ts';
-import { openSaveField } from './fields.ts';
 import { checkAtCursor } from './preflight-page.ts';
 import { goToPage, type WizardPage, wizardPages } from './upgrade-view.ts';
-
-const pages: readonly Focus[] = ['target', 'plan', 'preflight', 'commands', 'run', 'report'];
 
 const pageWords: Readonly<Record<WizardPage, string>> = {
   target: 'go to page 1: target',
@@ -159,7 +157,7 @@ const ownBindings: readonly Binding[] = [
     footer: 'pull',
     description: 'pull the images on all nodes to upgrade; shows the commands and asks first',
     unavailable: whyNoPull,
-    run: (screen) => openSheet(screen, 'pull'),
+    run: (screen) => openPage(screen, 'pull'),
   },
   {
     name: 'override-blocker',
@@ -224,6 +222,13 @@ const ownBindings: readonly Binding[] = [
     },
   },
   {
+    keys: ['enter'],
+    focus: ['commands'],
+    footer: null,
+    description: 'say which key starts the run; Enter never does',
+    run: (screen) => screen.tell(`Enter starts nothing; press ${userKey('start-run', 'R')} to start the run`),
+  },
+  {
     name: 'copy',
     keys: ['y'],
     focus: ['commands'],
@@ -254,7 +259,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['pull'],
     footer: 'cancel',
     description: 'cancel',
-    run: closeSheet,
+    run: closePage,
   },
   {
     name: 'back',
@@ -262,7 +267,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['sheet'],
     footer: 'back',
     description: 'go back to the list',
-    run: closeSheet,
+    run: closePage,
   },
 ];
 
@@ -274,11 +279,11 @@ const ways: readonly Binding[] = [
     focus: ['target', 'plan', 'preflight'],
     footer: 'details',
     description: 'show the row’s details full screen',
-    run: (screen) => openSheet(screen, 'details'),
+    run: (screen) => openPage(screen, 'sheet'),
   },
   {
     keys: ['tab', 'right'],
-    focus: pages,
+    focus: stepPages,
     footer: 'next page',
     description: 'go to the next page',
     unavailable: next,
@@ -286,7 +291,7 @@ const ways: readonly Binding[] = [
   },
   {
     keys: ['backtab', 'left'],
-    focus: pages,
+    focus: stepPages,
     footer: null,
     description: 'go to the previous page',
     unavailable: (screen) => whyNoPage(screen, -1),
@@ -295,7 +300,7 @@ const ways: readonly Binding[] = [
   ...wizardPages.map(
     (page, index): Binding => ({
       keys: [String(index + 1)],
-      focus: [...pages, 'sheet'],
+      focus: [...stepPages, 'sheet'],
       footer: null,
       description: pageWords[page],
       isPage: true,
@@ -305,10 +310,10 @@ const ways: readonly Binding[] = [
   {
     name: 'back',
     keys: ['escape', 'q'],
-    focus: pages,
+    focus: stepPages,
     footer: 'back',
     description: 'go back to the nodes; keeps your choices',
-    run: closeUpgrade,
+    run: closePage,
   },
 ];
 

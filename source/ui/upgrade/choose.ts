@@ -1,9 +1,9 @@
 import { userKey } from '../../domain/own-keys.ts';
-import { textField } from '../input/text-field.ts';
+import { changePage, openPageField } from '../pages/commands.ts';
 import type { Screen } from '../screen.ts';
 import { plannedNode } from './nodes-page.ts';
 import { checkAtCursor, overridables } from './preflight-page.ts';
-import { changeChoices, changeUpgrade, readOnly, upgradeViewOf } from './upgrade-view.ts';
+import { changeChoices, readOnly, upgradeViewOf } from './upgrade-view.ts';
 
 /** The nodes to upgrade, in order. */
 const upgraded = (screen: Screen): readonly string[] =>
@@ -35,7 +35,7 @@ export function moveInOrder(screen: Screen, direction: 1 | -1): void {
   const others = order.filter((address) => address !== node.address);
   const sequence = [...others.slice(0, at + direction), node.address, ...others.slice(at + direction)];
   changeChoices(screen, { sequence });
-  changeUpgrade(screen, { node: node.address });
+  changePage(screen, 'plan', { cursor: node.address });
 }
 
 export function whyNotLeftOut(screen: Screen): string | null {
@@ -52,7 +52,7 @@ export function toggleLeftOut(screen: Screen): void {
   const { leftOut, canary } = upgradeViewOf(screen).choices;
   const others = leftOut.filter((address) => address !== node.address);
   const isOut = others.length < leftOut.length;
-  changeUpgrade(screen, { node: node.address });
+  changePage(screen, 'plan', { cursor: node.address });
   changeChoices(screen, {
     leftOut: isOut ? others : [...leftOut, node.address],
     canary: canary === node.address ? null : canary,
@@ -67,7 +67,7 @@ export function toggleCanary(screen: Screen): void {
   const node = plannedNode(screen);
   if (!node) return;
   const { canary } = upgradeViewOf(screen).choices;
-  changeUpgrade(screen, { node: node.address });
+  changePage(screen, 'plan', { cursor: node.address });
   changeChoices(screen, { canary: canary === node.address ? null : node.address });
 }
 
@@ -91,10 +91,8 @@ export function whyNoOverride(screen: Screen): string | null {
 export function openOverride(screen: Screen): void {
   const check = checkAtCursor(screen);
   if (!check) return;
-  changeUpgrade(screen, {
-    check: check.id,
-    field: { kind: 'override', state: textField(''), problem: null, check: check.id },
-  });
+  changePage(screen, 'preflight', { cursor: check.id });
+  openPageField(screen, 'preflight', check.id);
 }
 
 const overridesHere = (screen: Screen): boolean => {

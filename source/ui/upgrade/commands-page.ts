@@ -2,7 +2,7 @@ import { userKey } from '../../domain/own-keys.ts';
 import type { NodePlan, Plan, PlannedStep } from '../../domain/preflight/plan.ts';
 import { ownProgram } from '../../domain/preflight/planned-commands.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
-import type { LayoutContent } from '../format/layout.ts';
+import type { PageContent } from '../pages/page.ts';
 import { whyNoBegin } from '../run/commands.ts';
 import type { Screen } from '../screen.ts';
 import { blank, commandLines, hanging, type Line, lineOf } from '../text/lines.ts';
@@ -40,7 +40,7 @@ function stepLines(screen: Screen, plan: Plan, step: PlannedStep, columns: numbe
   ];
 }
 
-export function commandsContent(screen: Screen, columns: number): LayoutContent {
+export function commandsContent(screen: Screen, columns: number): PageContent {
   const plan = screen.plan();
   const { text, tone } = planVerdict(plan);
   const why = whyNoBegin(screen);
@@ -52,7 +52,7 @@ export function commandsContent(screen: Screen, columns: number): LayoutContent 
   return {
     head: [...hanging(' ', text, columns, tone), ...hanging(' ', note, columns, 'dim')],
     rows: [],
-    cursor: 0,
+    keys: [],
     title: plan.steps.length === 0 ? 'no commands' : 'the commands, in order',
     details: plan.steps.flatMap((step) => stepLines(screen, plan, step, columns)),
   };

@@ -1,28 +1,26 @@
 import type { UpgradeTarget } from '../../domain/image-reference.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import type { Choices } from '../../domain/preflight/plan.ts';
-import { textField } from '../input/text-field.ts';
+import { fileName } from '../format/file-name.ts';
+import { changePage, closePage, openPageField } from '../pages/commands.ts';
 import { isRunThere, isRunUnderWay } from '../run/page-view.ts';
-import { runOverflow } from '../run/run-layout.ts';
 import type { Screen } from '../screen.ts';
-import { cursorIndex, moveSelection } from '../view-state.ts';
 import { commandTexts } from './commands-page.ts';
-import { wizardOverflow } from './content.ts';
-import { checkAtCursor, nextFinding, openPulls, plannedPulls } from './preflight-page.ts';
-import { isReadingVersions, targetCursor, targetRows } from './target-page.ts';
+import { nextFinding, openPulls, plannedPulls } from './preflight-page.ts';
+import { hasTarget, isReadingVersions, targetCursor, targetRows, targetText } from './target-page.ts';
 import {
   changeChoices,
   changeUpgrade,
   goToPage,
+  isWizardOpen,
+  pageOfStep,
   readOnly,
-  upgradeFocusOf,
   upgradeViewOf,
-  type WizardSheet,
   wizardPages,
 } from './upgrade-view.ts';
 
 /**
- * Opens the wizard on its last page, or on an existing run. Starts reading the data for the plan, and looks for an
+ * Opens the wizard in place of all other pages: on its last step, or on an existing run. Starts reading the data for the plan, and looks for an
  * unfinished run.
  */
 export function openWizard(screen: Screen): void {
@@ -30,7 +28,9 @@ export function openWizard(screen: Screen): void {
   const { page, planPage } = upgradeViewOf(screen);
   if (isRunThere(run.getState())) goToPage(screen, 'run');
   else if (page === 'run') goToPage(screen, planPage);
-  changeUpgrade(screen, { isOpen: true });
+  const { pages } = screen.view.getState();
+  screen.view.setState({ pages: [pageOfStep(screen, upgradeViewOf(screen).page)] });
+  for (const closed of pages) screen.pageClosed(closed);
   screen.upgrade.start();
   run.open();
   void screen.upgrade.releaseList?.refresh().then((outcome) => showReleases(screen, outcome));
@@ -64,8 +64,6 @@ export function openAnew(screen: Screen): void {
   screen.refresh();
 }
 
-const hasTarget = ({ version, image }: UpgradeTarget): boolean => version !== null || image !== null;
-
 /**
  * Opens the wizard for the command line. Its node choices apply once the node names are known, in addition to what the
  * user has chosen until then.
@@ -90,11 +88,16 @@ export function openAsked(screen: Screen, asked: () => Promise<Choices>): void {
   );
 }
 
-/** Returns to the nodes. Stops reading and pulling for the plan. */
+/** Closes the wizard, and whatever is open on top of it. */
 export function closeUpgrade(screen: Screen): void {
+  while (isWizardOpen(screen.view.getState())) closePage(screen);
+}
+
+/** After the wizard has closed: stops reading and pulling for the plan. */
+export function leaveWizard(screen: Screen): void {
+  if (isWizardOpen(screen.view.getState())) return;
   const { pulls } = screen.upgrade.survey.getState();
   const isPulling = Object.values(pulls).some(({ pull }) => pull.state === 'pulling');
-  changeUpgrade(screen, { isOpen: false });
   screen.upgrade.stop();
   const view = screen.upgrade.run.getState();
   if (isRunUnderWay(view)) screen.tell(`the run continues; press ${userKey('upgrade', 'u')} to return to it`);
@@ -112,61 +115,12 @@ export function whyNoPage(screen: Screen, direction: 1 | -1): string | null {
   return direction === 1 ? 'this is the last page' : 'this is the first page';
 }
 
-export function openSheet(screen: Screen, sheet: WizardSheet): void {
-  changeUpgrade(screen, { sheet, top: 0 });
-}
-
-export function closeSheet(screen: Screen): void {
-  changeUpgrade(screen, { sheet: null, top: 0 });
-}
-
-function moveTarget(screen: Screen, steps: number): void {
-  const last = targetRows(screen).length - 1;
-  changeUpgrade(screen, { targetRow: Math.min(last, Math.max(0, targetCursor(screen) + steps)) });
-}
-
-const plannedAddresses = (screen: Screen): readonly string[] =>
-  screen.plan().nodes.map(({ address }) => address);
-
-function moveNode(screen: Screen, steps: number): void {
-  changeUpgrade(screen, { node: moveSelection(plannedAddresses(screen), upgradeViewOf(screen).node, steps) });
-}
-
-function moveCheck(screen: Screen, steps: number): void {
-  const ids = screen.plan().checks.map(({ id }) => id);
-  const at = cursorIndex(ids, checkAtCursor(screen)?.id ?? null);
-  changeUpgrade(screen, { check: ids[Math.min(ids.length - 1, Math.max(0, at + steps))] ?? null });
-}
-
 export function goToFinding(screen: Screen): void {
-  changeUpgrade(screen, { check: nextFinding(screen)?.id ?? null });
+  changePage(screen, 'preflight', { cursor: nextFinding(screen)?.id ?? null });
 }
 
 export function whyNoFinding(screen: Screen): string | null {
   return nextFinding(screen) ? null : 'no other blockers or warnings';
-}
-
-function scroll(screen: Screen, steps: number): void {
-  const { page, sheet } = upgradeViewOf(screen);
-  const overflow = page === 'run' && sheet === null ? runOverflow(screen) : wizardOverflow(screen);
-  const top = Math.min(overflow, Math.max(0, upgradeViewOf(screen).top + steps));
-  changeUpgrade(screen, { top });
-}
-
-const moves = {
-  target: moveTarget,
-  plan: moveNode,
-  preflight: moveCheck,
-  commands: scroll,
-  run: scroll,
-  report: scroll,
-  sheet: scroll,
-  pull: scroll,
-} as const;
-
-/** Moves the cursor of the open page, or scrolls its text. */
-export function moveInWizard(screen: Screen, steps: number): void {
-  moves[upgradeFocusOf(upgradeViewOf(screen))](screen, steps);
 }
 
 /** Sets a new target. Overrides for the old one may no longer apply. */
@@ -174,13 +128,7 @@ export function chooseTarget(screen: Screen, target: UpgradeTarget): void {
   const { choices } = upgradeViewOf(screen);
   const isOther = target.version !== choices.target.version || target.image !== choices.target.image;
   changeChoices(screen, isOther ? { target, overrides: [] } : { target });
-  changeUpgrade(screen, { targetRow: null });
-}
-
-function openTargetField(screen: Screen): void {
-  const { target } = upgradeViewOf(screen).choices;
-  const state = textField(target.image ?? '');
-  changeUpgrade(screen, { field: { kind: 'target', state, problem: null, check: null } });
+  changePage(screen, 'target', { cursor: null });
 }
 
 /** Until there are suggestions, the only row is "another version", which users rarely want. */
@@ -192,7 +140,7 @@ export function whyNoUpgradeChoice(screen: Screen): string | null {
 export function chooseAtCursor(screen: Screen, goesOn: boolean): void {
   const row = targetRows(screen)[targetCursor(screen)];
   if (!row?.target) {
-    openTargetField(screen);
+    openPageField(screen, 'target', 'target', upgradeViewOf(screen).choices.target.image ?? '');
     return;
   }
   chooseTarget(screen, row.target);
@@ -215,18 +163,25 @@ export function whyNoPull(screen: Screen): string | null {
 /** Pulls the images; in production, asks for the name of the cluster first. */
 export function confirmPull(screen: Screen): void {
   if (!screen.cluster().production) startImagePull(screen);
-  else changeUpgrade(screen, { field: { kind: 'pull', state: textField(''), problem: null, check: null } });
+  else openPageField(screen, 'pull', 'confirm');
 }
 
 /** Runs after the user confirmed pulling. */
 export function startImagePull(screen: Screen): void {
   const pulls = openPulls(screen.plan(), screen.upgrade.survey.getState());
-  changeUpgrade(screen, { sheet: null, top: 0, check: 'image-pulled' });
+  closePage(screen);
+  changePage(screen, 'preflight', { cursor: 'image-pulled' });
   screen.upgrade.pull(Object.fromEntries(pulls.map(({ node, image }) => [node.address, image])));
 }
 
 export function whyNoCommands(screen: Screen): string | null {
   return screen.plan().steps.length === 0 ? 'no commands' : null;
+}
+
+export function openSaveField(screen: Screen): void {
+  const { target } = upgradeViewOf(screen).choices;
+  const title = `talos-upgrade ${target.version ?? targetText(target)}`;
+  openPageField(screen, 'commands', 'save', fileName(title, 'txt', new Date()));
 }
 
 export async function copyCommands(screen: Screen): Promise<void> {

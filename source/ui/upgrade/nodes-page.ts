@@ -3,7 +3,8 @@ import type { ImageChoice, NodePart, NodePlan, Plan } from '../../domain/preflig
 import { extensionsText, howText, schematicChange } from '../../domain/upgrade/image-words.ts';
 import { counted } from '../../domain/words.ts';
 import { fitNames, roleText, unknownCell } from '../format/cells.ts';
-import type { LayoutContent } from '../format/layout.ts';
+import { pageView } from '../pages/commands.ts';
+import type { PageContent } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
 import { type ColumnLayout, cellText, columnGap, placeColumns } from '../text/columns.ts';
 import { hanging, type Line, labelled, piece, statusGlyphs } from '../text/lines.ts';
@@ -177,10 +178,10 @@ function headOf(screen: Screen, plan: Plan, columns: number): readonly Line[] {
 export function plannedNode(screen: Screen): NodePlan | undefined {
   const { nodes } = screen.plan();
   const addresses = nodes.map(({ address }) => address);
-  return nodes[cursorIndex(addresses, screen.view.getState().upgrade.node)];
+  return nodes[cursorIndex(addresses, pageView(screen, 'plan').cursor)];
 }
 
-export function nodesContent(screen: Screen, columns: number): LayoutContent {
+export function nodesContent(screen: Screen, columns: number): PageContent {
   const plan = screen.plan();
   const node = plannedNode(screen);
   const title = node
@@ -191,7 +192,7 @@ export function nodesContent(screen: Screen, columns: number): LayoutContent {
   return {
     head: headOf(screen, plan, columns),
     rows: rowsOf(plan, columns),
-    cursor: node ? plan.nodes.indexOf(node) : 0,
+    keys: plan.nodes.map(({ address }) => address),
     title,
     details: node ? nodeDetails(screen, node, columns) : [],
   };

@@ -3,7 +3,8 @@ import type { Check, Finding, NodePlan, Plan, PlannedCommand } from '../../domai
 import type { Pull, Survey } from '../../domain/preflight/survey.ts';
 import { counted } from '../../domain/words.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
-import type { LayoutContent } from '../format/layout.ts';
+import { pageView } from '../pages/commands.ts';
+import type { PageContent } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
 import {
   blank,
@@ -93,12 +94,12 @@ function asRunFromHere(screen: Screen, planned: PlannedCommand): PlannedCommand 
 }
 
 /** The question before pulling images, with every command it would run. */
-export function pullContent(screen: Screen, columns: number): LayoutContent {
+export function pullContent(screen: Screen, columns: number): PageContent {
   const pulls = openPulls(screen.plan(), screen.upgrade.survey.getState());
   return {
     head: [],
     rows: [],
-    cursor: 0,
+    keys: [],
     title: `pull the image on ${counted(pulls.length, 'node')}?`,
     details: [
       lineOf(
@@ -139,7 +140,7 @@ function rowsOf({ checks }: Plan): readonly Line[] {
  */
 export function checkAtCursor(screen: Screen): Check | undefined {
   const { checks } = screen.plan();
-  const { check } = screen.view.getState().upgrade;
+  const check = pageView(screen, 'preflight').cursor;
   const first = (wanted: Check['status']) => checks.find(({ status }) => status === wanted);
   return checks.find(({ id }) => id === check) ?? first('blocked') ?? first('warning') ?? checks[0];
 }
@@ -190,14 +191,15 @@ function detailsOf(screen: Screen, check: Check, columns: number): readonly Line
   return [...own, ...told, ...pulls];
 }
 
-export function preflightContent(screen: Screen, columns: number): LayoutContent {
+export function preflightContent(screen: Screen, columns: number): PageContent {
   const plan = screen.plan();
   const check = checkAtCursor(screen);
   const pulls = pullSummary(plan, screen.upgrade.survey.getState());
   return {
     head: [lineOf(` ${countsText(plan)}`, 'bold'), ...(pulls === null ? [] : [lineOf(` ${pulls}`)])],
     rows: rowsOf(plan),
-    cursor: check ? plan.checks.indexOf(check) : 0,
+    keys: plan.checks.map(({ id }) => id),
+    ...(check && { initial: check.id }),
     title: check?.title ?? 'no check',
     details: check ? detailsOf(screen, check, columns) : [],
   };

@@ -12,7 +12,8 @@ import { allOf, counted } from '../../domain/words.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
-import type { LayoutContent } from '../format/layout.ts';
+import { pageView } from '../pages/commands.ts';
+import type { PageContent } from '../pages/page.ts';
 import { runOf } from '../run/page-view.ts';
 import type { Screen } from '../screen.ts';
 import { hanging, type Line, labelled, lineOf, type Piece, piece, textOf } from '../text/lines.ts';
@@ -65,12 +66,19 @@ export function hasTarget({ version, image }: UpgradeTarget): boolean {
   return version !== null || image !== null;
 }
 
+const rowKey = ({ target }: TargetRow): string => (target ? targetText(target) : 'another');
+
 /** The selected row: where the cursor was moved, otherwise the chosen target, otherwise the first. */
 export function targetCursor(screen: Screen): number {
-  const { targetRow, choices } = screen.view.getState().upgrade;
+  const { target } = screen.view.getState().upgrade.choices;
   const rows = targetRows(screen);
-  const chosen = rows.findIndex((row) => sameTarget(choices.target, row.target));
-  return Math.min(rows.length - 1, targetRow ?? Math.max(0, chosen));
+  const moved = rows.map(rowKey).indexOf(pageView(screen, 'target').cursor ?? '');
+  return moved >= 0
+    ? moved
+    : Math.max(
+        0,
+        rows.findIndex((row) => sameTarget(target, row.target)),
+      );
 }
 
 /** The typed target, or what is wrong with it. A minor alone means its latest known patch. */
@@ -191,13 +199,14 @@ function detailsOf(screen: Screen, row: TargetRow | undefined, columns: number):
   ];
 }
 
-export function targetContent(screen: Screen, columns: number): LayoutContent {
-  const cursor = targetCursor(screen);
-  const row = targetRows(screen)[cursor];
+export function targetContent(screen: Screen, columns: number): PageContent {
+  const rows = targetRows(screen);
+  const row = rows[targetCursor(screen)];
   return {
     head: headOf(screen, columns),
     rows: listOf(screen),
-    cursor,
+    keys: rows.map(rowKey),
+    ...(row && { initial: rowKey(row) }),
     title: row?.target ? `path to ${targetText(row.target)}` : 'another target',
     details: detailsOf(screen, row, columns),
   };

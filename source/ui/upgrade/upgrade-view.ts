@@ -1,69 +1,35 @@
-import { type CheckId, type Choices, noChoices, type Plan } from '../../domain/preflight/plan.ts';
+import { type Choices, noChoices, type Plan } from '../../domain/preflight/plan.ts';
 import type { Survey } from '../../domain/preflight/survey.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import type { Field } from '../pages/page.ts';
-import { initialRunPage, type RunPageView } from '../run/page-view.ts';
+import { initialPageView, isWizardPage, type PageName } from '../pages/page.ts';
+import { initialRunPage, pageOfRun, type RunPageView } from '../run/page-view.ts';
 import type { Screen, UpgradeSource } from '../screen.ts';
 import type { ClusterSource } from '../stores.tsx';
+import type { ViewState } from '../view-state.ts';
 
 export const wizardPages = ['target', 'nodes', 'preflight', 'commands', 'run'] as const;
 export type WizardPage = (typeof wizardPages)[number];
 
-/** A sheet over a page: its full details, or the question about pulling images. */
-export type WizardSheet = 'details' | 'pull';
-
-/** The text field at the bottom. */
-export interface UpgradeField extends Field {
-  readonly kind: 'target' | 'save' | 'override' | 'pull';
-  /** The check to override; null for other kinds of fields. */
-  readonly check: CheckId | null;
-}
-
 /** The user's position and choices in the wizard. Kept after closing it. */
 export interface UpgradeView {
-  readonly isOpen: boolean;
   readonly page: WizardPage;
   /** The last open page of the plan, because the run page is empty without a run. */
   readonly planPage: WizardPage;
-  readonly sheet: WizardSheet | null;
   readonly choices: Choices;
   /** Set while the nodes of the command line are looked up, or if one does not exist: then no run may start. */
   readonly unknownNodes: { readonly verdict: 'reading' | 'blocked'; readonly reason: string } | null;
-  /** The row on the target page; null: the chosen target. */
-  readonly targetRow: number | null;
-  /** The selected node, by address; null for the first. */
-  readonly node: string | null;
-  /** The selected check; null for the first. */
-  readonly check: CheckId | null;
-  /** First visible line of the commands, the run or a sheet. */
-  readonly top: number;
-  readonly field: UpgradeField | null;
   readonly run: RunPageView;
 }
 
 export const initialUpgradeView: UpgradeView = {
-  isOpen: false,
   page: 'target',
   planPage: 'target',
-  sheet: null,
   choices: noChoices,
   unknownNodes: null,
-  targetRow: null,
-  node: null,
-  check: null,
-  top: 0,
-  field: null,
   run: initialRunPage,
 };
 
-/** The part of the wizard that gets the keys. */
-export type UpgradeFocus = 'target' | 'plan' | 'preflight' | 'commands' | 'run' | 'report' | 'sheet' | 'pull';
-
-export function upgradeFocusOf({ page, sheet, run }: UpgradeView): UpgradeFocus {
-  if (sheet !== null) return sheet === 'pull' ? 'pull' : 'sheet';
-  if (page === 'run') return run.isReport ? 'report' : 'run';
-  return page === 'nodes' ? 'plan' : page;
-}
+export const isWizardOpen = ({ pages }: Pick<ViewState, 'pages'>): boolean => pages.some(isWizardPage);
 
 export const upgradeViewOf = (screen: Screen): UpgradeView => screen.view.getState().upgrade;
 
@@ -75,9 +41,20 @@ export function changeChoices(screen: Screen, change: Partial<Choices>): void {
   changeUpgrade(screen, { choices: { ...upgradeViewOf(screen).choices, ...change } });
 }
 
+/** The page that shows this step. */
+export function pageOfStep(screen: Screen, step: WizardPage): PageName {
+  if (step === 'run') return pageOfRun(screen.upgrade.run.getState());
+  return step === 'nodes' ? 'plan' : step;
+}
+
+/** Shows this step in place of the current one, with its cursor where it was. A closed wizard will open on it. */
 export function goToPage(screen: Screen, page: WizardPage): void {
-  const { page: before, planPage } = upgradeViewOf(screen);
-  changeUpgrade(screen, { page, planPage: before === 'run' ? planPage : before, sheet: null, top: 0 });
+  const name = pageOfStep(screen, page);
+  screen.view.setState(({ upgrade, pages, pageViews }) => ({
+    upgrade: { ...upgrade, page, planPage: upgrade.page === 'run' ? upgrade.planPage : upgrade.page },
+    pages: [...new Set(pages.map((one) => (isWizardPage(one) ? name : one)))],
+    pageViews: { ...pageViews, [name]: { ...initialPageView, ...pageViews[name], top: 0 } },
+  }));
 }
 
 /** Why nothing can be changed from here; null if it can. */

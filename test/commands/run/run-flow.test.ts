@@ -104,7 +104,7 @@ describe('a run in lines', () => {
     await type('1');
     expect(lines().at(-1)).toBe('Type skip to skip m1mac, or a number: 1 back.');
     await type('1');
-    expect(lines().at(-1)).toBe('Type m1mac to continue, or a number: 1 skip, 2 pause, 3 abort.');
+    expect(lines().at(-1)).toBe('Type m1mac to upgrade it, or a number: 1 skip, 2 pause, 3 abort.');
     await type('1');
     await type('skip');
     expect(run.asked).toEqual(['skip']);

@@ -31,7 +31,7 @@ describe('the question of a run', () => {
       'While m1mac is down: etcd 2/3, tolerates 0',
       'Will run: talosctl upgrade -n 10.0.0.3',
       'To confirm a control plane, type its name. Only m1mac will be upgraded.',
-      'Type m1mac to continue, or a number: 1 skip, 2 pause, 3 abort.',
+      'Type m1mac to upgrade it, or a number: 1 skip, 2 pause, 3 abort.',
     ]);
     expect(ask(view)?.typed).toEqual({ kind: 'confirm', ticket: run.state().ticket, word: 'm1mac' });
     expect(ask(view)?.options).toEqual([
@@ -49,7 +49,7 @@ describe('the question of a run', () => {
     run.choose('skip');
     run.toQuestion();
     expect(lines(ours(run.state())).at(-1)).toBe(
-      'Type y to continue, or a number: 1 skip, 2 pause, 3 abort.',
+      'Type y to upgrade it, or a number: 1 skip, 2 pause, 3 abort.',
     );
   });
 

@@ -252,14 +252,14 @@ describe('the confirmation', () => {
     expect(confirmWords(run.state())).toBeNull();
     run.prepare(null);
     run.check();
-    expect(confirmWords(run.state())).toMatchObject({ word: 'm1mac', prompt: 'Type m1mac to continue' });
+    expect(confirmWords(run.state())).toMatchObject({ word: 'm1mac', prompt: 'Type m1mac to upgrade it' });
     expect(phaseWords(run.state())).toBe('waiting for confirmation');
     run.confirm();
     run.started();
     run.end(exit(0), 'yes');
     run.see(upgraded);
     run.check();
-    expect(confirmWords(run.state())).toMatchObject({ word: 'y', prompt: 'Type y to continue' });
+    expect(confirmWords(run.state())).toMatchObject({ word: 'y', prompt: 'Type y to upgrade it' });
   });
 
   it('says which action is confirmed', () => {

@@ -80,7 +80,7 @@ it.concurrent('through its own endpoint: a single control plane by its name, a w
   await sees(/✔ ryzen .*verified: version, boot id/);
   expect(lab.journal()?.entries.some(({ event }) => event.type === 'step ended')).toBe(false);
   // While its only endpoint was away the worker could not answer either: that may have paused the run.
-  await sees(/─ paused|Type y, then Enter/);
+  await sees(/─ paused|Type y to /);
   if (run.terminal.text().includes('─ paused')) run.key('p');
   await run.confirm('y');
   await sees('✔ complete: 2 of 2 nodes upgraded');

@@ -378,10 +378,10 @@ describe('a question', () => {
   });
 
   it.each([
-    ['', 'nothing typed; type exactly: intel'],
-    ['Intel', 'you typed "Intel"; type exactly: intel'],
-    ['intel ', 'you typed "intel "; type exactly: intel'],
-    ['y', 'you typed "y"; type exactly: intel'],
+    ['', 'nothing typed'],
+    ['Intel', '"Intel" does not match'],
+    ['intel ', '"intel " does not match'],
+    ['y', '"y" does not match'],
   ])('%j does not', async (typed, problem) => {
     const { app } = await openRequest('confirming');
     await app.press(typed);
@@ -486,7 +486,7 @@ describe('a question', () => {
 
   it('of a worker is answered with y', async () => {
     const { app, actions } = await openRequest('confirming a worker');
-    expect(footer(app)).toContain('Type y, then Enter');
+    expect(footer(app)).toContain('Type y to ');
     await app.press('y');
     await app.press('\r');
     expect(confirms(actions)).toEqual(['confirm 1 "y"']);

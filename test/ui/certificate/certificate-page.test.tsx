@@ -89,7 +89,7 @@ describe('the client certificate', () => {
     await app.press('N');
     await app.press('x');
     await app.press('\r');
-    expect(footer(app)).toContain('✖ type exactly: y');
+    expect(footer(app)).toContain('does not match');
     expect(told).toEqual([]);
     await app.press('y');
     await app.press('\r');

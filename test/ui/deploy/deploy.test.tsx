@@ -235,15 +235,15 @@ describe('the run of a deployment', () => {
     const { app, press, text, events } = await openPages({ state: asked });
     // Typed before the question could be read.
     await press('ryzen', '\r');
-    expect(text()).not.toContain('type its name to confirm:');
+    expect(text()).not.toContain('on it:');
     await app.elapse(readMs);
-    expect(text()).toContain('type its name to confirm:');
+    expect(text()).toContain('on it:');
     await app.paste('ryzen');
     await press('\r');
     // A paste also takes what was typed before.
     await press('ryz');
     await app.paste('en');
-    expect(text()).not.toContain('confirm: ryz');
+    expect(text()).not.toContain('on it: ryz');
     await press('ryzen\r');
     expect(events).toEqual([]);
     expect(text()).toContain('press Enter again to confirm');
@@ -257,23 +257,23 @@ describe('the run of a deployment', () => {
     await press('ryz');
     source.store.setState(seenAs('installing'));
     await app.elapse(readMs);
-    expect(text()).not.toContain('type its name to confirm:');
+    expect(text()).not.toContain('on it:');
     await press('g');
-    expect(text()).toContain('type give up to confirm:');
+    expect(text()).toContain('Type give up to end the deployment:');
   });
 
   it('has other keys while the question is closed', async () => {
     const { app, press, text, events } = await openPages({ state: asked });
     await app.elapse(readMs);
     await press('intel', '\r');
-    expect(text()).toContain('confirm: intel');
-    expect(text()).toContain('type ryzen');
+    expect(text()).toContain('"intel" does not match');
+    expect(text()).toContain('Type ryzen to ');
     expect(text()).toContain('Press Esc for other keys');
     await press(esc);
     expect(text()).toContain('x leave out');
     expect(text()).not.toContain('Press Esc for other keys');
     await press('\r');
-    expect(text()).toContain('type its name to confirm:');
+    expect(text()).toContain('on it:');
     expect(events).toEqual([]);
   });
 

@@ -47,8 +47,8 @@ describe('f on a trouble', () => {
     const cluster = clusterOf([homelabNode('ryzen', { services: [waiting] }), ...homelabNodes.slice(1)]);
     const { app, begun } = await fix({ cluster });
     expect(begun).toEqual([]);
-    const { isOpen, page, choices } = app.screen.view.getState().upgrade;
-    expect([isOpen, page, choices.leftOut]).toEqual([true, 'target', [addresses.intel, addresses.m1mac]]);
+    const { pages, upgrade } = app.screen.view.getState();
+    expect([pages, upgrade.choices.leftOut]).toEqual([['target'], [addresses.intel, addresses.m1mac]]);
   });
 
   it('says so where only the user can help', async () => {

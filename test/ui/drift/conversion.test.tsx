@@ -38,7 +38,7 @@ it('converts the folder from the page of differences, after it has shown what mo
   expect(app.lastFrame()).toContain('2 files in the form from before Talos 1.14: press D to convert them');
   await app.press('D');
   expect(app.lastFrame()).toContain(' moves  sysctls → SysctlConfig');
-  expect(app.lastFrame()).toContain('type convert to write the files');
+  expect(app.lastFrame()).toContain('Type convert to write the files');
   await app.press('yes');
   await app.press('\r');
   expect(asked).toEqual(['open']);

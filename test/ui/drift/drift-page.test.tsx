@@ -257,7 +257,7 @@ describe('a key on it', () => {
     expect(app.lastFrame()).toMatchSnapshot();
     await app.press('no');
     await app.press('\r');
-    expect(app.lastFrame()).toContain('type exactly: yes');
+    expect(app.lastFrame()).toContain('does not match');
     await app.press('yes');
     await app.press('\r');
     expect(app.drift.asked).toEqual(['write versions']);
@@ -315,7 +315,7 @@ describe('a key on it', () => {
     await app.press('t');
     await app.press('yes');
     await app.press('\r');
-    expect(app.lastFrame()).toContain('type exactly: allow');
+    expect(app.lastFrame()).toContain('does not match');
     await app.paste('allow');
     expect(app.drift.asked).toEqual([]);
     await app.press('allow');

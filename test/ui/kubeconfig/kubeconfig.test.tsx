@@ -107,7 +107,7 @@ describe('the page', () => {
     expect(shown(frame)).toContain('the user admin@homelab is renewed');
     await frame.press('w');
     await frame.press('\r');
-    expect(shown(frame)).toContain('type y to confirm');
+    expect(shown(frame)).toContain('nothing typed');
     await frame.paste('y');
     await type(frame, 'Y');
     await frame.press('\r');

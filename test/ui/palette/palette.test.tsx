@@ -106,7 +106,7 @@ it('leaves the upgrade for an action of the nodes', async () => {
   await app.press(':');
   await app.press('filter nodes');
   await app.press('\r');
-  expect(app.screen.view.getState().upgrade.isOpen).toBe(false);
+  expect(app.screen.view.getState().pages).not.toContain('target');
   await app.press('intel');
   expect(app.lastFrame()).toContain('intel');
   expect(app.lastFrame()).not.toContain('m1mac');

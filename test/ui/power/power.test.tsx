@@ -362,15 +362,15 @@ describe('overriding', () => {
   it('takes the words of the quorum and the name of the node, to the letter', async () => {
     const { app, power } = await open('Rno', { parts: refused, marked: [intel] });
     expect(app.lastFrame()).toContain('✖ 2 blocked');
-    expect(footer(app)).toContain('type break quorum to override it:');
+    expect(footer(app)).toContain('Type break quorum to override it:');
     for (const key of 'intel\r') await app.press(key);
-    expect(footer(app)).toContain('you typed "intel", which does not match');
+    expect(footer(app)).toContain('"intel" does not match');
     expect(power.planned.at(-1)?.overrides).toEqual([]);
     for (const key of 'break quorum\r') await app.press(key);
     expect(power.planned.at(-1)?.overrides).toEqual([{ check: 'quorum', address: intel }]);
     expect(app.lastFrame()).toContain('overridden: intel: etcd 2/3');
     for (const key of 'no') await app.press(key);
-    expect(footer(app)).toContain('type intel to override it:');
+    expect(footer(app)).toContain('Type intel to override it:');
     for (const key of 'intel\r') await app.press(key);
     expect(app.lastFrame()).toContain('✔ ready, 2 overridden');
     await app.press('O');
@@ -428,11 +428,11 @@ describe('overriding', () => {
       ],
     });
     const { app, power } = await open('Rno', { nodes: twins, parts, marked: [ryzen, intel] });
-    expect(footer(app)).toContain('type homelab to override it:');
+    expect(footer(app)).toContain('Type homelab to override it:');
     for (const key of 'homelab\r') await app.press(key);
     expect(power.planned.at(-1)?.overrides).toEqual([{ check: 'etcd', address: null }]);
     for (const key of 'no') await app.press(key);
-    expect(footer(app)).toContain(`type ${intel} to override it:`);
+    expect(footer(app)).toContain(`Type ${intel} to override it:`);
   });
 });
 
@@ -444,8 +444,7 @@ describe('beginning', () => {
       { task: { kind: 'reboot', mode: 'default', drain: true }, addresses: [intel, ryzen], overrides: [] },
     ]);
     const view = app.screen.view.getState();
-    expect(view.pages).toEqual([]);
-    expect(view.upgrade).toMatchObject({ isOpen: true, page: 'run' });
+    expect(view.pages).toEqual(['run']);
     expect(upgrade.asked).toEqual(['start', 'start']);
   });
 
@@ -465,7 +464,7 @@ describe('beginning', () => {
     expect(footer(app)).toBe(' u: no run in progress');
     run.store.setState({ kind: 'ours', run: progressOf(underWay) }, true);
     await app.press('u');
-    expect(app.screen.view.getState()).toMatchObject({ pages: [], upgrade: { isOpen: true, page: 'run' } });
+    expect(app.screen.view.getState()).toMatchObject({ pages: ['run'] });
   });
 
   it('is refused once the session may not, or a run has come up', async () => {
@@ -525,7 +524,7 @@ it('u leads from what only an upgrade brings to the wizard, with the image that 
   await app.press('r');
   expect(footer(app)).toContain('u upgrade');
   await app.press('u');
-  expect(app.screen.view.getState().upgrade).toMatchObject({ isOpen: true, choices: { target } });
+  expect(app.screen.view.getState().upgrade).toMatchObject({ choices: { target } });
   expect(app.lastFrame()).toContain('▸1 target');
 });
 

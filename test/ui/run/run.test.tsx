@@ -52,7 +52,7 @@ async function open(view: RunView, keys = '', options: Options = {}): Promise<Op
   await opened.app.press('u');
   await opened.app.elapse(400);
   if (keys === '') return opened;
-  if (opened.app.screen.view.getState().upgrade.run.field) await opened.app.press(escapeKey);
+  if (opened.app.screen.view.getState().pageViews.run?.field) await opened.app.press(escapeKey);
   await opened.app.press(keys);
   return opened;
 }
@@ -97,12 +97,12 @@ describe('the question', () => {
     onTestFinished(() => setOwnKeys({}));
     // Draws it again.
     await app.press('i');
-    expect(app.lastFrame()).toContain('Esc, then: k skip, x abort, z pause');
+    expect(app.lastFrame()).toContain('Esc and then: d checks, k skip, x abort, z pause');
   });
 
   it('is answered by its word and Enter: no letter of it is another key', async () => {
     const { app, run } = await open(runViews.confirming);
-    expect(footer(app)).toContain('Type intel to continue ▏');
+    expect(footer(app)).toContain('Type intel to upgrade it: ▏');
     await type(app, 'intel\r');
     expect(confirms(run)).toHaveLength(1);
     expect(phase(run)).toBe('working');
@@ -111,7 +111,9 @@ describe('the question', () => {
 
   it('says whole at 80 columns how it is answered', async () => {
     const { app } = await open(runViews.confirming, '', { columns: 80 });
-    expect(app.lastFrame()).toContain('pasting does not work. Esc, then: s skip, x abort, p pause');
+    expect(app.lastFrame()).toContain(
+      'Confirm below, or press Esc and then: d checks, s skip, x abort, p pause',
+    );
   });
 
   it('is not said to be asked just now by the keys that lie over it', async () => {
@@ -123,14 +125,14 @@ describe('the question', () => {
     const { app, run } = await open(runViews.confirming);
     await app.press('\r');
     expect(phase(run)).toBe('confirming');
-    expect(footer(app)).toContain('nothing typed; type exactly: intel');
+    expect(footer(app)).toContain('nothing typed');
   });
 
   it('takes nothing but the word, to the letter', async () => {
     const { app, run } = await open(runViews.confirming);
     for (const wrong of ['Intel', 'y', 'intel ', 'm1mac']) {
       await type(app, `${wrong}\r`);
-      expect(footer(app)).toContain(`you typed ${JSON.stringify(wrong)}; type exactly: intel`);
+      expect(footer(app)).toContain(`${JSON.stringify(wrong)} does not match`);
     }
     expect(phase(run)).toBe('confirming');
     await type(app, 'intel\r');
@@ -150,7 +152,7 @@ describe('the question', () => {
     expect(app.lastFrame()).toContain('… preparing the question');
     expect(told(run)).toEqual([]);
     await app.elapse(400);
-    expect(footer(app)).toContain('Type intel to continue ▏');
+    expect(footer(app)).toContain('Type intel to upgrade it: ▏');
   });
 
   it('lets Ctrl+C through meanwhile', async () => {
@@ -165,7 +167,7 @@ describe('the question', () => {
     await app.press('q');
     expect(app.lastFrame()).toContain('… preparing the question');
     await app.press('c');
-    expect(app.screen.view.getState().upgrade.run.field).toBeNull();
+    expect(app.screen.view.getState().pageViews.run?.field).toBeNull();
   });
 
   it('is confirmed by nothing that is pasted', async () => {
@@ -185,9 +187,9 @@ describe('the question', () => {
     await type(app, 'int');
     await app.press(escapeKey);
     expect(footer(app)).toMatch(/c confirm .*s skip .*x abort/);
-    expect(app.lastFrame()).toContain('▸ Press Enter, then type intel to continue. Other keys:');
+    expect(app.lastFrame()).toContain('▸ Press Enter, then type intel to upgrade it.');
     await app.press('\r');
-    expect(footer(app)).toContain('Type intel to continue ▏');
+    expect(footer(app)).toContain('Type intel to upgrade it: ▏');
     expect(confirms(run)).toEqual([]);
   });
 
@@ -198,7 +200,7 @@ describe('the question', () => {
     await app.press('');
     expect(footer(app)).toContain('the run has moved on');
     await type(app, 'xps\r');
-    expect(app.screen.view.getState().upgrade.run.field).toBeNull();
+    expect(app.screen.view.getState().pageViews.run?.field).toBeNull();
     expect(told(run)).toEqual([]);
     await app.elapse(400);
     await app.press('p');
@@ -213,7 +215,7 @@ describe('the question', () => {
       nodes: [{ ...first, role: 'worker', confirmation: 'y' } as const, ...others],
     };
     const { app, run } = await open({ kind: 'ours', run: progressOf(ranTo(toQuestion, plan)) });
-    expect(footer(app)).toContain('Type y, then Enter');
+    expect(footer(app)).toContain('Type y to ');
     await type(app, 'y\r');
     expect(phase(run)).toBe('working');
   });
@@ -316,10 +318,10 @@ describe('the run', () => {
     ['E', 'end talosctl', 'end', runViews.working],
   ] as const)('%s says what it does, and wants its word', async (key, choice, word, view) => {
     const { app, run } = await open(view, key);
-    expect(footer(app)).toContain(`Type ${word}, then Enter`);
+    expect(footer(app)).toContain(`Type ${word} to `);
     expect(app.lastFrame()).toContain('Escape cancels.');
     await app.press('\r');
-    expect(footer(app)).toContain(`type ${word} to confirm`);
+    expect(footer(app)).toContain('✖ ');
     await app.press(escapeKey);
     // Where a node waits for its word, that is typed again.
     if (view === runViews.confirming) await app.press(escapeKey);
@@ -347,7 +349,7 @@ describe('the run', () => {
     const { ticket } = view.run.state;
     run.send({ type: 'checked', blocked: [], found: askedFor(intel), address: intel, ticket });
     await app.elapse(400);
-    expect(footer(app)).toContain('Type intel to reboot it into v1.13.3 ▏');
+    expect(footer(app)).toContain('Type intel to reboot it into v1.13.3: ▏');
     expect(confirms(run)).toEqual([]);
   });
 

@@ -90,7 +90,7 @@ it.each(smallest)('every page has the right size at %i×%i', async (columns, row
     await app.press(keys);
     expectFits(app.lastFrame(), { columns, rows });
   }
-  expect(app.screen.view.getState().upgrade.field?.kind).toBe('target');
+  expect(app.screen.view.getState().pageViews.target?.field?.kind).toBe('target');
 });
 
 it('has names of any width in columns', async () => {

@@ -102,7 +102,7 @@ it('where Kubernetes comes first, its command is copied as it is typed, and R op
   );
   await app.press('R');
   expect(app.screen.view.getState()).toMatchObject({
-    upgrade: { isOpen: false },
+    pages: ['power'],
     power: {
       request: {
         task: { kind: 'apply', source: 'upgrade', upgrade: { to: 'v1.35.8' } },
@@ -434,7 +434,7 @@ describe('the preflight', () => {
 
   it('lets a refusal pass when the name is typed, to the letter, and takes it back', async () => {
     const { app, chosen } = await open('3!', { checks: refusals });
-    expect(footer(app)).toContain('type intel or m1mac to override it:');
+    expect(footer(app)).toContain('Type intel or m1mac to override it:');
     await app.press('Intel\r');
     expect(footer(app)).toContain('✖ "Intel" does not match');
     expect(chosen().overrides).toEqual([]);
@@ -442,7 +442,7 @@ describe('the preflight', () => {
     expect(chosen().overrides).toEqual([{ check: 'images', address: intel }]);
     expect(app.lastFrame()).toContain('▲ overridden: intel: extensions would be gone');
     await app.press('!');
-    expect(footer(app)).toContain('type m1mac to override it:');
+    expect(footer(app)).toContain('Type m1mac to override it:');
     await app.press('m1mac\r');
     expect(app.lastFrame()).toContain('20 passed, 1 warning, 2 overridden');
     await app.press('!');
@@ -457,7 +457,7 @@ describe('the preflight', () => {
     expect(footer(app)).toContain('✖ pasting does not work; type it');
     await app.press('\r');
     expect(chosen().overrides).toEqual([]);
-    expect(footer(app)).toContain('✖ "" does not match');
+    expect(footer(app)).toContain('✖ nothing typed');
   });
 
   it('pulls the images after a y, and nothing after any other key', async () => {
@@ -481,10 +481,10 @@ describe('the preflight', () => {
 
   it('pulls in production only after the name of the cluster was typed', async () => {
     const { app, upgrade } = await open('3Py', { production: true });
-    expect(footer(app)).toContain('type homelab to pull the images:');
+    expect(footer(app)).toContain('Type homelab to pull the images:');
     await app.press('y');
     await app.press('\r');
-    expect(footer(app)).toContain('✖ type exactly: homelab');
+    expect(footer(app)).toContain('does not match');
     await app.press('homelab\r');
     expect(footer(app)).toContain('press Enter again to confirm');
     expect(upgrade.asked).toEqual(['start']);

@@ -17,7 +17,7 @@ export const keepWords: ActionWords = {
   noun: 'permanent configuration change',
   participle: 'configured',
   gerund: 'configuring nodes of',
-  purpose: 'to keep its new configuration',
+  purpose: 'keep its new configuration',
   takesDown: false,
 };
 
@@ -25,7 +25,7 @@ export const applyKind: Kind<Extract<RunTask, { readonly kind: 'apply' }>> = {
   noun: 'configuration change',
   participle: 'configured',
   gerund: 'configuring nodes of',
-  purpose: 'to apply its new configuration',
+  purpose: 'apply its new configuration',
   takesDown: false,
   wanted: 'configured',
   // A new configuration can break etcd.

@@ -38,7 +38,7 @@ export const rebootKind: Kind<Of<'reboot'>> = {
   noun: 'reboot',
   participle: 'rebooted',
   gerund: 'rebooting nodes of',
-  purpose: 'to reboot it',
+  purpose: 'reboot it',
   wanted: 'rebooted',
 };
 
@@ -47,7 +47,7 @@ export const shutdownKind: Kind<Of<'shutdown'>> = {
   noun: 'shutdown',
   participle: 'shut down',
   gerund: 'shutting down nodes of',
-  purpose: 'to shut it down',
+  purpose: 'shut it down',
   wanted: 'shut down',
   staysAway: () => true,
 };
@@ -57,7 +57,7 @@ export const rollbackKind: Kind<Of<'rollback'>> = {
   noun: 'rollback',
   participle: 'rolled back',
   gerund: 'rolling back nodes of',
-  purpose: 'to boot its other system',
+  purpose: 'boot its other system',
   wanted: 'rolled back',
   says: { 'rolled back': () => ['Rolled back: it runs its other system, verified.'] },
 };
@@ -67,7 +67,7 @@ export const resetKind: Kind<Of<'reset'>> = {
   noun: 'reset',
   participle: 'reset',
   gerund: 'resetting nodes of',
-  purpose: 'to wipe it; this cannot be undone',
+  purpose: 'wipe it; this cannot be undone',
   wanted: 'reset',
   needsPreparation: ({ snapshot }, { role }) => snapshot && role !== 'worker',
   staysAway: (task) => !comesBack(task),

@@ -27,7 +27,7 @@ export const upgradeKind: Kind = {
   noun: 'upgrade',
   participle: 'upgraded',
   gerund: 'upgrading',
-  purpose: 'to continue',
+  purpose: 'upgrade it',
   takesDown: true,
   wanted: 'upgraded',
   needsPreparation: () => true,
@@ -41,11 +41,11 @@ export const upgradeKind: Kind = {
   mayRollBack,
   repairs: {
     reboot: {
-      purpose: ({ toVersion }) => `to reboot it into ${toVersion}`,
+      purpose: ({ toVersion }) => `reboot it into ${toVersion}`,
       does: ({ node }) => `reboots it, without a drain, into ${node.toVersion}, which is installed.`,
     },
     rollback: {
-      purpose: ({ fromVersion }) => `to roll it back to ${fromVersion}`,
+      purpose: ({ fromVersion }) => `roll it back to ${fromVersion}`,
       does: ({ node }) => `reboots it into ${node.fromVersion}, which is still on its disk.`,
     },
   },

@@ -1,0 +1,18 @@
+import type { ActionPlan, ActionStep } from './types.ts';
+
+/** What the confirmation of a step allows, e.g. "restart kubelet on intel". */
+export function stepPurpose({ request, title }: ActionPlan, { name }: ActionStep): string {
+  switch (request.kind) {
+    case 'service':
+      return `${request.verb} ${name}`;
+    case 'cordon':
+    case 'uncordon':
+      return `${request.kind} ${name}`;
+    case 'drain':
+      return 'evict its pods';
+    case 'remove member':
+      return 'remove it from etcd';
+    default:
+      return title;
+  }
+}

@@ -1,0 +1,33 @@
+import type { Screen } from '../screen.ts';
+import { closePageField, keepField, pageView } from './commands.ts';
+import type { FieldDefinition, PageField, PageName } from './page.ts';
+
+/**
+ * Asks for a path, and writes lines there.
+ * @param what - e.g. "the report"
+ */
+export function saveField(
+  page: PageName,
+  what: string,
+  linesOf: (screen: Screen) => readonly string[],
+): FieldDefinition {
+  async function* lines(screen: Screen): AsyncGenerator<string> {
+    yield* linesOf(screen);
+  }
+
+  async function save(screen: Screen, field: PageField): Promise<void> {
+    const result = await screen.takeAway.save(field.state.text, lines(screen));
+    if ('sentence' in result) screen.tell(result.sentence);
+    // The user may have left or edited the field while the file was being written.
+    if (pageView(screen, page).field?.state !== field.state) return;
+    if ('problem' in result) keepField(screen, page, field, result.problem);
+    else closePageField(screen, page);
+  }
+
+  return {
+    label: () => ` write ${what} to:`,
+    hint: () => 'Esc cancels',
+    submit: (screen, field) => void save(screen, field),
+    confirms: () => false,
+  };
+}

@@ -1,0 +1,50 @@
+import type { PageContent, PageDefinition } from '../pages/page.ts';
+import { runOf } from '../run/page-view.ts';
+import type { Screen } from '../screen.ts';
+import { blank, hanging, type Line, statusGlyphs } from '../text/lines.ts';
+import { leaveWizard } from './commands.ts';
+import { commandsContent } from './commands-page.ts';
+import { overrideField, pullField, saveCommandsField, targetField } from './fields.ts';
+import { nodesContent } from './nodes-page.ts';
+import { findingLines } from './plan-lines.ts';
+import { preflightContent, pullContent } from './preflight-page.ts';
+import { stepsLine, targetContent } from './target-page.ts';
+import { upgradeViewOf } from './upgrade-view.ts';
+
+/** All checks made before the current node, with all findings. */
+function checksOfRun(screen: Screen, columns: number): PageContent {
+  const run = runOf(screen.upgrade.run.getState());
+  const details = (run?.checks ?? []).flatMap(({ status, title, summary, findings }): readonly Line[] => [
+    ...hanging(` ${statusGlyphs[status]} `, `${title}: ${summary}`, columns, status),
+    ...findings.flatMap((one) =>
+      findingLines(one, one.address === null ? null : screen.nodeName(one.address), columns),
+    ),
+    ...(findings.length > 0 ? [blank] : []),
+  ]);
+  return { head: [], rows: [], keys: [], title: 'the checks of the last preflight', details };
+}
+
+const contents = {
+  target: targetContent,
+  nodes: nodesContent,
+  preflight: preflightContent,
+  commands: commandsContent,
+  run: checksOfRun,
+} as const;
+
+/** Only the details of the step below. */
+function sheetContent(screen: Screen, columns: number): PageContent {
+  return { ...contents[upgradeViewOf(screen).page](screen, columns), head: [], rows: [], keys: [] };
+}
+
+const step = { first: stepsLine, onClose: leaveWizard };
+
+/** The pages on which an upgrade is planned. */
+export const wizardPageDefinitions = {
+  target: { ...step, content: targetContent, field: targetField },
+  plan: { ...step, content: nodesContent },
+  preflight: { ...step, content: preflightContent, field: overrideField },
+  commands: { ...step, content: commandsContent, field: saveCommandsField },
+  sheet: { first: stepsLine, content: sheetContent },
+  pull: { first: stepsLine, content: pullContent, field: pullField },
+} satisfies Record<string, PageDefinition>;
