@@ -20,8 +20,8 @@ export function contentOf(
 /** How many lines of its rows, or else of its text, the page shows. */
 function roomOf(screen: Screen, name: PageName, content: LayoutContent): number {
   const { page, needs } = screen.layout();
-  const { first, layout } = pages[name];
-  if (layout) return layout.detailRows(screen, { columns: needs.columns, rows: page });
+  const { first, detailRows } = pages[name];
+  if (detailRows) return detailRows(screen, needs.columns, page);
   const { rows, details } = shareOf(content, first ? page - 1 : page);
   return content.rows.length === 0 ? details : rows;
 }

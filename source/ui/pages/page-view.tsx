@@ -1,6 +1,7 @@
 import { type ReactElement, useSyncExternalStore } from 'react';
 import { ListPage } from '../components/list-page.tsx';
 import type { EverydaySources } from '../data-sources.ts';
+import { RunPage } from '../run/run-page.tsx';
 import { useNow, useRun } from '../run/use-run.ts';
 import type { Screen } from '../screen.ts';
 import { useCluster, useSurvey, useView } from '../stores.tsx';
@@ -44,12 +45,12 @@ export function Page({ name, screen, columns, rows }: PageProps): ReactElement {
   useNow(screen, pages[name].isTicking?.(screen) === true);
   useView((view) => view);
   const { top } = useView((view) => view.pageViews[name] ?? initialPageView);
-  const { first, layout } = pages[name];
-  if (layout) return <layout.View screen={screen} columns={columns} rows={rows} />;
+  // Not in the registry, which the scripts load without a compiler for JSX.
+  if (name === 'run' || name === 'report') return <RunPage screen={screen} columns={columns} rows={rows} />;
   return (
     <ListPage
       content={contentOf(screen, name, columns)}
-      first={first?.(screen, columns) ?? null}
+      first={pages[name].first?.(screen, columns) ?? null}
       scrolled={top}
       columns={columns}
       rows={rows}

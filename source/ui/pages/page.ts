@@ -1,4 +1,3 @@
-import type { ReactElement } from 'react';
 import { viewNames } from '../../views/views.ts';
 import { deployPages } from '../deploy/deploy-view.ts';
 import type { LayoutContent } from '../format/layout.ts';
@@ -88,23 +87,12 @@ export interface FieldDefinition<F extends Field = PageField> {
   readonly movesRows?: true;
 }
 
-export interface PageSize {
-  readonly columns: number;
-  readonly rows: number;
-}
-
-/** How a page is drawn if it is more than a list with details. */
-interface OwnLayout {
-  View(props: PageSize & { readonly screen: Screen }): ReactElement;
-  /** How many lines of its details are visible. */
-  detailRows(screen: Screen, size: PageSize): number;
-}
-
 export interface PageDefinition {
   content(screen: Screen, columns: number): PageContent;
   /** A line that always stays on top, e.g. the steps of a wizard. */
   first?(screen: Screen, columns: number): Line;
-  readonly layout?: OwnLayout;
+  /** How many lines of its details are visible, if the page has a layout of its own (page-view.tsx). */
+  detailRows?(screen: Screen, columns: number, rows: number): number;
   /** True while something is in progress, so durations update every second. */
   isTicking?(screen: Screen): boolean;
   readonly field?: FieldDefinition;

@@ -2,17 +2,13 @@ import type { PageDefinition } from '../pages/page.ts';
 import { leaveWizard } from '../upgrade/commands.ts';
 import { runField, saveReportField } from './fields.ts';
 import { runLayout } from './run-layout.ts';
-import { RunPage } from './run-page.tsx';
 
 const page: PageDefinition = {
   content(screen, columns) {
     const { above, body } = runLayout(screen, columns, screen.layout().page - 1, screen.now());
     return { head: above, rows: [], keys: [], title: body.title, details: body.lines };
   },
-  layout: {
-    View: RunPage,
-    detailRows: (screen, { columns, rows }) => runLayout(screen, columns, rows - 1, screen.now()).bodyRows,
-  },
+  detailRows: (screen, columns, rows) => runLayout(screen, columns, rows - 1, screen.now()).bodyRows,
   onClose: leaveWizard,
 };
 
