@@ -1,9 +1,11 @@
+import { posix } from 'node:path';
 import { containersOf, type SimulatedContainer } from './containers.ts';
 import { digestOf, imagesOf } from './images.ts';
 import { keptKernelLog } from './kept-kernel-log.ts';
 import { simulatedPodUid } from './kernel-lines.ts';
 import { containerLogOf, keptLines } from './logs.ts';
 import { machineConfiguration } from './machine-configuration.ts';
+import { chipsOf } from './meters/sensors.ts';
 import { minorOf } from './scenario.ts';
 import { seeded } from './seeded.ts';
 import type { NodeState, World } from './world.ts';
@@ -88,7 +90,7 @@ export function findFile(root: SimulatedFile, path: string, links = mostLinks): 
     if (!entry || links === 0) return null;
     if (entry.target !== undefined) {
       const before = entry.target.startsWith('/') ? [] : names.slice(0, at);
-      return findFile(root, [...before, entry.target, ...names.slice(at + 1)].join('/'), links - 1);
+      return findFile(root, posix.join('/', ...before, entry.target, ...names.slice(at + 1)), links - 1);
     }
     found = entry;
   }
@@ -283,6 +285,24 @@ function system(world: World, state: NodeState): SimulatedFile {
   );
 }
 
+/** Only the sensors: each chip is in the folder of its device, and its class has a link to it. */
+function sys({ now }: World, state: NodeState): SimulatedFile {
+  const make = createBuilder(state.bootedAt, 'system_u:object_r:sysfs_t:s0');
+  const chips = chipsOf(state, now);
+  const below = (some: typeof chips, depth: number): readonly SimulatedFile[] =>
+    [...Map.groupBy(some, ({ path }) => path[depth])].flatMap(([name, same]) =>
+      name === undefined
+        ? Object.entries(same[0]?.files ?? {}).map(([file, value]) => make.text(file, String(value)))
+        : [make.folder(name, ...below(same, depth + 1))],
+    );
+  const links = chips.map(({ path }) => make.link(path.at(-1) ?? '', `../../devices/${path.join('/')}`));
+  return make.folder(
+    'sys',
+    make.folder('class', make.folder('hwmon', ...links)),
+    make.folder('devices', ...below(chips, 0)),
+  );
+}
+
 /** All files of a machine. What stands below /proc and /sys is made by the kernel: of it `read` knows more. */
 export function rootFiles(world: World, state: NodeState): SimulatedFile {
   const make = createBuilder(state.bootedAt, 'system_u:object_r:rootfs_t:s0');
@@ -294,7 +314,7 @@ export function rootFiles(world: World, state: NodeState): SimulatedFile {
     make.folder('opt'),
     make.folder('proc', make.text('cmdline', ''), make.text('loadavg', ''), make.text('uptime', '')),
     make.folder('run', { ...make.file('machined.sock', 0), mode: 'Srwxr-xr-x' }),
-    make.folder('sys'),
+    sys(world, state),
     system(world, state),
     make.folder('tmp'),
     make.folder('usr', make.folder('bin'), make.folder('share', make.folder('zoneinfo', make.folder('Etc')))),

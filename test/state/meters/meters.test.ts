@@ -119,6 +119,8 @@ describe('the gauges', () => {
       undefined,
       undefined,
     ]);
+    const measured = { celsius: expect.any(Number), heat: null };
+    expect(addresses.map((address) => lab.of(address).temperature)).toEqual([measured, measured, null]);
     const since = Date.now();
     await pass(12 * minute);
     expect(lab.calls(since).length).toBeLessThan(1.5 * 12);

@@ -1,0 +1,33 @@
+import { machineOf } from '../hardware.ts';
+import type { NodeState } from '../world.ts';
+import { busySeconds } from './load.ts';
+
+/** A chip in /sys/class/hwmon. */
+export interface SimulatedChip {
+  /** Its folder below /sys/devices; the last name is its entry in the class. */
+  readonly path: readonly string[];
+  readonly files: Readonly<Record<string, string | number>>;
+}
+
+const nvme: SimulatedChip = {
+  path: ['pci0000:00', '0000:00:01.1', '0000:01:00.0', 'nvme', 'nvme0', 'hwmon0'],
+  files: { name: 'nvme', temp1_label: 'Composite', temp1_input: 38_850, temp1_crit: 84_850 },
+};
+
+/** The sensors of a machine. The ARM ones are virtual and have none. AMD's chip reports no limit. */
+export function chipsOf(state: NodeState, now: number): readonly SimulatedChip[] {
+  const { node, life } = state;
+  if (node.architecture === 'arm64') return [];
+  const load = life ? busySeconds(node, now - 60_000, now) / 60 : node.load;
+  const input = (idle: number): number => 1000 * Math.round(idle + 35 * load);
+  const cpu: SimulatedChip = machineOf(state).processor.startsWith('AMD')
+    ? {
+        path: ['pci0000:00', '0000:00:18.3', 'hwmon', 'hwmon1'],
+        files: { name: 'k10temp', temp1_label: 'Tctl', temp1_input: input(46) },
+      }
+    : {
+        path: ['platform', 'coretemp.0', 'hwmon', 'hwmon1'],
+        files: { name: 'coretemp', temp1_label: 'Package id 0', temp1_input: input(55), temp1_crit: 100_000 },
+      };
+  return node.installation.systemDisk.startsWith('nvme') ? [nvme, cpu] : [cpu];
+}
