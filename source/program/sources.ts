@@ -4,7 +4,6 @@ import { taskAt } from '../domain/run/turn.ts';
 import type { Condition } from '../domain/run/types.ts';
 import type { NewestBackup } from '../state/recovery/backup.ts';
 import type { RunView } from '../state/run/run-view.ts';
-import { createHistory } from '../state/tabs/history.ts';
 import { createNodeFileReader } from '../state/tabs/node-file.ts';
 import { createTabReader } from '../state/tabs/tab-reader.ts';
 import { runProgram } from '../talosctl/child.ts';
@@ -67,20 +66,17 @@ function openTabs(
   { settings }: Pick<ClusterSetup, 'settings'>,
 ): TabsSource {
   const now = (): number => Date.now();
-  const history = createHistory(cluster, now);
   const { store, want, again, stop } = createTabReader({ cluster, client, channel, now });
   const files = createNodeFileReader(channel.follow);
   beforeStop(async () => {
     stop();
     files.stop();
-    history.stop();
   });
   return {
     getState: store.getState,
     subscribe: store.subscribe,
     want,
     again,
-    history: history.of,
     readFile: files.read,
     command(command, node) {
       const { endpoint, endpoints } = cluster.getState();

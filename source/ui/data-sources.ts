@@ -11,7 +11,6 @@ import type { DoctorState } from '../state/doctor/doctor.ts';
 import type { KubeconfigState, KubeconfigWritten } from '../state/kubeconfig/kubeconfig.ts';
 import type { NewestBackup } from '../state/recovery/backup.ts';
 import type { SupportState, SupportTarget } from '../state/support/support-bundle.ts';
-import type { NodeHistory } from '../state/tabs/history.ts';
 import type { NodeFileResult } from '../state/tabs/node-file.ts';
 import type { WantedTab } from '../state/tabs/tab-reader.ts';
 import type { TabsState } from '../state/tabs/tab-store.ts';
@@ -131,8 +130,6 @@ export interface TabsSource extends DataSource<TabsState> {
   want(wanted: WantedTab | null): void;
   /** Refreshes now. */
   again(): void;
-  /** CPU and memory of the last minutes. */
-  history(address: string): NodeHistory;
   /** Reads a file from the node. Cancels the previous read if it is still running. */
   readFile(address: string, path: string): Promise<NodeFileResult>;
   /** A command as it would run; null if no endpoint is known. */

@@ -1,5 +1,4 @@
 import { nothingExamined } from '../../source/state/doctor/doctor.ts';
-import { noHistory } from '../../source/state/tabs/history.ts';
 import { noReadings } from '../../source/state/tabs/tab-store.ts';
 import type { EverydaySources } from '../../source/ui/data-sources.ts';
 
@@ -68,7 +67,6 @@ export function fakeEveryday(given: Partial<EverydaySources> = {}): EverydaySour
       subscribe: () => () => {},
       want: () => {},
       again: unexpected('read a tab again'),
-      history: () => noHistory,
       readFile: unexpected('read a file'),
       command: () => null,
     },

@@ -2,7 +2,6 @@ import { createStore } from 'zustand/vanilla';
 import type { Failure } from '../../source/domain/failure.ts';
 import { lastValue } from '../../source/domain/loaded.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
-import { type NodeHistory, noHistory } from '../../source/state/tabs/history.ts';
 import { type PartReading, readingOf, type TabsState } from '../../source/state/tabs/tab-store.ts';
 import { partOf, type WantedPart } from '../../source/talosctl/tabs/parts.ts';
 import type { TabsSource } from '../../source/ui/data-sources.ts';
@@ -91,13 +90,12 @@ function withoutNodes(argv: readonly string[]): string {
 export interface SheetOptions {
   readonly state?: ClusterState;
   readonly choices?: Partial<TabChoices>;
-  readonly history?: NodeHistory;
 }
 
 /** What a tab of ryzen is made from. */
 export function tabInput(
   readings: Readings,
-  { state = states.healthy as ClusterState, choices = {}, history = noHistory }: SheetOptions = {},
+  { state = states.healthy as ClusterState, choices = {} }: SheetOptions = {},
 ): TabInput {
   const node = state.nodes.byId[ryzen];
   if (!node) throw new Error('no ryzen');
@@ -106,7 +104,6 @@ export function tabInput(
     cluster: state,
     choices: { ...initialChoices, ...choices },
     read: (part, words) => readingOf({ readings }, part, words),
-    history,
     now: readAt,
   };
 }
@@ -130,7 +127,7 @@ async function* eachOf(lines: readonly string[]): AsyncIterable<string> {
 }
 
 /** A source of tabs that has told this of ryzen; what is asked of it is in `asked`. */
-export function fakeTabs(readings: Readings, history: NodeHistory = noHistory) {
+export function fakeTabs(readings: Readings) {
   const asked: string[] = [];
   const store = createStore<TabsState>()(() => ({ address: ryzen, readings }));
   const source: TabsSource = {
@@ -140,7 +137,6 @@ export function fakeTabs(readings: Readings, history: NodeHistory = noHistory) {
     want: (wanted) =>
       asked.push(wanted === null ? 'nothing' : wanted.parts.map(({ part }) => part).join(' ')),
     again: () => asked.push('again'),
-    history: () => history,
     async readFile(_, path) {
       asked.push(`read ${path}`);
       return { lines: eachOf([`this stands in ${path}`]) };

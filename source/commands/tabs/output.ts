@@ -3,7 +3,6 @@ import { errorOf, lastValue, loading } from '../../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
 import { listed } from '../../domain/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { noHistory } from '../../state/tabs/history.ts';
 import { readingOf, type TabsState } from '../../state/tabs/tab-store.ts';
 import { plainTable } from '../../text/width.ts';
 import type { Section, Sheet, SheetRow } from '../../views/sheet.ts';
@@ -31,7 +30,6 @@ function inputOf(
     cluster,
     choices,
     read: (part, words) => readingOf(state, part, words),
-    history: noHistory,
     now,
   };
 }

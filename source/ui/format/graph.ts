@@ -1,3 +1,5 @@
+import { blockColumn } from '../../text/blocks.ts';
+
 /** Percentages, newest last; null is a gap. */
 type Values = readonly (number | null)[];
 
@@ -8,24 +10,11 @@ interface GraphOptions {
   readonly term?: string;
 }
 
-/** One cell, from almost empty to full. */
-const eighths = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
-/** The fonts of the Linux console and of serial terminals have only the half block and the full one. */
-const halves = ['_', '_', '▄', '▄', '▄', '▄', '█', '█'];
-
-const consoles = /^(?:linux|vt\d+|ansi)(?:-|$)/;
-
-/** A graph of several rows, top row first. A gap is blank, and every measured value is visible, even 0. */
+/** A graph of several rows, top row first. */
 export function graphRows(values: Values, height: number, options: GraphOptions = {}): readonly string[] {
-  const { top = 100, term = process.env.TERM ?? '' } = options;
-  const blocks = consoles.test(term) ? halves : eighths;
-  const levels = values.map((value) =>
-    value === null ? 0 : Math.max(1, Math.ceil((value * height * blocks.length) / top)),
-  );
-  return Array.from({ length: height }, (_, row) => {
-    const below = (height - 1 - row) * blocks.length;
-    return levels.map((level) => blocks[Math.min(blocks.length, level - below) - 1] ?? ' ').join('');
-  });
+  const { top = 100, term } = options;
+  const columns = values.map((value) => blockColumn(value === null ? null : value / top, height, term));
+  return Array.from({ length: height }, (_, row) => columns.map((cells) => cells[row]).join(''));
 }
 
 /** A graph of one row. */

@@ -34,7 +34,6 @@ function inputOf(screen: Screen): TabInput | null {
     cluster,
     choices: screen.view.getState().node.choices,
     read: (part, words) => readingOf(own, part, words),
-    history: screen.everyday.tabs.history(node.address),
     now: cluster.clock,
     comparison: comparisonOf(screen, node.address),
   };

@@ -1,5 +1,6 @@
 import { gibibytesText } from '../../domain/bytes.ts';
 import { type Loaded, lastValue } from '../../domain/loaded.ts';
+import { type Graph, graphOf } from '../../domain/meters/meters.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import {
   isClockOff,
@@ -11,65 +12,42 @@ import {
   type TimeStatus,
   timeCheckText,
 } from '../../domain/tabs/overview.ts';
-import type { Sample } from '../../state/tabs/history.ts';
+import { selectMeters } from '../../state/meters/select-meters.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
+import { blockColumn } from '../../text/blocks.ts';
 import type { Section, SheetRow, SheetTone } from '../sheet.ts';
 import { factRow, pairs, type TonedText, toldOf, whyNot } from '../words.ts';
 import type { TabInput } from './tab.ts';
 import { wantedKey } from './wanted.ts';
 
-const blocks = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'] as const;
-
-/** Maximum width in terminal columns. */
-const mostBlocks = 20;
-
-/** The maximum of each group of values, so that no peak is lost. The newest group is always complete. */
-function peaks(values: readonly number[]): readonly number[] {
-  const each = Math.ceil(values.length / mostBlocks);
-  const count = Math.ceil(values.length / Math.max(1, each));
-  const begin = values.length - count * each;
-  return Array.from({ length: count }, (_, at) =>
-    Math.max(...values.slice(Math.max(0, begin + at * each), begin + (at + 1) * each)),
-  );
-}
-
-/** At most 20 blocks, newest last. The lowest block is 0, the highest is `most` or more. */
-export function sparkline(values: readonly number[], most: number): string {
-  const block = (value: number): string => {
-    const at = Math.floor((Math.max(0, value) / most) * blocks.length);
-    return blocks[Math.min(blocks.length - 1, at)] ?? blocks[0];
-  };
-  return peaks(values).map(block).join('');
-}
-
 const percentText = (value: number): string => `${Math.round(value)} %`;
 
-/** E.g. "4 % to 31 % in 57 min"; empty before there are two samples. */
-function spanText(samples: readonly Sample[]): string {
-  const [oldest, newest] = [samples[0], samples.at(-1)];
-  if (oldest === undefined || newest === undefined || samples.length < 2) return '';
-  const values = samples.map(({ percent }) => percent);
-  const minutes = Math.max(1, Math.round((newest.at - oldest.at) / 60_000));
-  const [lowest, highest] = [percentText(Math.min(...values)), percentText(Math.max(...values))];
-  return `${lowest === highest ? 'steady' : `${lowest} to ${highest}`} in ${minutes} min`;
+/** At most an hour in 20 columns. */
+const lastHour = ({ cluster, node }: TabInput, name: 'cpu' | 'memory'): Graph =>
+  graphOf(selectMeters(cluster), node.address, name, 20, 60);
+
+/** The graph from its first value on, and e.g. "4 % to 31 % in 57 min"; both are empty until it has two values. */
+function pastOf({ values, minutes }: Graph): { line: string; span: string } {
+  const measured = values.filter((value) => value !== null);
+  if (measured.length < 2) return { line: '', span: '' };
+  const shown = values.slice(values.findIndex((value) => value !== null));
+  const [lowest, highest] = [percentText(Math.min(...measured)), percentText(Math.max(...measured))];
+  const range = lowest === highest ? 'steady' : `${lowest} to ${highest}`;
+  return {
+    line: shown.flatMap((value) => blockColumn(value === null ? null : value / 100, 1)).join(''),
+    span: `${range} in ${(minutes * shown.length) / values.length} min`,
+  };
 }
 
 interface Use {
   readonly label: string;
   readonly now: string;
-  readonly samples: readonly Sample[];
+  readonly graph?: Graph;
   readonly tone?: SheetTone;
 }
 
-function percentRow({ label, now, samples, tone }: Use): SheetRow {
-  const span = spanText(samples);
-  const line =
-    span === ''
-      ? ''
-      : sparkline(
-          samples.map(({ percent }) => percent),
-          100,
-        );
+function percentRow({ label, now, graph = { values: [], minutes: 0 }, tone }: Use): SheetRow {
+  const { line, span } = pastOf(graph);
   return {
     key: `load:${label}`,
     cells: [label, now, line, span],
@@ -83,23 +61,26 @@ function percentRow({ label, now, samples, tone }: Use): SheetRow {
 
 function unread(label: string, node: NodeRecord, name: 'cpu' | 'memory'): Use {
   const { text, tone } = whyNot(node.facts[name], node);
-  return { label, now: text, samples: [], ...(tone === undefined ? {} : { tone }) };
+  return { label, now: text, ...(tone === undefined ? {} : { tone }) };
 }
 
-function memoryUse({ node, history }: TabInput): Use {
+function memoryUse(input: TabInput): Use {
+  const { node } = input;
   const { memory } = node.shown;
   if (!memory || memory.totalBytes === 0) return unread('memory', node, 'memory');
   const share = percentText((100 * memory.usedBytes) / memory.totalBytes);
   const now = `${share}, ${gibibytesText(memory.usedBytes)} of ${gibibytesText(memory.totalBytes)}`;
-  return { label: 'memory', now, samples: history.memory };
+  return { label: 'memory', now, graph: lastHour(input, 'memory') };
 }
 
-function cpuUse({ node, history }: TabInput): Use {
+function cpuUse(input: TabInput): Use {
+  const { node } = input;
   const { cpuPercent } = node.shown;
-  if (cpuPercent !== null) return { label: 'CPU', now: percentText(cpuPercent), samples: history.cpu };
+  if (cpuPercent !== null)
+    return { label: 'CPU', now: percentText(cpuPercent), graph: lastHour(input, 'cpu') };
   if (node.facts.cpu.status === 'ok' && node.contact.state === 'answering') {
     // Talos updates this every 30 s.
-    return { label: 'CPU', now: '– known after the next refresh, in 30 s', samples: [], tone: 'dim' };
+    return { label: 'CPU', now: '– known after the next refresh, in 30 s', tone: 'dim' };
   }
   return unread('CPU', node, 'cpu');
 }

@@ -3,7 +3,6 @@ import type { NodeRecord } from '../../domain/node.ts';
 import type { ImageSort } from '../../domain/tabs/containers.ts';
 import type { FileSort } from '../../domain/tabs/files.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import type { NodeHistory } from '../../state/tabs/history.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import type { PartName, PartValue, WantedPart } from '../../talosctl/tabs/parts.ts';
 import type { Sheet } from '../sheet.ts';
@@ -73,8 +72,6 @@ export interface TabInput {
   readonly choices: TabChoices;
   /** The last reading of a part of the tab. */
   read<K extends PartName>(part: K, words?: readonly string[]): PartReading<PartValue<K>>;
-  /** CPU and memory of the last minutes. */
-  readonly history: NodeHistory;
   /** How its configuration compares with the configuration folder; missing if that is not read. */
   readonly comparison?: NodeComparison | undefined;
   /** The coarse clock, in ms since the epoch, so that the screen does not change every second. */

@@ -1,64 +1,53 @@
 import { describe, expect, it } from 'vitest';
-import { graphOf, type Meters, noGauges, noMeters } from '../../../source/domain/meters/meters.ts';
+import { graphOf, type Meters, noMeters } from '../../../source/domain/meters/meters.ts';
 import { withMovedMeters, withPastMeters } from '../../../source/domain/meters/record.ts';
-import { awayMark, emptySeries, keptMinutes, unmeasuredMark } from '../../../source/domain/meters/series.ts';
+import { awayMark, unmeasuredMark } from '../../../source/domain/meters/series.ts';
+import { metersEnding } from '../../helpers/meters.ts';
 
-/** Meters of the node `a` whose series end with these values. */
-function metersEnding(minute: number, values: readonly number[]): Meters {
-  const series = emptySeries.slice();
-  series.set(values, keptMinutes - values.length);
-  return { minute, watched: series, byAddress: { a: { ...noGauges, cpu: series, memory: series } } };
-}
-
+const ending = (minute: number, values: readonly number[]): Meters => metersEnding('a', values, { minute });
 const cpu = (meters: Meters, columns: number, address = 'a') =>
   graphOf(meters, address, 'cpu', columns).values;
 const times = (count: number, value: number): number[] => Array(count).fill(value);
 
 describe('a graph', () => {
   it('has one column per minute after a first start', () => {
-    const graph = graphOf(metersEnding(1000, [10, 0, 30]), 'a', 'cpu', 5);
+    const graph = graphOf(ending(1000, [10, 0, 30]), 'a', 'cpu', 5);
     expect(graph).toEqual({ values: [null, null, 10, 0, 30], minutes: 5 });
     expect(cpu(noMeters, 2)).toEqual([null, null]);
   });
 
   it('spans more time as the history grows, up to the limit', () => {
     const span = (minutes: number, most?: number) =>
-      graphOf(metersEnding(1000, times(minutes, 5)), 'a', 'cpu', 12, most).minutes;
+      graphOf(ending(1000, times(minutes, 5)), 'a', 'cpu', 12, most).minutes;
     expect([span(12), span(13), span(31), span(480), span(480, 60)]).toEqual([12, 24, 60, 480, 60]);
   });
 
   it('shows a short outage in a wide column, but not a short time without a reading', () => {
     const values = [...times(20, 8), unmeasuredMark, ...times(9, 8), awayMark, ...times(9, 8)];
-    expect(graphOf(metersEnding(1009, values), 'a', 'cpu', 4, 40).values).toEqual([8, 8, 8, null]);
+    expect(graphOf(ending(1009, values), 'a', 'cpu', 4, 40).values).toEqual([8, 8, 8, null]);
   });
 
   it('changes only its newest column within the time of one column', () => {
     const values = Array.from({ length: 41 }, (_, at) => 2 * at);
-    const [before, after] = [metersEnding(1001, values), metersEnding(1002, [...values, 99])];
+    const [before, after] = [ending(1001, values), ending(1002, [...values, 99])];
     expect(cpu(after, 4).slice(0, -1)).toEqual(cpu(before, 4).slice(0, -1));
   });
 });
 
 describe('the past of an earlier session', () => {
   it('leaves a gap for the time between, and replaces nothing', () => {
-    expect(cpu(withPastMeters(metersEnding(1003, [7]), metersEnding(1000, [1, 2])), 5)).toEqual([
-      1,
-      2,
-      null,
-      null,
-      7,
-    ]);
-    expect(cpu(withPastMeters(metersEnding(1000, [7]), metersEnding(1000, [1, 2])), 3)).toEqual([null, 1, 7]);
+    expect(cpu(withPastMeters(ending(1003, [7]), ending(1000, [1, 2])), 5)).toEqual([1, 2, null, null, 7]);
+    expect(cpu(withPastMeters(ending(1000, [7]), ending(1000, [1, 2])), 3)).toEqual([null, 1, 7]);
   });
 
   it('loses what lies in the future, and is dropped when it is too old', () => {
     const now = { ...noMeters, minute: 1000 };
-    expect(cpu(withPastMeters(now, metersEnding(1001, [1, 2])), 2)).toEqual([null, 1]);
-    expect(withPastMeters(now, metersEnding(500, [1])).byAddress).toEqual({});
+    expect(cpu(withPastMeters(now, ending(1001, [1, 2])), 2)).toEqual([null, 1]);
+    expect(withPastMeters(now, ending(500, [1])).byAddress).toEqual({});
   });
 });
 
 it('moves the graphs to the new address of a machine', () => {
-  const moved = withMovedMeters(metersEnding(1000, [4]), { a: 'b' });
+  const moved = withMovedMeters(ending(1000, [4]), { a: 'b' });
   expect([cpu(moved, 1, 'a'), cpu(moved, 1, 'b')]).toEqual([[null], [4]]);
 });

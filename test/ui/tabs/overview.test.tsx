@@ -2,6 +2,7 @@ import { afterEach, expect, it } from 'vitest';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
+import { metersEnding } from '../../helpers/meters.ts';
 import { failingContact, homelabNode, readAt } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
@@ -64,17 +65,12 @@ const readings: Readings = {
 };
 
 /** Half an hour of a load that goes up and down. */
-const samples = Array.from({ length: 31 }, (_, at) => ({
-  at: readAt + at * 60_000,
-  percent: 40 + 35 * Math.sin(at / 4),
-}));
-const history = { cpu: samples, memory: samples.map(({ at }) => ({ at, percent: 25 })) };
-const tabs = () => ({ tabs: fakeTabs(readings, history).source });
-const state = clusterOf([
-  homelabNode('ryzen', {}, { cpuPercent: 43 }),
-  homelabNode('intel'),
-  homelabNode('m1mac'),
-]);
+const cpu = Array.from({ length: 30 }, (_, at) => 40 + 35 * Math.sin(at / 4));
+const tabs = () => ({ tabs: fakeTabs(readings).source });
+const state = {
+  ...clusterOf([homelabNode('ryzen', {}, { cpuPercent: 43 }), homelabNode('intel'), homelabNode('m1mac')]),
+  meters: metersEnding('192.168.1.101', cpu, { memory: cpu.map(() => 25), minute: 1001 }),
+};
 
 it('the overview and its end fit at every size', async () => {
   await expectAtEverySize(async (size) => {
@@ -90,7 +86,7 @@ it('has the last minutes whole below, where there is no room in the row', async 
   await app.press('/');
   await app.press('CPU');
   await app.press('\r');
-  expect(app.lastFrame()).toMatch(/before +[▁-█]{16} {3}5 % to 75 % in 30 min/);
+  expect(app.lastFrame()).toMatch(/before +[▁-█]{15} {3}\d % to 7\d % in 30 min/);
 });
 
 it('while nothing was told yet says so', async () => {

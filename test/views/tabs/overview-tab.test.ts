@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { awayMark } from '../../../source/domain/meters/series.ts';
 import { type NodeRecord, newNode } from '../../../source/domain/node.ts';
 import type { DeviceCounters, Link } from '../../../source/domain/tabs/network.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import { sparkline } from '../../../source/views/tabs/overview-load.ts';
 import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
+import { metersEnding } from '../../helpers/meters.ts';
 import { etcdStatusOf, failingContact, homelabNode, memberId, readAt } from '../../helpers/nodes.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 import { states } from '../../helpers/states.ts';
@@ -139,14 +140,11 @@ describe('the state in the overview', () => {
 });
 
 describe('the load in the overview', () => {
-  const samples = (...percents: readonly number[]) =>
-    percents.map((percent, at) => ({ at: readAt + at * 60_000, percent }));
-
   it('has the last minutes, once there are some', () => {
     const state = clusterOf([homelabNode('ryzen', {}, { cpuPercent: 12 })]);
-    const history = { cpu: samples(50), memory: samples(2, 40, 12) };
-    const text = textOf({}, { history, state });
-    expect(text).toContain('memory | 25 %, 8 GiB of 32 GiB | ▁▄▁ | 2 % to 40 % in 2 min');
+    const meters = metersEnding(ryzen, [50], { memory: [2, 40, awayMark, 12] });
+    const text = textOf({}, { state: { ...state, meters } });
+    expect(text).toContain('memory | 25 %, 8 GiB of 32 GiB | ▁▄ ▁ | 2 % to 40 % in 4 min');
     expect(text).toContain('CPU | 12 % |  | ');
   });
 
@@ -280,20 +278,5 @@ describe('the hardware and the time in the overview', () => {
     expect(text).toContain('machine | –');
     expect(text).toContain('processor | – not reported by the firmware');
     expect(text).toContain('memory | ✖ could not be read: no answer');
-  });
-});
-
-describe('a sparkline', () => {
-  it('is from nothing to the most', () => {
-    expect(sparkline([0, 12.5, 50, 99, 100, 400, -3], 100)).toBe('▁▂▅███▁');
-    expect(sparkline([], 100)).toBe('');
-  });
-
-  it('has at most 20 blocks, and loses nothing that stands out', () => {
-    const values = Array.from({ length: 59 }, (_, at) => (at === 3 ? 100 : 0));
-    expect(sparkline(values, 100)).toBe(`▁█${'▁'.repeat(18)}`);
-    for (let length = 1; length <= 200; length += 1) {
-      expect(sparkline(Array(length).fill(1), 100).length).toBeLessThanOrEqual(20);
-    }
   });
 });
