@@ -4,6 +4,7 @@ import type { FolderMistake, MissingPart } from '../domain/drift/drift-state.ts'
 import { valueAt } from '../domain/drift/facts-of.ts';
 import { type Fields, isFields } from '../domain/fields.ts';
 import { userKey } from '../domain/own-keys.ts';
+import { namesUnknownKind } from '../talosctl/validate-configuration.ts';
 import type { GoodFile } from './read-files.ts';
 import { isRunningNodeCalled, type RunningNode } from './running.ts';
 
@@ -183,7 +184,7 @@ function nextStep(words: string, unknownField: string | null): string | undefine
   if (words.includes('JSON6902')) {
     return 'Write it as a strategic merge patch, with the fields as they are in a configuration.';
   }
-  if (unknownField !== null || words.includes('not registered')) {
+  if (unknownField !== null || namesUnknownKind(words)) {
     return 'Correct it, or use a talosctl as new as the Talos that the patch is for.';
   }
   return undefined;

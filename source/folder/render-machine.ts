@@ -5,6 +5,7 @@ import type { RunProgram } from '../talosctl/child.ts';
 import type { Program } from '../talosctl/commands.ts';
 import { readDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { withPrivateFile } from '../talosctl/private-file.ts';
+import { namesUnknownKind } from '../talosctl/validate-configuration.ts';
 import { AppError } from '../text/errors.ts';
 import type { Given } from './given.ts';
 import { acceptedSecrets, withClusterSecrets } from './joining-secrets.ts';
@@ -45,8 +46,9 @@ async function runTalosctl(
     signal,
   });
   const why = whyRendererFailed(answer);
-  if (why !== null) throw new AppError('other', `${what}: ${why}`);
-  return answer.stdout;
+  if (why === null) return answer.stdout;
+  const hint = 'This talosctl does not know that document yet: use one that is as new as the cluster.';
+  throw new AppError('other', `${what}: ${why}`, namesUnknownKind(answer.stderr) ? hint : null);
 }
 
 /**

@@ -194,3 +194,6 @@ export async function validateConfiguration(
   const mistakes = readValidation(stderr, text, secretsOf(text));
   return mistakes.length > 0 ? mistakes : [{ reason: 'talosctl validate refuses it', line: null }];
 }
+
+/** Whether talosctl says that it does not know the kind of a document. */
+export const namesUnknownKind = (stderr: string): boolean => stderr.includes('not registered');

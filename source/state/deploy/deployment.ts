@@ -143,13 +143,7 @@ async function checkAll(
   { withConfiguration }: DeployTools,
   signal: AbortSignal,
 ): Promise<void> {
-  try {
-    for (const machine of machines) await withConfiguration(machine, async () => null, signal);
-  } catch (error) {
-    if (!(error instanceof AppError) || !/not registered/.test(error.message)) throw error;
-    const hint = 'This talosctl does not know that document yet: use one that is as new as the cluster.';
-    throw new AppError(error.kind, error.message, hint);
-  }
+  for (const machine of machines) await withConfiguration(machine, async () => null, signal);
 }
 
 /** @param unfinished - a deployment to resume */
