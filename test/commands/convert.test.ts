@@ -60,10 +60,12 @@ const shown: ShownConversion = {
     file('d.yaml'),
   ],
   machines: [
-    { name: 'a', refused: null, unchecked: null, differs: [] },
-    { name: 'b', refused: 'something is wrong', unchecked: null, differs: [] },
+    { name: 'a', refused: null, unchecked: null },
+    { name: 'b', refused: 'something is wrong', unchecked: null },
   ],
   mistakes: [],
+  unexamined: [],
+  guesses: [],
   unread: [],
   others: [{ file: '../.mise.toml', line: 3, minor: '1.13' }],
 };
@@ -85,7 +87,7 @@ c.yaml
     ---
     kind: EnvironmentConfig
 
-b: talosctl refuses the new configuration: something is wrong
+b: talosctl refuses its current configuration: something is wrong
 talosctl accepts the new configuration of a
 1 file to change by hand
 2 files to change`);
@@ -97,6 +99,16 @@ it('does not take a folder that cannot be read for one that is converted', () =>
   expect(conversionLines(nothing).map(({ text }) => text)).toContain('nothing to convert');
   expect(conversionLines({ ...nothing, mistakes }).map(({ text }) => text)).toContain(
     'no configuration could be read',
+  );
+});
+
+it.each<Partial<ShownConversion>>([
+  { unexamined: ['all.yaml.j2'] },
+  { unread: ['ryzen: timed out'] },
+  { files: [file('a.yaml')], mistakes: [{ file: 'b.yaml', line: 1, reason: 'a tab' }] },
+])('does not say "nothing to convert" with %j', (more) => {
+  expect(conversionLines({ ...shown, files: [], machines: [], ...more }).at(-1)?.text).toBe(
+    'not everything could be examined, so the folder may still have the old form',
   );
 });
 
@@ -112,5 +124,12 @@ it('warns that there is no way back, and of an older talosctl', () => {
 
 it('has no file as JSON', () => {
   expect(conversionJson(shown)).not.toContain('secret');
-  expect(JSON.parse(conversionJson(shown))).toMatchObject({ folder: '/talos', olderThan: '1.13' });
+  expect(JSON.parse(conversionJson(shown))).toMatchObject({
+    folder: '/talos',
+    olderThan: '1.13',
+    machines: [
+      { refused: null, differs: [] },
+      { refused: 'something is wrong', differs: [] },
+    ],
+  });
 });

@@ -43,7 +43,7 @@ it('a practice cluster of Talos 1.14 takes its converted configuration, and make
     talosctlFor: () => talosctl,
   });
   expect(machines).toEqual(
-    ['ryzen', 'intel', 'm1mac'].map((name) => ({ name, refused: null, unchecked: null, differs: [] })),
+    ['ryzen', 'intel', 'm1mac'].map((name) => ({ name, refused: null, unchecked: null })),
   );
   const file = files.find((one) => one.file === 'ryzen.yaml');
   expect(file?.moves.map(({ subsystem }) => subsystem)).toEqual(

@@ -1,5 +1,6 @@
 import { lastValue } from '../../domain/loaded.ts';
 import { outlookLines } from '../../domain/upgrade-k8s/outlook.ts';
+import { unconfirmedPatches } from '../../program/drift/drift.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
@@ -8,12 +9,12 @@ import { finishRun, whenLooked } from '../run/run-flow.ts';
 import type { PlainSession } from '../run/talk.ts';
 import { openTalk } from '../run/talk.ts';
 import { hasUpgraded, updateFolder } from '../run/update-folder.ts';
+import { askAboutPatches } from '../shared/assign-patches.ts';
 import { confirmOverrides } from '../shared/overrides.ts';
 import { withCluster } from '../shared/print.ts';
 import { option } from '../shared/question.ts';
 import { withAllNodes } from '../shared/read-cluster.ts';
 import { finishManifests } from '../upgrade-k8s/manifests.ts';
-import { askAboutPatches } from './assign-patches.ts';
 import type { ApplyRequest } from './command.ts';
 import { planLines, readPlan } from './plan.ts';
 
@@ -34,7 +35,10 @@ async function begin(
   const first = wanted.upgrade ? 'reading the images on the nodes' : 'comparing the nodes with the folder';
   if (!isDone) await dialogue.say([first]);
   const read = await readPlan(engine, opened, wanted);
-  const isAssigned = !wanted.upgrade && read.plan.verdict !== 'ready' && (await askAboutPatches(talk, found));
+  const isAssigned =
+    !wanted.upgrade &&
+    read.plan.verdict !== 'ready' &&
+    (await askAboutPatches(dialogue, await unconfirmedPatches(engine, found)));
   const { request, plan, outlook } = isAssigned ? await readPlan(engine, opened, wanted) : read;
   if (isDone && plan.nodes.length === 0) return exitCodes.healthy;
   await dialogue.say([...(outlook ? outlookLines(outlook) : []), ...planLines(plan, upgrade.shown)]);

@@ -1,16 +1,21 @@
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { changedIn, hasWork, isRefused, type ShownConversion } from '../../domain/convert/conversion.ts';
+import { changedIn, hasProblems, hasWork, type ShownConversion } from '../../domain/convert/conversion.ts';
 import { conversionLines, keptLine, warningLines } from '../../domain/convert/lines.ts';
+import { isGuessed } from '../../domain/drift/assignment.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { type OpenConversion, openConversion } from '../../program/convert/convert.ts';
-import { find } from '../../program/find.ts';
+import { unconfirmedPatches } from '../../program/drift/drift.ts';
+import type { Engine } from '../../program/engine.ts';
+import { type ClusterSetup, find } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { fileWords } from '../../text/file-words.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
+import { askAboutPatches } from '../shared/assign-patches.ts';
+import { openDialogue } from '../shared/open-dialogue.ts';
 import { endWith, findPlainly, openPrint, warn } from '../shared/print.ts';
 import { namedNodes, readCluster } from '../shared/read-cluster.ts';
 import type { ConvertRequest } from './command.ts';
@@ -74,9 +79,18 @@ async function write(
   return exitCodes.healthy;
 }
 
+/** Without an answer, the conversion goes on with cautious guesses. */
+async function settleGuesses(engine: Engine, found: ClusterSetup, shutdown: Shutdown): Promise<void> {
+  const open = await unconfirmedPatches(engine, found);
+  if (!open?.patches.some(isGuessed)) return;
+  const dialogue = openDialogue(shutdown);
+  await askAboutPatches(dialogue, open).finally(dialogue.stop);
+}
+
 function exitCodeOf(shown: ShownConversion): number {
-  if (shown.mistakes.length + shown.unread.length > 0) return exitCodes.nothingRead;
-  return hasWork(shown) ? exitCodes.notHealthy : exitCodes.healthy;
+  if (hasProblems(shown)) return exitCodes.nothingRead;
+  if (hasWork(shown)) return exitCodes.notHealthy;
+  return shown.unexamined.length > 0 ? exitCodes.nothingRead : exitCodes.healthy;
 }
 
 async function convert(
@@ -88,9 +102,8 @@ async function convert(
   const { shown } = conversion;
   const hasChanges = changedIn(shown).length > 0;
   await print(conversionLines(shown).map(({ text }) => text));
-  if (hasChanges && !isDryRun && !shown.machines.some(isRefused))
-    return write(conversion, print, shutdown, demo);
-  if (hasChanges) await print(isDryRun ? warningLines(shown) : ['Nothing was written: see above.']);
+  if (hasChanges && !isDryRun) return write(conversion, print, shutdown, demo);
+  if (hasChanges) await print(warningLines(shown));
   return exitCodeOf(shown);
 }
 
@@ -134,6 +147,7 @@ export async function runConvert(
       const { verifyNodes } = await import('../../program/convert/verify-conversion.ts');
       return verifyNodes(engine, found.stateFolder, namedNodes(verify, engine.store.getState()), print);
     }
+    if (!dryRun) await settleGuesses(engine, found, shutdown);
     return end(await openConversion(found, engine, { only }));
   }, shutdown);
 }

@@ -4,7 +4,7 @@ import { jsonText } from '../shared/print.ts';
 
 /** docs/convert.md lists the fields. */
 export function conversionJson(shown: ShownConversion): string {
-  const { folder, files, machines, mistakes, unread, others } = shown;
+  const { folder, files, machines, mistakes, unexamined, guesses, unread, others } = shown;
   return jsonText({
     folder,
     files: files.map(({ file, moves, stays, change, fixed, byHand }) => ({
@@ -18,8 +18,11 @@ export function conversionJson(shown: ShownConversion): string {
       stays,
       byHand,
     })),
-    machines,
+    // Scripts may read `differs`. What would differ stays in the old form, so there is never any.
+    machines: machines.map((machine) => ({ ...machine, differs: [] })),
     mistakes,
+    unexamined,
+    guesses,
     unread,
     olderThan: firstWithout(shown),
     otherUsers: others,

@@ -20,18 +20,21 @@ export interface ConvertedFile extends FilePlan {
 /** Whether a machine can have its new configuration. */
 export interface MachineProof {
   readonly name: string;
-  /** What talosctl says against it, or why it could not be asked. */
+  /** What talosctl says against the configuration as it is: nothing is written for this machine. */
   readonly refused: string | null;
+  /** Why talosctl could not check the new one. */
   readonly unchecked: string | null;
-  /** Places that would not mean the same; never expected. */
-  readonly differs: readonly string[];
 }
 
 export interface Conversion {
   readonly files: readonly ConvertedFile[];
-  /** Of machines whose files change, also by hand. */
+  /** Of machines whose files change, also by hand, and of those that talosctl refuses. */
   readonly machines: readonly MachineProof[];
   readonly mistakes: readonly FolderMistake[];
+  /** Files that may have more of the old form than could be seen. */
+  readonly unexamined: readonly string[];
+  /** What the folder does not say, and what was assumed instead. */
+  readonly guesses: readonly string[];
 }
 
 /** A place in the repository that uses a talosctl that is too old for the new documents. */
@@ -54,6 +57,6 @@ export const changedIn = ({ files }: Conversion): readonly ConvertedFile[] =>
 export const hasWork = ({ files }: Conversion): boolean =>
   files.some(({ change, byHand }) => change !== null || byHand !== null);
 
-/** Whether a machine may not get its new configuration. */
-export const isRefused = ({ refused, differs }: MachineProof): boolean =>
-  refused !== null || differs.length > 0;
+/** Whether a file or a machine could not be read, or talosctl refuses a configuration as it is. */
+export const hasProblems = ({ mistakes, unread, machines }: ShownConversion): boolean =>
+  mistakes.length + unread.length > 0 || machines.some(({ refused }) => refused !== null);

@@ -3,7 +3,7 @@ import { valueAt } from '../drift/facts-of.ts';
 import { type Fields, isFields } from '../fields.ts';
 import { fieldPath, openOldForm, valueIn } from './old-form.ts';
 import { excludedBy, subsystems } from './rules.ts';
-import type { Context, ConvertedRole, NewDocument, OtherFiles, Subsystem } from './subsystem.ts';
+import type { Context, NewDocument, OtherFiles, Subsystem } from './subsystem.ts';
 
 /** A file of the folder with configurations, or patches for them. */
 export interface FolderFile {
@@ -121,12 +121,12 @@ const otherFiles = (files: readonly FolderFile[]): OtherFiles => ({
  */
 export function attemptsFor(
   file: FolderFile,
-  role: ConvertedRole | null,
+  users: Pick<Context, 'role' | 'bootsWithUki'>,
   earlier: readonly FolderFile[],
   later: readonly FolderFile[],
 ): readonly Attempt[] {
   const context = {
-    role,
+    ...users,
     endpoint: endpointIn(file),
     earlier: otherFiles(earlier),
     others: otherFiles([...earlier, ...later]),

@@ -26,6 +26,12 @@ export const subsystemsIn = ({ places }: Doubt): readonly string[] =>
     .filter(({ takes }) => takes.some((own) => places.some((place) => isWithin(place, own))))
     .map(({ name }) => name);
 
+/** Whether it is about a whole section, so that nobody can say which subsystems the file has there. */
+export function hidesSubsystems({ places }: Doubt): boolean {
+  const all = subsystems.flatMap(({ takes }) => takes);
+  return places.some((place) => !all.includes(place) && all.some((own) => isWithin(own, place)));
+}
+
 /** The places that a text may set, if only the names of its fields are known. */
 export const placesNamed = (names: ReadonlySet<string>): readonly string[] =>
   subsystems.flatMap(({ takes }) => takes).filter((place) => names.has(place.replace(/^.*\./, '')));

@@ -4,8 +4,8 @@ import { counted, listed } from '../words.ts';
 import {
   type ConvertedFile,
   changedIn,
+  hasProblems,
   hasWork,
-  isRefused,
   type MachineProof,
   type ShownConversion,
 } from './conversion.ts';
@@ -60,10 +60,9 @@ function fileLines(files: readonly ConvertedFile[]): readonly ConversionLine[] {
   ]);
 }
 
-function proofLines({ name, refused, unchecked, differs }: MachineProof): readonly string[] {
+function proofLines({ name, refused, unchecked }: MachineProof): readonly string[] {
   return [
-    ...(refused === null ? [] : [`${name}: talosctl refuses the new configuration: ${refused}`]),
-    ...(differs.length === 0 ? [] : [`${name}: would not mean the same: ${differs.join(', ')}`]),
+    ...(refused === null ? [] : [`${name}: talosctl refuses its current configuration: ${refused}`]),
     ...(unchecked === null ? [] : [`${name}: not checked by talosctl: ${unchecked}`]),
   ];
 }
@@ -103,22 +102,27 @@ export function keptLine({ folder }: ShownConversion, copied: readonly string[])
   return names.length === 0 ? [] : [`! A copy is kept of what is not committed: ${names.join(', ')}`];
 }
 
-function whyNoWork({ files, mistakes }: ShownConversion): string {
+function whyNoWork(shown: ShownConversion): string {
+  const { files, mistakes, unexamined } = shown;
   if (files.length === 0 && mistakes.length > 0) return 'no configuration could be read';
   const parts = new Set(files.flatMap(({ stays }) => stays.map(({ subsystem }) => subsystem)));
-  return parts.size === 0
-    ? 'nothing to convert'
-    : `${counted(parts.size, 'part')} in the old form cannot be converted yet, for the reasons above. Talos 1.14 still accepts the old form.`;
+  if (parts.size > 0)
+    return `${counted(parts.size, 'part')} in the old form cannot be converted yet, for the reasons above. Talos 1.14 still accepts the old form.`;
+  return hasProblems(shown) || unexamined.length > 0
+    ? 'not everything could be examined, so the folder may still have the old form'
+    : 'nothing to convert';
 }
 
 /** The plan as lines. */
 export function conversionLines(shown: ShownConversion): readonly ConversionLine[] {
-  const { folder, files, machines } = shown;
+  const { folder, files, machines, unexamined, guesses } = shown;
   const changed = changedIn(shown);
   const byHand = files.filter((file) => file.byHand !== null);
-  const checked = machines.filter((one) => !isRefused(one) && one.unchecked === null).map(({ name }) => name);
+  const checked = machines.filter((one) => (one.refused ?? one.unchecked) === null).map(({ name }) => name);
   const summary = [
     '',
+    ...guesses.map((guess) => `assumed: ${guess}`),
+    ...unexamined.map((file) => `${file}: not fully examined, because its template inserts whole sections`),
     ...machines.flatMap(proofLines),
     ...(checked.length === 0 ? [] : [`talosctl accepts the new configuration of ${listed(checked)}`]),
     ...(byHand.length === 0 ? [] : [`${counted(byHand.length, 'file')} to change by hand`]),

@@ -64,15 +64,15 @@ function matchFor(old: OldForm, { earlier, isFirst }: Context): string | undefin
 
 /**
  * With the new document, GRUB always takes the kernel arguments from the image (installer/install.go), including its platform.
- * Secure Boot does not use GRUB.
+ * systemd-boot always does (only bootloader/grub reads the switch), and Secure Boot has no other boot loader.
  */
-function keepsKernelArguments(old: OldForm, { others }: Context): boolean {
+function keepsKernelArguments(old: OldForm, { others, bootsWithUki }: Context): boolean {
   const all = (name: string): readonly unknown[] =>
     [old.at(install).read(name), ...others.values(`${install}.${name}`)].filter((one) => one !== undefined);
   const [switches, images] = [all('grubUseUKICmdline'), all('image')];
   const isTrue = switches.length > 0 && switches.every((one) => one === true);
   const isSecureBoot = images.length > 0 && images.every((one) => /installer-secureboot\//.test(String(one)));
-  return isTrue || isSecureBoot || others.has('UnattendedInstallConfig');
+  return isTrue || isSecureBoot || bootsWithUki === true || others.has('UnattendedInstallConfig');
 }
 
 /** types/runtime/unattended_install.go */
@@ -87,8 +87,12 @@ export const ofInstall: Subsystem = {
       );
     }
     if (!keepsKernelArguments(old, context)) {
+      const other =
+        context.bootsWithUki === null
+          ? ', or run convert against the cluster, which detects systemd-boot'
+          : '';
       old.refuse(
-        `a machine that boots with GRUB would get the kernel arguments of the installer image at its next upgrade: to accept that, set ${install}.grubUseUKICmdline to true`,
+        `a machine that boots with GRUB would get the kernel arguments of the installer image at its next upgrade: to accept that, set ${install}.grubUseUKICmdline to true${other}`,
       );
     }
     // Talos ignores it.

@@ -12,6 +12,8 @@ export interface ConvertedMachine {
   readonly role: ConvertedRole | null;
   /** The Talos that it runs; null if unknown. */
   readonly version: string | null;
+  /** It boots with systemd-boot and not with GRUB; undefined if it did not say. */
+  readonly bootsWithUki?: boolean | undefined;
   /** What its configuration is made of, in the order in which that is merged. */
   readonly files: readonly string[];
   /** The program that makes its configuration from the files, if that is not talosctl. */
@@ -79,6 +81,11 @@ function againstDoubts(one: Attempt, files: readonly PlannedFile[]): Cause | nul
 function roleOf(users: readonly ConvertedMachine[]): ConvertedRole | null {
   const roles = new Set(users.map(({ role }) => role));
   return roles.size === 1 ? ([...roles][0] ?? null) : null;
+}
+
+function allBootWithUki(users: readonly ConvertedMachine[]): boolean | null {
+  if (users.some(({ bootsWithUki }) => bootsWithUki === false)) return false;
+  return users.every(({ bootsWithUki }) => bootsWithUki) || null;
 }
 
 /** Why the machines that use the file cannot have it in the new form. */
@@ -211,7 +218,8 @@ export function planConversion(
     const earlier = files.filter((one) => before.includes(one.file));
     const after = users.flatMap((machine) => machine.files.slice(machine.files.indexOf(file.file) + 1));
     const later = files.filter((one) => after.includes(one.file));
-    return attemptsFor(file, roleOf(users), earlier, later).map((one) => {
+    const known = { role: roleOf(users), bootsWithUki: allBootWithUki(users) };
+    return attemptsFor(file, known, earlier, later).map((one) => {
       const own = (reason: string | null | undefined): Cause | null =>
         reason ? { file: file.file, reason } : null;
       const cause =

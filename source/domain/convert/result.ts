@@ -129,8 +129,9 @@ export function planLike(
   machine: Omit<ConvertedMachine, 'files'>,
 ): FilePlan | null {
   const file = { file: machine.name, documents: node };
-  const plan = (only: readonly string[]): FilePlan | undefined =>
-    planConversion([file], [{ ...machine, files: [file.file] }], only)[0];
+  // A folder with UnattendedInstallConfig asks for the kernel arguments of the image, whatever the boot loader is.
+  const user = { ...machine, bootsWithUki: true, files: [file.file] };
+  const plan = (only: readonly string[]): FilePlan | undefined => planConversion([file], [user], only)[0];
   const main = folder.find(isMain)?.value ?? {};
   const like = plan(subsystems.map(({ name }) => name))?.moves.filter(
     ({ documents, places }) =>

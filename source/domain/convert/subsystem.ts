@@ -22,6 +22,8 @@ export interface OtherFiles {
 export interface Context {
   /** The type of the machines that use the file; null if they are of both types. */
   readonly role: ConvertedRole | null;
+  /** All of these machines boot with systemd-boot; null if one did not say. */
+  readonly bootsWithUki: boolean | null;
   /**
    * No file that is merged before has anything of the subsystem, in either form. What Talos adds to the old form by itself is written
    * there, and only there.

@@ -1,4 +1,6 @@
-/** A template without what its conditions and loops decide. */
+import { onlyLines, scanTemplate } from '../forms/fill.ts';
+
+/** A template without its loops, and without the conditions that do not hold for all its machines. */
 interface Unconditional {
   /** With the same lines. */
   readonly text: string;
@@ -6,11 +8,6 @@ interface Unconditional {
   readonly places: readonly string[];
 }
 
-const comment = /\{#[\s\S]*?#\}|\{\{-?\s*\/\*[\s\S]*?\*\/\s*-?\}\}/g;
-const statement =
-  /\{%[-+]?\s*(\w+)[\s\S]*?%\}|\{\{-?\s*((?:if|else|end|range|with|define|block|template)\b|\$\w+\s*:?=)[\s\S]*?\}\}/g;
-const opening = /^(?:if|for|range|with|define|block|macro|call|filter|raw)$/;
-const including = /^(?:include|extends|template)$/;
 const field = /^["']?([\w./-]+)["']?\s*:(?:\s|$)/;
 
 /** The entries of a list may be indented like its name. */
@@ -18,27 +15,24 @@ const depthOf = (line: string): number => line.search(/\S/) + (/^\s*-/.test(line
 
 const isEmpty = (line: string): boolean => /^\s*(?:#|$)/.test(line);
 
-const onlyLines = (text: string): string => text.replace(/[^\n]/g, '');
-
-/** The text without its statements, and the numbers of the lines that have something inside a block. null if it includes other files. */
+/** The text without its statements, and the numbers of the lines that may not apply. null if it includes other files. */
 function withoutStatements(
   template: string,
+  certain: readonly boolean[],
 ): { lines: readonly string[]; inside: ReadonlySet<number> } | null {
+  const pieces = scanTemplate(template, new Map());
+  if (!pieces) return null;
   const inside = new Set<number>();
-  let [depth, at, text] = [0, 0, ''];
-  for (const match of template.matchAll(statement)) {
-    const between = template.slice(at, match.index);
+  let text = '';
+  for (const [at, piece] of pieces.entries()) {
+    const applies = piece.applies || (certain.length === pieces.length && certain[at]);
     const first = text.split('\n').length - 1;
-    for (const [index, line] of between.split('\n').entries()) {
-      if (depth > 0 && line.trim() !== '') inside.add(first + index);
+    for (const [index, line] of piece.text.split('\n').entries()) {
+      if (!applies && line.trim() !== '') inside.add(first + index);
     }
-    const word = match[1] ?? match[2] ?? '';
-    depth += word.startsWith('end') ? -1 : Number(opening.test(word));
-    if (depth < 0 || including.test(word)) return null;
-    text += between + onlyLines(match[0]);
-    at = match.index + match[0].length;
+    text += piece.text + onlyLines(piece.tag);
   }
-  return depth === 0 ? { lines: (text + template.slice(at)).split(/\r?\n/), inside } : null;
+  return { lines: text.split(/\r?\n/), inside };
 }
 
 /** The kind of the document that has this line; undefined for the main document. */
@@ -77,9 +71,14 @@ function pathsOf(lines: readonly string[]): readonly (readonly (string | undefin
 /** An expression in place of fields. */
 const isExpansion = (line: string): boolean => /^\s*\{\{.*\}\}\s*$/.test(line) && !/\}\}["']?\s*:/.test(line);
 
-/** Finds the place of each conditional line by its indentation, because a template is not YAML yet. */
-export function withoutConditions(template: string): Unconditional {
-  const read = withoutStatements(template.replace(comment, onlyLines));
+/**
+ * Finds the place of each conditional line by its indentation, because a template is not YAML yet.
+ * A branch that no machine takes counts too: advice to remove its setting would remove that branch.
+ *
+ * @param certain - for each piece of the template, whether all its machines get that
+ */
+export function withoutConditions(template: string, certain: readonly boolean[] = []): Unconditional {
+  const read = withoutStatements(template, certain);
   if (!read) return { text: '', places: [''] };
   const places = new Set<string>();
   const paths = pathsOf(read.lines);

@@ -1,5 +1,6 @@
 import { stringify } from 'yaml';
 import type { ByHand, Conversion, ConvertedFile, MachineProof } from '../../domain/convert/conversion.ts';
+import { hidesSubsystems } from '../../domain/convert/doubts.ts';
 import { fieldPath, valueIn } from '../../domain/convert/old-form.ts';
 import { type ConvertedMachine, type FilePlan, planConversion } from '../../domain/convert/plan.ts';
 import { converted, merged, prove } from '../../domain/convert/result.ts';
@@ -108,7 +109,7 @@ async function proofFor(
   machine: ConvertedMachine,
   texts: Planned,
   { publicKeyOf, judge, isWritten }: Prover,
-): Promise<MachineProof | { readonly kept: Kept } | null> {
+): Promise<MachineProof | { readonly kept: Kept; readonly refused?: string | undefined } | null> {
   const own = machine.files.flatMap((name) => texts.filter(([{ file }]) => file === name));
   const plans = own.map(([, plan]) => plan);
   const moved = [...new Set(plans.flatMap(({ moves }) => moves.map(({ subsystem }) => subsystem)))];
@@ -134,8 +135,8 @@ async function proofFor(
     afterOnly: (only) => merged(resultOf(planConversion(files, [machine], only))),
   });
   return 'blamed' in verdict
-    ? { kept: keeping(verdict.blamed, verdict.reason) }
-    : { name: machine.name, refused: null, differs: [], ...verdict };
+    ? { kept: keeping(verdict.blamed, verdict.reason), refused: verdict.refused }
+    : { name: machine.name, refused: null, ...verdict };
 }
 
 /** Plans, and plans again without what would not mean the same for a machine, or what talosctl refuses. */
@@ -153,7 +154,10 @@ async function planProved(
       const rest = files.map((file) =>
         machine.files.includes(file.file) ? withKept(file, proof.kept) : file,
       );
-      return planProved(rest, prover);
+      const again = await planProved(rest, prover);
+      const { refused } = proof;
+      if (refused === undefined) return again;
+      return { ...again, proofs: [{ name: machine.name, refused, unchecked: null }, ...again.proofs] };
     }
     proofs.push(proof);
   }
@@ -192,7 +196,7 @@ export async function convertFolder(
   only: readonly string[] | null,
   tools: ConvertTools,
 ): Promise<Conversion> {
-  const { machines, mistakes } = source;
+  const { machines, mistakes, guesses = [] } = source;
   const prover = { machines, publicKeyOf: tools.publicKeyOf, judge: createJudge(tools) };
   const written = await planProved(besideJsonPatches(source), {
     ...prover,
@@ -220,8 +224,10 @@ export async function convertFolder(
     machines: machines.flatMap(({ name }, index) => {
       if (machines.findIndex((one) => one.name === name) < index) return [];
       const own = proofs.filter((one) => one.name === name);
-      return own.find(({ unchecked }) => unchecked !== null) ?? own[0] ?? [];
+      return own.find(({ refused, unchecked }) => (refused ?? unchecked) !== null) ?? own[0] ?? [];
     }),
     mistakes,
+    unexamined: source.files.filter(({ doubts }) => doubts?.some(hidesSubsystems)).map(({ file }) => file),
+    guesses,
   };
 }

@@ -35,7 +35,12 @@ interface Case {
 /** Why talosctl could not check it, with null if it accepts it; or the subsystems that must stay. */
 type Verdict =
   | { readonly unchecked: string | null }
-  | { readonly blamed: readonly string[]; readonly reason: string };
+  | {
+      readonly blamed: readonly string[];
+      readonly reason: string;
+      /** The words of talosctl, if it refuses the configuration even before the conversion. */
+      readonly refused?: string | undefined;
+    };
 
 export type Judge = (one: Case) => Promise<Verdict>;
 
@@ -134,7 +139,7 @@ export function createJudge({ talosctlFor, run, signal, isQuick }: JudgeTools): 
     if (isUnknown(before))
       return { unchecked: `it has values that only another program knows: ${reasons[0]}` };
     const reason = `talosctl refuses the configuration of ${machine.name} even before the conversion: ${reasons[0]}`;
-    return isWritten ? { blamed: moved, reason } : { unchecked: reason };
+    return isWritten ? { blamed: moved, reason, refused: reasons[0] } : { unchecked: reason };
   }
 
   return async (given) => {

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { valuesByPlace } from '../../domain/convert/doubts.ts';
 import type { ConvertedMachine, PlannedFile } from '../../domain/convert/plan.ts';
-import type { PatchAnswers } from '../../domain/drift/assignment.ts';
+import { assignmentLines, isGuessed, type PatchAnswers } from '../../domain/drift/assignment.ts';
 import type { FolderConfiguration, FolderMistake } from '../../domain/drift/drift-state.ts';
 import { valueAt } from '../../domain/drift/facts-of.ts';
 import { type MatchedNode, matchNodes } from '../../domain/drift/match-nodes.ts';
@@ -12,22 +12,24 @@ import { AppError } from '../../text/errors.ts';
 import type { FormNode } from '../forms/form.ts';
 import { readForm, readFormFiles } from '../forms/registry.ts';
 import { contractOf } from '../given.ts';
-import { readPatchFolder } from '../heap/read-heap.ts';
+import { isWidened, readPatchFolder } from '../heap/read-heap.ts';
 import { acceptedBundle, bundleIn } from '../joining-secrets.ts';
 import { listFiles } from '../list-files.ts';
 import { likelyTarget, patchesFor } from '../patches.ts';
 import { isEncrypted, type PlainFolder } from '../plain.ts';
 import { createFileReader, type GoodFile, isGood, type ReadFile } from '../read-files.ts';
 import type { RenderTools } from '../render-machine.ts';
-import { isRunningNodeCalled, type RunningCluster } from '../running.ts';
+import { isRunningNodeCalled, type RunningCluster, type RunningNode } from '../running.ts';
 import { hasSignature, withoutSignature } from '../sops.ts';
 import { isOfTalos, wholeConfigurations, whyNone } from '../whole.ts';
 import { basesFor } from './generated-base.ts';
+import { cautiousContract, possibleMachines } from './possible-machines.ts';
 import { asJsonPatch, readTool } from './tool-folder.ts';
 
-export interface ConvertedNode extends MatchedNode {
-  readonly version: string | null;
-}
+/** What only the machine itself can say. */
+export type Reported = Pick<ConvertedMachine, 'version' | 'bootsWithUki'>;
+
+export type ConvertedNode = MatchedNode & Reported;
 
 export interface SourceFile extends PlannedFile {
   /** null if it is no file of its own. */
@@ -44,12 +46,12 @@ export interface SourceFolder {
   readonly files: readonly SourceFile[];
   readonly machines: readonly ConvertedMachine[];
   readonly mistakes: readonly FolderMistake[];
+  readonly guesses?: readonly string[];
 }
 
-export interface ReadOptions {
+export interface ReadOptions extends Pick<RunningCluster, 'ask' | 'askAll'> {
   /** The running machines; null: the folder alone is read, and all run this version. */
   readonly nodes: readonly ConvertedNode[] | { readonly version: string };
-  readonly ask: RunningCluster['ask'];
   readonly tools: RenderTools;
   /** Which nodes get which patch, as far as config.json says. */
   readonly answers?: PatchAnswers | undefined;
@@ -139,6 +141,7 @@ async function readWhole(files: readonly ReadFile[], options: ReadOptions): Prom
       name: nameOf(node),
       role: node.role,
       version: node.version,
+      bootsWithUki: node.bootsWithUki,
       files: isComplete(file) ? [file, ...shared] : [...shared, file],
     }));
   });
@@ -147,22 +150,34 @@ async function readWhole(files: readonly ReadFile[], options: ReadOptions): Prom
   return { files: [...sources, ...broken.map(({ file }) => unreadSource(file))], machines, mistakes };
 }
 
+/** The Talos version that the cluster was created with. */
+async function contractFor(plain: PlainFolder, { nodes, ask, tools }: ReadOptions): Promise<string> {
+  if (plain.written.talosVersion) return plain.written.talosVersion;
+  if (isAlone(nodes)) return cautiousContract(plain.patches);
+  const answer = await ask(tools.signal);
+  if (!('why' in answer)) return contractOf(answer.documents, answer.talos);
+  const message = `The version that the cluster was created with is unknown: ${answer.why}.`;
+  throw new AppError('configuration', message, 'Write it to cluster.yaml: talosVersion, e.g. v1.13.');
+}
+
+function guessesIn(
+  { assignments, written }: PlainFolder,
+  contract: string,
+  { nodes }: ReadOptions,
+): readonly string[] {
+  const guessed = (assignments?.patches ?? [])
+    .filter(isGuessed)
+    .map((one) => (isWidened(one) ? ({ ...one, nodes: 'all', by: { kind: 'nothing' } } as const) : one));
+  const created = `the cluster was created with Talos ${contract} (talosVersion in cluster.yaml sets this)`;
+  return [...(isAlone(nodes) && !written.talosVersion ? [created] : []), ...assignmentLines(guessed)];
+}
+
 async function readPlain(plain: PlainFolder, options: ReadOptions): Promise<SourceFolder> {
-  const { nodes, ask, tools } = options;
-  if (isAlone(nodes)) {
-    const hint = 'Leave --offline out, so that the machines are asked.';
-    throw new AppError('configuration', 'Patches do not say which machines there are.', hint);
-  }
-  const answer = plain.written.talosVersion ? null : await ask(tools.signal);
-  if (answer && 'why' in answer) {
-    const hint = 'Write it to cluster.yaml: talosVersion, e.g. v1.13.';
-    throw new AppError(
-      'configuration',
-      `The version that the cluster was created with is unknown: ${answer.why}.`,
-      hint,
-    );
-  }
-  const contract = plain.written.talosVersion ?? (answer ? contractOf(answer.documents, answer.talos) : '');
+  const { nodes: given, tools } = options;
+  const nodes: readonly (RunningNode & Reported & { readonly name: string })[] = isAlone(given)
+    ? possibleMachines(plain.patches).map((node) => ({ ...node, version: given.version }))
+    : given.map((node) => ({ ...node, name: nameOf(node) }));
+  const contract = await contractFor(plain, options);
   const needsOthers =
     plain.secrets.isAbsent ||
     plain.secrets.problem !== undefined ||
@@ -170,9 +185,10 @@ async function readPlain(plain: PlainFolder, options: ReadOptions): Promise<Sour
     acceptedBundle(bundleIn(plain.secrets.documents)) !== null;
   const bases = await basesFor(contract, needsOthers ? null : plain.secrets.path, tools);
   const machines = nodes.map((node) => ({
-    name: nameOf(node),
+    name: node.name,
     role: node.role,
     version: node.version,
+    bootsWithUki: node.bootsWithUki,
     files: [
       ...(node.role ? [bases[node.role].file] : []),
       ...patchesFor(plain.patches, node).map(({ file }) => file),
@@ -191,19 +207,21 @@ async function readPlain(plain: PlainFolder, options: ReadOptions): Promise<Sour
     ],
     machines,
     mistakes: plain.mistakes,
+    guesses: guessesIn(plain, contract, options),
   };
 }
 
-function versionOf({ name, addresses, role, isForRole }: FormNode, { nodes }: ReadOptions): string | null {
-  if (isAlone(nodes)) return nodes.version;
-  const versions = nodes
-    .filter((one) =>
-      isForRole ? one.role === role : isRunningNodeCalled(one, name) || addresses.includes(one.address),
-    )
-    .map(({ version }) => version);
+function reportedBy({ name, addresses, role, isForRole }: FormNode, { nodes }: ReadOptions): Reported {
+  if (isAlone(nodes)) return nodes;
+  const own = nodes.filter((one) =>
+    isForRole ? one.role === role : isRunningNodeCalled(one, name) || addresses.includes(one.address),
+  );
   // The oldest one decides which documents all of them know.
-  const known = versions.filter((version) => version !== null).sort(compareVersions);
-  return known.length === versions.length ? (known[0] ?? null) : null;
+  const known = own.flatMap(({ version }) => version ?? []).sort(compareVersions);
+  return {
+    version: known.length === own.length ? (known[0] ?? null) : null,
+    bootsWithUki: (own.find(({ bootsWithUki }) => !bootsWithUki) ?? own[0])?.bootsWithUki,
+  };
 }
 
 /**
@@ -215,11 +233,15 @@ export async function readSourceFolder(folder: string, options: ReadOptions): Pr
   const { signal } = options.tools;
   const found = await readFormFiles(folder, signal);
   const form = found && readForm(found.files);
-  if (form) return readTool(form, found.files, (node) => versionOf(node, options), options.tools);
+  if (form) return readTool(form, found.files, (node) => reportedBy(node, options), options.tools);
   const list = await listFiles(folder, /\.ya?ml$/i, signal);
   if ('problem' in list) throw new AppError('configuration', `${folder} cannot be read: ${list.problem}`);
   const files = await createFileReader()(list.files, signal);
-  const known = { nodes: isAlone(options.nodes) ? [] : options.nodes, answers: options.answers ?? {} };
+  const known = {
+    ...options,
+    nodes: isAlone(options.nodes) ? [] : options.nodes,
+    answers: options.answers ?? {},
+  };
   const plain = await readPatchFolder(folder, files, list.mistakes, { ...known, isCautious: true }, signal);
   const source = await (plain ? readPlain(plain, options) : readWhole(files, options));
   return { ...source, mistakes: [...list.mistakes, ...source.mistakes] };

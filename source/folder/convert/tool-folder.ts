@@ -4,6 +4,7 @@ import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
 import { valueAt } from '../../domain/drift/facts-of.ts';
 import { openText } from '../../domain/drift/open-values.ts';
 import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
+import { AppError } from '../../text/errors.ts';
 import type { FolderForm, FormFiles, FormNode } from '../forms/form.ts';
 import type { Layer, Subject } from '../forms/layer.ts';
 import type { RenderTools } from '../render-machine.ts';
@@ -12,7 +13,7 @@ import { isOfTalos } from '../whole.ts';
 import { withoutConditions } from './conditions.ts';
 import { basesFor, lastOldContract } from './generated-base.ts';
 import { mask } from './masked.ts';
-import type { SourceFile, SourceFolder } from './read-folder.ts';
+import type { Reported, SourceFile, SourceFolder } from './read-folder.ts';
 
 type Documents = readonly ConfigurationDocument[];
 
@@ -24,13 +25,20 @@ const mainValues = (documents: Documents) =>
 /** A file that is one patch, as it is written; null if it is something else, such as the main file of the tool. */
 function asWritten(
   original: string,
-  hasTwoDollars: boolean,
-): Pick<SourceFile, 'text' | 'documents' | 'doubts'> | null {
-  const { text, places } = withoutConditions(original);
+  { fixed, hasTwoDollars }: { readonly fixed: string; readonly hasTwoDollars: boolean },
+  certain: readonly boolean[],
+): Pick<SourceFile, 'text' | 'documents' | 'doubts' | 'fixed'> | null {
+  const { text, places } = withoutConditions(original, certain);
   const masked = mask(hasTwoDollars ? text.replaceAll('$$', '$') : text);
   const read = masked && readDocuments(masked.text);
   if (!read || !('documents' in read) || !read.documents.every(isOfTalos)) return null;
-  return { text, documents: withoutSignature(read.documents), doubts: [{ places, reason: inTemplate }] };
+  const hasDecided = text !== withoutConditions(original).text;
+  return {
+    text,
+    documents: withoutSignature(read.documents),
+    doubts: [{ places, reason: inTemplate }],
+    fixed: hasDecided ? `${fixed} (put the condition of a setting around its new document too)` : fixed,
+  };
 }
 
 /** What is unknown of a patch that was filled in for one machine, or not read at all. */
@@ -40,11 +48,23 @@ function unknownIn({ documents, sets, isUnread }: Layer): readonly string[] {
   return [...placesNamed(sets), ...open.map(([place]) => place)];
 }
 
+const whyUnknown = ({ isUnread, whyUnread }: Layer): string =>
+  whyUnread ?? (isUnread ? 'it is unclear what the template sets for which machine' : inTemplate);
+
+const programOf = ({ program }: FolderForm): string => program.command[0] ?? 'Jinja';
+
 const renderedBy = (program: string): string =>
   `${program || 'another program'} renders this file${program === 'talhelper' ? ' (update it to 3.1.17 first)' : ''}`;
 
+/** For each piece of a template, whether all machines that use the file get it. */
+function certainIn(file: string, { nodes }: FolderForm): readonly boolean[] {
+  const all = nodes.flatMap(({ layers }) => layers.filter((layer) => layer.file === file));
+  return all[0]?.certain?.map((_, at) => all.every(({ certain }) => certain?.[at])) ?? [];
+}
+
 /** A patch of a tool: a file of its own, or a text in another file. */
-function layerSource(layer: Layer, files: FormFiles, program: string, node: FormNode): SourceFile {
+function layerSource(layer: Layer, files: FormFiles, form: FolderForm, node: FormNode): SourceFile {
+  const program = programOf(form);
   const { file, documents, isEncrypted, isUnread, lineOf, sets } = layer;
   const hidden = { path: null, text: null, isByHand: false, documents };
   if (layer.mistake) return { ...hidden, file, isUnread: true };
@@ -58,11 +78,12 @@ function layerSource(layer: Layer, files: FormFiles, program: string, node: Form
   if (isUnread && sets.has('op') && sets.has('path'))
     return { ...own, file: `${file}, JSON patch`, ...asJsonPatch(placesNamed(sets)) };
   const original = files.get(file);
-  const written = original === undefined || isUnread ? null : asWritten(original, hasTwoDollars);
+  const certain = certainIn(file, form);
+  const written = original === undefined || isUnread ? null : asWritten(original, own, certain);
   if (written) return { ...own, file, ...written };
   const line = lineOf({ kind: documents[0]?.kind ?? 'v1alpha1', name: documents[0]?.name ?? null }, []);
-  const conditional = original === undefined ? [] : withoutConditions(original).places;
-  const reason = isUnread ? 'it is unclear what the template sets for which machine' : inTemplate;
+  const conditional = original === undefined ? [] : withoutConditions(original, certain).places;
+  const reason = whyUnknown(layer);
   const doubts = [{ places: [...unknownIn(layer), ...conditional.filter(isPlace)], reason }];
   return { ...own, file: line === null ? file : `${file}, line ${line}`, doubts };
 }
@@ -116,10 +137,10 @@ const isWhole = ({ documents, doubts = [] }: SourceFile): boolean =>
 export async function readTool(
   form: FolderForm,
   files: FormFiles,
-  versionOf: (node: FormNode) => string | null,
+  reportedBy: (node: FormNode) => Reported,
   tools: RenderTools,
 ): Promise<SourceFolder> {
-  const [program = 'Jinja'] = form.program.command;
+  const program = programOf(form);
   const sources = new Map<string, SourceFile>();
   const bases = new Map<string, ReturnType<typeof basesFor>>();
 
@@ -133,7 +154,7 @@ export async function readTool(
 
   const machines: ConvertedMachine[] = [];
   for (const node of form.nodes) {
-    const layers = node.layers.map((layer) => layerSource(layer, files, program, node));
+    const layers = node.layers.map((layer) => layerSource(layer, files, form, node));
     const own = [
       ...(layers.some(isWhole) ? [] : [await baseOf(node)]),
       ...(program === 'talhelper' ? [talhelperSource(node)] : []),
@@ -141,8 +162,13 @@ export async function readTool(
     ];
     for (const one of own) sources.set(one.file, joinedSource(sources.get(one.file), one));
     const names = [...new Set(own.map(({ file }) => file))];
-    machines.push({ name: node.name, role: node.role, version: versionOf(node), files: names, program });
+    machines.push({ name: node.name, role: node.role, ...reportedBy(node), files: names, program });
   }
   const mistakes = form.nodes.flatMap(({ layers }) => layers.flatMap(({ mistake }) => mistake ?? []));
+  if (machines.length + form.mistakes.length === 0)
+    throw new AppError(
+      'configuration',
+      `No machine was found in this folder of ${program}, so nothing was examined.`,
+    );
   return { files: [...sources.values()], machines, mistakes: [...form.mistakes, ...mistakes] };
 }

@@ -10,10 +10,12 @@ export interface Filled {
   readonly text: string;
   /** Parts that may apply or not: loops, and conditions that cannot be decided. */
   readonly left: string;
+  /** For each of its pieces, whether that certainly applies. */
+  readonly certain?: readonly boolean[];
 }
 
 /** Only its line breaks, so that the lines below keep their numbers. */
-const onlyLines = (text: string): string => text.replace(/[^\n]/g, '');
+export const onlyLines = (text: string): string => text.replace(/[^\n]/g, '');
 
 /** Replaces `$NAME` and `${NAME}`; `$$` is a dollar. What is not known stays open. */
 export const fillVariables = (text: string, names: ReadonlyMap<string, string>): string =>
@@ -110,34 +112,56 @@ const withValues = (text: string, names: Names): string =>
     return value === undefined || typeof value === 'object' ? openText + onlyLines(all) : String(value);
   });
 
-/** Reads a template of Go or Jinja, with the conditions that these names decide. null if only the program can read it. */
-export function fillTemplate(original: string, names: Names): Filled | null {
-  const own = new Map(names);
+/** The text of a template up to a statement, or up to its end. */
+interface Piece {
+  readonly text: string;
+  /** null: only the program knows. */
+  readonly applies: boolean | null;
+  /** The statement after it; empty at the end. */
+  readonly tag: string;
+  /** Whether that statement ends a block. */
+  readonly isClosed: boolean;
+  /** The names that are known in it. */
+  readonly names: Names;
+}
+
+/** Splits a template of Go or Jinja at its statements, without its comments. null if only the program can read it. */
+export function scanTemplate(original: string, given: Names): readonly Piece[] | null {
   const source = original.replace(comment, onlyLines);
+  const own = new Map(given);
+  const pieces: Piece[] = [];
   let blocks: readonly Block[] = [];
-  let [at, text, left] = [0, '', ''];
-
-  function take(part: string, applies: boolean | null): void {
-    text += applies ? withValues(part, own) : onlyLines(part);
-    left += applies === null ? part : onlyLines(part);
-  }
-
+  let at = 0;
   for (const match of source.matchAll(statement)) {
     const [word, rest] = [match[1] ?? match[3] ?? '', match[2] ?? match[4] ?? ''];
-    const before = appliesIn(blocks);
-    take(source.slice(at, match.index), before);
-    at = match.index + match[0].length;
-    const holds = word.endsWith('if') ? decideCondition(rest, languageOf(match[0]), own) : null;
+    const [tag, text, applies] = [match[0], source.slice(at, match.index), appliesIn(blocks)];
+    const holds = word.endsWith('if') ? decideCondition(rest, languageOf(tag), own) : null;
     const next = blocksAfter(blocks, word, rest, holds);
     if (next === null) return null;
-    if (word === 'set') assign(own, rest, before);
-    if (before && next.length >= blocks.length)
-      text = openedAt(text, appliesIn(next), source.slice(0, match.index), source.slice(at));
-    blocks = next;
-    take(match[0], false);
+    pieces.push({ text, applies, tag, isClosed: next.length < blocks.length, names: new Map(own) });
+    if (word === 'set') assign(own, rest, applies);
+    [blocks, at] = [next, match.index + tag.length];
   }
-  take(source.slice(at), true);
-  return blocks.length === 0 ? { text, left } : null;
+  const last = { text: source.slice(at), applies: true, tag: '', isClosed: true, names: own };
+  return blocks.length === 0 ? [...pieces, last] : null;
+}
+
+const sourceOf = (pieces: readonly Piece[]): string => pieces.map(({ text, tag }) => text + tag).join('');
+
+/** Reads a template with the conditions that these names decide. null if only the program can read it. */
+export function fillTemplate(original: string, known: Names): Filled | null {
+  const pieces = scanTemplate(original, known);
+  if (pieces === null) return null;
+  let [text, left] = ['', ''];
+  for (const [index, { text: own, applies, tag, isClosed, names }] of pieces.entries()) {
+    text += applies ? withValues(own, names) : onlyLines(own);
+    const rest = pieces.slice(index + 1);
+    if (applies && !isClosed)
+      text = openedAt(text, rest[0]?.applies ?? null, sourceOf(pieces.slice(0, index)) + own, sourceOf(rest));
+    text += onlyLines(tag);
+    left += (applies === null ? own : onlyLines(own)) + onlyLines(tag);
+  }
+  return { text, left, certain: pieces.map(({ applies }) => applies === true) };
 }
 
 /** The lines "NAME=value" or "NAME: value" of a file, with the line of each. */

@@ -12,6 +12,8 @@ export type OwnPlaces = Readonly<Partial<Record<Subject, FolderPlace | undefined
 /** The entry of one machine. */
 export interface FormNode {
   readonly name: string;
+  /** A variable hides all or part of its host name, so `name` only describes it. */
+  readonly isNameHidden?: boolean;
   /** What the folder's program calls it. */
   readonly id: string;
   readonly addresses: readonly string[];

@@ -22,6 +22,10 @@ export interface Layer {
   readonly isEncrypted: boolean;
   /** Only the folder's program can read it. */
   readonly isUnread?: true;
+  /** Why that is, if it is no template. */
+  readonly whyUnread?: string;
+  /** For each piece of its template, whether that certainly applies to the machine. */
+  readonly certain?: readonly boolean[] | undefined;
   /** The first line in a loop, or under a condition that cannot be decided. */
   readonly undecidedLine?: number;
   readonly lineOf: LineFinder;
@@ -56,7 +60,7 @@ export function layerOf(file: string, filled: Filled | null, original: string, f
   const below = (line: number): number => line + firstLine - 1;
   const unread = { ...nothing, file, sets: namesIn(original), isUnread: true } as const;
   if (filled === null || isJsonPatch(filled.text)) return unread;
-  const { text, left } = filled;
+  const { text, left, certain } = filled;
   const read = readDocuments(text);
   if (!('documents' in read)) {
     // What a template puts there may be more than a value.
@@ -71,6 +75,7 @@ export function layerOf(file: string, filled: Filled | null, original: string, f
     file,
     documents: withoutSignature(read.documents),
     sets: namesIn(left),
+    certain,
     ...(undecided !== -1 && { undecidedLine: below(undecided + 1) }),
     isEncrypted: hasSignature(read.documents),
     lineOf(...field) {

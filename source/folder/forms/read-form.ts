@@ -78,6 +78,7 @@ const outputFor = (node: FormNode, outputs: readonly RenderOutput[]): RenderOutp
   outputs.find(({ name }) => name.endsWith(`-${node.name}`));
 
 function renamed(node: FormNode, { hostname, address }: RunningNode): readonly FolderNote[] {
+  if (node.isNameHidden) return [];
   if (hostname === null || isRunningNodeCalled({ hostname, address, role: null }, nameOf(node))) return [];
   return [
     {
@@ -110,7 +111,9 @@ function formEntries(
   const used = form.nodes.filter(
     ({ isForRole, role }) => !isForRole || running.length === 0 || running.some((one) => one.role === role),
   );
-  const made = used.map((node): FormEntries => {
+  // The output of the program has the real names.
+  const named = used.filter(({ isNameHidden }) => !isNameHidden || outputs.length === 0);
+  const made = named.map((node): FormEntries => {
     const machine = runningFor(node, form, running);
     const output = outputFor(node, outputs);
     const its = {
@@ -141,7 +144,7 @@ function formEntries(
       machines: new Map(machine ? [[machine.address, node]] : []),
     };
   });
-  const known = new Set(form.nodes.map((node) => outputFor(node, outputs)));
+  const known = new Set(form.nodes.map((node) => (node.isNameHidden ? undefined : outputFor(node, outputs))));
   const others = outputs
     .filter((output) => !known.has(output))
     .map(({ name, documents }) => ({ ...factsOf(documents), file: name, documents }));

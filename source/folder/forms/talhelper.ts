@@ -1,4 +1,6 @@
+import { stringify } from 'yaml';
 import type { FolderNote } from '../../domain/drift/drift-state.ts';
+import { isOpenValue } from '../../domain/drift/open-values.ts';
 import { emptySchematic, installerOf, parseImage } from '../../domain/image-reference.ts';
 import { compareVersions } from '../../domain/versions.ts';
 import { fillTemplate } from './fill.ts';
@@ -36,12 +38,25 @@ function patchAt(files: FormFiles, main: MainFile, ...path: readonly (string | n
   return { ...layerOf(file, null, ''), mistake };
 }
 
+/** Early versions had these fields for patches. Only the program knows whether it still applies them, and in which order. */
+function deprecatedAt(main: MainFile, ...path: readonly (string | number)[]): readonly Layer[] {
+  return ['inlinePatch', 'configPatches'].flatMap((name) => {
+    const place = main.place(...path, name);
+    if (!place) return [];
+    const whyUnread = `talhelper has deprecated ${name}: move its content to patches first`;
+    const unread = layerOf(main.file, null, stringify(main.at(...path, name)));
+    return { ...unread, whyUnread, lineOf: () => place.line };
+  });
+}
+
 const patchesAt = (
   files: FormFiles,
   main: MainFile,
   ...path: readonly (string | number)[]
-): readonly Layer[] =>
-  main.list(...path, 'patches').map((_, index) => patchAt(files, main, ...path, 'patches', index));
+): readonly Layer[] => [
+  ...deprecatedAt(main, ...path),
+  ...main.list(...path, 'patches').map((_, index) => patchAt(files, main, ...path, 'patches', index)),
+];
 
 /** Its own fields, as far as they are in the same place in configurations of all Talos versions that it supports. */
 function ownLayer({ main, field, isControlPlane }: Entry): Layer {
@@ -118,11 +133,17 @@ function placesOf({ main, path, group }: Entry): OwnPlaces {
   };
 }
 
-function nodeAt(files: FormFiles, main: MainFile, index: number): FormNode | null {
+/** A variable may hide the domain of a host name, or all of it. */
+function nameOf({ main, path }: Entry): string {
+  const [label] = String(main.at(...path, 'hostname') ?? '').split('.');
+  const short = label && !isOpenValue(label) ? label : null;
+  return main.text(...path, 'hostname') ?? short ?? main.text(...path, 'ipAddress') ?? `node ${path[1] + 1}`;
+}
+
+function nodeAt(files: FormFiles, main: MainFile, index: number): FormNode {
   const entry = entryAt(main, index);
   const { path, isControlPlane } = entry;
-  const name = main.text(...path, 'hostname');
-  if (name === null) return null;
+  const name = nameOf(entry);
   const layers = layersOf(files, entry);
   const base = {
     talos: withV(main.text('talosVersion')),
@@ -131,6 +152,7 @@ function nodeAt(files: FormFiles, main: MainFile, index: number): FormNode | nul
   };
   return {
     name,
+    isNameHidden: main.text(...path, 'hostname') === null,
     id: name,
     addresses: (main.text(...path, 'ipAddress') ?? '').split(/[\s,]+/).filter(Boolean),
     role: isControlPlane ? 'controlplane' : 'worker',
@@ -179,7 +201,7 @@ export const talhelper: FormDefinition = {
     const file = [...files.keys()].find((name) => mark.test(name));
     if (file === undefined) return null;
     const main = readMainFile(files, file, variables);
-    const nodes = main.list('nodes').flatMap((_, index) => nodeAt(files, main, index) ?? []);
+    const nodes = main.list('nodes').map((_, index) => nodeAt(files, main, index));
     return {
       nodes,
       program: {

@@ -63,6 +63,8 @@ function ownNode({ file, documents }: Patch, nodes: readonly RunningNode[]): Fou
 function together(parts: readonly PatchNodes[], nodes: readonly RunningNode[]): PatchNodes {
   const [first, ...others] = new Set(parts.filter((part) => typeof part === 'string'));
   if (first === 'all' || others.length > 0) return 'all';
+  // Without a cluster, a role cannot be written as names.
+  if (first && nodes.length === 0) return parts.every((part) => part === first) ? first : 'all';
   const ofRole = nodes.filter(({ role }) => role === first).map(shortNameOf);
   const names = [...new Set([...ofRole, ...parts.filter((part) => typeof part !== 'string').flat()])];
   return first && names.length === ofRole.length ? first : names;

@@ -46,11 +46,15 @@ export function patchesAmong(files: readonly ReadFile[]): readonly ReadFile[] {
 }
 
 export interface HeapOptions extends Pick<RunningCluster, 'nodes' | 'askAll'> {
-  /** A patch that is only guessed to be for some nodes counts for all. */
+  /** A patch that is only guessed to be for some nodes counts for all, unless the nodes show who has it. */
   readonly isCautious?: boolean;
   /** What config.json says about this folder. */
   readonly answers: PatchAnswers;
 }
+
+/** Whether a cautious reader gives the patch to all nodes. */
+export const isWidened = (one: Assignment): boolean =>
+  isGuessed(one) && one.by.kind !== 'nodes' && one.nodes !== 'controlplane';
 
 /** Patches that are not called *.yaml. */
 async function otherPatches(folder: string, signal: AbortSignal): Promise<readonly ReadFile[]> {
@@ -117,7 +121,7 @@ export async function readPatchFolder(
   const assigned = await assignAll(folder, read, options, signal);
   const patches = assigned.flatMap((assignment, rank): readonly PatchFile[] => {
     const { file } = assignment;
-    const isWide = options.isCautious && isGuessed(assignment) && assignment.nodes !== 'controlplane';
+    const isWide = options.isCautious && isWidened(assignment);
     const nodes = isWide ? 'all' : assignment.nodes;
     const targets = typeof nodes === 'string' ? [nodes] : nodes.map((node) => ({ node }));
     return read

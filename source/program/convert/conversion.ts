@@ -1,5 +1,5 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { changedIn, isRefused } from '../../domain/convert/conversion.ts';
+import { changedIn } from '../../domain/convert/conversion.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { isFrom } from '../../domain/minors.ts';
@@ -120,9 +120,6 @@ export function openConversions(
       try {
         const opened = await plan(false);
         const { shown } = opened;
-        const refused = shown.machines.find(isRefused);
-        if (refused)
-          return `not possible for ${refused.name}; to see why, run: ${talosTuiLine('convert', '--dry-run')}`;
         if (changedIn(shown).length === 0)
           return `no file can be converted; run: ${talosTuiLine('convert', '--dry-run')}`;
         const copied = await opened.uncommitted();
@@ -149,7 +146,7 @@ export function openConversions(
       } catch (error) {
         return `not written: ${whyFailed(error)}`;
       }
-      proofs.expect(opened.shown.machines.map(({ name }) => name));
+      proofs.expect(opened.shown.machines.filter(({ refused }) => refused === null).map(({ name }) => name));
       store.setState({ oldForm: null });
       void read();
       const files = counted(changedIn(opened.shown).length, 'file');

@@ -33,15 +33,34 @@ async function placeOf(found: ClusterSetup, signal: AbortSignal): Promise<string
   throw new AppError('configuration', 'No folder with machine configurations was found.', hint);
 }
 
-type Machines = Pick<ReadOptions, 'nodes' | 'ask'> & Pick<ShownConversion, 'unread'>;
+type Machines = Pick<ReadOptions, 'nodes' | 'ask' | 'askAll'> & Pick<ShownConversion, 'unread'>;
 
-function machinesOf(engine: Engine): Machines {
+/** Says how the nodes boot. Those that do not respond are left out. */
+async function readSecurity({ feed, client }: Engine, nodes: readonly NodeRecord[], signal: AbortSignal) {
+  const addresses = nodes
+    .filter(({ contact }) => contact.state === 'answering')
+    .map(({ address }) => address);
+  if (addresses.length === 0) return null;
+  return (await feed.askAll(addresses, (asked, via) => client.readSurvey('security', asked, via), { signal }))
+    .values;
+}
+
+async function machinesOf(engine: Engine, signal: AbortSignal): Promise<Machines> {
   const state = engine.store.getState();
   const records = selectNodes(state.nodes);
   const versionOf = ({ facts }: NodeRecord): string | null => lastValue(facts.version)?.talosVersion ?? null;
+  const security = await readSecurity(engine, records, signal);
   return {
-    nodes: records.map((node) => ({ ...matchedNode(node), version: versionOf(node) })),
-    ask: runningCluster(state, engine).ask,
+    ...runningCluster(state, engine),
+    nodes: records.map((node) => {
+      const own = security?.get(node.address);
+      // Talos leaves the field out if it is false.
+      return {
+        ...matchedNode(node),
+        version: versionOf(node),
+        bootsWithUki: own ? own.bootedWithUki === true : undefined,
+      };
+    }),
     unread: records
       .filter((node) => versionOf(node) === null)
       .map((node) => `${nodeName(node)}: ${node.contact.error?.message ?? 'its Talos version is unknown'}`),
@@ -87,7 +106,9 @@ async function keepBefore(
   { machines }: Conversion,
 ): Promise<void> {
   const nodes = selectNodes(engine.store.getState().nodes);
-  const changed = nodes.filter((node) => machines.some(({ name }) => name === nodeName(node)));
+  const changed = nodes.filter((node) =>
+    machines.some(({ name, refused }) => name === nodeName(node) && refused === null),
+  );
   await keepDerived(engine, stateFolder, changed).catch(() => {});
 }
 
@@ -115,7 +136,9 @@ export async function openConversion(
   const tools = toolsFor(found, signal);
   const folder = known ?? (await placeOf(found, signal));
   const users: Machines =
-    'version' in machines ? { nodes: machines, ask: async () => nobody, unread: [] } : machinesOf(machines);
+    'version' in machines
+      ? { nodes: machines, ask: async () => nobody, unread: [] }
+      : await machinesOf(machines, signal);
   const { nodes } = users;
   const version = 'version' in nodes ? nodes.version : (nodes[0]?.version ?? null);
   const source = await readSourceFolder(folder, {

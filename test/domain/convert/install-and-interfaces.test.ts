@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { planConversion } from '../../../source/domain/convert/plan.ts';
-import { converted } from '../../../source/domain/convert/result.ts';
+import { converted, planLike } from '../../../source/domain/convert/result.ts';
 import { subsystems } from '../../../source/domain/convert/rules.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 
@@ -33,6 +33,23 @@ describe('install', () => {
     [['disk: /dev/sda, extraKernelArgs: [quiet]'], 'schematic'],
   ])('stays if they would not: %j', (files, reason) => {
     expect(install(...files).reason).toContain(reason);
+  });
+
+  const documents = documentsOf('machine: {install: {disk: /dev/sda}}');
+  const machine = { name: 'ryzen', role: 'worker', version: 'v1.14.0', files: ['all.yaml'] } as const;
+
+  it.each([
+    [[true, true], 1],
+    [[true, false], 0],
+    [[true, undefined], 0],
+  ])('needs no switch if all machines boot with systemd-boot: %j', (boots, count) => {
+    const machines = boots.map((bootsWithUki) => ({ ...machine, bootsWithUki }));
+    expect(planConversion([{ file: 'all.yaml', documents }], machines, null)[0]?.moves).toHaveLength(count);
+  });
+
+  it('follows a folder that was converted without the switch', () => {
+    const folder = documentsOf('apiVersion: v1alpha1\nkind: UnattendedInstallConfig\n');
+    expect(planLike(folder, documents, machine)?.moves).toMatchObject([{ subsystem: 'install' }]);
   });
 });
 

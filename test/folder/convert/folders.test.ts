@@ -12,7 +12,7 @@ import {
 } from '../../../source/folder/convert/read-folder.ts';
 import { uncommitted, writeChanges } from '../../../source/folder/write.ts';
 import { type RunProgram, runProgram } from '../../../source/talosctl/child.ts';
-import { publicKeyOf, recorded } from '../../helpers/configurations.ts';
+import { documentsOf, publicKeyOf, recorded } from '../../helpers/configurations.ts';
 import { answer } from '../../helpers/fake-runner.ts';
 import { copyOf } from '../../helpers/folders.ts';
 
@@ -82,10 +82,10 @@ describe('each form of folder', () => {
     copy = copyOf('whole-configurations');
     const { files, machines } = await convertedFolder(copy.top);
     expect(files.flatMap(({ stays }) => stays)).toEqual([]);
-    expect(machines.map(({ name, refused, differs }) => [name, refused, differs])).toEqual([
-      ['ryzen', null, []],
-      ['intel', null, []],
-      ['m1mac', null, []],
+    expect(machines.map(({ name, refused }) => [name, refused])).toEqual([
+      ['ryzen', null],
+      ['intel', null],
+      ['m1mac', null],
     ]);
     const changes = files.flatMap(({ change }) => change ?? []);
     expect(changes).toHaveLength(3);
@@ -153,6 +153,44 @@ describe('each form of folder', () => {
         adds: expect.stringContaining('labels:\n  attic.internal/graphics: {{ .Node.Data.graphics }}\n'),
       },
     });
+  });
+});
+
+describe('a heap of patches', () => {
+  const files = {
+    'tuning.yaml': 'machine:\n  sysctls:\n    a: b\n',
+    'extra.yaml':
+      'machine: {features: {kubernetesTalosAPIAccess: {enabled: true, allowedRoles: [os:reader]}}}',
+  };
+  function heap(more: Readonly<Record<string, string>> = {}): string {
+    copy = copyOf('plain-patches');
+    for (const [file, text] of Object.entries({ ...files, ...more })) copy.put(`heap/${file}`, text);
+    return join(copy.top, 'heap');
+  }
+  const mixed = nodes.map((node, at) => ({ ...node, role: at === 0 ? node.role : ('worker' as const) }));
+  const forWorkersToo = [expect.stringContaining('workers also use this file')];
+
+  it('goes to all nodes on a guess, unless config.json or the nodes say more', async () => {
+    const folder = heap({ 'cluster.yaml': values('v1.13') });
+    const guessed = await convertedFolder(folder, { nodes: mixed });
+    expect(summary(guessed)['extra.yaml']).toEqual(forWorkersToo);
+    expect(guessed.guesses).toContain('extra.yaml: all nodes (a guess)');
+    const askAll = async () => new Map([['127.0.0.21', documentsOf(files['extra.yaml'])]]);
+    for (const known of [{ askAll }, { answers: { 'extra.yaml': 'controlplane' } } as const]) {
+      const found = await convertedFolder(folder, { nodes: mixed, ...known });
+      expect(summary(found)['extra.yaml']).toEqual(['talos-api-access']);
+    }
+  });
+
+  it('is converted without a cluster, for every machine that it may be for', async () => {
+    const folder = heap({ 'one.yaml': 'machine:\n  type: worker\n  network:\n    hostname: attic\n' });
+    const found = await convertedFolder(folder, { nodes: { version: 'v1.14.0' } }, [
+      'sysctls',
+      'talos-api-access',
+    ]);
+    expect(summary(found)).toMatchObject({ 'tuning.yaml': ['sysctls'], 'extra.yaml': forWorkersToo });
+    expect(found.machines.map(({ name }) => name)).toEqual(['any control plane', 'attic', 'any worker']);
+    expect(found.guesses[0]).toContain('created with Talos v1.11');
   });
 });
 

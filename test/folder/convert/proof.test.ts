@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, expect, it } from 'vitest';
+import { hasProblems } from '../../../source/domain/convert/conversion.ts';
 import { conversionLines, warningLines } from '../../../source/domain/convert/lines.ts';
 import { convertFolder } from '../../../source/folder/convert/convert-folder.ts';
 import { readSourceFolder } from '../../../source/folder/convert/read-folder.ts';
@@ -59,7 +60,9 @@ it('keeps the one part that talosctl refuses, and converts the others', async ()
 
 it('writes nothing for a machine that was invalid before, and does not call that converted', async () => {
   copy = copyOf('whole-configurations');
-  const { moves, stays, text } = await convertedWith(() => wrong, ['sysctls']);
+  const { moves, stays, text, shown } = await convertedWith(() => wrong, ['sysctls']);
+  expect(shown.machines).toContainEqual({ name: 'ryzen', refused: 'something is wrong', unchecked: null });
+  expect(hasProblems(shown)).toBe(true);
   expect(moves).toEqual([]);
   expect(stays.sysctls).toBe(
     'talosctl refuses the configuration of ryzen even before the conversion: something is wrong',
@@ -140,4 +143,46 @@ it('advises only what talhelper knows, and keeps its variables', async () => {
   expect(stays.udev).toMatch(/^talhelper does not support the new form/);
   expect(adds).toContain('kernel.domainname: $DOMAIN\n');
   expect(adds).not.toContain('UdevRulesConfig');
+});
+
+it('examines the nodes of talhelper whose names have variables, and its deprecated patches', async () => {
+  copy = copyOf('talhelper');
+  copy.put(
+    'talconfig.yaml',
+    `talosVersion: v1.13.3
+nodes:
+  - hostname: ryzen.$UNKNOWN
+    patches: ['machine: {sysctls: {a: b}}']
+  - hostname: $UNKNOWN
+    inlinePatch:
+      machine:
+        time:
+          servers: [a]
+    configPatches:
+      - op: add
+        path: /machine/kubelet/extraArgs
+`,
+  );
+  const { shown, stays, adds } = await convertedWith(() => null);
+  expect(shown.machines.map(({ name }) => name)).toEqual(['ryzen']);
+  expect(adds).toContain('SysctlConfig');
+  expect(stays.time).toBe('talhelper has deprecated inlinePatch: move its content to patches first');
+  expect(stays.kubelet).toBe('a JSON patch changes it');
+  copy.put('talconfig.yaml', 'talosVersion: v1.13.3\n');
+  await expect(convertedWith(() => null)).rejects.toThrow('No machine was found');
+});
+
+it('follows a condition that holds for all machines, and names a template that hides a section', async () => {
+  copy = copyOf('just-jinja');
+  const template = (role: string) =>
+    `machine:\n  type: controlplane\n  {% if ENV.MACHINE_TYPE == "${role}" %}\n  sysfs:\n    a: b\n  {% endif %}\n`;
+  copy.put('nodes/ryzen.yaml.j2', template('controlplane'));
+  const decided = await convertedWith(() => null, ['sysfs']);
+  expect(decided.adds).toContain('SysfsConfig');
+  expect(decided.text).toContain('put the condition of a setting around its new document too');
+  expect(decided.shown.unexamined).toEqual([]);
+  copy.put('nodes/ryzen.yaml.j2', template('worker'));
+  expect(Object.keys((await convertedWith(() => null, ['sysfs'])).stays)).toEqual(['sysfs']);
+  copy.put('controlplane.yaml.j2', 'machine:\n  type: controlplane\n  {{ more }}\n');
+  expect((await convertedWith(() => null, ['sysfs'])).shown.unexamined).toEqual(['controlplane.yaml.j2']);
 });

@@ -1,16 +1,14 @@
 import { assignmentLines, howToReassign, patchAnswersOf, reassigned } from '../../domain/drift/assignment.ts';
-import { unconfirmedPatches } from '../../program/drift/drift.ts';
-import type { ClusterSetup } from '../../program/find.ts';
+import type { unconfirmedPatches } from '../../program/drift/drift.ts';
 import { whyFailed } from '../../text/file-words.ts';
-import type { PlainSession } from '../run/talk.ts';
-import { option } from '../shared/question.ts';
+import type { Dialogue } from './dialogue.ts';
+import { option } from './question.ts';
 
 /** Asks which nodes get which patch, unless config.json says so. @returns whether an answer was saved */
 export async function askAboutPatches(
-  { engine, dialogue }: PlainSession,
-  found: ClusterSetup,
+  dialogue: Dialogue,
+  open: Awaited<ReturnType<typeof unconfirmedPatches>>,
 ): Promise<boolean> {
-  const open = await unconfirmedPatches(engine, found);
   if (!open) return false;
   let { patches } = open;
   for (let round = 0; ; round += 1) {

@@ -1,0 +1,50 @@
+import type { ConvertedMachine } from '../../domain/convert/plan.ts';
+import { factsOf, valueAt } from '../../domain/drift/facts-of.ts';
+import { isFields } from '../../domain/fields.ts';
+import { type PatchFile, patchesFor } from '../patches.ts';
+import type { RunningNode } from '../running.ts';
+import { lastOldContract } from './generated-base.ts';
+
+/** Talos refuses etcd and virtual IPs on a worker. */
+function isNotForWorkers({ documents }: PatchFile): boolean {
+  const links = valueAt(documents, 'v1alpha1', 'machine', 'network', 'interfaces');
+  return (
+    valueAt(documents, 'v1alpha1', 'cluster', 'etcd') !== undefined ||
+    documents.some(({ kind }) => kind === 'Layer2VIPConfig') ||
+    (Array.isArray(links) && links.some((link) => isFields(link) && link.vip))
+  );
+}
+
+function isPossible(node: RunningNode, patches: readonly PatchFile[]): boolean {
+  const own = patchesFor(patches, node);
+  const stated = own.map(({ documents }) => factsOf(documents).role).findLast(Boolean);
+  if (stated) return stated === node.role;
+  return node.role === 'controlplane' || !own.some(isNotForWorkers);
+}
+
+/**
+ * Every machine that a folder of patches may be for, when the cluster is not asked: each host that it names, in each role
+ * that its patches allow, and the machines without a patch of their own.
+ */
+export function possibleMachines(
+  patches: readonly PatchFile[],
+): readonly (RunningNode & Pick<ConvertedMachine, 'name'>)[] {
+  const hosts = new Set(
+    patches.flatMap(({ target }) => (typeof target === 'object' ? (target?.node ?? []) : [])),
+  );
+  return (['controlplane', 'worker'] as const)
+    .flatMap((role) => [
+      ...[...hosts].map((name) => ({ name, address: name, hostname: name, role })),
+      { name: role === 'worker' ? 'any worker' : 'any control plane', address: '', hostname: null, role },
+    ])
+    .filter((node) => isPossible(node, patches));
+}
+
+/**
+ * The version that the cluster may have been created with, and whose generated configuration excludes the most new documents.
+ * Up to 1.11, that excludes HostnameConfig too.
+ */
+export const cautiousContract = (patches: readonly PatchFile[]): string =>
+  patches.some(({ documents }) => documents.some(({ kind }) => kind === 'HostnameConfig'))
+    ? lastOldContract
+    : 'v1.11';
