@@ -2,7 +2,7 @@ import type { ShownConversion } from '../../domain/convert/conversion.ts';
 import { firstWithout } from '../../domain/convert/lines.ts';
 import { jsonText } from '../shared/print.ts';
 
-/** docs/convert.md lists the fields. */
+/** docs/dev/json.md lists the fields. */
 export function conversionJson(shown: ShownConversion): string {
   const { folder, files, machines, mistakes, unexamined, guesses, unread, others } = shown;
   return jsonText({

@@ -1,6 +1,7 @@
 /** The pages for users, in the order to read them. An installation has no docs/, so messages name `talos-tui docs`. */
 export const manualPages = [
   'install',
+  'tour',
   'screen',
   'logs',
   'upgrade',
@@ -10,6 +11,7 @@ export const manualPages = [
   'deploy',
   'jump-host',
   'troubleshooting',
+  'privacy',
   'commands',
   'keys',
   'configuration',

@@ -1,0 +1,116 @@
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { isKeyTableStale } from '../scripts/generate-key-table.ts';
+import { staleFiles } from '../scripts/generate-tables.ts';
+import { readArguments } from '../source/commands/arguments.ts';
+import { manualPages } from '../source/commands/docs/pages.ts';
+import { leafKeys } from '../source/config/problems.ts';
+import { configSchema } from '../source/config/schema.ts';
+import { findingNames } from '../source/domain/doctor/finding.ts';
+import { checkIds } from '../source/domain/preflight/plan.ts';
+import { tabTitles } from '../source/views/tabs/tabs.ts';
+import { fences, manualCommands, manualFiles } from './helpers/manual.ts';
+
+const read = (file: string): string => readFileSync(file, 'utf8');
+const found = (text: string, pattern: RegExp): readonly string[] =>
+  [...text.matchAll(pattern)].map(([, first = '']) => first);
+
+describe('the generated parts are up to date (otherwise: npm run docs)', () => {
+  it('in the manual', () => expect(staleFiles().map(({ name }) => name)).toEqual([]));
+  it('in the key table that config.json is checked with', () => expect(isKeyTableStale()).toBe(false));
+});
+
+describe('the manual', () => {
+  /** As `wc -w` counts them. */
+  const wordsIn = (...files: readonly string[]): number =>
+    files.map(read).join('\n').trim().split(/\s+/).length;
+
+  it('stays short: move details to docs/dev', () => {
+    expect(wordsIn('README.md')).toBeLessThanOrEqual(550);
+    expect(wordsIn(...manualFiles)).toBeLessThanOrEqual(25_000);
+  });
+
+  it('has every page in `talos-tui docs` and in the README', () => {
+    const pages = manualFiles.slice(1);
+    expect(pages.map((file) => basename(file, '.md')).toSorted()).toEqual(manualPages.toSorted());
+    expect(pages.filter((file) => !read('README.md').includes(`(${file})`))).toEqual([]);
+  });
+
+  it('links to files and headings that exist', () => {
+    const anchorsOf = (file: string): readonly string[] =>
+      found(read(file).replace(fences, ''), /^#+ (.+)$/gm).map((heading) =>
+        heading
+          .toLowerCase()
+          .replace(/[^\w -]/g, '')
+          .replaceAll(' ', '-'),
+      );
+    const broken = globSync(['*.md', 'docs/**/*.md']).flatMap((file) =>
+      found(read(file), /\]\((?!https?:)([^)]+)\)/g).flatMap((link) => {
+        const [path, anchor] = link.split('#');
+        const target = path ? join(dirname(file), path) : file;
+        const exists = existsSync(target) && (anchor === undefined || anchorsOf(target).includes(anchor));
+        return exists ? [] : `${file}: ${link}`;
+      }),
+    );
+    expect(broken).toEqual([]);
+  });
+
+  it('has only commands that parse', () => {
+    const refused = manualCommands.flatMap(({ file, args }) => {
+      try {
+        readArguments(args);
+        return [];
+      } catch (error) {
+        return `${file}: talos-tui ${args.join(' ')}: ${error}`;
+      }
+    });
+    expect(refused).toEqual([]);
+    expect(manualCommands.length).toBeGreaterThan(60);
+  });
+
+  it('has only valid examples of config.json', () => {
+    const examples = manualFiles.flatMap((file) => found(read(file), /^```json\n(.*?)^```/gms));
+    for (const text of examples) {
+      const config = JSON.parse(text.startsWith('{') ? text : `{${text}}`);
+      expect(configSchema.safeParse(config).error, text).toBeUndefined();
+    }
+    expect(examples.length).toBeGreaterThan(5);
+  });
+
+  it('names only settings that exist', () => {
+    const keys = leafKeys().map(([key]) => key);
+    const sections = new Set(keys.filter((key) => key.includes('.')).map((key) => key.split('.')[0]));
+    const named = manualFiles
+      .flatMap((file) => found(read(file), /`(\w+\.\w+)`/g))
+      .filter((name) => sections.has(name.split('.')[0]));
+    expect(named.filter((name) => !keys.includes(name))).toEqual([]);
+  });
+
+  it('has a line for every problem of the doctor, every check and every tab', () => {
+    const page = read('docs/troubleshooting.md');
+    expect([...findingNames, ...checkIds].filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
+    expect(Object.values(tabTitles).filter((tab) => !read('docs/screen.md').includes(`| ${tab} |`))).toEqual(
+      [],
+    );
+  });
+});
+
+describe('the pages for contributors', () => {
+  it('name tests that exist', () => {
+    const files = found(read('docs/dev/architecture.md'), /`(test\/[^`]+)`/g);
+    expect(files.length).toBeGreaterThan(20);
+    expect(files.filter((file) => !existsSync(file))).toEqual([]);
+  });
+
+  it('explain every check of an upgrade, in order', () => {
+    expect(found(read('docs/dev/checks.md'), /^## (\S+)$/gm)).toEqual(checkIds);
+  });
+
+  it('have a test for every health rule', () => {
+    const numbers = found(read('docs/dev/health.md'), /^\| (\d+) \|/gm);
+    const tests = read('test/domain/health.test.ts');
+    expect(numbers).toHaveLength(18);
+    for (const number of numbers) expect(tests, `rule ${number}`).toContain(`it('${number}: `);
+  });
+});
