@@ -114,7 +114,7 @@ const causes: Partial<Record<FindingName, readonly FindingName[]>> = {
   ],
   'virtual-ip': ['bootstrap', 'etcd-quorum', 'link'],
   kubespan: [...machineIsAway, 'network-card', 'clock', 'link'],
-  'static-pods': [...basics, 'image-pull', ...etcd, 'service'],
+  'static-pods': [...basics, 'image-pull', ...etcd, 'service', 'etcd-slow'],
   'api-down': [...etcd, 'static-pods', 'virtual-ip', 'service', ...machineIsAway, 'unknown'],
   'network-pod': [...basics, ...etcd, 'static-pods', 'api-down'],
   cni: ['address-overlap', 'controller', 'image-pull', ...etcd, 'static-pods', 'api-down', 'network-pod'],
@@ -190,6 +190,7 @@ const lasting: readonly FindingName[] = [
   'two-nodes',
   'pod-security',
   'driver',
+  'mtu',
 ];
 
 /** 0 is the most urgent. */

@@ -15,9 +15,9 @@ export interface TalosMessage {
   /** Only the log of controller-runtime has levels. */
   readonly level: Level | null;
   readonly controller: string | null;
-  /** Without the fields of a controller. */
+  /** Without the fields of a controller or another component. */
   readonly text: string;
-  /** The field `error` of a controller; empty if it has none. */
+  /** The field `error`; empty if it has none. */
   readonly error: string;
 }
 
@@ -30,7 +30,7 @@ const untagged = /^(?:user: +\w+: \[\S+\]:|\s)(.*)/;
 /** Not parsed as JSON, because the kernel cuts long lines. */
 function fieldsOf(words: string): Pick<TalosMessage, 'controller' | 'text' | 'error'> {
   const controller = /"controller": ?"([\w.]+)/.exec(words)?.[1] ?? null;
-  if (controller === null) return { controller, text: words, error: '' };
+  if (controller === null && !words.includes('{"component":')) return { controller, text: words, error: '' };
   const error = /"error": ?"((?:[^"\\]|\\.)*)/.exec(words)?.[1] ?? '';
   return { controller, text: words.split(/\s\{"/, 1)[0] ?? '', error: unescaped(error) };
 }

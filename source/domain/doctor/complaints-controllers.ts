@@ -68,8 +68,10 @@ function controllerFinding(last: TalosMessage, since: number, does: string, node
   const explains = isEssential(last) || (isWaiting(node) && !isTolerated(last));
   const quote = quoteTalos(last);
   const isShort = quote.length <= longestInHeadline;
+  // Without its link, address or route, a machine reaches neither its name servers nor its time servers.
+  const isOfLink = /^network\.(?:Link|Address|Route)Spec/.test(last.controller ?? '');
   return {
-    name: 'controller',
+    name: isOfLink && explains ? 'link' : 'controller',
     key: `controller:${last.controller}`,
     gravity: 'warning',
     text: `${last.controller} ${does}${isShort ? `: ${quote}` : does === 'reports' ? ' an error' : ''}`,

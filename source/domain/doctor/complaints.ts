@@ -120,7 +120,10 @@ function pullFindings(messages: Messages, patient: Patient): readonly Found[] {
 /** Any other error that Talos keeps repeating. Services and pulls have their own findings. */
 function retryFindings(messages: Messages, patient: Patient): readonly Found[] {
   const errors = messages.filter(
-    (one) => soundsBad.test(one.text) && !one.text.startsWith('service[') && imageIn(one) === undefined,
+    (one) =>
+      soundsBad.test(`${one.text} ${one.error}`) &&
+      !one.text.startsWith('service[') &&
+      imageIn(one) === undefined,
   );
   const kinds = Map.groupBy(errors, ({ text }) => text.replace(/[\da-f]*\d[\da-f]*/g, '0').slice(0, 40));
   return [...kinds].flatMap(([kind, all]): readonly Found[] => {
@@ -131,7 +134,8 @@ function retryFindings(messages: Messages, patient: Patient): readonly Found[] {
         name: 'controller',
         key: `retry:${kind}`,
         gravity: 'warning',
-        text: `Talos keeps logging an error: ${quoteTalos(streak.last)}`,
+        text: `Talos keeps logging an error: ${cleanError(streak.last.text)}`,
+        evidence: streak.last.error === '' ? [] : quotesOf(streak.last),
         next: 'No cure is known for this error. The lines around it in the log may say more.',
         isAlone: true,
         ...placeOf(patient),

@@ -52,7 +52,7 @@ export const slowEtcdCheck = (patient: Patient): DoctorCheck =>
           key: 'etcd:slow',
           gravity: 'warning',
           text: 'etcd is too slow',
-          next: 'Give it a faster disk, or fewer writers beside it. Defragmenting also helps.',
+          next: 'Give it a faster disk, or move pods that write a lot to another disk.',
           fix: { does: 'defragment' },
           opens: { log: 'etcd' },
           since: times[0] ?? null,

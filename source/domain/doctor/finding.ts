@@ -50,6 +50,7 @@ export const findingNames = [
   'etcd-quorum',
   'virtual-ip',
   'kubespan',
+  'mtu',
   'static-pods',
   'api-down',
   'api-access',

@@ -20,6 +20,9 @@ export interface KernelComplaint {
   readonly next: string;
 }
 
+/** Its group is the name of the link. */
+export const linkWentDown = /([^\s:]+):? (?:NIC )?Link (?:is )?down/i;
+
 const newerKernel = 'If it began with an upgrade of Talos, go back or try the newest patch release.';
 
 /** The first that matches counts. */
@@ -48,7 +51,7 @@ export const kernelComplaints: readonly KernelComplaint[] = [
   {
     name: 'network-card',
     key: 'flapping',
-    words: /([^\s:]+):? (?:NIC )?Link (?:is )?down/i,
+    words: linkWentDown,
     times: 3,
     minutes: 30,
     text: (link) => `link ${link} keeps going down`,

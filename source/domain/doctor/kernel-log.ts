@@ -32,7 +32,7 @@ export const kernelMessagesOf = oncePerLog((lines: readonly string[]): readonly 
   const messages = lines.flatMap((line) => {
     if (!line.startsWith('kern:')) return [];
     const { time, level, message } = readLine(line, 0);
-    return time === null ? [] : { at: time, level, text: message };
+    return time === null ? [] : { at: time, level, text: message.replaceAll('\\x0a', ' ') };
   });
   // Once the buffer has wrapped around, the messages of the boot are gone.
   const bootAt = messages.find(({ text }) => text.startsWith('Linux version'))?.at ?? -Infinity;

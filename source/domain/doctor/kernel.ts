@@ -79,6 +79,10 @@ function isStorm(same: readonly KernelMessage[], patient: Patient): boolean {
   return occasionsOf(recent) >= 10 && recent.length >= (hasProblem(patient) ? 10 : 60);
 }
 
+/** The evidence has the whole message. */
+const headlineOf = (text: string): string =>
+  text.length > 140 ? `${text.slice(0, 139).toWellFormed()}…` : text;
+
 /** One finding for all storms, because one fault usually prints several lines. */
 function stormFindings(
   patterns: Iterable<readonly KernelMessage[]>,
@@ -98,7 +102,7 @@ function stormFindings(
       key: 'kernel:storm',
       gravity: 'warning',
       isAlone: true,
-      text: `the kernel ${worst.length > 1 ? 'keeps reporting' : 'reported'}: ${first.text}`,
+      text: `the kernel ${worst.length > 1 ? 'keeps reporting' : 'reported'}: ${headlineOf(first.text)}`,
       next: 'talos-tui does not know this message. Read the kernel log around it, and check the device or driver that it names.',
       ...quoteKernel(storms.flat(), patient),
     },

@@ -126,10 +126,12 @@ export function logStorms(
 ): readonly DoctorFinding[] {
   if (found.some(({ gravity }) => gravity === 'bad')) return [];
   const ill = new Set(found.filter(({ isAlone }) => !isAlone).map(({ node }) => node));
+  // The kubelet and the runtime repeat what keeps pods from starting.
+  const heard = found.some(({ name }) => name === 'pods') ? services.slice(-1) : services;
   return patients
     .filter((patient) => !ill.has(patient.node.address) && isSettled(patient))
     .flatMap((patient) => {
-      const storms = [...services, ...runningOn(patient)].flatMap((one) => {
+      const storms = [...heard, ...runningOn(patient)].flatMap((one) => {
         const log = one.id === 'etcd' ? patient.exam('etcdLog') : patient.exam(one.part, one.name);
         return stormIn(one, lastValue(log) ?? [], patient);
       });

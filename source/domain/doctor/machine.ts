@@ -14,7 +14,7 @@ import { lacksAddress, type MemoryAction, type Patient, silentSince } from './pa
 import { stuckBoot, stuckEnding } from './stuck.ts';
 
 type Found = Omit<DoctorFinding, 'node'>;
-type Machine = Pick<Patient, 'node' | 'now' | 'exam'>;
+type Machine = Pick<Patient, 'node' | 'now' | 'exam' | 'object'>;
 
 const minute = 60_000;
 
@@ -44,6 +44,11 @@ const unlistedAddress = {
   next: 'Use an address that the machine has itself, or add this one to machine.certSANs.',
 };
 
+const checkPower = 'Check its power, its console, and whether its port 50000 can be reached.';
+/** Kubernetes takes up to a minute to notice that a machine is gone. */
+const stillReady =
+  'Kubernetes still has it as Ready. If that lasts, the machine runs and only its Talos API is missing: check that it reaches trustd on port 50001 of the control planes.';
+
 /** Whether it responds at all. A single failure may be a lost packet. @param told - what is known without asking it */
 export function contactCheck(
   patient: Pick<Patient, 'node' | 'object' | 'withoutCredentials'>,
@@ -62,13 +67,14 @@ export function contactCheck(
     : withoutCredentials === 'configured' && lacksAddress(node)
       ? unlistedAddress
       : withoutCredentials && strangers[withoutCredentials];
+  const advice = contact.error?.hint ?? checkPower;
   const finding: DoctorFinding = {
     name: 'not-responding',
     key: 'contact',
     node: node.address,
     gravity: 'bad',
     text: `not responding: ${why}`,
-    next: contact.error?.hint ?? 'Check its power, its console, and whether its port 50000 can be reached.',
+    next: patient.object?.ready === true ? `${stillReady} ${advice}` : advice,
     opens: { tab: 'overview' },
     since: silentSince(patient),
     ...told,
@@ -94,8 +100,16 @@ const conditions: Readonly<Record<string, readonly [next: string, opens: Finding
   ],
   services: ['It is waiting for services. Those that are not up are listed first.', { tab: 'services' }],
   staticPods: ['The control plane pods are not ready. Check their logs.', { tab: 'containers' }],
-  nodeReady: ['Kubernetes reports the node as NotReady. Check the kubelet log.', { log: 'kubelet' }],
+  nodeReady: [
+    'Talos does not see the node as Ready in Kubernetes. Check the kubelet log.',
+    { log: 'kubelet' },
+  ],
 };
+
+const staleNodeStatus = [
+  'Kubernetes reports the node as Ready, but Talos does not see that. Check that its host name has not changed since the boot, and that it reaches the API server.',
+  { tab: 'events' },
+] as const;
 
 const eventsTell = ['The events show what the machine is doing.', { tab: 'events' }] as const;
 
@@ -109,7 +123,8 @@ function stageFindings(patient: Machine): readonly Found[] {
   return signsOf(patient.node).flatMap((sign): readonly Found[] => {
     if (sign.kind === 'condition') {
       const { name, reason } = sign;
-      const [next, opens] = conditions[name] ?? eventsTell;
+      const isOnlyTalos = name === 'nodeReady' && patient.object?.ready === true;
+      const [next, opens] = isOnlyTalos ? staleNodeStatus : (conditions[name] ?? eventsTell);
       const text = `waiting for ${name}: ${reason}`;
       return [{ name: 'condition', key: `condition:${name}`, gravity: 'warning', text, next, opens }];
     }

@@ -5,6 +5,8 @@ import { isLinkUp, isVirtualLink, type Link } from '../tabs/network.ts';
 import { counted, listed } from '../words.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
 import { checkOf, toOurClock } from './finding.ts';
+import { linkWentDown } from './kernel-complaints.ts';
+import { kernelMessagesOf, quoteKernel } from './kernel-log.ts';
 import type { KubeSpanPeer, NameServer, Patient, WantedLink } from './patient.ts';
 
 type Found = Omit<DoctorFinding, 'node'>;
@@ -25,6 +27,51 @@ function bondFindings(links: readonly Link[]): readonly Found[] {
     });
 }
 
+/** Many bonds run without link monitoring, and it only matters once a port has lost its link. */
+function unmonitoredBonds(links: readonly Link[], patient: Patient): readonly Found[] {
+  const messages = kernelMessagesOf(lastValue(patient.exam('kernelLog')) ?? []);
+  return links
+    .filter(({ isUnmonitored }) => isUnmonitored)
+    .flatMap(({ name, index }): readonly Found[] => {
+      const ports = links.filter(({ masterIndex }) => masterIndex === index).map((port) => port.name);
+      const losses = messages.filter(
+        ({ text, isOfBoot }) => !isOfBoot && ports.includes(linkWentDown.exec(text)?.[1] ?? ''),
+      );
+      if (losses.length === 0) return [];
+      return [
+        {
+          name: 'bond',
+          key: `unmonitored:${name}`,
+          gravity: 'warning',
+          text: `${name} has no link monitoring (miimon is 0), and one of its ports lost its link`,
+          next: 'Set miimon for the bond, for example to 100. Without it, the bond does not notice when a port fails or returns.',
+          ...quoteKernel(losses, patient),
+        },
+      ];
+    });
+}
+
+/** What VXLAN adds to each packet. */
+const vxlanBytes = 50;
+
+/** Before Talos 1.14, Flannel takes its MTU from the physical link, even if its packets go through KubeSpan. */
+function mtuFindings(links: readonly Link[]): readonly Found[] {
+  const outer = links.find(({ name }) => name === 'kubespan')?.mtu;
+  const overlay = links.find(({ name }) => name === 'flannel.1' || name === 'vxlan.calico');
+  if (!outer || !overlay?.mtu || overlay.mtu + vxlanBytes <= outer) return [];
+  return [
+    {
+      name: 'mtu',
+      key: 'mtu',
+      gravity: 'warning',
+      isAlone: true,
+      text: `large pod packets do not fit into KubeSpan: ${overlay.name} has an MTU of ${overlay.mtu}, and kubespan ${outer}`,
+      next: `Set the MTU of the pod network to ${outer - vxlanBytes} or less. Talos 1.14 does that for its own Flannel.`,
+      opens,
+    },
+  ];
+}
+
 /** Links that the configuration names, but the machine does not have: mostly renamed by a new kernel. */
 function missingLinks(links: readonly Link[], wanted: readonly WantedLink[]): readonly Found[] {
   const known = new Set(links.flatMap(({ name, otherNames = [] }) => [name, ...otherNames]));
@@ -42,14 +89,16 @@ function missingLinks(links: readonly Link[], wanted: readonly WantedLink[]): re
     }));
 }
 
-export const linksCheck = ({ node, exam }: Patient): DoctorCheck =>
-  checkOf(node, {
+export const linksCheck = (patient: Patient): DoctorCheck =>
+  checkOf(patient.node, {
     name: 'links',
     command: 'get links',
-    loaded: exam('links'),
+    loaded: patient.exam('links'),
     findings: (links) => [
-      ...missingLinks(links, lastValue(exam('wantedLinks')) ?? []),
+      ...missingLinks(links, lastValue(patient.exam('wantedLinks')) ?? []),
       ...bondFindings(links),
+      ...mtuFindings(links),
+      ...unmonitoredBonds(links, patient),
     ],
     fine: (links) => `${links.filter((link) => !isVirtualLink(link) && isLinkUp(link)).length} up`,
   });

@@ -153,8 +153,8 @@ export function withoutStarts(
     // A virtual IP stays on a control plane whose API server restarts.
     return name === 'api-down' && gravity === 'warning' ? concerns.some(isMoving) : concerns.every(isMoving);
   }
-  return {
-    starting: [...moving.values()].map(({ patient }) => patient.node),
-    left: findings.filter((one) => !isExplained(one)),
-  };
+  const left = findings.filter((one) => !isExplained(one));
+  const failed = new Set(left.filter(({ name }) => name === 'task').map(({ node }) => node));
+  const starting = [...moving.values()].map(({ patient }) => patient.node);
+  return { starting: starting.filter(({ address }) => !failed.has(address)), left };
 }

@@ -52,11 +52,13 @@ const none: Found = {
   key: 'static-pods',
   gravity: 'bad',
   text: 'runs no part of the control plane: it has no static pods',
-  next: 'The machined log names what is missing. Otherwise restart the kubelet, then the machine.',
+  next: 'Fix the error in the kubelet log or the machined log. If they show none, restart the kubelet, then the machine.',
   fix: { does: 'restart', service: 'kubelet' },
   opens: { log: 'machined' },
   witness: [
-    { kind: 'service', name: 'controller-runtime', about: 'StaticPod' },
+    // Without an API server, most of the kubelet's errors are about that.
+    { kind: 'service', name: 'kubelet', about: 'kube-apiserver' },
+    { kind: 'service', name: 'controller-runtime', about: 'k8s.Render' },
     { kind: 'service', name: 'kubelet' },
   ],
 };

@@ -55,6 +55,10 @@ const volumeAdvice: readonly (readonly [RegExp, string])[] = [
     'Something still uses it, usually a pod or a network volume. Its data is intact.',
   ],
   [
+    /type mismatch: \w+ != luks/,
+    'Talos can only encrypt an empty partition, and this one has data. Undo the change to its encryption settings.',
+  ],
+  [
     /encrypt|\b(?:KMS|TPM|kms|tpm|luks2?)\b|unseal/,
     'Check its key source (KMS or TPM), and undo any change to its encryption settings, the firmware or Secure Boot. Do not wipe it: its data is probably intact.',
   ],

@@ -64,7 +64,7 @@ const isOfPlatform = ({ reason, message }: Pick<StuckPod, 'reason' | 'message'>)
 
 function isOfCluster(pods: readonly StuckPod[], state: State): boolean {
   const workloads = new Set(pods.map(({ id }) => workloadOf(id).replace(/-\d+$/, ''))).size;
-  if (pods.some(({ id }) => isSystemPod(id))) return true;
+  if (state === 'stuck in Pending' && pods.some(({ id }) => isSystemPod(id))) return true;
   if (state !== 'crashing') return pods.some(isOfPlatform) || workloads >= 2 || pods.length >= 3;
   return workloads >= 3;
 }

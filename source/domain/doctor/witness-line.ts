@@ -16,7 +16,7 @@ const secrets: readonly RegExp[] = [
   new RegExp(String.raw`((?:^|\s)--?${secretName} )(?!-)${anyValue}`, 'gi'),
   new RegExp(`(passw(?:or)?d: )${anyValue}`, 'gi'),
   // In "invalid token: expired", the plain word is the reason.
-  new RegExp(String.raw`(\b${secretName}: )(?![a-z]{1,15}(?:[\s:,.]|$))${anyValue}`, 'gi'),
+  new RegExp(String.raw`(\b${secretName}: )(?![a-z]{1,15}(?:[\s:,.]|$)|input/output)${anyValue}`, 'gi'),
   /()\b(?:eyJ|gh[opsu]_|github_pat_|glpat-|tskey-|xox[abp]-|AGE-SECRET-KEY-)[\w.=-]{10,4000}/g,
   // A bootstrap token of Kubernetes or Talos.
   /()(?<![\w.-])[a-z\d]{6}\.(?=[a-z]{0,15}\d)[a-z\d]{16}(?![\w-])/g,

@@ -4,6 +4,7 @@ import type { KubernetesMachine } from '../../../source/domain/kubernetes-nodes.
 import { processesOf } from '../../../source/domain/tabs/container-status.ts';
 import { machineSchema } from '../../../source/kubernetes/schemas.ts';
 import { diagnosisOf, logsWanted } from '../../../source/state/doctor/select-diagnosis.ts';
+import { readLinks } from '../../../source/talosctl/parse/network.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
 import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';
@@ -123,6 +124,26 @@ it('a warning event is a problem while Kubernetes keeps repeating it', () => {
     causesOf({ warnings: ok([{ ...event, message: 'no space', at: ago(first), lastAt: ago(last) }]) });
   expect(warned(30, 2)).toMatchObject([{ key: 'events:ProvisioningFailed' }]);
   expect([...warned(3, 2), ...warned(50, 20)]).toEqual([]);
+});
+
+it('a bond without link monitoring is a problem once a port has lost its link', () => {
+  const links = readLinks([
+    { metadata: { id: 'bond0' }, spec: { index: 8, kind: 'bond', bondMaster: { mode: '802.3ad' } } },
+    { metadata: { id: 'ens1f1' }, spec: { index: 9, masterIndex: 8, operationalState: 'up' } },
+  ] as never);
+  const after = (text: string) =>
+    causesOf({ read: { ryzen: { links, kernelLog: [`kern: info: [${iso(20)}]: ${text}`] } } });
+  expect(after('ixgbe 0000:3b:00.1 ens1f1: NIC Link is Down')).toMatchObject([{ key: 'unmonitored:bond0' }]);
+  expect(after('igb 0000:01:00.0 eno1: NIC Link is Down')).toEqual([]);
+});
+
+it('an overlay network must fit into KubeSpan', () => {
+  const withMtu = (mtu: number) => {
+    const specs = Object.entries({ kubespan: 1420, 'flannel.1': mtu });
+    const links = readLinks(specs.map(([id, size]) => ({ metadata: { id }, spec: { mtu: size } })) as never);
+    return causesOf({ read: { ryzen: { links } } }).map(({ name }) => name);
+  };
+  expect([withMtu(1450), withMtu(1370)]).toEqual([['mtu'], []]);
 });
 
 describe('pods', () => {
