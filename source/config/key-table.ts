@@ -8,6 +8,7 @@ next-match | n | log logs
 previous-match | N | log logs
 filter-log | & | log logs
 log-sources | a L | log logs
+previous-boot | P | log logs
 level | e | log logs
 bottom | G end | log logs
 wrap | w | log logs

@@ -46,6 +46,7 @@ describe('the command line', () => {
       services: ['etcd', 'kubelet', 'apid'],
       containers: ['a/b'],
       kernel: true,
+      previous: false,
       events: false,
       grep: 'x',
       level: 'warn',

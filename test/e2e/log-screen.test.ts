@@ -37,6 +37,18 @@ async function openKubelet(lab: Lab, view: Parameters<Lab['view']>[0] = size): P
 }
 
 describe.concurrent('the log page', () => {
+  it.concurrent('shows the last lines before the reboot, and this boot again', async () => {
+    const terminal = await openKubelet(openLab({ scenario: { life: true } }));
+    terminal.write('P');
+    await terminal.waitFor(
+      () =>
+        title(terminal) === 'ryzen · previous-boot log' && /stopAllPods/.test(lines(terminal).at(-1) ?? ''),
+    );
+    terminal.write('P');
+    await terminal.waitFor(() => title(terminal) === 'ryzen · kernel log · following');
+    await quit(terminal);
+  });
+
   it.concurrent('is paused, searched and filtered, and goes back step by step', async () => {
     const lab = openLab({ scenario: { life: true } });
     const terminal = await openKubelet(lab);

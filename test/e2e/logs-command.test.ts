@@ -205,6 +205,13 @@ describe.concurrent('lines of logs, once', () => {
   });
 });
 
+it.concurrent('logs --previous prints the last lines before the reboot', async () => {
+  const { stdout, exitCode } = await openLab().run('logs', 'intel', '--previous', '--tail', '4');
+  expect(exitCode).toBe(0);
+  expect(linesOf(stdout)).toHaveLength(4);
+  expect(linesOf(stdout)[0]).toContain('reboot via API received');
+});
+
 describe.concurrent('wrong usage of logs', () => {
   const lab = () => openLab();
 

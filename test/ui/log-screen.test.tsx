@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { LogMark } from '../../source/domain/logs/ring.ts';
 import { kernelLog, serviceLog } from '../../source/domain/logs/source.ts';
+import { openLogAt } from '../../source/ui/logs/open-at.ts';
 import { type AppFrame, type AppFrameOptions, renderApp } from '../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { homelabNode, readAt } from '../helpers/nodes.ts';
@@ -627,4 +628,25 @@ it('a screen that nobody touches is not drawn again for a search that is through
   app.showStatus(kubelet, 'following');
   await app.press('');
   expect(log(app).looked).toBe(looked);
+});
+
+describe('a log that is opened at a moment', () => {
+  it('pauses there once its lines have arrived', async () => {
+    const app = await renderApp(homelab, { columns: 80, rows: 24 });
+    const moment = { at: Date.parse(timeOf(40)), isBeforeBoot: false };
+    const later = vi.spyOn(app.screen, 'later').mockReturnValue(() => {});
+    const look = () => later.mock.lastCall?.[1]();
+    openLogAt(app.screen, kubelet.address, { id: 'kubelet', ...moment });
+    look();
+    app.showLines({ ...kubelet, moment }, numbered(1, 200));
+    look();
+    const cursor = log(app).pause?.cursor;
+    expect(cursor?.ring.text(cursor.line)).toContain('line 40.');
+  });
+
+  it('is the kernel log of an earlier boot if the machine has rebooted since', async () => {
+    const app = await renderApp(homelab, { columns: 80, rows: 24 });
+    openLogAt(app.screen, kubelet.address, { id: 'kubelet', at: 1, isBeforeBoot: false });
+    expect(log(app).picked).toMatchObject([{ kind: 'earlier-boot', moment: { at: 1 } }]);
+  });
 });

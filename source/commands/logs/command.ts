@@ -10,6 +10,7 @@ const options = {
     help: 'services, e.g. kubelet or etcd; repeatable',
   },
   dmesg: { type: 'boolean', help: 'kernel messages' },
+  previous: { type: 'boolean', help: 'kernel messages of the boot before this one' },
   events: { type: 'boolean', help: 'runtime events' },
   container: {
     type: 'string',
@@ -40,6 +41,7 @@ function read(values: Values<typeof options>, words: readonly string[]) {
     /** IDs of Kubernetes containers, or parts of them. */
     containers: listOf(values.container) ?? [],
     kernel: values.dmesg === true,
+    previous: values.previous === true,
     events: values.events === true,
     grep: values.grep ?? null,
     level: values.level ?? null,

@@ -2,6 +2,7 @@ import type { LogArchive } from '../../domain/logs/archive.ts';
 import type { LogKind, LogSource } from '../../domain/logs/source.ts';
 import { dialledMs } from '../../state/channel.ts';
 import { logCommand } from '../../state/logs/commands.ts';
+import { readEarlierBoot } from '../../state/logs/earlier-boot.ts';
 import { createFeeder } from '../../state/logs/intake.ts';
 import { recover } from '../../state/logs/recover.ts';
 import { createTrack, type Track } from '../../state/logs/track.ts';
@@ -144,6 +145,7 @@ export async function readLog(
 ): Promise<LogReading> {
   const { cluster, signal } = options;
   const { kind, address } = source;
+  if (kind === 'earlier-boot') return readPrevious(taking, options);
   let stalledSince: number | null = null;
 
   async function read(_: string, { endpoint }: Via): Promise<Reading<true>> {
@@ -161,6 +163,41 @@ export async function readLog(
     await recover(taking.track(), cluster.channel.follow, stalledSince, signal);
   }
   return { source, failure: reading.errors.get(address) ?? null };
+}
+
+/** Reads the previous boot from the node's file, through the next endpoint where one fails. */
+async function readPrevious(taking: Taking, { cluster, tail, signal }: ReadLogOptions): Promise<LogReading> {
+  const { source } = taking;
+  const { address } = source;
+
+  async function read(_: string, { endpoint }: Via): Promise<Reading<true>> {
+    let end: StreamEnd = { stderr: '', exitCode: 0, durationMs: 0, failure: null };
+    const boot = await readEarlierBoot(
+      async (nodes, stream) => {
+        end = await cluster.client.follow({ ...stream, nodes, endpoint });
+        return end;
+      },
+      source,
+      signal,
+    );
+    if ('lines' in boot) {
+      taking.track().fill(tail === null ? boot.lines : boot.lines.slice(-tail));
+      return readingOf(address, endpoint, end, true, false);
+    }
+    const reading = readingOf(address, endpoint, end, false, false);
+    if (reading.endpointFailure) return reading;
+    const failure = {
+      kind: 'other',
+      message: boot.problem,
+      hint: null,
+      connection: false,
+      answered: true,
+    } as const;
+    return { ...reading, errors: new Map([[address, failure]]) };
+  }
+
+  const { errors } = await cluster.channel.ask(address, read);
+  return { source, failure: errors.get(address) ?? null };
 }
 
 function readingOf(

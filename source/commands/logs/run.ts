@@ -103,8 +103,8 @@ async function prepare(
 ) {
   const typedNames = program.flags.nodes === undefined ? null : found.typedNames;
   const nodes = await resolveNodes(wanted.nodes, typedNames, found.settings, cluster, warn);
-  const { services, containers, kernel, events } = wanted;
-  const isChosen = services.length > 0 || containers.length > 0 || kernel || events;
+  const { services, containers, kernel, previous, events } = wanted;
+  const isChosen = services.length > 0 || containers.length > 0 || kernel || previous || events;
   if (!isChosen) throw await nothingChosen(cluster, nodes);
   const { sources, isOne } = await sourcesOf(wanted, nodes, cluster, warn);
   const names = new Map(nodes.map(({ address, name }) => [address, name]));

@@ -1,5 +1,6 @@
 import {
   containerLog,
+  earlierBootLog,
   eventLog,
   kernelLog,
   type LogSource,
@@ -145,7 +146,7 @@ interface Sources {
  * @throws AppError `configuration` for a container that no node has.
  */
 export async function sourcesOf(
-  { services, kernel, events, containers }: LogsWanted,
+  { services, kernel, previous, events, containers }: LogsWanted,
   nodes: readonly NamedNode[],
   cluster: LoggedCluster,
   warn: (text: string) => void,
@@ -161,6 +162,7 @@ export async function sourcesOf(
   const all = nodes.flatMap((node) => [
     ...services.filter((name) => asked.get(name)?.has(node)).map((name) => serviceLog(node.address, name)),
     ...(kernel ? [kernelLog(node.address)] : []),
+    ...(previous ? [earlierBootLog(node.address)] : []),
     ...(events ? [eventLog(node.address)] : []),
     ...inContainers.filter(({ address }) => address === node.address),
   ]);

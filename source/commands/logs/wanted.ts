@@ -14,6 +14,8 @@ export interface LogsWanted {
   readonly services: readonly string[];
   readonly containers: readonly string[];
   readonly kernel: boolean;
+  /** The kernel messages of the previous boot. */
+  readonly previous: boolean;
   readonly events: boolean;
   readonly test: LineTest;
   /** Skips lines before this time, in ms since the epoch; null: none. */
@@ -78,6 +80,14 @@ function spanFrom({ since, until, follow }: LogsRequest, now: number): Pick<Logs
   throw usage('--since must be earlier than --until');
 }
 
+function checkPrevious({ previous, follow, services, containers, events }: LogsRequest): void {
+  if (!previous) return;
+  if (follow) throw usage('--previous does not work with --follow');
+  if (services.length > 0 || containers.length > 0 || events) {
+    throw usage('--previous prints only kernel messages; leave out --service, --container and --events');
+  }
+}
+
 function tailFrom(text: string | null, follow: boolean): number | null {
   if (text === null) return null;
   if (!/^\d{1,9}$/.test(text)) throw usage('--tail needs a number of lines');
@@ -90,6 +100,7 @@ function tailFrom(text: string | null, follow: boolean): number | null {
  * @throws AppError `configuration` for what cannot be understood.
  */
 export function readWanted(typed: LogsRequest, now: number): LogsWanted {
+  checkPrevious(typed);
   for (const name of typed.nodes) checkName('node', name);
   for (const name of typed.services) checkName('service', name);
   for (const name of typed.containers) checkName('container', name);
@@ -100,7 +111,9 @@ export function readWanted(typed: LogsRequest, now: number): LogsWanted {
     nodes: typed.nodes,
     services: [...new Set(services)],
     containers: [...new Set([...typed.containers, ...(pods ?? [])])],
-    kernel: typed.kernel,
+    // `--dmesg --previous` names one log.
+    kernel: typed.kernel && !typed.previous,
+    previous: typed.previous,
     events: typed.events,
     test: testOf({ include: [], exclude: [], level: levelFrom(typed.level) }, patternOf(typed.grep)),
     ...spanFrom(typed, now),

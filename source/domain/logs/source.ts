@@ -1,5 +1,12 @@
 /** Each kind of log has its own talosctl command. */
-export type LogKind = 'service' | 'container' | 'kernel' | 'events';
+export type LogKind = 'service' | 'container' | 'kernel' | 'events' | 'earlier-boot';
+
+/** A time in a log, in ms since the epoch. */
+export interface LogMoment {
+  readonly at: number;
+  /** A boot began then, and the lines before it are meant. */
+  readonly isBeforeBoot: boolean;
+}
 
 export interface LogSource {
   readonly kind: LogKind;
@@ -7,6 +14,8 @@ export interface LogSource {
   readonly address: string;
   /** The service or the container's ID as listed by talosctl; `kernel` and `events` for those logs. */
   readonly name: string;
+  /** The log is opened for this moment, so all of its past is read. */
+  readonly moment?: LogMoment;
 }
 
 export function serviceLog(address: string, name: string): LogSource {
@@ -18,6 +27,12 @@ export function kernelLog(address: string): LogSource {
   return { kind: 'kernel', address, name: 'kernel' };
 }
 
+/** The kernel messages of an earlier boot (/var/log/kernel.log); without a moment, of the previous one. */
+export function earlierBootLog(address: string, moment?: LogMoment): LogSource {
+  const kind = 'earlier-boot';
+  return moment ? { kind, address, name: kind, moment } : { kind, address, name: 'previous-boot' };
+}
+
 /** Runtime events (`talosctl events`). */
 export function eventLog(address: string): LogSource {
   return { kind: 'events', address, name: 'events' };
@@ -27,8 +42,8 @@ export function containerLog(address: string, name: string): LogSource {
   return { kind: 'container', address, name };
 }
 
-export function sourceKey({ kind, address, name }: LogSource): string {
-  return `${kind} ${address} ${name}`;
+export function sourceKey({ kind, address, name, moment }: LogSource): string {
+  return `${kind} ${address} ${name}${moment ? ` ${moment.at}` : ''}`;
 }
 
 /** Talos logs without a service of that name (`talosctl logs controller-runtime`, Talos documentation). */

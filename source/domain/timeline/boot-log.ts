@@ -1,4 +1,5 @@
 import { kernelHead } from '../logs/format-system.ts';
+import type { LogMoment } from '../logs/source.ts';
 
 /** A line of /var/log/kernel.log. */
 export interface KeptLine {
@@ -114,4 +115,19 @@ export function splitBoots(text: string): readonly BootLog[] {
     boots.push(boot);
   }
   return boots;
+}
+
+/** Two sources may disagree this much about when a machine booted. In ms. */
+const sameBootMs = 10 * 60_000;
+
+/** The boot that ran at a moment, or the one before the boot that began then; without a moment, the previous one. */
+export function bootLogAt(boots: readonly BootLog[], moment: LogMoment | undefined): BootLog | undefined {
+  if (!moment) return boots.at(-2);
+  const { at, isBeforeBoot } = moment;
+  if (!isBeforeBoot) {
+    return boots.findLast(({ lines }) => (lines.find((line) => line.at !== null)?.at ?? Infinity) <= at);
+  }
+  const distances = boots.map(({ startedAt }) => Math.abs((startedAt ?? Infinity) - at));
+  const nearest = distances.reduce((least, one) => Math.min(least, one), Infinity);
+  return nearest <= sameBootMs ? boots[distances.indexOf(nearest) - 1] : undefined;
 }

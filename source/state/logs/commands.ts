@@ -23,6 +23,8 @@ export function logCommand(
   switch (kind) {
     case 'kernel':
       return ['dmesg', ...on];
+    case 'earlier-boot':
+      throw new Error('an earlier boot is read from a file');
     case 'events':
       return ['events', '--tail', String(tail ?? -1)];
     case 'container':
@@ -41,10 +43,10 @@ interface Plan {
   readonly refused: readonly { readonly source: LogSource; readonly error: string }[];
 }
 
-/** Those that one child could follow, in the order given. A container is on one node only. */
+/** Those that one child could follow, in the order given. A container is on one node only, and a file is read from one. */
 function groupsOf(sources: readonly LogSource[], isAlone: (source: LogSource) => boolean): ChildPlan[] {
   const groups = Map.groupBy(sources, (source) => {
-    const isSingle = source.kind === 'container' || isAlone(source);
+    const isSingle = source.kind === 'container' || source.kind === 'earlier-boot' || isAlone(source);
     return isSingle ? sourceKey(source) : `shared ${commandKey(source)}`;
   });
   return [...groups.values()];

@@ -3,6 +3,7 @@ import type { LogArchive } from '../../domain/logs/archive.ts';
 import { type LogSource, sourceKey } from '../../domain/logs/source.ts';
 import type { Channel } from '../channel.ts';
 import { type ChildPlan, planChildren } from './commands.ts';
+import { showEarlierBoot } from './earlier-boot.ts';
 import { followLogs } from './follower.ts';
 import { createGate } from './stall-watch.ts';
 import { createTrack, type Track } from './track.ts';
@@ -10,9 +11,12 @@ import { createTrack, type Track } from './track.ts';
 /** The state of a log on the screen. */
 export interface FollowedLog {
   readonly source: LogSource;
-  /** `starting`: nothing has come yet; `waiting`: its follower has ended (or there is none), and is started again. */
-  readonly status: 'starting' | 'following' | 'waiting';
-  /** While waiting: what failed and what happens next, as one sentence; null otherwise. */
+  /**
+   * `starting`: nothing has come yet; `waiting`: its follower has ended (or there is none), and is started again; `ended`: it is
+   * of an earlier boot, and was read.
+   */
+  readonly status: 'starting' | 'following' | 'waiting' | 'ended';
+  /** What failed and what happens next, as one sentence; null if nothing did. */
   readonly error: string | null;
 }
 
@@ -119,6 +123,10 @@ export function createLogTail(options: LogTailOptions): LogTail {
     const abort = new AbortController();
     const followed = plan.flatMap((source) => tracks.get(sourceKey(source)) ?? []);
     children.set(planKey(plan), { abort, tracks: followed });
+    if (followed[0]?.source.kind === 'earlier-boot') {
+      void showEarlierBoot(followed[0], follow, abort.signal);
+      return;
+    }
     void followLogs({
       tracks: followed,
       follow,
@@ -156,7 +164,13 @@ export function createLogTail(options: LogTailOptions): LogTail {
 
   function open(source: LogSource): Track {
     const marker = (): string | null => bootMarker(source.address);
-    return createTrack({ source, archive, tailLines, bootMarker: marker, onChange: teller.soon });
+    return createTrack({
+      source,
+      archive,
+      tailLines: source.moment ? -1 : tailLines,
+      bootMarker: marker,
+      onChange: teller.soon,
+    });
   }
 
   /** Stops followers at once if none of their logs is on the screen. */

@@ -45,6 +45,8 @@ export interface Track {
   quiet(): void;
   /** It cannot be followed, for this reason. */
   refuse(error: string): void;
+  /** It has no more lines, and is not read again. `error`: why it has none. */
+  end(error: string | null): void;
   /** talosctl stalled, and the lines since then (ms since the epoch) are lost. */
   stalled(since: number): void;
   /** Its node may have booted. */
@@ -167,6 +169,7 @@ export function createTrack(options: TrackOptions): Track {
       if (!closed && status.get().status === 'starting') status.set('following', null);
     },
     refuse: (error) => status.set('waiting', error),
+    end: (error) => status.set('ended', error),
     stalled(since) {
       if (closed) return;
       ledger.markStalled(since);

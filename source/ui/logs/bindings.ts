@@ -30,6 +30,7 @@ import {
   whyNoShift,
 } from './commands.ts';
 import { openField } from './fields.ts';
+import { isEarlierBootShown, togglePreviousBoot } from './open-at.ts';
 import { closeSources, moveChoice, openSources, showChosen, toggleAtCursor } from './sources-commands.ts';
 
 const logs: readonly Focus[] = ['log', 'logs'];
@@ -108,6 +109,16 @@ const reading: readonly Binding[] = [
     footer: 'logs',
     description: 'pick one or more logs: services, kernel, events or containers of any node',
     run: openSources,
+  },
+  {
+    name: 'previous-boot',
+    keys: ['P'],
+    focus: logs,
+    footer: null,
+    footerNow: (screen) => (isEarlierBootShown(screen) ? 'this boot' : null),
+    description: 'show the kernel log of the previous boot; then that of this one',
+    unavailable: (screen) => (screen.log().sources.length === 0 ? 'no log is shown yet' : null),
+    run: togglePreviousBoot,
   },
   {
     name: 'level',

@@ -73,7 +73,11 @@ function momentText(time: number): string {
 
 function goToTime(screen: Screen, text: string): string | null {
   const time = readTime(text, Date.now());
-  if (typeof time !== 'number') return time.problem;
+  return typeof time === 'number' ? goToMoment(screen, time) : time.problem;
+}
+
+/** Pauses at the first line at or after this time. Returns why it cannot, or null. */
+export function goToMoment(screen: Screen, time: number): string | null {
   const place = screen.reader.lineAt(screen.view.getState().log, time);
   if (!place) return `no lines since ${momentText(time)}`;
   goTo(screen, place);

@@ -27,6 +27,12 @@ describe('what is to be printed', () => {
     });
   });
 
+  it('is only the previous boot with --previous', () => {
+    expect(wanted('--dmesg', '--previous')).toMatchObject({ kernel: false, previous: true });
+    expect(() => wanted('--previous', '-f')).toThrow('--follow');
+    expect(() => wanted('--previous', '-s', 'etcd')).toThrow('only kernel messages');
+  });
+
   it('is the container of a static pod that was taken for a service', () => {
     expect(wanted('-s', 'etcd,kube-apiserver')).toMatchObject({
       services: ['etcd'],

@@ -46,6 +46,7 @@ function openLab(cutAfter?: (call: StreamCall) => number | null, changes: Partia
     const commands = {
       service: ['logs', name, '--tail', String(tail)],
       container: ['logs', '-k', name, '--tail', String(tail)],
+      'earlier-boot': [],
       kernel: ['dmesg'],
       events: ['events', '--tail', String(tail)],
     };

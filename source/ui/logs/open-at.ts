@@ -1,0 +1,67 @@
+import {
+  earlierBootLog,
+  eventLog,
+  kernelLog,
+  type LogMoment,
+  type LogSource,
+  serviceLog,
+} from '../../domain/logs/source.ts';
+import { bootedAt } from '../../domain/on-the-way.ts';
+import { closeAllPages } from '../pages/commands.ts';
+import type { Screen } from '../screen.ts';
+import { changeLog, followAgain } from './commands.ts';
+import { goToMoment } from './fields.ts';
+
+export const isEarlierBootShown = (screen: Screen): boolean =>
+  screen.log().sources.some(({ source }) => source.kind === 'earlier-boot');
+
+/** Switches between the kernel log of the previous boot and that of the current one, for the nodes whose logs are shown. */
+export function togglePreviousBoot(screen: Screen): void {
+  const addresses = new Set(screen.log().sources.map(({ source }) => source.address));
+  const logOf = isEarlierBootShown(screen) ? kernelLog : earlierBootLog;
+  changeLog(screen, { picked: [...addresses].map((address) => logOf(address)), isFull: true });
+}
+
+function sourceAt(screen: Screen, address: string, id: string, moment: LogMoment): LogSource {
+  const node = screen.cluster().nodes.byId[address];
+  const booted = node ? bootedAt(node) : null;
+  // Of earlier boots, only the kernel's log is read.
+  if (moment.isBeforeBoot || (booted !== null && moment.at < booted)) return earlierBootLog(address, moment);
+  const source =
+    id === 'kernel' ? kernelLog(address) : id === 'events' ? eventLog(address) : serviceLog(address, id);
+  return { ...source, moment };
+}
+
+const seekMs = 200;
+/** Once lines arrive, those of the past are there after this many looks. */
+const mostLooks = 15;
+
+/** Jumps to the time as soon as its line has arrived, unless the user has moved on. */
+function seek(screen: Screen, source: LogSource, at: number, looks = 0): void {
+  screen.later(seekMs, () => {
+    const { picked, pause } = screen.view.getState().log;
+    if (picked?.[0] !== source || pause !== null) return;
+    const problem = goToMoment(screen, at);
+    if (problem === null) return;
+    const status = screen.log().sources[0]?.status;
+    if (status !== 'ended' && looks < mostLooks)
+      seek(screen, source, at, looks + Number(status === 'following'));
+    else if (screen.reader.archive.rings.some(({ next }) => next > 0)) screen.tell(problem);
+  });
+}
+
+/**
+ * Opens a log of a node on the whole page: at a moment, or at the last lines before the boot that began then.
+ *
+ * @param log - `id` is "kernel", "events" or a service
+ */
+export function openLogAt(screen: Screen, address: string, log: LogMoment & { readonly id: string }): void {
+  const { id, at, isBeforeBoot } = log;
+  const source = sourceAt(screen, address, id, { at, isBeforeBoot });
+  closeAllPages(screen);
+  screen.view.setState({ pane: 'log', selected: address });
+  followAgain(screen);
+  // A filter from before could hide the lines that matter.
+  changeLog(screen, { picked: [source], isFull: true, filter: '', level: 0 });
+  if (!isBeforeBoot) seek(screen, source, at);
+}
