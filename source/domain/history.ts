@@ -19,17 +19,11 @@ export type Deed =
   | { readonly kind: 'remove member'; readonly name: string | null; readonly hosts: readonly string[] }
   /** `name`: that of the Node object, or NAMESPACE/POD. */
   | { readonly kind: 'delete node' | 'cordon' | 'uncordon' | 'evict'; readonly name: string }
-  /** `install`: the first configuration. `read`: changes nothing that runs, e.g. a snapshot, an image pull or a dry run. */
+  /** Changes nothing that runs, e.g. an etcd snapshot, an image pull or a dry run. */
+  | { readonly kind: 'read'; readonly isSnapshot?: true }
+  /** `install`: the first configuration. */
   | {
-      readonly kind:
-        | 'reboot'
-        | 'shutdown'
-        | 'rollback'
-        | 'install'
-        | 'manifests'
-        | 'restore'
-        | 'read'
-        | 'other';
+      readonly kind: 'reboot' | 'shutdown' | 'rollback' | 'install' | 'manifests' | 'restore' | 'other';
     };
 
 /** One change that was made with this program, from its audit log. */
@@ -116,11 +110,12 @@ function configurationIn(words: readonly string[], { summary }: AuditLine): Deed
   };
 }
 
-const reads = ['support', 'kubeconfig', 'config', 'etcd snapshot', 'image pull'];
+const reads = ['support', 'kubeconfig', 'config', 'image pull'];
 
 function deedIn(words: readonly string[], line: AuditLine): Deed {
   const { member = null, hosts = [] } = line;
   const [command, verb] = words;
+  if (command === 'etcd' && verb === 'snapshot') return { kind: 'read', isSnapshot: true };
   const isRead = reads.includes(command ?? '') || reads.includes(`${command} ${verb}`);
   if (isRead || isOn(words, '--dry-run')) return { kind: 'read' };
   switch (command) {
@@ -251,4 +246,23 @@ export function placeChanges(
     // A member stays removed, whichever machine has carried that out.
     return isReplaced && change.kind !== 'remove member' ? [] : [{ ...change, node: there.address }];
   });
+}
+
+const minute = 60_000;
+/** No step takes longer. */
+export const longestStepMs = 30 * minute;
+/** The machine's clock dates its configuration, and ours the command. */
+const clockErrorMs = 20_000;
+
+/** Whether this change of ours gave the machine a new configuration at that time. */
+export function explainsConfiguration(change: PastChange, address: string, at: number): boolean {
+  const isAround = (from: number, to: number): boolean => at > from - clockErrorMs && at < to + clockErrorMs;
+  if (change.kind === 'manifests') return isAround(change.at, change.endedAt ?? change.at + longestStepMs);
+  if (change.node !== address) return false;
+  if (change.kind === 'install') return isAround(change.at, change.at + longestStepMs);
+  if (change.kind !== 'configure') return false;
+  const end = change.endedAt ?? change.at + minute;
+  // The end of a trial changes the configuration back.
+  const { trialMs = 0 } = change;
+  return isAround(change.at, end) || isAround(change.at + trialMs, end + trialMs);
 }

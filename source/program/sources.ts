@@ -22,6 +22,7 @@ import { openKubeconfig } from './kubeconfig/kubeconfig.ts';
 import { openMeters } from './meters/meters.ts';
 import { openSnapshots, type Snapshots, snapshotSentences } from './recovery/snapshots.ts';
 import { openSupport } from './support/support.ts';
+import { openTimeline } from './timeline/timeline.ts';
 import type { OpenUpgrade } from './upgrade/upgrade.ts';
 
 /** In these, a node has another configuration than before. */
@@ -153,7 +154,9 @@ export function openEveryday(
   reader.keepUp();
   const stop = compareAfterApply(opened.upgrade.run, reader.again);
   engine.beforeStop(async () => stop());
-  const doctor = openDoctor(engine, found);
+  const timeline = openTimeline(engine, found);
+  timeline.keepUp();
+  const doctor = openDoctor(engine, found, timeline);
   return {
     actions: openActions(engine, found, (address) => whyBusy(opened, address)),
     power: opened.power,
@@ -162,6 +165,11 @@ export function openEveryday(
       subscribe: doctor.store.subscribe,
       start: doctor.start,
       stop: doctor.stop,
+    },
+    timeline: {
+      getState: timeline.store.getState,
+      subscribe: timeline.store.subscribe,
+      again: timeline.again,
     },
     files: openFiles(engine, found),
     tabs: openTabs(engine, found),

@@ -5,6 +5,7 @@ import type { Wishes } from '../domain/kubeconfig/types.ts';
 import type { WantedMeters } from '../domain/meters/meters.ts';
 import type { PowerPlan, PowerRequest } from '../domain/power/types.ts';
 import type { PlannedCommand } from '../domain/preflight/plan.ts';
+import type { Timeline } from '../domain/timeline/types.ts';
 import type { RenewalState } from '../state/certificate/renewal.ts';
 import type { ContextsState } from '../state/contexts/context-list.ts';
 import type { DoctorState } from '../state/doctor/doctor.ts';
@@ -19,6 +20,12 @@ import type { TabsState } from '../state/tabs/tab-store.ts';
 export interface DataSource<S> {
   getState(): S;
   subscribe(listener: () => void): () => void;
+}
+
+/** What happened in the cluster. */
+export interface TimelineSource extends DataSource<Timeline> {
+  /** Asks the machines for new memory kills and configuration changes, which are not polled. */
+  again(): void;
 }
 
 /** Short commands that change something: services, etcd, Node objects. null if none was requested. */
@@ -188,6 +195,7 @@ export interface EverydaySources {
   readonly actions: ActionsSource;
   readonly power: PowerSource;
   readonly doctor: DoctorSource;
+  readonly timeline: TimelineSource;
   readonly files: FilesSource;
   readonly tabs: TabsSource;
   readonly meters: MetersSource;

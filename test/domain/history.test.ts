@@ -39,7 +39,7 @@ it.each([
   ['upgrade-k8s --from 1.35.0 --to 1.35.0 --dry-run', { kind: 'read', restarts: false }],
   ['bootstrap --recover-from=/etcd.db', { kind: 'restore' }],
   ['bootstrap', { kind: 'other' }],
-  ['etcd snapshot /reboot', { kind: 'read' }],
+  ['etcd snapshot /reboot', { kind: 'read', isSnapshot: true }],
   ['service kubelet restart', { kind: 'other', restarts: false }],
   ['DELETE /api/v1/nodes/lab-3', { kind: 'delete node', name: 'lab-3', what: 'Node object lab-3 deleted' }],
   ['PATCH /api/v1/nodes/lab-3 {"spec":{"unschedulable":true}}', { kind: 'cordon', what: 'cordoned' }],

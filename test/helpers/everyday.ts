@@ -1,5 +1,6 @@
 import { nothingExamined } from '../../source/state/doctor/doctor.ts';
 import { noReadings } from '../../source/state/tabs/tab-store.ts';
+import { noTimeline } from '../../source/state/timeline/recorder.ts';
 import type { EverydaySources } from '../../source/ui/data-sources.ts';
 
 const unexpected = (what: string) => (): never => {
@@ -38,6 +39,7 @@ export function fakeEveryday(given: Partial<EverydaySources> = {}): EverydaySour
       start: () => {},
       stop: () => {},
     },
+    timeline: { getState: () => noTimeline, subscribe: () => () => {}, again: () => {} },
     files: {
       snapshotPath: unexpected('snapshot path'),
       newestSnapshot: () => undefined,

@@ -1,5 +1,5 @@
 import { talosctlLine } from '../command-line.ts';
-import type { PastChange } from '../history.ts';
+import { explainsConfiguration, longestStepMs, type PastChange } from '../history.ts';
 import { lastValue } from '../loaded.ts';
 import { bootedAt } from '../on-the-way.ts';
 import { listed } from '../words.ts';
@@ -26,29 +26,12 @@ const mostChanges = 3;
 
 /** Just after its start, a machine reads its configuration itself. */
 const readsItMs = 2 * minute;
-/** No step takes longer. */
-const longestMs = 30 * minute;
-/** The machine's clock dates its configuration, and ours the command. */
-const clockErrorMs = 20_000;
-
-/** Whether this change of ours gave the machine a new configuration at that time. */
-function explains(change: PastChange, address: string, at: number): boolean {
-  const isAround = (from: number, to: number): boolean => at > from - clockErrorMs && at < to + clockErrorMs;
-  if (change.kind === 'manifests') return isAround(change.at, change.endedAt ?? change.at + longestMs);
-  if (change.node !== address) return false;
-  if (change.kind === 'install') return isAround(change.at, change.at + longestMs);
-  if (change.kind !== 'configure') return false;
-  const end = change.endedAt ?? change.at + minute;
-  // The end of a trial changes the configuration back.
-  const { trialMs = 0 } = change;
-  return isAround(change.at, end) || isAround(change.at + trialMs, end + trialMs);
-}
 
 /** A machine keeps no earlier configuration, so what restarted is all that it can tell of a change. */
 function changedElsewhere({ node, exam }: Patient, changes: readonly PastChange[]): readonly Happening[] {
   const at = toOurClock(node, lastValue(exam('configurationAt')));
   if (at === null || at - (bootedAt(node) ?? 0) < readsItMs) return [];
-  if (changes.some((change) => explains(change, node.address, at))) return [];
+  if (changes.some((change) => explainsConfiguration(change, node.address, at))) return [];
   const restarted = (lastValue(node.facts.services) ?? [])
     .filter(({ changedAt }) => changedAt !== null && changedAt > at - 5000 && changedAt - at < minute)
     .map(({ id }) => id);
@@ -85,7 +68,7 @@ const keeps = (change: PastChange | undefined, trial: PastChange | undefined): b
   change.mode === 'no-reboot' &&
   change.end !== 'failed' &&
   (change.summary === undefined || (trial?.kind === 'configure' && change.summary === trial.summary)) &&
-  change.at - (trial?.at ?? 0) < longestMs;
+  change.at - (trial?.at ?? 0) < longestStepMs;
 
 function wordsOf(change: PastChange): string {
   switch (change.kind) {

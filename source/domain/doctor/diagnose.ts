@@ -4,6 +4,7 @@ import type { KubernetesMachine } from '../kubernetes-nodes.ts';
 import { errorOf, type Loaded, lastValue } from '../loaded.ts';
 import { isSilent, type NodeRecord, nodeName } from '../node.ts';
 import type { StorageReading } from '../storage/types.ts';
+import type { KnownBoot } from '../timeline/known-boots.ts';
 import { type Access, examineAccess, examineCertificate, issuerIn } from './access.ts';
 import { type Trouble, traceCauses } from './causes.ts';
 import { changesBefore, type Happening } from './changes-before.ts';
@@ -36,6 +37,7 @@ import { joined, sameProblems } from './same-problem.ts';
 import { examineServices } from './services.ts';
 import { withoutStarts } from './starting.ts';
 import { staticPodsCheck } from './static-pods.ts';
+import { stopsCheck } from './stops.ts';
 import { diskHealthChecks, fileSystemsCheck, volumesCheck } from './storage.ts';
 import { eventFindings, stuckPodFindings } from './stuck-pods.ts';
 import { systemPodChecks } from './system-pods.ts';
@@ -68,6 +70,8 @@ export interface ExaminedCluster extends Access {
   readonly changes: readonly PastChange[];
   /** null: there was no upgrade of Kubernetes that can be taken back. */
   readonly wayBack: WayBack | null;
+  /** The boots that followed an unexpected stop, by address. */
+  readonly stops?: ReadonlyMap<string, readonly KnownBoot[]>;
 }
 
 /** What the doctor sees beyond the diagnostics tab, too. */
@@ -109,9 +113,13 @@ function checksOfObjects({
   warnings,
   changes,
   now,
+  stops,
 }: ExaminedCluster): readonly DoctorCheck[] {
   const [objects, events] = [lastValue(machines) ?? [], lastValue(warnings) ?? []];
   const away = new Set(objects.filter(({ ready }) => !ready).map(({ name }) => name));
+  // A machine's own log says more about its reboots than Kubernetes does.
+  const stopping = patients.flatMap((patient) => stopsCheck(patient, stops?.get(patient.node.address)));
+  const isStopping = new Set(findingsOf(stopping).map(({ node }) => node));
   const ofNodes = events.filter(({ object }) => object.startsWith('Node/'));
   return [
     withMore(nodeObjectsCheck(machines, patients), [
@@ -121,8 +129,11 @@ function checksOfObjects({
     withMore(podsCheck(warnings, now), [
       ...stuckPodFindings(events, away, now),
       ...eventFindings(events, now),
-      ...patients.flatMap((patient) => rebootFindings(patient, ofNodes, changes)),
+      ...patients
+        .filter(({ node }) => !isStopping.has(node.address))
+        .flatMap((patient) => rebootFindings(patient, ofNodes, changes)),
     ]),
+    ...stopping,
   ];
 }
 

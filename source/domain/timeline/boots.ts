@@ -156,3 +156,9 @@ export function parseBoots(text: string): readonly PastBoot[] {
     };
   });
 }
+
+/** What `dmesg` says of the current boot. Any role may read it, on any Talos. */
+export function parseDmesg(lines: readonly string[]): Pick<PastBoot, 'hardware' | 'memoryKills'> {
+  const log = splitBoots(lines.join('\n')).at(-1);
+  return { hardware: log ? hardwareOf(log) : null, memoryKills: memoryKillsOf(log?.lines ?? []) };
+}

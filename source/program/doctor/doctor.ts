@@ -15,6 +15,7 @@ import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 import { readHistory } from '../history.ts';
 import { askClusterId } from '../run/unfinished-run.ts';
+import { openTimeline } from '../timeline/timeline.ts';
 import { dialled } from '../way.ts';
 
 /** For kubeconfig and events together, in ms. */
@@ -24,7 +25,11 @@ const kubernetesMs = 10_000;
 const directMs = 5000;
 
 /** What the doctor reads beyond the live view; it ends with the engine at the latest. */
-export function openDoctor(engine: Engine, found: ClusterSetup): Doctor {
+export function openDoctor(
+  engine: Engine,
+  found: ClusterSetup,
+  timeline = openTimeline(engine, found),
+): Doctor {
   const { program, way, settings, stateFolder } = found;
   const { store: cluster, client, feed, survey, surveyStore, storage, beforeStop } = engine;
   const maintenance = createMaintenanceClient(program, runProgram);
@@ -75,6 +80,7 @@ export function openDoctor(engine: Engine, found: ClusterSetup): Doctor {
     readWarnings,
     readChanges: () => readHistory(found, cluster.getState()),
     readWayBack,
+    readStops: timeline.readStops,
     toFailure(error) {
       if (error instanceof AppError) return error.toFailure();
       throw error;

@@ -14,6 +14,7 @@ import { type Loaded, lastValue, loading, withError, withValue } from '../../dom
 import type { WithoutCredentials } from '../../domain/machine.ts';
 import { isSilent, type NodeRecord, roleOfNode } from '../../domain/node.ts';
 import { isContainer } from '../../domain/node-facts.ts';
+import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
 import type { Client } from '../../talosctl/client.ts';
 import type { PartName } from '../../talosctl/tabs/parts.ts';
 import type { Channel } from '../channel.ts';
@@ -37,6 +38,8 @@ export interface DoctorState {
   readonly changes: readonly PastChange[];
   /** Only read if there is a trouble that a new Kubernetes may cause. */
   readonly wayBack: WayBack | null;
+  /** The boots that followed an unexpected stop, by address. */
+  readonly stops: ReadonlyMap<string, readonly KnownBoot[]>;
   /** Names of troubles that the user accepts. */
   readonly muted: readonly string[];
   /** What is being read now; null: nothing. */
@@ -68,6 +71,8 @@ export interface DoctorOptions {
   readonly readChanges: () => readonly PastChange[];
   /** From the journals of this program. */
   readonly readWayBack: (signal: AbortSignal) => Promise<WayBack | null>;
+  /** From the timeline. */
+  readonly readStops?: (signal: AbortSignal) => Promise<DoctorState['stops']>;
   readonly toFailure: (error: unknown) => Failure;
   readonly muted: readonly string[];
   readonly now: () => number;
@@ -188,6 +193,7 @@ export const nothingExamined: DoctorState = {
   strangers: {},
   changes: [],
   wayBack: null,
+  stops: new Map(),
   muted: [],
   reading: null,
   readAt: null,
@@ -205,6 +211,11 @@ function withReadings(before: DoctorState['nodes'], told: DoctorState['nodes']):
     return [address, { ...known, readings: { ...known.readings, ...readings } }] as const;
   });
   return new Map([...before, ...merged]);
+}
+
+async function readStops(options: DoctorOptions, store: DoctorStore, signal: AbortSignal): Promise<void> {
+  const stops = await options.readStops?.(signal);
+  if (stops && !signal.aborted) store.setState({ stops });
 }
 
 export function createDoctor(options: DoctorOptions): Doctor {
@@ -286,7 +297,7 @@ export function createDoctor(options: DoctorOptions): Doctor {
       selectNodes(nodes).every((node) => node.contact.state === 'answering' || isSilent(node)),
     );
     await Promise.all([readParts(firstPass(options), signal), lookAtSilent(signal), askKubernetes(signal)]);
-    await Promise.all([readChangesOfIll(signal), readLogs(signal)]);
+    await Promise.all([readChangesOfIll(signal), readLogs(signal), readStops(options, store, signal)]);
     if (signal.aborted) return;
     // A machine that has neither answered nor failed by now may have any trouble.
     const isWhole = isSettled(cluster.getState());

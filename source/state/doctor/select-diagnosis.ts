@@ -52,6 +52,7 @@ export function diagnosisOf(cluster: ClusterState, read: DoctorState): Diagnosis
       storage: cluster.storage ?? loading,
       changes: placeChanges(read.changes, selectNodes(cluster.nodes)),
       wayBack: read.wayBack,
+      stops: read.stops,
     },
     read.muted,
   );

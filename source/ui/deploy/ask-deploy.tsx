@@ -41,6 +41,7 @@ function withoutCluster({ releases }: DeploySource) {
     actions: still(),
     power: still(),
     doctor: still(),
+    timeline: still({ entries: [], lastLookedAt: null, missing: [], isReading: false }, { again: ignore }),
     files: still(null, { kubeconfig: still(), support: still() }),
     tabs: still(null, { want: ignore }),
     meters: { want: ignore },

@@ -1,0 +1,240 @@
+import { type Absence, isPlanned, leavingStage } from './absences.ts';
+import { type EntryDraft, entryNodes, joinSeries, type TimelineContext } from './drafts.ts';
+import type { KnownBoot } from './known-boots.ts';
+import { machineKey } from './notes.ts';
+import { forHowLong, type JoinedSpell, lengthText, stillLasts, timesOfSpell } from './spells.ts';
+
+const minute = 60_000;
+
+/** A planned reboot that takes longer is a problem, in ms. */
+const overdueMs = 15 * minute;
+
+export const nextTimeAdvice =
+  'To see the cause next time, send the kernel log to another machine (KmsgLogConfig) or attach a serial console.';
+
+type Words = Pick<EntryDraft, 'kind' | 'gravity' | 'text' | 'details' | 'series'>;
+
+const ofStage: Readonly<Record<string, string>> = {
+  'shutting down': 'shutdown',
+  resetting: 'reset',
+  upgrading: 'upgrade',
+};
+
+const done: Readonly<Record<string, string>> = {
+  shutdown: 'shut down',
+  reset: 'reset',
+  rollback: 'Talos rolled back',
+  upgrade: 'Talos upgraded',
+  install: 'installed',
+};
+
+/** E.g. "shut down" for "shutdown". */
+export const deedWords = (deed: string): string => done[deed] ?? 'rebooted';
+
+/** E.g. "shutdown". */
+function deedOf(absence: Absence): string {
+  const { ours, boot } = absence;
+  if (boot?.cause === 'upgrade' || ours.some(({ kind }) => kind === 'upgrade')) return 'upgrade';
+  const logged = boot?.cause === 'requested' ? boot.detail : null;
+  return ours.at(-1)?.kind ?? logged ?? ofStage[leavingStage(absence) ?? ''] ?? 'reboot';
+}
+
+function byWhom({ ours, boot }: Absence): string {
+  if (ours.length > 0) return ', by you';
+  if (boot?.cause !== 'requested') return '';
+  return boot.detail === 'Ctrl+Alt+Del' ? ' with Ctrl+Alt+Del' : ' through the Talos API';
+}
+
+const calm = (kind: Words['kind'], text: string, details: readonly string[] = []): Words => ({
+  kind,
+  gravity: 'calm',
+  text,
+  details,
+  series: { name: text, withinMs: 30 * minute },
+});
+
+function plannedBoot(absence: Absence, boot: KnownBoot, down: readonly string[]): Words {
+  const { from, ours } = absence;
+  const [deed, by] = [deedOf(absence), byWhom(absence)];
+  const asked = ours.findLast((one) => one.kind === 'upgrade')?.version;
+  const target = asked ?? (boot.cause === 'upgrade' ? boot.detail : null);
+  if (target !== null && boot.version !== null && boot.version !== target && boot.version === from) {
+    return {
+      kind: 'upgrade',
+      gravity: 'warning',
+      text: `came back with ${from} after its upgrade to ${target}`,
+      details: down,
+    };
+  }
+  const to = boot.version ?? target;
+  if (from !== null && to !== null && from !== to) return calm('upgrade', `Talos ${from} → ${to}${by}`, down);
+  if (deed === 'upgrade')
+    return calm('upgrade', `Talos upgraded${to === null ? '' : ` to ${to}`}${by}`, down);
+  if (boot.cause === 'power-button' && ours.length === 0) {
+    return calm('boot', 'shut down with the power button', [
+      ...down,
+      'The host of a virtual machine sends the same signal.',
+    ]);
+  }
+  return calm('boot', `${deedWords(deed)}${by}`, down);
+}
+
+/** An orderly reboot may leave the reset reason as it was, so it only explains a stop that is known to be unexpected. */
+const lastReset = ({ hardware }: KnownBoot): readonly string[] =>
+  hardware === null ? [] : [`Last hardware reset, which may be older: ${hardware}.`];
+
+const stopsTogether = (verb: string): NonNullable<Words['series']> => ({
+  name: 'stopped',
+  withinMs: minute,
+  text: (count) => `${count} machines ${verb} within a minute`,
+  advice: 'Check what they share: the power supply, the UPS, or the host of virtual machines.',
+});
+
+function unexpectedStop({ hardware, detail }: KnownBoot, down: string | null): Words {
+  const reasons = [detail, hardware].filter((one) => one !== null);
+  const unknown = 'The cause is unknown: a power loss, a freeze, a panic and a watchdog all look like this.';
+  return {
+    kind: 'outage',
+    gravity: 'bad',
+    text: `${down ?? 'stopped unexpectedly'}: ${['no clean shutdown', ...reasons].join(', ')}`,
+    details: reasons.length === 0 ? [unknown, nextTimeAdvice] : [],
+    series: stopsTogether('stopped unexpectedly'),
+  };
+}
+
+/** @param down - e.g. "down for 4 min"; null if that is unknown */
+function unplannedBoot({ from, isFirst, spell }: Absence, boot: KnownBoot, down: string | null): Words {
+  const versions =
+    from !== null && boot.version !== null && from !== boot.version
+      ? `Talos ${from} → ${boot.version}`
+      : null;
+  if (boot.cause === 'unexpected') {
+    const words = unexpectedStop(boot, down);
+    return versions === null ? words : { ...words, details: [versions, ...words.details] };
+  }
+  if (versions !== null) return calm('upgrade', versions, down === null ? [] : [`It was ${down}.`]);
+  if (isFirst && spell === null)
+    return calm('boot', 'started', ['Nothing is known of an earlier boot.', ...lastReset(boot)]);
+  const why = boot.isLogged
+    ? 'has no lines from before this boot'
+    : 'from before this boot has not been read';
+  return {
+    kind: 'outage',
+    gravity: 'warning',
+    text: `rebooted${down === null ? '' : `, ${down}`}: reason unknown`,
+    details: [`Its kernel log ${why}.`, ...lastReset(boot), nextTimeAdvice],
+    series: stopsTogether('rebooted'),
+  };
+}
+
+function withBoot(absence: Absence, boot: KnownBoot, { now, spans }: TimelineContext) {
+  const { spell } = absence;
+  const log = { id: 'kernel', at: boot.at, isBeforeBoot: !absence.isFirst || spell !== null };
+  const planned = isPlanned(absence);
+  if (spell) {
+    const isBack = spell.sawEnd || spell.until > boot.at;
+    const whole = isBack ? spell : { ...spell, until: boot.at, sawEnd: true };
+    const { details, ...times } = timesOfSpell(whole, spans, now);
+    const down = `down${forHowLong(whole, now)}`;
+    const words = planned
+      ? plannedBoot(absence, boot, [`It was ${down}.`])
+      : unplannedBoot(absence, boot, down);
+    return { ...times, ...words, log, details: [...words.details, ...details] };
+  }
+  const { previousEndedAt: last, at } = boot;
+  const moment = { at, endedAt: null, isOngoing: false, log };
+  if (last === null || last >= at) {
+    return { ...moment, ...(planned ? plannedBoot(absence, boot, []) : unplannedBoot(absence, boot, null)) };
+  }
+  if (boot.cause !== 'unexpected' && boot.cause !== 'unknown') {
+    return {
+      ...moment,
+      at: last,
+      endedAt: at,
+      ...plannedBoot(absence, boot, [`It was down for about ${lengthText(at - last)}.`]),
+    };
+  }
+  if (planned) return { ...moment, ...plannedBoot(absence, boot, []) };
+  // A quiet kernel writes nothing for hours, so its last line is only the earliest time of the stop.
+  const down = at - last < 60 * minute ? `down for up to ${lengthText(at - last)}` : null;
+  return { ...moment, notBefore: last, ...unplannedBoot(absence, boot, down) };
+}
+
+/** A machine that is away as planned; null if it is overdue. */
+function plannedAbsence(
+  absence: Absence,
+  spell: JoinedSpell,
+  now: number,
+  details: readonly string[],
+): Words | null {
+  const [deed, by] = [deedOf(absence), byWhom(absence)];
+  if (deed === 'shutdown' || deed === 'reset') return calm('boot', `${deedWords(deed)}${by}`, details);
+  if (spell.until - spell.at > overdueMs) return null;
+  const [kind, lasting] =
+    deed === 'upgrade' ? (['upgrade', 'upgrading'] as const) : (['boot', 'rebooting'] as const);
+  return calm(kind, `${stillLasts(spell, now) ? lasting : `${deed} started`}${by}`, details);
+}
+
+function withoutBoot(absence: Absence, spell: JoinedSpell, { now, spans }: TimelineContext) {
+  const { details, ...times } = timesOfSpell(spell, spans, now);
+  const planned = isPlanned(absence) ? plannedAbsence(absence, spell, now, details) : null;
+  if (planned) return { ...times, ...planned };
+  const silence = spell.parts.find(({ what }) => what === 'silent');
+  const after = isPlanned(absence) ? ` after its ${deedOf(absence)} began` : '';
+  const again = spell.times > 1 && after === '' ? `, ${spell.times} times` : '';
+  const what = silence ? 'not responding' : 'not back';
+  const words: Words = {
+    kind: 'outage',
+    gravity: 'bad',
+    text: `${what}${forHowLong(spell, now)}${after}${again}`,
+    details: [
+      ...(silence?.reason ? [silence.reason] : []),
+      ...(spell.sawEnd ? ['It came back without a reboot.'] : []),
+      ...details,
+    ],
+  };
+  const series = {
+    name: `silent ${times.isOngoing} ${spell.sawStart}`,
+    withinMs: minute,
+    text: (count: number) =>
+      `${count} machines ${spell.sawStart ? 'stopped responding within a minute' : 'not responding'}`,
+    advice: 'Check what they share: the network, the power supply, or the host of virtual machines.',
+  };
+  return { ...times, ...words, series, log: { id: 'kernel', at: spell.at, isBeforeBoot: false } };
+}
+
+/** The entry of one absence, before it is joined with those of other machines. */
+export function absenceDraft(absence: Absence, context: TimelineContext): EntryDraft | null {
+  const { machine, boot, spell } = absence;
+  const rest = boot ? withBoot(absence, boot, context) : spell && withoutBoot(absence, spell, context);
+  return (
+    rest && {
+      key: `away ${machineKey(machine)} ${spell?.at ?? boot?.at}`,
+      nodes: entryNodes(machine),
+      ...rest,
+    }
+  );
+}
+
+/** A machine that stops again and again is one incident. */
+export function joinBootLoops(drafts: readonly EntryDraft[]): readonly EntryDraft[] {
+  const stops = drafts.filter(({ series }) => series?.name === 'stopped');
+  const seriesOf = new Map(stops.map(({ key, series }) => [key, series]));
+  const loops = joinSeries(
+    stops.map((one) => ({
+      ...one,
+      series: {
+        name: one.nodes[0]?.address ?? '',
+        withinMs: 15 * minute,
+        text: (count) => `rebooted ${count} times in a row`,
+      },
+    })),
+  );
+  return [
+    ...drafts.filter(({ key }) => !seriesOf.has(key)),
+    ...loops.map((one) => {
+      const series = seriesOf.get(one.key);
+      return series ? { ...one, series } : one;
+    }),
+  ];
+}

@@ -1,0 +1,101 @@
+import type { PastChange } from '../history.ts';
+import type { TimelineContext } from './drafts.ts';
+import { type KnownBoot, knownBoots } from './known-boots.ts';
+import { type MachineNotes, type NotedMachine, notesOf } from './notes.ts';
+import { type JoinedSpell, joinSpells } from './spells.ts';
+
+/** One time that a machine was away. It has a boot, a spell, or both. */
+export interface Absence {
+  readonly machine: NotedMachine;
+  /** The boot that ended it; null if it did not reboot, or is still away. */
+  readonly boot: KnownBoot | null;
+  /** What a live view saw of it. */
+  readonly spell: JoinedSpell | null;
+  /** The commands of this program that caused it, oldest first. */
+  readonly ours: readonly PastChange[];
+  /** The Talos that it ran before; null if unknown. */
+  readonly from: string | null;
+  /** Nothing is known of an earlier boot. */
+  readonly isFirst: boolean;
+}
+
+const minute = 60_000;
+
+/** A live view notices this much later that a machine has left or returned, in ms. */
+const lateMs = 90_000;
+
+export const takesDown = ({ restarts, kind }: PastChange): boolean =>
+  restarts || kind === 'shutdown' || kind === 'reset';
+
+/** @param since - the boot before: an older command has had its effect */
+function causesOf(
+  { boot, spell }: Pick<Absence, 'boot' | 'spell'>,
+  changes: readonly PastChange[],
+  since: number,
+): readonly PastChange[] {
+  const at = spell?.at ?? boot?.at ?? 0;
+  const until = boot?.at ?? spell?.until ?? 0;
+  const recent = changes.filter((one) => one.at > since && one.at < until && one.end !== 'failed');
+  const isCause = (change: PastChange): boolean => {
+    if (!takesDown(change) || change.at > at + (spell?.sawStart ? minute / 2 : 0)) return false;
+    if (!change.restarts) return !spell?.sawStart || at - change.at < 30 * minute;
+    return at < (change.endedAt === null ? change.at + 30 * minute : change.endedAt + 10 * minute);
+  };
+  // An upgrade may be installed long before the reboot that starts it.
+  return recent.some(isCause) ? recent.filter((one) => isCause(one) || one.kind === 'upgrade') : [];
+}
+
+/** The times that one machine was away, those with a boot first. */
+export function absencesOf(
+  { machine, notes }: MachineNotes,
+  { spans, changes }: TimelineContext,
+): readonly Absence[] {
+  const boots = knownBoots(notes);
+  const own = changes.filter(({ node }) => node === machine.address);
+  const away = notesOf(notes, 'spell').filter(({ what }) => what === 'silent' || what === 'leaving');
+  const times = boots.map(({ at }) => at);
+  // Spells on both sides of a boot are two absences, however close they are.
+  const byBoot = Map.groupBy(away, ({ at, what }) =>
+    times.findLast((boot) => boot < at - (what === 'silent' ? minute / 2 : 0)),
+  );
+  const left = new Set([...byBoot.values()].flatMap((some) => joinSpells(some, minute, spans)));
+  const absences: Absence[] = [];
+  let from: string | null = null;
+  for (const [index, boot] of boots.entries()) {
+    const endsWith = ({ at, until, sawEnd }: JoinedSpell): boolean => {
+      if (at > boot.at + lateMs) return false;
+      if (boot.at <= until + lateMs) return !sawEnd || until >= boot.at - minute / 2;
+      // Its log may show that it was running all along.
+      const ranOn = (boot.previousEndedAt ?? 0) > until;
+      return !sawEnd && !ranOn && !spans.some((span) => span.at > until && span.at < boot.at - lateMs);
+    };
+    const spell = [...left].find(endsWith) ?? null;
+    if (spell) left.delete(spell);
+    const ours = causesOf({ boot, spell }, own, times[index - 1] ?? 0);
+    absences.push({
+      machine,
+      boot,
+      spell,
+      ours,
+      from,
+      isFirst: index === 0 && boot.previousEndedAt === null,
+    });
+    from = boot.version ?? (boot.cause === 'upgrade' ? boot.detail : from);
+  }
+  for (const spell of left) {
+    const before = boots.findLast(({ at }) => at < spell.at);
+    const ours = causesOf({ boot: null, spell }, own, before?.at ?? 0);
+    absences.push({ machine, boot: null, spell, ours, from: before?.version ?? null, isFirst: false });
+  }
+  return absences;
+}
+
+/** The stage in which a machine was seen going down; null if it was not. */
+export const leavingStage = ({ spell }: Absence): string | null =>
+  spell?.parts.find(({ what }) => what === 'leaving')?.subject ?? null;
+
+/** Talos buffers its log, so the lines of an orderly end may be missing: what was seen or done here counts more. */
+export const isPlanned = (absence: Absence): boolean =>
+  absence.ours.length > 0 ||
+  leavingStage(absence) !== null ||
+  !['unexpected', 'unknown'].includes(absence.boot?.cause ?? 'unknown');

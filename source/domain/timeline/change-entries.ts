@@ -1,0 +1,179 @@
+import { explainsConfiguration, type PastChange } from '../history.ts';
+import { deedWords } from './absence-entries.ts';
+import { takesDown } from './absences.ts';
+import { type EntryDraft, entryNodes, momentAt, type TimelineContext } from './drafts.ts';
+import {
+  type MachineNotes,
+  machineKey,
+  type NotedMachine,
+  type NoteOf,
+  noteKey,
+  notesOf,
+  type TimelineNote,
+} from './notes.ts';
+import { unseenSince } from './spells.ts';
+
+const minute = 60_000;
+
+const change = (kind: EntryDraft['kind'], at: number, text: string) =>
+  ({ ...momentAt(at), kind, gravity: 'calm', text, series: { name: text, withinMs: 30 * minute } }) as const;
+
+/** Each note with the one before it. */
+const pairsOf = <T>(notes: readonly T[]): readonly (readonly [T, T])[] =>
+  notes.flatMap((note, index) => {
+    const before = notes[index - 1];
+    return before === undefined ? [] : [[before, note] as const];
+  });
+
+/** Whether such a command ran shortly before `at`, or since `notBefore`. */
+const byYou = (changes: readonly PastChange[], at: number, notBefore = at): string =>
+  changes.some((one) => one.end !== 'failed' && one.at <= at && one.at > notBefore - 10 * minute)
+    ? ', by you'
+    : '';
+
+/** A kernel and Talos may both report a kill, and so may two readings. In ms. */
+export const sameKillMs = 3000;
+
+function killDrafts({ machine, notes }: MachineNotes): readonly EntryDraft[] {
+  const all = notesOf(notes, 'kill');
+  const names = new Map(
+    all.flatMap(({ podUid, pod }) => (podUid !== null && pod !== null ? [[podUid, pod] as const] : [])),
+  );
+  const victimOf = ({ pod, podUid, process }: NoteOf<'kill'>): string =>
+    pod ?? names.get(podUid ?? '') ?? process ?? (podUid === null ? 'a process' : 'a pod');
+  return [...Map.groupBy(all, victimOf)].flatMap(([victim, kills]) =>
+    kills
+      .filter(({ at }, index) => at - (kills[index - 1]?.at ?? 0) > sameKillMs)
+      .map((kill): EntryDraft => {
+        const { at, pod, podUid, process } = kill;
+        const text = `out of memory: ${victim} killed`;
+        const isUnnamed = podUid !== null && pod === null && !names.has(podUid);
+        return {
+          ...momentAt(at),
+          key: `${noteKey(kill)} ${podUid ?? process}`,
+          kind: 'memory',
+          gravity: 'warning',
+          nodes: entryNodes(machine),
+          text,
+          details: [
+            ...(process !== null && process !== victim ? [`Process: ${process}`] : []),
+            ...(isUnnamed ? [`The pod's name is unknown; its UID is ${podUid}.`] : []),
+          ],
+          log: { id: 'kernel', at, isBeforeBoot: false },
+          series: {
+            name: `${machineKey(machine)} ${text}`,
+            withinMs: 60 * minute,
+            text: (count) => `${text} ${count} times`,
+          },
+        };
+      }),
+  );
+}
+
+/** Memory kills, new kubelets, and configurations that came from elsewhere. */
+export function machineDrafts(own: MachineNotes, { changes, spans }: TimelineContext): readonly EntryDraft[] {
+  const { machine, notes } = own;
+  const nodes = entryNodes(machine);
+  const configures = changes.filter(({ kind, node }) => kind === 'configure' && node === machine.address);
+  const kubelets = pairsOf(notesOf(notes, 'kubelet')).map(([before, note]): EntryDraft => {
+    const unseen = unseenSince(spans, note.at);
+    const by = byYou(configures, note.at, unseen.notBefore);
+    const text = `kubelet ${before.version} → ${note.version}${by}`;
+    return { ...change('upgrade', note.at, text), ...unseen, key: noteKey(note), nodes };
+  });
+  const configured = notesOf(notes, 'configured')
+    .filter(({ at }) => !changes.some((one) => explainsConfiguration(one, machine.address, at)))
+    .map(
+      (note): EntryDraft => ({
+        ...change('configuration', note.at, 'configuration changed, not from here'),
+        key: noteKey(note),
+        nodes,
+        details: ['Talos keeps only the time of the last change, not who made it or what it was.'],
+        log: { id: 'kernel', at: note.at, isBeforeBoot: false },
+      }),
+    );
+  return [...killDrafts(own), ...kubelets, ...configured];
+}
+
+/** Members that joined or left etcd. */
+export function memberDrafts(
+  notes: readonly TimelineNote[],
+  { changes, spans }: TimelineContext,
+): readonly EntryDraft[] {
+  return pairsOf(notesOf(notes, 'members')).flatMap(([before, { at, members }]) => {
+    const unseen = unseenSince(spans, at);
+    const removals = changes.filter(
+      ({ kind }) => kind === 'remove member' || kind === 'reset' || kind === 'restore',
+    );
+    const by = byYou(removals, at, unseen.notBefore);
+    const only = (some: typeof members, others: typeof members) =>
+      some.filter(({ id }) => !others.some((one) => one.id === id));
+    const entry = (id: string, text: string) => ({
+      ...change('etcd', at, text),
+      ...unseen,
+      key: `member ${id} ${at}`,
+      nodes: [],
+    });
+    return [
+      ...only(before.members, members).map(
+        ({ id, name }): EntryDraft => ({
+          ...entry(id, `etcd member ${name} removed${by}`),
+          gravity: by === '' ? 'warning' : 'calm',
+        }),
+      ),
+      ...only(members, before.members).map(({ id, name }) => entry(id, `etcd member ${name} joined`)),
+    ];
+  });
+}
+
+export const leaderChanges = (notes: readonly TimelineNote[]): readonly NoteOf<'leader'>[] =>
+  notesOf(notes, 'leader').slice(1);
+
+type CommandWords = readonly [EntryDraft['kind'], string] | null;
+
+const toVersion = (version: string | null): string => (version === null ? '' : ` to ${version}`);
+
+function failureWords(one: PastChange): CommandWords {
+  if (one.kind === 'read' && one.isSnapshot) return ['snapshot', 'etcd snapshot failed'];
+  return one.kind === 'upgrade' ? ['upgrade', `Talos upgrade${toVersion(one.version)} failed`] : null;
+}
+
+function commandWords(one: PastChange): CommandWords {
+  if (one.end !== 'succeeded') return one.end === 'failed' ? failureWords(one) : null;
+  switch (one.kind) {
+    case 'read':
+      return one.isSnapshot ? ['snapshot', 'etcd snapshot saved'] : null;
+    case 'configure':
+      return ['configuration', `configuration ${one.mode === 'staged' ? 'staged' : 'changed'}, by you`];
+    case 'restore':
+      return ['etcd', 'etcd restored from a snapshot, by you'];
+    case 'upgrade':
+      return one.restarts ? ['upgrade', `Talos upgraded${toVersion(one.version)}, by you`] : null;
+    default:
+      return takesDown(one) ? ['boot', `${deedWords(one.kind)}, by you`] : null;
+  }
+}
+
+/** What was done with this program. @param changes - without those that another entry already tells */
+export function commandDrafts(
+  changes: readonly PastChange[],
+  machines: readonly NotedMachine[],
+): readonly EntryDraft[] {
+  const names = new Map(machines.map(({ address, name }) => [address, name]));
+  return changes.flatMap((one): EntryDraft[] => {
+    const [kind, text] = commandWords(one) ?? [];
+    if (kind === undefined || text === undefined) return [];
+    const { node, at } = one;
+    const { series, ...entry } = change(kind, at, text);
+    return [
+      {
+        ...entry,
+        ...(kind !== 'snapshot' && { series }),
+        key: `command ${node} ${at} ${one.kind}`,
+        gravity: one.end === 'failed' ? 'warning' : 'calm',
+        nodes: node === null || kind === 'snapshot' ? [] : [{ name: names.get(node) ?? node, address: node }],
+        details: one.kind === 'configure' && one.summary !== undefined ? [one.summary] : [],
+      },
+    ];
+  });
+}

@@ -1,0 +1,85 @@
+import type { PastChange } from '../history.ts';
+import type { NotedMachine } from './notes.ts';
+import type { WatchedSpan } from './spells.ts';
+import type { TimelineEntry } from './types.ts';
+
+/** What every rule of the timeline needs beside the notes. */
+export interface TimelineContext {
+  /** The time of the last look. */
+  readonly now: number;
+  readonly spans: readonly WatchedSpan[];
+  /** Oldest first, and placed: see `placeChanges`. */
+  readonly changes: readonly PastChange[];
+}
+
+/** An entry that may still be joined with others. */
+export interface EntryDraft extends TimelineEntry {
+  /** Drafts of the same `name` that follow each other within `withinMs` become one entry. */
+  readonly series?: {
+    readonly name: string;
+    readonly withinMs: number;
+    /** For that entry, if the drafts are not all the same; otherwise the first one's text. */
+    readonly text?: (count: number) => string;
+    readonly advice?: string;
+  };
+}
+
+export const entryNodes = (machine: NotedMachine | null): TimelineEntry['nodes'] =>
+  machine ? [{ name: machine.name, address: machine.address }] : [];
+
+/** An entry without a duration. */
+export const momentAt = (at: number) => ({ at, endedAt: null, isOngoing: false, details: [] }) as const;
+
+const gravities: readonly TimelineEntry['gravity'][] = ['bad', 'warning', 'calm'];
+const mostDetails = 20;
+
+function asOne(first: EntryDraft, drafts: readonly EntryDraft[]): EntryDraft {
+  const { series, ...entry } = first;
+  if (drafts.length === 1) return entry;
+  const nodes = [...new Map(drafts.flatMap((one) => one.nodes).map((node) => [node.address, node])).values()];
+  const isOngoing = drafts.some((one) => one.isOngoing);
+  const text = series?.text?.(drafts.length) ?? first.text;
+  const named = (one: EntryDraft, line: string): string =>
+    nodes.length > 1 && one.nodes[0] ? `${one.nodes[0].name}: ${line}` : line;
+  const isCommon = (line: string): boolean => drafts.every(({ details }) => details.includes(line));
+  const own = drafts.flatMap((one) =>
+    [...(one.text === text ? [] : [one.text]), ...one.details.filter((line) => !isCommon(line))].map((line) =>
+      named(one, line),
+    ),
+  );
+  const lines = [...new Set(own)];
+  const more = lines.length - mostDetails;
+  const end = drafts.reduce((latest, one) => Math.max(latest, one.endedAt ?? one.at), first.at);
+  return {
+    ...entry,
+    nodes,
+    text,
+    isOngoing,
+    gravity: gravities.find((gravity) => drafts.some((one) => one.gravity === gravity)) ?? first.gravity,
+    endedAt: isOngoing || end === first.at ? null : end,
+    details: [
+      ...(series?.advice ? [series.advice] : []),
+      ...lines.slice(0, mostDetails),
+      ...(more > 0 ? [`and ${more} more`] : []),
+      ...first.details.filter(isCommon),
+    ],
+  };
+}
+
+/** Makes one entry of each series. @returns oldest first */
+export function joinSeries(drafts: readonly EntryDraft[]): readonly EntryDraft[] {
+  const groups: EntryDraft[][] = [];
+  const latest = new Map<string, EntryDraft[]>();
+  for (const draft of drafts.toSorted((a, b) => a.at - b.at)) {
+    const { name, withinMs } = draft.series ?? { name: draft.key, withinMs: -1 };
+    const group = latest.get(name) ?? [];
+    const last = group.at(-1);
+    if (last && draft.at - last.at <= withinMs) group.push(draft);
+    else {
+      const begun = [draft];
+      groups.push(begun);
+      latest.set(name, begun);
+    }
+  }
+  return groups.flatMap((group) => (group[0] ? [asOne(group[0], group)] : []));
+}

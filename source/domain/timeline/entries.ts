@@ -1,0 +1,233 @@
+import type { PastChange } from '../history.ts';
+import type { NodeRecord } from '../node.ts';
+import { absenceDraft, joinBootLoops } from './absence-entries.ts';
+import { absencesOf, isPlanned } from './absences.ts';
+import { commandDrafts, leaderChanges, machineDrafts, memberDrafts } from './change-entries.ts';
+import { type EntryDraft, entryNodes, joinSeries, momentAt, type TimelineContext } from './drafts.ts';
+import type { KnownBoot } from './known-boots.ts';
+import {
+  type MachineNotes,
+  machineKey,
+  type NotedMachine,
+  notedMachine,
+  noteKey,
+  notesByMachine,
+  notesOf,
+  type TimelineNote,
+  timelineMs,
+} from './notes.ts';
+import { watchGapMs } from './observe.ts';
+import {
+  forHowLong,
+  type JoinedSpell,
+  joinSpells,
+  lengthText,
+  timesOfSpell,
+  unseenSince,
+  watchedSpans,
+} from './spells.ts';
+import type { TimelineEntry } from './types.ts';
+
+export interface TimelineInput {
+  readonly notes: readonly TimelineNote[];
+  readonly nodes: readonly NodeRecord[];
+  /** Oldest first, and placed: see `placeChanges`. */
+  readonly changes: readonly PastChange[];
+  /** The time of the last look. */
+  readonly now: number;
+}
+
+const minute = 60_000;
+/** Services and etcd need this long to recover after a machine is back, or after a command. In ms. */
+const recoveryMs = 5 * minute;
+/** An election, or a member that lags for a moment, is over sooner. In ms. */
+const flickerMs = 15_000;
+
+const spellWords = {
+  service: { kind: 'service', gravity: 'warning', log: null },
+  member: { kind: 'etcd', gravity: 'warning', log: 'etcd', text: 'etcd member unhealthy' },
+  quorum: { kind: 'etcd', gravity: 'bad', log: null, text: 'etcd had no quorum' },
+  unreachable: { kind: 'outage', gravity: 'warning', log: null, text: 'cluster unreachable from here' },
+} as const;
+
+type Lesser = keyof typeof spellWords;
+
+function spellDraft(
+  what: Lesser,
+  spell: JoinedSpell,
+  machine: NotedMachine | null,
+  { spans, now }: TimelineContext,
+): EntryDraft {
+  const { details, ...times } = timesOfSpell(spell, spans, now);
+  const words = spellWords[what];
+  const name = 'text' in words ? words.text : `${spell.subject} failed`;
+  const lasting = what === 'quorum' && times.isOngoing ? 'etcd has no quorum' : name;
+  const text =
+    spell.times > 1 && what === 'service'
+      ? `${name} ${spell.times} times`
+      : `${lasting}${forHowLong(spell, now)}`;
+  return {
+    ...times,
+    key: `${what} ${machineKey(machine)} ${spell.subject} ${spell.at}`,
+    kind: words.kind,
+    gravity: words.gravity,
+    nodes: entryNodes(machine),
+    text,
+    details: [...(spell.reason === '' ? [] : [spell.reason]), ...details],
+    ...(machine && {
+      log: { id: words.log ?? spell.subject, at: spell.at, isBeforeBoot: false },
+      series: { name: `${name} ${times.isOngoing}`, withinMs: minute, text: () => name },
+    }),
+  };
+}
+
+function spellDrafts(
+  what: Lesser,
+  { machine, notes }: { machine: NotedMachine | null; notes: MachineNotes['notes'] },
+  context: TimelineContext,
+) {
+  const spells = notesOf(notes, 'spell').filter((spell) => spell.what === what);
+  const boots = notesOf(notes, 'boot').map(({ at }) => at);
+  return [...Map.groupBy(spells, ({ subject }) => subject).values()]
+    .flatMap((same) => joinSpells(same, recoveryMs, context.spans, boots))
+    .filter(
+      ({ at, until, sawStart }) =>
+        what === 'service' || until - at >= flickerMs || (!sawStart && until >= context.now),
+    )
+    .map((spell) => spellDraft(what, spell, machine, context));
+}
+
+const endOf = ({ at, endedAt, isOngoing }: TimelineEntry, now: number): number =>
+  isOngoing ? now : (endedAt ?? at);
+
+/** Whether it began with the incident, and did not outlast it by much. */
+const isDuring = (part: TimelineEntry, whole: TimelineEntry, now: number): boolean =>
+  part.at >= whole.at - minute && endOf(part, now) <= endOf(whole, now) + recoveryMs;
+
+const isOnNodeOf = (part: TimelineEntry, whole: TimelineEntry): boolean =>
+  whole.nodes.some(({ address }) => address === part.nodes[0]?.address);
+
+/** Makes a detail of each part that belongs to an incident. @returns the incidents, and the parts that belong to none */
+function absorb(
+  incidents: readonly EntryDraft[],
+  parts: readonly EntryDraft[],
+  belongs: (part: EntryDraft, whole: EntryDraft) => boolean,
+): readonly [readonly EntryDraft[], readonly EntryDraft[]] {
+  const sorted = Map.groupBy(parts, (part) => incidents.findLast((whole) => belongs(part, whole)));
+  const lineOf = (part: EntryDraft, whole: EntryDraft): string =>
+    part.nodes[0] && !isOnNodeOf(part, whole) ? `${part.nodes[0].name}: ${part.text}` : part.text;
+  const withParts = (whole: EntryDraft): EntryDraft => ({
+    ...whole,
+    details: [
+      ...new Set([...whole.details, ...(sorted.get(whole) ?? []).map((part) => lineOf(part, whole))]),
+    ],
+  });
+  return [incidents.map(withParts), sorted.get(undefined) ?? []];
+}
+
+function unwatchedEntries({ spans, now }: TimelineContext): readonly EntryDraft[] {
+  return spans.flatMap(({ until }, index): EntryDraft[] => {
+    const next = spans[index + 1]?.at ?? null;
+    if ((next ?? now) - until <= watchGapMs) return [];
+    return [
+      {
+        key: `unwatched ${until}`,
+        kind: 'unwatched',
+        gravity: 'calm',
+        at: until,
+        endedAt: next,
+        isOngoing: next === null,
+        nodes: [],
+        text: next === null ? 'not watched since then' : `not watched for ${lengthText(next - until)}`,
+        details: [
+          'For this time, the timeline has only what the machines remember. An outage without a reboot leaves no trace.',
+        ],
+      },
+    ];
+  });
+}
+
+const leaderDrafts = (notes: readonly TimelineNote[], { spans }: TimelineContext): readonly EntryDraft[] =>
+  leaderChanges(notes).map((note) => ({
+    ...momentAt(note.at),
+    ...unseenSince(spans, note.at),
+    key: noteKey(note),
+    kind: 'etcd',
+    gravity: 'calm',
+    nodes: entryNodes(note.machine),
+    text: 'became the etcd leader',
+    log: { id: 'etcd', at: note.at, isBeforeBoot: false },
+    series: {
+      name: 'leader',
+      withinMs: recoveryMs,
+      text: (count) => `the etcd leader changed ${count} times`,
+    },
+  }));
+
+const contextOf = ({ notes, changes, now }: TimelineInput): TimelineContext => ({
+  now,
+  changes,
+  spans: watchedSpans(notesOf(notes, 'watch')),
+});
+
+/** The boots that followed an unexpected stop, oldest first, by the address of their machine. */
+export function unexpectedBoots(input: TimelineInput): ReadonlyMap<string, readonly KnownBoot[]> {
+  const context = contextOf(input);
+  const { of } = notesByMachine(input.notes, input.nodes);
+  const bootsOf = (node: NodeRecord): readonly KnownBoot[] =>
+    absencesOf({ machine: notedMachine(node), notes: of(node) }, context).flatMap((one) =>
+      one.boot?.cause === 'unexpected' && !isPlanned(one) ? [one.boot] : [],
+    );
+  return new Map(input.nodes.map((node) => [node.address, bootsOf(node)]));
+}
+
+/** Everything that happened in the last 30 days, oldest first. One incident is one entry. */
+export function timelineEntries(input: TimelineInput): readonly TimelineEntry[] {
+  const { notes, nodes, changes, now } = input;
+  const context = contextOf(input);
+  const machines = notesByMachine(notes, nodes).all;
+  const absences = machines.flatMap((machine) => absencesOf(machine, context));
+  const ofAll = (what: Lesser) => machines.flatMap((machine) => spellDrafts(what, machine, context));
+  const ofCluster = (what: Lesser) => spellDrafts(what, { machine: null, notes }, context);
+  const isOwnPart = (part: EntryDraft, whole: EntryDraft) =>
+    isOnNodeOf(part, whole) && isDuring(part, whole, now);
+  // A new configuration tells more than that its reboot was ours.
+  const told = new Set(absences.flatMap(({ ours }) => ours).filter(({ kind }) => kind !== 'configure'));
+  const commands = commandDrafts(
+    changes.filter((one) => !told.has(one)),
+    machines.map(({ machine }) => machine),
+  );
+
+  const away = absences.flatMap((one) => absenceDraft(one, context) ?? []).sort((a, b) => a.at - b.at);
+  const [withOwn, unexplained] = absorb(away, [...ofAll('service'), ...ofAll('member')], isOwnPart);
+  const [ordered, left] = absorb(commands, unexplained, isOwnPart);
+  const [services, members] = absorb(
+    left.filter(({ kind }) => kind === 'service'),
+    left.filter(({ kind }) => kind === 'etcd'),
+    isOwnPart,
+  );
+  const [quorums, lone] = absorb(ofCluster('quorum'), members, (part, whole) => isDuring(part, whole, now));
+  const [incidents, others] = absorb(
+    [...withOwn, ...quorums],
+    [...leaderDrafts(notes, context), ...ofCluster('unreachable')],
+    // Only a boot tells that the machine was away, and not the network.
+    (part, whole) =>
+      part.kind === 'outage'
+        ? whole.log?.isBeforeBoot === true &&
+          !part.isOngoing &&
+          whole.log.at >= part.at &&
+          whole.log.at <= endOf(part, now)
+        : isDuring(part, whole, now),
+  );
+
+  return joinSeries([
+    ...joinBootLoops(incidents),
+    ...others,
+    ...ordered,
+    ...services,
+    ...lone,
+    ...machines.flatMap((machine) => machineDrafts(machine, context)),
+    ...memberDrafts(notes, context),
+    ...unwatchedEntries(context),
+  ]).filter((entry) => now - endOf(entry, now) < timelineMs);
+}

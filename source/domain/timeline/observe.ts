@@ -1,0 +1,203 @@
+import { bootTime } from '../age.ts';
+import type { EtcdMember, EtcdSummary } from '../etcd.ts';
+import type { Failure } from '../failure.ts';
+import { hasServiceFailed, isOfTheView, lastEventOf } from '../health.ts';
+import { lastValue } from '../loaded.ts';
+import { bootMarkerOf, isSilent, type NodeRecord } from '../node.ts';
+import { kubernetesVersionOf, leaderAddressOf, talosVersionOf } from '../node-facts.ts';
+import { bootedAt, freshBoot } from '../on-the-way.ts';
+import { type NoteOf, notedMachine, notesByMachine, notesOf, type TimelineNote } from './notes.ts';
+
+/** The cluster at one moment. */
+export interface ClusterMoment {
+  readonly at: number;
+  readonly nodes: readonly NodeRecord[];
+  readonly etcd: EtcdSummary;
+  /** null unless the list is current. */
+  readonly members: readonly EtcdMember[] | null;
+  /** Why nothing can be read; null if something can. */
+  readonly problem: Failure | null;
+}
+
+type Spell = NoteOf<'spell'>;
+
+/** What one program carries from one look to the next. */
+export interface Watching {
+  readonly watch: NoteOf<'watch'>;
+  /** By `spellKey`. */
+  readonly open: ReadonlyMap<string, Spell>;
+  /** The topics whose state was known: see `topicOf`. */
+  readonly known: ReadonlySet<string>;
+}
+
+/** A live view looks every minute, so after this long it was closed or suspended. In ms. */
+export const watchGapMs = 150_000;
+
+type Condition = Pick<Spell, 'machine' | 'what' | 'subject' | 'reason'> & { readonly since?: number | null };
+
+const spellKey = ({ machine, what, subject }: Condition): string => `${machine?.address} ${what} ${subject}`;
+
+/** What must be known to say that a spell has begun or ended. */
+function topicOf({ machine, what }: Pick<Spell, 'machine' | 'what'>): string {
+  if (what === 'member' || what === 'quorum') return 'etcd';
+  return what === 'unreachable'
+    ? 'cluster'
+    : `${what === 'service' ? 'services' : 'contact'} ${machine?.address}`;
+}
+
+const isAnswering = ({ contact }: NodeRecord): boolean => contact.state === 'answering';
+const isAway = (node: NodeRecord): boolean =>
+  isSilent(node) && !(node.contact.error !== null && isOfTheView(node.contact.error));
+
+function knownTopics({ nodes, etcd, problem }: ClusterMoment): readonly string[] {
+  if (problem !== null) return ['cluster'];
+  return [
+    ...(nodes.some(isAnswering) ? ['cluster'] : []),
+    ...(etcd.members && etcd.quorum ? ['etcd'] : []),
+    ...nodes.flatMap((node) => [
+      ...(isAnswering(node) || isAway(node) ? [`contact ${node.address}`] : []),
+      ...(isAnswering(node) && node.facts.services.status === 'ok' ? [`services ${node.address}`] : []),
+    ]),
+  ];
+}
+
+const leavingStages = ['upgrading', 'rebooting', 'shutting down', 'resetting'];
+
+function conditionsOfNode(node: NodeRecord): readonly Condition[] {
+  const machine = notedMachine(node);
+  const { error, since } = node.contact;
+  if (isAway(node)) return [{ machine, what: 'silent', subject: '', reason: error?.message ?? '', since }];
+  const stage = lastValue(node.facts.machineStatus)?.stage ?? '';
+  if (leavingStages.includes(stage)) return [{ machine, what: 'leaving', subject: stage, reason: '' }];
+  return (lastValue(node.facts.services) ?? [])
+    .filter((one) => hasServiceFailed(one) || (one.state === 'Running' && one.health === 'Fail'))
+    .map((one) => ({
+      machine,
+      what: 'service',
+      subject: one.id,
+      reason: lastEventOf(one),
+      since: one.changedAt,
+    }));
+}
+
+function conditionsIn({ nodes, etcd, problem }: ClusterMoment): readonly Condition[] {
+  if (problem !== null) return [{ machine: null, what: 'unreachable', subject: '', reason: problem.message }];
+  const members = (etcd.members ?? []).flatMap(({ healthy, learner, name, address, reason }): Condition[] => {
+    if (healthy || learner) return [];
+    const node = nodes.find((one) => one.address === address);
+    const machine = node ? notedMachine(node) : { id: null, name, address: address ?? name };
+    return [{ machine, what: 'member', subject: '', reason: reason ?? '' }];
+  });
+  const quorum: Condition = { machine: null, what: 'quorum', subject: '', reason: '' };
+  return [...nodes.flatMap(conditionsOfNode), ...members, ...(etcd.quorum?.held === false ? [quorum] : [])];
+}
+
+/**
+ * Follows what is wrong from one look to the next.
+ *
+ * @returns `ended`: the spells that are no longer open
+ */
+export function watchSpells(
+  last: Watching | null,
+  sight: ClusterMoment,
+): { readonly watching: Watching; readonly ended: readonly Spell[] } {
+  const { at } = sight;
+  const before = last && at >= last.watch.until && at - last.watch.until <= watchGapMs ? last : null;
+  const topics = new Set(knownTopics(sight));
+  // One failed request says nothing yet, so what was known of that node stays known.
+  const doubted = sight.nodes
+    .filter((node) => sight.problem === null && !isAnswering(node) && !isSilent(node))
+    .flatMap(({ address }) => [`contact ${address}`, `services ${address}`])
+    .filter((topic) => before?.known.has(topic));
+  const open = new Map<string, Spell>();
+  for (const [key, spell] of before?.open ?? []) {
+    if (doubted.includes(topicOf(spell))) open.set(key, { ...spell, until: at });
+  }
+  for (const { since, ...condition } of conditionsIn(sight).filter((one) => topics.has(topicOf(one)))) {
+    const sawStart = before?.known.has(topicOf(condition)) ?? false;
+    const start = Math.min(at, Math.max(since ?? at, sawStart ? at - watchGapMs : 0));
+    const begun: Spell = { kind: 'spell', ...condition, at: start, until: at, sawStart, sawEnd: false };
+    open.set(spellKey(condition), { ...(before?.open.get(spellKey(condition)) ?? begun), until: at });
+  }
+  const ended = [...(before?.open ?? [])]
+    .filter(([key]) => !open.has(key))
+    .map(([, spell]) => (topics.has(topicOf(spell)) ? { ...spell, until: at, sawEnd: true } : spell));
+  const watch = { kind: 'watch', at: before?.watch.at ?? at, until: at } as const;
+  return { watching: { watch, open, known: new Set([...topics, ...doubted]) }, ended };
+}
+
+/** The age of a service is accurate to a few seconds. In ms. */
+const sameBootMs = 30_000;
+
+/**
+ * The note of the boot that a node is in; null if that is unknown.
+ *
+ * @param own - the notes of this machine
+ */
+export function bootNoteOf(
+  node: NodeRecord,
+  own: readonly TimelineNote[],
+  now: number,
+): NoteOf<'boot'> | null {
+  const [marker, at, version] = [bootMarkerOf(node), bootedAt(node), talosVersionOf(node)];
+  if (!isAnswering(node) || marker === null || at === null || version === null) return null;
+  // A machine without a hardware clock may have the same marker in every boot.
+  const isUnique = bootTime(marker) !== null;
+  const noted = notesOf(own, 'boot').findLast((one) =>
+    isUnique ? one.marker === marker : Math.abs(one.at - at) < sameBootMs,
+  );
+  // Marker and version are read separately, so around a reboot either one may be the older.
+  if (noted) return now - noted.at < freshBoot ? { ...noted, version } : noted;
+  return { kind: 'boot', machine: notedMachine(node), at, marker: isUnique ? marker : String(at), version };
+}
+
+function factsOfNode(node: NodeRecord, own: readonly TimelineNote[], at: number): readonly TimelineNote[] {
+  const boot = bootNoteOf(node, own, at);
+  if (boot === null) return [];
+  const version = kubernetesVersionOf(node);
+  const last = notesOf(own, 'kubelet').at(-1);
+  const machine = notedMachine(node);
+  const kubelet: readonly TimelineNote[] =
+    version === null ? [] : [last?.version === version ? last : { kind: 'kubelet', machine, at, version }];
+  return [boot, ...kubelet, ...notesOf(own, 'log').filter(({ marker }) => marker === boot.marker)];
+}
+
+function factsOfEtcd(
+  { at, nodes, etcd, members }: ClusterMoment,
+  notes: readonly TimelineNote[],
+): readonly TimelineNote[] {
+  const facts: TimelineNote[] = [];
+  const address = leaderAddressOf(nodes, etcd);
+  const leader = nodes.find((node) => node.address === address);
+  if (leader) {
+    const [last, machine] = [notesOf(notes, 'leader').at(-1), notedMachine(leader)];
+    const isSame =
+      last && (last.machine.address === address || (machine.id !== null && last.machine.id === machine.id));
+    facts.push(isSame ? last : { kind: 'leader', machine, at });
+  }
+  if (members) {
+    const last = notesOf(notes, 'members').at(-1);
+    const started = members
+      .filter(({ hostname }) => hostname !== '')
+      .map(({ id, hostname }) => ({ id, name: hostname }));
+    const idsOf = (list: readonly { readonly id: string }[]) =>
+      list
+        .map(({ id }) => id)
+        .sort()
+        .join();
+    facts.push(
+      last && idsOf(last.members) === idsOf(started) ? last : { kind: 'members', at, members: started },
+    );
+  }
+  return facts;
+}
+
+/** What the next start compares the cluster with. A fact that is already noted is returned as that note. */
+export function standingFacts(sight: ClusterMoment, notes: readonly TimelineNote[]): readonly TimelineNote[] {
+  if (sight.problem !== null) return [];
+  const { of } = notesByMachine(notes, sight.nodes);
+  return [
+    ...sight.nodes.flatMap((node) => factsOfNode(node, of(node), sight.at)),
+    ...factsOfEtcd(sight, notes),
+  ];
+}

@@ -1,0 +1,117 @@
+import { hasServiceFailed, lastEventOf } from '../health.ts';
+import { lastValue } from '../loaded.ts';
+import type { NodeRecord } from '../node.ts';
+import { sameKillMs } from './change-entries.ts';
+import { type NoteOf, notesOf, type TimelineNote, timelineMs } from './notes.ts';
+import type { MemoryKill, PastBoot } from './types.ts';
+
+/** A machine that is asked what it remembers. */
+export interface AskedMachine {
+  readonly node: NodeRecord;
+  readonly boot: NoteOf<'boot'>;
+  /** What is already noted about it. */
+  readonly notes: readonly TimelineNote[];
+  readonly now: number;
+}
+
+/** Just after its start, a machine reads its configuration and starts its services. In ms. */
+const startMs = 120_000;
+
+/** A machine in a boot loop, or a pod in a crash loop, must not fill the store. */
+const mostOfOneLog = 200;
+
+const byOurClock = ({ node }: AskedMachine, at: number): number => at - node.clockDifferenceMs;
+
+export function logNote(asked: AskedMachine, boots: readonly PastBoot[]): NoteOf<'log'> {
+  const { boot, now } = asked;
+  const ours = (at: number | null) => (at === null ? null : byOurClock(asked, at));
+  const kept = boots
+    .map(({ startedAt, previousEndedAt, cause, detail, hardware }) => ({
+      startedAt: ours(startedAt),
+      previousEndedAt: ours(previousEndedAt),
+      cause,
+      detail,
+      hardware,
+    }))
+    .filter(({ startedAt }, index) => index === boots.length - 1 || now - (startedAt ?? 0) < timelineMs);
+  return {
+    kind: 'log',
+    machine: boot.machine,
+    at: now,
+    marker: boot.marker,
+    boots: kept.slice(-mostOfOneLog),
+  };
+}
+
+/** The kills that are not noted yet, without their pods' names. */
+export function newKills(asked: AskedMachine, kills: readonly MemoryKill[]): readonly NoteOf<'kill'>[] {
+  const noted = notesOf(asked.notes, 'kill');
+  const machine = asked.boot.machine;
+  return kills
+    .slice(-mostOfOneLog)
+    .map(
+      ({ at, podUid, process }) =>
+        ({ kind: 'kill', machine, at: byOurClock(asked, at), podUid, process, pod: null }) as const,
+    )
+    .filter(({ at }) => asked.now - at < timelineMs)
+    .filter(
+      ({ at, podUid }) => !noted.some((one) => Math.abs(one.at - at) <= sameKillMs && one.podUid === podUid),
+    );
+}
+
+/**
+ * A pod as NAMESPACE/NAME; null if it is gone.
+ *
+ * @param directories - the names in /var/log/pods, which the kubelet makes as NAMESPACE_NAME_UID
+ */
+export function podNameIn(directories: readonly string[], uid: string | null): string | null {
+  const [namespace, name] =
+    directories.map((one) => one.split('_')).find((parts) => uid !== null && parts[2] === uid) ?? [];
+  return namespace === undefined ? null : `${namespace}/${name}`;
+}
+
+/** @param changedAt - the date of its machine config, by its own clock */
+export function newConfiguration(asked: AskedMachine, changedAt: number | null): readonly TimelineNote[] {
+  if (changedAt === null) return [];
+  const { boot, notes, now } = asked;
+  const at = byOurClock(asked, changedAt);
+  const isOld = at - boot.at < startMs || now - at > timelineMs;
+  const isNoted = notesOf(notes, 'configured').some((one) => Math.abs(one.at - at) < 60_000);
+  return isOld || isNoted ? [] : [{ kind: 'configured', machine: boot.machine, at }];
+}
+
+/** The services whose state has changed after the boot, and after `since`. */
+export const changedServices = ({ node, boot }: AskedMachine, since: number): readonly string[] =>
+  (lastValue(node.facts.services) ?? [])
+    .filter(({ changedAt }) => changedAt !== null && changedAt > Math.max(since, boot.at + startMs))
+    .map(({ id }) => id);
+
+interface PastEvent {
+  readonly state: string;
+  readonly message: string;
+  readonly at: number | null;
+}
+
+/** The failures of a service that are over, and not noted yet. @param events - newest first */
+export function pastFailures(
+  { boot, notes }: AskedMachine,
+  id: string,
+  events: readonly PastEvent[],
+): readonly TimelineNote[] {
+  const noted = notesOf(notes, 'spell').filter(({ what, subject }) => what === 'service' && subject === id);
+  const spells: NoteOf<'spell'>[] = [];
+  let failed: { readonly at: number; readonly reason: string } | null = null;
+  for (const event of events.toReversed()) {
+    if (event.at === null) continue;
+    if (hasServiceFailed(event)) failed ??= { at: event.at, reason: lastEventOf(event) };
+    else if (failed && event.state === 'Running') {
+      const seen = { sawStart: true, sawEnd: true, until: event.at };
+      spells.push({ kind: 'spell', machine: boot.machine, what: 'service', subject: id, ...failed, ...seen });
+      failed = null;
+    }
+  }
+  // The times of events are only accurate to a few seconds.
+  const isNoted = ({ at, until }: NoteOf<'spell'>) =>
+    noted.some((one) => one.at - 5000 <= at && until <= one.until + 5000);
+  return spells.filter((spell) => !isNoted(spell));
+}

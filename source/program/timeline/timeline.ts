@@ -1,0 +1,29 @@
+import type { Timeline } from '../../domain/timeline/types.ts';
+import { timelineFolder } from '../../state/timeline/note-files.ts';
+import { readBoots } from '../../state/timeline/read-boots.ts';
+import { createRecorder, type Recorder } from '../../state/timeline/recorder.ts';
+import type { Engine } from '../engine.ts';
+import type { ClusterSetup } from '../find.ts';
+import { readHistory } from '../history.ts';
+
+/** The timeline of the engine's cluster; it ends with the engine. */
+export function openTimeline(
+  { store: cluster, client, feed, beforeStop }: Engine,
+  found: ClusterSetup,
+): Recorder {
+  const recorder = createRecorder({
+    cluster,
+    client,
+    askAll: feed.askAll,
+    readBoots: (address, options) => readBoots(feed.follow, address, options),
+    folder: timelineFolder(found.stateFolder, cluster.getState()),
+    readChanges: () => readHistory(found, cluster.getState()),
+    now: Date.now,
+  });
+  beforeStop(async () => recorder.stop());
+  return recorder;
+}
+
+/** For a command, once the cluster has been read. It does not count as having looked. */
+export const readTimeline = (engine: Engine, found: ClusterSetup, signal: AbortSignal): Promise<Timeline> =>
+  openTimeline(engine, found).read(signal);

@@ -1,0 +1,232 @@
+import pLimit from 'p-limit';
+import { errorOf, lastValue } from '../../domain/loaded.ts';
+import { type NodeRecord, nodeName } from '../../domain/node.ts';
+import { isContainer } from '../../domain/node-facts.ts';
+import { type Allowed, whyNotAllowed } from '../../domain/roles.ts';
+import { parseDmesg } from '../../domain/timeline/boots.ts';
+import { notesByMachine, notesOf, type TimelineNote } from '../../domain/timeline/notes.ts';
+import { bootNoteOf } from '../../domain/timeline/observe.ts';
+import {
+  type AskedMachine,
+  changedServices,
+  logNote,
+  newConfiguration,
+  newKills,
+  pastFailures,
+  podNameIn,
+} from '../../domain/timeline/remembered.ts';
+import type { MemoryKill } from '../../domain/timeline/types.ts';
+import { listed } from '../../domain/words.ts';
+import type { PartName } from '../../talosctl/tabs/parts.ts';
+import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
+import { noReadings, readingOf } from '../tabs/tab-store.ts';
+import type { Notebook } from './notebook.ts';
+import type { readBoots } from './read-boots.ts';
+
+export interface AskOptions extends Omit<ReadTabsOptions, 'signal'> {
+  readonly readBoots: (
+    address: string,
+    options: Parameters<typeof readBoots>[2],
+  ) => ReturnType<typeof readBoots>;
+}
+
+/** Asks machines what they remember, and notes it. */
+export interface Asker {
+  /** Whether the log file of one of these nodes should be read now. */
+  isLogDue(nodes: readonly NodeRecord[]): boolean;
+  /** Reads the log files that are due. */
+  readLogs(nodes: readonly NodeRecord[], signal: AbortSignal): Promise<void>;
+  /** Reads what happened in the current boot. @param only - addresses; null: all */
+  readRecent(
+    nodes: readonly NodeRecord[],
+    only: ReadonlySet<string> | null,
+    allowed: Allowed,
+    signal: AbortSignal,
+  ): Promise<void>;
+  /** What could not be read, and why. */
+  missing(nodes: readonly NodeRecord[]): readonly string[];
+}
+
+/** In a larger cluster, logs are only read of machines that have rebooted or changed. */
+const smallCluster = 30;
+/** Talos buffers its log for 15 s, so the file does not have a younger boot yet. In ms. */
+const bufferedMs = 20_000;
+const retryMs = 60_000;
+const mostTries = 3;
+/** Each costs a process. */
+const mostServices = 6;
+
+/** What one round of questions works with. */
+interface Round extends ReadTabsOptions {
+  readonly book: Notebook;
+  readonly since: number;
+  /** Why something could not be read, by address. */
+  readonly problems: Readonly<Record<'log' | 'dmesg' | 'config', Map<string, string>>>;
+}
+
+async function read<K extends PartName>(
+  asked: readonly AskedMachine[],
+  part: K,
+  words: readonly string[],
+  round: Round,
+) {
+  const nodes = asked.map(({ node }) => node);
+  const told = await readTabs(nodes, [{ part, words }], round);
+  return (round.signal.aborted ? [] : asked).map((one) => {
+    const { loaded } = readingOf(told.get(one.node.address) ?? noReadings, part, words);
+    return { one, value: lastValue(loaded), error: errorOf(loaded) };
+  });
+}
+
+/** The kubelet keeps a log directory for each pod, so no kubeconfig is needed to name it. */
+async function noteKills(one: AskedMachine, kills: readonly MemoryKill[], round: Round): Promise<void> {
+  const fresh = newKills(one, kills);
+  const [pods] = fresh.some(({ podUid }) => podUid !== null)
+    ? await read([one], 'list', ['/var/log/pods'], round)
+    : [];
+  const directories = pods?.value?.entries.map(({ name }) => name) ?? [];
+  round.book.add(fresh.map((kill) => ({ ...kill, pod: podNameIn(directories, kill.podUid) })));
+}
+
+async function readDmesg(asked: readonly AskedMachine[], round: Round): Promise<void> {
+  for (const { one, value, error } of await read(asked, 'kernelLog', [], round)) {
+    if (error)
+      round.problems.dmesg.set(one.node.address, `recent memory kills are unknown: ${error.message}`);
+    else round.problems.dmesg.delete(one.node.address);
+    const current = parseDmesg(value ?? []);
+    const { machine, at } = one.boot;
+    const reset: readonly TimelineNote[] = current.hardware
+      ? [{ kind: 'reset', machine, at, hardware: current.hardware }]
+      : [];
+    round.book.add(reset);
+    await noteKills(one, current.memoryKills, round);
+  }
+}
+
+async function readConfigurations(
+  asked: readonly AskedMachine[],
+  allowed: Allowed,
+  round: Round,
+): Promise<void> {
+  const unknown = 'configuration changes made elsewhere are unknown';
+  const refusal = whyNotAllowed(allowed, 'read secrets');
+  for (const { node } of asked) round.problems.config.delete(node.address);
+  if (refusal !== null) {
+    for (const { node } of asked) round.problems.config.set(node.address, `${unknown}: ${refusal}`);
+    return;
+  }
+  for (const { one, value, error } of await read(asked, 'configurationAt', [], round)) {
+    if (error) round.problems.config.set(one.node.address, `${unknown}: ${error.message}`);
+    round.book.add(newConfiguration(one, value));
+  }
+}
+
+async function readServices(asked: readonly AskedMachine[], round: Round): Promise<void> {
+  const changed = asked.flatMap((one) => changedServices(one, round.since).map((id) => ({ one, id })));
+  for (const [id, some] of [...Map.groupBy(changed, ({ id }) => id)].slice(0, mostServices)) {
+    const histories = await read(
+      some.map(({ one }) => one),
+      'serviceHistory',
+      [id],
+      round,
+    );
+    for (const { one, value } of histories) round.book.add(pastFailures(one, id, value?.events ?? []));
+  }
+}
+
+function missingLinesOf(problems: Round['problems'], nodes: readonly NodeRecord[]): readonly string[] {
+  const all = Object.values(problems).flatMap((some) =>
+    nodes.flatMap((node) => (some.has(node.address) ? [{ node, problem: some.get(node.address) }] : [])),
+  );
+  const lines = [...Map.groupBy(all, ({ problem }) => problem)].map(([problem, some]) =>
+    some.length === nodes.length
+      ? `${problem}`
+      : `${listed(some.map(({ node }) => nodeName(node)))}: ${problem}`,
+  );
+  const large = `with more than ${smallCluster} nodes, kernel logs are only read from machines that rebooted or changed`;
+  return nodes.length > smallCluster ? [...lines, large] : lines;
+}
+
+/** @param since - when a live view last watched; service failures before that are already noted */
+export function createAsker(book: Notebook, options: AskOptions, since: number): Asker {
+  const { now } = options;
+  /** The failed readings of log files, by address and boot. */
+  const tries = new Map<string, { readonly count: number; readonly at: number }>();
+  const problems = {
+    log: new Map<string, string>(),
+    dmesg: new Map<string, string>(),
+    config: new Map<string, string>(),
+  };
+  const roundOf = (signal: AbortSignal): Round => ({ ...options, book, since, problems, signal });
+  const tryKey = ({ node, boot }: AskedMachine): string => `${node.address} ${boot.marker}`;
+
+  function askable(nodes: readonly NodeRecord[]): readonly AskedMachine[] {
+    const { of } = notesByMachine(book.all(), nodes);
+    return nodes.flatMap((node) => {
+      const notes = of(node);
+      const boot = bootNoteOf(node, notes, now());
+      return boot === null ? [] : [{ node, boot, notes, now: now() }];
+    });
+  }
+
+  const hasRebooted = ({ boot, notes }: AskedMachine): boolean =>
+    notesOf(notes, 'boot').some(({ marker }) => marker !== boot.marker);
+
+  const dueLogs = (nodes: readonly NodeRecord[]): readonly AskedMachine[] =>
+    askable(nodes).filter((one) => {
+      const { count = 0, at = 0 } = tries.get(tryKey(one)) ?? {};
+      const isRead = notesOf(one.notes, 'log').some(({ marker }) => marker === one.boot.marker);
+      const isWanted = !isContainer(one.node) && (nodes.length <= smallCluster || hasRebooted(one));
+      return (
+        isWanted &&
+        !isRead &&
+        count < mostTries &&
+        now() - at >= retryMs &&
+        Math.abs(now() - one.boot.at) >= bufferedMs
+      );
+    });
+
+  async function readLog(one: AskedMachine, signal: AbortSignal): Promise<void> {
+    const { address } = one.node;
+    if (signal.aborted) return;
+    const before = notesOf(one.notes, 'log').at(-1)?.at;
+    const result = await options.readBoots(address, {
+      talosVersion: one.boot.version,
+      signal,
+      ...(before && { since: before }),
+    });
+    if (signal.aborted) return;
+    if ('problem' in result) {
+      const count = result.kind === 'failed' ? (tries.get(tryKey(one))?.count ?? 0) + 1 : mostTries;
+      tries.set(tryKey(one), { count, at: now() });
+      problems.log.set(address, result.problem);
+      return;
+    }
+    problems.log.delete(address);
+    book.add([logNote(one, result.boots)]);
+    await noteKills(
+      one,
+      result.boots.flatMap(({ memoryKills }) => memoryKills),
+      roundOf(signal),
+    );
+  }
+
+  return {
+    isLogDue: (nodes) => dueLogs(nodes).length > 0,
+    async readLogs(nodes, signal) {
+      await pLimit(2).map(dueLogs(nodes), (one) => readLog(one, signal));
+    },
+    async readRecent(nodes, only, allowed, signal) {
+      const asked = askable(nodes).filter(({ node }) => only?.has(node.address) ?? true);
+      const isFew = asked.length <= smallCluster;
+      // A container has the kernel log of its host.
+      const logged = asked.filter(
+        (one) => !isContainer(one.node) && (isFew || (hasRebooted(one) && one.boot.at > since)),
+      );
+      await readDmesg(logged.slice(0, smallCluster), roundOf(signal));
+      await readConfigurations(asked, allowed, roundOf(signal));
+      await readServices(asked, roundOf(signal));
+    },
+    missing: (nodes) => missingLinesOf(problems, nodes),
+  };
+}

@@ -1,0 +1,137 @@
+import { lstatSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import * as z from 'zod';
+import { hash } from '../../domain/hash.ts';
+import { lastMomentOf, spellKinds, type TimelineNote, timelineMs } from '../../domain/timeline/notes.ts';
+import { makePrivateFolderSync, writeText } from '../../run-step/durable.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import type { ClusterState } from '../cluster.ts';
+
+/**
+ * Each program writes a file of its own and reads those of the others, so no lock is needed. A file has one note a line,
+ * and is replaced atomically.
+ */
+
+const mostFileBytes = 1_000_000;
+const mostFolderBytes = 4_000_000;
+/** Even the smallest file takes this much of a disk. */
+const blockBytes = 4096;
+
+const text = z.string().transform((words) => sanitizeLine(words).slice(0, 500));
+/** Within what a `Date` can show. */
+const at = z.number().min(0).max(8e15);
+const machine = z.object({ id: text.nullable(), name: text, address: text });
+const pastBoot = z.object({
+  startedAt: at.nullable(),
+  previousEndedAt: at.nullable(),
+  cause: z.enum(['requested', 'upgrade', 'power-button', 'unexpected', 'unknown']),
+  detail: text.nullable(),
+  hardware: text.nullable(),
+});
+
+const noteSchema = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('watch'), at, until: at }),
+  z.object({
+    kind: z.literal('spell'),
+    machine: machine.nullable(),
+    what: z.enum(spellKinds),
+    subject: text,
+    reason: text,
+    at,
+    until: at,
+    sawStart: z.boolean(),
+    sawEnd: z.boolean(),
+  }),
+  z.object({ kind: z.literal('boot'), machine, at, marker: text, version: text }),
+  z.object({ kind: z.literal('log'), machine, at, marker: text, boots: z.array(pastBoot) }),
+  z.object({ kind: z.literal('reset'), machine, at, hardware: text }),
+  z.object({ kind: z.literal('kubelet'), machine, at, version: text }),
+  z.object({ kind: z.literal('configured'), machine, at }),
+  z.object({ kind: z.literal('leader'), machine, at }),
+  z.object({ kind: z.literal('members'), at, members: z.array(z.object({ id: text, name: text })) }),
+  z.object({
+    kind: z.literal('kill'),
+    machine,
+    at,
+    podUid: text.nullable(),
+    process: text.nullable(),
+    pod: text.nullable(),
+  }),
+]);
+
+/** Where the notes of a cluster are. Without a CA, as with Omni, only its context tells it from others. */
+export const timelineFolder = (
+  stateFolder: string,
+  { clusterKey, context }: Pick<ClusterState, 'clusterKey' | 'context'>,
+): string => path.join(stateFolder, 'timeline', clusterKey ?? `context-${hash(context).toString(16)}`);
+
+/** Writes the newest notes that fit. @throws what the file system says */
+export function writeNotes(folder: string, name: string, notes: readonly TimelineNote[]): void {
+  let room = mostFileBytes;
+  const lines = notes
+    .toSorted((a, b) => lastMomentOf(b) - lastMomentOf(a))
+    .map((note) => `${JSON.stringify(note)}\n`)
+    .filter((line) => {
+      room -= Buffer.byteLength(line);
+      return room >= 0;
+    });
+  makePrivateFolderSync(folder);
+  writeText(path.join(folder, `${name}.jsonl`), lines.reverse().join(''));
+}
+
+export interface NoteFile {
+  readonly name: string;
+  readonly writtenAt: number;
+  readonly notes: readonly TimelineNote[];
+}
+
+/** Another program may remove a file at any time, and a damaged one must not cost the others. */
+function orNothing<T>(read: () => readonly T[]): readonly T[] {
+  try {
+    return read();
+  } catch {
+    return [];
+  }
+}
+
+const notesIn = (file: string): readonly TimelineNote[] =>
+  orNothing(() => readFileSync(file, 'utf8').split('\n')).flatMap((line) =>
+    line === '' ? [] : orNothing(() => [noteSchema.parse(JSON.parse(line))]),
+  );
+
+/**
+ * Reads the files of other programs, oldest first, and removes those that are too old or no longer fit.
+ *
+ * @param before - the last result; files that have not changed since are not read again
+ */
+export function readNoteFiles(
+  folder: string,
+  own: string,
+  now: number,
+  before: readonly NoteFile[] = [],
+): readonly NoteFile[] {
+  const known = new Map(before.map((file) => [file.name, file]));
+  const listed = orNothing(() => readdirSync(folder))
+    .filter((name) => /\.jsonl(?:\.new)?$/.test(name))
+    .flatMap((name) => orNothing(() => [{ name, stats: lstatSync(path.join(folder, name)) }]))
+    .filter(({ stats }) => stats.isFile())
+    .sort((a, b) => b.stats.mtimeMs - a.stats.mtimeMs);
+  const files: NoteFile[] = [];
+  let room = mostFolderBytes;
+  for (const { name, stats } of listed) {
+    const [file, writtenAt, bytes] = [
+      path.join(folder, name),
+      stats.mtimeMs,
+      Math.max(stats.size, blockBytes),
+    ];
+    if (now - writtenAt > timelineMs || bytes > mostFileBytes || room < bytes) {
+      orNothing(() => [rmSync(file)]);
+      continue;
+    }
+    room -= bytes;
+    if (name === `${own}.jsonl` || !name.endsWith('.jsonl')) continue;
+    const last = known.get(name);
+    files.push(last?.writtenAt === writtenAt ? last : { name, writtenAt, notes: notesIn(file) });
+  }
+  return files.reverse();
+}

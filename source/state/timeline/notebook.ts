@@ -1,0 +1,70 @@
+import { randomUUID } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
+import { lastMomentOf, noteKey, type TimelineNote, timelineMs } from '../../domain/timeline/notes.ts';
+import { whyFailed } from '../../text/file-words.ts';
+import { type NoteFile, readNoteFiles, writeNotes } from './note-files.ts';
+
+/** The notes of one cluster: those of this program, and those of the others. */
+export interface Notebook {
+  all(): readonly TimelineNote[];
+  /** @returns whether any of them was new */
+  add(notes: readonly TimelineNote[]): boolean;
+  /** Reads what other programs have written since. */
+  reload(): void;
+  /** @returns why the notes cannot be saved; null if they are */
+  save(): string | null;
+}
+
+/** A note that still holds is copied from a file this old, so that it does not expire with that file. In ms. */
+const renewMs = 24 * 60 * 60_000;
+
+/** These describe a state, which may be older than the timeline. */
+const standing: readonly TimelineNote['kind'][] = ['boot', 'log', 'kubelet', 'leader', 'members'];
+
+export function openNotebook(folder: string, now: () => number): Notebook {
+  const name = `${new Date(now()).toISOString().slice(0, 10)}-${randomUUID().slice(0, 8)}`;
+  const own = new Map<string, TimelineNote>();
+  let files: readonly NoteFile[] = [];
+  let others = new Map<string, { readonly note: TimelineNote; readonly writtenAt: number }>();
+  let isSaved = true;
+
+  function reload(): void {
+    files = readNoteFiles(folder, name, now(), files);
+    others = new Map(
+      files.flatMap(({ notes, writtenAt }) =>
+        notes.map((note) => [noteKey(note), { note, writtenAt }] as const),
+      ),
+    );
+  }
+
+  function addOne(note: TimelineNote): boolean {
+    const key = noteKey(note);
+    const stored = others.get(key);
+    const isNew = !isDeepStrictEqual(own.get(key) ?? stored?.note, note);
+    if (isNew || (!own.has(key) && now() - (stored?.writtenAt ?? 0) > renewMs)) {
+      own.set(key, note);
+      isSaved = false;
+    }
+    return isNew;
+  }
+
+  reload();
+  return {
+    reload,
+    all: () => [...[...others].flatMap(([key, { note }]) => (own.has(key) ? [] : [note])), ...own.values()],
+    add: (notes) => notes.map(addOne).includes(true),
+    save() {
+      if (isSaved) return null;
+      for (const [key, note] of own) {
+        if (!standing.includes(note.kind) && now() - lastMomentOf(note) > timelineMs) own.delete(key);
+      }
+      try {
+        writeNotes(folder, name, [...own.values()]);
+      } catch (error) {
+        return `the timeline cannot be saved in ${folder}: ${whyFailed(error)}`;
+      }
+      isSaved = true;
+      return null;
+    },
+  };
+}

@@ -1,0 +1,251 @@
+import { isDeepStrictEqual } from 'node:util';
+import pLimit from 'p-limit';
+import { createStore, type StoreApi } from 'zustand/vanilla';
+import { type PastChange, placeChanges } from '../../domain/history.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { hasBooted } from '../../domain/node.ts';
+import { type TimelineInput, timelineEntries, unexpectedBoots } from '../../domain/timeline/entries.ts';
+import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
+import { notesOf } from '../../domain/timeline/notes.ts';
+import {
+  type ClusterMoment,
+  standingFacts,
+  type Watching,
+  watchSpells,
+} from '../../domain/timeline/observe.ts';
+import type { Timeline } from '../../domain/timeline/types.ts';
+import { selectLooks } from '../changes/tell-changes.ts';
+import type { ClusterState } from '../cluster.ts';
+import { selectEtcd, selectNodes } from '../selectors.ts';
+import { isSettled } from '../settled.ts';
+import type { ClusterStore } from '../store.ts';
+import { type AskOptions, createAsker } from './ask-machines.ts';
+import { openNotebook } from './notebook.ts';
+
+export interface RecorderOptions extends AskOptions {
+  readonly cluster: ClusterStore;
+  /** See `timelineFolder`. */
+  readonly folder: string;
+  /** From the audit log. */
+  readonly readChanges: () => readonly PastChange[];
+}
+
+/** Keeps the timeline of one cluster. It does nothing, and reads no file, until it is used. */
+export interface Recorder {
+  readonly store: Pick<StoreApi<Timeline>, 'getState' | 'subscribe'>;
+  /** Follows the live view until `stop`, and notes that somebody watched. */
+  keepUp(): void;
+  /** Asks the machines again for what the live view does not show. */
+  again(): void;
+  /** Looks once, for a command. */
+  read(signal: AbortSignal): Promise<Timeline>;
+  /** For the doctor: see `unexpectedBoots`. Reads the log files that are due. */
+  readStops(signal: AbortSignal): Promise<ReadonlyMap<string, readonly KnownBoot[]>>;
+  stop(): void;
+}
+
+export const noTimeline: Timeline = { entries: [], lastLookedAt: null, missing: [], isReading: true };
+
+/** Changes within this time are looked at together, in ms. */
+const gatherMs = 1000;
+const minute = 60_000;
+/** The machines are asked after this long even if some node has neither responded nor failed, in ms. */
+const patienceMs = 15_000;
+
+const sightOf = (state: ClusterState, at: number): ClusterMoment => ({
+  at,
+  nodes: selectNodes(state.nodes),
+  etcd: selectEtcd(state),
+  members: state.etcdMembers.status === 'ok' ? state.etcdMembers.value : null,
+  problem: state.trouble,
+});
+
+/**
+ * The addresses of nodes that may have had a memory kill or a new configuration. Polling for those would cost processes,
+ * so a change of health, a boot and a drop in used memory count as hints.
+ */
+function withNews(state: ClusterState, before: ClusterState): readonly string[] {
+  if (state.nodes === before.nodes) return [];
+  const [looks, earlier] = [selectLooks(state), selectLooks(before)];
+  return state.nodes.ids.filter((address) => {
+    const [old, node] = [before.nodes.byId[address], state.nodes.byId[address]];
+    const [then, memory] = [old, node].map((one) => one && lastValue(one.facts.memory));
+    const hasFreed = then && memory && then.usedBytes - memory.usedBytes > memory.totalBytes / 10;
+    return (
+      hasFreed || hasBooted(old, node) || looks.get(address)?.healthKey !== earlier.get(address)?.healthKey
+    );
+  });
+}
+
+/** The notes, and the timeline that follows from them. */
+function openRecord(options: RecorderOptions, store: StoreApi<Timeline>) {
+  const { cluster, now } = options;
+  const book = openNotebook(options.folder, now);
+  const ends = notesOf(book.all(), 'watch').map(({ until }) => Math.min(until, now()));
+  const lastLookedAt = ends.length === 0 ? null : Math.max(...ends);
+  const asker = createAsker(book, options, lastLookedAt ?? 0);
+  /** So that the doctor and the live view never read the same file. */
+  const inTurn = pLimit(1);
+  let watching: Watching | null = null;
+  const nodes = () => selectNodes(cluster.getState().nodes);
+  const input = (): TimelineInput => ({
+    notes: book.all(),
+    nodes: nodes(),
+    changes: placeChanges(options.readChanges(), nodes()),
+    now: watching?.watch.until ?? now(),
+  });
+
+  /** @returns whether anything but the time has changed */
+  function look(isLive: boolean): boolean {
+    const sight = sightOf(cluster.getState(), now());
+    const { ended, watching: next } = watchSpells(watching, sight);
+    const hasChanged =
+      ended.length > 0 || next.open.size !== watching?.open.size || next.watch.at !== watching.watch.at;
+    watching = next;
+    // A command sees one moment, which says nothing about the time around it.
+    if (isLive) book.add([next.watch, ...next.open.values(), ...ended]);
+    return book.add(standingFacts(sight, book.all())) || hasChanged;
+  }
+
+  function publish(isLive: boolean, isReading: boolean): Timeline {
+    look(isLive);
+    const unsaved = book.save();
+    const notes = [...book.all(), ...(isLive ? [] : (watching?.open.values() ?? []))];
+    const entries = timelineEntries({ ...input(), notes });
+    const first =
+      'nobody has watched this cluster from here before, so earlier outages without a reboot are unknown';
+    const missing = [
+      ...(unsaved === null ? [] : [unsaved]),
+      ...asker.missing(nodes()),
+      ...(lastLookedAt === null ? [first] : []),
+    ];
+    const timeline = { entries, lastLookedAt, missing, isReading };
+    if (!isDeepStrictEqual(timeline, store.getState())) store.setState(timeline, true);
+    return store.getState();
+  }
+
+  return {
+    book,
+    input,
+    look,
+    publish,
+    isLogDue: () => asker.isLogDue(nodes()),
+    readLogs: (signal: AbortSignal) => inTurn(() => asker.readLogs(nodes(), signal)),
+    readRecent: (only: ReadonlySet<string> | null, signal: AbortSignal) =>
+      asker.readRecent(nodes(), only, cluster.getState(), signal),
+  };
+}
+
+type OpenRecord = ReturnType<typeof openRecord>;
+
+/** Follows the live view. Nothing is read or written before the first look, which comes after the first picture. */
+function followLive({ cluster, now }: RecorderOptions, record: () => OpenRecord) {
+  const running = new AbortController();
+  const startedAt = now();
+  let timer: NodeJS.Timeout | undefined;
+  /** The addresses that should be asked what happened in their current boot; null: all. */
+  let wanted: Set<string> | null = null;
+  let askedAt = 0;
+  let publishedAt: number | null = null;
+  let isAsking = false;
+  let isReading = true;
+
+  function publish(): void {
+    if (running.signal.aborted) return;
+    publishedAt = now();
+    record().publish(true, isReading);
+  }
+
+  async function ask(only: ReadonlySet<string> | null): Promise<void> {
+    isAsking = true;
+    await record().readLogs(running.signal);
+    publish();
+    await record().readRecent(only, running.signal);
+    [isAsking, isReading] = [false, false];
+    publish();
+    if (wanted === null) soon();
+  }
+
+  function askIfDue(): void {
+    if (wanted === null || (wanted.size > 0 && now() - askedAt >= minute)) {
+      void ask(wanted);
+      [wanted, askedAt] = [new Set(), now()];
+    } else if (record().isLogDue()) void ask(new Set());
+  }
+
+  function tick(): void {
+    timer = undefined;
+    const state = cluster.getState();
+    const isDue = Math.abs(now() - (publishedAt ?? 0)) >= minute - gatherMs;
+    const givesUp = isReading && !isAsking && state.trouble !== null;
+    if (givesUp) isReading = false;
+    if (isDue) record().book.reload();
+    if (record().look(true) || isDue || givesUp) publish();
+    if (!isSettled(state) && now() - startedAt < patienceMs) soon();
+    else if (!isAsking && state.trouble === null) askIfDue();
+  }
+
+  function soon(): void {
+    if (!running.signal.aborted) timer ??= setTimeout(tick, gatherMs);
+  }
+
+  function again(): void {
+    wanted = null;
+    soon();
+  }
+
+  const unsubscribe = cluster.subscribe((state, before) => {
+    if (state.refreshed !== before.refreshed) again();
+    if (wanted !== null) for (const address of withNews(state, before)) wanted.add(address);
+    soon();
+  });
+  soon();
+  return {
+    again,
+    publish,
+    stop(): void {
+      running.abort();
+      clearTimeout(timer);
+      unsubscribe();
+      if (publishedAt === null) return;
+      record().look(true);
+      record().book.save();
+    },
+  };
+}
+
+export function createRecorder(options: RecorderOptions): Recorder {
+  const store = createStore<Timeline>()(() => noTimeline);
+  let opened: OpenRecord | undefined;
+  let live: ReturnType<typeof followLive> | undefined;
+  const record = (): OpenRecord => {
+    opened ??= openRecord(options, store);
+    return opened;
+  };
+
+  async function readLogs(signal: AbortSignal): Promise<void> {
+    record().look(live !== undefined);
+    await record().readLogs(signal);
+  }
+
+  return {
+    store,
+    keepUp() {
+      live ??= followLive(options, record);
+    },
+    again: () => live?.again(),
+    stop: () => live?.stop(),
+    async read(signal) {
+      await readLogs(signal);
+      await record().readRecent(null, signal);
+      return record().publish(false, false);
+    },
+    async readStops(signal) {
+      await readLogs(signal);
+      // The program may be ending, and its files may already be gone.
+      if (!signal.aborted) record().book.save();
+      live?.publish();
+      return unexpectedBoots(record().input());
+    },
+  };
+}

@@ -1,0 +1,322 @@
+import { describe, expect, it } from 'vitest';
+import type { PastChange } from '../../../source/domain/history.ts';
+import { timelineEntries, unexpectedBoots } from '../../../source/domain/timeline/entries.ts';
+import { type NoteOf, notedMachine, type TimelineNote } from '../../../source/domain/timeline/notes.ts';
+import { pastFailures, podNameIn } from '../../../source/domain/timeline/remembered.ts';
+import type { PastBoot } from '../../../source/domain/timeline/types.ts';
+import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
+import { homelabNodes } from '../../helpers/cluster.ts';
+import { addresses, doctorInput } from '../../helpers/doctor.ts';
+import { failed, pastChange, succeeded } from '../../helpers/history.ts';
+import { homelabNode, readAt } from '../../helpers/nodes.ts';
+
+type Name = keyof typeof addresses;
+
+/** So many minutes ago. */
+const ago = (minutes: number): number => readAt - minutes * 60_000;
+const machine = (name: Name) => notedMachine(homelabNode(name));
+const watch = (from: number, to = 0): TimelineNote => ({ kind: 'watch', at: ago(from), until: ago(to) });
+
+const spell = (
+  name: Name | null,
+  what: NoteOf<'spell'>['what'],
+  from: number,
+  to: number,
+  more: Partial<NoteOf<'spell'>> = {},
+): TimelineNote => ({
+  ...{ kind: 'spell', machine: name && machine(name), what, subject: '', reason: '' },
+  ...{ at: ago(from), until: ago(to), sawStart: true, sawEnd: to > 0, ...more },
+});
+
+const boot = (name: Name, at: number, version = 'v1.13.1'): NoteOf<'boot'> => ({
+  kind: 'boot',
+  machine: machine(name),
+  at: ago(at),
+  marker: String(at),
+  version,
+});
+
+/** A boot older than the timeline. */
+const old = (name: Name) => boot(name, 50_000);
+
+const logged = (at: number, lastLine: number, cause: PastBoot['cause'], more: Partial<PastBoot> = {}) => ({
+  ...{ startedAt: ago(at), previousEndedAt: ago(lastLine), cause, detail: null, hardware: null, ...more },
+});
+
+const log = (name: Name, ...boots: NoteOf<'log'>['boots']): TimelineNote => ({
+  kind: 'log',
+  machine: machine(name),
+  at: readAt,
+  marker: `${boots.length}`,
+  boots,
+});
+
+const input = (notes: readonly TimelineNote[], changes: readonly PastChange[] = []) => ({
+  notes,
+  changes,
+  nodes: homelabNodes,
+  now: readAt,
+});
+const entries = (...given: Parameters<typeof input>) => timelineEntries(input(...given));
+const lines = (...given: Parameters<typeof input>) =>
+  entries(...given).map(
+    ({ gravity, nodes, text }) => `${gravity} [${nodes.map(({ name }) => name).join()}] ${text}`,
+  );
+
+const kubelet = { subject: 'kubelet', reason: 'exit code 1' };
+
+describe('a machine that was away', () => {
+  const crash = [
+    watch(600),
+    old('intel'),
+    spell('intel', 'silent', 300, 296),
+    spell('intel', 'member', 300, 295),
+    spell('intel', 'service', 296, 295.5, kubelet),
+    { kind: 'leader', machine: machine('intel'), at: ago(600) },
+    { kind: 'leader', machine: machine('ryzen'), at: ago(299.5) },
+    boot('intel', 296.4),
+    log('intel', logged(296.5, 400, 'unexpected', { hardware: 'the CPU reached its thermal limit' })),
+  ] as const;
+
+  it('is one entry with all that belongs to it', () => {
+    expect(entries(crash)).toEqual([
+      {
+        key: expect.any(String),
+        kind: 'outage',
+        gravity: 'bad',
+        at: ago(300),
+        endedAt: ago(296),
+        isOngoing: false,
+        nodes: [{ name: 'intel', address: addresses.intel }],
+        text: 'down for 4 min: no clean shutdown, the CPU reached its thermal limit',
+        details: [
+          'kubelet failed for 30 s',
+          'etcd member unhealthy for 5 min',
+          'ryzen: became the etcd leader',
+        ],
+        log: { id: 'kernel', at: ago(296.5), isBeforeBoot: true },
+      },
+    ]);
+  });
+
+  it('is told once if two programs watched, and keeps its key when it returns', () => {
+    const second = [watch(500), spell('intel', 'silent', 299.8, 295.9), spell('intel', 'member', 299.7, 295)];
+    const [ongoing] = entries([watch(600), spell('intel', 'silent', 300, 0)]);
+    expect(ongoing).toMatchObject({ text: 'not responding', isOngoing: true, endedAt: null });
+    expect(entries([...crash, ...second]).map(({ key }) => key)).toEqual([ongoing?.key]);
+  });
+
+  it('leaves a service that stays broken its own entry', () => {
+    expect(lines([...crash, spell('intel', 'service', 295, 0, { subject: 'cri' })])[1]).toBe(
+      'warning [intel] cri failed',
+    );
+  });
+
+  it('has only bounds if nobody watched', () => {
+    const notes = [
+      watch(700, 600),
+      watch(1),
+      log('intel', logged(296, 300, 'unexpected'), logged(100, 290, 'unexpected')),
+    ];
+    expect(entries(notes)).toMatchObject([
+      { kind: 'unwatched', at: ago(600), endedAt: ago(1), text: 'not watched for 9 h 59 min' },
+      { at: ago(296), notBefore: ago(300), text: 'down for up to 4 min: no clean shutdown' },
+      { at: ago(100), notBefore: ago(290), text: 'stopped unexpectedly: no clean shutdown' },
+    ]);
+    expect(entries(notes)[1]?.details.join()).toMatch(/unknown.*KmsgLogConfig/);
+  });
+
+  it('stays one entry over several starts of the program, and says what nobody saw', () => {
+    const unnamed = { id: null, name: addresses.intel, address: addresses.intel };
+    const notes = [watch(700, 600), spell('intel', 'silent', 650, 600, { sawEnd: false }), watch(5)];
+    const [outage, ...rest] = entries([
+      ...notes,
+      spell('intel', 'silent', 5, 0, { sawStart: false, machine: unnamed }),
+    ]);
+    expect(outage).toMatchObject({
+      at: ago(650),
+      isOngoing: true,
+      details: [expect.stringMatching(/^Nobody watched/)],
+    });
+    expect(rest.map(({ kind }) => kind)).toEqual(['unwatched']);
+    expect(lines(notes)[0]).toBe('bad [intel] not responding for at least 50 min');
+    expect(lines([...notes, old('intel'), boot('intel', 530)])[0]).toBe(
+      'warning [intel] rebooted, down for 2 h: reason unknown',
+    );
+  });
+
+  it('is joined with others that stopped within a minute', () => {
+    const stop = (name: Name, at: number) => log(name, logged(at, 310, 'unexpected'));
+    const notes = [stop('ryzen', 300), stop('intel', 299.5), stop('m1mac', 290)];
+    expect(lines(notes)).toEqual([
+      'bad [ryzen,intel] 2 machines stopped unexpectedly within a minute',
+      'bad [m1mac] down for up to 20 min: no clean shutdown',
+    ]);
+    expect(entries(notes)[0]?.details[0]).toContain('power supply');
+  });
+
+  it('is one entry in a boot loop', () => {
+    const boots = Array.from({ length: 200 }, (_, index) =>
+      logged(500 - 2 * index, 501 - 2 * index, 'unexpected'),
+    );
+    expect(lines([log('intel', ...boots)])).toEqual(['bad [intel] rebooted 200 times in a row']);
+  });
+
+  it('is not the machine that has its address now', () => {
+    const before = { ...boot('intel', 50_000, 'v1.12.0'), machine: { ...machine('intel'), id: 'another' } };
+    expect(lines([before, boot('intel', 100)])).toEqual(['calm [intel] started']);
+  });
+});
+
+describe('what was planned', () => {
+  const away = [
+    watch(600),
+    old('intel'),
+    spell('intel', 'silent', 100, 98),
+    spell('intel', 'member', 100, 97),
+  ];
+  const back = [...away, boot('intel', 98.5)];
+  const ours = (command: string, at = 101, name: Name = 'intel') =>
+    pastChange(ago(at), addresses[name], command, succeeded);
+
+  it.each([
+    ['rebooted, by you', [], [ours('reboot')]],
+    ['rebooted, by you', [log('intel', logged(98.5, 200, 'unexpected'))], [ours('reboot')]],
+    ['rebooted', [spell('intel', 'leaving', 100.5, 100, { subject: 'rebooting' })], []],
+    [
+      'rebooted through the Talos API',
+      [log('intel', logged(98.5, 100, 'requested', { detail: 'reboot' }))],
+      [],
+    ],
+    ['shut down with the power button', [log('intel', logged(98.5, 100, 'power-button'))], []],
+  ])('is no alarm: %s', (text, notes, changes) => {
+    expect(lines([...back, ...notes], changes)).toEqual([`calm [intel] ${text}`]);
+  });
+
+  it('does not excuse a later stop, nor does a command that failed', () => {
+    const refused = pastChange(ago(101), addresses.intel, 'reboot', failed);
+    const notes = [...back, log('intel', logged(104, 105, 'requested'), logged(98.5, 102, 'unexpected'))];
+    expect(entries(notes, [ours('reboot', 106), refused]).map(({ gravity }) => gravity)).toEqual([
+      'calm',
+      'bad',
+    ]);
+  });
+
+  it('is an alarm if the machine does not return', () => {
+    const waiting = (minutes: number, command: string) =>
+      lines([watch(600), spell('intel', 'silent', minutes, 0)], [ours(command, minutes + 1)]);
+    expect(waiting(2, 'reboot')).toEqual(['calm [intel] rebooting, by you']);
+    expect(waiting(20, 'reboot')).toEqual(['bad [intel] not responding after its reboot began']);
+    expect(waiting(200, 'shutdown')).toEqual(['calm [intel] shut down, by you']);
+  });
+
+  it('tells an upgrade of all machines once, and one that was rolled back', () => {
+    const names = ['ryzen', 'intel', 'm1mac'] as const;
+    const notes = names.flatMap((name, at) => [
+      old(name),
+      boot(name, 100 - 5 * at, at < 2 ? 'v1.13.9' : 'v1.13.1'),
+    ]);
+    const changes = names.map((name, at) => ours('upgrade --image x:v1.13.9', 103 - 5 * at, name));
+    expect(lines(notes, changes)).toEqual([
+      'calm [ryzen,intel] Talos v1.13.1 → v1.13.9, by you',
+      'warning [m1mac] came back with v1.13.1 after its upgrade to v1.13.9',
+    ]);
+  });
+
+  it('tells our configurations from those of others, and lists snapshots', () => {
+    const configured = (at: number): TimelineNote => ({
+      kind: 'configured',
+      machine: machine('intel'),
+      at: ago(at),
+    });
+    const changes = [
+      ours('apply-config', 300),
+      ours('etcd snapshot /a', 50),
+      pastChange(ago(9), addresses.intel, 'etcd snapshot /b', failed),
+    ];
+    expect(
+      lines([configured(300), spell('intel', 'service', 299.9, 299.5, kubelet), configured(200)], changes),
+    ).toEqual([
+      'calm [intel] configuration changed, by you',
+      'calm [intel] configuration changed, not from here',
+      'calm [] etcd snapshot saved',
+      'warning [] etcd snapshot failed',
+    ]);
+  });
+});
+
+it('tells a crash loop once, and no election', () => {
+  const loop = [50, 48, 46].map((at) => spell('ryzen', 'service', at, at - 1, kubelet));
+  expect(lines([...loop, spell('intel', 'member', 20, 19.9)])).toEqual([
+    'warning [ryzen] kubelet failed 3 times',
+  ]);
+});
+
+it('tells what etcd lost', () => {
+  const members = (at: number, ...names: string[]): TimelineNote => ({
+    kind: 'members',
+    at: ago(at),
+    members: names.map((name) => ({ id: name, name })),
+  });
+  const lost = [
+    spell(null, 'quorum', 650, 647),
+    spell('ryzen', 'member', 650, 647),
+    spell('intel', 'member', 650, 646),
+  ];
+  const notes = [watch(700, 600), watch(1), members(700, 'a', 'b'), members(0.95, 'a'), ...lost];
+  expect(entries(notes)).toMatchObject([
+    { text: 'etcd had no quorum for 3 min', gravity: 'bad' },
+    { kind: 'unwatched' },
+    { text: 'etcd member b removed', gravity: 'warning', notBefore: ago(600) },
+  ]);
+});
+
+it('counts the memory kills of a pod, and names it', () => {
+  const pod = podNameIn(['kube-system_dns_11-22', 'media_transcode_33-44'], '33-44');
+  const kill = (at: number, name: string | null): TimelineNote => ({
+    kind: 'kill',
+    machine: machine('m1mac'),
+    at: ago(at),
+    podUid: '33-44',
+    process: 'ffmpeg',
+    pod: name,
+  });
+  expect(lines([kill(90, pod), kill(89.99, pod), kill(70, null)])).toEqual([
+    'warning [m1mac] out of memory: media/transcode killed 2 times',
+  ]);
+  expect(lines([kill(90, null)])).toEqual(['warning [m1mac] out of memory: ffmpeg killed']);
+});
+
+it('finds a failure that is over in the events of a service, once', () => {
+  const events = [
+    { state: 'Running', message: 'Started task', at: ago(48) },
+    { state: 'Failed', message: 'exit code 1', at: ago(50) },
+    { state: 'Running', message: 'Started task', at: ago(900) },
+  ];
+  const asked = { node: homelabNode('intel'), boot: boot('intel', 900), notes: [], now: readAt };
+  const notes = pastFailures(asked, 'kubelet', events);
+  expect(lines(notes)).toEqual(['warning [intel] kubelet failed for 2 min']);
+  expect(pastFailures({ ...asked, notes }, 'kubelet', events)).toEqual([]);
+});
+
+describe('the doctor', () => {
+  function findings(...stops: number[]) {
+    const { cluster, own } = doctorInput({});
+    const notes = [
+      log('intel', ...stops.map((at) => logged(at, at + 5, 'unexpected')), logged(10, 11, 'requested')),
+    ];
+    const { groups } = diagnosisOf(cluster, { ...own, stops: unexpectedBoots(input(notes)) });
+    return groups.map(({ cause }) => cause);
+  }
+
+  it('names a machine that keeps stopping unexpectedly', () => {
+    expect(findings(5000, 3000, 300)).toMatchObject([
+      { node: addresses.intel, gravity: 'bad', text: 'stopped unexpectedly 3 times in 7 days' },
+    ]);
+    expect(findings(5000, 3000, 2000)).toMatchObject([{ gravity: 'warning' }]);
+  });
+
+  it('counts neither old stops nor planned reboots', () => {
+    expect(findings(12_000, 3000, 300)).toEqual([]);
+  });
+});

@@ -1,0 +1,248 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { NodeRecord } from '../../../source/domain/node.ts';
+import type { TimelineNote } from '../../../source/domain/timeline/notes.ts';
+import { createClusterStore } from '../../../source/state/store.ts';
+import { readNoteFiles, writeNotes } from '../../../source/state/timeline/note-files.ts';
+import { createRecorder, type RecorderOptions } from '../../../source/state/timeline/recorder.ts';
+import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { failingContact, homelabNode, readAt } from '../../helpers/nodes.ts';
+import { fleet } from '../../helpers/states.ts';
+
+const minute = 60_000;
+const day = 24 * 60 * minute;
+let root = '';
+let folder = '';
+
+beforeEach(() => {
+  root = mkdtempSync(path.join(tmpdir(), 'timeline-'));
+  folder = path.join(root, 'timeline', 'ca');
+  vi.useFakeTimers({ now: readAt });
+});
+
+afterEach(() => {
+  vi.useRealTimers();
+  rmSync(root, { recursive: true });
+});
+
+const uid = '0f1e2d3c-4b5a-6978-8796-a5b4c3d2e1f0';
+const withIntel = (intel: NodeRecord, nodes: readonly NodeRecord[] = homelabNodes) =>
+  nodes.map((node) => (node.address === intel.address ? intel : node));
+
+function rebootedAt(at: number): NodeRecord {
+  const machineStatus = {
+    stage: 'running',
+    ready: true,
+    unmetConditions: [],
+    bootMarker: new Date(at).toISOString(),
+  };
+  return homelabNode('intel', { machineStatus });
+}
+
+/** A program. @param parts - what every machine answers, by the name of the part */
+function open(
+  nodes: readonly NodeRecord[],
+  more: Partial<RecorderOptions> = {},
+  parts: Record<string, unknown> = {},
+) {
+  const cluster = createClusterStore(clusterOf(nodes));
+  const calls: string[] = [];
+  const recorder = createRecorder({
+    cluster,
+    folder,
+    client: {
+      readPart: (async ({ part }: { part: string }, asked: readonly string[]) => {
+        calls.push(part);
+        return { values: new Map(asked.map((node) => [node, parts[part] ?? null])), errors: new Map() };
+      }) as never,
+    },
+    askAll: (asked, read) => read(asked, {} as never),
+    async readBoots(address) {
+      calls.push(`log ${address}`);
+      return { boots: [] };
+    },
+    readChanges: () => [],
+    now: Date.now,
+    ...more,
+  });
+  return {
+    ...recorder,
+    calls,
+    logs: () => calls.filter((call) => call.startsWith('log ')),
+    texts: () =>
+      recorder.store
+        .getState()
+        .entries.filter(({ at }) => at >= readAt)
+        .map(({ text }) => text),
+    /** The live view has these nodes for so many minutes. */
+    async watch(minutes: number, now = nodes) {
+      for (let step = 0; step < 2 * minutes; step++) {
+        cluster.setState(clusterOf(now), true);
+        await vi.advanceTimersByTimeAsync(minute / 2);
+      }
+    },
+  };
+}
+
+function live(...given: Parameters<typeof open>) {
+  const program = open(...given);
+  program.keepUp();
+  return program;
+}
+
+const silent = () =>
+  withIntel(homelabNode('intel', {}, { contact: { ...failingContact(2), since: Date.now() } }));
+
+describe('the live view', () => {
+  it('does nothing before the first picture, and asks and publishes nothing at idle', async () => {
+    const program = live(homelabNodes);
+    expect([program.calls, readdirSync(root)]).toEqual([[], []]);
+    await program.watch(1);
+    const [calls, timeline] = [[...program.calls], program.store.getState()];
+    expect(timeline).toMatchObject({ isReading: false, lastLookedAt: null });
+    await program.watch(10);
+    expect(program.calls).toEqual(calls);
+    expect(program.store.getState()).toBe(timeline);
+  });
+
+  it('notes an outage, which survives a program that was killed', async () => {
+    const killed = live(homelabNodes);
+    await killed.watch(1);
+    await killed.watch(4, silent());
+    expect(killed.texts()).toEqual(['not responding']);
+    await killed.watch(2);
+    const killedAt = Date.now();
+    vi.clearAllTimers();
+    vi.setSystemTime(killedAt + 60 * minute);
+    const next = live(homelabNodes);
+    await next.watch(1);
+    expect(next.texts()).toEqual(['not responding for 4 min', expect.stringMatching(/^not watched for 1 h/)]);
+    expect(killedAt - (next.store.getState().lastLookedAt ?? 0)).toBeLessThanOrEqual(minute);
+  });
+
+  it('does not count the time of a suspend as watched', async () => {
+    const program = live(homelabNodes);
+    await program.watch(1);
+    await program.watch(2, silent());
+    vi.setSystemTime(Date.now() + 300 * minute);
+    await program.watch(1);
+    expect(program.texts()).toEqual([
+      expect.stringMatching(/^not responding for at least [12] min/),
+      expect.stringMatching(/^not watched for 5 h/),
+    ]);
+  });
+
+  it('shares the folder with a second program', async () => {
+    const programs = [live(homelabNodes), live(homelabNodes)];
+    for (const [minutes, nodes] of [
+      [1, () => homelabNodes],
+      [3, silent],
+      [3, () => homelabNodes],
+    ] as const) {
+      await Promise.all(programs.map((one, at) => one.watch(at === 0 ? minutes : 0.5, nodes())));
+    }
+    for (const program of programs) program.stop();
+    expect(readdirSync(folder)).toHaveLength(2);
+    const { entries } = await open(homelabNodes).read(new AbortController().signal);
+    expect(entries.filter(({ kind }) => kind === 'outage')).toHaveLength(1);
+  });
+
+  it('works without a place to save, and says so', async () => {
+    writeFileSync(path.join(root, 'timeline'), '');
+    const program = live(homelabNodes);
+    await program.watch(1);
+    await program.watch(1, silent());
+    expect(program.texts()).toEqual(['not responding']);
+    expect(program.store.getState().missing[0]).toMatch(/^the timeline cannot be saved/);
+  });
+});
+
+describe('log files', () => {
+  const { signal } = new AbortController();
+
+  it.each([
+    [homelabNodes, 3],
+    [fleet(40), 0],
+  ])('are read once for each boot, and in a large cluster only after a reboot', async (nodes, atFirst) => {
+    const [first, second] = [open(nodes), open(nodes)];
+    await first.read(signal);
+    expect((await second.read(signal)).lastLookedAt).toBeNull();
+    const third = open(withIntel(rebootedAt(readAt - minute), nodes));
+    await Promise.all([third.read(signal), third.readStops(signal)]);
+    expect([first.logs().length, second.logs(), third.logs()]).toEqual([atFirst, [], ['log 192.168.1.102']]);
+  });
+
+  it('are not read before Talos has written the new boot to them', async () => {
+    const program = live(homelabNodes);
+    await program.watch(1);
+    const nodes = withIntel(rebootedAt(Date.now()));
+    await program.watch(0.5, nodes);
+    expect(program.logs()).toHaveLength(3);
+    await program.watch(2, nodes);
+    expect(program.logs()).toHaveLength(4);
+  });
+
+  it('that are refused are not requested again, and are named as missing', async () => {
+    const readBoots = vi.fn(async () => ({ problem: 'needs os:admin', kind: 'role' }) as const);
+    const program = live(homelabNodes, { readBoots });
+    await program.watch(5);
+    expect(readBoots).toHaveBeenCalledTimes(3);
+    expect(program.store.getState().missing).toContain('needs os:admin');
+  });
+});
+
+it('names the pod of a memory kill in dmesg, and remembers the name', async () => {
+  const line = (text: string) => `kern:    info: [${new Date(readAt - minute).toISOString()}]: ${text}`;
+  const kernelLog = [
+    line(
+      `oom-kill:constraint=CONSTRAINT_MEMCG,task_memcg=/kubepods/burstable/pod${uid}/abc,task=ffmpeg,pid=7`,
+    ),
+    line('Memory cgroup out of memory: Killed process 7 (ffmpeg) total-vm:1kB'),
+  ];
+  const nodes = [homelabNode('ryzen')];
+  const { signal } = new AbortController();
+  await open(nodes, {}, { kernelLog, list: { entries: [{ name: `media_transcode_${uid}` }] } }).read(signal);
+  const { entries } = await open(nodes, {}, { kernelLog }).read(signal);
+  expect(entries.filter(({ kind }) => kind === 'memory')).toMatchObject([
+    { text: 'out of memory: media/transcode killed' },
+  ]);
+});
+
+describe('the files', () => {
+  const watch = (at: number): TimelineNote => ({ kind: 'watch', at, until: at });
+  const file = (name: string): string => path.join(folder, `${name}.jsonl`);
+  const read = (now = statSync(folder).mtimeMs) =>
+    readNoteFiles(folder, 'own', now).flatMap(({ notes }) => notes);
+
+  it('are private', () => {
+    writeNotes(folder, 'a', [watch(1)]);
+    expect([statSync(folder).mode & 0o777, statSync(file('a')).mode & 0o777]).toEqual([0o700, 0o600]);
+  });
+
+  it('lose only what is damaged', () => {
+    writeNotes(folder, 'a', [watch(1), watch(2)]);
+    writeFileSync(file('a'), `{"kind":"newer"}\n${readFileSync(file('a'), 'utf8').slice(0, -9)}`);
+    writeFileSync(file('b'), Buffer.alloc(300, 0xff));
+    writeFileSync(`${file('c')}.new`, '{"kind":"wa');
+    expect(read()).toEqual([watch(1)]);
+  });
+
+  it('are removed after 30 days, and the oldest when there are too many', () => {
+    writeNotes(
+      folder,
+      'full',
+      Array.from({ length: 30_000 }, (_, at) => watch(readAt + at)),
+    );
+    expect(statSync(file('full')).size).toBeLessThanOrEqual(1_000_000);
+    expect(readFileSync(file('full'), 'utf8')).toContain(String(readAt + 29_999));
+    rmSync(file('full'));
+    for (const days of [1, 2, 3, 4, 5, 31]) {
+      writeFileSync(file(`${days}`), days > 30 ? '' : ' '.repeat(900_000));
+      utimesSync(file(`${days}`), new Date(readAt - days * day), new Date(readAt - days * day));
+    }
+    read(readAt);
+    expect(readdirSync(folder).sort()).toEqual(['1.jsonl', '2.jsonl', '3.jsonl', '4.jsonl']);
+  });
+});
