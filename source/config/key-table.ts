@@ -63,6 +63,8 @@ run-end-talosctl | E | run
 run-log | l | run
 details | d | run report
 run-support | S | run
+- | enter | report | yields
+compare | c | report | yields
 uncordon | U | report
 write | w | report
 copy | y | report

@@ -154,7 +154,7 @@ async function openSurvivor(): Promise<Survivor> {
   async function beginAnew(): Promise<void> {
     await user.choose('x', 'abort');
     // Once it is written, nothing is left to be taken up.
-    await user.sees('# Upgrade of');
+    await user.sees('read the full report');
     await user.quit();
     terminal = lab.open(upgrade);
     user = drive(lab, terminal);

@@ -26,7 +26,7 @@ export interface ActionWords {
   readonly participle: string;
   /** E.g. "another talos-tui is rebooting nodes of homelab". */
   readonly gerund: string;
-  /** What typing the name of the node does, e.g. "to reboot it". */
+  /** What typing the name of the node does, e.g. "reboot it". */
   readonly purpose: string;
   /** Whether the node goes down. */
   readonly takesDown: boolean;

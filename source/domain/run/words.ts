@@ -1,3 +1,4 @@
+import { wipedText } from '../power/wiped.ts';
 import { counted, listed } from '../words.ts';
 import { rowAfter, wordOf } from './choices.ts';
 import { conditionLabel, conditionOf } from './condition-words.ts';
@@ -104,7 +105,10 @@ export function confirmWords(state: RunState): ConfirmWords | null {
     word === 'y' && node.role === 'worker'
       ? `To confirm a worker, type y. ${what}`
       : `${nameWords(node)} ${what}`;
-  const purpose = kinds[task.kind].repairs?.[state.action]?.purpose?.(node) ?? actions[state.action].purpose;
+  const purpose =
+    task.kind === 'reset' && state.action === 'reset'
+      ? `wipe ${wipedText(task)}`
+      : (kinds[task.kind].repairs?.[state.action]?.purpose?.(node) ?? actions[state.action].purpose);
   return { word, prompt: `Type ${word} to ${purpose}`, purpose, why };
 }
 

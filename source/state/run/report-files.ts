@@ -64,6 +64,7 @@ export async function reportRun(live: Live, hands: Hands, signal: AbortSignal): 
     installImages,
     alsoLeft: live.alsoLeft,
   });
+  live.ended = report;
   live.report = reportMarkdown(report);
   try {
     writeReport(journal, report, live.report);

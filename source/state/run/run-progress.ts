@@ -1,6 +1,7 @@
 import { hasRebooted } from '../../domain/run/health.ts';
 import { advance, begin } from '../../domain/run/machine.ts';
 import type { RunCheck } from '../../domain/run/recheck.ts';
+import type { RunReport } from '../../domain/run/report.ts';
 import { trialEndOf } from '../../domain/run/trial.ts';
 import { turnOf } from '../../domain/run/turn.ts';
 import type { NodeState, Observation, RunPlan, RunState } from '../../domain/run/types.ts';
@@ -153,6 +154,7 @@ export interface Live {
   before: RunState | null;
   meanwhile: readonly string[];
   report: string | null;
+  ended?: RunReport;
   alsoLeft: readonly string[];
   /** Beyond that the journal cannot be written. */
   trouble: string | null;
@@ -179,7 +181,7 @@ export function liveOf(
 }
 
 export function progressOf(live: Live, step: FollowedStep | null, trouble: string | null): RunProgress {
-  const { journal, begunAt, track, activity, checks, meanwhile, report, alsoLeft } = live;
+  const { journal, begunAt, track, activity, checks, meanwhile, report, ended, alsoLeft } = live;
   return {
     state: track.state,
     journal,
@@ -192,6 +194,7 @@ export function progressOf(live: Live, step: FollowedStep | null, trouble: strin
     checks,
     meanwhile,
     report,
+    ended,
     alsoLeft,
     trouble: trouble ?? live.trouble,
   };

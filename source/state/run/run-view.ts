@@ -1,6 +1,7 @@
 import type { StepSight } from '../../domain/run/node-steps.ts';
 import type { ToldProgress } from '../../domain/run/progress.ts';
 import type { RunCheck } from '../../domain/run/recheck.ts';
+import type { RunReport } from '../../domain/run/report.ts';
 import type { RunState } from '../../domain/run/types.ts';
 
 /** When a node had its turn, in ms since the epoch. */
@@ -56,6 +57,8 @@ export interface RunProgress {
   readonly meanwhile: readonly string[];
   /** The report, as Markdown; null before the run has ended. */
   readonly report: string | null;
+  /** The same report as data; missing before it is made. */
+  readonly ended?: RunReport | undefined;
   /** What is left to do beside what the run itself has left, e.g. cordons, a sentence each; empty before the report. */
   readonly alsoLeft: readonly string[];
   /** Why the run cannot be recorded, and therefore cannot continue; null if it can. */

@@ -8,7 +8,6 @@ import { clusterTitle } from '../format/header.ts';
 import { pageView } from '../pages/commands.ts';
 import { type ConfirmQuestion, confirmField, confirmHint } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { wheelAt } from '../run/node-lines.ts';
 import type { Screen } from '../screen.ts';
 import {
   blank,
@@ -20,6 +19,7 @@ import {
   statusGlyphs,
   type Tone,
 } from '../text/lines.ts';
+import { wheelAt } from '../text/progress.ts';
 import {
   type ActionStanding,
   actionStanding,

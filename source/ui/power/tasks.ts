@@ -8,6 +8,7 @@ import {
   wipesState,
   wipesTalos,
 } from '../../domain/power/types.ts';
+import { wipedText } from '../../domain/power/wiped.ts';
 import type { Abilities } from './plan.ts';
 
 export type PowerKind = PowerTask['kind'];
@@ -52,18 +53,6 @@ interface Story {
   readonly isForGood: boolean;
 }
 
-/** The wiped parts of the system disk, for use in a sentence; null if nothing is wiped. */
-function systemDisk(task: Reset): string | null {
-  if (task.wipeMode === 'user-disks') return null;
-  if (wipesTalos(task)) return 'the whole system disk';
-  return `${task.labels.join(' and ')} of the system disk`;
-}
-
-function wiped(task: Reset): string {
-  const disks = task.wipeMode === 'system-disk' ? [] : task.userDisks;
-  return [systemDisk(task), ...disks].filter((part) => part !== null).join(', ') || 'nothing yet';
-}
-
 /** What remains of the machine's system. */
 function leftover(task: Reset, { hasControlPlane }: Abilities): string {
   if (task.wipeMode === 'user-disks') return 'The system disk is not wiped.';
@@ -96,7 +85,7 @@ function etcdSentences(task: Reset): readonly string[] {
 }
 
 function resetStory(task: Reset, abilities: Abilities): Story {
-  const what = wiped(task);
+  const what = wipedText(task);
   return {
     short: `wipes ${what}; cannot be undone`,
     isForGood: true,

@@ -1,7 +1,8 @@
 import type { Choice } from '../../domain/run/types.ts';
 import type { Binding } from '../binding.ts';
-import { openPage } from '../pages/commands.ts';
+import { openPage, pageView, toggleWhole } from '../pages/commands.ts';
 import type { Screen } from '../screen.ts';
+import { openView } from '../views/commands.ts';
 import {
   beginUncordon,
   choose,
@@ -21,6 +22,7 @@ import {
   whyNoSupport,
   whyNoUncordon,
 } from './commands.ts';
+import { outdatedFolder } from './end-lines.ts';
 import { choiceKeys, choiceName, isTyped, nodeAtTurn, runOf } from './page-view.ts';
 
 /** A choice that takes effect at once explains the result and needs a typed confirmation. For the others, the key is enough. */
@@ -83,7 +85,7 @@ const onBoth: readonly Binding[] = [
     keys: ['l'],
     focus: ['run'],
     footer: 'log',
-    description: 'switch between talosctl’s output and the node’s kernel log',
+    description: 'show talosctl’s output, then the node’s kernel log, then neither',
     unavailable: (screen) => (nodeAtTurn(screen.upgrade.run.getState()) ? null : 'no current node'),
     run: switchLog,
   },
@@ -109,6 +111,26 @@ const onBoth: readonly Binding[] = [
 ];
 
 const onReport: readonly Binding[] = [
+  {
+    keys: ['enter'],
+    focus: ['report'],
+    footer: 'report',
+    footerNow: (screen) => (pageView(screen, 'report').isWhole ? 'summary' : 'report'),
+    description: 'switch between the summary and the full report',
+    yields: true,
+    unavailable: whyNoReport,
+    run: toggleWhole,
+  },
+  {
+    name: 'compare',
+    keys: ['c'],
+    focus: ['report'],
+    footer: 'compare',
+    description: 'compare the nodes with your folder, which may name the old versions',
+    yields: true,
+    unavailable: (screen) => (outdatedFolder(screen) === null ? 'no folder to update' : null),
+    run: (screen) => openView(screen, 'drift'),
+  },
   {
     name: 'uncordon',
     keys: ['U'],

@@ -11,7 +11,15 @@ import type { ConfirmQuestion } from '../pages/confirm-field.ts';
 import type { Screen } from '../screen.ts';
 import { whyNotReady } from '../upgrade/plan-lines.ts';
 import { changeUpgrade, goToPage, readOnly, upgradeViewOf } from '../upgrade/upgrade-view.ts';
-import { isRunUnderWay, nodeAtTurn, type RunPageView, runOf, type TypedChoice } from './page-view.ts';
+import {
+  isRunUnderWay,
+  leastColumnsForBoth,
+  nodeAtTurn,
+  type RunPageView,
+  runOf,
+  shownRunLog,
+  type TypedChoice,
+} from './page-view.ts';
 
 export function changeRun(screen: Screen, change: Partial<RunPageView>): void {
   changeUpgrade(screen, { run: { ...upgradeViewOf(screen).run, ...change } });
@@ -173,8 +181,13 @@ export async function collectSupport(screen: Screen): Promise<void> {
   screen.tell(await screen.upgrade.run.collectSupport());
 }
 
+/** Shows the next log, and none after the last. */
 export function switchLog(screen: Screen): void {
-  changeRun(screen, { log: upgradeViewOf(screen).run.log === 'talosctl' ? 'kernel' : 'talosctl' });
+  const view = screen.upgrade.run.getState();
+  const shown = shownRunLog(upgradeViewOf(screen).run, view);
+  const isLast = shown === 'kernel' || screen.layout().needs.columns >= leastColumnsForBoth;
+  if (shown === 'none') changeRun(screen, { log: runOf(view)?.step ? 'talosctl' : 'kernel' });
+  else changeRun(screen, { log: isLast ? 'none' : 'kernel' });
 }
 
 /** Closes a finished run, so that a new plan is possible. */

@@ -2,13 +2,13 @@ import { coarseDuration, durationText, lastSeenWords, usualTime } from '../../do
 import { actions, staysAway } from '../../domain/run/kinds.ts';
 import { nodeSteps, type StepRow } from '../../domain/run/node-steps.ts';
 import { taskAt } from '../../domain/run/turn.ts';
-import type { NodeState, RunNode } from '../../domain/run/types.ts';
+import type { NodeState, RunNode, RunState } from '../../domain/run/types.ts';
 import { nodeWords } from '../../domain/run/words.ts';
 import type { RunProgress, TurnTimes } from '../../state/run/run-view.ts';
-import { displayWidth } from '../../text/width.ts';
 import { fitNames } from '../format/cells.ts';
 import { type ColumnLayout, cellText, type PlacedColumn, placeColumns } from '../text/columns.ts';
-import { hanging, type Line, lineOf, type Piece, piece, type Tone } from '../text/lines.ts';
+import { hanging, type Line, lineOf, piece, type Tone } from '../text/lines.ts';
+import { type ProgressPhase, progressLines } from '../text/progress.ts';
 
 export interface NodeLinesInput {
   readonly run: RunProgress;
@@ -17,101 +17,71 @@ export interface NodeLinesInput {
   readonly columns: number;
 }
 
-const wheel = ['⠋', '⠙', '⠸', '⠴', '⠦', '⠇'] as const;
-
-/**
- * A spinner that advances once per second, together with the clock.
- * @param now - in ms since the epoch
- */
-export function wheelAt(now: number): string {
-  return wheel[Math.floor(now / 1000) % wheel.length] ?? wheel[0];
-}
-
-const stepGlyphs: Readonly<Record<Exclude<StepRow['state'], 'running'>, string>> = {
-  waiting: '·',
-  done: '✔',
-  failed: '✖',
-  'not seen': '○',
-};
-
-const stepTones: Readonly<Record<StepRow['state'], Tone>> = {
-  waiting: 'dim',
-  running: 'bold',
-  done: 'passed',
-  failed: 'blocked',
-  'not seen': 'dim',
-};
-
-function stepPiece({ name, state, startedAt, endedAt }: StepRow, now: number): Piece {
-  const glyph = state === 'running' ? wheelAt(now) : stepGlyphs[state];
-  const end = state === 'running' ? now : endedAt;
-  const isTimed = state !== 'waiting' && startedAt !== null && end !== null;
-  const time = isTimed ? ` ${durationText(end - startedAt)}` : '';
-  const word = state === 'not seen' ? ' not seen' : state === 'failed' ? ' failed' : '';
-  return piece(`${glyph} ${name}${time}${word}`, stepTones[state]);
-}
-
 const indent = 3;
-const gaps = { wide: 3, narrow: 2 };
 
-/** The steps in sequence, on as many lines as necessary. */
-function stepLines(rows: readonly StepRow[], now: number, columns: number): readonly Line[] {
-  const pieces = rows.map((row) => stepPiece(row, now));
-  const texts = pieces.reduce((sum, { text }) => sum + displayWidth(text), 0);
-  const isWide = indent + texts + gaps.wide * (pieces.length - 1) < columns;
-  const between = isWide ? gaps.wide : gaps.narrow;
-  const lines: Piece[][] = [];
-  let room = 0;
-  for (const one of pieces) {
-    const width = displayWidth(one.text);
-    if (lines.length === 0 || between + width > room) {
-      lines.push([piece(' '.repeat(indent)), one]);
-      room = columns - 1 - indent - width;
-    } else {
-      lines.at(-1)?.push(piece(' '.repeat(between)), one);
-      room -= between + width;
-    }
-  }
-  return lines;
+/** Rough times of a small machine with few pods, in seconds. They only scale the bars: no rule waits by them. */
+const usualSeconds: Readonly<Record<StepRow['name'], number>> = {
+  pull: 10,
+  install: 30,
+  drain: 60,
+  leave: 10,
+  stop: 30,
+  wipe: 20,
+  reboot: 30,
+  down: 60,
+  boot: 30,
+  services: 30,
+  uncordon: 10,
+  verify: 60,
+};
+
+/** Without talosctl's own words, which are in its log. The usual times are those of a node that reboots. */
+function phaseOf(row: StepRow, state: RunState): ProgressPhase {
+  const isForGood = row.name === 'down' && staysAway(taskAt(state.plan, state.at));
+  const isTimed = actions[state.action].takesDown && !isForGood;
+  return { ...row, words: null, usualMs: isTimed ? usualSeconds[row.name] * 1000 : null };
 }
 
 const tookOf = ({ startedAt, endedAt }: TurnTimes): number | null =>
   startedAt === null || endedAt === null ? null : endedAt - startedAt;
 
-/** E.g. "last seen 29 s ago · usually back after 1–5 min · the node before took 2 min 41 s". */
-function awayWords({ state, sightings, step, turns }: RunProgress, now: number): string {
+/** E.g. "last seen 20 s ago · the last node took 2 min 41 s". */
+function awayWords({ state, sightings, turns }: RunProgress, now: number): string {
   const seen = state.nodes[state.at]?.seen ?? null;
   const isAway = seen !== null && !seen.answers;
   const isBackSoon = !staysAway(taskAt(state.plan, state.at));
   const done = turns
     .filter((_, index) => state.nodes[index]?.state === 'done')
     .flatMap((one) => tookOf(one) ?? []);
-  const running = step?.ticket === state.step?.ticket ? (step?.told.steps ?? []) : [];
-  const words = running.find((one) => one.state === 'running')?.words ?? null;
   return [
-    ...(isAway && sightings ? [lastSeenWords(sightings.answeredAt, now, isBackSoon)] : []),
+    ...(isAway && sightings
+      ? [lastSeenWords(sightings.answeredAt, now, isBackSoon && done.length === 0)]
+      : []),
     // The text before it already has the usual boot time.
     ...((isAway && sightings && done.length === 0) || (!isBackSoon && done.length === 0)
       ? []
       : [usualTime(done, actions[state.action].takesDown)]),
-    ...(words === null ? [] : [`talosctl: “${words}”`]),
   ].join(' · ');
 }
 
-/** Details of the node in progress, shown below its row. */
-export function workLines({ run, now, columns }: NodeLinesInput): readonly Line[] {
+/**
+ * Details of the node in progress, shown below its row.
+ * @param room - the lines that it should fit in
+ */
+export function workLines({ run, now, columns }: NodeLinesInput, room: number): readonly Line[] {
   const { state, step, sightings } = run;
   if (state.phase !== 'working' && state.phase !== 'failed') return [];
   const rows = nodeSteps({ state, step, sightings });
-  const steps = stepLines(rows, now, columns);
-  if (state.phase === 'failed') return steps;
+  const phases = rows.map((row) => phaseOf(row, state));
+  // Nothing moves any more, and the page needs its lines for the reason.
+  if (state.phase === 'failed') return progressLines(phases, now, columns, 0);
   // What the verdict is still waiting for. Nothing else on the page shows it.
   const missing = rows.find(({ name, state: how }) => name === 'verify' && how !== 'done')?.words ?? null;
-  return [
-    ...steps,
+  const notes = [
     ...(missing === null ? [] : hanging('   ', `not yet: ${missing}`, columns, 'warning')),
     ...hanging('   ', awayWords(run, now), columns, 'dim'),
   ];
+  return [...progressLines(phases, now, columns, room - notes.length), ...notes];
 }
 
 const glyphs: Readonly<Record<NodeState['state'], string>> = {

@@ -42,17 +42,26 @@ export const isTyped = (choice: string): choice is TypedChoice => Object.hasOwn(
 /** The name of the choice for the user's own keys. */
 export const choiceName = (choice: Choice): string => `run-${choice.replace(' ', '-')}`;
 
+export type RunLogName = 'none' | 'talosctl' | 'kernel';
+
+/** Minimum width for both logs side by side. */
+export const leastColumnsForBoth = 160;
+
+/** The log on the page. Until the user chooses one, talosctl's output only appears after a failure. */
+export const shownRunLog = ({ log }: RunPageView, view: RunView): RunLogName =>
+  log ?? (runOf(view)?.state.phase === 'failed' ? 'talosctl' : 'none');
+
 /** The user's position on the run page. */
 export interface RunPageView extends SilenceQuestion {
-  /** Which log to show if there is only space for one. */
-  readonly log: 'talosctl' | 'kernel';
+  /** The log that the user has chosen; null before the first choice. */
+  readonly log: RunLogName | null;
   /** True once the user has dismissed the list of what happened while nobody was watching. */
   readonly isNewsRead: boolean;
 }
 
 export const initialRunPage: RunPageView = {
   ...notAsked,
-  log: 'talosctl',
+  log: null,
   isNewsRead: false,
 };
 

@@ -2,9 +2,8 @@ import { lastValue } from '../../domain/loaded.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { choicesOf } from '../../domain/run/choices.ts';
 import type { RunCheck } from '../../domain/run/recheck.ts';
-import { nextOf } from '../../domain/run/report.ts';
 import { awaitedNow, remediesOf } from '../../domain/run/storage-wait.ts';
-import { isComplete, turnOf, upgradeIn } from '../../domain/run/turn.ts';
+import { turnOf } from '../../domain/run/turn.ts';
 import type { Phase } from '../../domain/run/types.ts';
 import {
   choiceWords,
@@ -17,12 +16,13 @@ import {
 import { obstacleSummary } from '../../domain/storage/obstacles.ts';
 import { counted } from '../../domain/words.ts';
 import type { FollowedStep, RunProgress } from '../../state/run/run-view.ts';
-import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
 import { clockTime } from '../../views/words.ts';
 import type { Screen } from '../screen.ts';
-import { blank, commandLines, hanging, type Line, lineOf, type Piece, statusGlyphs } from '../text/lines.ts';
+import { exactCommandLines } from '../text/commands.ts';
+import { blank, hanging, type Line, lineOf, type Piece, statusGlyphs } from '../text/lines.ts';
 import { whyNoChange } from './commands.ts';
+import { endedRunLines } from './end-lines.ts';
 import { choiceKeys, choiceName } from './page-view.ts';
 
 export interface BodyInput {
@@ -145,7 +145,7 @@ function confirming(input: BodyInput): readonly Line[] {
     ...items(asked.does, columns, '·', 'plain'),
     ...while_.flatMap((text) => hanging(' ', text, columns)),
     lineOf(` Will run on ${name}:`, 'dim'),
-    ...commandLines(screen.upgrade.shown(asked.command), columns),
+    ...exactCommandLines(screen.upgrade.shown(asked.command), columns),
     ...checkLines(checks, columns),
     ...(isFirst ? snapshotLines(input) : []),
     ...hanging(' ', words.why, columns, 'dim'),
@@ -214,48 +214,6 @@ function paused(input: BodyInput): readonly Line[] {
   ];
 }
 
-/** Says that the configuration folder now has outdated versions for these nodes. */
-function folderLines({ screen, run, columns }: BodyInput): readonly Line[] {
-  const { folder } = screen.everyday.drift.getState();
-  const { step, task } = run.state.plan;
-  const hasNewVersions = step !== null || upgradeIn(task) !== null;
-  if (!hasNewVersions || folder.kind !== 'read') return [];
-  const text = `${folder.path} may have the old versions: ${userKey('compare', 'c')} in the list of nodes, then ${userKey('write-versions', 'v')}, writes the new ones into it`;
-  return hanging(' → ', sanitizeLine(text), columns);
-}
-
-/** What is left, and what comes next: the report says it far below. */
-function nextLines({ run, columns }: BodyInput): readonly Line[] {
-  const { state, alsoLeft } = run;
-  const isOnPath = isComplete(state) && nextOf(state) !== null;
-  const next = `This was one step on the path: ${userKey('new-plan', 'n')} plans the next one`;
-  return [...items(alsoLeft, columns, '▲', 'warning'), ...(isOnPath ? hanging(' → ', next, columns) : [])];
-}
-
-function ended(input: BodyInput): readonly Line[] {
-  const { run, columns } = input;
-  const { state, report } = run;
-  const [sign, tone] = isComplete(state) ? (['✔', 'passed'] as const) : (['▲', 'warning'] as const);
-  return [
-    ...hanging(` ${sign} `, phaseWords(state), columns, tone),
-    ...nextLines(input),
-    ...(isComplete(state) ? folderLines(input) : []),
-    ...(report === null
-      ? [lineOf(' … writing the report', 'dim')]
-      : hanging(
-          ' ',
-          `saved as ${run.journal.replace(/jsonl$/, 'md')}, and as .json beside it`,
-          columns,
-          'dim',
-        )),
-    ...(report ?? '')
-      .split('\n')
-      .flatMap((line) =>
-        line === '' ? [blank] : hanging(' ', line, columns, line.startsWith('#') ? 'bold' : 'plain'),
-      ),
-  ];
-}
-
 function between(input: BodyInput): readonly Line[] {
   const { screen, run, columns } = input;
   const canOverride = whyNoChange(screen) === null && choicesOf(run.state).includes('override');
@@ -283,5 +241,5 @@ export const phaseLines: Readonly<Record<Phase, (input: BodyInput) => readonly L
   between,
   paused,
   failed,
-  ended,
+  ended: endedRunLines,
 };

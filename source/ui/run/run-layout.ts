@@ -15,8 +15,16 @@ import { pageView } from '../pages/commands.ts';
 import { confirmHint } from '../pages/confirm-field.ts';
 import type { Screen } from '../screen.ts';
 import { blank, hanging, type Line, lineOf } from '../text/lines.ts';
-import { nodeRows, windowOfNodes, workLines } from './node-lines.ts';
-import { choiceKeys, choiceName, isTyped, pageOfRun, runOf } from './page-view.ts';
+import { type NodeLinesInput, nodeRows, windowOfNodes, workLines } from './node-lines.ts';
+import {
+  choiceKeys,
+  choiceName,
+  isTyped,
+  pageOfRun,
+  type RunLogName,
+  runOf,
+  shownRunLog,
+} from './page-view.ts';
 import { type BodyInput, items, phaseLines } from './phase-lines.ts';
 
 interface Body {
@@ -132,15 +140,15 @@ interface RunLayout {
   readonly question: Line | null;
 }
 
-/** The parts of "Upgrade homelab v1.13.1 → v1.13.3 · node 2 of 3 · started 04:20, 6 min · journal PATH". */
-function headParts({ state, startedAt, journal }: RunProgress, now: number): readonly string[] {
+/** The parts of "Upgrade homelab v1.13.1 → v1.13.3 · node 2 of 3 · started 04:20, 6 min". */
+function headParts({ state, startedAt }: RunProgress, now: number): readonly string[] {
   const { plan, at, phase } = state;
   const place =
     phase === 'ended'
       ? []
       : [`${unitOf(plan.nodes)} ${Math.min(at + 1, plan.nodes.length)} of ${plan.nodes.length}`];
   const age = phase === 'ended' || now - startedAt < 60_000 ? '' : `, ${coarseDuration(now - startedAt)}`;
-  return [taskHeading(plan), ...place, `started ${clockTime(startedAt)}${age}`, `journal ${journal}`];
+  return [taskHeading(plan), ...place, `started ${clockTime(startedAt)}${age}`];
 }
 
 function questionOf(screen: Screen, run: RunProgress): Line | null {
@@ -168,8 +176,28 @@ function questionOf(screen: Screen, run: RunProgress): Line | null {
 /** A title and two lines. */
 const leastLog = 3;
 
+/** Lines that the phases leave to the text, to an open log and to the nodes, so that they rarely change their form. */
+const [usualBody, usualLog, leastNodes] = [4, 8, 3];
+
 /** Maximum share of the page for the lines of the nodes. */
 const nodesShare = 0.5;
+
+/** talosctl only has output during a step; the kernel always has. */
+const isLogWanted = (phase: Phase, log: RunLogName): boolean =>
+  phase === 'working' || phase === 'failed' ? log !== 'none' : phase !== 'ended' && log === 'kernel';
+
+/**
+ * The nodes, with the phases of the one in progress below its row.
+ * @param below - lines that the rest of the page needs
+ */
+function nodesWithWork(input: NodeLinesInput, rows: number, below: number): readonly Line[] {
+  const all = nodeRows(input);
+  const { at } = input.run.state;
+  const work = workLines(input, rows - 1 - Math.min(all.length, leastNodes) - below);
+  const most = Math.max(Math.floor(rows * nodesShare) - 1 - work.length, work.length > 0 ? leastNodes : 1);
+  const nodes = windowOfNodes(all, at, most);
+  return nodes.toSpliced(nodes.indexOf(all[at] ?? []) + 1, 0, ...work);
+}
 
 /** Divides the page: first the question, then the nodes and the text, then the log. */
 export function runLayout(screen: Screen, columns: number, rows: number, now: number): RunLayout {
@@ -183,28 +211,21 @@ export function runLayout(screen: Screen, columns: number, rows: number, now: nu
   }
   const input = { run, now, columns };
   const question = questionOf(screen, run);
-  const work = workLines(input);
-  const most = Math.max(1, Math.floor(rows * nodesShare) - 1 - work.length);
-  const all = nodeRows(input);
-  const nodes = windowOfNodes(all, run.state.at, most);
-  // Details of the node in progress go below its row.
-  const at = nodes.indexOf(all[run.state.at] ?? []) + 1;
+  const sheet = choiceLinesOf(screen, columns);
+  const body = sheet ?? runBody({ screen, ...input });
+  const { length } = body.lines;
+  const hasBody = length > 0;
+  const wantsLog = sheet === null && isLogWanted(run.state.phase, shownRunLog(page, view));
+  const below = Math.max(usualBody, length + 1) + (wantsLog ? usualLog : 0);
   const theirs = view.kind === 'theirs' ? hanging(' ▲ ', view.words, columns, 'warning') : [];
   const mark = screen.faults === null ? [] : [practiceMark];
   const above = [
     lineOf(` ${fitParts([...mark, ...headParts(run, now)], columns - 2)}`, 'bold'),
     ...theirs,
-    ...nodes.slice(0, at),
-    ...work,
-    ...nodes.slice(at),
+    ...nodesWithWork(input, rows, below),
   ].slice(0, Math.max(1, rows - 2 - (question ? 1 : 0)));
-  const sheet = choiceLinesOf(screen, columns);
-  const body = sheet ?? runBody({ screen, ...input });
-  const { length } = body.lines;
-  const hasBody = length > 0;
   const room = Math.max(0, rows - above.length - (hasBody ? 1 : 0) - (question ? 1 : 0));
-  const isWatched = run.state.phase === 'working' || run.state.phase === 'failed' || page.log === 'kernel';
-  const hasLog = isWatched && run.state.phase !== 'ended' && sheet === null && room - length >= leastLog;
+  const hasLog = wantsLog && room - length >= leastLog;
   const bodyRows = hasLog ? length : room;
   return {
     above,

@@ -13,7 +13,7 @@ import { notchOfText, textAt, useMouseArea } from '../mouse/areas.tsx';
 import type { Screen } from '../screen.ts';
 import { useCluster, useLog, useReader, useView } from '../stores.tsx';
 import { stepsLine } from '../upgrade/target-page.ts';
-import { nodeAtTurn, runOf } from './page-view.ts';
+import { leastColumnsForBoth, nodeAtTurn, type RunLogName, runOf, shownRunLog } from './page-view.ts';
 import { quitLines } from './quit.ts';
 import { runLayout } from './run-layout.ts';
 import { useNow, useRun } from './use-run.ts';
@@ -68,15 +68,12 @@ function Output({ lines, columns, rows }: PartProps & { readonly lines: readonly
   );
 }
 
-/** Minimum width for both logs side by side. */
-const leastColumnsForBoth = 160;
-
 interface RunLogProps extends PartProps {
   readonly node: RunNode;
   /** talosctl's output. */
   readonly output: readonly string[];
   /** Which log to show if there is only space for one. */
-  readonly shown: 'talosctl' | 'kernel';
+  readonly shown: RunLogName;
 }
 
 /** talosctl's output and the node's kernel log. */
@@ -113,7 +110,7 @@ export function RunPage({ screen, columns, rows }: RunPageProps): ReactElement {
   const view = useRun(screen.upgrade.run);
   const run = runOf(view);
   const now = useNow(screen, run?.state.phase === 'working' || (run?.trialEndsAt ?? null) !== null);
-  const shownLog = useView((state) => state.upgrade.run.log);
+  const shownLog = useView((state) => shownRunLog(state.upgrade.run, view));
   const layout = runLayout(screen, columns, rows - 1, now);
   const { above, body, top, bodyRows, logRows, question } = layout;
   const node = nodeAtTurn(view);

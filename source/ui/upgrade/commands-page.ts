@@ -5,7 +5,8 @@ import { isDowngrade } from '../../domain/upgrade/path.ts';
 import type { PageContent } from '../pages/page.ts';
 import { whyNoBegin } from '../run/commands.ts';
 import type { Screen } from '../screen.ts';
-import { blank, commandLines, hanging, type Line, lineOf } from '../text/lines.ts';
+import { plannedStepLines, type StepText } from '../text/commands.ts';
+import { hanging } from '../text/lines.ts';
 import { overriddenOf, planVerdict } from './plan-lines.ts';
 import { targetText } from './target-page.ts';
 
@@ -30,15 +31,11 @@ const isKubernetesFirst = ({ steps }: Plan): boolean =>
 /** An image or endpoint is missing. The preflight explains which one and why. */
 const noCommand = 'no commands yet';
 
-function stepLines(screen: Screen, plan: Plan, step: PlannedStep, columns: number): readonly Line[] {
-  return [
-    ...hanging(' ', step.title, columns, 'bold'),
-    ...meanwhileTexts(plan, step).flatMap((text) => hanging(' ', text, columns, 'dim')),
-    ...(step.commands.length === 0 ? [lineOf(`   ${noCommand}`, 'dim')] : []),
-    ...step.commands.flatMap((command) => commandLines(screen.upgrade.shown(command), columns)),
-    blank,
-  ];
-}
+const stepText = (screen: Screen, plan: Plan, step: PlannedStep): StepText => ({
+  title: step.title,
+  notes: [...meanwhileTexts(plan, step), ...(step.commands.length === 0 ? [noCommand] : [])],
+  commands: step.commands.map(screen.upgrade.shown),
+});
 
 export function commandsContent(screen: Screen, columns: number): PageContent {
   const plan = screen.plan();
@@ -50,11 +47,17 @@ export function commandsContent(screen: Screen, columns: number): PageContent {
       ? `${userKey('start-run', 'R')} starts the run: etcd snapshot and images first; then you confirm each node.`
       : `Cannot start a run: ${why}. ${userKey('copy', 'y')} copies the commands, ${userKey('write', 'w')} writes them to a file.`;
   return {
-    head: [...hanging(' ', text, columns, tone), ...hanging(' ', note, columns, 'dim')],
+    head: [
+      ...hanging(' ', text, columns, tone),
+      ...hanging(' ', note, columns, why === null || isKubernetesFirst(plan) ? 'accent' : 'dim'),
+    ],
     rows: [],
     keys: [],
     title: plan.steps.length === 0 ? 'no commands' : 'the commands, in order',
-    details: plan.steps.flatMap((step) => stepLines(screen, plan, step, columns)),
+    details: plannedStepLines(
+      plan.steps.map((step) => stepText(screen, plan, step)),
+      columns,
+    ),
   };
 }
 

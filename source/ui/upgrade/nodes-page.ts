@@ -7,6 +7,7 @@ import { pageView } from '../pages/commands.ts';
 import type { PageContent } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
 import { type ColumnLayout, cellText, columnGap, placeColumns } from '../text/columns.ts';
+import { quieted } from '../text/commands.ts';
 import { hanging, type Line, labelled, piece, statusGlyphs } from '../text/lines.ts';
 import { cursorIndex } from '../view-state.ts';
 import { findingLines, findingsAtNode, stepLines, upgradePathText } from './plan-lines.ts';
@@ -57,7 +58,7 @@ function nodeDetails(screen: Screen, node: NodePlan, columns: number): readonly 
     ...findings.flatMap((one) => findingLines(one, null, columns)),
     ...refusalLines(node, told, columns),
     ...(node.image ? imageLines(node.image, columns) : []),
-    ...(node.command ? labelled('command', screen.upgrade.shown(node.command), columns) : []),
+    ...(node.command ? labelled('command', screen.upgrade.shown(node.command), columns).map(quieted) : []),
     ...node.meanwhile.flatMap((sentence, index) =>
       labelled(index === 0 ? 'while down' : '', sentence, columns),
     ),

@@ -153,7 +153,7 @@ describe('a reset', () => {
     run.toQuestion();
     expect(confirmWords(run.state())).toMatchObject({
       word: 'homelab',
-      prompt: 'Type homelab to wipe it; this cannot be undone',
+      prompt: 'Type homelab to wipe the whole system disk',
     });
     run.confirm('m1mac');
     expect(run.state().phase).toBe('confirming');

@@ -39,9 +39,7 @@ describe('a plan with everything fine', () => {
 
   it('is ready', () => {
     expect(plan.verdict).toBe('ready');
-    expect(plan.checks.filter(({ status }) => status !== 'passed').map(({ id }) => id)).toEqual([
-      'image-pulled',
-    ]);
+    expect(plan.checks.filter(({ status }) => status !== 'passed').map(({ id }) => id)).toEqual([]);
   });
 
   it('has every check, in order', () => {

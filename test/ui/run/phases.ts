@@ -1,4 +1,5 @@
 import type { ToldProgress } from '../../../source/domain/run/progress.ts';
+import { reportOf } from '../../../source/domain/run/report.ts';
 import type { Asked, RunPlan, RunState } from '../../../source/domain/run/types.ts';
 import type { FollowedStep, RunProgress, RunView } from '../../../source/state/run/run-view.ts';
 import { reset } from '../../domain/run/power-lab.ts';
@@ -226,7 +227,20 @@ export const runViews = {
   ),
   'rolled back': ours(rolled, { step: stepOf(rolled, { ...told, isPostCheckPassed: true }), sightings }),
   'installed, not rebooted': ours(notRebooted, { step: stepOf(notRebooted, told), sightings }),
-  ended: ours(complete, { report }),
+  ended: ours(complete, {
+    report,
+    ended: reportOf({
+      state: complete,
+      journal: '',
+      startedAt: 0,
+      endedAt: 512_000,
+      entries: [],
+      installImages: {
+        '192.168.1.102': { image: 'ghcr.io/siderolabs/installer:v1.13.1', document: '.machine.install' },
+      },
+      alsoLeft: [],
+    }),
+  }),
   theirs: {
     kind: 'theirs',
     words: 'another talos-tui (pid 4711, since 04:20) is already changing this cluster',

@@ -235,6 +235,8 @@ describe('the run', () => {
   it('begins from the commands, and its page is shown then', async () => {
     const { app, run } = await open({ kind: 'none' }, '4');
     expect(app.lastFrame()).toContain('R starts the run');
+    await app.press('\r');
+    expect(footer(app)).toContain('press R to start the run');
     await app.press('R');
     expect(told(run)).toEqual(['begin']);
     expect(app.lastFrame()).toContain('before the first node');
@@ -384,10 +386,10 @@ describe('the run', () => {
 
   it('counts the seconds of the step that runs, and of none else', async () => {
     const { app } = await open(runViews.working);
-    expect(app.lastFrame()).toContain('⠋ down 27 s');
+    expect(app.lastFrame()).toMatch(/⠋ down .* 27 s {2}usually 1 min/);
     await app.elapse(1000);
-    expect(app.lastFrame()).toMatch(/⠋ down 28 s/);
-    expect(app.lastFrame()).toContain('✔ pull 8 s');
+    expect(app.lastFrame()).toMatch(/⠋ down .* 28 s/);
+    expect(app.lastFrame()).toMatch(/✔ pull +━+ +8 s/);
   });
 
   it('has the faults of its node in the practice cluster', async () => {
@@ -426,6 +428,9 @@ describe('the logs of the run', () => {
   it('are those of the kernel of the node whose turn it is, while its page is open', async () => {
     const { app } = await open(runViews.working);
     expect(app.logs.at(-1)).toBe(`${intel} kernel`);
+    expect(app.lastFrame()).not.toContain('talosctl says');
+    await app.press('l');
+    expect(app.lastFrame()).toContain('talosctl says');
     await app.press('l');
     app.showLines(kernelLog(intel), [
       '192.168.1.102: kern:    info: [2026-11-23T04:21:07Z]: nvme nvme0: ready',
@@ -434,20 +439,23 @@ describe('the logs of the run', () => {
     expect(app.lastFrame()).toContain('kernel log · intel');
     expect(app.lastFrame()).toContain('nvme nvme0: ready');
     await app.press('l');
-    expect(app.lastFrame()).toContain('talosctl says');
+    expect(app.lastFrame()).not.toContain('kernel log');
     await app.press('q');
     expect(app.logs.at(-1)).toBe('192.168.1.101 kubelet');
   });
 
   it('stand beside what talosctl says where there is room', async () => {
-    const { app } = await open(runViews.working, '', { columns: 200 });
+    const { app } = await open(runViews.working, 'l', { columns: 200 });
     expect(app.lastFrame()).toMatch(/talosctl says ─+.*kernel log · intel/);
   });
 });
 
 describe('the report', () => {
-  it('scrolls, is copied, is written, and put away', async () => {
+  it('is behind its summary, scrolls, is copied, is written, and put away', async () => {
     const { app, run } = await open(runViews.ended);
+    expect(app.lastFrame()).not.toContain('line 1 of the report');
+    await app.press('\r');
+    expect(app.lastFrame()).toContain('· line 1 of the report');
     expect(app.lastFrame()).not.toContain('line 30 of the report');
     await app.press('G');
     expect(app.lastFrame()).toContain('line 30 of the report');
@@ -520,7 +528,7 @@ describe('quitting', () => {
     const { app } = await open(runViews.working, ctrlC);
     expect(app.lastFrame()).toContain('talosctl upgrade of intel may be running and continues on its own');
     await app.press(escapeKey);
-    expect(app.lastFrame()).toContain('talosctl says');
+    expect(app.lastFrame()).toContain('intel is being upgraded');
     expect(app.asked).not.toContain('quit');
     await app.press('q');
     await app.press('q');

@@ -67,7 +67,7 @@ export const resetKind: Kind<Of<'reset'>> = {
   noun: 'reset',
   participle: 'reset',
   gerund: 'resetting nodes of',
-  purpose: 'wipe it; this cannot be undone',
+  purpose: 'wipe it',
   wanted: 'reset',
   needsPreparation: ({ snapshot }, { role }) => snapshot && role !== 'worker',
   staysAway: (task) => !comesBack(task),

@@ -1,6 +1,5 @@
 import { parseImage } from '../../image-reference.ts';
 import { type Loaded, lastValue, loading } from '../../loaded.ts';
-import { userKey } from '../../own-keys.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { Finding, ImageChoice, NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type Pull, surveyOf } from '../../preflight/survey.ts';
@@ -157,22 +156,16 @@ export const imagePulledCheck: CheckRule = (input, draft) => {
   return conclude(
     {
       id: 'image-pulled',
-      title: 'Image pulled',
-      passed: `the image is on ${all}`,
+      title: 'Image pull',
+      // No warning: there is nothing to do, and a pull that fails stops the run while all nodes are up.
+      passed:
+        missing.length === 0
+          ? `the image is on ${all}`
+          : `the run pulls it on ${all} before the first one goes down`,
       isNeeded: targets.length > 0,
       // The check `images` says why they have no image.
       ...(imageless.length > 0 ? { skipped: 'no image to pull' } : {}),
-      findings: [
-        ...failedFindings(targets, input),
-        ...forAll(missing, (names) =>
-          finding(
-            'warning',
-            `not pulled yet on ${names}; the run pulls it on ${all} before the first one goes down`,
-            `press ${userKey('pull', 'P')} in the wizard to pull it now`,
-          ),
-        ),
-        ...unreadFindings('the images', answers.unread),
-      ],
+      findings: [...failedFindings(targets, input), ...unreadFindings('the images', answers.unread)],
       reading: reading(
         targets.filter((node) => states.get(node) === 'pulling'),
         [...answers.reading, ...imageAnswers(imageless, input).reading],

@@ -22,19 +22,15 @@ it('passes where every node lists the image, or has pulled it', () => {
   expect(check(none, pulls).status).toBe('passed');
 });
 
-it('warns where it is not there yet', () => {
-  expect(said(check(none, { '192.168.1.101': pulled }))).toEqual([
-    'warning',
-    'warning: not pulled yet on intel, m1mac; the run pulls it on all 3 nodes before the first one goes down',
-  ]);
+const later = { status: 'passed', summary: 'the run pulls it on all 3 nodes before the first one goes down' };
+
+it('does not warn of a pull that the run does itself', () => {
+  expect(check(none, { '192.168.1.101': pulled })).toMatchObject(later);
 });
 
 it('does not take the pull of another image for it', () => {
   const pulls = { '192.168.1.101': { ...pulled, image: 'factory.talos.dev/other:v1.13.9' } };
-  expect(said(check({ '192.168.1.101': none }, pulls))).toEqual([
-    'warning',
-    'warning: not pulled yet on ryzen; the run pulls it on all 3 nodes before the first one goes down [192.168.1.101]',
-  ]);
+  expect(check({ '192.168.1.101': none }, pulls)).toMatchObject(later);
 });
 
 it('blocks where the pull failed, with its words, though others go on', () => {
@@ -45,7 +41,6 @@ it('blocks where the pull failed, with its words, though others go on', () => {
   expect(said(check(none, pulls))).toEqual([
     'blocked',
     'blocked: ryzen cannot pull the image: not found [192.168.1.101]',
-    'warning: not pulled yet on m1mac; the run pulls it on all 3 nodes before the first one goes down [192.168.1.103]',
   ]);
 });
 

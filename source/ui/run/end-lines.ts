@@ -1,0 +1,102 @@
+import { durationText } from '../../domain/duration.ts';
+import { keyLabel, userKey } from '../../domain/own-keys.ts';
+import { nextOf, type RunReport, wayBackOf } from '../../domain/run/report.ts';
+import { isComplete, upgradeIn } from '../../domain/run/turn.ts';
+import { phaseWords } from '../../domain/run/words.ts';
+import { counted } from '../../domain/words.ts';
+import type { RunProgress } from '../../state/run/run-view.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import { someOf } from '../../text/width.ts';
+import { pageView } from '../pages/commands.ts';
+import type { Screen } from '../screen.ts';
+import { blank, hanging, type Line, lineOf } from '../text/lines.ts';
+import { resultLines, type Summary } from '../text/summary.ts';
+import { whyNoDismiss, whyNoUncordon } from './commands.ts';
+import { runOf } from './page-view.ts';
+
+/** The folder whose files may still name the versions from before the run; null if there is none. */
+export function outdatedFolder(screen: Screen): string | null {
+  const state = runOf(screen.upgrade.run.getState())?.state;
+  const { folder } = screen.everyday.drift.getState();
+  if (!state || !isComplete(state) || folder.kind !== 'read') return null;
+  return state.plan.step !== null || upgradeIn(state.plan.task) !== null ? sanitizeLine(folder.path) : null;
+}
+
+function nextSteps(screen: Screen, { state, report }: RunProgress): Summary['next'] {
+  const folder = outdatedFolder(screen);
+  const isOnPath = isComplete(state) && nextOf(state) !== null;
+  const isUnfinished = !isComplete(state) && state.plan.task.kind === 'upgrade';
+  const canPlan = whyNoDismiss(screen) === null;
+  const steps = [
+    [whyNoUncordon(screen) === null, userKey('uncordon', 'U'), 'uncordon the nodes that a run left cordoned'],
+    [canPlan && isOnPath, userKey('new-plan', 'n'), 'plan the next step of the upgrade path'],
+    [canPlan && isUnfinished, userKey('new-plan', 'n'), 'plan the upgrade of the remaining nodes'],
+    [
+      folder !== null,
+      userKey('compare', 'c'),
+      `compare with ${folder}, which may name the old versions; ${userKey('write-versions', 'v')} updates them there`,
+    ],
+    [report !== null, keyLabel('enter'), 'read the full report'],
+  ] as const;
+  return steps.flatMap(([isOffered, key, does]) => (isOffered ? { key, does } : []));
+}
+
+function factsOf(ended: RunReport, path: string): Summary['facts'] {
+  const { seconds, snapshot, overrides, installImages } = ended;
+  const stale = installImages.stale.map(({ name }) => name);
+  const facts = [
+    ['took', durationText(seconds * 1000)],
+    ['overridden', overrides.length > 0 && counted(overrides.length, 'blocker')],
+    [
+      'installer',
+      stale.length > 0 &&
+        `still the old image in the configuration of ${someOf(stale, 3)}; the report has the patch`,
+    ],
+    ['snapshot', snapshot?.path],
+    ['report', path],
+  ] as const;
+  return facts.flatMap(([label, text]) => (text ? [[label, sanitizeLine(text)] as const] : []));
+}
+
+/** The Markdown of our own report, without its markup. */
+function reportLines(report: string, columns: number): readonly Line[] {
+  let isCode = false;
+  return report.split('\n').flatMap((line) => {
+    if (line.startsWith('```')) isCode = !isCode;
+    if (line.startsWith('```') || line.startsWith('| ---')) return [];
+    if (line === '') return [blank];
+    if (isCode) return hanging(`   ${/^ */.exec(line)?.[0]}`, line.trimStart(), columns);
+    const text = line.replace(/\\(.)|`([^`]*)`/g, '$1$2');
+    if (line.startsWith('#')) return hanging(' ', text.replace(/^#+ /, ''), columns, 'bold');
+    if (line.startsWith('| ')) return hanging(' ', text.slice(2, -2).replaceAll(' | ', ' · '), columns);
+    return line.startsWith('- ') ? hanging(' · ', text.slice(2), columns) : hanging(' ', text, columns);
+  });
+}
+
+interface EndInput {
+  readonly screen: Screen;
+  readonly run: RunProgress;
+  readonly columns: number;
+}
+
+/** The summary of a run that has ended, or its full report if the user has opened that. */
+export function endedRunLines({ screen, run, columns }: EndInput): readonly Line[] {
+  const { state, report, ended, alsoLeft, journal } = run;
+  if (report !== null && pageView(screen, 'report').isWhole) return reportLines(report, columns);
+  // The report lists the way back with what is left, but it needs no attention.
+  const waysBack = wayBackOf(state);
+  const summary = {
+    isComplete: isComplete(state),
+    headline: phaseWords(state),
+    left: (ended?.left ?? alsoLeft).filter((text) => !waysBack.includes(text)).map(sanitizeLine),
+    facts: [
+      ...(ended ? factsOf(ended, journal.replace(/jsonl$/, 'md')) : []),
+      ...waysBack.map((text) => ['to undo', text] as const),
+    ],
+    next: nextSteps(screen, run),
+  };
+  return [
+    ...resultLines(summary, columns),
+    ...(report === null ? [lineOf(' … writing the report', 'dim')] : []),
+  ];
+}

@@ -1,0 +1,74 @@
+import { displayWidth } from '../../text/width.ts';
+import { blank, hanging, type Line, lineOf, piece } from './lines.ts';
+
+/** Flags that are the same in every command, with their value, which may be quoted. */
+const connection = / --(?:talosconfig|context) (?:'[^']*'|[^\s'])+/g;
+const hash = /\b[0-9a-f]{64}\b/g;
+const quiet = new RegExp(`(${connection.source}|${hash.source})`);
+
+/** Dims what nobody needs to read twice: connection flags and hashes. */
+export const quieted = (line: Line): Line =>
+  line.flatMap(({ text, tone }) =>
+    text.split(quiet).flatMap((part, index) => (part ? piece(part, index % 2 === 1 ? 'dim' : tone) : [])),
+  );
+
+const [first, further] = [3, 7];
+
+/** The whole command. A flag stays on one line with its value if that fits. */
+export function exactCommandLines(command: string, columns: number): readonly Line[] {
+  const rows: string[] = [];
+  for (const part of command.split(/ (?=--)/)) {
+    const joined = `${rows.at(-1)} ${part}`;
+    const indent = rows.length > 1 ? further : first;
+    if (rows.length > 0 && indent + displayWidth(joined) < columns) rows[rows.length - 1] = joined;
+    else rows.push(part);
+  }
+  return rows
+    .flatMap((row, index) =>
+      hanging(' '.repeat(index === 0 ? first : further), row, columns, 'plain', further),
+    )
+    .map(quieted);
+}
+
+/** A step of a plan, as text. */
+export interface StepText {
+  readonly title: string;
+  readonly notes?: readonly string[];
+  readonly commands: readonly string[];
+}
+
+/** The connection flags that all commands have. Inside an ssh command they belong to a quoted script, and stay. */
+function sharedFlags(commands: readonly string[]): readonly string[] {
+  if (commands.length < 2 || commands.some((command) => command.startsWith('ssh '))) return [];
+  const [own = [], ...others] = commands.map((command): readonly string[] => command.match(connection) ?? []);
+  return own.filter((flag) => others.every((flags) => flags.includes(flag)));
+}
+
+const shortHash = (whole: string): string => `${whole.slice(0, 8)}…`;
+
+/** Steps with their commands. What would repeat on every line is listed once, at the end. */
+export function plannedStepLines(steps: readonly StepText[], columns: number): readonly Line[] {
+  const all = steps.flatMap(({ commands }) => commands);
+  const flags = sharedFlags(all);
+  const found = [...new Set(all.flatMap((command) => command.match(hash) ?? []))];
+  // Two hashes with the same start would look like one.
+  const hashes = new Set(found.map(shortHash)).size === found.length ? found : [];
+  const short = (command: string): string =>
+    command
+      .replace(connection, (flag) => (flags.includes(flag) ? '' : flag))
+      .replace(hash, (one) => (hashes.includes(one) ? shortHash(one) : one));
+  const legend = [
+    ...(flags.length === 0 ? [] : [`Every command also has${flags.join('')}`]),
+    ...hashes.map((one) => `${shortHash(one)} is ${one}`),
+  ];
+  return [
+    ...steps.flatMap(({ title, notes = [], commands }) => [
+      ...hanging(' ', title, columns, 'bold'),
+      ...notes.flatMap((note) => hanging('   ', note, columns, 'dim')),
+      ...commands.flatMap((command) => exactCommandLines(short(command), columns)),
+      blank,
+    ]),
+    ...(legend.length === 0 ? [] : [lineOf(' Shortened above:', 'dim')]),
+    ...legend.flatMap((text) => hanging(' ', text, columns, 'dim')),
+  ];
+}

@@ -1,0 +1,112 @@
+import { durationText } from '../../domain/duration.ts';
+import type { ProgressState } from '../../domain/run/progress.ts';
+import { displayWidth, padEnd, padStart } from '../../text/width.ts';
+import { type Line, type Piece, piece, type Tone } from './lines.ts';
+
+/** A part of some work. Times are in ms since the epoch, null if unknown. */
+export interface ProgressPhase {
+  readonly name: string;
+  readonly state: ProgressState;
+  readonly startedAt: number | null;
+  readonly endedAt: number | null;
+  /** How long it usually takes; null if there is no telling. */
+  readonly usualMs: number | null;
+  /** What it is doing; shown while it runs, if it has a row of its own. */
+  readonly words?: string | null;
+}
+
+const wheel = ['⠋', '⠙', '⠸', '⠴', '⠦', '⠇'] as const;
+
+/** A spinner that advances once per second, together with the clock. */
+export const wheelAt = (now: number): string => wheel[Math.floor(now / 1000) % wheel.length] ?? wheel[0];
+
+const glyphs = { waiting: '·', done: '✔', failed: '✖', 'not seen': '○' } as const;
+
+const tones: Readonly<Record<ProgressState, Tone>> = {
+  waiting: 'dim',
+  running: 'accent',
+  done: 'passed',
+  failed: 'blocked',
+  'not seen': 'dim',
+};
+
+const titleOf = ({ name, state }: ProgressPhase, now: number): string =>
+  `${state === 'running' ? wheelAt(now) : glyphs[state]} ${name}`;
+
+function tookMs({ state, startedAt, endedAt }: ProgressPhase, now: number): number | null {
+  const end = state === 'running' ? now : endedAt;
+  return state === 'waiting' || startedAt === null || end === null ? null : end - startedAt;
+}
+
+function timeOf(phase: ProgressPhase, now: number): string {
+  const took = tookMs(phase, now);
+  return took === null ? '' : durationText(took);
+}
+
+const outcomeOf = ({ state }: ProgressPhase): string =>
+  state === 'failed' || state === 'not seen' ? state : '';
+
+/** The bar compares the time with the usual one. It is only full once the phase is done. */
+function barOf(phase: ProgressPhase, now: number, width: number): readonly Piece[] {
+  const { state, usualMs } = phase;
+  const share = usualMs === null || state === 'not seen' ? 0 : (tookMs(phase, now) ?? 0) / usualMs;
+  const full = state === 'done' ? width : Math.max(0, Math.min(width - 1, Math.floor(share * width)));
+  return [piece('━'.repeat(full), tones[state]), piece('─'.repeat(width - full), 'dim')];
+}
+
+function noteOf(phase: ProgressPhase, now: number): Piece {
+  const { state, usualMs } = phase;
+  if (usualMs === null || (state !== 'running' && state !== 'waiting'))
+    return piece(outcomeOf(phase), tones[state]);
+  const usual = durationText(usualMs);
+  return (tookMs(phase, now) ?? 0) > 3 * usualMs
+    ? piece(`slower than the usual ${usual}`, 'warning')
+    : piece(`usually ${usual}`, 'dim');
+}
+
+const indent = '   ';
+/** Fits "12 min 41 s", so that no column moves. */
+const timeWidth = 11;
+const barWidth = (columns: number): number => Math.max(8, Math.min(40, Math.floor(columns / 4)));
+
+function phaseRow(phase: ProgressPhase, now: number, nameWidth: number, columns: number): Line {
+  const { state, words } = phase;
+  return [
+    piece(indent + padEnd(titleOf(phase, now), nameWidth + 4), tones[state]),
+    ...barOf(phase, now, barWidth(columns)),
+    piece(` ${padStart(timeOf(phase, now), timeWidth)}  `, state === 'running' ? 'plain' : 'dim'),
+    noteOf(phase, now),
+    ...(state === 'running' && words ? [piece(` · ${words}`, 'dim')] : []),
+  ];
+}
+
+/** The phases in sequence, on as many lines as necessary. */
+function flowing(phases: readonly ProgressPhase[], now: number, columns: number): readonly Line[] {
+  const lines: Piece[][] = [];
+  let room = 0;
+  for (const phase of phases) {
+    const text = [titleOf(phase, now), timeOf(phase, now), outcomeOf(phase)].filter(Boolean).join(' ');
+    const width = displayWidth(text) + 2;
+    if (width > room) {
+      lines.push([piece(' ')]);
+      room = columns - 2;
+    }
+    lines.at(-1)?.push(piece(`  ${text}`, tones[phase.state]));
+    room -= width;
+  }
+  return lines;
+}
+
+/** A row with a bar for each phase. If there are too few rows, only the running phase gets one. */
+export function progressLines(
+  phases: readonly ProgressPhase[],
+  now: number,
+  columns: number,
+  rows: number,
+): readonly Line[] {
+  const nameWidth = Math.max(0, ...phases.map(({ name }) => displayWidth(name)));
+  const row = (phase: ProgressPhase): Line => phaseRow(phase, now, nameWidth, columns);
+  if (phases.length <= rows) return phases.map(row);
+  const flow = flowing(phases, now, columns);
+  return flow.length < rows ? [...flow, ...phases.filter(({ state }) => state === 'running').map(row)] : flow;
+}

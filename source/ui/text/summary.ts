@@ -1,0 +1,39 @@
+import { displayWidth, padEnd } from '../../text/width.ts';
+import { blank, hanging, type Line, labelled, piece, statusGlyphs } from './lines.ts';
+
+/** How some work has ended. */
+export interface Summary {
+  readonly isComplete: boolean;
+  readonly headline: string;
+  /** What still needs attention, one sentence each. None of it is ever left out. */
+  readonly left: readonly string[];
+  readonly facts: readonly (readonly [label: string, text: string])[];
+  /** The most likely step first. */
+  readonly next: readonly { readonly key: string; readonly does: string }[];
+}
+
+/** The result, what is left, the next steps with their keys, and a few facts. The most urgent comes first. */
+export function resultLines(
+  { isComplete, headline, left, facts, next }: Summary,
+  columns: number,
+): readonly Line[] {
+  const status = isComplete ? 'passed' : 'warning';
+  const keyWidth = Math.max(0, ...next.map(({ key }) => displayWidth(key)));
+  const labelWidth = Math.max(0, ...facts.map(([label]) => displayWidth(label))) + 1;
+  const keys = next.flatMap(({ key, does }) =>
+    labelled('', does, columns, 'plain', keyWidth).map((line, index) =>
+      index === 0 ? [piece(` ${padEnd(key, keyWidth)} `, 'accent'), ...line.slice(1)] : line,
+    ),
+  );
+  const parts = [
+    [
+      ...hanging(` ${statusGlyphs[status]} `, headline, columns, status),
+      ...left.flatMap((text) => hanging(` ${statusGlyphs.warning} `, text, columns, 'warning')),
+    ],
+    keys,
+    facts.flatMap(([label, text]) => labelled(label, text, columns, 'plain', labelWidth)),
+  ];
+  return parts
+    .filter((part) => part.length > 0)
+    .flatMap((part, index) => (index === 0 ? part : [blank, ...part]));
+}

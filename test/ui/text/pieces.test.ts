@@ -1,0 +1,46 @@
+import { expect, it } from 'vitest';
+import { exactCommandLines, plannedStepLines } from '../../../source/ui/text/commands.ts';
+import { textOf } from '../../../source/ui/text/lines.ts';
+import { type ProgressPhase, progressLines } from '../../../source/ui/text/progress.ts';
+
+const hash = '613e1592'.repeat(8);
+const flags = "--talosconfig '/home/kim/my files/config' --context homelab";
+const upgrade = (node: string): string =>
+  `talosctl upgrade --image factory.talos.dev/metal-installer/${hash}:v1.13.3 -n ${node} ${flags}`;
+
+it.each([40, 80, 120, 200])('an exact command loses no character at %i columns', (columns) => {
+  const lines = exactCommandLines(upgrade('10.0.0.1'), columns).map(textOf);
+  expect(lines.join('').replaceAll(' ', '')).toBe(upgrade('10.0.0.1').replaceAll(' ', ''));
+  expect(lines.filter((line) => line.length > columns)).toEqual([]);
+});
+
+it('a plan says shared flags and hashes once', () => {
+  const steps = ['10.0.0.1', '10.0.0.2'].map((node) => ({ title: node, commands: [upgrade(node)] }));
+  expect(plannedStepLines(steps, 120).map(textOf).slice(3)).toEqual([
+    ' 10.0.0.2',
+    '   talosctl upgrade --image factory.talos.dev/metal-installer/613e1592…:v1.13.3 -n 10.0.0.2',
+    '',
+    ' Shortened above:',
+    ` Every command also has ${flags}`,
+    ` 613e1592… is ${hash}`,
+  ]);
+});
+
+it('a plan keeps a flag that differs, and tells hashes with the same start apart', () => {
+  const commands = [`talosctl a ${hash} --context one`, `talosctl b ${hash.slice(0, -1)}0 --context two`];
+  const lines = plannedStepLines([{ title: '', commands }], 120).map((line) => textOf(line).trim());
+  expect(lines).toEqual(expect.arrayContaining(commands));
+});
+
+it('a bar is never full before its phase is done, and a slow phase says so', () => {
+  const drain: ProgressPhase = {
+    name: 'drain',
+    state: 'running',
+    startedAt: 0,
+    endedAt: null,
+    usualMs: 60_000,
+  };
+  const at = (now: number): string => progressLines([drain], now, 80, 5).map(textOf).join();
+  expect(at(30_000)).toMatch(/ ━{10}─{10} +30 s {2}usually 1 min/);
+  expect(at(600_000)).toMatch(/━─ +10 min {2}slower than the usual 1 min/);
+});
