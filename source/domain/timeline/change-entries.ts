@@ -18,11 +18,11 @@ const minute = 60_000;
 const change = (kind: EntryDraft['kind'], at: number, text: string) =>
   ({ ...momentAt(at), kind, gravity: 'calm', text, series: { name: text, withinMs: 30 * minute } }) as const;
 
-/** Each note with the one before it. */
-const pairsOf = <T>(notes: readonly T[]): readonly (readonly [T, T])[] =>
+/** Each note with the one before it, if they differ: two programs may each have noted the same change. */
+const pairsOf = <T>(notes: readonly T[], valueIn: (note: T) => unknown): readonly (readonly [T, T])[] =>
   notes.flatMap((note, index) => {
     const before = notes[index - 1];
-    return before === undefined ? [] : [[before, note] as const];
+    return before === undefined || valueIn(before) === valueIn(note) ? [] : [[before, note] as const];
   });
 
 /** Whether such a command ran shortly before `at`, or since `notBefore`. */
@@ -75,12 +75,14 @@ export function machineDrafts(own: MachineNotes, { changes, spans }: TimelineCon
   const { machine, notes } = own;
   const nodes = entryNodes(machine);
   const configures = changes.filter(({ kind, node }) => kind === 'configure' && node === machine.address);
-  const kubelets = pairsOf(notesOf(notes, 'kubelet')).map(([before, note]): EntryDraft => {
-    const unseen = unseenSince(spans, note.at);
-    const by = byYou(configures, note.at, unseen.notBefore);
-    const text = `kubelet ${before.version} → ${note.version}${by}`;
-    return { ...change('upgrade', note.at, text), ...unseen, key: noteKey(note), nodes };
-  });
+  const kubelets = pairsOf(notesOf(notes, 'kubelet'), ({ version }) => version).map(
+    ([before, note]): EntryDraft => {
+      const unseen = unseenSince(spans, note.at);
+      const by = byYou(configures, note.at, unseen.notBefore);
+      const text = `kubelet ${before.version} → ${note.version}${by}`;
+      return { ...change('upgrade', note.at, text), ...unseen, key: noteKey(note), nodes };
+    },
+  );
   const configured = notesOf(notes, 'configured')
     .filter(({ at }) => !changes.some((one) => explainsConfiguration(one, machine.address, at)))
     .map(
@@ -100,7 +102,7 @@ export function memberDrafts(
   notes: readonly TimelineNote[],
   { changes, spans }: TimelineContext,
 ): readonly EntryDraft[] {
-  return pairsOf(notesOf(notes, 'members')).flatMap(([before, { at, members }]) => {
+  return pairsOf(notesOf(notes, 'members'), ({ members }) => members).flatMap(([before, { at, members }]) => {
     const unseen = unseenSince(spans, at);
     const removals = changes.filter(
       ({ kind }) => kind === 'remove member' || kind === 'reset' || kind === 'restore',
@@ -127,7 +129,7 @@ export function memberDrafts(
 }
 
 export const leaderChanges = (notes: readonly TimelineNote[]): readonly NoteOf<'leader'>[] =>
-  notesOf(notes, 'leader').slice(1);
+  pairsOf(notesOf(notes, 'leader'), ({ machine }) => machine.address).map(([, note]) => note);
 
 type CommandWords = readonly [EntryDraft['kind'], string] | null;
 

@@ -107,6 +107,18 @@ const isDuring = (part: TimelineEntry, whole: TimelineEntry, now: number): boole
 const isOnNodeOf = (part: TimelineEntry, whole: TimelineEntry): boolean =>
   whole.nodes.some(({ address }) => address === part.nodes[0]?.address);
 
+/** An election belongs to the start or the end of an incident, not to all the days that it may last. */
+const isAtEdgeOf = (part: TimelineEntry, whole: TimelineEntry, now: number): boolean =>
+  isDuring(part, whole, now) &&
+  [whole.at, whole.endedAt ?? whole.at].some((at) => Math.abs(part.at - at) <= recoveryMs);
+
+/** The only endpoint takes the whole cluster out of sight when it reboots. */
+function explainsSilence(part: TimelineEntry, whole: TimelineEntry, now: number): boolean {
+  if (whole.gravity === 'calm' && isDuring(part, whole, now)) return true;
+  const bootAt = whole.log?.isBeforeBoot ? whole.log.at : null;
+  return bootAt !== null && !part.isOngoing && bootAt >= part.at && bootAt <= endOf(part, now);
+}
+
 /** Makes a detail of each part that belongs to an incident. @returns the incidents, and the parts that belong to none */
 function absorb(
   incidents: readonly EntryDraft[],
@@ -210,14 +222,8 @@ export function timelineEntries(input: TimelineInput): readonly TimelineEntry[] 
   const [incidents, others] = absorb(
     [...withOwn, ...quorums],
     [...leaderDrafts(notes, context), ...ofCluster('unreachable')],
-    // Only a boot tells that the machine was away, and not the network.
     (part, whole) =>
-      part.kind === 'outage'
-        ? whole.log?.isBeforeBoot === true &&
-          !part.isOngoing &&
-          whole.log.at >= part.at &&
-          whole.log.at <= endOf(part, now)
-        : isDuring(part, whole, now),
+      part.kind === 'outage' ? explainsSilence(part, whole, now) : isAtEdgeOf(part, whole, now),
   );
 
   return joinSeries([

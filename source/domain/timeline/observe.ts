@@ -141,6 +141,7 @@ export function bootNoteOf(
 ): NoteOf<'boot'> | null {
   const [marker, at, version] = [bootMarkerOf(node), bootedAt(node), talosVersionOf(node)];
   if (!isAnswering(node) || marker === null || at === null || version === null) return null;
+  if (node.facts.identity.status === 'loading') return null;
   // A machine without a hardware clock may have the same marker in every boot.
   const isUnique = bootTime(marker) !== null;
   const noted = notesOf(own, 'boot').findLast((one) =>

@@ -252,6 +252,27 @@ it('tells a crash loop once, and no election', () => {
   ]);
 });
 
+it('tells a change once if two programs have noted it', () => {
+  const twice = (at: number, version: string, leader: Name): TimelineNote[] =>
+    [at, at - 0.1].flatMap((one) => [
+      { kind: 'kubelet', machine: machine('intel'), at: ago(one), version },
+      { kind: 'leader', machine: machine(leader), at: ago(one) },
+    ]);
+  expect(lines([...twice(90, 'v1.34.1', 'ryzen'), ...twice(50, 'v1.35.0', 'm1mac')])).toEqual([
+    'calm [m1mac] became the etcd leader',
+    'calm [intel] kubelet v1.34.1 → v1.35.0',
+  ]);
+});
+
+it('raises no alarm while the only endpoint reboots as planned', () => {
+  const away = (from: number) => [
+    spell('intel', 'leaving', from + 0.2, from, { subject: 'rebooting', sawEnd: false }),
+    spell(null, 'unreachable', from, 0),
+  ];
+  expect(entries(away(2)).map(({ gravity }) => gravity)).toEqual(['calm']);
+  expect(lines(away(20))[1]).toBe('warning [] cluster unreachable from here');
+});
+
 it('tells what etcd lost', () => {
   const members = (at: number, ...names: string[]): TimelineNote => ({
     kind: 'members',
