@@ -4,9 +4,10 @@ import { dirname, join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { withClusterSecrets } from '../../source/folder/joining-secrets.ts';
-import { withRendered } from '../../source/folder/render-machine.ts';
+import { withChecked, withRendered } from '../../source/folder/render-machine.ts';
 import { encryptIfSetUp } from '../../source/folder/sops.ts';
 import type { LocalProgram, RunProgram } from '../../source/talosctl/child.ts';
+import { answer } from '../helpers/fake-runner.ts';
 
 const folders: string[] = [];
 afterEach(() => {
@@ -177,4 +178,16 @@ it('encrypts only where SOPS is set up, up to the top of the repository', async 
   writeFileSync(join(folder, '.sops.yaml'), 'creation_rules: []\n');
   expect(await encryptIfSetUp(file, { run, signal })).toBe(true);
   expect(calls).toEqual([`sops --encrypt --in-place ${file}`]);
+});
+
+it.each([
+  ['"NewConfig" "v1alpha1": not registered', expect.stringContaining('as new as the cluster')],
+  ['something else is wrong', null],
+])('suggests a newer talosctl only for a document that it does not know: %s', async (stderr, hint) => {
+  const tools = {
+    talosctl: { file: 'talosctl', leadingArguments: [], environment: {} },
+    run: async () => answer({ exitCode: 1, stderr }),
+    signal: new AbortController().signal,
+  };
+  await expect(withChecked('ryzen', 'machine: {}', tools, async () => null)).rejects.toMatchObject({ hint });
 });
