@@ -13,13 +13,14 @@ interface Job {
   readonly height: number;
 }
 
-/** Ripples that are always there, a job every few minutes, a backup, and a long transcode. */
+/** Ripples that are always there, a job every few minutes, two backups, and a long transcode. */
 const jobs: readonly Job[] = [
   { period: 97, length: 97, height: 0.02 },
   { period: 420, length: 420, height: 0.04 },
   { period: 790, length: 260, height: 0.12 },
   { period: 2830, length: 640, height: 0.3 },
-  { period: 9700, length: 3100, height: 0.42 },
+  { period: 7300, length: 1500, height: 0.16 },
+  { period: 16_900, length: 4300, height: 0.34 },
 ];
 
 const turn = 2 * Math.PI;
@@ -48,11 +49,10 @@ export function busySeconds(node: Machine, from: number, to: number): number {
   return base * (end - begin) + (1 - base) * done;
 }
 
-/** The share of memory in use: it follows the long job, and grows for an hour after a boot. */
+/** The share of memory in use: it drifts, and grows for an hour after a boot. */
 export function memoryShare(node: Machine, uptimeMs: number, at: number): number {
-  const seconds = secondsOf(node, at);
-  const waves =
-    0.08 * Math.sin((turn * (seconds - 300)) / 9700 + 0.6) + 0.015 * Math.sin((turn * seconds) / 1300);
+  const wave = (period: number): number => Math.sin((turn * secondsOf(node, at)) / period);
+  const waves = 0.05 * wave(31_000) + 0.03 * wave(9700) + 0.015 * wave(4100) + 0.01 * wave(1300);
   const cold = uptimeMs < 0 ? 0 : Math.exp(-uptimeMs / 1_800_000);
   return (0.3 + node.load / 2 + waves) * (1 - 0.6 * cold);
 }
