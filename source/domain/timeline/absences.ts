@@ -63,7 +63,8 @@ export function absencesOf(
   let from: string | null = null;
   for (const [index, boot] of boots.entries()) {
     const endsWith = ({ at, until, sawEnd }: JoinedSpell): boolean => {
-      if (at > boot.at + lateMs) return false;
+      // A silence that begins after a boot belongs to it only if the machine then returns without another one.
+      if (at > boot.at) return at <= boot.at + lateMs && sawEnd && (times[index + 1] ?? Infinity) > until;
       if (boot.at <= until + lateMs) return !sawEnd || until >= boot.at - minute / 2;
       // Its log may show that it was running all along.
       const ranOn = (boot.previousEndedAt ?? 0) > until;

@@ -202,6 +202,16 @@ describe('what was planned', () => {
     ]);
   });
 
+  it('does not hide a stop just after the boot', () => {
+    const booted = [watch(600), old('intel'), boot('intel', 100)];
+    const gravities = (...notes: TimelineNote[]) =>
+      entries([...booted, ...notes], [ours('reboot')]).map(({ gravity }) => gravity);
+    expect(gravities(spell('intel', 'silent', 99, 0))).toEqual(['calm', 'bad']);
+    expect(
+      lines([...booted, spell('intel', 'silent', 99, 97), boot('intel', 97.5)], [ours('reboot')]),
+    ).toEqual(['calm [intel] rebooted, by you', 'warning [intel] rebooted, down for 2 min: reason unknown']);
+  });
+
   it('is an alarm if the machine does not return', () => {
     const waiting = (minutes: number, command: string) =>
       lines([watch(600), spell('intel', 'silent', minutes, 0)], [ours(command, minutes + 1)]);
