@@ -22,6 +22,7 @@ import { openKubeconfig } from './kubeconfig/kubeconfig.ts';
 import { openMeters } from './meters/meters.ts';
 import { openSnapshots, type Snapshots, snapshotSentences } from './recovery/snapshots.ts';
 import { openSupport } from './support/support.ts';
+import { openPodReports } from './tabs/pod-reports.ts';
 import { openTimeline } from './timeline/timeline.ts';
 import type { OpenUpgrade } from './upgrade/upgrade.ts';
 
@@ -57,26 +58,25 @@ export function compareAfterApply(
 }
 
 /** What the tabs of the node screen show; it ends with the engine at the latest. */
-function openTabs(
-  {
-    store: cluster,
-    feed: channel,
-    client,
-    beforeStop,
-  }: Pick<Engine, 'store' | 'feed' | 'client' | 'beforeStop'>,
-  { settings }: Pick<ClusterSetup, 'settings'>,
-): TabsSource {
+function openTabs(engine: Engine, found: ClusterSetup): TabsSource {
+  const { store: cluster, feed: channel, client, beforeStop } = engine;
+  const { settings } = found;
+  const pods = openPodReports(engine, found);
   const now = (): number => Date.now();
   const { store, want, again, stop } = createTabReader({ cluster, client, channel, now });
   const files = createNodeFileReader(channel.follow);
   beforeStop(async () => {
     stop();
+    pods.want(null);
     files.stop();
   });
   return {
     getState: store.getState,
     subscribe: store.subscribe,
-    want,
+    want(wanted) {
+      want(wanted);
+      pods.want(wanted?.parts.some(({ part }) => part === 'podStats') ? wanted.address : null);
+    },
     again,
     readFile: files.read,
     command(command, node) {

@@ -112,7 +112,10 @@ function pod(state: NodeState, fullName: string, app: string, kind: Workload): o
       annotations: kind === 'Node' ? { 'kubernetes.io/config.mirror': 'practice' } : {},
       ownerReferences: [{ kind, name: app, controller: true }],
     },
-    spec: { nodeName: state.hostname },
+    spec: {
+      nodeName: state.hostname,
+      containers: [{ name: app, resources: app === 'web' ? { limits: { cpu: '500m', memory: '1Gi' } } : {} }],
+    },
     status: { phase: 'Running', conditions: [readyCondition(state)] },
   };
 }

@@ -7,6 +7,7 @@ import type { Meters } from '../domain/meters/meters.ts';
 import { type NodeRecord, type NodeSource, newNode, type Remembered } from '../domain/node.ts';
 import type { ReleaseTable } from '../domain/releases.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
+import type { PodReport } from '../domain/tabs/pods.ts';
 
 /** The connection through a jump host. */
 export interface Jump {
@@ -41,6 +42,8 @@ export interface ClusterState {
   readonly kubernetesNodes: Loaded<readonly KubernetesMachine[]>;
   /** The storage systems; missing until they are read. */
   readonly storage?: Loaded<readonly StorageReading[]>;
+  /** The pods of the node whose containers were shown last; missing until then. */
+  readonly podReports?: Loaded<readonly PodReport[]>;
   /** The graphs and gauges; only in the live view. */
   readonly meters?: Meters;
   /** The known releases; missing in commands that show no notice about them. */

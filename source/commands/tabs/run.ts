@@ -1,6 +1,7 @@
 import type { NodeRecord } from '../../domain/node.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
+import { openPodReports } from '../../program/tabs/pod-reports.ts';
 import { pause } from '../../state/pause.ts';
 import { readTabs } from '../../state/tabs/read-tabs.ts';
 import { partKey, type TabsState } from '../../state/tabs/tab-store.ts';
@@ -33,11 +34,8 @@ async function toldBy(
   nodes: readonly NodeRecord[],
   command: TabCommand,
   engine: Engine,
-  shutdown: Shutdown,
+  signal: AbortSignal,
 ): Promise<readonly ToldNode[]> {
-  const ending = new AbortController();
-  shutdown.onCleanUp('screen', () => ending.abort());
-  const { signal } = ending;
   const options = { client: engine.client, askAll: engine.feed.askAll, signal, now: () => Date.now() };
   const parts = wantedParts(nodes, command, engine);
   let told: ReadonlyMap<string, TabsState> = await readTabs(nodes, parts, options);
@@ -65,7 +63,14 @@ export async function runTab(
     // They judge the etcd member of a node by the others.
     const isWhole = command.tab === 'diagnostics';
     const { engine, nodes } = await readNodes(found, command.nodes, shutdown, isWhole);
-    const told = await toldBy(nodes, command, engine, shutdown);
+    const ending = new AbortController();
+    shutdown.onCleanUp('screen', () => ending.abort());
+    const only = nodes.length === 1 ? (nodes[0]?.address ?? null) : null;
+    const hasPods = command.tab === 'containers' && !program.json;
+    const [told] = await Promise.all([
+      toldBy(nodes, command, engine, ending.signal),
+      hasPods && openPodReports(engine, found).read(only, ending.signal),
+    ]);
     const output = program.json ? tabJson : tabText;
     return output(told, command, engine.store.getState(), Date.now());
   });

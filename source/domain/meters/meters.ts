@@ -2,6 +2,7 @@ import { cpuSinceBoot } from '../cpu.ts';
 import type { Fullness } from '../file-systems.ts';
 import { lastValue } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
+import type { PodUse } from '../tabs/pods.ts';
 import { emptySeries, keptMinutes, type Series, seriesColumns, unmeasuredMark } from './series.ts';
 
 /** The use of /var. */
@@ -29,6 +30,8 @@ export interface Gauges {
   readonly disk: DiskMeter | null;
   readonly temperature: TemperatureMeter | null;
   readonly traffic: TrafficMeter | null;
+  /** The busiest first. */
+  readonly pods: readonly PodUse[] | null;
 }
 
 export interface NodeMeters extends Gauges {
@@ -45,7 +48,7 @@ export interface Meters {
   readonly byAddress: Readonly<Record<string, NodeMeters>>;
 }
 
-export const noGauges: Gauges = { disk: null, temperature: null, traffic: null };
+export const noGauges: Gauges = { disk: null, temperature: null, traffic: null, pods: null };
 const noNodeMeters: NodeMeters = { ...noGauges, cpu: emptySeries, memory: emptySeries };
 export const noMeters: Meters = { minute: 0, watched: emptySeries, byAddress: {} };
 
@@ -100,4 +103,6 @@ export interface WantedMeters {
   readonly rows: readonly string[];
   /** The node of the card. */
   readonly card: string | null;
+  /** The card has room for the busiest pods. */
+  readonly hasPods?: boolean;
 }

@@ -71,7 +71,8 @@ function usesOfKubernetes(world: World, state: NodeState): readonly (readonly st
   return ids.map((id) => {
     const pod = id.replace(/^└─ /, '').split(':')[0] ?? '';
     const at = 2 * (orders.get(pod) ?? 0) + (id.startsWith('└─') ? 1 : 0);
-    return ['k8s.io', ...rowOf(id, at, world, state)];
+    // Talos reports zero for the pod's own row.
+    return ['k8s.io', ...(id === pod && state.life ? [id, '0.00', '0'] : rowOf(id, at, world, state))];
   });
 }
 

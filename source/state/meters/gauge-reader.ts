@@ -7,6 +7,8 @@ import { type Gauges, metersOf, noGauges, type WantedMeters } from '../../domain
 import { withGauges } from '../../domain/meters/record.ts';
 import { bootMarkerOf, type CpuSample, isSilent, type NodeRecord } from '../../domain/node.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
+import { type ContainerUse, containerShares } from '../../domain/tabs/containers.ts';
+import { byLoad, podUses } from '../../domain/tabs/pods.ts';
 import type { Client } from '../../talosctl/client.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 import type { PartName, PartValue } from '../../talosctl/tabs/parts.ts';
@@ -19,15 +21,20 @@ import { selectMeters } from './select-meters.ts';
 
 type Gauge = keyof Gauges;
 
-/** Each reading starts a talosctl; with three nodes these add up to 1.3 a minute. In ms. */
-const intervals: Readonly<Record<Gauge, number>> = { disk: 300_000, temperature: 300_000, traffic: 120_000 };
+/** Each reading starts a talosctl; with three nodes these add up to 1.8 a minute. In ms. */
+const intervals: Readonly<Record<Gauge, number>> = {
+  disk: 300_000,
+  temperature: 300_000,
+  traffic: 120_000,
+  pods: 120_000,
+};
 const gauges = Object.keys(intervals) as readonly Gauge[];
 /** What takes one call per node is read for at most this many. */
 const mostNodesAlone = 6;
 const callsAtOnce = 3;
 /** The wait for the selection to rest, and for the CPU counters to move. In ms. */
 const settleMs = 700;
-/** The time between the first two readings of the network counters. In ms. */
+/** The time between the first two readings of counters. In ms. */
 const firstRateMs = 1500;
 
 /** What is known of a node until it reboots or stops responding. */
@@ -39,6 +46,7 @@ interface Visit {
   hasAskedCpu?: boolean;
   sensor?: Sensor | 'none';
   counters?: TrafficSample | null;
+  pods?: { readonly uses: readonly ContainerUse[]; readonly at: number } | null;
 }
 
 interface GaugeReaderOptions {
@@ -60,7 +68,7 @@ function withFirstCpu(state: ClusterState, address: string, now: CpuSample): Clu
 const isReady = ({ contact, facts }: NodeRecord): boolean =>
   contact.state === 'answering' && facts.cpu.status !== 'loading';
 
-/** Reads /var, temperatures and network rates while they are on the screen, and the first CPU figure. */
+/** Reads /var, temperatures, network rates and the busiest pods while they are on the screen, and the first CPU figure. */
 export class GaugeReader {
   readonly #options: GaugeReaderOptions;
   readonly #visits = new Map<string, Visit>();
@@ -120,6 +128,8 @@ export class GaugeReader {
     for (const visit of visits) if (isSmall || isCard(visit)) void this.#readFirstCpu(visit);
     void this.#readDisks(this.#takeDue('disk', visits, isShown));
     for (const visit of this.#takeDue('traffic', visits, isCard)) void this.#readTraffic(visit);
+    const hasPods = ({ address }: Visit): boolean => address === card && this.#wanted.hasPods === true;
+    for (const visit of this.#takeDue('pods', visits, hasPods)) void this.#readPods(visit);
     const hasTemperature = (visit: Visit): boolean => isCard(visit) || (isSmall && isShown(visit));
     for (const visit of this.#takeDue('temperature', visits, hasTemperature))
       void this.#readTemperature(visit);
@@ -152,6 +162,7 @@ export class GaugeReader {
       else if (visit.dueAt[gauge] !== undefined) {
         delete visit.dueAt[gauge];
         if (gauge === 'traffic') visit.counters = null;
+        if (gauge === 'pods') visit.pods = null;
         this.#show(visit, { [gauge]: null });
       }
     }
@@ -219,8 +230,23 @@ export class GaugeReader {
     const before = visit.counters;
     visit.counters = typeof counters === 'string' ? null : { ...counters, at: Date.now() };
     this.#show(visit, { traffic: before && visit.counters ? trafficMeterOf(before, visit.counters) : null });
-    if (before || !visit.counters) return;
-    visit.dueAt.traffic = Date.now() + firstRateMs;
+    if (!before && visit.counters) this.#readSecond(visit, 'traffic');
+  }
+
+  async #readPods(visit: Visit): Promise<void> {
+    const stats = await this.#readerOf(visit)('podStats');
+    const [before, at] = [visit.pods, Date.now()];
+    visit.pods = typeof stats === 'string' ? null : { uses: stats.value, at };
+    if (!visit.pods) return this.#show(visit, { pods: null });
+    const now = visit.pods.uses;
+    const shares = containerShares({ now, at, before: before?.uses ?? [], beforeAt: before?.at ?? 0 });
+    this.#show(visit, { pods: [...podUses(now, shares).values()].sort(byLoad) });
+    if (!before) this.#readSecond(visit, 'pods');
+  }
+
+  /** A rate needs two readings. */
+  #readSecond({ dueAt }: Visit, gauge: Gauge): void {
+    dueAt[gauge] = Date.now() + firstRateMs;
     setTimeout(() => this.#lookSoon(), firstRateMs).unref();
   }
 

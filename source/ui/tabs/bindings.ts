@@ -5,6 +5,7 @@ import {
   configurationBindings,
   imagesBindings,
   networkBindings,
+  podBindings,
   processesBindings,
   resourcesBindings,
 } from './choice-bindings.ts';
@@ -109,6 +110,7 @@ export const nodeBindings: readonly Binding[] = [
   },
   ...servicesBindings,
   ...disksBindings,
+  ...podBindings,
   ...imagesBindings,
   ...processesBindings,
   ...containersBindings,

@@ -89,6 +89,22 @@ export const processesBindings: readonly Binding[] = [
   },
 ];
 
+const nextPodSort = { name: 'cpu', cpu: 'memory', memory: 'restarts', restarts: 'name' } as const;
+
+export const podBindings: readonly Binding[] = [
+  {
+    name: 'sort',
+    keys: ['s'],
+    focus: ['node-containers'],
+    footer: 'sort',
+    description: 'sort the pods by name, CPU, memory or restarts',
+    run: (screen) =>
+      chooseInTab(screen, 'containers', {
+        sort: nextPodSort[screen.view.getState().node.choices.containers.sort],
+      }),
+  },
+];
+
 const networkChoices = (screen: Screen): TabChoices['network'] => screen.view.getState().node.choices.network;
 
 const connectionRows = (screen: Screen): readonly SheetRow[] =>

@@ -1,5 +1,7 @@
 import { bytesText } from '../../domain/bytes.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { kubernetesNameOf } from '../../domain/kubernetes-nodes.ts';
+import { errorOf, lastValue, loading } from '../../domain/loaded.ts';
+import { containerParts } from '../../domain/logs/source.ts';
 import { roleOfNode } from '../../domain/node.ts';
 import {
   type Container,
@@ -10,6 +12,7 @@ import {
   type StaticPod,
   statusWord,
 } from '../../domain/tabs/containers.ts';
+import { type ContainerReport, type NodePod, type PodSort, nodePods, podUses, totalOf } from '../../domain/tabs/pods.ts';
 import { counted } from '../../domain/words.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import type { Section, SheetColumn, SheetRow } from '../sheet.ts';
@@ -17,13 +20,19 @@ import { twoOf, unknown } from '../words.ts';
 import type { TabDefinition } from './tab.ts';
 import { want, wantedKey } from './wanted.ts';
 
-const containerColumns = (first: string): readonly SheetColumn[] => [
-  { title: first, most: 64 },
+const containerColumns = (first: string, more: readonly SheetColumn[] = []): readonly SheetColumn[] => [
+  { title: first, most: 48, isName: true },
   { title: 'STATUS' },
   { title: 'CPU', align: 'right' },
   { title: 'MEMORY', align: 'right' },
-  { title: 'PID', align: 'right', dropOrder: 1 },
-  { title: 'IMAGE', grows: true, dropOrder: 2 },
+  ...more,
+  { title: 'PID', align: 'right', dropOrder: 3 },
+  { title: 'IMAGE', grows: true, dropOrder: 4 },
+];
+
+const reportColumns: readonly SheetColumn[] = [
+  { title: 'LIMIT', align: 'right', dropOrder: 2 },
+  { title: 'RESTARTS', dropOrder: 1 },
 ];
 
 interface Uses {
@@ -47,30 +56,27 @@ function usesOf(reading: PartReading<readonly ContainerUse[]>): Uses {
 const shortName = ({ name, isInPod }: Container): string =>
   isInPod ? `└─ ${name.split(':')[1] ?? name}` : name;
 
-function rowOf(
-  container: Container,
-  kind: 'pod' | 'talos',
-  { byId, shares }: Uses,
-  empty: ReadonlySet<string> = new Set(),
-): SheetRow {
+interface Figures {
+  readonly cpuPercent?: number | null | undefined;
+  readonly cpuSeconds?: number;
+  readonly memoryBytes?: number;
+}
+
+const figuresOf = (id: string, { byId, shares }: Uses): Figures => ({
+  ...byId.get(id),
+  cpuPercent: shares.get(id),
+});
+
+/** @param problem - why it does not work, although it is listed as running */
+function rowOf(container: Container, kind: 'pod' | 'talos', use: Figures, problem?: string | null): SheetRow {
   const { id, name, isInPod, status, pid, image, namespace } = container;
-  const use = byId.get(id);
-  const share = shares.get(id);
-  const shareText = share === undefined ? unknown : `${share.toFixed(1)} %`;
-  const memory = use ? bytesText(use.memoryBytes) : unknown;
-  const isEmpty = isRunning(container) && empty.has(id);
-  const isWell = isRunning(container) && !isEmpty;
-  const word = isEmpty ? 'no container runs' : statusWord(status);
+  const share = use.cpuPercent == null ? unknown : `${use.cpuPercent.toFixed(1)} %`;
+  const memory = use.memoryBytes === undefined ? unknown : bytesText(use.memoryBytes);
+  const isWell = isRunning(container) && !problem;
+  const word = (isRunning(container) && problem) || statusWord(status);
   return {
     key: `${kind}:${id}`,
-    cells: [
-      shortName(container),
-      isWell ? word : `▲ ${word}`,
-      shareText,
-      memory,
-      pid === null ? unknown : String(pid),
-      image,
-    ],
+    cells: [shortName(container), isWell ? word : `▲ ${word}`, share, memory, String(pid ?? unknown), image],
     words: name,
     depth: isInPod ? 1 : 0,
     // An exited container is normal if another one has replaced it.
@@ -78,16 +84,66 @@ function rowOf(
     details: () => [
       { label: 'ID', text: name },
       { label: 'image', text: image || unknown },
-      {
-        label: 'status',
-        text: `${word} (${status}), containerd namespace ${namespace}`,
-      },
+      { label: 'status', text: `${word} (${status}), containerd namespace ${namespace}` },
       {
         label: 'uses',
-        text: `CPU ${shareText} of one core now, ${use ? use.cpuSeconds.toFixed(0) : unknown} s since its start · memory ${memory}`,
+        text: `CPU ${share} of one core now, ${use.cpuSeconds?.toFixed(0) ?? unknown} s since its start · memory ${memory}`,
       },
     ],
   };
+}
+
+/** The same row, with the limits and restarts of these containers. */
+function withReport(row: SheetRow, containers: readonly ContainerReport[], message = ''): SheetRow {
+  const { restarts, lastEnd, memoryLimitBytes, cpuLimitCores } = totalOf(containers);
+  const limit = memoryLimitBytes === null ? unknown : bytesText(memoryLimitBytes);
+  const wasKilled = lastEnd === 'OOMKilled';
+  const isKnown = containers.length > 0;
+  const cpu = cpuLimitCores === null ? 'none' : counted(cpuLimitCores, 'core');
+  const last = lastEnd === null ? '' : `, last because of ${lastEnd}`;
+  return {
+    ...row,
+    cells: row.cells.toSpliced(
+      4,
+      0,
+      limit,
+      isKnown ? `${restarts}${wasKilled ? ' ▲ OOMKilled' : ''}` : unknown,
+    ),
+    ...(wasKilled && row.tone === undefined && { tone: 'warning' }),
+    details: () => [
+      ...(message === '' ? [] : [{ label: 'waiting', text: message, tone: 'warning' as const }]),
+      ...(row.details?.() ?? []),
+      ...(isKnown
+        ? [
+            {
+              label: 'limits',
+              text: `CPU ${cpu} · memory ${memoryLimitBytes === null ? 'none' : limit} · ${counted(restarts, 'restart')}${last}`,
+            },
+          ]
+        : []),
+    ],
+  };
+}
+
+/** A pod with its containers. @param hasReports - Kubernetes was read, so there are columns for what it knows */
+function podRows({ id, rows, use, report }: NodePod, uses: Uses, hasReports: boolean): readonly SheetRow[] {
+  const reports = report?.containers ?? [];
+  const { waiting } = totalOf(reports);
+  if (rows.length === 0) {
+    const cells = [id, `▲ ${waiting ?? 'Pending'}`, unknown, unknown, unknown, ''];
+    const details = () => [{ label: 'status', text: 'never started: it has no sandbox on this node' }];
+    return [withReport({ key: `pod:${id}`, cells, tone: 'warning', details }, reports, report?.message)];
+  }
+  const problem = emptyPods(rows).size > 0 ? (waiting ?? 'no container runs') : waiting;
+  return rows.map((one) => {
+    const { container } = containerParts(one.id);
+    const row = one.isInPod
+      ? rowOf(one, 'pod', figuresOf(one.id, uses))
+      : rowOf(one, 'pod', use ?? {}, problem);
+    if (!hasReports) return row;
+    const own = reports.filter(({ name }) => container === null || name === container);
+    return withReport(row, own, container === null ? report?.message : '');
+  });
 }
 
 function staticPodRow({ id, phase, isReady, unmet, restarts }: StaticPod): SheetRow {
@@ -118,6 +174,21 @@ const staticPodColumns: readonly SheetColumn[] = [
   { title: 'REASON', grows: true, dropOrder: 2 },
 ];
 
+/** What was not read is null, and is not counted. */
+function summaryOf(pods: readonly NodePod[] | null, own: readonly Container[] | null, sort: PodSort): string {
+  const inPods = (pods ?? []).flatMap(({ rows }) => rows.filter(({ isInPod }) => isInPod));
+  const notRunning = [...inPods, ...(own ?? [])].filter((one) => !isRunning(one)).length;
+  const pending = (pods ?? []).filter(({ rows }) => rows.length === 0).length;
+  const words = [
+    pods && `${counted(pods.length, 'pod')}, ${counted(inPods.length, 'container')}`,
+    own && `${own.length} Talos containers`,
+    notRunning > 0 && `${notRunning} not running`,
+    pending > 0 && `${pending} never started`,
+    sort !== 'name' && `by ${sort === 'cpu' ? 'CPU' : sort}`,
+  ];
+  return words.filter(Boolean).join(', ') || 'containers';
+}
+
 export const containersTab: TabDefinition = {
   everyMs: 10_000,
   hasRates: true,
@@ -128,19 +199,23 @@ export const containersTab: TabDefinition = {
     want('talosContainers'),
     want('talosStats'),
   ],
-  sheet({ read, node }) {
+  sheet({ read, node, cluster, choices }) {
     const toldPods = lastValue(read('pods').loaded);
     const toldOwn = lastValue(read('talosContainers').loaded);
     const [pods, own] = [toldPods ?? [], toldOwn ?? []];
-    const empty = emptyPods(pods);
     const staticPods = lastValue(read('staticPods').loaded) ?? [];
-    const [podUses, ownUses] = [usesOf(read('podStats')), usesOf(read('talosStats'))];
+    const [uses, ownUses] = [usesOf(read('podStats')), usesOf(read('talosStats'))];
+    const { podReports = loading } = cluster;
+    const reports = (lastValue(podReports) ?? []).filter((one) => one.node === kubernetesNameOf(node));
+    const hasReports = lastValue(podReports) !== null;
+    const { sort } = choices.containers;
+    const all = toldPods ? nodePods(pods, podUses([...uses.byId.values()], uses.shares), reports, sort) : [];
     const sections: readonly Section[] = [
       {
         key: 'pods',
         title: 'Kubernetes',
-        columns: containerColumns('POD'),
-        rows: pods.map((one) => rowOf(one, 'pod', podUses, empty)),
+        columns: containerColumns('POD', hasReports ? reportColumns : []),
+        rows: all.flatMap((pod) => podRows(pod, uses, hasReports)),
         from: [wantedKey('pods'), wantedKey('podStats')],
         none: 'no pods run here',
       },
@@ -156,20 +231,14 @@ export const containersTab: TabDefinition = {
         key: 'talos',
         title: 'Talos',
         columns: containerColumns('CONTAINER'),
-        rows: own.map((one) => rowOf(one, 'talos', ownUses)),
+        rows: own.map((one) => rowOf(one, 'talos', figuresOf(one.id, ownUses))),
         from: [wantedKey('talosContainers'), wantedKey('talosStats')],
         none: 'no Talos containers',
       },
     ];
-    const inPods = pods.filter(({ isInPod }) => isInPod);
-    const notRunning = [...inPods, ...own].filter((one) => !isRunning(one)).length;
-    const words = [
-      ...(toldPods === null
-        ? []
-        : [counted(pods.length - inPods.length, 'pod'), counted(inPods.length, 'container')]),
-      ...(toldOwn === null ? [] : [`${own.length} Talos containers`]),
-      ...(notRunning === 0 ? [] : [`${notRunning} not running`]),
-    ];
-    return { summary: words.join(', ') || 'containers', sections, notes: [] };
+    const failure = errorOf(podReports);
+    const text = `Restarts, limits and pending pods are ${hasReports ? 'outdated' : 'missing'}: ${failure?.message}`;
+    const notes = failure ? [{ label: null, text, tone: 'dim' as const }] : [];
+    return { summary: summaryOf(toldPods && all, toldOwn, sort), sections, notes };
   },
 };

@@ -2,6 +2,7 @@ import type { NodeComparison } from '../../domain/drift/drift-state.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import type { ImageSort } from '../../domain/tabs/containers.ts';
 import type { FileSort } from '../../domain/tabs/files.ts';
+import type { PodSort } from '../../domain/tabs/pods.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import type { PartName, PartValue, WantedPart } from '../../talosctl/tabs/parts.ts';
@@ -11,6 +12,7 @@ import type { Sheet } from '../sheet.ts';
 export interface TabChoices {
   /** The service with all its events shown; null if none. */
   readonly services: { readonly opened: string | null };
+  readonly containers: { readonly sort: PodSort };
   readonly processes: { readonly sort: 'cpu' | 'memory' | 'pid' | 'command'; readonly isTree: boolean };
   readonly network: {
     /** Include links that Kubernetes and the kernel created. */
@@ -57,6 +59,7 @@ export function withSecretsHidden(choices: TabChoices): TabChoices {
 
 export const initialChoices: TabChoices = {
   services: { opened: null },
+  containers: { sort: 'name' },
   processes: { sort: 'cpu', isTree: false },
   network: { isWhole: false, connections: 'port', hasPrograms: false },
   configuration: { showsSecrets: false },

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { lastValue } from '../../../source/domain/loaded.ts';
 import type { Container, ContainerUse } from '../../../source/domain/tabs/containers.ts';
+import { podReportSchema } from '../../../source/kubernetes/node-pods.ts';
+import { initialChoices } from '../../../source/views/tabs/tab.ts';
 import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode, ok } from '../../helpers/nodes.ts';
@@ -22,6 +24,51 @@ describe.each(recordedVersions())('containers of talosctl %s', (version) => {
     const rows = sheetOf('containers', { ...readings, [key]: later }).sections[0]?.rows ?? [];
     expect(rows).toHaveLength(isOfNewerLab(version) ? 14 : 12);
     expect(rows.every(({ cells }) => cells[2] === '25.0 %')).toBe(true);
+  });
+});
+
+describe('the pods of a node', () => {
+  const row = (id: string): Container => {
+    const isInPod = id.includes(':');
+    const status = isInPod ? 'CONTAINER_RUNNING' : 'SANDBOX_READY';
+    return { namespace: 'k8s.io', id, name: id, isInPod, image: '', pid: 1, status };
+  };
+  const mib = 2 ** 20;
+  const uses = { 'a/db': 0, 'a/db:db:1': 100, 'a/web': 0, 'a/web:web:1': 200, 'a/web:proxy:2': 56 };
+  const readings = {
+    [wantedKey('pods')]: told(Object.keys(uses).map(row)),
+    [wantedKey('podStats')]: told(
+      Object.entries(uses).map(([id, size]) => ({ id, memoryBytes: size * mib, cpuSeconds: 1 })),
+    ),
+  };
+  const report = (name: string, phase: string, status: object, nodeName = 'ryzen') =>
+    podReportSchema.parse({
+      metadata: { namespace: 'a', name },
+      spec: { nodeName, containers: [{ name, resources: { limits: { cpu: '500m', memory: '128Mi' } } }] },
+      status: { phase, containerStatuses: [{ name, ...status }] },
+    });
+  const waiting = { state: { waiting: { reason: 'ContainerCreating' } } };
+  const podReports = ok([
+    report('db', 'Running', { restartCount: 4, lastState: { terminated: { reason: 'OOMKilled' } } }),
+    report('new', 'Pending', waiting),
+    report('elsewhere', 'Pending', waiting, 'intel'),
+  ]);
+  const podsOf = (options: object) =>
+    (sheetOf('containers', readings, options).sections[0]?.rows ?? [])
+      .filter(({ depth }) => !depth)
+      .map(({ cells }) => cells.slice(0, -2).join(' | '));
+
+  it('add up their containers, and can be sorted', () => {
+    const choices = { ...initialChoices, containers: { sort: 'memory' } };
+    expect(podsOf({ choices })).toEqual(['a/web | ready | – | 268 MB', 'a/db | ready | – | 105 MB']);
+  });
+
+  it('show limits, restarts, memory kills, and those that never started', () => {
+    expect(podsOf({ state: { ...clusterOf([homelabNode('ryzen')]), podReports } })).toEqual([
+      'a/new | ▲ ContainerCreating | – | – | 134 MB | 0',
+      'a/db | ready | – | 105 MB | 134 MB | 4 ▲ OOMKilled',
+      'a/web | ready | – | 268 MB | – | –',
+    ]);
   });
 });
 

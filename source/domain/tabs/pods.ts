@@ -1,0 +1,115 @@
+import { containerParts } from '../logs/source.ts';
+import type { Container, ContainerUse } from './containers.ts';
+
+/** What Kubernetes knows of a container, and Talos does not. */
+export interface ContainerReport {
+  readonly name: string;
+  readonly restarts: number;
+  /** Why it is not running, e.g. "ImagePullBackOff"; null if it is. */
+  readonly waiting: string | null;
+  /** Why it last ended, e.g. "OOMKilled"; null if it never did. */
+  readonly lastEnd: string | null;
+  readonly memoryLimitBytes: number | null;
+  readonly cpuLimitCores: number | null;
+}
+
+/** A pod that Kubernetes has assigned to a node. */
+export interface PodReport {
+  /** `NAMESPACE/NAME`. */
+  readonly id: string;
+  readonly node: string;
+  readonly phase: string;
+  /** What Kubernetes says about a container that waits; empty if none does. */
+  readonly message: string;
+  readonly containers: readonly ContainerReport[];
+}
+
+export interface PodUse {
+  readonly id: string;
+  readonly memoryBytes: number;
+  readonly cpuSeconds: number;
+  /** In percent of one core; null until there are two readings. */
+  readonly cpuPercent: number | null;
+}
+
+export type PodSort = 'name' | 'cpu' | 'memory' | 'restarts';
+
+const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
+
+/**
+ * The use of each pod, by its ID. Talos reports zero for a pod's own row, so its containers are added up.
+ *
+ * @param shares - see `containerShares`
+ */
+export function podUses(
+  uses: readonly ContainerUse[],
+  shares: ReadonlyMap<string, number>,
+): ReadonlyMap<string, PodUse> {
+  const containers = uses.filter(({ id }) => containerParts(id).container !== null);
+  const pods = [...Map.groupBy(containers, ({ id }) => containerParts(id).pod)].map(([id, own]) => {
+    const known = own.flatMap((one) => shares.get(one.id) ?? []);
+    const use: PodUse = {
+      id,
+      memoryBytes: sumOf(own.map(({ memoryBytes }) => memoryBytes)),
+      cpuSeconds: sumOf(own.map(({ cpuSeconds }) => cpuSeconds)),
+      cpuPercent: known.length === 0 ? null : sumOf(known),
+    };
+    return [id, use] as const;
+  });
+  return new Map(pods);
+}
+
+/** The busiest first: by CPU once that is known, otherwise by memory. */
+export const byLoad = (a: PodUse | undefined, b: PodUse | undefined): number =>
+  (b?.cpuPercent ?? -1) - (a?.cpuPercent ?? -1) || (b?.memoryBytes ?? -1) - (a?.memoryBytes ?? -1);
+
+/** Containers taken together. They only have a limit if each of them has one. */
+export function totalOf(containers: readonly ContainerReport[]): Omit<ContainerReport, 'name'> {
+  const limit = (limits: readonly (number | null)[]): number | null =>
+    limits.length === 0 || limits.includes(null) ? null : sumOf(limits.map(Number));
+  const ends = containers.flatMap(({ lastEnd }) => lastEnd ?? []);
+  return {
+    restarts: sumOf(containers.map(({ restarts }) => restarts)),
+    waiting: containers.find(({ waiting }) => waiting !== null)?.waiting ?? null,
+    lastEnd: ends.find((end) => end === 'OOMKilled') ?? ends[0] ?? null,
+    memoryLimitBytes: limit(containers.map(({ memoryLimitBytes }) => memoryLimitBytes)),
+    cpuLimitCores: limit(containers.map(({ cpuLimitCores }) => cpuLimitCores)),
+  };
+}
+
+/** A pod with all that is known of it. */
+export interface NodePod {
+  readonly id: string;
+  /** What Talos lists: its sandbox, then its containers. Empty if the pod never started. */
+  readonly rows: readonly Container[];
+  readonly use: PodUse | undefined;
+  readonly report: PodReport | undefined;
+}
+
+const restartsOf = ({ report }: NodePod): number => totalOf(report?.containers ?? []).restarts;
+
+const orders: Readonly<Record<PodSort, (a: NodePod, b: NodePod) => number>> = {
+  name: () => 0,
+  cpu: (a, b) => byLoad(a.use, b.use),
+  memory: (a, b) => (b.use?.memoryBytes ?? -1) - (a.use?.memoryBytes ?? -1),
+  restarts: (a, b) => restartsOf(b) - restartsOf(a),
+};
+
+/** The pods that Talos lists, and before them those that Kubernetes still waits for. */
+export function nodePods(
+  containers: readonly Container[],
+  uses: ReadonlyMap<string, PodUse>,
+  reports: readonly PodReport[],
+  sort: PodSort,
+): readonly NodePod[] {
+  const listed = Map.groupBy(containers, ({ id }) => containerParts(id).pod);
+  const reported = new Map(reports.map((report) => [report.id, report]));
+  const podOf = (id: string): NodePod => ({
+    id,
+    rows: listed.get(id) ?? [],
+    use: uses.get(id),
+    report: reported.get(id),
+  });
+  const pending = reports.filter(({ id, phase }) => phase === 'Pending' && !listed.has(id));
+  return [...pending.map(({ id }) => podOf(id)), ...[...listed.keys()].sort().map(podOf).sort(orders[sort])];
+}

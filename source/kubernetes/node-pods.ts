@@ -1,0 +1,84 @@
+import * as z from 'zod';
+import type { PodReport } from '../domain/tabs/pods.ts';
+import { sanitizeLine } from '../text/sanitize.ts';
+import { type Limits, withApi } from './api.ts';
+import { podsList, readList } from './read-kubernetes.ts';
+import { list } from './schemas.ts';
+
+const word = z.string().transform(sanitizeLine);
+
+const units: Readonly<Record<string, number>> = {
+  m: 1e-3,
+  k: 1e3,
+  M: 1e6,
+  G: 1e9,
+  T: 1e12,
+  Ki: 2 ** 10,
+  Mi: 2 ** 20,
+  Gi: 2 ** 30,
+  Ti: 2 ** 40,
+};
+
+/** "500m", "2Gi" or "129e6"; null if it is missing or has another form. */
+const quantity = z
+  .string()
+  .nullish()
+  .transform((text) => {
+    const [, number, unit] = /^(\d+(?:\.\d+)?(?:e\d+)?)([mkMGT]|[KMGT]i)?$/.exec(text ?? '') ?? [];
+    return number === undefined ? null : Number(number) * (units[unit ?? ''] ?? 1);
+  });
+
+const why = z.object({ reason: word.nullish(), message: word.nullish() }).nullish();
+const state = z.object({ waiting: why, terminated: why }).nullish();
+const statuses = list(z.object({ name: word, restartCount: z.number().default(0), state, lastState: state }));
+const limits = z.object({ cpu: quantity, memory: quantity }).nullish();
+
+/** One item of `GET /api/v1/pods`. */
+export const podReportSchema = z
+  .object({
+    metadata: z.object({ namespace: word, name: word }),
+    spec: z.object({
+      nodeName: word.default(''),
+      containers: list(z.object({ name: word, resources: z.object({ limits }).nullish() })),
+    }),
+    status: z.object({ phase: word, initContainerStatuses: statuses, containerStatuses: statuses }),
+  })
+  .transform(({ metadata, spec, status }): PodReport => {
+    // While an init container fails, the others only say that the pod is initializing.
+    const init = status.initContainerStatuses.find((one) => one.state?.waiting)?.state?.waiting;
+    const waits = init ?? status.containerStatuses.find((one) => one.state?.waiting)?.state?.waiting;
+    return {
+      id: `${metadata.namespace}/${metadata.name}`,
+      node: spec.nodeName,
+      phase: status.phase,
+      message: waits?.message ?? '',
+      containers: spec.containers.map(({ name, resources }) => {
+        const own = status.containerStatuses.find((one) => one.name === name);
+        return {
+          name,
+          restarts: own?.restartCount ?? 0,
+          waiting: own?.state?.waiting ? ((init ?? own.state.waiting).reason ?? 'waiting') : null,
+          lastEnd: (own?.state?.terminated ?? own?.lastState?.terminated)?.reason ?? null,
+          memoryLimitBytes: resources?.limits?.memory ?? null,
+          cpuLimitCores: resources?.limits?.cpu ?? null,
+        };
+      }),
+    };
+  });
+
+/**
+ * The pods of a node that have not ended. Changes nothing.
+ *
+ * @param node - its name in Kubernetes; null for all nodes
+ * @throws AppError with a remedy; never contains a secret.
+ */
+export function listNodePods(
+  kubeconfig: string,
+  node: string | null,
+  limits: Limits,
+): Promise<readonly PodReport[]> {
+  const fieldSelector = `${node === null ? '' : `spec.nodeName=${node},`}${podsList.fieldSelector}`;
+  return withApi(kubeconfig, limits, (api) =>
+    readList(api, { ...podsList, fieldSelector, item: podReportSchema }),
+  );
+}

@@ -1,0 +1,71 @@
+import { kubernetesNameOf } from '../../domain/kubernetes-nodes.ts';
+import { loading, withError, withValue } from '../../domain/loaded.ts';
+import { whyNotAllowed } from '../../domain/roles.ts';
+import { pause } from '../../state/pause.ts';
+import { kubeconfigNow } from '../../state/preflight/survey.ts';
+import { update } from '../../state/store.ts';
+import { AppError } from '../../text/errors.ts';
+import type { Engine } from '../engine.ts';
+import type { ClusterSetup } from '../find.ts';
+import { dialled } from '../way.ts';
+
+const timeoutMs = 10_000;
+const everyMs = 20_000;
+
+/** Reads what Kubernetes knows of pods into `podReports` of the store. */
+export function openPodReports(
+  { store, survey }: Pick<Engine, 'store' | 'survey'>,
+  { way }: Pick<ClusterSetup, 'way'>,
+) {
+  let watched: { readonly address: string; readonly ending: AbortController } | null = null;
+
+  async function getKubeconfig(signal: AbortSignal): Promise<string> {
+    const refusal = whyNotAllowed(store.getState(), 'read secrets');
+    if (refusal !== null) throw new AppError('permission', 'reading Kubernetes needs the role os:admin');
+    const kubeconfig = await kubeconfigNow(survey, store, signal);
+    if ('error' in kubeconfig) throw new AppError(kubeconfig.error.kind, kubeconfig.error.message);
+    return kubeconfig.value;
+  }
+
+  /** @returns the kubeconfig for the next reading; null after a failure */
+  async function read(address: string | null, signal: AbortSignal, known: string | null = null) {
+    const node = store.getState().nodes.byId[address ?? ''];
+    try {
+      const kubeconfig = known ?? (await getKubeconfig(signal));
+      const { listNodePods } = await import('../../kubernetes/node-pods.ts');
+      const name = node ? kubernetesNameOf(node) : null;
+      const pods = await listNodePods(kubeconfig, name, dialled(way, { signal, timeoutMs }));
+      const podReports = withValue(loading, pods, Date.now(), () => false);
+      if (!signal.aborted) update(store, (state) => ({ ...state, podReports }));
+      return kubeconfig;
+    } catch (error) {
+      if (signal.aborted) return null;
+      if (!(error instanceof AppError)) throw error;
+      update(store, (state) => ({
+        ...state,
+        podReports: withError(state.podReports ?? loading, error.toFailure(), Date.now()),
+      }));
+      return null;
+    }
+  }
+
+  async function keepReading(address: string, signal: AbortSignal): Promise<void> {
+    let kubeconfig: string | null = null;
+    while (!signal.aborted) {
+      kubeconfig = await read(address, signal, kubeconfig);
+      await pause(everyMs, signal);
+    }
+  }
+
+  return {
+    /** Reads the pods of one node, or of all, once. */
+    read,
+    /** Keeps reading the pods of this node; null: of none. */
+    want(address: string | null): void {
+      if (address === (watched?.address ?? null)) return;
+      watched?.ending.abort();
+      watched = address === null ? null : { address, ending: new AbortController() };
+      if (watched) void keepReading(watched.address, watched.ending.signal);
+    },
+  };
+}
