@@ -215,6 +215,7 @@ restart-service | R | node-services
 start-service | S | node-services
 stop-service | x | node-services
 usage | enter u | node-disks
+sort | s | node-containers
 namespace | n | node-images
 sort | s | node-images
 sort | s | node-processes

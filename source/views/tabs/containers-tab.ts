@@ -12,7 +12,14 @@ import {
   type StaticPod,
   statusWord,
 } from '../../domain/tabs/containers.ts';
-import { type ContainerReport, type NodePod, type PodSort, nodePods, podUses, totalOf } from '../../domain/tabs/pods.ts';
+import {
+  type ContainerReport,
+  type NodePod,
+  nodePods,
+  type PodSort,
+  podUses,
+  totalOf,
+} from '../../domain/tabs/pods.ts';
 import { counted } from '../../domain/words.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import type { Section, SheetColumn, SheetRow } from '../sheet.ts';
