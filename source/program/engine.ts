@@ -194,6 +194,7 @@ export function startEngine(options: EngineOptions): Engine {
     endpoints,
     poll: settings.poll,
     fixedNodes: settings.nodesFrom === 'configuration',
+    isSnapshot: !keepUp && options.showsHealth === true,
   });
   feed.start();
   if (keepUp) feed.keepUp();

@@ -87,6 +87,26 @@ const shownLater: readonly FactName[] = [
 /** Each talosctl keeps a processor busy while it starts: with more at once, the first answers come later. */
 const arrivalReadsAtOnce = 4;
 
+/** Above this many nodes, each `get` takes a second or more, because it asks them one after another. */
+const manyNodes = 100;
+
+/**
+ * A snapshot of many nodes takes from the list of members what workers have announced there, instead of asking them again.
+ * Nothing is changed on the strength of a snapshot.
+ */
+function noteAnnounced(
+  { store, facts }: Pick<ArrivedReaderOptions, 'store' | 'facts'>,
+  all: readonly string[],
+): void {
+  const workers = all.flatMap((address) => {
+    const { role, nodeId } = store.getState().nodes.byId[address]?.announced ?? {};
+    return role === 'worker' && nodeId ? [[address, nodeId] as const] : [];
+  });
+  facts.note('machineType', new Map(workers.map(([address]) => [address, 'worker'])));
+  facts.note('etcdMemberId', new Map(workers.map(([address]) => [address, null])));
+  facts.note('identity', new Map(workers));
+}
+
 interface ArrivedReaderOptions {
   readonly store: ClusterStore;
   readonly arrivals: Pick<Arrivals, 'whenSettled'>;
@@ -95,6 +115,7 @@ interface ArrivedReaderOptions {
   readonly opening: Opening;
   /** A list may have made nodes known. */
   readonly afterLists: () => void;
+  readonly isSnapshot?: boolean;
 }
 
 /**
@@ -147,6 +168,10 @@ export function createArrivedReader(options: ArrivedReaderOptions) {
     if (groups > 0) return;
     const all = [...waiting];
     waiting.clear();
-    await Promise.all(shownLater.map((fact) => read(fact, all, true)));
+    const isBrief = options.isSnapshot && all.length > manyNodes;
+    if (isBrief) noteAnnounced(options, all);
+    const unread = (fact: FactName): readonly string[] =>
+      without(all, ({ facts: known }) => (known[fact].status === 'loading' ? null : known[fact]));
+    await Promise.all(shownLater.map((fact) => read(fact, isBrief ? unread(fact) : all, true)));
   };
 }

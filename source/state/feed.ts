@@ -46,6 +46,8 @@ export interface FeedOptions {
   readonly poll: PollIntervals;
   /** True when the user named the nodes: then no others are added. */
   readonly fixedNodes: boolean;
+  /** Everything is read once, and only to be printed. */
+  readonly isSnapshot?: boolean;
   /** 0 ≤ random < 1, for jitter. */
   readonly random?: () => number;
 }
@@ -170,7 +172,7 @@ function assemble(options: FeedOptions): Parts {
   const transitions = createTransitions(store, contacts.ask);
   const unwatchEtcdList = watchEtcdList(store, () => void lists.read('etcdMembers').then(afterLists));
 
-  const readArrived = createArrivedReader({ store, arrivals, facts, lists, opening, afterLists });
+  const readArrived = createArrivedReader({ ...options, arrivals, facts, lists, opening, afterLists });
 
   function afterLists(): void {
     void choice.improve();

@@ -5,6 +5,8 @@ export interface GatedStore<S> {
 }
 
 export interface CommitGate<S> extends GatedStore<S> {
+  /** Ends the current interval. */
+  hurry(): void;
   /** Stops publishing, and releases the source. */
   close(): void;
 }
@@ -57,6 +59,11 @@ export function createCommitGate<S>(source: GatedStore<S>, options: CommitGateOp
     subscribe: (listener) => {
       listeners.add(listener);
       return () => listeners.delete(listener);
+    },
+    hurry: () => {
+      if (pause !== null) clearTimeout(pause);
+      pause = null;
+      publish();
     },
     close: () => {
       closed = true;

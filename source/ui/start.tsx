@@ -24,6 +24,10 @@ const dataIntervalMs = 100;
 /** The same for logs while more lines arrive than fit on the screen, because nobody can read them. */
 const floodIntervalMs = 500;
 
+/** The same for the log pane while no key has been pressed for `restMs`. A busy log would cost a frame every second, all day. */
+const restingIntervalMs = 5000;
+const restMs = 60_000;
+
 /** Retry interval for a resize while suspended. A stopped process does not notice the time. */
 const askAgainMs = 100;
 
@@ -84,11 +88,17 @@ export function inkOptions({ stdin, stdout }: Pick<InkTerminal, 'stdin' | 'stdou
 }
 
 /** How long to wait before drawing the logs again, depending on the number of new lines. */
-function createLogPace(archive: LogArchive, rows: () => number, usualMs: () => number): () => number {
+function createLogPace(
+  archive: LogArchive,
+  rows: () => number,
+  usualMs: () => number,
+  isResting: () => boolean,
+): () => number {
   let painted = archive.arrived;
   return () => {
     const came = archive.arrived - painted;
     painted = archive.arrived;
+    if (isResting()) return restingIntervalMs;
     return came > rows() ? floodIntervalMs : usualMs();
   };
 }
@@ -98,6 +108,8 @@ const sourceOf = <S,>({ getState, subscribe }: DataSource<S>): DataSource<S> => 
 
 /** Limits how often each source is drawn, and pauses while the terminal accepts no output. */
 function openGates(options: StartOptions) {
+  let [usedAt, isLogFull] = [performance.now(), false];
+  const isLogResting = (): boolean => !isLogFull && performance.now() - usedAt > restMs;
   const pace = {
     isOpen: options.output.isDrained,
     onceOpen: options.output.onceDrained,
@@ -108,7 +120,7 @@ function openGates(options: StartOptions) {
   const cluster = paced(options.cluster);
   const log = paced(
     options.log,
-    createLogPace(options.archive, () => options.terminal.stdout.rows, intervalMs),
+    createLogPace(options.archive, () => options.terminal.stdout.rows, intervalMs, isLogResting),
   );
   const survey = paced(options.upgrade.survey);
   const run = paced(options.upgrade.run);
@@ -121,6 +133,14 @@ function openGates(options: StartOptions) {
   const gates = { cluster, log, survey, run, actions, doctor, support, tabs, drift };
   return {
     ...gates,
+    /** Keys change the view, and end the log's rest. */
+    follow(view: Screen['view']) {
+      view.subscribe((state) => {
+        const wasResting = isLogResting();
+        [usedAt, isLogFull] = [performance.now(), state.log.isFull];
+        if (wasResting) log.hurry();
+      });
+    },
     close() {
       for (const gate of Object.values(gates)) gate.close();
     },
@@ -146,10 +166,9 @@ export interface StartedScreen extends Pick<Screen, 'tell'> {
 
 /** Opens the screen. */
 export function startScreen(options: StartOptions): StartedScreen {
-  const { terminal, output, warnings, colours, onRefresh, onQuit, onCrash } = options;
+  const { terminal, output, warnings, colours, everyday, onRefresh, onQuit, onCrash } = options;
   const { stdin, stdout } = terminal;
   const gates = openGates(options);
-  const { everyday } = options;
   const { files } = everyday;
   const { cluster, log } = gates;
   const { page = null, node = null, ...start } = readRememberedView(options.remembered);
@@ -193,6 +212,8 @@ export function startScreen(options: StartOptions): StartedScreen {
     },
     nextTheme: terminal.nextTheme,
   });
+
+  gates.follow(screen.view);
 
   const app = (
     <StoresProvider cluster={cluster} log={log} reader={screen.reader} view={screen.view}>

@@ -3,10 +3,12 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Settings } from '../../source/config/settings.ts';
+import { lastValue } from '../../source/domain/loaded.ts';
 import { startEngine, whenWhole } from '../../source/program/engine.ts';
 import { lookForProgram } from '../../source/program/find.ts';
 import type { Transport } from '../../source/program/way.ts';
 import { fleetScenario } from '../../source/simulator/clusters.ts';
+import type { Scenario } from '../../source/simulator/scenario.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
 import { standardPoll } from '../helpers/feed-lab.ts';
 import { simulatedRunner } from '../helpers/simulated-runner.ts';
@@ -24,14 +26,13 @@ it('looks for talosctl where it would be started from, and says where that was',
   expect(lookForProgram('/nowhere/talosctl', searchPath)).toEqual(['/nowhere/talosctl']);
 });
 
-it('has read the cluster for --once after 5 s, though two of four machines have no power', async () => {
-  const now = Date.parse('2026-11-23T05:00:00Z');
+const now = Date.parse('2026-11-23T05:00:00Z');
+
+async function readOnce(scenario: Scenario, showsHealth = false) {
   vi.useFakeTimers({ now });
   onTestFinished(() => void vi.useRealTimers());
-  const scenario = fleetScenario(4, now);
   const nodes = scenario.nodes.map(({ address }) => address);
-  const faults = [1, 3].map((index) => ({ name: 'node-blackholed', node: nodes[index] ?? '' }) as const);
-  const runner = simulatedRunner({ ...scenario, faults });
+  const runner = simulatedRunner(scenario);
   const settings = {
     talosconfig: { path: '/nowhere/talosconfig' },
     context: 'homelab',
@@ -53,14 +54,40 @@ it('has read the cluster for --once after 5 s, though two of four machines have 
     settleAgain: async () => settings,
     beforeKubernetes: async () => {},
     keepUp: false,
+    showsHealth,
   });
   let tookMs = 0;
   void whenWhole(engine, 60_000).then(() => {
     tookMs = Date.now() - now;
   });
   while (tookMs === 0) await vi.advanceTimersByTimeAsync(100);
-  expect(tookMs).toBeLessThanOrEqual(5000);
-  const silent = selectNodes(engine.store.getState().nodes).filter(({ contact }) => contact.failures >= 2);
-  expect(silent.map(({ address }) => address)).toEqual(faults.map(({ node }) => node));
+  const read = selectNodes(engine.store.getState().nodes);
   await engine.stop();
+  return { tookMs, read, calls: runner.calls };
+}
+
+it('has read the cluster for --once after 5 s, though two of four machines have no power', async () => {
+  const scenario = fleetScenario(4, now);
+  const faults = [1, 3].map(
+    (at) => ({ name: 'node-blackholed', node: scenario.nodes[at]?.address ?? '' }) as const,
+  );
+  const { tookMs, read } = await readOnce({ ...scenario, faults });
+  expect(tookMs).toBeLessThanOrEqual(5000);
+  const silent = read.filter(({ contact }) => contact.failures >= 2);
+  expect(silent.map(({ address }) => address)).toEqual(faults.map(({ node }) => node));
+});
+
+it('asks the workers of a large cluster less for a snapshot, and knows the same of them', async () => {
+  const [brief, whole] = [
+    await readOnce(fleetScenario(110, now), true),
+    await readOnce(fleetScenario(110, now)),
+  ];
+  const known = ({ read }: typeof brief) =>
+    read.map(({ facts }) =>
+      [facts.machineType, facts.identity, facts.etcdMemberId].map((one) => lastValue<unknown>(one)),
+    );
+  const asked = ({ calls }: typeof brief) =>
+    calls.filter(({ text }) => text.includes('identity')).flatMap(({ text }) => text.split(',')).length;
+  expect(known(brief)).toEqual(known(whole));
+  expect([asked(brief), asked(whole)]).toEqual([3, 110]);
 });

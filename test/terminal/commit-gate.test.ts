@@ -10,6 +10,20 @@ afterEach(() => {
 
 const minimumIntervalMs = 100;
 
+it('shows the newest state at once when it is hurried', () => {
+  let [state, changed] = [0, () => {}];
+  const subscribe = (listener: () => void) => {
+    changed = listener;
+    return () => {};
+  };
+  const options = { isOpen: () => true, onceOpen() {}, minimumIntervalMs: () => 5000 };
+  const gate = createCommitGate({ getState: () => state, subscribe }, options);
+  for (state of [1, 2]) changed();
+  expect(gate.getState()).toBe(1);
+  gate.hurry();
+  expect(gate.getState()).toBe(2);
+});
+
 /** A store, an output that can be stalled, and what the gate between them showed. */
 function setUp() {
   let state = 0;

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { copyFileSync, existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import process from 'node:process';
@@ -105,10 +106,14 @@ export async function idle({ start, health }: Pick<Contender, 'start' | 'health'
   try {
     await terminal.waitFor(health);
     await delay(settledMs);
-    const before = treeUsageOf(terminal.pid);
+    const [before, bytes] = [treeUsageOf(terminal.pid), terminal.bytes()];
     await delay(idleMs);
     const after = treeUsageOf(terminal.pid);
-    return { share: (100 * (after.cpuMs - before.cpuMs)) / idleMs, memoryMb: after.memoryMb };
+    return {
+      share: (100 * (after.cpuMs - before.cpuMs)) / idleMs,
+      memoryMb: after.memoryMb,
+      bytes: terminal.bytes() - bytes,
+    };
   } finally {
     await terminal.close();
   }
@@ -133,6 +138,23 @@ function contendersOn(ground: Ground, { folder }: Home): readonly Contender[] {
   return [ours(ground), dashboard(ground, folder), ...(other ? [pilot(ground, other)] : [])];
 }
 
+/** `--json` of a large cluster: that of a real talosctl, if one is named, or the practice fleet. */
+function snapshotOfFleet({ talosctl }: Ground, { environment }: Home): Figure {
+  const talosconfig = process.env.TALOS_TUI_BENCH_FLEET_TALOSCONFIG;
+  const cluster = talosconfig ? ['--talosconfig', talosconfig, '--talosctl', talosctl] : ['--demo=fleet'];
+  let count = 0;
+  const times = [1, 2, 3].map(() => {
+    const startedAt = performance.now();
+    const text = execFileSync(process.execPath, [programFile, ...cluster, '--json'], {
+      env: { ...process.env, ...environment },
+      maxBuffer: 2 ** 26,
+    });
+    count = JSON.parse(String(text)).nodes.length;
+    return (performance.now() - startedAt) / 1000;
+  });
+  return figure(`talos-tui: snapshot of ${count} nodes`, percentile(times, 0.5), 's', 'goal for 500: 5 s');
+}
+
 /** The start and the idle cost of the whole process tree, beside `talosctl dashboard` and talos-pilot: they take turns. */
 export async function beside(): Promise<readonly Figure[]> {
   const home = makeHome();
@@ -148,7 +170,9 @@ export async function beside(): Promise<readonly Figure[]> {
       }
     }
     const costs = await Promise.all(contenders.map((contender) => idle(contender, home)));
-    return contenders.flatMap(({ name }, index) => {
+    const figures = contenders.flatMap(({ name }, index) => {
+      const goal = (text: string): string => (index === 0 ? `; goal: ${text}` : '');
+      const { share = 0, memoryMb = 0, bytes = 0 } = costs[index] ?? {};
       const median = (key: 'first' | 'healthy') =>
         percentile(
           (times[index] ?? []).map((one) => one[key]),
@@ -160,12 +184,19 @@ export async function beside(): Promise<readonly Figure[]> {
           `${name}: health`,
           median('healthy'),
           'ms',
-          name === 'talosctl dashboard' ? 'of one node' : 'of all nodes',
+          name === 'talosctl dashboard' ? 'of one node' : `of all nodes${goal('half of the dashboard’s')}`,
         ),
-        figure(`${name}: idle`, costs[index]?.share ?? 0, '%', 'of a core, whole process tree'),
-        figure(`${name}: memory`, costs[index]?.memoryMb ?? 0, 'MB', 'whole process tree'),
+        figure(
+          `${name}: idle`,
+          share,
+          '%',
+          `of a core, whole process tree${goal('less than the dashboard')}`,
+        ),
+        figure(`${name}: memory`, memoryMb / 1.024, 'MiB', `whole process tree${goal('150 MiB')}`),
+        figure(`${name}: to the terminal`, bytes / 1000, 'kB/min', `at idle${goal('10 kB')}`),
       ];
     });
+    return [...figures, snapshotOfFleet(ground, home)];
   } finally {
     await ground.close();
     home.remove();
