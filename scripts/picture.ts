@@ -21,16 +21,15 @@ interface Picture {
   readonly show: (terminal: Terminal) => Promise<void>;
 }
 
-const twoLoads = /ryzen .* \d+ % +\d+ % .*\n.*intel .* \d+ % +\d+ % .*\n.*m1mac .* \d+ % +\d+ % /;
+const twoLoads = /ryzen .* \d+ % .*\n.*intel .* \d+ % .*\n.*m1mac .* \d+ % /;
 
 /** What must stand on the screen before it is complete. */
 const complete: readonly RegExp[] = [
   /etcd 2\/3, tolerates 0/,
   /▸ intel .*kubelet failed.* 10\/11 /,
   /m1mac .*not responding .*member ✖/,
-  /no route to host/,
   /─ intel · kubelet log · following ─/,
-  /kubelet +✖ failed/,
+  /▲ kubelet failed: exit code 1/,
   /E command failed/,
 ];
 
@@ -105,7 +104,7 @@ async function showRun(terminal: Terminal): Promise<void> {
 
 /** The page of differences, with the cursor on a value that was changed by hand. */
 async function showDrift(terminal: Terminal): Promise<void> {
-  await terminal.waitFor(/m1mac .* 1 difference /, { timeoutMs: 60_000 });
+  await terminal.waitFor(/2 nodes differ from the folder/, { timeoutMs: 60_000 });
   terminal.write('c');
   await terminal.waitFor(/1 in step, 2 differ/);
   terminal.write('G');

@@ -47,7 +47,7 @@ export const palettes: Readonly<Record<'normal' | 'high-contrast', Readonly<Reco
       green: 22,
       yellow: 94,
       blue: 26,
-      magenta: 127,
+      magenta: 91,
       cyan: 24,
       gray: 241,
       greenBright: 58,

@@ -1,19 +1,16 @@
 import { Box, useApp, useInput, usePaste, useWindowSize } from 'ink';
-import { type ReactElement, useEffect, useSyncExternalStore } from 'react';
-import type { DriftState } from '../domain/drift/drift-state.ts';
+import { type ReactElement, useEffect } from 'react';
 import { Footer } from './components/footer.tsx';
 import { Header } from './components/header.tsx';
-import { NodeTable } from './components/node-table.tsx';
 import { Notice, noticeLines } from './components/notice.tsx';
-import { ErrorBoundary, Panes } from './components/panes.tsx';
-import type { DataSource } from './data-sources.ts';
+import { ErrorBoundary } from './components/panes.tsx';
 import { DeploySteps } from './deploy/steps.tsx';
 import { type Layout, layoutScreen } from './format/layout.ts';
-import { tableContent, tableLines } from './format/table-content.ts';
 import { handleKey, handlePaste } from './handle-key.ts';
 import { splitInput } from './input/keys.ts';
 import { LogLinePage } from './logs/log-line.tsx';
 import { LogSources } from './logs/log-sources.tsx';
+import { Overview } from './overview/overview.tsx';
 import { Page } from './pages/page-view.tsx';
 import { Quit } from './run/run-page.tsx';
 import { useRunWords } from './run/use-run.ts';
@@ -21,7 +18,7 @@ import type { Screen } from './screen.ts';
 import { Help } from './screens/help.tsx';
 import { Rehearsal, RehearsalFaults } from './screens/rehearsal.tsx';
 import { useCluster, useView } from './stores.tsx';
-import { focusOf } from './view-state.ts';
+import { focusOf, isFirstScreen } from './view-state.ts';
 
 export interface AppProps {
   readonly screen: Screen;
@@ -35,14 +32,14 @@ interface BodyProps {
   readonly screen: Screen;
   readonly columns: number;
   readonly layout: Layout;
+  readonly notice: readonly string[];
   readonly colours: boolean;
 }
 
-function Body({ screen, columns, layout, colours }: BodyProps): ReactElement {
+function Body({ screen, columns, layout, notice, colours }: BodyProps): ReactElement {
   const dialog = useView((view) => view.dialog);
-  const pane = useView((view) => view.pane);
   const top = useView((view) => view.pages.at(-1));
-  const { page, table, panes } = layout;
+  const { page } = layout;
   if (dialog === 'help') return <Help screen={screen} columns={columns} rows={page} />;
   if (dialog === 'quit') return <Quit screen={screen} columns={columns} rows={page} />;
   if (dialog === 'faults') return <RehearsalFaults columns={columns} rows={page} />;
@@ -52,27 +49,15 @@ function Body({ screen, columns, layout, colours }: BodyProps): ReactElement {
     return <LogSources screen={screen} columns={columns} rows={page} colours={colours} />;
   }
   if (top) return <Page key={top} name={top} screen={screen} columns={columns} rows={page} />;
-  return (
-    <>
-      {table === 0 ? null : (
-        <NodeTable columns={columns} rows={table} hasPanesBelow={panes > 0} drift={screen.everyday.drift} />
-      )}
-      {panes === 0 ? null : <Panes layout={layout} pane={pane} />}
-    </>
-  );
+  return <Overview screen={screen} columns={columns} layout={layout} notice={notice} />;
 }
 
-function useLayout(columns: number, rows: number, notice: number, drift: DataSource<DriftState>): Layout {
+function useLayout(columns: number, rows: number, noticeLines: number): Layout {
   const pane = useView((view) => view.pane);
   const tableShare = useView((view) => view.tableShare);
-  const filter = useView((view) => view.filter);
-  const sort = useView((view) => view.sort);
   const isLogFull = useView((view) => view.log.isFull);
-  const compared = useSyncExternalStore(drift.subscribe, drift.getState);
-  const lines = useCluster((state) =>
-    tableLines(tableContent(state, { filter, sort }, columns, compared), sort, state.nodes.ids.length),
-  );
-  return layoutScreen({ columns, rows, noticeLines: notice, tableLines: lines, tableShare, pane, isLogFull });
+  const nodes = useCluster((state) => state.nodes.ids.length);
+  return layoutScreen({ columns, rows, noticeLines, nodes, tableShare, pane, isLogFull });
 }
 
 export function App({ screen, colours, onSuspender }: AppProps): ReactElement {
@@ -84,7 +69,8 @@ export function App({ screen, colours, onSuspender }: AppProps): ReactElement {
   useView(focusOf);
   const notice = useCluster((state) => screen.notice(state));
   const lines = noticeLines(notice, columns);
-  const layout = useLayout(columns, rows, lines.length, screen.everyday.drift);
+  const layout = useLayout(columns, rows, lines.length);
+  const isNoticeBelow = useView(isFirstScreen) && layout.table > 0;
 
   useEffect(() => onSuspender(suspendTerminal), [onSuspender, suspendTerminal]);
   useInput((input, key) => {
@@ -99,10 +85,10 @@ export function App({ screen, colours, onSuspender }: AppProps): ReactElement {
     <Box flexDirection="column" width="100%" height={rows} overflow="hidden">
       <ErrorBoundary pane="the header">
         {screen.deploy ? <DeploySteps screen={screen} /> : <Header columns={columns} screen={screen} />}
-        <Notice lines={lines} columns={columns} rows={layout.notice} />
+        <Notice lines={lines} columns={columns} rows={isNoticeBelow ? 0 : layout.notice} />
       </ErrorBoundary>
       <ErrorBoundary pane="this page">
-        <Body screen={screen} columns={columns} layout={layout} colours={colours} />
+        <Body screen={screen} columns={columns} layout={layout} notice={lines} colours={colours} />
       </ErrorBoundary>
       <ErrorBoundary pane="the footer">
         <Footer screen={screen} columns={columns} colours={colours} />

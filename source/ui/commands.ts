@@ -22,7 +22,7 @@ export function changeShare(screen: Screen, direction: 1 | -1): void {
 /** Why the table cannot become taller (or shorter); null if it can. */
 export function whyNoShare(screen: Screen, direction: 1 | -1): string | null {
   const layout = screen.layout();
-  if (layout.table === 0 || layout.panes === 0) return 'only one pane fits';
+  if (layout.table === 0 || layout.log === 0) return 'only one pane fits';
   const { table } = layoutScreen({ ...layout.needs, tableShare: nextShare(layout, direction) });
   if (table !== layout.table) return null;
   return direction === 1 ? 'the node table cannot grow further' : 'the node table cannot shrink further';

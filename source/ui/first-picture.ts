@@ -1,6 +1,6 @@
-import { timeSince } from '../domain/age.ts';
 import type { FirstState, Remembered } from '../domain/node.ts';
-import { clip, displayWidth, padEnd } from '../text/width.ts';
+import { clip, displayWidth, toWidth } from '../text/width.ts';
+import { type ColumnName, columnSpaces, headingLine, markWidth, placeNodeColumns } from './format/columns.ts';
 
 export interface FirstPicture {
   readonly context: string;
@@ -10,8 +10,6 @@ export interface FirstPicture {
   readonly remembered: Readonly<Record<string, Remembered>>;
   /** What they have said of themselves so far, by address. */
   readonly states: ReadonlyMap<string, FirstState>;
-  /** In ms since the epoch. */
-  readonly now: number;
   readonly columns: number;
   readonly rows: number;
   readonly colours: boolean;
@@ -29,32 +27,35 @@ function stateOf(state: FirstState | undefined): { readonly text: string; readon
 
 /**
  * What the screen shows while the rest of the program is loaded: the nodes that are asked first, with their names from
- * the last time and the age of these, and what they say of themselves. It loads nothing, and looks like the table that
- * takes its place.
+ * the last time in grey, and what they say of themselves. It loads little, and has the columns of the table that takes
+ * its place.
  */
 export function firstPicture(picture: FirstPicture): string {
-  const { context, nodes, remembered, states, now, columns, rows, colours } = picture;
+  const { context, nodes, remembered, states, columns, rows, colours } = picture;
   const dim = (text: string): string => (colours ? `\u001b[2m${text}\u001b[22m` : text);
-  const known = nodes.slice(0, Math.max(0, rows - 2)).map((address) => {
-    const { hostname = address, role = null, at = null } = remembered[address] ?? {};
-    const roleText = role === 'controlplane' ? 'control plane' : (role ?? '–');
+  const nameOf = (address: string): string => remembered[address]?.hostname ?? address;
+  const widest = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
+  const shape = { columns, nodes: nodes.length, name: widest(nodes.map(nameOf)), address: widest(nodes) };
+  const placed = placeNodeColumns({ ...shape, urgent: [] }).filter(({ name }) => name !== 'config');
+  const left = placed.slice(
+    0,
+    placed.findIndex(({ name }) => name === 'health'),
+  );
+  const lines = nodes.slice(0, Math.max(0, rows - 2)).map((address) => {
+    const role = remembered[address]?.role ?? '–';
+    const texts: Partial<Record<ColumnName, string>> = {
+      name: nameOf(address),
+      address,
+      role: role === 'controlplane' ? 'control plane' : role,
+    };
+    const cells = left.map(({ name, width }) => toWidth(texts[name] ?? '', width) + columnSpaces);
+    const before = clip(' '.repeat(markWidth) + cells.join(''), columns);
     const state = stateOf(states.get(address));
-    return { cells: [hostname, address, roleText], state, age: at === null ? '' : timeSince(at, now) };
-  });
-  const titles = { cells: ['NODE', 'ADDRESS', 'ROLE'], state: { text: 'HEALTH', colour: '' }, age: 'AGE' };
-  const table = [titles, ...known];
-  const widthOf = (texts: readonly string[]): number => Math.max(...texts.map(displayWidth));
-  const widths = titles.cells.map((_, at) => widthOf(table.map(({ cells }) => cells[at] ?? '')));
-  const stateWidth = widthOf(table.map(({ state }) => state.text));
-  const lines = table.map(({ cells, state, age }) => {
-    const before = clip(`   ${cells.map((cell, at) => padEnd(cell, widths[at] ?? 0)).join('  ')}  `, columns);
-    const room = columns - displayWidth(before);
-    const shown = clip(age === '' ? state.text : padEnd(state.text, stateWidth), room);
-    const behind = age === '' ? '' : clip(`  ${age}`, room - displayWidth(shown));
-    const health = colours && state.colour !== '' ? `${state.colour}${shown}\u001b[39m` : dim(shown);
-    return dim(before) + health + dim(behind);
+    const shown = clip(state.text, columns - displayWidth(before));
+    return dim(before) + (colours && state.colour !== '' ? `${state.colour}${shown}\u001b[39m` : dim(shown));
   });
   const count = `${nodes.length} node${nodes.length === 1 ? '' : 's'}`;
   const doing = states.size === 0 ? 'connecting' : 'loading';
-  return [clip(` ${context} · ${count} · ${doing}`, columns), ...lines].slice(0, rows).join('\n');
+  const top = [clip(` ${context} · ${count} · ${doing}`, columns), dim(clip(headingLine(placed), columns))];
+  return [...top, ...lines].slice(0, rows).join('\n');
 }

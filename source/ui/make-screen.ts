@@ -12,7 +12,6 @@ import type { EverydaySources } from './data-sources.ts';
 import { deployQuestions } from './deploy/commands.ts';
 import { type Deploying, deployPages } from './deploy/deploy-view.ts';
 import { dialogRoom, type LayoutNeeds, layoutScreen, type MeasuredLayout } from './format/layout.ts';
-import { tableContent, tableLines } from './format/table-content.ts';
 import { bindingFor, bindings } from './keymap.ts';
 import { seekTyped } from './logs/fields.ts';
 import { logLineLines } from './logs/log-line.tsx';
@@ -20,6 +19,8 @@ import { logChoicesOf, matching, type Picker } from './logs/picker.ts';
 import { createLogReader } from './logs/reader.ts';
 import { createRetarget } from './logs/retarget.ts';
 import { logFormat, windowSize } from './logs/window.ts';
+import { createProblemFollower } from './overview/follow-problems.ts';
+import { isAsPlanned, plannedOutageOf } from './overview/planned.ts';
 import { openPage } from './pages/commands.ts';
 import { pages } from './pages/registry.ts';
 import { openRehearsal } from './rehearsal/bindings.ts';
@@ -131,23 +132,22 @@ function contentHeight(screen: Screen, columns: number): number {
   return 0;
 }
 
-interface LayoutSources extends Pick<ScreenOptions, 'cluster' | 'size' | 'everyday'> {
+interface LayoutSources extends Pick<ScreenOptions, 'cluster' | 'size'> {
   readonly view: ViewStore;
   readonly notice: (state: ClusterState) => string | null;
 }
 
 /** Returns the current layout of the screen. */
-function createLayoutReader({ cluster, size, view, notice, everyday }: LayoutSources): () => MeasuredLayout {
+function createLayoutReader({ cluster, size, view, notice }: LayoutSources): () => MeasuredLayout {
   return () => {
     const { columns, rows } = size();
     const state = cluster.getState();
-    const { tableShare, pane, filter, sort, log } = view.getState();
-    const content = tableContent(state, { filter, sort }, columns, everyday.drift.getState());
+    const { tableShare, pane, log } = view.getState();
     const needs: LayoutNeeds = {
       columns,
       rows,
       noticeLines: noticeLines(notice(state), columns).length,
-      tableLines: tableLines(content, sort, state.nodes.ids.length),
+      nodes: state.nodes.ids.length,
       tableShare,
       pane,
       isLogFull: log.isFull,
@@ -238,7 +238,8 @@ function createNoticeReader(
     const away = onlyNodeAwayWords(upgrade.run.getState(), state);
     const { sort, filter } = view.getState();
     const isWorstFirst = sort.column === 'health' && !sort.reversed && filter === '';
-    return noticeOf(withShortRemedy(state, focus), all, unfinished(state), away, isWorstFirst);
+    const isPlanned = isAsPlanned(state, plannedOutageOf(upgrade.run.getState()));
+    return noticeOf(withShortRemedy(state, focus), all, unfinished(state), away, isWorstFirst, isPlanned);
   };
 }
 
@@ -266,9 +267,12 @@ export function makeScreen(options: ScreenOptions): Screen {
     return services ? orderServices(services) : [];
   }
 
-  const layout = createLayoutReader({ cluster, view, size, notice, everyday: options.everyday });
+  const layout = createLayoutReader({ cluster, view, size, notice });
+  const problems = createProblemFollower(view, cluster.getState);
+  cluster.subscribe(problems.follow);
   const retarget = createRetarget({
     view,
+    otherLog: problems.otherLog,
     isLogShown: () => layout().log > 0,
     selectedNode,
     shownServices,
@@ -281,10 +285,10 @@ export function makeScreen(options: ScreenOptions): Screen {
   const nodeName = (address: string) => selectNodeNames(cluster.getState())(address);
 
   function logSize() {
-    const { panes, log: columns } = layout();
+    const { log: rows, needs } = layout();
     const { log: logView } = view.getState();
     const names = { nodeNames: nodeName, clock: cluster.getState().clock };
-    return windowSize(logFormat(log.getState(), logView, { columns, rows: panes }, names));
+    return windowSize(logFormat(log.getState(), logView, { columns: needs.columns, rows }, names));
   }
 
   const screen: Screen = {

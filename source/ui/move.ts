@@ -82,7 +82,7 @@ const keptLines: Readonly<Record<Pane, number>> = { table: 3, services: 2, log: 
 /** Number of rows for a page key. */
 export function pageSize(screen: Screen): number {
   const focus = focusOf(screen.view.getState());
-  const { page, table, panes } = screen.layout();
+  const { page, table, card, log: logRows } = screen.layout();
   const isPage = focus !== 'table' && focus !== 'services' && focus !== 'log' && focus !== 'logs';
   if (isPage) return screen.view.getState().dialog === 'none' ? pageLines(screen) : Math.max(1, page - 3);
   const { log } = screen.view.getState();
@@ -90,5 +90,6 @@ export function pageSize(screen: Screen): number {
   if ((focus === 'log' || focus === 'logs') && log.wrap) {
     return Math.max(1, screen.reader.page(log, screen.logSize()).places.length - 1);
   }
-  return Math.max(1, (focus === 'table' ? table : panes) - keptLines[focus === 'logs' ? 'log' : focus]);
+  const pane = focus === 'logs' ? 'log' : focus;
+  return Math.max(1, { table, services: card, log: logRows }[pane] - keptLines[pane]);
 }

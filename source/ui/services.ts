@@ -3,6 +3,7 @@ import { errorOf, isNotAllowed } from '../domain/loaded.ts';
 import type { NodeRecord, Service } from '../domain/node.ts';
 import { memoize } from '../state/selectors.ts';
 import { clockTime } from '../views/words.ts';
+import type { Tone } from './text/lines.ts';
 
 /** `over`: finished, or not needed on this node. */
 type Standing = 'up' | 'down' | 'over';
@@ -33,6 +34,12 @@ export function serviceIndex(ordered: readonly Service[], chosen: string | null)
     0,
     ordered.findIndex(({ id }) => id === 'kubelet'),
   );
+}
+
+/** Red if it has failed, yellow if it is not up for another reason. */
+export function serviceTone(service: Service): Tone {
+  if (serviceStanding(service) !== 'down') return 'plain';
+  return hasServiceFailed(service) ? 'blocked' : 'warning';
 }
 
 const glyphs = { up: '●', down: '▲', over: '○' } as const;

@@ -2,16 +2,15 @@ import type { Health } from '../domain/health.ts';
 import type { Level } from '../domain/logs/level.ts';
 import type { Tone } from './text/lines.ts';
 
-/** Names of colours. How they look depends on the theme (terminal/theme.ts). */
-export const healthColours: Readonly<Record<Health, string>> = {
-  healthy: 'green',
-  degraded: 'yellow',
-  unhealthy: 'red',
-  unknown: 'gray',
+export const healthTones: Readonly<Record<Health, Tone>> = {
+  healthy: 'passed',
+  degraded: 'warning',
+  unhealthy: 'blocked',
+  unknown: 'dim',
 };
 
 /** For keys, the focus and the open tab. It never says that something is good or bad. */
-export const accent = 'cyan';
+const accent = 'cyan';
 
 /** The background of the selected row, and of nothing else. */
 export const selectedRow = 'blue';
@@ -35,6 +34,7 @@ interface Looks {
   readonly bold?: boolean;
 }
 
+/** These are names of colours. How they look depends on the theme (terminal/theme.ts). */
 export const toneLooks: Readonly<Record<Tone, Looks>> = {
   plain: {},
   bold: { bold: true },

@@ -153,6 +153,9 @@ export function focusOf({ dialog, pane, log, pages }: ViewState): Focus {
   return dialog === 'help' ? 'dialog' : dialog;
 }
 
+/** Whether no page or dialog covers the first screen. */
+export const isFirstScreen = (view: ViewState): boolean => panes.some((pane) => pane === focusOf(view));
+
 /** Index of the selected node in the visible list; the first if it is not in the list. */
 export function cursorIndex(ids: readonly string[], selected: string | null): number {
   return Math.max(0, selected === null ? 0 : ids.indexOf(selected));

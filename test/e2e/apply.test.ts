@@ -63,7 +63,7 @@ it.concurrent('what differs is applied from its page: one node with a reboot, on
   await sees('complete: 2 of 2 nodes configured');
   expect(applied(lab)).toEqual(['staged', 'try', 'no-reboot']);
   key('\x1b');
-  await sees(/NODE +ADDRESS/);
+  await sees(/NODE +HEALTH/);
   key('c');
   await sees('3 nodes: 3 in step');
   expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });

@@ -64,7 +64,7 @@ it('the page does not restart a service that crashes, and leads to its log', asy
   await terminal.waitFor(/intel · kubelet/);
   // It leaves the whole log first.
   terminal.write('q');
-  await terminal.waitFor(/▸ intel +192/);
+  await terminal.waitFor(/^ ▸ intel +▲/m);
   await quit(terminal);
 });
 

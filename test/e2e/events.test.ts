@@ -40,14 +40,14 @@ describe.concurrent('a service that crashes', () => {
     const terminal = lab.view(size);
     await whenHealthy(terminal);
     terminal.write('j');
-    await terminal.waitFor(/^─ intel · services ─/m);
+    await terminal.waitFor(/^─ intel ─/m);
     lab.fault('service-failed:intel');
     await terminal.waitFor(kubeletFailed('intel'));
-    await terminal.waitFor(/^ {3}kubelet +✖ failed · exit code 1/m);
+    await terminal.waitFor(/^ ▲ kubelet failed: exit code 1/m);
     await terminal.waitFor(/ ▲ 1 degraded$/m);
     lab.practice.clearFaults();
     await terminal.waitFor(healthyRow('192.168.1.102'));
-    await terminal.waitFor(/^ {3}kubelet +● running, healthy +<1 min /m);
+    await terminal.waitFor(/^ services +● 11 healthy/m);
     await terminal.waitFor(/ ● healthy$/m);
     await quit(terminal);
   });
@@ -180,7 +180,10 @@ async function whenReadAgain({ calls }: TalosctlProgram, times: number): Promise
 }
 
 /** Of all three nodes: the load is a difference of two readings, so that it comes last. */
-const loads = /ryzen .* \d+ % +\d+ % .*\n.*intel .* \d+ % +\d+ % .*\n.*m1mac .* \d+ % +\d+ % /;
+const loads = (terminal: Terminal): boolean =>
+  /ryzen .* \d+ % .* \d+ % .*\n.*intel .* \d+ % .* \d+ % .*\n.*m1mac .* \d+ % .* \d+ % /.test(
+    terminal.text(),
+  ) && !terminal.text().includes('since boot');
 
 /** The homelab, whose counters of processor time go on (every 30 s since the boot) 15 s from now: once is enough. */
 function countedSoon(): Scenario['nodes'] {

@@ -37,10 +37,11 @@ describe.concurrent('a node that reboots', () => {
     await whenLogShown(terminal, 'intel · kubelet log · following');
     const reboot = rebootOf(lab, '192.168.1.102');
     reboot.begins();
-    await terminal.waitFor(/intel .*▲ stage rebooting +rebooting /);
+    await terminal.waitFor(/intel .*▲ stage rebooting /);
     reboot.goesAway();
-    await terminal.waitFor(/^ {5}dial tcp 192\.168\.1\.102:50000: connect: no route to host · since /m);
     await terminal.waitFor(/intel .*✖ not responding /);
+    terminal.write('\x1b');
+    await terminal.waitFor(/^ ✖ dial tcp 192\.168\.1\.102:50000: connect: no route to host · since /m);
     await terminal.waitFor(/ ✖ 1 unhealthy$/m);
     await terminal.waitFor(/ ✖ no answer from 192\.168\.1\.102; trying again$/m);
     reboot.isBack();
@@ -72,12 +73,8 @@ describe.concurrent('a node that is away from the start', () => {
       const others = addresses.filter((address) => address !== node);
       for (const address of others) await terminal.waitFor(healthyRow(address));
       await terminal.waitFor(new RegExp(`${node} .*✖ not responding`));
-      // Right below its row.
-      await terminal.waitFor(() => {
-        const rows = terminal.screen();
-        const row = rows.findIndex((line) => line.includes(` ${node} `) && line.includes('✖ not responding'));
-        return rows[row + 1]?.includes(error) === true;
-      });
+      // It is selected, and its card has the error.
+      await terminal.waitFor(new RegExp(`^ ▸ .*${node} [^]*^ ✖ .*${error}`, 'm'));
       await terminal.waitFor(/etcd 2\/3, tolerates 0 +✖ 1 unhealthy *$/m);
       await terminal.waitFor(/▲ etcd member \S+ is not responding/);
       for (const address of others) expect(terminal.text()).toMatch(healthyRow(address));
@@ -100,7 +97,7 @@ describe.concurrent('a node that goes down while it is watched', () => {
     lab.practice.applyFault({ name: 'node-down', node: 'm1mac' });
     await terminal.waitFor(/m1mac +192\.168\.1\.103 +control plane +✖ not responding .*v1\.13\.1 .* 11\/11 /);
     await terminal.waitFor(
-      /^ {5}dial tcp 192\.168\.1\.103:50000: connect: no route to host · since \d\d:\d\d/m,
+      /^ ✖ dial tcp 192\.168\.1\.103:50000: connect: no route to host · since \d\d:\d\d/m,
     );
     lab.practice.clearFaults();
     await terminal.waitFor(healthyRow('192.168.1.103'));
@@ -123,10 +120,10 @@ describe.concurrent('a node that goes down while it is watched', () => {
 
   it.concurrent.each([
     ['service-failed', /m1mac .*▲ kubelet failed.* 10\/11 /],
-    ['not-ready', /m1mac .*▲ not ready in Kubernetes/],
-    ['cordoned', /m1mac .*● healthy .*Ready, cordoned/],
-    ['etcd-alarm', /▲ etcd alarm NOSPACE on m1mac[\s\S]*m1mac .*member NOSPACE/],
-    ['etcd-learner', /▲ etcd member m1mac is a learner[\s\S]*m1mac .*learner/],
+    ['not-ready', /m1mac .*▲ NotReady/],
+    ['cordoned', /m1mac .*● healthy cordoned/],
+    ['etcd-alarm', /m1mac .*NOSPACE[\s\S]*▲ etcd alarm NOSPACE on m1mac/],
+    ['etcd-learner', /m1mac .*learner[\s\S]*▲ etcd member m1mac is a learner/],
   ])('%s is seen, and seen to end', async (name, shown) => {
     const lab = openLab({ poll });
     const terminal = lab.view(size);
@@ -166,7 +163,7 @@ describe.concurrent('an expired certificate', () => {
   it.concurrent('is told with the command that renews it, whole also at 80 columns', async () => {
     const terminal = openLab({ faults: ['certificate-expired'], poll }).view();
     await waitForScreen(terminal, /^ ✖ remote error: tls: expired certificate/m);
-    await terminal.waitFor(/192\.168\.1\.101 .*○ certificate expired/);
+    await terminal.waitFor(/192\.168\.1\.101 .*○ certificate exp/);
     terminal.write('\r');
     const { hint } = classify('remote error: tls: expired certificate');
     expect(hint).toContain('talos-tui talosconfig');
@@ -226,14 +223,14 @@ describe.concurrent('--demo', () => {
     terminal.write('jjjjjj\r');
     await terminal.waitFor(/^ ▸ \[x\] cordoned /m);
     terminal.write('\x1b');
-    await terminal.waitFor(/intel .*● healthy .*Ready, cordoned/);
-    expect(terminal.text().match(/cordoned/g)).toHaveLength(1);
+    await terminal.waitFor(/intel .*● healthy cordoned/);
+    expect(terminal.text().match(/healthy cordoned/g)).toHaveLength(1);
     terminal.write('F');
     await terminal.waitFor(/^ {3}\[x\] cordoned /m);
     terminal.write('jjjjjj ');
     await terminal.waitFor(/^ ▸ \[ \] cordoned /m);
     terminal.write('F');
-    await terminal.waitFor(/intel .*● healthy .*Ready {2}/);
+    await terminal.waitFor(/intel .*● healthy {2}/);
     await terminal.waitFor(() => !terminal.text().includes('cordoned'));
     await quit(terminal);
   });

@@ -26,6 +26,10 @@ describe('a fleet of 500 nodes', () => {
     const lab = openLab({ scenario: fleetScenario(500, Date.now()), faults, poll: {} });
     const terminal = lab.view({ columns: 150, rows: 40 });
     await terminal.waitFor(/^ fleet · 500 nodes · .* ✖ 1 unhealthy {3}▲ 2 degraded$/m);
+    // The worst node is selected, until the user selects one.
+    await terminal.waitFor(() => selectedNode(terminal) === 'worker-404');
+    terminal.write('g');
+    await terminal.waitFor(() => selectedNode(terminal) === 'control-1');
     const [first, second] = names(terminal);
     expect([first, second]).toEqual(['control-1', 'control-2']);
     terminal.write('j');
@@ -33,7 +37,7 @@ describe('a fleet of 500 nodes', () => {
 
     // By health: who is not well comes first.
     terminal.write('s');
-    await terminal.waitFor(/^─ by health · 1–\d+ of 500 ─/m);
+    await terminal.waitFor(/ by health · 1–\d+ of 500$/m);
     expect(names(terminal).slice(0, 5)).toEqual([
       'worker-404',
       'worker-117',
@@ -45,28 +49,28 @@ describe('a fleet of 500 nodes', () => {
 
     // The other way round: it is still selected, and on the screen.
     terminal.write('S');
-    await terminal.waitFor(/^─ by health, reversed · \d+–\d+ of 500 ─/m);
+    await terminal.waitFor(/ by health, reversed · \d+–\d+ of 500$/m);
     expect(selectedNode(terminal)).toBe('control-2');
     terminal.write('G');
     await terminal.waitFor(() => selectedNode(terminal) === 'worker-404');
     expect(names(terminal).slice(-3).toSorted()).toEqual(['worker-117', 'worker-233', 'worker-404']);
 
     terminal.write('S');
-    await terminal.waitFor(/^─ by health · 1–\d+ of 500 ─/m);
+    await terminal.waitFor(/ by health · 1–\d+ of 500$/m);
     expect(selectedNode(terminal)).toBe('worker-404');
 
     // Within the order, the filter; it goes into reasons, too.
     terminal.write('/worker-23\r');
-    await terminal.waitFor(/^─ by health · 10 shown, 500 total ─/m);
+    await terminal.waitFor(/ by health · 10 shown, 500 total$/m);
     expect(names(terminal)).toHaveLength(10);
     expect(names(terminal)[0]).toBe('worker-233');
     terminal.write('\x1b');
-    await terminal.waitFor(/^─ by health · 1–\d+ of 500 ─/m);
+    await terminal.waitFor(/ by health · 1–\d+ of 500$/m);
     terminal.write('/kubelet\r');
-    await terminal.waitFor(/^─ by health · 1 shown, 500 total ─/m);
+    await terminal.waitFor(/ by health · 1 shown, 500 total$/m);
     expect(names(terminal)).toEqual(['worker-117']);
     terminal.write('\x1b');
-    await terminal.waitFor(/^─ by health · 1–\d+ of 500 ─/m);
+    await terminal.waitFor(/ by health · 1–\d+ of 500$/m);
     expect(names(terminal)[0]).toBe('worker-404');
 
     // A change is put in its place while one looks.

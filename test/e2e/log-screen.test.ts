@@ -195,18 +195,15 @@ describe.concurrent('the log page', () => {
     await terminal.waitForExit();
   });
 
-  it.concurrent('shows hostile lines as harmless text, with every column in its place', async () => {
+  it.concurrent('shows hostile lines as harmless text, each in its own row', async () => {
     const lab = openLab({ scenario: { life: true }, faults: ['garbage'] });
     const terminal = lab.view(size);
-    await terminal.waitFor(/┬─ .* log · following/);
+    await terminal.waitFor(/^─ .* log · following/m);
     await terminal.waitFor('日本語');
     await terminal.waitFor(/owned|alt screen/);
     const rows = terminal.screen();
-    const top = rows.findIndex((row) => row.includes('┬─'));
-    const column = (rows[top] ?? '').indexOf('┬');
-    for (let row = top + 1; row < rows.length - 1; row++) {
-      expect(terminal.cell(column, row)?.text).toBe('│');
-    }
+    expect(rows[0]).toMatch(/^ homelab /);
+    expect(rows.at(-1)).toMatch(/q quit$/);
     const raw = terminal.raw();
     expect(raw.replace(backgroundQuestion, '')).not.toMatch(/\x1b\]/);
     expect(raw.match(/\x1b\[\?1049h/g)).toHaveLength(1);

@@ -41,7 +41,7 @@ describe.concurrent('the log pane', () => {
     );
     // Back in the nodes, the service is still the one that was chosen.
     terminal.write('\x1b');
-    await terminal.waitFor(/^─ intel · services ─/m);
+    await terminal.waitFor(/^─ intel ─/m);
     terminal.write('k');
     await whenLogShown(terminal, 'ryzen · containerd log · following');
     await quit(terminal);

@@ -80,7 +80,7 @@ async function endTalosctl(run: RunDriver): Promise<void> {
 /** From the report back to the nodes. */
 async function backToTable(run: RunDriver): Promise<void> {
   run.key(escapeKey);
-  await run.sees(/NODE +ADDRESS/);
+  await run.sees(/NODE +HEALTH/);
 }
 
 /** The nodes for which this was started, in order. */

@@ -3,7 +3,7 @@ import { afterAll, describe, expect, it, vi } from 'vitest';
 import { backgroundQuestion } from '../../source/terminal/questions.ts';
 import { displayWidth } from '../../source/text/width.ts';
 import { closeLabs, openLab } from '../helpers/lab.ts';
-import { quit } from '../helpers/live-view.ts';
+import { logPane, quit } from '../helpers/live-view.ts';
 import { programPath } from '../helpers/program.ts';
 import { openTerminal, type Terminal } from '../helpers/pty.ts';
 import { waitForScreen } from '../helpers/terminal-state.ts';
@@ -76,22 +76,18 @@ describe.concurrent('the environment', () => {
   });
 });
 
-/**
- * The screen without what differs from program to program: the log's lines, the load (read twice by then, or once),
- * and the endpoint.
- */
+/** The screen without what differs from program to program: the log's lines, what is measured, and the endpoint. */
 function lasting(terminal: Terminal): readonly string[] {
   const screen = terminal.screen();
-  const titles = screen.findIndex((line) => line.includes(' log · following '));
-  const left = (screen[titles] ?? '').indexOf('┬') + 1;
+  const loads = screen[1]?.indexOf(' CPU');
+  const card = screen.findIndex((line) => line.includes('┬'));
+  const log = screen.findIndex((line) => line.includes(' log · following '));
   return screen.map((line, row) => {
-    const isLog = left > 0 && row > titles && row < screen.length - 1;
-    const text = line
-      .replace(/.{4}(?= {2,}\d+ % {2,}\d+ d$)/, '')
-      .replace(/via \S+ */, '')
-      // How much of a flood came before the screen did.
-      .replace(/ log · following .*/, ' log · following');
-    return isLog ? line.slice(0, left) : text;
+    if (row > 1 && row < card) return line.slice(0, loads);
+    if (row > card && row < log) return `${line.indexOf('│')}`;
+    if (row > log && row < screen.length - 1) return '';
+    // How much of a flood came before the screen did.
+    return line.replace(/via \S+ */, '').replace(/ log · following .*/, ' log · following');
   });
 }
 
@@ -111,11 +107,8 @@ describe.concurrent('a resize', () => {
     await fresh.waitFor('etcd 3/3');
     await vi.waitFor(() => expect(lasting(terminal)).toEqual(lasting(fresh)), { timeout: 60_000 });
     // Nor is there anything of another size in the log.
-    const log = terminal
-      .screen()
-      .filter((line) => line.includes('│'))
-      .map((line) => line.split('│')[1]);
-    for (const line of log.slice(0, -1)) expect(line).toMatch(/^( \d\d:\d\d:\d\d E .*…)?$/);
+    for (const line of logPane(terminal)?.lines.slice(0, -1) ?? [])
+      expect(line).toMatch(/^\d\d:\d\d:\d\d\S* E .*…$/);
     await quit(fresh);
     await quit(terminal);
   });
@@ -139,7 +132,6 @@ describe.concurrent('hostile host names', () => {
   it.concurrent('cannot write to the terminal, and stay in their column', async () => {
     const terminal = openLab({ faults: ['garbage'] }).view({ columns: 100, rows: 30 });
     const names = ['ryzen ryzen', 'intel intel', 'm1mac m1mac'];
-    // One that is waited for has a line below its row.
     const healthy = new RegExp(names.map((name) => `${name} .*● healthy.*\n`).join('.{3}'));
     await waitForScreen(terminal, healthy);
     terminal.write('j\r');
@@ -149,11 +141,11 @@ describe.concurrent('hostile host names', () => {
     await terminal.waitFor(healthy);
     const screen = terminal.screen();
     expect(screen[1]).toMatch(/^ {3}NODE/);
-    const at = screen[1]?.indexOf('ADDRESS') ?? -1;
+    const at = screen[1]?.indexOf('HEALTH') ?? -1;
     for (const [index, name] of names.entries()) {
       const row = screen[2 + index] ?? '';
       expect(row.slice(3, 3 + name.length)).toBe(name);
-      expect(row.slice(at)).toMatch(/^192\.168\.1\.10\d /);
+      expect(row.slice(at)).toMatch(/^● healthy /);
     }
     for (const line of screen) expect(displayWidth(line)).toBeLessThanOrEqual(100);
     // Neither a window title nor a hyperlink, a bell, a screen cleared by them, nor a turned direction.

@@ -35,8 +35,6 @@ describe.concurrent.each(sizes)('at %i×%i', (columns, rows) => {
     const terminal = await openView({ columns, rows });
     await terminal.waitFor(/etcd 3\/3, tolerates 1/);
     await terminal.waitFor(/^ homelab .*● healthy *$/m);
-    // A slow answer has a line of its own below its node, on a machine that is busy.
-    await terminal.waitFor(() => !terminal.screen().some((line) => line.includes('waiting for a response')));
     const screen = terminal.screen();
     expect(screen).toHaveLength(rows);
     expect(screen[0]).toMatch(/^ homelab · 3 nodes.* etcd 3\/3, tolerates 1 +● healthy$/);
@@ -184,22 +182,18 @@ describe.concurrent('on a narrow terminal', () => {
     await quit(terminal);
   });
 
-  it.concurrent('of 80×24 the table stays, with one pane below', async () => {
+  it.concurrent('of 80×24 table and log stay, and the services unfold between them', async () => {
     const terminal = openLab().view({ columns: 80, rows: 24 });
     await waitForScreen(terminal, /m1mac .*● healthy/);
-    const hasTable = () => /^ {3}NODE .*HEALTH/.test(terminal.screen()[1] ?? '');
-    await terminal.waitFor(/^─ ryzen · services ─+$/m);
-    expect(logPane(terminal)).toBeNull();
+    await terminal.waitFor(/^ services +● 11 healthy: apid, /m);
+    await whenLogShown(terminal, 'ryzen · kubelet log · following');
     terminal.write('\t');
     await terminal.waitFor(/^─ ▸ ryzen · services ─+$/m);
-    expect(hasTable()).toBe(true);
+    expect(terminal.screen()[1]).toMatch(/^ {3}NODE .*HEALTH/);
+    expect(logPane(terminal)).not.toBeNull();
     terminal.write('\t');
     await whenLogShown(terminal, '▸ ryzen · kubelet log · following');
-    expect(hasTable()).toBe(true);
     expect(terminal.text()).not.toContain('· services');
-    terminal.write('\x1b');
-    await terminal.waitFor(/^─ ryzen · services ─+$/m);
-    expect(logPane(terminal)).toBeNull();
     await quit(terminal);
   });
 });

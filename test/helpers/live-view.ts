@@ -31,11 +31,13 @@ export function selectedNode(terminal: Terminal): string | null {
   return /^ ▸ (\S+)/m.exec(terminal.text())?.[1] ?? null;
 }
 
-/** Goes down to the node. */
+/** Goes to the node. The selection may be below it, on a node with a problem. */
 export async function selectNode(terminal: Terminal, name: string): Promise<void> {
   for (let presses = 0; presses < 3 && selectedNode(terminal) !== name; presses++) {
     const before = selectedNode(terminal);
-    terminal.write('j');
+    const rowOf = (node: string | null) =>
+      terminal.screen().findIndex((line) => line.slice(3).startsWith(`${node} `));
+    terminal.write(rowOf(name) >= 0 && rowOf(name) < rowOf(before) ? 'k' : 'j');
     await terminal.waitFor(() => selectedNode(terminal) !== before);
   }
   expect(selectedNode(terminal)).toBe(name);
@@ -58,13 +60,12 @@ export interface PaneOnScreen {
 /** The log pane as it is on the screen; null where it is not. */
 export function logPane(terminal: Terminal): PaneOnScreen | null {
   const screen = terminal.screen();
-  const row = screen.findIndex((line) => /(?:^|┬)─ .* log · /.test(line));
+  const row = screen.findIndex((line) => /^─ .* log · /.test(line));
   if (row < 0) return null;
   const rule = screen[row] ?? '';
-  const left = rule.indexOf('┬') + 1;
-  const lines = screen.slice(row + 1, -1).map((line) => line.slice(left).trim());
+  const lines = screen.slice(row + 1, -1).map((line) => line.trim());
   const length = lines.findLastIndex((line) => line !== '') + 1;
-  return { title: rule.slice(left).replace(/^─+ | ─+$/g, ''), lines: lines.slice(0, length) };
+  return { title: rule.replace(/^─+ | [─┴]+$/g, ''), lines: lines.slice(0, length) };
 }
 
 /** The newest line of the log that is shown; null while there is none. */

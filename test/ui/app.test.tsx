@@ -64,18 +64,19 @@ describe('the screen at other sizes', () => {
     const { lastFrame } = await renderApp(wide, { columns: 140, rows: 20 });
     const ends = lastFrame()
       .split('\n')
-      .filter((line) => /Ready/.test(line))
-      .map((line) => displayWidth(line.slice(0, line.indexOf('Ready'))));
+      .filter((line) => /leader/.test(line))
+      .map((line) => displayWidth(line.slice(0, line.indexOf('leader'))));
     expect(new Set(ends).size).toBe(1);
     expect(ends).toHaveLength(2);
   });
 });
 
 describe('a node without an answer', () => {
-  it('keeps its row, with the error below it', async () => {
-    const { lastFrame } = await renderApp(degraded);
+  it('keeps its row, with the error on its card', async () => {
+    const { lastFrame, press } = await renderApp(degraded);
+    await press('G');
     expect(lastFrame()).toMatch(/m1mac .* ✖ not responding .*v1\.13\.1/);
-    expect(lastFrame()).toMatch(/no route to host · since \d\d:\d\d/);
+    expect(lastFrame()).toMatch(/✖ dial tcp .*no route to host · since/);
   });
 
   it('is unknown before its first answer, and says what it waits for', async () => {
@@ -85,10 +86,11 @@ describe('a node without an answer', () => {
       error: { kind: 'timeout', message: 'no answer yet', hint: null },
       since: readAt,
     } as const;
-    const { lastFrame } = await renderApp(
+    const { lastFrame, press } = await renderApp(
       clusterOf([homelabNode('ryzen'), makeNode('192.168.1.103', { machineStatus: loading }, { contact })]),
     );
     expect(lastFrame()).toContain('○ no answer yet');
+    await press('G');
     expect(lastFrame()).toMatch(/waiting for a response since \d\d:\d\d/);
   });
 });
@@ -128,7 +130,7 @@ describe('keys', () => {
     expect(lastFrame()).toContain('kubelet failed: exit code 1');
     expect(lastFrame()).toContain('▸1 overview');
     await press('\u001b');
-    expect(lastFrame()).toContain('ADDRESS');
+    expect(lastFrame()).toContain('SERVICES');
   });
 
   it('filter as is typed; the field takes every key; Esc ends it', async () => {

@@ -7,20 +7,20 @@ const picture = {
   nodes: ['192.168.1.101', '192.168.1.102'],
   remembered: { '192.168.1.101': { hostname: 'ryzen', role: 'controlplane', at: 0 } },
   states: new Map(),
-  now: 3 * 3_600_000,
   columns: 80,
   rows: 24,
   colours: false,
 } as const;
+const heading = '   NODE           HEALTH              TALOS     SERVICES  ETCD       CPU   MEM';
 const running = { stage: 'running', ready: true };
 
 describe('the first picture', () => {
-  it('names the nodes as they were called the last time, with the age of that', () => {
+  it('names the nodes as they were called the last time', () => {
     expect(firstPicture(picture).split('\n')).toEqual([
       ' homelab · 2 nodes · connecting',
-      '   NODE           ADDRESS        ROLE           HEALTH  AGE',
-      '   ryzen          192.168.1.101  control plane  –       3 h',
-      '   192.168.1.102  192.168.1.102  –              –',
+      heading,
+      '   ryzen          –',
+      '   192.168.1.102  –',
     ]);
   });
 
@@ -31,9 +31,9 @@ describe('the first picture', () => {
     ]);
     expect(firstPicture({ ...picture, states }).split('\n')).toEqual([
       ' homelab · 2 nodes · loading',
-      '   NODE           ADDRESS        ROLE           HEALTH     AGE',
-      '   ryzen          192.168.1.101  control plane  ● ready    3 h',
-      '   192.168.1.102  192.168.1.102  –              ▲ booting',
+      heading,
+      '   ryzen          ● ready',
+      '   192.168.1.102  ▲ booting',
     ]);
     const notReady = new Map([['192.168.1.101', { ...running, ready: false }]]);
     expect(firstPicture({ ...picture, states: notReady })).toContain('▲ not ready');

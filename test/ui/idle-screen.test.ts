@@ -16,13 +16,12 @@ it('says the same for ten minutes in which nothing changes, though everything is
   const lab = startLab({ poll: standardPoll });
   const texts = (): string => {
     const state = lab.state();
-    const { cells, below } = tableContent(state, { filter: '', sort: listedOrder }, 120, noDrift);
+    const { cells } = tableContent(state, { filter: '', sort: listedOrder }, 120, noDrift);
     const services = Object.values(state.nodes.byId).flatMap((node) => lastValue(node.facts.services) ?? []);
     return JSON.stringify({
       header: headerTexts(state),
       notice: noticeOf(state, [], null),
       cells,
-      below,
       services: services.map((one) => [stateText(one, 80), timeSince(one.changedAt, state.clock)]),
     });
   };

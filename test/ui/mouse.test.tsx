@@ -84,6 +84,7 @@ describe('the panes', () => {
 
   it('get the keys with a click, and a selected service shows its log', async () => {
     const { app, click } = await openMouse(size);
+    await click('3 healthy');
     await click('  apid');
     expect(app.lastFrame()).toMatch(/^ ▸ apid/m);
     expect(app.lastFrame()).toContain('ryzen · apid log');
@@ -94,7 +95,7 @@ describe('the panes', () => {
 
   it('share the lines as the line between them is dragged, within their limits', async () => {
     const { app, send, placeOf } = await openMouse(size, many);
-    const line = () => placeOf('· services').row;
+    const line = () => placeOf('─ ryzen').row;
     const before = line();
     const dragTo = (row: number) =>
       send(

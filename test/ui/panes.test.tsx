@@ -51,7 +51,7 @@ const logLines = (from: number, to: number) =>
   });
 
 /** The titles of the panes on the screen. */
-const titles = (frame: AppFrame) => /^─.*(?:services|log).*$/m.exec(frame.lastFrame())?.[0] ?? '';
+const titles = (frame: AppFrame) => (frame.lastFrame().match(/^─.*$/gm) ?? []).join('\n');
 
 describe('panes', () => {
   async function open(focus: string, size: Size): Promise<AppFrame> {
@@ -94,13 +94,13 @@ describe('the focus', () => {
     const app = await renderApp(healthy);
     expect(titles(app)).not.toContain('▸');
     await app.press('\t');
-    expect(titles(app)).toMatch(/^─ ▸ ryzen · services ─+┬─ ryzen · kubelet log · opening ─/);
+    expect(titles(app)).toMatch(/^─ ▸ ryzen · services ─+┬.*\n─ ryzen · kubelet log · opening ─/);
     await app.press('\t');
-    expect(titles(app)).toMatch(/^─ ryzen · services ─+┬─ ▸ ryzen · kubelet log/);
+    expect(titles(app)).toMatch(/^─ ryzen ─+┬.*\n─ ▸ ryzen · kubelet log/);
     await app.press('\t');
     expect(titles(app)).not.toContain('▸');
     await app.press('\u001b[Z');
-    expect(titles(app)).toMatch(/┬─ ▸ ryzen · kubelet log/);
+    expect(titles(app)).toMatch(/^─ ▸ ryzen · kubelet log/m);
     await app.press('\u001b');
     expect(titles(app)).not.toContain('▸');
     expect(app.screen.view.getState().pane).toBe('table');
@@ -127,7 +127,7 @@ describe('the focus', () => {
 
   it('decides what a small terminal shows', async () => {
     const app = await renderApp(healthy, { columns: 60, rows: 15 });
-    expect(app.lastFrame()).not.toContain('services');
+    expect(app.lastFrame()).not.toContain('· services');
     await app.press('\t');
     expect(app.lastFrame()).toContain('─ ▸ ryzen · services');
     expect(app.lastFrame()).not.toContain('NODE');
@@ -140,10 +140,11 @@ describe('the focus', () => {
 
 describe('the services', () => {
   it('stand with what is not up first, the rest as listed, each with its age', async () => {
-    const { lastFrame } = await renderApp(degraded, { columns: 120 });
+    const { lastFrame, press } = await renderApp(degraded, { columns: 60 });
+    await press('\t');
     const rows = lastFrame()
       .split('\n')
-      .flatMap((line) => /^ {3}(\w+) +([●▲✖○].*?) *│/.exec(line)?.slice(1) ?? [])
+      .flatMap((line) => /^ [ ▸] (\w+) {2,}([●▲✖○] (?:run|fail|fin).*?) *$/.exec(line)?.slice(1) ?? [])
       .map((text) => text.replaceAll(/ +/g, ' '));
     expect(rows).toEqual([
       ...['kubelet', '✖ failed · exit code 1 <1 min'],
@@ -156,7 +157,8 @@ describe('the services', () => {
   });
 
   it('age with the one clock, coarsely', async () => {
-    const { lastFrame, show, waitFor } = await renderApp(healthy);
+    const { lastFrame, show, waitFor, press } = await renderApp(healthy);
+    await press('\t');
     expect(lastFrame()).toMatch(/kubelet .* 2 min/);
     show({ ...healthy, clock: readAt + 60_000 });
     await waitFor(/kubelet .* 2 min/);
@@ -168,12 +170,13 @@ describe('the services', () => {
       columns: 80,
       rows: 20,
     });
-    expect(lastFrame()).toContain('ryzen · services · 1–15 of 30');
-    await press('\tG');
-    expect(lastFrame()).toContain('services · 16–30 of 30');
+    await press('\t');
+    expect(lastFrame()).toContain('ryzen · services · 1–10 of 30');
+    await press('G');
+    expect(lastFrame()).toContain('services · 21–30 of 30');
     expect(lastFrame()).toContain('▸ service-29');
     await press('\u0015');
-    expect(lastFrame()).toContain('▸ service-15');
+    expect(lastFrame()).toContain('▸ service-20');
   });
 
   it.each([
@@ -205,7 +208,9 @@ describe('the services', () => {
       }),
     ],
   ])('say “%s”', async (notice, node) => {
-    const { lastFrame } = await renderApp(clusterOf([node]), { columns: 90, rows: 30 });
+    const { lastFrame, press } = await renderApp(clusterOf([node]), { columns: 90, rows: 30 });
+    expect(lastFrame()).toContain(`services  ${notice}`);
+    await press('\t');
     expect(lastFrame()).toMatch(new RegExp(`^ {3}${notice} *$`, 'm'));
   });
 });
@@ -240,7 +245,7 @@ describe('the log that is wanted', () => {
     expect(logs.at(-1)).toBe('none');
   });
 
-  it('stays the same while services of its node go and come; on the next node the one that is down is wanted', async () => {
+  it('stays the same while services of the node that the user selected go and come; on the next node the one that is down is wanted', async () => {
     const { logs, show, press } = await renderApp(healthy);
     const down = (name: 'ryzen' | 'intel') => {
       const node = homelabNode(name);
@@ -249,7 +254,7 @@ describe('the log that is wanted', () => {
       );
       return homelabNode(name, { services });
     };
-    expect(logs).toEqual(['192.168.1.101 kubelet']);
+    await press('g');
     show(clusterOf([down('ryzen'), down('intel')]));
     expect(logs).toEqual(['192.168.1.101 kubelet']);
     await press('j');
@@ -257,7 +262,7 @@ describe('the log that is wanted', () => {
   });
 
   it('is none while it cannot be seen', async () => {
-    const { logs, press } = await renderApp(healthy, { columns: 80, rows: 24 });
+    const { logs, press } = await renderApp(healthy, { columns: 60, rows: 15 });
     expect(logs).toEqual([]);
     await press('l');
     expect(logs).toEqual(['192.168.1.101 kubelet']);
@@ -282,7 +287,7 @@ describe('the log that is wanted', () => {
   it('Enter on a service leads to it', async () => {
     const app = await renderApp(healthy, { columns: 80, rows: 24 });
     await app.press('\tk\r');
-    expect(app.logs).toEqual(['192.168.1.101 udevd']);
+    expect(app.logs.at(-1)).toBe('192.168.1.101 udevd');
     expect(titles(app)).toContain('▸ ryzen · udevd log');
   });
 });
@@ -291,12 +296,12 @@ describe('the log that is wanted', () => {
 const shownLines = (app: AppFrame): readonly string[] => {
   const rows = app.lastFrame().split('\n');
   const title = rows.findIndex((row) => /kubelet log · /.test(row));
-  return rows.slice(title + 1, -1).map((row) => `${row.slice(row.indexOf('│') + 2).trim()} `);
+  return rows.slice(title + 1, -1).map((row) => `${row.slice(1).trim()} `);
 };
 
 describe('the log', () => {
   const open = async (lines: readonly string[]) => {
-    const app = await renderApp(healthy, { columns: 120, rows: 20 });
+    const app = await renderApp(healthy, { columns: 120, rows: 26 });
     app.showLines(kubelet, lines);
     await app.press('l');
     return app;
@@ -338,7 +343,7 @@ describe('the log', () => {
     app.showLines(kubelet, logLines(51, 2000));
     await app.waitFor(/· [\d,]+ oldest dropped/);
     expect(shownLines(app)[0]).not.toContain('podUID="1"');
-    expect(shownLines(app)).toHaveLength(13);
+    expect(shownLines(app)).toHaveLength(7);
   });
 
   it('follows again when another log is shown', async () => {
@@ -390,10 +395,10 @@ describe('the share of the table', () => {
     const most = shown();
     await press('+');
     expect(shown()).toBe(most);
-    expect(lastFrame()).toContain('worker-0 · services');
+    expect(lastFrame()).toContain('worker-0 · kubelet log');
     await press('-'.repeat(20));
     expect(shown()).toBe(2);
-    expect(lastFrame()).toContain('worker-0 · services');
+    expect(lastFrame()).toContain('worker-0 · kubelet log');
   });
 
   it('a table that needs less than its share moves at the first press', async () => {
@@ -405,12 +410,12 @@ describe('the share of the table', () => {
       app
         .lastFrame()
         .split('\n')
-        .findIndex((text) => text.includes('· services'));
-    expect(line()).toBe(12);
+        .findIndex((text) => text.startsWith('─ worker-0 ─'));
+    expect(line()).toBe(13);
     await app.press('+');
-    expect(line()).toBe(12);
+    expect(line()).toBe(13);
     await app.press('-');
-    expect(line()).toBeLessThan(12);
+    expect(line()).toBeLessThan(13);
     expectPicture(app.lastFrame(), { columns: 120, rows: 40 });
   });
 });

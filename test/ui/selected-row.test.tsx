@@ -23,7 +23,7 @@ const services = ['apid', 'etcd', 'kubelet'].map(
 );
 const homelab = clusterOf([homelabNode('ryzen', { services }), homelabNode('intel', { services })]);
 
-const inBar = /\x1b\[44m([^\x1b]*|\x1b\[(?!49m)[\d;]*m)*/g;
+const inBar = /\x1b\[4[45]m([^\x1b]*|\x1b\[(?!49m)[\d;]*m)*/g;
 const withoutStyles = (text: string): string => text.replace(/\x1b\[[\d;]*m/g, '');
 
 /** What stands in the bar of each row that has one. */

@@ -16,7 +16,7 @@ const homelab = clusterOf([
 const rowsOf = ({ lastFrame }: AppFrame) =>
   lastFrame()
     .split('\n')
-    .flatMap((line) => /^ [ ▸] (\S+) +192\.168/.exec(line)?.[1] ?? []);
+    .flatMap((line) => /^ [ ▸] (\S+) +[●✖] /.exec(line)?.[1] ?? []);
 const selectedOf = ({ lastFrame }: AppFrame) => /▸ (\S+)/.exec(lastFrame())?.[1];
 
 describe('sorting', () => {
@@ -26,11 +26,11 @@ describe('sorting', () => {
     await app.press('s');
     expect(rowsOf(app)).toEqual(['m1mac', 'ryzen', 'intel']);
     expect(app.lastFrame()).toMatch(/HEALTH ▼/);
-    expect(app.lastFrame()).toMatch(/^─ by health ─/m);
+    expect(app.lastFrame()).toMatch(/ by health *$/m);
     await app.press('S');
     expect(rowsOf(app)).toEqual(['ryzen', 'intel', 'm1mac']);
     expect(app.lastFrame()).toMatch(/HEALTH ▲/);
-    expect(app.lastFrame()).toMatch(/^─ by health, reversed ─/m);
+    expect(app.lastFrame()).toMatch(/ by health, reversed *$/m);
     await app.press('s');
     expect(rowsOf(app)).toEqual(['intel', 'm1mac', 'ryzen']);
     expect(app.lastFrame()).toMatch(/NODE ▲/);
@@ -61,19 +61,19 @@ describe('sorting', () => {
   it('and filtering find what one looks for in a fleet', async () => {
     const app = await renderApp(clusterOf(fleet(500)));
     await app.press('s');
-    expect(app.lastFrame()).toMatch(/worker-8 .*▲ not ready in Kubernetes/);
+    expect(app.lastFrame()).toMatch(/worker-8 .*▲ NotReady/);
     await app.press('/');
     await app.press('degraded');
     await app.press('\r');
     expect(app.lastFrame()).toContain('by health · 1–');
     expect(app.lastFrame()).toContain('of 49 shown, 500 total');
     await app.press('sss');
-    expect(app.lastFrame()).toContain('CPU ▼');
+    expect(app.lastFrame()).toContain('CPU▼');
     await app.press('G');
     expect(selectedOf(app)).toBe('worker-398');
     await app.press('sss\u001b');
     expect(selectedOf(app)).toBe('worker-398');
-    expect(app.lastFrame()).not.toContain('CPU ▼');
+    expect(app.lastFrame()).not.toContain('CPU▼');
   });
 
   it('by health is not proposed once it is done; the filter finds what the table says', async () => {

@@ -19,9 +19,8 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { toWidth } from '../../text/width.ts';
 import { nodeCells, percent } from '../../ui/format/cells.ts';
-import { columnSpaces, contentWidths, placeNodeColumns } from '../../ui/format/columns.ts';
+import { columnSpaces, wholeColumns } from '../../ui/format/columns.ts';
 import { headerTexts } from '../../ui/format/header.ts';
-import { listedOrder } from '../../ui/rows.ts';
 import { releaseLines } from '../../views/releases.ts';
 import { findPlainly, type Output, openPrint } from '../shared/print.ts';
 import { readCluster } from '../shared/read-cluster.ts';
@@ -53,11 +52,7 @@ export function tableOutput(state: ClusterState, now: number): Output {
     const cpu = lastValue(node.facts.cpu);
     return { ...nodeCells(node, surroundings), cpu: percent(cpu && cpuSinceBoot(cpu)) };
   });
-  const placed = placeNodeColumns(
-    contentWidths(rows, listedOrder),
-    Number.POSITIVE_INFINITY,
-    listedOrder,
-  ).map((column) =>
+  const placed = wholeColumns(rows).map((column) =>
     column.name === 'cpu' ? { ...column, title: sinceBoot, width: sinceBoot.length } : column,
   );
   const line = (cell: (column: (typeof placed)[number]) => string): string =>

@@ -15,7 +15,7 @@ export function drawPicture({ terminal, colours }: ViewTerminal, shown: Shown): 
   const { columns, rows } = stdout;
   const context = sanitizeLine(shown.context);
   for (const bytes of [entering, hideCursor]) stdout.write(bytes);
-  stdout.write(firstPicture({ ...shown, context, now: Date.now(), columns, rows, colours }));
+  stdout.write(firstPicture({ ...shown, context, columns, rows, colours }));
 }
 
 /**

@@ -13,12 +13,15 @@ import {
   selectHeader,
   separators,
   upgradePart,
+  withPlanned,
 } from '../format/header.ts';
+import { isAsPlanned, plannedGlyph, usePlannedOutage } from '../overview/planned.ts';
 import { headerWords } from '../run/notices.ts';
 import { useRunWords } from '../run/use-run.ts';
 import type { Screen } from '../screen.ts';
 import { useCluster, useView } from '../stores.tsx';
-import { healthColours } from '../theme.ts';
+import type { Tone } from '../text/lines.ts';
+import { healthTones, toneLooks } from '../theme.ts';
 import { isWizardOpen } from '../upgrade/upgrade-view.ts';
 
 const yellow: readonly PlacedPart['kind'][] = [
@@ -27,15 +30,15 @@ const yellow: readonly PlacedPart['kind'][] = [
   'read-only',
   'role',
   'other health',
-  'upgrade',
-  'action',
-  'marked',
 ];
 
-function colourOf({ kind }: PlacedPart, { health, isAsking }: HeaderContent): { color?: string } {
-  if (kind === 'health') return isAsking ? {} : { color: healthColours[health] };
-  if (kind === 'production') return { color: 'red' };
-  return yellow.includes(kind) ? { color: 'yellow' } : {};
+function toneOf({ kind }: PlacedPart, { health, isAsking }: HeaderContent, isPlanned: boolean): Tone {
+  if (kind === 'health') return isPlanned ? 'accent' : isAsking ? 'plain' : healthTones[health];
+  if (kind === 'production') return 'blocked';
+  if (kind === 'name' || kind === 'practice') return 'bold';
+  if (kind === 'upgrade' || kind === 'action' || kind === 'marked') return 'accent';
+  if (kind === 'jump host lost' || yellow.includes(kind)) return 'warning';
+  return kind === 'endpoint' || kind === 'context' || kind === 'jump host' ? 'dim' : 'plain';
 }
 
 /** The spinner before "asking the nodes", plus a blank. */
@@ -51,6 +54,8 @@ export function Header({ columns, screen }: HeaderProps): ReactElement {
   const content = useCluster(selectHeader);
   const isOpen = useView(isWizardOpen);
   const run = useRunWords(screen.upgrade.run, headerWords);
+  const outage = usePlannedOutage(screen.upgrade.run);
+  const planned = useCluster((state) => (isAsPlanned(state, outage) ? outage : null));
   const marked = useView((view) => view.marked.length);
   const isActionOpen = useView((view) => view.pages.at(-1) === 'action');
   const { subscribe, getState } = screen.everyday.actions;
@@ -59,23 +64,24 @@ export function Header({ columns, screen }: HeaderProps): ReactElement {
   const parts = [
     ...(screen.faults === null ? [] : [practicePart(practiceMark)]),
     ...(marked === 0 ? [] : markedPart(marked)),
-    ...content.parts,
-    ...(isOpen || run === null ? [] : [upgradePart(run)]),
+    ...(planned ? withPlanned(content.parts, `${plannedGlyph} ${planned.words}`) : content.parts),
+    ...(isOpen || planned || run === null ? [] : [upgradePart(run)]),
     ...(isActionOpen || action === null ? [] : [actionPart(action)]),
   ];
   const placed = placeHeader(parts, columns - (content.isAsking ? spinnerWidth : 0));
+  const looksOf = (one: PlacedPart) => toneLooks[toneOf(one, content, planned !== null)];
   const sides = {
     left: placed.filter(({ side }) => side === 'left'),
     right: placed.filter(({ side }) => side === 'right'),
   };
   return (
     <Box width={columns} justifyContent="space-between">
-      <Text bold wrap="truncate">
+      <Text wrap="truncate">
         {' '}
         {sides.left.map((one, index) => (
           <Fragment key={one.kind}>
-            {index === 0 ? '' : separators.left}
-            <Text {...colourOf(one, content)}>{one.text}</Text>
+            <Text dimColor>{index === 0 ? '' : separators.left}</Text>
+            <Text {...looksOf(one)}>{one.text}</Text>
           </Fragment>
         ))}
       </Text>
@@ -88,7 +94,7 @@ export function Header({ columns, screen }: HeaderProps): ReactElement {
                 <Spinner type="dots" />{' '}
               </>
             ) : null}
-            <Text {...colourOf(one, content)}>{one.text}</Text>
+            <Text {...looksOf(one)}>{one.text}</Text>
           </Fragment>
         ))}{' '}
       </Text>

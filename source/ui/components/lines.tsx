@@ -35,17 +35,21 @@ interface RuleProps {
   readonly columns: number;
   /** Marks the pane that has the focus. */
   readonly focused?: boolean;
+  /** The column in which the line between two panes above it ends. */
+  readonly joint?: number | undefined;
 }
 
-export function Rule({ title, columns, focused = false }: RuleProps): ReactElement {
+export function Rule({ title, columns, focused = false, joint }: RuleProps): ReactElement {
   const marked = focused ? `▸ ${title}` : title;
   const text = title === '' ? '' : ` ${clip(marked, Math.max(0, columns - 4))} `;
   const rest = Math.max(0, columns - 1 - displayWidth(text));
+  const at = joint === undefined ? -1 : joint - (columns - rest);
+  const line = at < 0 || at >= rest ? '─'.repeat(rest) : `${'─'.repeat(at)}┴${'─'.repeat(rest - at - 1)}`;
   return (
     <Text wrap="truncate">
       <Text dimColor>─</Text>
       <Text {...toneLooks[focused ? 'accent' : 'plain']}>{text}</Text>
-      <Text dimColor>{'─'.repeat(rest)}</Text>
+      <Text dimColor>{line}</Text>
     </Text>
   );
 }
@@ -73,6 +77,21 @@ export function LineText({
       {line.length === 0 ? ' ' : null}
       <Pieces line={line} />
     </ListRow>
+  );
+}
+
+/** The lines of a pane, with a blank at each edge. */
+export function PaneLines({
+  lines,
+  columns,
+}: {
+  readonly lines: readonly Line[];
+  readonly columns: number;
+}): ReactElement {
+  return (
+    <Box flexDirection="column" width={columns} paddingX={1}>
+      <Lines lines={lines} />
+    </Box>
   );
 }
 

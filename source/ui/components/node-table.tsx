@@ -1,85 +1,67 @@
 import { Box, Text } from 'ink';
-import { memo, type ReactElement, useMemo, useRef, useSyncExternalStore } from 'react';
-import type { DriftState } from '../../domain/drift/drift-state.ts';
-import type { Health } from '../../domain/health.ts';
+import { memo, type ReactElement, useEffect, useMemo, useRef, useSyncExternalStore } from 'react';
+import type { WantedMeters } from '../../domain/meters/meters.ts';
 import { rememberedOf } from '../../domain/node.ts';
-import { selectVerdict } from '../../state/selectors.ts';
-import { clip, toWidth } from '../../text/width.ts';
-import type { DataSource } from '../data-sources.ts';
-import type { NodeCells } from '../format/cells.ts';
-import { columnSpaces, type PlacedNodeColumn } from '../format/columns.ts';
+import { selectMeters } from '../../state/meters/select-meters.ts';
+import { clip, displayWidth, toWidth } from '../../text/width.ts';
+import type { EverydaySources } from '../data-sources.ts';
+import { headingLine } from '../format/columns.ts';
 import { windowAround } from '../format/layout.ts';
-import { endsWithRule, markWidth, tableContent } from '../format/table-content.ts';
+import { tableContent } from '../format/table-content.ts';
 import { MouseRows } from '../mouse/areas.tsx';
+import type { PlannedOutage } from '../overview/planned.ts';
+import { rowLine } from '../overview/row-line.ts';
 import { addressesOf, type Sort, sortText } from '../rows.ts';
 import { useCluster, useView } from '../stores.tsx';
-import { healthColours } from '../theme.ts';
+import type { Line } from '../text/lines.ts';
+import { selectedRow, selectedTint, toneLooks } from '../theme.ts';
 import { cursorIndex } from '../view-state.ts';
-import { Bar, Rule } from './lines.tsx';
+import { Pieces } from './lines.tsx';
+import { Notice } from './notice.tsx';
 
 interface NodeRowProps {
-  readonly cells: NodeCells;
-  readonly health: Health;
-  /** An optional second line below the row. */
-  readonly below: string | null;
-  readonly placed: readonly PlacedNodeColumn[];
+  /** As wide as its column. */
+  readonly name: string;
+  /** The other cells. */
+  readonly line: Line;
   readonly selected: boolean;
-  /** True if the table has the keys. */
+  /** True if it is selected, and the table has the keys. */
   readonly focused: boolean;
   /** True if keys act on it together with other marked nodes. */
   readonly marked: boolean;
-  readonly columns: number;
   /** True if its name is from the last time. */
   readonly remembered: boolean;
 }
 
-function isSame(before: NodeRowProps, now: NodeRowProps): boolean {
-  return (
-    before.placed === now.placed &&
-    before.selected === now.selected &&
-    (before.focused === now.focused || !now.selected) &&
-    before.marked === now.marked &&
-    before.columns === now.columns &&
-    before.health === now.health &&
-    before.below === now.below &&
-    before.remembered === now.remembered &&
-    (before.cells === now.cells || now.placed.every(({ name }) => before.cells[name] === now.cells[name]))
-  );
-}
-
-function joined(cells: NodeCells, placed: readonly PlacedNodeColumn[]): string {
-  return placed.map(({ name, width, align }) => toWidth(cells[name], width, align)).join(columnSpaces);
-}
+const isSame = (before: NodeRowProps, now: NodeRowProps): boolean =>
+  JSON.stringify(before) === JSON.stringify(now);
 
 /** One node. Only re-renders if its texts change. Selection and mark are also visible without colours. */
 const NodeRow = memo(function NodeRow(props: NodeRowProps): ReactElement {
-  const { cells, health, below, placed, selected, focused, marked, columns, remembered } = props;
-  const at = placed.findIndex(({ name }) => name === 'health');
-  // One element per colour, because one per cell makes scrolling slow.
-  const [left, own, right] = [placed.slice(0, at), placed.slice(at, at + 1), placed.slice(at + 1)];
-  return (
-    <Bar isSelected={selected && focused}>
-      <Text wrap="truncate" bold={selected && !remembered} dimColor={remembered}>
-        {`${marked ? '*' : ' '}${selected ? '▸ ' : '  '}${joined(cells, left)}${left.length > 0 ? columnSpaces : ''}`}
-        <Text color={healthColours[health]}>{joined(cells, own)}</Text>
-        {`${right.length > 0 ? columnSpaces : ''}${joined(cells, right)}`}
-      </Text>
-      {below === null ? null : (
-        <Text wrap="truncate" color={healthColours[health]}>
-          {`     ${clip(below, Math.max(1, columns - 6))}`}
+  const { name, line, selected, focused, marked, remembered } = props;
+  const row = (
+    <Text wrap="truncate">
+      <Text {...(focused && { backgroundColor: selectedRow })}>
+        {marked ? '*' : ' '}
+        <Text {...toneLooks[remembered ? 'dim' : focused ? 'accent' : selected ? 'bold' : 'plain']}>
+          {`${selected ? '▸' : ' '} ${name}`}
         </Text>
-      )}
-    </Bar>
+      </Text>
+      <Pieces line={line} />
+    </Text>
   );
+  return focused ? <Box backgroundColor={selectedTint}>{row}</Box> : row;
 }, isSame);
 
 interface NodeTableProps {
   readonly columns: number;
-  /** Lines for heading, rows and closing rule. */
+  /** Lines for heading, rows and notice. */
   readonly rows: number;
-  /** True if panes follow. Their titles already form a rule, so the table only ends with its own if that has a text. */
-  readonly hasPanesBelow: boolean;
-  readonly drift: DataSource<DriftState>;
+  readonly notice: { readonly lines: readonly string[]; readonly rows: number };
+  readonly planned: PlannedOutage | null;
+  readonly everyday: Pick<EverydaySources, 'drift' | 'meters'>;
+  /** Whether the card of the selected node is on the screen. */
+  readonly hasCard: boolean;
 }
 
 function emptyText(filter: string): string {
@@ -93,14 +75,53 @@ interface Place {
   readonly all: number;
 }
 
-function closingTitle({ top, end, shown, all }: Place, sort: Sort, configs: string | null): string {
+/** E.g. "by health · 1–20 of 50". */
+function placeText({ top, end, shown, all }: Place, sort: Sort): string {
   const part = end - top < shown ? `${top + 1}–${end} of ${shown}` : '';
   const count = shown < all ? `${part || shown} shown, ${all} total` : part;
-  return [configs, sortText(sort), count].filter(Boolean).join(' · ');
+  return [sortText(sort), count].filter(Boolean).join(' · ');
+}
+
+interface StatusProps extends Pick<NodeTableProps, 'columns' | 'notice'> {
+  readonly configs: string | null;
+  readonly place: string;
+}
+
+/** The line below the table. It is always there, so that a notice pushes nothing away. */
+function Status({ columns, notice, configs, place }: StatusProps): ReactElement {
+  const needed = displayWidth(notice.lines[0] ?? '') + 2;
+  const all = [configs, place].filter(Boolean).join(' · ');
+  const text = notice.rows > 1 ? '' : notice.rows === 0 || needed + displayWidth(all) < columns ? all : place;
+  const right = text === '' ? '' : ` ${clip(text, columns - 2)} `;
+  const left = columns - displayWidth(right);
+  return (
+    <Box height={Math.max(1, notice.rows)} flexShrink={0}>
+      <Box width={left} flexShrink={0}>
+        <Notice lines={notice.lines} columns={left} rows={notice.rows} />
+      </Box>
+      <Text dimColor wrap="truncate">
+        {right}
+      </Text>
+    </Box>
+  );
+}
+
+/** Has only those values read that are on the screen. */
+function useWantedMeters(meters: EverydaySources['meters'], wanted: WantedMeters): void {
+  useEffect(() => meters.want(wanted));
+  useEffect(() => () => meters.want({ rows: [], card: null }), [meters]);
 }
 
 /** The live table. Only creates visible rows, and only re-renders changed ones. */
-export function NodeTable({ columns, rows, hasPanesBelow, drift }: NodeTableProps): ReactElement {
+export function NodeTable({
+  columns,
+  rows,
+  notice,
+  planned,
+  everyday,
+  hasCard,
+}: NodeTableProps): ReactElement {
+  const { drift } = everyday;
   const all = useCluster((state) => state.nodes.ids.length);
   const filter = useView((view) => view.filter);
   const sort = useView((view) => view.sort);
@@ -109,20 +130,22 @@ export function NodeTable({ columns, rows, hasPanesBelow, drift }: NodeTableProp
   const focused = useView((view) => view.pane === 'table');
   const compared = useSyncExternalStore(drift.subscribe, drift.getState);
   const content = useCluster((state) => tableContent(state, { filter, sort }, columns, compared));
-  const { shown, cells, placed, below, heights, configs } = content;
+  const { shown, cells, placed, configs } = content;
+  const meters = useCluster(selectMeters);
+  const heights = useMemo(() => shown.map(() => 1), [shown]);
   const isMarked = useMemo(() => new Set(marked), [marked]);
   const previousTop = useRef(0);
   const cursor = cursorIndex(addressesOf(shown), selected);
-  const hasRule = !hasPanesBelow || endsWithRule(content, sort, all, rows);
-  const room = Math.max(1, rows - (hasRule ? 2 : 1));
+  const room = Math.max(1, rows - 1 - Math.max(1, notice.rows));
   const { top, end } = windowAround(heights, cursor, previousTop.current, room);
   previousTop.current = top;
+  const gauged = placed.some(({ name }) => name === 'disk') ? addressesOf(shown).slice(top, end) : [];
+  useWantedMeters(everyday.meters, { rows: gauged, card: (hasCard && shown[cursor]?.address) || null });
 
   return (
-    <Box flexDirection="column" height={rows} overflow="hidden">
+    <Box flexDirection="column" height={rows} flexShrink={0} overflow="hidden">
       <Text dimColor wrap="truncate">
-        {' '.repeat(markWidth)}
-        {placed.map((column) => toWidth(column.title, column.width, column.align)).join(columnSpaces)}
+        {headingLine(placed)}
       </Text>
       <MouseRows pane="table" visible={{ heights, top, end, cursor }}>
         {shown.length === 0 ? <Text dimColor>{`   ${emptyText(filter)}`}</Text> : null}
@@ -131,22 +154,22 @@ export function NodeTable({ columns, rows, hasPanesBelow, drift }: NodeTableProp
           return row ? (
             <NodeRow
               key={node.address}
-              cells={row}
-              health={selectVerdict(node).health}
-              below={below[top + offset] ?? null}
-              placed={placed}
+              name={toWidth(row.name, placed[0]?.width ?? 0)}
+              line={rowLine({ node, cells: row, placed, meters, planned })}
               selected={top + offset === cursor}
-              focused={focused}
+              focused={focused && top + offset === cursor}
               marked={isMarked.has(node.address)}
-              columns={columns}
               remembered={rememberedOf(node) !== null}
             />
           ) : null;
         })}
       </MouseRows>
-      {hasRule ? (
-        <Rule title={closingTitle({ top, end, shown: shown.length, all }, sort, configs)} columns={columns} />
-      ) : null}
+      <Status
+        columns={columns}
+        notice={notice}
+        configs={configs}
+        place={placeText({ top, end, shown: shown.length, all }, sort)}
+      />
     </Box>
   );
 }

@@ -47,12 +47,20 @@ function jumpNotice({ jump }: ClusterState): string | null {
   return `${errorMark} ${failure.message}: ${next}${failure.hint ? ` → ${failure.hint}` : ''}`;
 }
 
+function tipOf(state: ClusterState): string | null {
+  const incomplete = selectWhyIncomplete(state);
+  if (incomplete !== null) return `! nodes may be missing: ${incomplete} → add them to config.json`;
+  if (!selectIsVirtual(state)) return null;
+  return `! endpoint ${state.endpoint} is a virtual IP, which can move between nodes → set the control planes as endpoints`;
+}
+
 /**
  * The most important notice about the cluster rather than a single node: errors, then startup warnings, then tips.
  *
  * @param unfinished - the text about an unfinished run; null if there is none
  * @param away - the text while our own run has taken down the only control plane; otherwise null
  * @param isWorstFirst - the nodes are sorted by health already
+ * @param isPlanned - a run has taken a node down, and nothing else is wrong
  */
 export function noticeOf(
   state: ClusterState,
@@ -60,6 +68,7 @@ export function noticeOf(
   unfinished: string | null,
   away: string | null = null,
   isWorstFirst = false,
+  isPlanned = false,
 ): string | null {
   const lost = jumpNotice(state);
   if (lost !== null) return lost;
@@ -70,14 +79,10 @@ export function noticeOf(
   // Show the run first, because other problems may be a result of it.
   if (unfinished !== null) return `▲ ${unfinished}`;
   const { reasons } = assessEtcd(selectEtcd(state));
-  if (reasons.length > 0) return `▲ ${reasons.join(' · ')}`;
-  const unwell = unavailableData(state) ?? unwellNode(state, isWorstFirst);
+  if (reasons.length > 0 && !isPlanned) return `▲ ${reasons.join(' · ')}`;
+  const unwell = unavailableData(state) ?? unwellNode(state, isWorstFirst || isPlanned);
   if (unwell !== null) return unwell;
-  if (warnings[0]) return `! ${warnings[0]}`;
-  const incomplete = selectWhyIncomplete(state);
-  if (incomplete !== null) return `! nodes may be missing: ${incomplete} → add them to config.json`;
-  if (!selectIsVirtual(state)) return null;
-  return `! endpoint ${state.endpoint} is a virtual IP, which can move between nodes → set the control planes as endpoints`;
+  return warnings[0] ? `! ${warnings[0]}` : tipOf(state);
 }
 
 /** Errors are shown in full, other notices on one line. Empty without a notice. */

@@ -3,7 +3,10 @@ import { Component, type ReactElement, type ReactNode } from 'react';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { Layout } from '../format/layout.ts';
 import { LogPane } from '../logs/log-pane.tsx';
-import type { Pane } from '../view-state.ts';
+import { NodeCard } from '../overview/card.tsx';
+import type { PlannedOutage } from '../overview/planned.ts';
+import { SidePane } from '../overview/side-pane.tsx';
+import { useView } from '../stores.tsx';
 import { ServicesPane } from './services-pane.tsx';
 
 interface Props {
@@ -32,7 +35,8 @@ export class ErrorBoundary extends Component<Props, { readonly message: string |
 
 interface PanesProps {
   readonly layout: Layout;
-  readonly pane: Pane;
+  readonly columns: number;
+  readonly planned: PlannedOutage | null;
 }
 
 /** The line between two panes. */
@@ -40,30 +44,47 @@ function Divider({ rows }: { readonly rows: number }): ReactElement {
   return <Text dimColor>{['┬', ...Array.from({ length: rows - 1 }, () => '│')].join('\n')}</Text>;
 }
 
-/** Services and log of the selected node: side by side, or only one if space is short. */
-export function Panes({ layout, pane }: PanesProps): ReactElement {
-  const { panes: rows, services, log } = layout;
+/** The card of the selected node and the pane beside it; below them the log, over the whole width. */
+export function Panes({ layout: { card, side, log }, columns, planned }: PanesProps): ReactElement {
+  const pane = useView((view) => view.pane);
+  const left = side === 0 ? columns : columns - side - 1;
   return (
-    <Box height={rows} overflow="hidden">
-      {services === 0 ? null : (
-        <Box width={services} flexShrink={0} flexDirection="column">
-          <ErrorBoundary pane="the services">
-            <ServicesPane columns={services} rows={rows} focused={pane === 'services'} />
-          </ErrorBoundary>
+    <>
+      {card === 0 ? null : (
+        <Box height={card} flexShrink={0} overflow="hidden">
+          <Box width={left} flexShrink={0} flexDirection="column">
+            <ErrorBoundary pane="the selected node">
+              {pane === 'services' ? (
+                <ServicesPane columns={left} rows={card} focused />
+              ) : (
+                <NodeCard columns={left} rows={card} planned={planned} />
+              )}
+            </ErrorBoundary>
+          </Box>
+          {side === 0 ? null : (
+            <>
+              <Box width={1} flexShrink={0}>
+                <Divider rows={card} />
+              </Box>
+              <Box width={side} flexShrink={0} flexDirection="column">
+                <ErrorBoundary pane="this pane">
+                  <SidePane columns={side} rows={card} />
+                </ErrorBoundary>
+              </Box>
+            </>
+          )}
         </Box>
       )}
-      {services > 0 && log > 0 ? (
-        <Box width={1} flexShrink={0}>
-          <Divider rows={rows} />
-        </Box>
-      ) : null}
       {log === 0 ? null : (
-        <Box flexGrow={1} flexShrink={1} flexDirection="column" overflow="hidden">
-          <ErrorBoundary pane="the log">
-            <LogPane columns={log} rows={rows} focused={pane === 'log'} />
-          </ErrorBoundary>
-        </Box>
+        <ErrorBoundary pane="the log">
+          <LogPane
+            columns={columns}
+            rows={log}
+            focused={pane === 'log'}
+            joint={side === 0 ? undefined : left}
+          />
+        </ErrorBoundary>
       )}
-    </Box>
+    </>
   );
 }

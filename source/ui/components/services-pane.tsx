@@ -1,14 +1,15 @@
 import { Box, Text } from 'ink';
 import { memo, type ReactElement, useRef } from 'react';
 import { timeSince } from '../../domain/age.ts';
-import { hasServiceFailed } from '../../domain/health.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { nodeName, type Service } from '../../domain/node.ts';
 import { clip, displayWidth, toWidth } from '../../text/width.ts';
 import { windowAround } from '../format/layout.ts';
 import { MouseRows } from '../mouse/areas.tsx';
-import { orderServices, serviceIndex, serviceStanding, servicesNotice, stateText } from '../services.ts';
+import { orderServices, serviceIndex, servicesNotice, serviceTone, stateText } from '../services.ts';
 import { useCluster, useSelectedNode, useView } from '../stores.tsx';
+import type { Tone } from '../text/lines.ts';
+import { toneLooks } from '../theme.ts';
 import { chosenService } from '../view-state.ts';
 import { ListRow, Rule } from './lines.tsx';
 
@@ -20,29 +21,24 @@ interface RowProps {
   readonly name: string;
   readonly state: string;
   readonly age: string;
-  readonly colour: string | null;
+  readonly tone: Tone;
   readonly selected: boolean;
   readonly marked: boolean;
 }
 
 /** One service. Only re-renders if its texts change. */
-const Row = memo(function Row({ name, state, age, colour, selected, marked }: RowProps): ReactElement {
+const Row = memo(function Row({ name, state, age, tone, selected, marked }: RowProps): ReactElement {
   return (
     <ListRow isSelected={selected}>
       {`${marked ? '*' : ' '}${selected ? '▸ ' : '  '}`}
       {name}
       {gap}
-      <Text {...(colour === null ? {} : { color: colour })}>{state}</Text>
+      <Text {...toneLooks[tone]}>{state}</Text>
       {gap}
       <Text dimColor>{age}</Text>
     </ListRow>
   );
 });
-
-function colourOf(service: Service): string | null {
-  if (serviceStanding(service) !== 'down') return null;
-  return hasServiceFailed(service) ? 'red' : 'yellow';
-}
 
 /** The texts of all rows, aligned in columns. */
 function rowsOf(
@@ -58,7 +54,7 @@ function rowsOf(
     name: toWidth(service.id, nameWidth),
     state: toWidth(stateText(service, stateWidth), stateWidth),
     age: toWidth(ages[index] ?? '', ageWidth, 'right'),
-    colour: colourOf(service),
+    tone: serviceTone(service),
   }));
 }
 

@@ -98,7 +98,7 @@ export function healthText(node: NodeRecord): string {
   return shortReason(reasons) ?? health;
 }
 
-/** Longer reasons are shown below the row, and the cell only has the start. */
+/** Longer reasons are shown on the card, and the cell only has the start. */
 const longestReason = 24;
 
 function shortReason([reason]: readonly string[]): string | undefined {

@@ -1,137 +1,145 @@
-import { displayWidth } from '../../text/width.ts';
-import { type Sort, sortMark } from '../rows.ts';
-import type { NodeCells } from './cells.ts';
+import { displayWidth, toWidth } from '../../text/width.ts';
 
-export type ColumnName = keyof NodeCells;
+/** In display order. */
+const titles = {
+  name: 'NODE',
+  address: 'ADDRESS',
+  role: 'ROLE',
+  health: 'HEALTH',
+  age: 'AGE',
+  stage: 'STAGE',
+  talos: 'TALOS',
+  kubernetesVersion: 'KUBERNETES',
+  image: 'IMAGE',
+  services: 'SERVICES',
+  etcd: 'ETCD',
+  kubernetes: 'K8S',
+  cpu: 'CPU',
+  memory: 'MEM',
+  disk: '/VAR',
+  temperature: 'TEMP',
+  uptime: 'UP',
+  config: 'CONFIG',
+} as const;
 
-export interface Column {
-  readonly name: ColumnName;
+export type ColumnName = keyof typeof titles;
+
+export interface NodeColumn<Name extends ColumnName = ColumnName> {
+  readonly name: Name;
   readonly title: string;
   readonly align: 'left' | 'right';
-  /** Maximum width in terminal columns; longer text is cut. */
-  readonly widest: number;
-  /** Minimum width for texts that change often, so that the next columns do not move. */
-  readonly least?: number;
-}
-
-export interface PlacedNodeColumn extends Column {
   readonly width: number;
 }
 
-/** In display order. */
-const columns: readonly Column[] = [
-  { name: 'name', title: 'NODE', align: 'left', widest: 63 },
-  { name: 'address', title: 'ADDRESS', align: 'left', widest: 39 },
-  { name: 'role', title: 'ROLE', align: 'left', widest: 13 },
-  { name: 'health', title: 'HEALTH', align: 'left', widest: 60 },
-  { name: 'age', title: 'AGE', align: 'left', widest: 6 },
-  { name: 'stage', title: 'STAGE', align: 'left', widest: 12 },
-  { name: 'talos', title: 'TALOS', align: 'left', widest: 16 },
-  { name: 'kubernetesVersion', title: 'KUBERNETES', align: 'left', widest: 14 },
-  { name: 'image', title: 'IMAGE', align: 'left', widest: 11 },
-  { name: 'config', title: 'CONFIG', align: 'left', widest: 13 },
-  { name: 'services', title: 'SERVICES', align: 'right', widest: 11 },
-  { name: 'etcd', title: 'ETCD', align: 'left', widest: 16 },
-  { name: 'kubernetes', title: 'K8S', align: 'left', widest: 18 },
-  { name: 'cpu', title: 'CPU', align: 'right', widest: 5, least: 4 },
-  { name: 'memory', title: 'MEM', align: 'right', widest: 5, least: 4 },
-  { name: 'uptime', title: 'UP', align: 'right', widest: 7 },
-];
-
-/**
- * Which columns are dropped first when space is short; never name and health. Those repeated in the header go early.
- */
-const givesWay: readonly ColumnName[] = [
-  'stage',
-  'kubernetesVersion',
-  'image',
-  'role',
-  'config',
-  'uptime',
-  'memory',
-  'cpu',
-  'address',
-  'age',
-  'kubernetes',
-  'etcd',
-  'services',
-  'talos',
-];
-
-/** These columns matter more than the full reason in the health column, which is also shown below the row. */
-const worthMore: readonly ColumnName[] = ['kubernetes', 'etcd', 'services', 'talos'];
-
-const gap = 2;
+export const columnSpaces = '  ';
+/** For the marks before a row. */
+export const markWidth = 3;
+/** A percentage beside its graph or bar: "12 %", "100%". */
+export const figureWidth = 4;
 /** Longer names are cut if space is short. */
 export const wishedName = 24;
-/** Space for a short reason in the health column, e.g. "▲ not ready in Kubernetes". */
-const wishedHealth = 25;
-const leastHealth = 20;
 
-/**
- * The widest cell of each column, including headings; 0 for columns that are not shown: ages if nothing is late, and
- * configurations without a configuration folder. Depends only on the content.
- */
-export type ContentWidths = Readonly<Record<ColumnName, number>>;
+const withFigure: readonly ColumnName[] = ['cpu', 'memory', 'disk'];
+const figures: readonly ColumnName[] = [...withFigure, 'services', 'temperature', 'uptime'];
 
-/** Columns that are only shown if they have something to say. */
-const isOptional = (name: ColumnName): boolean => name === 'age' || name === 'config';
-
-function heading({ name, title }: Column, sort: Sort): string {
-  return name === sort.column ? `${title} ${sortMark(sort)}` : title;
+/** The line of headings. That of a graph or bar stands above its figure. */
+export function headingLine(placed: readonly NodeColumn[]): string {
+  const cells = placed.map(({ name, title, width, align }) =>
+    withFigure.includes(name) ? title.padStart(figureWidth).padEnd(width) : toWidth(title, width, align),
+  );
+  return `${' '.repeat(markWidth)}${cells.join(columnSpaces)}`.trimEnd();
 }
 
-export function contentWidths(rows: readonly NodeCells[], sort: Sort): ContentWidths {
-  return Object.fromEntries(
-    columns.map((column) => {
-      const { name, widest, least = 0 } = column;
-      // Measuring text is slow and many rows of a large cluster are equal, so measure each text once.
-      const widths = Array.from(new Set(rows.map((row) => row[name])), displayWidth);
-      if (isOptional(name) && !widths.some((width) => width > 0)) return [name, 0];
-      return [name, Math.min(widest, Math.max(least, displayWidth(heading(column, sort)), ...widths))];
-    }),
-  ) as Record<ColumnName, number>;
+function inOrder<Name extends ColumnName>(widths: Partial<Record<Name, number>>): NodeColumn<Name>[] {
+  return (Object.keys(titles) as Name[]).flatMap((name) => {
+    const width = widths[name];
+    if (width === undefined) return [];
+    return { name, title: titles[name], align: figures.includes(name) ? 'right' : 'left', width };
+  });
 }
 
-function neededWidth(chosen: readonly Column[], widths: ContentWidths, health: number): number {
-  return chosen.reduce((sum, { name }) => {
-    const most = name === 'health' ? health : name === 'name' ? wishedName : widths[name];
-    return sum + Math.min(widths[name], most) + gap;
-  }, -gap);
-}
-
-/**
- * Which columns fit into `width`, and how wide each is. The sort column is dropped last. Remaining space goes to the
- * health column, which has the longest texts, then to long names.
- *
- * @param needsAddress - some names look the same, so the address is also dropped last
- */
-export function placeNodeColumns(
-  widths: ContentWidths,
-  width: number,
-  sort: Sort,
-  needsAddress = false,
-): readonly PlacedNodeColumn[] {
-  let chosen = columns.filter(({ name }) => widths[name] > 0);
-  const isLast = (name: ColumnName): boolean => name === sort.column || (needsAddress && name === 'address');
-  const leaving = givesWay.toSorted((a, b) => Number(isLast(a)) - Number(isLast(b)));
-  for (const name of leaving) {
-    const health = worthMore.includes(name) ? leastHealth : wishedHealth;
-    if (neededWidth(chosen, widths, health) <= width) break;
-    chosen = chosen.filter((column) => column.name !== name);
+/** For plain text: each column that has something to say, as wide as its texts. */
+export function wholeColumns<Name extends ColumnName>(
+  rows: readonly Readonly<Record<Name, string>>[],
+): readonly NodeColumn<Name>[] {
+  const widths: Partial<Record<Name, number>> = {};
+  for (const name of Object.keys(rows[0] ?? {}) as Name[]) {
+    const widest = Math.max(...rows.map((row) => displayWidth(row[name])));
+    const least = name === 'cpu' || name === 'memory' ? figureWidth : titles[name].length;
+    if (widest > 0) widths[name] = Math.max(least, widest);
   }
-  const shortName = Math.min(widths.name, wishedName, width);
-  const others = chosen
-    .filter(({ name }) => name !== 'health')
-    .reduce((sum, { name }) => sum + (name === 'name' ? shortName : widths[name]) + gap, 0);
-  const health = Math.max(1, Math.min(widths.health, width - others));
-  const name = Math.min(widths.name, shortName + Math.max(0, width - others - health));
-  const own: Partial<ContentWidths> = { health, name };
-  return chosen.map((column) => ({
-    ...column,
-    title: heading(column, sort),
-    width: own[column.name] ?? Math.min(widths[column.name], width),
-  }));
+  return inOrder(widths);
 }
 
-export const columnSpaces = ' '.repeat(gap);
+/** All that the columns of the screen depend on. Nothing in it changes when a node fails, so nothing moves then. */
+export interface TableShape {
+  /** The width of the terminal. */
+  readonly columns: number;
+  readonly nodes: number;
+  /** The widest host name and the widest address. */
+  readonly name: number;
+  readonly address: number;
+  /** Columns that get space first: the sort column, and the address if names look the same. */
+  readonly urgent: readonly ColumnName[];
+}
+
+/** Above this, so many graphs are only noise. */
+const mostWithGraphs = 24;
+/** Each temperature costs a call of its own, so larger clusters only have it on the card. */
+const mostWithTemperature = 6;
+/** An IPv4 address, which stands in for a name that is not known yet. */
+const widestStandIn = 15;
+
+type Widths = Partial<Record<ColumnName, number>>;
+
+/** What more space buys, in this order. */
+function stepsOf({ nodes, name, address }: TableShape): readonly Widths[] {
+  const graphs = (cells: number): Widths[] =>
+    nodes > mostWithGraphs ? [] : [{ cpu: cells + 1 + figureWidth, memory: cells + 1 + figureWidth }];
+  return [
+    { talos: 8 },
+    { services: 8 },
+    { cpu: figureWidth, memory: figureWidth },
+    { etcd: 8 },
+    { disk: figureWidth },
+    ...graphs(8),
+    ...(nodes > mostWithTemperature ? [] : [{ temperature: 5 }]),
+    { uptime: 7 },
+    { address: Math.max(titles.address.length, address) },
+    { role: 13 },
+    { name: Math.min(63, name) },
+    { kubernetes: 15 },
+    { config: 13 },
+    { disk: 6 + 1 + figureWidth },
+    ...graphs(14),
+    { health: 25 },
+    { kubernetesVersion: 10 },
+    { image: 8 },
+    { stage: 13 },
+    ...graphs(24),
+  ];
+}
+
+const widthOf = (widths: Widths): number =>
+  Object.values(widths).reduce((sum, width) => sum + width + columnSpaces.length, -columnSpaces.length);
+
+function grown(widths: Widths, step: Widths): Widths {
+  const larger = Object.entries(step).filter(([name, width]) => width > (widths[name as ColumnName] ?? 0));
+  return { ...widths, ...Object.fromEntries(larger) };
+}
+
+/** The columns that fit, and their widths. Name and health are always there. */
+export function placeNodeColumns(shape: TableShape): readonly NodeColumn[] {
+  const room = shape.columns - markWidth - 1;
+  const wished = Math.max(titles.name.length, shape.name, Math.min(widestStandIn, shape.address));
+  const name = Math.max(1, Math.min(wished, wishedName, Math.floor(room * 0.6)));
+  let widths: Widths = { name, health: Math.max(1, Math.min(18, room - name - columnSpaces.length)) };
+  const steps = stepsOf(shape);
+  const urgent = shape.urgent.flatMap((one) => steps.find((step) => one in step) ?? []);
+  for (const step of urgent) if (widthOf(grown(widths, step)) <= room) widths = grown(widths, step);
+  for (const step of steps) {
+    if (widthOf(grown(widths, step)) > room) break;
+    widths = grown(widths, step);
+  }
+  return inOrder(widths);
+}

@@ -96,6 +96,13 @@ export function upgradePart(words: string): HeaderPart {
   return { kind: 'upgrade', side: 'right', text: words, short: words.split(':')[0] ?? words };
 }
 
+/** The parts while a run has taken a node down and nothing else is wrong: its words replace the health. */
+export function withPlanned(parts: readonly HeaderPart[], text: string): readonly HeaderPart[] {
+  return parts.flatMap((one) =>
+    one.kind === 'other health' ? [] : one.kind === 'health' ? { ...one, text } : one,
+  );
+}
+
 /** An action that is running, or finished but still open. */
 export function actionPart({ text, short }: { readonly text: string; readonly short: string }): HeaderPart {
   return { kind: 'action', side: 'right', text, short };

@@ -6,8 +6,8 @@ export interface LayoutNeeds {
   readonly rows: number;
   /** Lines the full notice needs; 0 without one. */
   readonly noticeLines: number;
-  /** Lines the whole table needs: heading and all rows with their error lines. */
-  readonly tableLines: number;
+  /** All nodes, including those that a filter hides. */
+  readonly nodes: number;
   /** The table's maximum share of table and panes, in percent. */
   readonly tableShare: number;
   readonly pane: Pane;
@@ -15,15 +15,18 @@ export interface LayoutNeeds {
   readonly isLogFull: boolean;
 }
 
-/** Sizes of the screen's parts in lines and columns; 0 if not shown. */
+/** Heights of the screen's parts, including their titles; 0 if not shown. */
 export interface Layout {
+  /** Below the table. Without a table on the screen, it is above the page. */
   readonly notice: number;
-  /** Table and panes together, or the page on top of them. */
+  /** A page on top of the first screen, below the notice. */
   readonly page: number;
+  /** With its heading, and the line below it for the notice. */
   readonly table: number;
-  /** Services and log, including their title line. */
-  readonly panes: number;
-  readonly services: number;
+  /** The card of the selected node, or its services while they have the focus. */
+  readonly card: number;
+  /** The width of the pane beside the card. */
+  readonly side: number;
   readonly log: number;
 }
 
@@ -34,22 +37,31 @@ export interface MeasuredLayout extends Layout {
 
 /** With fewer rows, table and panes would both be unreadable. */
 const leastRowsForPanes = 16;
-/** Minimum width for two panes side by side. One column is the divider. */
-const leastColumnsForBoth = 100;
-const servicesShare = 0.4;
+/** Minimum width for the pane beside the card. */
+const leastColumnsForSide = 110;
+const sideShare = 0.42;
+/** A title, and a line each for facts, figures, graphs and services. */
+const smallCard = 5;
+/** A large card needs this many lines together with the log, and this many columns. */
+const leastForLargeCard = { lines: 20, columns: 100 };
+const largestCard = 16;
+/** A title and the services of a control plane. */
+const unfoldedServices = 15;
 /** Minimum lines for table and panes, whatever the share: a heading or title and some rows. */
 const leastTable = 4;
 const leastPanes = 4;
 const noticeFrom = 8;
 const mostNotice = 3;
 
-/** The widths of the panes. Narrow terminals only show the focused pane, or else the services. */
-function paneColumns(columns: number, pane: Pane): { readonly services: number; readonly log: number } {
-  if (columns < leastColumnsForBoth) {
-    return pane === 'log' ? { services: 0, log: columns } : { services: columns, log: 0 };
-  }
-  const services = Math.round(columns * servicesShare);
-  return { services, log: columns - services - 1 };
+/** The heading, the rows or a line that says that there are none, and the line for the notice. */
+const tableLines = (nodes: number): number => Math.max(1, nodes) + 2;
+
+/** The card's part of the lines below the table. */
+function cardHeight(lines: number, { columns, pane }: LayoutNeeds): number {
+  if (lines < smallCard + leastPanes) return pane === 'services' ? lines : 0;
+  const isLarge = lines >= leastForLargeCard.lines && columns >= leastForLargeCard.columns;
+  const card = isLarge ? Math.min(largestCard, Math.round(lines / 2)) : smallCard;
+  return pane === 'services' ? Math.max(card, Math.min(unfoldedServices, lines - leastPanes)) : card;
 }
 
 /** Maximum number of table lines on a page with this height. */
@@ -58,32 +70,38 @@ function mostTableLines(page: number, tableShare: number): number {
 }
 
 /**
- * Divides the screen. Header and footer take one line each. The table takes what it needs up to its share, and the
- * panes get the rest. If only one of them fits, it is the one with the focus.
+ * Divides the screen. Header and footer take one line each. The table takes what it needs up to its share, and card
+ * and log get the rest. If only one of them fits, it is the one with the focus.
+ *
+ * The health of the cluster changes nothing here, except for an error that needs more than its one line.
  */
 export function layoutScreen(needs: LayoutNeeds): Layout {
-  const { columns, rows, noticeLines, tableLines, tableShare, pane } = needs;
+  const { columns, rows, noticeLines, nodes, tableShare, pane } = needs;
   const notice = Math.min(noticeLines, rows >= leastRowsForPanes ? mostNotice : rows >= noticeFrom ? 1 : 0);
   const page = Math.max(1, rows - 2 - notice);
-  if (needs.isLogFull && pane === 'log') {
-    return { notice, page, table: 0, panes: page, services: 0, log: columns };
+  const nothing = { notice, page, table: 0, card: 0, side: 0, log: 0 };
+  const lines = page + notice;
+  const isSmall = rows < leastRowsForPanes;
+  if (pane === 'log' && (needs.isLogFull || isSmall)) return { ...nothing, log: page };
+  if (isSmall && pane === 'services') return { ...nothing, card: page };
+  if (isSmall) {
+    const card = lines - tableLines(nodes) < 3 ? 0 : lines - tableLines(nodes);
+    return { ...nothing, table: lines - card, card };
   }
-  if (rows < leastRowsForPanes) {
-    const alone = { notice, page, services: 0, log: 0 };
-    if (pane === 'table') return { ...alone, table: page, panes: 0 };
-    return { ...alone, table: 0, panes: page, [pane]: columns };
-  }
-  const table = Math.min(tableLines, mostTableLines(page, tableShare));
-  return { notice, page, table, panes: page - table, ...paneColumns(columns, pane) };
+  const table = Math.min(tableLines(nodes), mostTableLines(lines, tableShare)) + Math.max(0, notice - 1);
+  const card = cardHeight(lines - table, needs);
+  const side = card > 0 && columns >= leastColumnsForSide ? Math.round(columns * sideShare) : 0;
+  return { notice, page, table, card, side, log: lines - table - card };
 }
 
 const shareStep = 10;
 const shares = { least: 10, most: 90 };
 
 /** The next larger or smaller share. If the table needs less than its share, start from what it needs. */
-export function nextShare({ page, table, needs }: MeasuredLayout, direction: 1 | -1): number {
-  const { tableShare, tableLines } = needs;
-  const now = tableLines > table ? tableShare : Math.min(tableShare, Math.ceil((table / page) * 100));
+export function nextShare({ page, notice, table, needs }: MeasuredLayout, direction: 1 | -1): number {
+  const { tableShare, nodes } = needs;
+  const now =
+    tableLines(nodes) > table ? tableShare : Math.min(tableShare, Math.ceil((table / (page + notice)) * 100));
   const from = direction === 1 ? tableShare : now;
   return Math.min(shares.most, Math.max(shares.least, from + direction * shareStep));
 }

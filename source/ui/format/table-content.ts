@@ -1,43 +1,18 @@
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { lastValue } from '../../domain/loaded.ts';
-import type { NodeRecord } from '../../domain/node.ts';
+import { hostnameOf, type NodeRecord } from '../../domain/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { selectEtcd, selectLate, selectVerdict } from '../../state/selectors.ts';
+import { memoizeSteady, selectEtcd, selectLate, selectNodes } from '../../state/selectors.ts';
 import { displayWidth } from '../../text/width.ts';
-import { contactText } from '../../views/words.ts';
-import { type RowChoice, type Sort, shownNodes, sortText } from '../rows.ts';
+import { type RowChoice, type Sort, shownNodes, sortMark } from '../rows.ts';
 import { configTexts, fitNames, lookAlike, type NodeCells, nodeCells, type Surroundings } from './cells.ts';
-import { contentWidths, type PlacedNodeColumn, placeNodeColumns, wishedName } from './columns.ts';
-
-/**
- * The line below a node's row: why it is not responding, or reasons that do not fit into its health cell; null if there
- * is nothing to add.
- *
- * @param health - the text of the health cell; `width` is the cell's width
- */
-export function lineBelow(node: NodeRecord, health: string, width: number): string | null {
-  const contact = contactText(node);
-  if (contact !== null) return contact;
-  const { reasons } = selectVerdict(node);
-  const [reason, ...others] = reasons;
-  const isWhole = reason !== undefined && others.length === 0 && health.endsWith(reason);
-  const isToldAbove = reason === undefined || (isWhole && displayWidth(health) <= width);
-  return isToldAbove ? null : reasons.join(' · ');
-}
-
-export const markWidth = 3;
+import { type NodeColumn, placeNodeColumns, wishedName } from './columns.ts';
 
 /** The content of the whole table, independent of scrolling. Lists are by row. */
 interface TableContent {
   readonly shown: readonly NodeRecord[];
   readonly cells: readonly NodeCells[];
-  readonly placed: readonly PlacedNodeColumn[];
-  /** The optional line below each row. */
-  readonly below: readonly (string | null)[];
-  /** Number of lines per row, including the one below. */
-  readonly heights: readonly number[];
-  /** Total lines of all rows. */
-  readonly lines: number;
+  readonly placed: readonly NodeColumn[];
   /** The summary of the configurations if their column does not fit; null if there is nothing to say. */
   readonly configs: string | null;
 }
@@ -46,8 +21,6 @@ interface Remembered extends Surroundings {
   readonly content: TableContent;
   readonly columns: number;
   readonly sort: Sort;
-  readonly widths: string;
-  readonly needsAddress: boolean;
   /** The row texts with full names. */
   readonly whole: readonly NodeCells[];
 }
@@ -61,22 +34,46 @@ const sameItems = <T>(a: readonly T[], b: readonly T[]): boolean =>
  */
 let last: Remembered | null = null;
 
+/** Of all nodes, so that a filter moves no column. */
+const namesOf = memoizeSteady((nodes: ClusterState['nodes']) => {
+  const all = selectNodes(nodes);
+  const names = all.map((node) => hostnameOf(node) ?? node.remembered?.hostname ?? node.address);
+  const widest = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
+  return {
+    nodes: all.length,
+    name: widest(names),
+    address: widest(nodes.ids),
+    areAlike: lookAlike(names, wishedName),
+  };
+});
+
+const steady = memoizeSteady((placed: readonly NodeColumn[]) => placed);
+
 function placedOf(
-  widths: string,
+  { nodes }: ClusterState,
   columns: number,
   sort: Sort,
-  needsAddress: boolean,
-): readonly PlacedNodeColumn[] {
-  const isLast = last?.widths === widths && last.needsAddress === needsAddress;
-  if (last && isLast && last.columns === columns && last.sort === sort) return last.content.placed;
-  return placeNodeColumns(JSON.parse(widths), columns - markWidth - 1, sort, needsAddress);
+  hasConfigs: boolean,
+): readonly NodeColumn[] {
+  const { areAlike, ...names } = namesOf(nodes);
+  const sorted =
+    sort.column === 'listed' || sort.column === 'name' || sort.column === 'health' ? [] : [sort.column];
+  const urgent = [...(areAlike ? (['address'] as const) : []), ...sorted];
+  // The last column keeps its space without a configuration folder, because that is only known after the start.
+  const placed = placeNodeColumns({ ...names, columns, urgent }).filter(
+    ({ name }) => name !== 'config' || hasConfigs,
+  );
+  return steady(
+    placed.map((column) => {
+      if (column.name !== sort.column) return column;
+      const blank = column.title.length + 2 > column.width ? '' : ' ';
+      return { ...column, title: `${column.title}${blank}${sortMark(sort)}` };
+    }),
+  );
 }
 
 /** Cuts the names to the width of their column in a way that keeps them distinct. */
-function withFittingNames(
-  cells: readonly NodeCells[],
-  placed: readonly PlacedNodeColumn[],
-): readonly NodeCells[] {
+function withFittingNames(cells: readonly NodeCells[], placed: readonly NodeColumn[]): readonly NodeCells[] {
   const width = placed.find(({ name }) => name === 'name')?.width ?? 0;
   const names = fitNames(
     cells,
@@ -116,43 +113,10 @@ export function tableContent(
     last = { ...last, ...surroundings };
     return last.content;
   }
-  const widths = JSON.stringify(contentWidths(whole, sort));
-  const names = whole.map(({ name }) => name);
-  const needsAddress = lookAlike(names, wishedName);
-  const placed = placedOf(widths, columns, sort, needsAddress);
-  const cells = withFittingNames(whole, placed);
-  const width = placed.find(({ name }) => name === 'health')?.width ?? 0;
-  const below = shown.map((node, index) => lineBelow(node, cells[index]?.health ?? '', width));
-  const heights = below.map((line) => (line === null ? 1 : 2));
-  const lines = heights.reduce((sum, height) => sum + height, 0);
+  const placed = placedOf(state, columns, sort, Boolean(configs?.texts));
   const isPlaced = placed.some(({ name }) => name === 'config');
   const summary = isPlaced ? null : (configs?.summary ?? null);
-  const content = { shown, cells, placed, below, heights, lines, configs: summary };
-  last = { ...surroundings, content, columns, sort, widths, needsAddress, whole };
+  const content = { shown, cells: withFittingNames(whole, placed), placed, configs: summary };
+  last = { ...surroundings, content, columns, sort, whole };
   return content;
-}
-
-/** An empty table has one line that says so. */
-function rowLines({ lines }: TableContent): number {
-  return Math.max(1, lines);
-}
-
-/** Whether the rule below the table has a text, e.g. that not all nodes are shown. */
-function hasTitle(content: TableContent, sort: Sort, all: number): boolean {
-  return content.shown.length < all || sortText(sort) !== null || content.configs !== null;
-}
-
-/**
- * Lines of the whole table above the panes: heading, rows with their extra lines, and the closing rule if it has a
- * text. The panes' titles have their own rule.
- *
- * @param all - the number of nodes, including those hidden by the filter
- */
-export function tableLines(content: TableContent, sort: Sort, all: number): number {
-  return 1 + rowLines(content) + (hasTitle(content, sort, all) ? 1 : 0);
-}
-
-/** Whether a table with this many lines above the panes ends with a rule. */
-export function endsWithRule(content: TableContent, sort: Sort, all: number, lines: number): boolean {
-  return hasTitle(content, sort, all) || 1 + rowLines(content) > lines;
 }

@@ -68,8 +68,13 @@ function Lines({ page, format, view, focused }: LinesProps): ReactElement {
 /** Minimum number of rows for the title and for the error line. */
 const least = { withTitle: 2, withTrouble: 3 };
 
+interface LogPaneProps extends PaneProps {
+  /** The column of the line between the two panes above it. */
+  readonly joint?: number | undefined;
+}
+
 /** The chosen logs: the newest lines, unless scrolled up. */
-export const LogPane = memo(function LogPane({ columns, rows, focused }: PaneProps): ReactElement {
+export const LogPane = memo(function LogPane({ columns, rows, focused, joint }: LogPaneProps): ReactElement {
   const reader = useReader();
   const log = useLog();
   const view = useView((state) => state.log);
@@ -86,6 +91,7 @@ export const LogPane = memo(function LogPane({ columns, rows, focused }: PanePro
           title={logTitle(log, view, reader, page, { nodeNames, columns: columns - 6, silence })}
           columns={columns}
           focused={focused}
+          joint={joint}
         />
       )}
       {page.places.length === 0 ? (

@@ -9,6 +9,8 @@ export interface RetargetOptions {
   readonly isLogShown: () => boolean;
   readonly selectedNode: () => NodeRecord | undefined;
   readonly shownServices: () => readonly Service[];
+  /** A log that matters more than that of the selected service; null if there is none. */
+  readonly otherLog: () => LogSource | null;
   /** The node whose kernel log is shown next to its upgrade, by address; null if no run is shown. */
   readonly runNode: () => string | null;
   /** Called when the screen needs different logs. */
@@ -22,7 +24,7 @@ function withoutDoubles(sources: readonly LogSource[]): readonly LogSource[] {
 
 /** Follows the logs that the screen needs. Call it whenever that may have changed. */
 export function createRetarget(options: RetargetOptions): () => void {
-  const { view, isLogShown, selectedNode, shownServices, runNode, showLogs } = options;
+  const { view, isLogShown, selectedNode, shownServices, otherLog, runNode, showLogs } = options;
 
   /** The log of the selected service; null if there is none. */
   function logUnderCursor(): LogSource | null {
@@ -38,7 +40,7 @@ export function createRetarget(options: RetargetOptions): () => void {
     const address = runNode();
     if (address !== null) return withoutDoubles([...(picked ?? []), kernelLog(address)]);
     if (picked) return picked;
-    const source = logUnderCursor();
+    const source = otherLog() ?? logUnderCursor();
     return source && isLogShown() ? [source] : [];
   }
 

@@ -45,12 +45,12 @@ function turnWheel(screen: Screen, { column, row }: MouseEvent, direction: 1 | -
 
 /** The first row of the panes below the table; null if there is no such line. */
 function lineBelowTable(screen: Screen): number | null {
-  const { notice, table, panes: below } = screen.layout();
+  const { table, card, log } = screen.layout();
   const isPane = panes.some((pane) => pane === focusOf(screen.view.getState()));
-  return isPane && table > 0 && below > 0 ? 1 + notice + table : null;
+  return isPane && table > 0 && card + log > 0 ? 1 + table : null;
 }
 
-/** How far the grabbed place is above that line: the table may end with a rule of its own. null: elsewhere. */
+/** How far the grabbed place is above that line: the table ends with a line without a row. null: elsewhere. */
 function grabbedAt(screen: Screen, { column, row }: MouseEvent): number | null {
   const above = (lineBelowTable(screen) ?? Number.NaN) - row;
   return above === 0 || (above === 1 && hitAt(column, row) === null) ? above : null;
@@ -63,7 +63,7 @@ export function createMouseHandler(screen: Screen): (event: MouseEvent) => void 
   function drag(row: number, above: number): void {
     if (lineBelowTable(screen) === null) return;
     const { notice, page } = screen.layout();
-    screen.view.setState({ tableShare: shareFor(row + above - 1 - notice, page) });
+    screen.view.setState({ tableShare: shareFor(row + above - 1, page + notice) });
   }
 
   return (event) => {

@@ -5,7 +5,7 @@ import { minuteOf } from './idle.ts';
 
 const count = 500;
 /** What a row says when everything of it was read: health, versions, services, and Kubernetes. */
-const lastRowWhole = new RegExp(`${fleetName(count - 1)} .*healthy.* v1\\.13\\.1 .* 9/9 .*Ready`);
+const lastRowWhole = new RegExp(`${fleetName(count - 1)} .*healthy.* v1\\.13\\.1 .* 9/9 .* \\d+ %`);
 
 /** A large cluster: from the start to everything on the screen, and what it costs to keep it true. */
 export async function fleet(): Promise<readonly Figure[]> {

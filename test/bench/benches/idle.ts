@@ -39,11 +39,11 @@ export async function minuteOf(lab: Lab): Promise<readonly Figure[]> {
 
 /** When all three nodes are read whole, and nothing is on its way. */
 export async function whenLoaded({ terminal, whenQuiet }: Lab): Promise<void> {
-  for (const text of ['● healthy', 'etcd 3/3', 'Kubernetes v1', /m1mac .*healthy.* 11\/11 .*Ready/]) {
+  for (const text of ['● healthy', 'etcd 3/3', 'Kubernetes v1', /m1mac .*healthy.* 11\/11 /]) {
     await terminal.waitFor(text);
   }
   await terminal.waitFor('following');
   // CPU is a difference of two readings, half a minute apart.
-  await terminal.waitFor(/m1mac .* \d+ % +\d+ %/, { timeoutMs: 60_000 });
+  await terminal.waitFor(/ CPU \d+ % {2}/, { timeoutMs: 60_000 });
   await whenQuiet();
 }

@@ -12,7 +12,7 @@ export function stall(): Promise<readonly Figure[]> {
   return withLab({ columns: 120, rows: 40 }, async (lab) => {
     const { terminal, practice } = lab;
     await terminal.waitFor('● healthy');
-    await terminal.waitFor(/m1mac .*healthy.* 11\/11 .*Ready/);
+    await terminal.waitFor(/m1mac .*healthy.* 11\/11 /);
     await lab.whenQuiet();
     const before = lab.usage();
     const startsBefore = lab.talosctlStarts();

@@ -30,7 +30,7 @@ describe.skipIf(whyNoJumpServer !== null)(`the view by a jump host ${whyNoJumpSe
     jump.stop();
     await terminal.waitFor(/✖ jump host lost .*● healthy/, patience);
     await terminal.waitFor(/✖ .*jump host jump.*: retrying in \d+ s/, patience);
-    expect(terminal.text()).toContain('m1mac  192.168.1.103  control plane  ● healthy');
+    expect(terminal.text()).toMatch(/m1mac .*● healthy/);
     lab.fault('service-failed:intel');
     await jump.start();
     await terminal.waitFor(/intel .* ▲ kubelet failed/, patience);

@@ -12,7 +12,15 @@ describe('the node table', () => {
   it.each(Object.entries(states))('fits at every width: %s', async (_, state) => {
     for (const [columns] of sizes) {
       const size = { columns, rows: 10 };
-      const table = <NodeTable {...size} hasPanesBelow={false} drift={fakeEveryday().drift} />;
+      const table = (
+        <NodeTable
+          {...size}
+          notice={{ lines: [], rows: 0 }}
+          planned={null}
+          everyday={fakeEveryday()}
+          hasCard={false}
+        />
+      );
       const { lastFrame } = await renderPart(table, state, size);
       expectFits(lastFrame(), size);
       expect(lastFrame()).toMatch(/^ {3}\S.* {2}HEALTH/);

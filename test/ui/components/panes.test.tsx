@@ -36,7 +36,14 @@ it('lines of a log draw the log again, and neither the table nor the services', 
       <Box flexDirection="column">
         {watched(
           'table',
-          <NodeTable columns={80} rows={5} hasPanesBelow={true} drift={fakeEveryday().drift} />,
+          <NodeTable
+            columns={80}
+            rows={5}
+            notice={{ lines: [], rows: 0 }}
+            planned={null}
+            everyday={fakeEveryday()}
+            hasCard={false}
+          />,
         )}
         {watched('services', <ServicesPane columns={80} rows={8} focused={false} />)}
         {watched('log', <LogPane columns={80} rows={5} focused={false} />)}

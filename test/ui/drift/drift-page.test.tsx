@@ -343,12 +343,12 @@ describe('the table of nodes', () => {
   it('has a column for it where there is room, else a line', async () => {
     const wide = await table(200);
     expect(wide).toMatch(/CONFIG/);
-    expect(wide).toMatch(/ryzen .* 1 difference /);
-    expect(wide).toMatch(/m1mac .* on trial /);
+    expect(wide).toMatch(/ryzen .* 1 difference\b/);
+    expect(wide).toMatch(/m1mac .* on trial\b/);
     expect(wide).not.toContain('nodes differ from the folder');
     const narrow = await table(80);
     expect(narrow).not.toContain('CONFIG');
-    expect(narrow).toContain('─ 2 nodes differ from the folder, 1 on trial: c lists them ─');
+    expect(narrow).toContain(' 2 nodes differ from the folder, 1 on trial: c lists them');
   });
 
   it.each<[string, Partial<DriftState>]>([

@@ -3,7 +3,6 @@ import { loading } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { selectEtcd } from '../../../source/state/selectors.ts';
 import { nodeCells } from '../../../source/ui/format/cells.ts';
-import { lineBelow } from '../../../source/ui/format/table-content.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import {
   denied,
@@ -13,7 +12,6 @@ import {
   makeNode,
   readAt,
 } from '../../helpers/nodes.ts';
-import { failedKubelet } from '../../helpers/states.ts';
 
 const etcd = selectEtcd(clusterOf(homelabNodes));
 const cellsOf = (node: NodeRecord, late: Readonly<Record<string, string>> = {}, clock = readAt) =>
@@ -72,29 +70,5 @@ describe('a row', () => {
     const before = cellsOf(node);
     expect(cellsOf(node, { b: '1 h' }, readAt + 60_000)).toBe(before);
     expect(cellsOf(node, {}, readAt + 86_400_000)).not.toBe(before);
-  });
-});
-
-describe('the line below a row', () => {
-  const below = (node: NodeRecord, width: number) => lineBelow(node, cellsOf(node).health, width);
-
-  it('is there only for what the health cell cannot say', () => {
-    const one = homelabNode('ryzen', failedKubelet);
-    // What the line below tells in whole is told in short above it.
-    expect(cellsOf(one).health).toBe('▲ kubelet failed');
-    expect(below(one, 60)).toBe('kubelet failed: exit code 1');
-    const short = homelabNode('ryzen', { kubernetes: { name: 'ryzen', ready: false, cordoned: false } });
-    expect(cellsOf(short).health).toBe('▲ not ready in Kubernetes');
-    expect(below(short, 25)).toBeNull();
-    expect(below(short, 24)).toBe('not ready in Kubernetes');
-    const kubernetes = { name: 'ryzen', ready: false, cordoned: false };
-    const two = homelabNode('ryzen', { ...failedKubelet, kubernetes });
-    expect(below(two, 60)).toBe('kubelet failed: exit code 1 · not ready in Kubernetes');
-    expect(below(homelabNode('ryzen'), 1)).toBeNull();
-  });
-
-  it('says why a node does not answer before anything else', () => {
-    const silent = homelabNode('ryzen', failedKubelet, { contact: failingContact(2) });
-    expect(below(silent, 60)).toMatch(/no route to host · since \d\d:\d\d · showing the last known values$/);
   });
 });

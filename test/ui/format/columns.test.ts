@@ -1,81 +1,48 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { displayWidth } from '../../../source/text/width.ts';
-import type { NodeCells } from '../../../source/ui/format/cells.ts';
-import { columnSpaces, contentWidths, placeNodeColumns } from '../../../source/ui/format/columns.ts';
-import { listedOrder } from '../../../source/ui/rows.ts';
+import { headingLine, placeNodeColumns, type TableShape } from '../../../source/ui/format/columns.ts';
 
-const ryzen: NodeCells = {
-  name: 'ryzen',
-  address: '192.168.1.101',
-  role: 'control plane',
-  health: '▲ kubelet failed: exit code 1',
-  age: '',
-  config: '',
-  stage: 'running',
-  talos: 'v1.13.1',
-  kubernetesVersion: 'v1.34.1',
-  image: 'b8e8fbbe',
-  services: '10/11',
-  etcd: 'leader',
-  kubernetes: 'Ready',
-  cpu: '8 %',
-  memory: '34 %',
-  uptime: '2 d',
-};
+const homelab: TableShape = { columns: 120, nodes: 3, name: 5, address: 13, urgent: [] };
+const titles = (shape: Partial<TableShape>): string =>
+  headingLine(placeNodeColumns({ ...homelab, ...shape }))
+    .trim()
+    .replace(/ +/g, ' ');
+const cpuWidth = (shape: Partial<TableShape>) =>
+  placeNodeColumns({ ...homelab, ...shape }).find(({ name }) => name === 'cpu')?.width;
 
 describe('columns', () => {
-  const widths = contentWidths([ryzen], listedOrder);
-  const names = (width: number, sort = listedOrder, rows: readonly NodeCells[] = [ryzen]) =>
-    placeNodeColumns(contentWidths(rows, sort), width, sort).map(({ name }) => name);
-
-  it('give way by priority, name and health never', () => {
-    expect(names(200)).toHaveLength(14);
-    expect(names(81)).toEqual(['name', 'address', 'health', 'talos', 'services', 'etcd', 'kubernetes']);
-    expect(names(80)).toEqual(['name', 'health', 'talos', 'services', 'etcd', 'kubernetes']);
-    expect(names(56)).toEqual(['name', 'health', 'talos', 'services', 'etcd']);
-    expect(names(20)).toEqual(['name', 'health']);
-    const order = Array.from({ length: 180 }, (_, index) => names(200 - index).length);
-    expect(order).toEqual(order.toSorted((a, b) => b - a));
+  it.each([
+    [24, 'NODE HEALTH'],
+    [80, 'NODE HEALTH TALOS SERVICES ETCD CPU MEM'],
+    [120, 'NODE HEALTH TALOS SERVICES ETCD CPU MEM /VAR TEMP UP'],
+    [150, 'NODE ADDRESS ROLE HEALTH TALOS SERVICES ETCD CPU MEM /VAR TEMP UP'],
+    [200, 'NODE ADDRESS ROLE HEALTH TALOS SERVICES ETCD K8S CPU MEM /VAR TEMP UP CONFIG'],
+  ])('at a width of %i are %s', (columns, expected) => {
+    expect(titles({ columns })).toBe(expected);
   });
 
-  it('keep the sorted one longest, and mark it', () => {
-    const sort = { column: 'cpu', reversed: false } as const;
-    expect(names(40, sort)).toEqual(['name', 'health', 'cpu']);
-    const titles = (reversed: boolean) => {
-      const placed = placeNodeColumns(widths, 200, { column: 'cpu', reversed });
-      return placed.map(({ title }) => title).join(' ');
-    };
-    expect(titles(false)).toContain('CPU ▼');
-    expect(titles(true)).toContain('CPU ▲');
-    expect(titles(true)).not.toContain('MEM ▲');
+  it('have graphs in a small cluster, and more facts instead in a large one', () => {
+    expect([3, 12, 50].map((nodes) => cpuWidth({ nodes }))).toEqual([13, 13, 4]);
+    expect(titles({ nodes: 50 })).toContain('ADDRESS');
   });
 
-  it.each(['age', 'config'])('have %s only while some row has one', (name) => {
-    expect(names(200)).not.toContain(name);
-    expect(names(200, listedOrder, [ryzen, { ...ryzen, [name]: '5 min' }])).toContain(name);
+  it('keep the sort column longest', () => {
+    expect(titles({ columns: 48, urgent: ['uptime'] })).toBe('NODE HEALTH UP');
   });
 
-  it('do not move when a load gets a second digit', () => {
-    expect(contentWidths([{ ...ryzen, cpu: '12 %', memory: '8 %' }], listedOrder)).toEqual(widths);
-  });
-
-  it('give what is left to the health', () => {
-    const health = (width: number) =>
-      placeNodeColumns(widths, width, listedOrder).find(({ name }) => name === 'health')?.width;
-    expect(health(200)).toBe(displayWidth(ryzen.health));
-    expect(health(30)).toBe(30 - 'ryzen'.length - columnSpaces.length);
-  });
-
-  it('never take more than there is', () => {
+  it('never take more than there is, and a wider terminal loses none', () => {
+    const shapes = fc.record({
+      columns: fc.integer({ min: 16, max: 300 }),
+      nodes: fc.integer({ min: 0, max: 60 }),
+      name: fc.integer({ min: 1, max: 70 }),
+      address: fc.integer({ min: 7, max: 39 }),
+    });
     fc.assert(
-      fc.property(fc.integer({ min: 12, max: 300 }), (width) => {
-        const placed = placeNodeColumns(widths, width, listedOrder);
-        const total = placed.reduce(
-          (sum, column) => sum + column.width,
-          (placed.length - 1) * columnSpaces.length,
-        );
-        expect(total).toBeLessThanOrEqual(width);
+      fc.property(shapes, (shape) => {
+        const placed = placeNodeColumns({ ...shape, urgent: [] });
+        expect(placed.reduce((sum, { width }) => sum + width + 2, 2)).toBeLessThanOrEqual(shape.columns);
+        const wider = placeNodeColumns({ ...shape, columns: shape.columns + 1, urgent: [] });
+        expect(wider.length).toBeGreaterThanOrEqual(placed.length);
       }),
     );
   });

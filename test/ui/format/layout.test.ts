@@ -9,7 +9,7 @@ const needs: LayoutNeeds = {
   columns: 120,
   rows: 40,
   noticeLines: 0,
-  tableLines: 5,
+  nodes: 3,
   tableShare: 55,
   pane: 'table',
   isLogFull: false,
@@ -23,54 +23,48 @@ describe('the layout', () => {
           columns: fc.integer({ min: 1, max: 300 }),
           rows: fc.integer({ min: 3, max: 100 }),
           noticeLines: fc.integer({ min: 0, max: 5 }),
-          tableLines: fc.integer({ min: 2, max: 600 }),
+          nodes: fc.integer({ min: 0, max: 600 }),
           tableShare: fc.integer({ min: 10, max: 90 }),
           pane: fc.constantFrom(...panes),
           isLogFull: fc.boolean(),
         }),
         (some) => {
-          const { notice, page, table, panes: below, services, log } = layoutScreen(some);
+          const { notice, page, table, card, log } = layoutScreen(some);
           expect(2 + notice + page).toBe(some.rows);
-          expect(table + below).toBe(page);
-          expect(below === 0 || below >= 4 || some.rows < 16 || some.isLogFull).toBe(true);
-          if (some.isLogFull && some.pane === 'log') expect(table + services).toBe(0);
+          // Without a table, the notice is above the pane.
+          expect(table + card + log).toBe(table === 0 ? page : page + notice);
+          expect(Math.min(table, card, log)).toBeGreaterThanOrEqual(0);
           // The pane with the focus is always to be seen.
-          expect({ table, services, log }[some.pane]).toBeGreaterThan(0);
-          if (below === 0) expect(services + log).toBe(0);
-          else expect(services + log + (services > 0 && log > 0 ? 1 : 0)).toBe(some.columns);
+          expect({ table, services: card, log }[some.pane]).toBeGreaterThan(0);
         },
       ),
     );
   });
 
+  it.each([
+    [120, 40, 3, { table: 5, card: 16, side: 50, log: 17 }],
+    [120, 40, 12, { table: 14, card: 12, side: 50, log: 12 }],
+    [120, 40, 50, { table: 21, card: 5, side: 50, log: 12 }],
+    [80, 24, 3, { table: 5, card: 5, side: 0, log: 12 }],
+    [80, 24, 500, { table: 12, card: 5, side: 0, log: 5 }],
+    [60, 15, 3, { table: 5, card: 8, side: 0, log: 0 }],
+    [60, 15, 50, { table: 13, card: 0, side: 0, log: 0 }],
+  ])('at %i×%i with %i nodes is the same with and without a notice', (columns, rows, nodes, expected) => {
+    for (const noticeLines of [0, 1]) {
+      expect(layoutScreen({ ...needs, columns, rows, nodes, noticeLines })).toMatchObject(expected);
+    }
+  });
+
   it('gives the table what it needs, up to its share', () => {
-    expect(layoutScreen(needs)).toMatchObject({ table: 5, panes: 33 });
-    expect(layoutScreen({ ...needs, tableLines: 500 })).toMatchObject({ table: 21, panes: 17 });
-    expect(layoutScreen({ ...needs, tableLines: 500, tableShare: 90 })).toMatchObject({
-      table: 34,
-      panes: 4,
-    });
-    expect(layoutScreen({ ...needs, tableLines: 500, tableShare: 10 })).toMatchObject({
-      table: 4,
-      panes: 34,
-    });
+    expect(layoutScreen({ ...needs, nodes: 500, tableShare: 90 })).toMatchObject({ table: 34, log: 4 });
+    expect(layoutScreen({ ...needs, nodes: 500, tableShare: 10 })).toMatchObject({ table: 4, log: 18 });
   });
 
-  it('shows the panes side by side from 100 columns on', () => {
-    expect(layoutScreen(needs)).toMatchObject({ services: 48, log: 71 });
-    expect(layoutScreen({ ...needs, columns: 100 })).toMatchObject({ services: 40, log: 59 });
-    expect(layoutScreen({ ...needs, columns: 99 })).toMatchObject({ services: 99, log: 0 });
-    expect(layoutScreen({ ...needs, columns: 99, pane: 'log' })).toMatchObject({ services: 0, log: 99 });
-  });
-
-  it('shows one thing alone under 16 rows', () => {
-    expect(layoutScreen({ ...needs, rows: 15 })).toMatchObject({ table: 13, panes: 0 });
-    expect(layoutScreen({ ...needs, rows: 15, pane: 'services' })).toMatchObject({
-      table: 0,
-      services: 120,
-      log: 0,
+  it('unfolds the services of a small card over the log', () => {
+    expect(layoutScreen({ ...needs, columns: 80, rows: 24, pane: 'services' })).toMatchObject({
+      card: 13,
+      log: 4,
     });
-    expect(layoutScreen({ ...needs, rows: 16 })).toMatchObject({ table: 5, panes: 9 });
   });
 });
 

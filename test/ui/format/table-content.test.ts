@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { newNode } from '../../../source/domain/node.ts';
 import { tableContent } from '../../../source/ui/format/table-content.ts';
 import { listedOrder } from '../../../source/ui/rows.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { compared, folderRead } from '../../helpers/drift.ts';
 import { noDrift } from '../../helpers/everyday.ts';
-import { homelabNode, makeNode, readAt } from '../../helpers/nodes.ts';
+import { failingContact, homelabNode, makeNode, readAt } from '../../helpers/nodes.ts';
 
 const nodes = [homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac')];
 const state = clusterOf(nodes);
@@ -42,6 +43,19 @@ describe('what the table draws', () => {
     expect(after.cells[0]).toBe(before.cells[0]);
   });
 
+  it('has the same columns at the start, and whatever happens to the nodes', () => {
+    const away = homelabNode('intel', {}, { contact: failingContact(2) });
+    const cordoned = homelabNode('m1mac', { kubernetes: { name: 'm1mac', ready: false, cordoned: true } });
+    const broken = clusterOf([homelabNode('ryzen'), away, cordoned]);
+    const unread = clusterOf(nodes.map(({ address }) => newNode(address, ['talosconfig'])));
+    for (const columns of [60, 80, 120, 150, 200]) {
+      const { placed } = tableContent(state, choice, columns, noDrift);
+      for (const other of [unread, broken, { ...state, clock: readAt + 3_600_000 }]) {
+        expect(tableContent(other, choice, columns, noDrift).placed).toEqual(placed);
+      }
+    }
+  });
+
   it('tells nodes apart whose names are long, or the same', () => {
     const seen = (names: readonly string[], columns: number) => {
       const named = names.map((hostname, index) =>
@@ -52,7 +66,7 @@ describe('what the table draws', () => {
       return cells.map(({ name, address }) => (hasAddress ? `${name} ${address}` : name));
     };
     const workers = ['homelab-kubernetes-worker-01', 'homelab-kubernetes-worker-02'];
-    expect(seen(workers, 39)).toEqual(['homelab-kube…s-worker-01', 'homelab-kube…s-worker-02']);
+    expect(seen(workers, 39)).toEqual(['homelab-ku…-worker-01', 'homelab-ku…-worker-02']);
     expect(seen(workers, 200)).toEqual(workers.map((name, index) => `${name} 10.0.0.${index + 1}`));
     expect(seen(['talos', 'talos'], 80)).toEqual(['talos 10.0.0.1', 'talos 10.0.0.2']);
     expect(seen(['rack-of-the-cellar-1.home.example', 'rack-of-the-cellar-2.home.example'], 40)).toEqual([
@@ -71,6 +85,5 @@ describe('what the table draws', () => {
       noDrift,
     );
     expect(byName.cells.map(({ name }) => name)).toEqual(['intel', 'm1mac', 'ryzen']);
-    expect(byName.heights).toEqual([1, 1, 1]);
   });
 });

@@ -95,7 +95,7 @@ describe('opening', () => {
     expect(opened.run.asked).toEqual(['open']);
     expect(opened.app.asked).toEqual(['refresh']);
     await opened.app.press(escapeKey);
-    expect(opened.app.lastFrame()).toContain('ADDRESS');
+    expect(opened.app.lastFrame()).toContain('SERVICES');
     expect(opened.upgrade.asked).toEqual(['start', 'stop']);
     expect(opened.power.begun).toEqual([]);
   });

@@ -161,7 +161,7 @@ describe('the way through', () => {
     expect(app.lastFrame()).toContain('Talos v1.13.1 on all 3 nodes');
     await app.press('q');
     expect(upgrade.asked).toEqual(['start', 'stop']);
-    expect(app.lastFrame()).toContain('ADDRESS');
+    expect(app.lastFrame()).toContain('SERVICES');
     // The checks judge by the live view as well.
     expect(app.asked).toEqual(['refresh']);
   });
@@ -191,7 +191,7 @@ describe('the way through', () => {
   it('is as it was left when it is opened again', async () => {
     const { app, chosen } = await open('2jx');
     await app.press(escapeKey);
-    expect(app.lastFrame()).toContain('ADDRESS');
+    expect(app.lastFrame()).toContain('SERVICES');
     await app.press('u');
     expect(stepsLine(app)).toContain('▸2 nodes');
     expect(chosen().leftOut).toEqual([intel]);

@@ -1,0 +1,170 @@
+import { bytesText, gibibytesText } from '../../domain/bytes.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { cpuFigure, graphOf, type Meters, metersOf } from '../../domain/meters/meters.ts';
+import type { NodeRecord } from '../../domain/node.ts';
+import { selectVerdict } from '../../state/selectors.ts';
+import { clip, displayWidth, fitParts, toWidth, wrapWords } from '../../text/width.ts';
+import { contactText } from '../../views/words.ts';
+import { glyphs, type NodeCells, percent, unknownCell } from '../format/cells.ts';
+import { bitRateText, graphRows, graphTop } from '../format/graph.ts';
+import { serviceStanding, servicesNotice } from '../services.ts';
+import { blank, type Line, lineOf, piece, type Tone, textOf } from '../text/lines.ts';
+import { healthTones } from '../theme.ts';
+import { type PlannedOutage, plannedGlyph } from './planned.ts';
+import { gaugeTones } from './row-line.ts';
+
+export interface CardInput {
+  readonly node: NodeRecord;
+  readonly cells: NodeCells;
+  readonly meters: Meters;
+  readonly planned: PlannedOutage | null;
+  /** Without the margins and the title. */
+  readonly columns: number;
+  readonly rows: number;
+}
+
+/** Between the two graphs. */
+const gap = 3;
+/** With fewer rows, the card has no blank lines. */
+const leastRoomy = 9;
+
+/** What the table has no column for at every width. */
+function factsLine({ node, cells, columns }: CardInput): Line {
+  const known = (before: string, text: string): string[] =>
+    text === unknownCell ? [] : [`${before}${text}`];
+  const parts = [
+    node.address,
+    ...(cells.age === '' ? [] : [`data ${cells.age} old`]),
+    ...known('', cells.role),
+    ...known('Talos ', cells.talos),
+    ...known('kubelet ', cells.kubernetesVersion),
+    ...known('', cells.kubernetes),
+    ...known('up ', cells.uptime),
+    ...known('', lastValue(node.facts.version)?.architecture ?? unknownCell),
+    ...known('image ', cells.image),
+  ];
+  return lineOf(fitParts(parts, columns), 'dim');
+}
+
+const spanText = (minutes: number): string =>
+  minutes < 120 ? `${minutes} min` : `${Math.round(minutes / 60)} h`;
+
+/** A label on the left and a note on the right, if that fits. */
+function labelOf(name: string, value: string, note: string, width: number): Line {
+  const room = width - displayWidth(`${name} ${value}`);
+  return [
+    piece(`${name} `, 'dim'),
+    piece(clip(value, width - name.length - 1), 'bold'),
+    piece(toWidth(room > note.length + 1 ? note : '', Math.max(0, room), 'right'), 'dim'),
+  ];
+}
+
+/** CPU and memory side by side, below their figures. */
+function graphLines({ node, meters, columns }: CardInput, height: number): readonly Line[] {
+  const width = Math.floor((columns - gap) / 2);
+  const [cpu, memory] = [
+    graphOf(meters, node.address, 'cpu', width),
+    graphOf(meters, node.address, 'memory', width),
+  ];
+  const top = graphTop(cpu.values);
+  const load = cpuFigure(node);
+  const used = node.shown.memory ?? lastValue(node.facts.memory);
+  const cpuText = `${percent(load?.percent ?? null)}${load?.isRough ? ' since boot' : ''}`;
+  const memoryText = used
+    ? `${gibibytesText(used.usedBytes).replace(' GiB', '')} of ${gibibytesText(used.totalBytes)}`
+    : unknownCell;
+  const between = piece(' '.repeat(gap));
+  const right = graphRows(memory.values, height);
+  return [
+    [
+      ...labelOf('CPU', cpuText, `0–${top} %`, width),
+      between,
+      ...labelOf('memory', memoryText, `last ${spanText(memory.minutes)}`, width),
+    ],
+    ...graphRows(cpu.values, height, { top }).map((row, at) => [
+      piece(row, 'cpu'),
+      between,
+      piece(right[at] ?? '', 'memory'),
+    ]),
+  ];
+}
+
+/** Network rates, /var and the temperature: those that are known and fit. */
+function gaugesLine({ node, meters, columns }: CardInput): Line {
+  const { traffic, disk, temperature } = metersOf(meters, node.address);
+  const gauge = (name: string, value: string, tone: Tone = 'plain'): Line => [
+    piece(`${name} `, 'dim'),
+    piece(value, tone),
+  ];
+  const size = disk?.totalBytes ? ` of ${bytesText(disk.totalBytes)}` : '';
+  const gauges = [
+    traffic &&
+      gauge(
+        traffic.link,
+        `↓ ${bitRateText(traffic.receivedBitsPerSecond)}  ↑ ${bitRateText(traffic.sentBitsPerSecond)}`,
+      ),
+    disk &&
+      gauge(
+        '/var',
+        `${percent(disk.usedPercent)}${size}`,
+        disk.fullness ? gaugeTones[disk.fullness] : 'plain',
+      ),
+    temperature &&
+      gauge(
+        'temp',
+        `${Math.round(temperature.celsius)}°C`,
+        temperature.heat ? gaugeTones[temperature.heat] : 'plain',
+      ),
+  ];
+  const known = gauges.filter((one) => one !== null);
+  const first = (count: number): Line =>
+    known.slice(0, count).flatMap((one, at) => (at === 0 ? one : [piece(' '.repeat(gap)), ...one]));
+  return [3, 2, 1].map(first).find((line) => displayWidth(textOf(line)) <= columns) ?? blank;
+}
+
+/** Why the node is not healthy, in at most `rows` lines. Each service that is not up has its own. */
+function problemLines({ node, planned, columns }: CardInput, rows: number): readonly Line[] {
+  if (planned?.address === node.address) return [lineOf(`${plannedGlyph} ${planned.words}`, 'accent')];
+  const verdict = selectVerdict(node);
+  const contact = contactText(node);
+  const reasons =
+    contact === null ? verdict.reasons : [contact, ...(verdict.health === 'degraded' ? verdict.reasons : [])];
+  // A slow answer does not change the health yet.
+  const health = verdict.health === 'healthy' ? 'unknown' : verdict.health;
+  const lineFor = (text: string, at = 0): Line =>
+    lineOf(`${at === 0 ? glyphs[health] : ' '} ${text}`, healthTones[health]);
+  const whole = reasons.flatMap((reason) => wrapWords(reason, columns - 2).map(lineFor));
+  if (whole.length <= rows || reasons.length === 1) return whole.slice(0, rows);
+  const cut = reasons.map((reason) => lineFor(reason));
+  if (cut.length <= rows || rows === 1) return cut.slice(0, rows);
+  return [...cut.slice(0, rows - 1), lineOf(`  and ${cut.length - rows + 1} more`, 'dim')];
+}
+
+/** The services that are up, folded into one line. */
+function servicesLine({ node, planned }: CardInput): Line {
+  const label = piece('services  ', 'dim');
+  const notice = servicesNotice(node);
+  const isCalm = planned?.address === node.address || node.facts.services.status === 'loading';
+  if (notice !== null) return [label, piece(notice, isCalm ? 'dim' : 'warning')];
+  const up = (lastValue(node.facts.services) ?? []).filter((service) => serviceStanding(service) === 'up');
+  if (up.length === 0) return [label, piece('none is up', 'dim')];
+  return [
+    label,
+    piece(`${glyphs.healthy} ${up.length} healthy`, 'passed'),
+    piece(`: ${up.map(({ id }) => id).join(', ')}`, 'dim'),
+  ];
+}
+
+/** The card of a node: exactly `rows` lines. Problems take their space from the graphs, so nothing else moves. */
+export function cardLines(input: CardInput): readonly Line[] {
+  const { rows } = input;
+  const problems = problemLines(input, Math.max(1, rows - 1));
+  const bottom = [...problems, servicesLine(input)];
+  const isRoomy = rows - problems.length >= leastRoomy;
+  const above = isRoomy ? [factsLine(input), blank] : [factsLine(input)];
+  const below = isRoomy ? [gaugesLine(input), blank] : [];
+  const height = rows - above.length - 1 - below.length - bottom.length;
+  const top = height < 1 ? above : [...above, ...graphLines(input, height), ...below];
+  const room = Math.max(0, rows - bottom.length);
+  return [...Array.from({ length: room }, (_, at) => top[at] ?? blank), ...bottom].slice(0, rows);
+}

@@ -1,0 +1,39 @@
+import { Box } from 'ink';
+import { memo, type ReactElement } from 'react';
+import { lastValue } from '../../domain/loaded.ts';
+import { nodeName } from '../../domain/node.ts';
+import { selectMeters } from '../../state/meters/select-meters.ts';
+import { selectEtcd, selectLate } from '../../state/selectors.ts';
+import { PaneLines, Rule } from '../components/lines.tsx';
+import { nodeCells } from '../format/cells.ts';
+import { useMouseArea } from '../mouse/areas.tsx';
+import { useCluster, useSelectedNode } from '../stores.tsx';
+import { cardLines } from './card-lines.ts';
+import type { PlannedOutage } from './planned.ts';
+
+interface CardProps {
+  readonly columns: number;
+  /** Lines including the title. */
+  readonly rows: number;
+  readonly planned: PlannedOutage | null;
+}
+
+/** The selected node. A click unfolds its services. */
+export const NodeCard = memo(function NodeCard({ columns, rows, planned }: CardProps): ReactElement {
+  const node = useSelectedNode();
+  const meters = useCluster(selectMeters);
+  const etcd = useCluster(selectEtcd);
+  const late = useCluster(selectLate);
+  const clock = useCluster((state) => state.clock);
+  const members = useCluster((state) => lastValue(state.etcdMembers));
+  const area = useMouseArea({ pane: 'services', spotAt: () => null, notch: () => 0 });
+  const cells = node && nodeCells(node, { etcd, members, clock, late, configs: null });
+  const lines =
+    node && cells ? cardLines({ node, cells, meters, planned, columns: columns - 2, rows: rows - 1 }) : [];
+  return (
+    <Box ref={area} flexDirection="column" height={rows} overflow="hidden">
+      <Rule title={node ? nodeName(node) : ''} columns={columns} />
+      <PaneLines lines={lines} columns={columns} />
+    </Box>
+  );
+});

@@ -1,0 +1,86 @@
+import { gravityOf, hasServiceFailed } from '../../domain/health.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { type LogSource, serviceLog } from '../../domain/logs/source.ts';
+import { isSilent, type NodeRecord, roleOfNode, type Service } from '../../domain/node.ts';
+import type { ClusterState } from '../../state/cluster.ts';
+import { selectVerdict } from '../../state/selectors.ts';
+import { addressesOf, shownNodes } from '../rows.ts';
+import { cursorIndex, focusOf, type ViewState, type ViewStore } from '../view-state.ts';
+
+/** 0 unless something is known to be wrong. */
+const badness = (node: NodeRecord): number =>
+  Math.max(0, gravityOf(selectVerdict(node).health) - gravityOf('unknown'));
+
+/** The selected node, unless another one is worse; null if none has a problem. */
+function worstOf(shown: readonly NodeRecord[], selected: string | null): NodeRecord | null {
+  const current = shown[cursorIndex(addressesOf(shown), selected)];
+  const worst = current && shown.reduce((a, b) => (badness(b) > badness(a) ? b : a), current);
+  return worst && badness(worst) > 0 ? worst : null;
+}
+
+/** Not one that is only waiting or starting: during a boot, the log would change every second. */
+const isBroken = (service: Service): boolean => hasServiceFailed(service) || service.health === 'Fail';
+
+/** The log to switch to; null if the one that is shown matters too, or the user has chosen or paused it. */
+function logThatMatters(node: NodeRecord, { service, shownLog, log }: ViewState): LogSource | null {
+  const broken = (lastValue(node.facts.services) ?? []).filter(isBroken);
+  const [first] = broken;
+  if (!first || service !== null || log.picked || log.pause) return null;
+  const isShown = shownLog?.address === node.address && broken.some(({ id }) => id === shownLog.name);
+  return isShown ? null : serviceLog(node.address, first.id);
+}
+
+/** A control plane that is away has no log to show, but the etcd log of another one tells when it went. */
+function witnessOf(node: NodeRecord, nodes: readonly NodeRecord[]): LogSource | null {
+  const isMember = (one: NodeRecord): boolean => roleOfNode(one) === 'controlplane';
+  const other = nodes.find((one) => isMember(one) && !isSilent(one));
+  return isSilent(node) && isMember(node) && other ? serviceLog(other.address, 'etcd') : null;
+}
+
+/** The user is at work with the selected node, or is looking for one. */
+const isBusy = (view: ViewState): boolean =>
+  focusOf(view) !== 'table' || view.marked.length > 0 || view.filterField !== null;
+
+interface ProblemFollower {
+  /** Call it after each change of the cluster. */
+  follow(): void;
+  /** The log to show instead of one of the selected node; null if there is none. */
+  otherLog(): LogSource | null;
+}
+
+/**
+ * Selects the node with the worst problem and shows the log that matters, until the user selects a node. The selection
+ * stays there when the problem is over.
+ */
+export function createProblemFollower(view: ViewStore, cluster: () => ClusterState): ProblemFollower {
+  let witness: LogSource | null = null;
+  let followed: string | null = null;
+  let isUsers = false;
+  view.subscribe(({ selected }) => {
+    isUsers ||= selected !== followed;
+  });
+
+  function follow(): void {
+    const now = view.getState();
+    if (isUsers || isBusy(now)) return;
+    const shown = shownNodes(cluster().nodes, now);
+    const worst = worstOf(shown, now.selected);
+    witness = null;
+    if (!worst) return;
+    // If its own log is open, the last lines before it went matter more.
+    const hasOwnLog = now.shownLog?.address === worst.address;
+    if (!hasOwnLog) witness = witnessOf(worst, shown);
+    const shownLog = witness ? null : logThatMatters(worst, now);
+    if (followed === worst.address && shownLog === null) return;
+    followed = worst.address;
+    view.setState({ selected: followed, ...(shownLog && { shownLog }) });
+  }
+
+  return {
+    follow,
+    otherLog() {
+      const { pane, service } = view.getState();
+      return isUsers || pane === 'services' || service !== null ? null : witness;
+    },
+  };
+}

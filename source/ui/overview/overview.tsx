@@ -1,0 +1,33 @@
+import type { ReactElement } from 'react';
+import { NodeTable } from '../components/node-table.tsx';
+import { Panes } from '../components/panes.tsx';
+import type { Layout } from '../format/layout.ts';
+import type { Screen } from '../screen.ts';
+import { usePlannedOutage } from './planned.ts';
+
+interface OverviewProps {
+  readonly screen: Screen;
+  readonly columns: number;
+  readonly layout: Layout;
+  readonly notice: readonly string[];
+}
+
+/** The first screen: the table, the card of the selected node, and its log. */
+export function Overview({ screen, columns, layout, notice }: OverviewProps): ReactElement {
+  const planned = usePlannedOutage(screen.upgrade.run);
+  return (
+    <>
+      {layout.table === 0 ? null : (
+        <NodeTable
+          columns={columns}
+          rows={layout.table}
+          notice={{ lines: notice, rows: layout.notice }}
+          planned={planned}
+          everyday={screen.everyday}
+          hasCard={layout.card > 0}
+        />
+      )}
+      <Panes layout={layout} columns={columns} planned={planned} />
+    </>
+  );
+}

@@ -1,0 +1,57 @@
+import { useSyncExternalStore } from 'react';
+import { actions } from '../../domain/run/kinds.ts';
+import { taskAt } from '../../domain/run/turn.ts';
+import type { Action } from '../../domain/run/types.ts';
+import type { ClusterState } from '../../state/cluster.ts';
+import type { RunView } from '../../state/run/run-view.ts';
+import { memoizeSteady, selectEtcd, selectNodes, selectVerdict } from '../../state/selectors.ts';
+import { runOf } from '../run/page-view.ts';
+import type { RunSource } from '../screen.ts';
+
+/** A node that a run is taking down right now. That is no reason for an alarm. */
+export interface PlannedOutage {
+  readonly address: string;
+  /** E.g. "upgrading". */
+  readonly doing: string;
+  /** E.g. "upgrading intel, 1 of 3". */
+  readonly words: string;
+}
+
+/** Shown instead of the sign of a health. */
+export const plannedGlyph = '◆';
+
+const doings: Readonly<Partial<Record<Action, string>>> = {
+  upgrade: 'upgrading',
+  shutdown: 'shutting down',
+  rollback: 'rolling back',
+  reset: 'resetting',
+};
+
+/** null as soon as the step has failed: then the node's health counts again. */
+export const plannedOutageOf = memoizeSteady((view: RunView): PlannedOutage | null => {
+  const state = runOf(view)?.state;
+  if (state?.phase !== 'working') return null;
+  const { plan, at } = state;
+  const node = plan.nodes[at];
+  const { kind } = taskAt(plan, at);
+  if (!node || !actions[kind].takesDown) return null;
+  const doing = doings[kind] ?? 'rebooting';
+  const count = plan.nodes.length > 1 ? `, ${at + 1} of ${plan.nodes.length}` : '';
+  return { address: node.address, doing, words: `${doing} ${node.name}${count}` };
+});
+
+export function usePlannedOutage({ subscribe, getState }: RunSource): PlannedOutage | null {
+  return useSyncExternalStore(subscribe, () => plannedOutageOf(getState()));
+}
+
+/** Whether the outage explains everything that is wrong with the cluster. */
+export function isAsPlanned(state: ClusterState, planned: PlannedOutage | null): boolean {
+  if (planned === null) return false;
+  const { quorum, alarms, members, healthyVoters } = selectEtcd(state);
+  const voters = members?.filter(({ learner }) => !learner).length ?? 0;
+  const isEtcdFine = voters <= 1 || (quorum?.held === true && voters - (healthyVoters ?? 0) <= 1);
+  const areOthersFine = selectNodes(state.nodes).every(
+    (node) => node.address === planned.address || selectVerdict(node).health === 'healthy',
+  );
+  return isEtcdFine && !alarms?.length && areOthersFine;
+}

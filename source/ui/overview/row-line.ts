@@ -1,0 +1,114 @@
+import { nodeAssessment } from '../../domain/health.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { cpuFigure, graphOf, type Meters, metersOf } from '../../domain/meters/meters.ts';
+import { isSilent, type NodeRecord, rememberedOf } from '../../domain/node.ts';
+import { selectVerdict } from '../../state/selectors.ts';
+import { displayWidth, toWidth } from '../../text/width.ts';
+import { glyphs, type NodeCells, percent, unknownCell } from '../format/cells.ts';
+import { columnSpaces, figureWidth, type NodeColumn } from '../format/columns.ts';
+import { graphTop, meterBar, sparkRow } from '../format/graph.ts';
+import { type Line, type Piece, piece, type Tone } from '../text/lines.ts';
+import { healthTones } from '../theme.ts';
+import { type PlannedOutage, plannedGlyph } from './planned.ts';
+
+export const gaugeTones = {
+  filling: 'warning',
+  hot: 'warning',
+  full: 'blocked',
+  critical: 'blocked',
+} as const;
+
+export interface RowInput {
+  readonly node: NodeRecord;
+  readonly cells: NodeCells;
+  readonly placed: readonly NodeColumn[];
+  readonly meters: Meters;
+  readonly planned: PlannedOutage | null;
+}
+
+/** The most that a graph in a row covers. */
+const graphMinutes = 120;
+
+function healthCell({ node, cells, placed, planned }: RowInput, width: number): Piece {
+  const cell = (text: string, tone: Tone): Piece => piece(toWidth(text, width), tone);
+  if (planned?.address === node.address) return cell(`${plannedGlyph} ${planned.doing}`, 'accent');
+  const { health } = selectVerdict(node);
+  if (health === 'healthy' && cells.age !== '' && !rememberedOf(node)) {
+    return cell(`${glyphs.healthy} as of ${cells.age} ago`, 'warning');
+  }
+  const isCordoned = lastValue(node.facts.kubernetes)?.cordoned === true;
+  if (health === 'healthy' && isCordoned && !placed.some(({ name }) => name === 'kubernetes')) {
+    return cell(`${cells.health} cordoned`, 'warning');
+  }
+  const isShortened =
+    displayWidth(cells.health) > width && nodeAssessment(node).reasons[0]?.key === 'kubernetes';
+  return cell(isShortened ? `${glyphs[health]} NotReady` : cells.health, healthTones[health]);
+}
+
+/** "12 %", but "100%". */
+const figure = (text: string): string =>
+  toWidth(text.length > figureWidth ? text.replace(' ', '') : text, figureWidth, 'right');
+
+/** The figure comes first, so that it stands below its heading. */
+function loadCell(
+  { node, cells, meters }: RowInput,
+  name: 'cpu' | 'memory',
+  width: number,
+  tone: Tone,
+): Line {
+  const cpu = name === 'cpu' ? cpuFigure(node) : null;
+  const text = name === 'cpu' ? percent(cpu?.percent ?? null) : cells.memory;
+  const value = piece(figure(/\d/.test(text) ? text : unknownCell), cpu?.isRough ? 'dim' : tone);
+  if (width <= figureWidth) return [value];
+  const { values } = graphOf(meters, node.address, name, width - figureWidth - 1, graphMinutes);
+  // Not 100 %, or the CPU of a quiet machine would be a flat line; not less, or it would look busy.
+  const top = name === 'cpu' ? Math.max(50, graphTop(values)) : 100;
+  // An eighth stays free, so that a peak does not touch the row above.
+  const lower = values.map((one) => one && (one * 7) / 8);
+  return [value, piece(` ${sparkRow(lower, { top })}`, name)];
+}
+
+function diskCell({ node, meters }: RowInput, width: number): Line {
+  const { disk } = metersOf(meters, node.address);
+  if (!disk) return [piece(figure(unknownCell).padEnd(width), 'dim')];
+  const tone = disk.fullness ? gaugeTones[disk.fullness] : 'plain';
+  const value = piece(figure(percent(disk.usedPercent)), tone);
+  if (width <= figureWidth) return [value];
+  const { filled, rest } = meterBar(disk.usedPercent, width - figureWidth - 1);
+  return [value, piece(` ${filled}`, disk.fullness ? tone : 'dim'), piece(rest, 'dim')];
+}
+
+/** Shorter texts for cells of a fixed width. */
+const briefly = (text: string, width: number): string =>
+  text.length <= width ? text : text === 'not allowed' ? 'denied' : (text.split(/,? /).at(-1) ?? text);
+
+function cellOf(input: RowInput, { name, width, align }: NodeColumn, tone: Tone): Line {
+  const { node, cells, meters } = input;
+  const cell = (text: string, own: Tone): Line => [piece(toWidth(text, width, align), own)];
+  if (name === 'health') return [healthCell(input, width)];
+  if (name === 'cpu' || name === 'memory') return loadCell(input, name, width, tone);
+  if (name === 'disk') return diskCell(input, width);
+  if (name === 'temperature') {
+    const { temperature } = metersOf(meters, node.address);
+    if (!temperature) return cell(unknownCell, 'dim');
+    return cell(
+      `${Math.round(temperature.celsius)}°C`,
+      temperature.heat ? gaugeTones[temperature.heat] : tone,
+    );
+  }
+  const isAside = name === 'address' || name === 'role';
+  return cell(name === 'address' ? cells[name] : briefly(cells[name], width), isAside ? 'dim' : tone);
+}
+
+/** The cells of a row after the name. Neighbours of one colour are one piece, because many make scrolling slow. */
+export function rowLine(input: RowInput): Line {
+  const isOld = isSilent(input.node) || input.cells.age !== '';
+  const line: Piece[] = [];
+  for (const column of input.placed.slice(1)) {
+    for (const [index, { text, tone }] of cellOf(input, column, isOld ? 'dim' : 'plain').entries()) {
+      const before = line.at(-1)?.tone === tone ? (line.pop()?.text ?? '') : '';
+      line.push(piece(`${before}${index === 0 ? columnSpaces : ''}${text}`, tone));
+    }
+  }
+  return line;
+}

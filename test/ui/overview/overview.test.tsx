@@ -1,0 +1,124 @@
+import { afterEach, describe, expect, it } from 'vitest';
+import { lastValue } from '../../../source/domain/loaded.ts';
+import type { NodeRecord } from '../../../source/domain/node.ts';
+import type { ClusterState } from '../../../source/state/cluster.ts';
+import type { RunView } from '../../../source/state/run/run-view.ts';
+import { renderApp } from '../../helpers/app.tsx';
+import { clusterOf } from '../../helpers/cluster.ts';
+import { failingContact, homelabNode } from '../../helpers/nodes.ts';
+import { unmountAllFrames } from '../../helpers/render.tsx';
+import { fakeRun } from '../../helpers/runs.ts';
+import { fakeUpgrade, planFor } from '../../helpers/upgrade.ts';
+import { runViews } from '../run/phases.ts';
+
+afterEach(unmountAllFrames);
+
+type Name = 'ryzen' | 'intel' | 'm1mac';
+const away = (name: Name): NodeRecord => homelabNode(name, {}, { contact: failingContact(2) });
+function failed(name: Name, ...ids: readonly string[]): NodeRecord {
+  const services = (lastValue(homelabNode(name).facts.services) ?? []).map((service) =>
+    ids.includes(service.id) ? { ...service, state: 'Failed', message: 'exit code 1' } : service,
+  );
+  return homelabNode(name, { services });
+}
+const homelab = (...changed: readonly NodeRecord[]) =>
+  clusterOf(
+    (['ryzen', 'intel', 'm1mac'] as const)
+      .map((name) => homelabNode(name))
+      .map((node) => changed.find(({ address }) => address === node.address) ?? node),
+  );
+
+it.each([
+  [80, 24],
+  [120, 40],
+  [200, 50],
+])('at %i×%i, no heading, row or pane moves when nodes break', async (columns, rows) => {
+  const app = await renderApp(homelab(), { columns, rows });
+  const frame = () => {
+    const lines = app.lastFrame().split('\n');
+    const rules = lines.flatMap((line, at) => (line.startsWith('─') ? at : []));
+    return { heading: lines[1], names: lines.slice(2, 5).map((line) => line.slice(3, 8)), rules };
+  };
+  const before = frame();
+  app.show(homelab(failed('intel', 'kubelet'), away('m1mac')));
+  await app.waitFor('▲ etcd member m1mac is not responding');
+  expect(frame()).toEqual(before);
+});
+
+it('folds the healthy services into a line, and gives each other one its own', async () => {
+  const { lastFrame } = await renderApp(homelab(failed('ryzen', 'etcd', 'kubelet')), {
+    columns: 80,
+    rows: 24,
+  });
+  expect(lastFrame()).toMatch(
+    /^ ▲ etcd failed: exit code 1 *\n ▲ kubelet failed: exit code 1 *\n services +● 2 healthy: apid, dashboard/m,
+  );
+});
+
+describe('a node that a run has taken down', () => {
+  const open = async (state: ClusterState, view: RunView) => {
+    const run = fakeRun();
+    const app = await renderApp(state, {
+      upgrade: fakeUpgrade((chosen) => planFor([], chosen), undefined, null, run),
+    });
+    run.store.setState(view, true);
+    await app.press('');
+    // A run that is found opens its page.
+    app.screen.view.setState({ pages: [] });
+    await app.waitFor('SERVICES');
+    return app.lastFrame();
+  };
+
+  it('is no alarm', async () => {
+    const frame = await open(homelab(away('intel')), runViews.working);
+    expect(frame).toMatch(/ ◆ upgrading intel, 2 of 3 *$/m);
+    expect(frame).toMatch(/intel +◆ upgrading /);
+    expect(frame).not.toMatch(/unhealthy|is not responding/);
+  });
+
+  it('does not hide a problem of another node', async () => {
+    const frame = await open(homelab(away('intel'), failed('ryzen', 'kubelet')), runViews.working);
+    expect(frame).toMatch(/✖ 1 unhealthy/);
+  });
+
+  it('is unhealthy while no step is at work', async () => {
+    expect(await open(homelab(away('intel')), runViews.confirming)).toMatch(/intel +✖ not responding/);
+  });
+});
+
+describe('when something breaks', () => {
+  it('the worst node is selected with the log of its failed service, and stays so afterwards', async () => {
+    const app = await renderApp(homelab());
+    app.show(homelab(failed('intel', 'etcd')));
+    await app.waitFor('─ intel · etcd log');
+    app.show(homelab());
+    await app.waitFor(/^ ▸ intel +● healthy/m);
+    expect(app.logs).toEqual(['192.168.1.101 kubelet', '192.168.1.102 etcd']);
+  });
+
+  it('on the selected node, the log changes to that of the service', async () => {
+    const app = await renderApp(homelab());
+    app.show(homelab(failed('ryzen', 'etcd')));
+    await app.waitFor('─ ryzen · etcd log');
+  });
+
+  it('a control plane that is away has its error on the card, above the etcd log of another', async () => {
+    const app = await renderApp(homelab());
+    app.show(homelab(away('m1mac')));
+    await app.waitFor(/─ m1mac ─.*✖ dial tcp .*─ ryzen · etcd log/s);
+    app.show(homelab());
+    await app.waitFor('─ m1mac · kubelet log');
+  });
+
+  it.each([
+    ['has selected a node', 'jk'],
+    ['is in another pane', 'l'],
+    ['has a page open', 'a'],
+    ['types a filter', '/'],
+  ])('the selection stays if the user %s', async (_, keys) => {
+    const app = await renderApp(homelab());
+    await app.press(keys);
+    app.show(homelab(away('m1mac')));
+    expect(app.screen.selectedId()).toBe('192.168.1.101');
+  });
+});
