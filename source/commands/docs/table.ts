@@ -1,0 +1,79 @@
+import { eachWord, inlineText, type Pen, styledWidth, wrapAfter, wrapStyled } from './inline.ts';
+
+type Row = readonly string[];
+
+const gap = '  ';
+/** Prose in a narrower column is hard to read. */
+const narrowest = 18;
+
+const cellsOf = (line: string, pen: Pen): Row =>
+  line
+    .trim()
+    .split(/(?<!\\)\|/)
+    .slice(1, -1)
+    .map((cell) => inlineText(cell.replaceAll('\\|', '|'), pen));
+
+const widest = (texts: readonly string[]): number => Math.max(0, ...texts.map(styledWidth));
+const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0);
+
+/** Narrows the widest columns until the table fits; null if it cannot. */
+function columnWidths(rows: readonly Row[], columns: number): readonly number[] | null {
+  const limits = (rows[0] ?? []).map((_, at) => {
+    const cells = rows.map((row) => row[at] ?? '');
+    const most = widest(cells);
+    return {
+      most,
+      least: Math.max(Math.min(most, narrowest), widest(cells.flatMap((cell) => cell.split(' ')))),
+    };
+  });
+  for (let cap = columns; cap >= 0; cap--) {
+    const widths = limits.map(({ most, least }) => Math.max(least, Math.min(most, cap)));
+    if (sum(widths) + gap.length * (widths.length - 1) <= columns) return widths;
+  }
+  return null;
+}
+
+function rowLines(row: Row, widths: readonly number[]): readonly string[] {
+  const cells = widths.map((width, at) => wrapStyled(row[at] ?? '', width));
+  return Array.from({ length: Math.max(...cells.map(({ length }) => length)) }, (_, line) =>
+    cells
+      .map((cell, at) => (cell[line] ?? '') + ' '.repeat((widths[at] ?? 0) - styledWidth(cell[line] ?? '')))
+      .join(gap)
+      .trimEnd(),
+  );
+}
+
+/** A row as its first cell, and a labelled line for each of the others. */
+function recordLines(
+  [first = '', ...others]: Row,
+  header: Row,
+  columns: number,
+  pen: Pen,
+): readonly string[] {
+  const labelled = others.flatMap((cell, at) => {
+    const label = others.length > 1 && header[at + 1] ? `${eachWord(`${header[at + 1]}:`, pen.dim)} ` : '';
+    return cell === '' ? [] : wrapAfter('  ', label + cell, columns);
+  });
+  return [...wrapStyled(eachWord(first, pen.bold), columns), ...labelled];
+}
+
+const spaced = (groups: readonly (readonly string[])[]): readonly string[] =>
+  groups.flatMap((lines) => ['', ...lines]).slice(1);
+
+/** A Markdown table in columns that wrap; as one record for each row if the terminal is too narrow for that. */
+export function markdownTableLines(lines: readonly string[], columns: number, pen: Pen): readonly string[] {
+  const [header = [], , ...rows] = lines.map((line) => cellsOf(line, pen));
+  const widths = columnWidths([header, ...rows], columns);
+  if (widths === null) return spaced(rows.map((row) => recordLines(row, header, columns, pen)));
+  const body = rows.map((row) => rowLines(row, widths));
+  // Without space between them, one cannot see where a row of several lines ends.
+  const isCrowded = body.filter(({ length }) => length > 1).length > body.length / 3;
+  return [
+    ...rowLines(
+      header.map((cell) => eachWord(cell, pen.bold)),
+      widths,
+    ),
+    pen.dim(widths.map((width) => '─'.repeat(width)).join(gap)),
+    ...(isCrowded ? spaced(body) : body.flat()),
+  ];
+}
