@@ -144,7 +144,7 @@ export const defaults: Config = {
   notify: { bell: false, desktop: 'off', health: true, questions: true, pause: 60 },
   doctor: { muted: [] },
   jumpHosts: {},
-  jumpMode: 'remote',
+  jumpMode: 'auto',
   keys: {},
 };
 

@@ -41,6 +41,9 @@ export const addressRule =
 export const jumpDestinationPattern =
   /^([A-Za-z0-9._]([A-Za-z0-9._@+%#=:,/\\-]{0,126}[A-Za-z0-9._+%#=:,/-])?@)?[A-Za-z0-9_[:][A-Za-z0-9_.:%[\]-]{0,254}$/;
 
+/** Where talosctl runs with a jump host. */
+export const jumpModes = ['auto', 'remote', 'forward'] as const;
+
 /** The name of a context as it is put into talosctl's arguments: no option, no control characters. */
 export const contextPattern = /^[^\u0000-\u001f\u007f-][^\u0000-\u001f\u007f]{0,254}$/;
 /** The same in words. */

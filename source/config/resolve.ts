@@ -31,16 +31,24 @@ function typed(jump: string): Pick<JumpSettings, 'destination' | 'port'> {
  * @throws AppError `configuration` if the flag is not a host
  */
 export function jumpHostOf(
-  { jump }: Flags,
-  { jumpHost, jumpHosts, jumpMode: mode }: Config,
+  { jump, jumpMode: typedMode }: Flags,
+  { jumpHost, jumpHosts, jumpMode }: Config,
   context: string | null,
 ): JumpSettings | null {
   if (jump === 'none') return null;
   const own = context !== null && Object.hasOwn(jumpHosts, context) ? jumpHosts[context] : undefined;
   const configured = own ?? jumpHost;
   const { talosctlPath = 'talosctl', talosconfig = null } = configured ?? {};
-  // If talosctl runs here, its talosconfig is here.
-  const rest = { mode, talosctlPath, talosconfig: mode === 'remote' ? talosconfig : null };
+  const chosen = typedMode ?? jumpMode;
+  const mode = chosen === 'auto' ? 'remote' : chosen;
+  const rest = {
+    mode,
+    // A talosconfig on the jump host is of use only there.
+    ...(chosen === 'auto' && talosconfig === null && { mayForward: true as const }),
+    talosctlPath,
+    // If talosctl runs here, its talosconfig is here.
+    talosconfig: mode === 'remote' ? talosconfig : null,
+  };
   if (jump !== undefined) return { ...rest, ...typed(jump) };
   return configured ? { ...rest, destination: configured.destination, port: configured.port ?? null } : null;
 }

@@ -1,6 +1,13 @@
 import * as z from 'zod';
 import { findingNames } from '../domain/doctor/finding.ts';
-import { addressPattern, addressRule, contextPattern, contextRule, jumpDestinationPattern } from './names.ts';
+import {
+  addressPattern,
+  addressRule,
+  contextPattern,
+  contextRule,
+  jumpDestinationPattern,
+  jumpModes,
+} from './names.ts';
 import { actionNames, keyMistakes, readKey } from './own-keys.ts';
 
 /** A string that matches a pattern; `rule` says in words which, for editors, messages and the documentation. */
@@ -342,10 +349,10 @@ export const configSchema = z
       .default({})
       .describe('The same for single contexts, by name, e.g. {"work": {"destination": "user@host"}}.'),
     jumpMode: z
-      .enum(['remote', 'forward'])
-      .default('remote')
+      .enum(jumpModes)
+      .default('auto')
       .describe(
-        '`remote` runs talosctl on the jump host; `forward` runs it on this machine and sends its connections through the jump host.',
+        'Where talosctl runs: `remote` on the jump host, `forward` on this machine, `auto` on the jump host if it has talosctl.',
       ),
     keys: keys
       .default({})

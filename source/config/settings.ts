@@ -17,6 +17,7 @@ export interface Flags {
   readonly readOnly?: boolean | undefined;
   /** "user@host[:port]"; "none" for none. */
   readonly jump?: string | undefined;
+  readonly jumpMode?: Config['jumpMode'] | undefined;
   /** The folder with the machine configurations; empty: as configured. */
   readonly folder?: string | undefined;
 }
@@ -29,6 +30,8 @@ export interface JumpSettings {
   readonly port: number | null;
   /** `remote`: talosctl runs there. `forward`: it runs here, and its connections go through there. */
   readonly mode: 'remote' | 'forward';
+  /** The user chose no mode: `forward` is used instead if the jump host cannot run talosctl. */
+  readonly mayForward?: true;
   /** On the jump host. */
   readonly talosctlPath: string;
   /** On the jump host; null: that of this machine is used there. */

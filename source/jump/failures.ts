@@ -29,7 +29,7 @@ const rules: readonly Rule[] = [
     cause: 'no-space',
     message: 'has no space in /tmp for the talosconfig, or /tmp is not writable',
     hint: () =>
-      'free some space there, set jumpHost.talosconfig in config.json to a talosconfig on the jump host, or use "jumpMode": "forward"',
+      'free some space there, set jumpHost.talosconfig in config.json to a talosconfig on the jump host, or use --jump-mode forward',
     isWorthAnotherTry: false,
   },
   {
@@ -37,7 +37,7 @@ const rules: readonly Rule[] = [
     pattern: refusedSession,
     message: 'accepts the login, but runs no commands',
     hint: (destination) =>
-      `the account needs a shell there: \`ssh ${destination} echo hello\` must print hello. "jumpMode": "forward" works without a shell`,
+      `the account needs a shell there: \`ssh ${destination} echo hello\` must print hello. --jump-mode forward works without a shell`,
     isWorthAnotherTry: false,
   },
   {

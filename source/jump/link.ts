@@ -62,7 +62,7 @@ function waitForUp(
   });
 }
 
-/** @param runsThere - commands must run there; else connections are only forwarded */
+/** @param runsThere - commands must run there; otherwise forwarding is enough, until a talosconfig is sent */
 export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
   const store = createStore<LinkState>()(() => ({ kind: 'connecting' }));
   const { getState, subscribe } = store;
@@ -117,7 +117,8 @@ export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
         });
       },
       onEnd(said, cause) {
-        const isRefused = !runsThere && !isBare && !wasUp && isBareOnly(said, cause);
+        const mayBeBare = !runsThere && talosconfig === null;
+        const isRefused = mayBeBare && !isBare && !wasUp && isBareOnly(said, cause);
         if (!isRefused || closing.signal.aborted) return lose(said, cause);
         isBare = true;
         connect(isAsking);

@@ -178,3 +178,11 @@ cat "$f"`;
 
 /** Prints the whole path of a file of the user's there, and then the file. */
 export const readFileLine = (file: string): string => scriptLine(readFile, [file]);
+
+const findProgram = `
+t=$1
+case $t in "~/"*) t=$HOME/\${t#"~/"} ;; esac
+if [ -x "$(command -v "$t")" ]; then echo found; else echo missing; fi`;
+
+/** Prints `found` if the worker could start this program, otherwise `missing`. */
+export const findProgramLine = (program: string): string => scriptLine(findProgram, [program]);

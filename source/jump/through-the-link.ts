@@ -35,10 +35,10 @@ const full: Failure = {
 };
 /** What a shell says of a program that it cannot start. */
 const notStarted = [126, 127];
-const missing: Failure = {
+export const missingThere: Failure = {
   kind: 'talosctl-missing',
   message: 'talosctl cannot be started on the jump host',
-  hint: 'install it there, or set its path: jumpHost.talosctlPath in config.json, or --talosctl PATH',
+  hint: 'install it there, set its path with --talosctl PATH, or run it on this machine with --jump-mode forward',
 };
 const neverRun = { stderr: '', exitCode: null, durationMs: 0 } as const;
 
@@ -179,7 +179,7 @@ export function bringingFiles(held: Runner, link: SshLink): Runner {
     async run(call) {
       const answer = await ask(call);
       return notStarted.includes(answer.exitCode ?? 0)
-        ? { ...answer, exitCode: null, failure: missing }
+        ? { ...answer, exitCode: null, failure: missingThere }
         : answer;
     },
     follow: held.follow,

@@ -124,7 +124,13 @@ async function findReal(
   origin: Origin | null,
 ): Promise<ClusterSetup> {
   const { flags } = wanted;
-  const { settings: typed, way: byJump, settle, openLink } = await findByJump({ ...places, flags }, handOver);
+  const isInstalled = (file: string): boolean => lookForProgram(file, process.env.PATH) === null;
+  const {
+    settings: typed,
+    way: byJump,
+    settle,
+    openLink,
+  } = await findByJump({ ...places, flags }, handOver, isInstalled);
   // With a jump host it may be the path of the talosctl there.
   const own = typed.jumpHost?.mode === 'remote' ? 'talosctl' : typed.talosctlPath;
   const program = { file: own, leadingArguments: [], environment: {} };

@@ -144,6 +144,7 @@ export function nameInCommands(cluster: NamedCluster | null): void {
     context,
     endpoints,
     ['--jump', flags.jump],
+    ['--jump-mode', flags.jumpMode],
     ...ownFiles(cluster),
   ];
   const ofTalosctl: readonly Flag[] = [

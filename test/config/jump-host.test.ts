@@ -22,6 +22,7 @@ describe('the jump host', () => {
       destination,
       port,
       mode: 'remote',
+      mayForward: true,
       talosctlPath: 'talosctl',
       talosconfig: null,
     });
@@ -39,6 +40,17 @@ describe('the jump host', () => {
     '$USER@host',
     '@host',
   ])('is refused as %s', (jump) => expect(() => of(jump)).toThrow('--jump: found'));
+
+  it('may fall back to forwarding only if nothing asks for talosctl there', () => {
+    const jumpHost = { destination: 'bastion', talosconfig: '.talos/config' };
+    expect(of('bastion', { jumpMode: 'remote' })?.mayForward).toBeUndefined();
+    expect(of(undefined, { jumpHost })?.mayForward).toBeUndefined();
+    const config = configSchema.parse({ jumpHost, jumpMode: 'remote' });
+    expect(jumpHostOf({ jumpMode: 'forward' }, config, null)).toMatchObject({
+      mode: 'forward',
+      talosconfig: null,
+    });
+  });
 
   it('is that of the context, else that of all; none is none', () => {
     const config: ConfigInput = {

@@ -102,7 +102,7 @@ export async function runRestore(
     const { engine, found, voice } = job;
     if (found.settings.jumpHost?.mode === 'remote') {
       const why =
-        'the snapshot is on this machine, but talosctl runs on the jump host; set "jumpMode": "forward" in config.json';
+        'the snapshot is on this machine, but talosctl runs on the jump host; use --jump-mode forward';
       await voice.say([`nothing was changed: ${why}`]);
       return exitCodes.notHealthy;
     }

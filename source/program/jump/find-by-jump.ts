@@ -1,3 +1,4 @@
+import { stateFolder } from '../../config/paths.ts';
 import { type ResolveInput, resolveSettings } from '../../config/resolve.ts';
 import type { Flags, JumpSettings, Settings } from '../../config/settings.ts';
 import type { SshLink } from '../../jump/link.ts';
@@ -34,6 +35,17 @@ async function readTalosconfigThere({ wire }: SshLink, file: string) {
   );
 }
 
+/** Whether the jump host can run this talosctl; null while it is unreachable. */
+async function lookThere(link: SshLink, program: string): Promise<'found' | 'missing' | 'no shell' | null> {
+  if (link.getState().kind !== 'up') return null;
+  const { findProgramLine } = await import('../../jump/scripts.ts');
+  const { runThere } = await import('../../jump/session.ts');
+  // If the server refuses the session, a second login would not help.
+  const { stdout } = await runThere({ ...link.wire, isOnlyShared: true }, findProgramLine(program));
+  const answer = stdout.trim();
+  return answer === 'found' || answer === 'missing' ? answer : 'no shell';
+}
+
 export interface FoundByJump {
   readonly settings: Settings;
   /** null without a jump host. */
@@ -44,31 +56,51 @@ export interface FoundByJump {
 }
 
 /** The settings, and the way by the jump host where there is one: it is connected, or trying to. @throws AppError */
-export async function findByJump(input: ResolveInput, handOver: HandOver): Promise<FoundByJump> {
+export async function findByJump(
+  input: ResolveInput,
+  handOver: HandOver,
+  isInstalled: (program: string) => boolean,
+): Promise<FoundByJump> {
   let link: SshLink | null = null;
   const readThere = async (jumpHost: JumpSettings) => {
     link ??= await connect(jumpHost, handOver);
     return readTalosconfigThere(link, jumpHost.talosconfig ?? '');
   };
   const settle = (flags: Flags) => resolveSettings({ ...input, flags, readThere });
-  const settings = withTalosctl(await settle(input.flags), input.flags);
-  const { jumpHost, talosconfig } = settings;
-  if (!jumpHost) return { settings, way: null, settle, openLink: null };
+  const configured = await settle(input.flags);
+  const { jumpHost: wanted, talosconfig } = configured;
+  const asWanted = withTalosctl(configured, input.flags);
+  if (!wanted) return { settings: asWanted, way: null, settle, openLink: null };
   if (!talosconfig) {
-    return { settings, way: null, settle, openLink: async () => link ?? connect(jumpHost, handOver) };
+    return { settings: asWanted, way: null, settle, openLink: async () => link ?? connect(wanted, handOver) };
   }
-  const open = link ?? (await connect(jumpHost, handOver));
+  const open = link ?? (await connect(wanted, handOver));
+  const there = wanted.mode === 'remote' ? await lookThere(open, asWanted.talosctlPath) : null;
+  // If both machines lack talosctl, the error is about the jump host.
+  const fallsBack =
+    wanted.mayForward === true &&
+    (there === 'no shell' || (there === 'missing' && isInstalled(configured.talosctlPath)));
+  const inMode = async (flags: Flags): Promise<Settings> =>
+    withTalosctl(await settle(fallsBack ? { ...flags, jumpMode: 'forward' } : flags), flags);
+  const settings = fallsBack ? await inMode(input.flags) : asWanted;
+  const jumpHost = settings.jumpHost ?? wanted;
   const { talosconfigText } = await import('../../jump/session.ts');
   const { jumpWay } = await import('./jump-way.ts');
+  const { firstUseNotes } = await import('./first-use.ts');
+  const { missingThere } = await import('../../jump/through-the-link.ts');
   const isSent = jumpHost.mode === 'remote' && jumpHost.talosconfig === null;
   const send = (path: string): void => open.sendTalosconfig(talosconfigText(path));
   if (isSent) send(talosconfig.path);
+  const isUp = open.getState().kind === 'up';
+  const notes = isSent || fallsBack ? await firstUseNotes(stateFolder(input), jumpHost, isUp) : [];
+  // Not every command prints why its nodes could not be read.
+  const missing = there === 'missing' && !fallsBack ? [`${missingThere.message}: ${missingThere.hint}`] : [];
   return {
-    settings,
+    settings: { ...settings, warnings: [...missing, ...notes, ...settings.warnings] },
     openLink: async () => open,
     way: await jumpWay(settings, jumpHost, open),
     async settle(flags) {
-      const renewed = withTalosctl(await settle(flags), flags);
+      const renewed = await inMode(flags);
       if (isSent && renewed.talosconfig) send(renewed.talosconfig.path);
       return renewed;
     },

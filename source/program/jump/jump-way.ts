@@ -36,12 +36,12 @@ function socketsFolder(): string {
 }
 
 /** A connection to the jump host that is yet to be opened. */
-export function prepareLink({ destination, port, mode }: JumpSettings): SshLink {
+export function prepareLink({ destination, port, mode, mayForward }: JumpSettings): SshLink {
   const host = { destination, port };
   const folder = makeControlFolder(socketsFolder(), host);
   guardFolder(folder);
   const wire = { host, controlPath: controlPathIn(folder) };
-  const link = createLink(wire, mode === 'remote');
+  const link = createLink(wire, mode === 'remote' && !mayForward);
   const remove = (): void => rmSync(folder, { recursive: true, force: true });
   // Ctrl+C at the password prompt ends the program before there is anything to close.
   process.on('exit', remove);
