@@ -1,6 +1,7 @@
 import packageJson from '../package.json' with { type: 'json' };
 import { commands } from '../source/commands/all.ts';
-import type { AnyCommand, Options } from '../source/commands/command.ts';
+import { type HelpPage, type Options, ownOptions, withSubcommands } from '../source/commands/command.ts';
+import { examples } from '../source/commands/examples.ts';
 import { exitCodeTexts, optionTerm } from '../source/commands/help.ts';
 import { sharedOptions } from '../source/commands/options.ts';
 import { view } from '../source/commands/view/command.ts';
@@ -19,9 +20,13 @@ const optionsOf = (options: Options): string =>
     .map(([name, option]) => term(optionTerm(name, option), option.help))
     .join('');
 
-function commandPart({ name, words = '', summary, details, options }: AnyCommand): string {
+const examplesOf = (name: string): string =>
+  (examples[name] ?? []).map(([purpose, line]) => term(`$ ${line}`, purpose)).join('');
+
+function commandPart(page: HelpPage): string {
+  const { name, words = '', summary, details } = page;
   const text = [summary, ...(details?.split('\n') ?? [])].map(plain).join('\n.br\n');
-  return `.SS ${plain(`${name} ${words}`.trim())}\n${text}\n${optionsOf(options)}`;
+  return `.SS ${plain(`${name} ${words}`.trim())}\n${text}\n${optionsOf(ownOptions(page))}${examplesOf(name)}`;
 }
 
 /** talos-tui(1), from the tables of `--help`. */
@@ -36,10 +41,11 @@ talos\\-tui \\- a terminal UI for Talos Linux clusters
 .B talos\\-tui
 \\fICOMMAND\\fR [\\fIOPTIONS\\fR]
 .SH DESCRIPTION
-Without a command, it shows the live view; without a terminal, one snapshot. In the live view, ? lists the keys.
+Without a command, talos\\-tui opens the live view. In a pipe, it prints the node table once. In the live view, ? lists the keys.
 .SH OPTIONS
 ${optionsOf(view.options)}${optionsOf(sharedOptions)}.SH COMMANDS
-${commands.map(commandPart).join('')}.SH EXIT STATUS
+${commands.flatMap(withSubcommands).map(commandPart).join('')}.SH EXAMPLES
+${examplesOf(view.name)}.SH EXIT STATUS
 ${exitCodeTexts.map(([code, text]) => term(code, text)).join('')}.SH SEE ALSO
 .BR talosctl (1)
 `;

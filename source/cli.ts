@@ -26,9 +26,9 @@ function keepCompiled(): void {
 
 async function run(argv: readonly string[]): Promise<void> {
   const args = readArguments(argv);
-  const { instead, command } = args;
+  const { instead, page } = args;
   if (instead === 'version') process.stdout.write(`${packageJson.version}\n`);
-  else if (instead === 'help') process.stdout.write((await import('./commands/help.ts')).helpOf(command));
+  else if (instead === 'help') process.stdout.write((await import('./commands/help.ts')).helpOf(page));
   else await (await import('./commands/main.ts')).main(args);
 }
 

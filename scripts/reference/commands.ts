@@ -1,5 +1,5 @@
 import { commands } from '../../source/commands/all.ts';
-import type { AnyCommand, Options } from '../../source/commands/command.ts';
+import { type HelpPage, type Options, ownOptions, withSubcommands } from '../../source/commands/command.ts';
 import { exitCodeTexts } from '../../source/commands/help.ts';
 import { sharedOptions } from '../../source/commands/options.ts';
 
@@ -8,8 +8,9 @@ const namesOf = (options: Options): string =>
     .map((name) => `\`--${name}\``)
     .join(', ');
 
-function commandRow({ name, words = '', summary, options }: AnyCommand): string {
-  const own = namesOf(options);
+function commandRow(page: HelpPage): string {
+  const { name, words = '', summary } = page;
+  const own = namesOf(ownOptions(page));
   return `- \`${`${name} ${words}`.trim()}\`: ${summary}${own && ` (${own})`}`;
 }
 
@@ -17,7 +18,7 @@ function commandRow({ name, words = '', summary, options }: AnyCommand): string 
 export const commandReference = (): string =>
   [
     '## Commands',
-    commands.map(commandRow).join('\n'),
+    commands.flatMap(withSubcommands).map(commandRow).join('\n'),
     `Global options: ${namesOf(sharedOptions)}.`,
     '## Exit codes',
     exitCodeTexts.map(([code, text]) => `- \`${code}\`: ${text}`).join('\n'),

@@ -1,86 +1,22 @@
-import { didYouMean } from '../config/names.ts';
+import { jumpModes } from '../config/names.ts';
 import type { Flags } from '../config/settings.ts';
 import { type Demo, demoNames, type ProgramOptions } from '../program/program-options.ts';
+import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { commands } from './all.ts';
-import type { AnyCommand, Values } from './command.ts';
-import { parseOptions, type sharedOptions } from './options.ts';
-import { listOf, usage } from './usage.ts';
+import { type AnyCommand, type HelpPage, type Values, withSubcommands } from './command.ts';
+import { firstWordAt, parseOptions, parseUnfinished, respell, type sharedOptions } from './options.ts';
+import { aliasFor, commandHint, explainedBy } from './other-names.ts';
+import { listOf, oneOf, pointingToHelp, usage } from './usage.ts';
 import { view } from './view/command.ts';
-
-const nodeKey = (key: string): string => `start talos-tui, choose the node and press ${key}`;
-const withTalosctl = (command: string): string => `not a talos-tui command; run talosctl ${command}`;
-const withKubectl = (command: string): string => `not a talos-tui command; run kubectl ${command}`;
-const ours = (words: string): string => `run: talos-tui ${words}`;
-
-/** Commands that people know from talosctl, kubectl and k9s, with what replaces them here. */
-const elsewhere: Readonly<Record<string, string>> = {
-  version: ours('--version (for the nodes: talos-tui nodes)'),
-  help: ours('--help'),
-  demo: ours('--demo'),
-  fleet: ours('--demo=fleet'),
-  aged: ours('--demo=aged'),
-  storage: ours('--demo=storage'),
-  bare: ours('--demo=bare'),
-  dashboard: 'run talos-tui without a command',
-  dmesg: ours('logs --dmesg'),
-  events: ours('logs --events'),
-  shutdown: nodeKey('X'),
-  poweroff: nodeKey('X'),
-  rollback: nodeKey('Z'),
-  reset: nodeKey('W'),
-  wipe: nodeKey('W'),
-  start: 'start talos-tui, press Tab to go to the services, then S',
-  stop: 'start talos-tui, press Tab to go to the services, then x',
-  ps: ours('processes'),
-  top: ours('processes'),
-  pods: ours('containers'),
-  stats: ours('containers'),
-  netstat: ours('connections'),
-  memory: ours('overview'),
-  time: ours('overview'),
-  mounts: ours('disks'),
-  ls: ours('files PATH'),
-  list: ours('files PATH'),
-  du: ours('usage PATH'),
-  machineconfig: ours('config'),
-  mc: ours('config'),
-  diff: ours('drift'),
-  members: ours('etcd members'),
-  status: ours('nodes'),
-  contexts: ours('--context NAME'),
-  snapshot: ours('etcd snapshot PATH'),
-  ...Object.fromEntries(
-    [
-      ...['apply-config', 'bootstrap', 'cgroups', 'cluster', 'copy', 'cp', 'debug', 'edit', 'gen', 'inject'],
-      ...['inspect', 'meta', 'patch', 'pcap', 'read', 'rotate-ca', 'validate'],
-    ].map((command) => [command, withTalosctl(command)]),
-  ),
-  ...Object.fromEntries(
-    ['apply', 'delete', 'describe', 'exec'].map((command) => [command, withKubectl(command)]),
-  ),
-};
-
-/**
- * A hint for an unknown command; null if nothing is similar.
- *
- * @param commands - those that exist
- */
-function commandHint(typed: string, commands: readonly string[]): string | null {
-  const word = typed.toLowerCase();
-  if (Object.hasOwn(elsewhere, word)) return elsewhere[word] ?? null;
-  // A name that begins like the typed one is a better guess than one that differs in a letter.
-  const known = [...commands, ...Object.keys(elsewhere)];
-  const meant = didYouMean(word, commands) ?? didYouMean(word, known);
-  if (meant === null) return null;
-  return commands.includes(meant) ? `did you mean talos-tui ${meant}?` : `${meant}: ${elsewhere[meant]}`;
-}
 
 type Shared = Values<typeof sharedOptions>;
 
 /** The command line, understood. */
 export interface Arguments {
   readonly command: AnyCommand;
+  /** The help of what was typed; null: that of the whole program. */
+  readonly page: HelpPage | null;
   /** What its command has read from it. */
   readonly request: unknown;
   readonly program: ProgramOptions;
@@ -108,13 +44,13 @@ function framesPerSecondOf(text: string | undefined): number {
   throw usage(`--fps takes a number from 0.1 to 30, not ${JSON.stringify(sanitizeLine(text))}`);
 }
 
+const names = commands.map(({ name }) => name);
+
 function commandOf([name]: readonly string[]): AnyCommand {
   if (name === undefined) return view;
   const known = commands.find((one) => one.name === name);
   if (known) return known;
-  const names = commands.map((one) => one.name);
-  const hint = commandHint(name, names);
-  throw usage(`unknown command ${JSON.stringify(sanitizeLine(name))}`, hint ?? undefined);
+  throw usage(`unknown command ${JSON.stringify(sanitizeLine(name))}`, commandHint(name, names) ?? undefined);
 }
 
 /** An option that means nothing without its command is a mistake. */
@@ -145,6 +81,7 @@ function flagsOf(values: Shared, command: AnyCommand): Flags {
     talosctl: values.talosctl,
     readOnly: values['read-only'],
     jump: values.jump,
+    jumpMode: oneOf('jump-mode', values['jump-mode'], jumpModes) ?? undefined,
     folder: values.folder,
   };
 }
@@ -163,19 +100,49 @@ function programOf(values: Shared, command: AnyCommand): ProgramOptions {
   };
 }
 
-/** @throws AppError `configuration` for wrong usage: exit code 64. */
-export function readArguments(argv: readonly string[]): Arguments {
-  const { values, words } = parseOptions(argv);
+/** Replaces aliases with what they stand for. There can be several, as in `help dmesg`. */
+function withoutAliases(argv: readonly string[]): readonly string[] {
+  const at = firstWordAt(argv);
+  if (at === null) return argv;
+  const typed = argv[at] ?? '';
+  const meant = names.includes(typed) ? null : aliasFor(typed);
+  if (meant === null) return argv;
+  // Options go first, so that they also count before a `--`, and a later `--demo=NAME` wins.
+  const options = meant.filter((word) => word.startsWith('-'));
+  const words = meant.filter((word) => !word.startsWith('-'));
+  return withoutAliases([...options, ...argv.toSpliced(at, 1, ...words)]);
+}
+
+const helpPages = commands.flatMap(withSubcommands);
+
+function pageOf([first = '', second]: readonly string[]): HelpPage | null {
+  const named = (name: string | null) => helpPages.find((page) => page.name === name);
+  return named(`${first} ${second}`) ?? named(first) ?? named(explainedBy(first)) ?? null;
+}
+
+function read(argv: readonly string[], page: HelpPage | null): Arguments {
+  const { values, words } = parseOptions(argv, (page ?? view).options);
   const instead = values.help ? 'help' : values.version ? 'version' : null;
   // Help is printed even if the rest of the line is wrong.
   if (instead !== null) {
     const command = commands.find((one) => one.name === words[0]) ?? view;
-    return { command, request: null, program: programOf({}, view), instead };
+    return { command, page, request: null, program: programOf({}, view), instead };
   }
   const program = programOf(values, view);
   const command = commandOf(words);
   refuseOptionsOfOthers(command, values);
   if (values.once) refuseOnce(command);
   const request = command.read(values, words.slice(1));
-  return { command, request, program: { ...program, flags: flagsOf(values, command) }, instead };
+  return { command, page, request, program: { ...program, flags: flagsOf(values, command) }, instead };
+}
+
+/** @throws AppError `configuration` for wrong usage: exit code 64. */
+export function readArguments(typed: readonly string[]): Arguments {
+  const argv = withoutAliases(respell(typed));
+  const page = pageOf(parseUnfinished(argv).words);
+  try {
+    return read(argv, page);
+  } catch (error) {
+    throw error instanceof AppError ? pointingToHelp(error, page?.name ?? null) : error;
+  }
 }

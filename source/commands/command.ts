@@ -18,7 +18,7 @@ export const overrideOption = {
   type: 'string',
   multiple: true,
   value: 'KEY',
-  help: 'continue despite this one blocker, whose line shows the key; repeatable',
+  help: 'override the blocker with this key, as shown next to it; repeatable',
 } as const satisfies Option;
 
 export type Options = Readonly<Record<string, Option>>;
@@ -42,21 +42,27 @@ export interface SharedValues {
 /** The headings of the help. */
 export type CommandGroup = 'cluster' | 'change' | 'machine' | 'setup';
 
+/** What `--help` says of a command. Its examples are in examples.ts. */
+export interface HelpPage<T extends Options = Options> {
+  readonly name: string;
+  /** What may follow the name, e.g. `[NODE…]`. */
+  readonly words?: string;
+  readonly summary: string;
+  readonly options: T;
+  /** Paragraphs for the help of this command alone, one on each line. */
+  readonly details?: string;
+  /** Each has its own page, under its full name, e.g. `etcd snapshot`. Their options are among those of the command. */
+  readonly subcommands?: readonly HelpPage[];
+}
+
 /**
  * A command: its name, its options with their help, and what it does. Its `command.ts` has everything that
  * the command line needs; the code that runs it is loaded only when needed.
  */
-export interface Command<T extends Options, Request> {
-  readonly name: string;
+export interface Command<T extends Options, Request> extends HelpPage<T> {
   readonly group: CommandGroup;
-  /** What may follow the name, e.g. `[NODE…]`. */
-  readonly words?: string;
   /** Words that may follow the name: the shell offers them. */
   readonly choices?: readonly string[];
-  readonly summary: string;
-  readonly options: T;
-  /** More lines for the help of this command alone. */
-  readonly details?: string;
   /** Why `--once` is wrong here; by default because the command prints once anyway. Null: it is allowed. */
   readonly refusesOnce?: string | null;
   /** True if `--nodes` names what it changes: the whole cluster is read and checked all the same. */
@@ -77,4 +83,13 @@ export type AnyCommand = Command<Options, unknown>;
 /** Checks a command against the types of its own options. */
 export function defineCommand<const T extends Options, Request>(command: Command<T, Request>): AnyCommand {
   return command as unknown as AnyCommand;
+}
+
+/** The page of a command, then those of its subcommands. */
+export const withSubcommands = (page: HelpPage): readonly HelpPage[] => [page, ...(page.subcommands ?? [])];
+
+/** Its options, except those that belong to a subcommand. */
+export function ownOptions({ options, subcommands = [] }: HelpPage): Options {
+  const isOwn = (name: string): boolean => !subcommands.some((one) => Object.hasOwn(one.options, name));
+  return Object.fromEntries(Object.entries(options).filter(([name]) => isOwn(name)));
 }

@@ -1,6 +1,14 @@
 import { wrapWords } from '../text/width.ts';
 import { commands } from './all.ts';
-import type { AnyCommand, CommandGroup, Option, Options } from './command.ts';
+import {
+  type CommandGroup,
+  type HelpPage,
+  type Option,
+  type Options,
+  ownOptions,
+  withSubcommands,
+} from './command.ts';
+import { examples } from './examples.ts';
 import { sharedOptions } from './options.ts';
 import { view } from './view/command.ts';
 
@@ -35,25 +43,35 @@ const optionRows = (options: Options): readonly string[] => Object.entries(optio
 
 const titles: Readonly<Record<CommandGroup, string>> = {
   cluster: 'Cluster',
-  change: 'Change one node; asks for its name first (talos-tui docs maintain)',
-  machine: 'A machine (talos-tui docs screen); without a NODE, all of them',
+  change: 'Change a node (you confirm by typing its name)',
+  machine: 'Inspect nodes (all of them, unless you name some)',
   setup: 'Setup',
 };
 
-function commandRows(group: CommandGroup): readonly string[] {
-  const own = commands.filter((one) => one.group === group);
-  return [
+const commandRow = ({ name, words = '', summary }: HelpPage): string =>
+  row(`${name} ${words}`.trim(), summary);
+
+/** A heading with its lines and an empty one; nothing without lines. */
+const section = (title: string, lines: readonly string[]): readonly string[] =>
+  lines.length === 0 ? [] : [title, ...lines, ''];
+
+const commandRows = (group: CommandGroup): readonly string[] =>
+  section(
     titles[group],
-    ...own.map(({ name, words = '', summary }) => row(`${name} ${words}`.trim(), summary)),
-    '',
-  ];
-}
+    commands
+      .filter((one) => one.group === group)
+      .flatMap(withSubcommands)
+      .map(commandRow),
+  );
+
+const exampleRows = (name: string): readonly string[] =>
+  (examples[name] ?? []).flatMap(([purpose, line]) => ['', `  # ${purpose}`, `  $ ${line}`]).slice(1);
 
 export const exitCodeTexts: readonly (readonly [string, string])[] = [
-  ['0', 'healthy; all was read or written; the change is done or ready, or there is nothing to do'],
-  ['1', 'something is degraded, unhealthy or not responding; the change is blocked or has failed'],
+  ['0', 'success: healthy, done, ready to run, or nothing to do'],
+  ['1', 'something is degraded, unhealthy or not responding, or the change is blocked or failed'],
   ['2', 'nothing could be read'],
-  ['64', 'wrong usage or configuration'],
+  ['64', 'invalid usage or configuration'],
   ['74', 'the output could not be written'],
 ];
 
@@ -63,18 +81,17 @@ function programHelp(): string {
     'talos-tui: a terminal UI for Talos Linux clusters',
     '',
     'Usage',
-    row('talos-tui [OPTIONS]', 'the live view; without a terminal, one snapshot'),
+    row('talos-tui [OPTIONS]', view.summary),
     ...Object.entries(view.options).map(([name, { help }]) => row(`talos-tui --${name}`, help)),
-    row('talos-tui COMMAND …', 'one of the commands below, printed as lines'),
-    row('talos-tui COMMAND --help', 'its options'),
+    row('talos-tui COMMAND …', 'run one of the commands below'),
+    row('talos-tui COMMAND --help', 'show the options and examples of a command'),
     '',
     ...commandRows('cluster'),
     ...commandRows('change'),
     ...commandRows('machine'),
     ...commandRows('setup'),
-    'Options',
-    ...optionRows(sharedOptions),
-    '',
+    ...section('Global options', optionRows(sharedOptions)),
+    ...section('Examples', exampleRows(view.name)),
     'Exit codes',
     ...exitCodeTexts.map(([code, text]) => row(code, text)),
     '',
@@ -82,21 +99,22 @@ function programHelp(): string {
 }
 
 /** `talos-tui COMMAND --help`. */
-function commandHelp({ name, words = '', summary, details, options }: AnyCommand): string {
-  const own = optionRows(options);
+function commandHelp(page: HelpPage): string {
+  const { name, words = '', summary, details, subcommands = [] } = page;
   return [
     ...wrapWords(`talos-tui ${name}: ${summary}`, width),
     '',
-    'Usage',
-    `  talos-tui ${[name, words, '[OPTIONS]'].filter((word) => word !== '').join(' ')}`,
-    '',
-    ...(details === undefined ? [] : [...details.split('\n').flatMap((line) => wrapWords(line, width)), '']),
-    ...(own.length === 0 ? [] : ['Options', ...own, '']),
-    'Options of every command: talos-tui --help',
+    ...section('Usage', [
+      `  talos-tui ${[name, words, '[OPTIONS]'].filter((word) => word !== '').join(' ')}`,
+    ]),
+    ...(details?.split('\n') ?? []).flatMap((paragraph) => [...wrapWords(paragraph, width), '']),
+    ...section('Subcommands', subcommands.map(commandRow)),
+    ...section('Options', optionRows(ownOptions(page))),
+    ...section('Examples', exampleRows(name)),
+    'For global options such as --nodes, --context and --json: talos-tui --help',
     '',
   ].join('\n');
 }
 
-/** The help of a command; of the whole program where none was typed. */
-export const helpOf = (command: AnyCommand): string =>
-  command === view ? programHelp() : commandHelp(command);
+/** The help of a command; null: of the whole program. */
+export const helpOf = (page: HelpPage | null): string => (page === null ? programHelp() : commandHelp(page));

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { didYouMean } from '../config/names.ts';
+import { didYouMean, jumpModes } from '../config/names.ts';
 import { demoNames } from '../program/program-options.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { commands } from './all.ts';
@@ -13,7 +13,7 @@ export const sharedOptions = {
     short: 'n',
     multiple: true,
     value: 'NODE,…',
-    help: 'these nodes only',
+    help: 'only these nodes, by name or address',
   },
   endpoints: {
     type: 'string',
@@ -22,24 +22,34 @@ export const sharedOptions = {
     value: 'ADDRESS,…',
     help: 'send requests to these control planes',
   },
-  context: { type: 'string', value: 'CONTEXT', help: 'another context of the talosconfig' },
-  talosconfig: { type: 'string', value: 'PATH', help: 'default: $TALOSCONFIG, else ~/.talos/config' },
-  talosctl: { type: 'string', value: 'PATH', help: 'default: talosctl from $PATH' },
+  context: { type: 'string', value: 'CONTEXT', help: 'the talosconfig context to use' },
+  talosconfig: {
+    type: 'string',
+    value: 'PATH',
+    help: 'the talosconfig; default: $TALOSCONFIG or ~/.talos/config',
+  },
+  talosctl: { type: 'string', value: 'PATH', help: 'the talosctl program; default: from $PATH' },
   config: {
     type: 'string',
     value: 'PATH',
-    help: 'default: $TALOS_TUI_CONFIG, else ~/.config/talos-tui/config.json, else ./config.json',
+    help: 'the settings file; default: $TALOS_TUI_CONFIG, ~/.config/talos-tui/config.json or ./config.json',
   },
   folder: {
     type: 'string',
     value: 'PATH',
-    help: 'the machine configurations to compare with; default: configDirectory in config.json, else talos or infrastructure/talos from here up',
+    help: 'the directory with your machine configuration files; default: configDirectory in config.json, or talos or infrastructure/talos in this directory or a parent',
   },
   jump: {
     type: 'string',
     short: 'J',
     value: 'HOST',
-    help: 'connect through this jump host: user@host[:port]; none: connect directly (docs jump-host)',
+    help: 'connect through an SSH jump host, as user@host[:port]; none connects directly',
+  },
+  'jump-mode': {
+    type: 'string',
+    value: 'MODE',
+    choices: jumpModes,
+    help: 'where talosctl runs: remote (on the jump host, with a temporary copy of your talosconfig), forward (here), or auto (default: remote if the jump host has talosctl)',
   },
   'read-only': { type: 'boolean', help: 'disable everything that changes a node' },
   fps: {
@@ -47,23 +57,23 @@ export const sharedOptions = {
     value: 'N',
     help: 'refresh the screen at most N times a second, 0.1 to 30; default: 2',
   },
-  once: { type: 'boolean', help: 'print one snapshot as a table and exit' },
-  json: { type: 'boolean', help: 'print one JSON object and exit (docs json)' },
+  once: { type: 'boolean', help: 'print the node table once and exit' },
+  json: { type: 'boolean', help: 'print JSON and exit (talos-tui docs json)' },
   demo: {
     type: 'string',
     value: '[=NAME]',
     choices: demoNames,
-    help: 'a practice cluster: homelab (3 nodes), storage (with Longhorn, Ceph and a database), fleet (500), aged (Talos v1.6.4), bare (machines without a cluster), or FILE.json printed by talos-tui --json',
+    help: 'use a simulated practice cluster: homelab (3 nodes), storage (Longhorn, Ceph and a database), fleet (500 nodes), aged (Talos v1.6.4), 1.14 (Talos v1.14), bare (machines without a cluster), or a FILE.json saved from talos-tui --json',
   },
   fault: {
     type: 'string',
     multiple: true,
     value: 'NAME[:NODE]',
-    help: 'with --demo: a fault to practise on; repeatable',
+    help: 'simulate a fault in the practice cluster; repeatable',
   },
   debug: { type: 'boolean', help: 'print stack traces of internal errors' },
-  help: { type: 'boolean', short: 'h', help: 'help, also for a command' },
-  version: { type: 'boolean', short: 'v', help: 'the version of talos-tui' },
+  help: { type: 'boolean', short: 'h', help: 'show help' },
+  version: { type: 'boolean', short: 'v', help: 'print the version of talos-tui' },
 } as const satisfies Options;
 
 /** An option may stand before its command: all are known at once. */
@@ -78,22 +88,31 @@ const bare: Readonly<Record<string, string>> = { '--demo': '--demo=homelab', '--
 const isBare = (word: string, next: string | undefined): boolean =>
   word === '--demo' || (word === '--folder' && (next === undefined || next.startsWith('-')));
 
-/** What parseArgs has no words for: `--demo` without its value, `--folder` at the end of the line or before an option, and times that begin with a minus. */
-function respell(argv: readonly string[]): readonly string[] {
+/** Whether this word is the value of the option before it, which parseArgs would not see. */
+const isValueOf = (option: string, word: string): boolean =>
+  timeOptions.includes(option)
+    ? /^-\d/.test(word)
+    : option === '--demo' && demoNames.some((name) => name === word);
+
+/**
+ * Rewrites what parseArgs cannot express: `--demo` with or without its value, `--folder` at the end of the line or before an
+ * option, and times that begin with a minus.
+ */
+export function respell(argv: readonly string[]): readonly string[] {
   const end = argv.indexOf('--');
   const words: string[] = [];
   argv.forEach((word, index) => {
-    const before = words.at(-1) ?? '';
+    const before = argv[index - 1] ?? '';
     const isOption = end < 0 || index < end;
-    if (isOption && timeOptions.includes(before) && /^-\d/.test(word)) words.push(`${words.pop()}=${word}`);
+    if (isOption && isValueOf(before, word)) words.splice(-1, 1, `${before}=${word}`);
     else words.push(isOption && isBare(word, argv[index + 1]) ? (bare[word] ?? word) : word);
   });
   return words;
 }
 
-/** "--level", of `-l` as of `--levle`; several where each could be meant. */
-function nearest(name: string): string {
-  const names = Object.keys(options);
+/** "--level", for `-l` and for `--levle`; several if each could be meant. */
+function nearest(name: string, own: Options): string {
+  const names = Object.keys({ ...own, ...sharedOptions });
   const meant = name.length === 1 ? names.filter((one) => one.startsWith(name)) : [didYouMean(name, names)];
   const known = meant.flatMap((one) => (one === null ? [] : `--${one}`));
   return known.length === 0 ? '' : `: did you mean ${known.join(' or ')}?`;
@@ -109,9 +128,9 @@ interface OptionToken {
 }
 
 /** Wrong usage in words of our own; null for what parseArgs takes. */
-function problemOf({ name, rawName, value, inlineValue }: OptionToken): string | null {
+function problemOf({ name, rawName, value, inlineValue }: OptionToken, own: Options): string | null {
   const type = Object.hasOwn(options, name) ? options[name]?.type : undefined;
-  if (type === undefined) return `unknown option ${sanitizeLine(rawName)}${nearest(name)}`;
+  if (type === undefined) return `unknown option ${sanitizeLine(rawName)}${nearest(name, own)}`;
   if (type === 'boolean') return value === undefined ? null : `--${name} does not take a value`;
   if (value === undefined) return `--${name} needs a value`;
   const isLikeOption = !inlineValue && value.length > 1 && value.startsWith('-');
@@ -145,13 +164,22 @@ export function parseUnfinished(argv: readonly string[]): Unfinished {
   return { option, values: others, words: positionals };
 }
 
-/** What was typed. @throws AppError `configuration` for an unknown option, or one with a wrong value. */
-export function parseOptions(argv: readonly string[]): Typed {
-  const args = [...respell(argv)];
-  const config = { args, options, allowPositionals: true } as const;
+/** The index of the first word that is not part of an option; null if there is none. @param argv - respelled */
+export function firstWordAt(argv: readonly string[]): number | null {
+  const { tokens } = parseArgs({ args: [...argv], options, strict: false, tokens: true });
+  return tokens.find(({ kind }) => kind === 'positional')?.index ?? null;
+}
+
+/**
+ * @param argv - respelled
+ * @param own - the options of its command, which are suggested for a misspelled one
+ * @throws AppError `configuration` for an unknown option, or one with a wrong value.
+ */
+export function parseOptions(argv: readonly string[], own: Options): Typed {
+  const config = { args: [...argv], options, allowPositionals: true } as const;
   const { tokens } = parseArgs({ ...config, strict: false, tokens: true });
   for (const token of tokens) {
-    const problem = token.kind === 'option' ? problemOf(token) : null;
+    const problem = token.kind === 'option' ? problemOf(token, own) : null;
     if (problem !== null) throw usage(problem);
   }
   const { values, positionals } = parseArgs({ ...config, strict: true });

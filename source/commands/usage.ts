@@ -1,9 +1,20 @@
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
+/** Wrong usage with no better remedy than the help. */
+class SeeHelp extends AppError {}
+
 /** Wrong usage: exit code 64. */
-export function usage(message: string, hint = 'see talos-tui --help'): AppError {
+export function usage(message: string, hint?: string): AppError {
+  if (hint === undefined) return new SeeHelp('configuration', message, 'see talos-tui --help');
   return new AppError('configuration', message, hint);
+}
+
+/** The same error; if it points to the help, then to that of this command. @param name - null without a command */
+export function pointingToHelp(error: AppError, name: string | null): AppError {
+  return error instanceof SeeHelp && name !== null
+    ? usage(error.message, `see talos-tui ${name} --help`)
+    : error;
 }
 
 /** `-n a,b -n c` is three nodes, as with talosctl. */

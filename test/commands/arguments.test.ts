@@ -1,8 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { commands } from '../../source/commands/all.ts';
 import { readArguments } from '../../source/commands/arguments.ts';
-import { helpOf } from '../../source/commands/help.ts';
-import { sharedOptions } from '../../source/commands/options.ts';
 import { view } from '../../source/commands/view/command.ts';
 import { AppError } from '../../source/text/errors.ts';
 
@@ -59,6 +56,16 @@ describe('the command line', () => {
     expect(program.json).toBe(true);
   });
 
+  it.each([
+    ['kubelet -n ryzen', [], ['kubelet']],
+    ['anything -n ryzen', [], ['anything']],
+    ['ryzen etcd,ext-tailscale intel', ['ryzen', 'intel'], ['etcd', 'ext-tailscale']],
+    ['etcd -s kubelet', ['etcd'], ['kubelet']],
+    ['ryzen', ['ryzen'], []],
+  ])('logs %s tells nodes from services', (line, nodes, services) => {
+    expect(requestOf('logs', ...line.split(' '))).toMatchObject({ nodes, services });
+  });
+
   it('takes what is upgraded, and how, after the command upgrade', () => {
     const { request, program } = readArguments([
       ...['upgrade', '--to', '1.13', '--image', 'a/b:v1.13.9', '-n', 'ryzen,intel', '--nodes', 'm1mac'],
@@ -92,6 +99,10 @@ describe('the command line', () => {
   });
 
   it.each([
+    [
+      ['nodes', 'ryzen,intel'],
+      ['ryzen', 'intel'],
+    ],
     [['health'], { talosOnly: false }],
     [['health', '--talos', '--json'], { talosOnly: true }],
     [['services'], { nodes: [] }],
@@ -158,12 +169,9 @@ describe('the command line', () => {
 
   it.each([
     [['--nonsense'], /^unknown option --nonsense$/],
-    [['--untl', '1h'], 'unknown option --untl: did you mean --until?'],
-    [['logs', '-l', 'warn'], 'unknown option -l: did you mean --level or --leave-out?'],
-    [
-      ['-t'],
-      'unknown option -t: did you mean --talos or --trial or --tail or --to or --talosconfig or --talosctl?',
-    ],
+    [['logs', '--untl', '1h'], 'unknown option --untl: did you mean --until?'],
+    [['logs', '-l', 'warn'], 'unknown option -l: did you mean --level?'],
+    [['-t'], 'unknown option -t: did you mean --talosconfig or --talosctl?'],
     [['--__proto__=x'], 'unknown option --__proto__'],
     [['--no\u001b[31mrd'], 'unknown option --nord'],
     [['--context'], '--context needs a value'],
@@ -171,7 +179,7 @@ describe('the command line', () => {
     [['logs', '--since', '-f'], '--since needs a value'],
     [['--json=yes'], '--json does not take a value'],
     [['node'], 'unknown command "node"'],
-    [['nodes', 'ryzen'], 'nodes does not take "ryzen"; use --nodes to limit the nodes'],
+    [['--jump-mode', 'here'], '--jump-mode takes auto, remote, forward'],
     [['health', 'ryzen'], 'health does not take "ryzen", because it checks the whole cluster'],
     [['services', '--once'], '--once does not work with services: it always prints once and exits'],
     [['services', '--talos'], '--talos works only with the command health'],
@@ -216,7 +224,7 @@ describe('the command line', () => {
       'unknown practice cluster "moon"; use homelab, storage, fleet, aged, bare, 1.14 or FILE.json',
     ],
     [['--demo='], 'unknown practice cluster ""; use homelab, storage, fleet, aged, bare, 1.14 or FILE.json'],
-    [['--demo', 'fleet'], 'unknown command "fleet"'],
+    [['--demo', 'moon'], 'unknown command "moon"'],
     [['\u001b[31mx'], 'unknown command "x"'],
   ])('%j is wrong usage', (argv, message) => {
     expect(() => readArguments(argv)).toThrow(AppError);
@@ -229,19 +237,5 @@ describe('the command line', () => {
     [['--fps=30'], 30],
   ])('%j: so many paints of new data a second at most', (argv, expected) => {
     expect(programOf(...argv).framesPerSecond).toBe(expected);
-  });
-
-  it('has every command and every option in its help, on lines of at most 80 columns', () => {
-    const whole = helpOf(view);
-    for (const { name, summary } of commands) {
-      expect(whole).toContain(`  ${name} `);
-      expect(whole).toContain(summary.split(' ')[0]);
-    }
-    for (const name of Object.keys(sharedOptions)) expect(whole).toContain(`--${name}`);
-    for (const command of [view, ...commands]) {
-      const help = helpOf(command);
-      for (const name of Object.keys(command.options)) expect(help).toContain(`--${name}`);
-      expect(Math.max(...help.split('\n').map((line) => line.length))).toBeLessThanOrEqual(80);
-    }
   });
 });

@@ -20,9 +20,11 @@ it.each([
   ['node', 'did you mean talos-tui nodes?'],
   ['log', 'did you mean talos-tui logs?'],
   ['upgarde', 'did you mean talos-tui upgrade?'],
-  ['version', 'run: talos-tui --version (for the nodes: talos-tui nodes)'],
-  ['dmesg', 'run: talos-tui logs --dmesg'],
-  ['diff', 'run: talos-tui drift'],
+  ['dmsg', 'did you mean talos-tui dmesg?'],
+  ['backup', 'run: talos-tui etcd snapshot PATH'],
+  ['restore', 'run: talos-tui etcd restore FILE'],
+  ['restor', 'restore: run: talos-tui etcd restore FILE'],
+  ['restat', 'did you mean talos-tui restart?'],
   ['rebot', 'did you mean talos-tui reboot?'],
   ['drains', 'did you mean talos-tui drain?'],
   ['reset', 'start talos-tui, choose the node and press W'],
@@ -36,6 +38,32 @@ it.each([
     message: `unknown command "${command}"`,
     hint,
   });
+});
+
+it.each([
+  ['dmesg -n ryzen -f', 'logs --dmesg -n ryzen -f'],
+  ['-n ps ps --sort memory', 'processes -n ps --sort memory'],
+  ['members --json', 'etcd members --json'],
+  ['ls -- /etc', 'files /etc'],
+  ['demo', '--demo'],
+  ['--demo fleet status', '--demo=fleet nodes'],
+  ['version', '--version'],
+  ['help', '--help'],
+  ['help etcd restore', 'etcd restore --help'],
+  ['help dmesg', 'logs --help'],
+])('%s is the same as %s', (typed, meant) => {
+  expect(readArguments(typed.split(' '))).toEqual(readArguments(meant.split(' ')));
+});
+
+it.each([
+  ['logs --frob', 'logs'],
+  ['--context a reboot b --mode', 'reboot'],
+  ['etcd frob', 'etcd'],
+  ['etcd snapshot', 'etcd snapshot'],
+  ['etcd restore a --keep 3', 'etcd restore'],
+  ['ps --sort size', 'processes'],
+])('%s points to the help of %s', (typed, name) => {
+  expect(refusal(...typed.split(' ')).hint).toBe(`see talos-tui ${name} --help`);
 });
 
 it('names keys that do what it says', () => {

@@ -21,7 +21,7 @@ const writtenOut = [
 
 /** Files whose commands are for no particular cluster, and why. */
 const exempt: Readonly<Record<string, string>> = {
-  'commands/arguments.ts': 'a usage error comes before any cluster is open',
+  'commands/other-names.ts': 'a usage error comes before any cluster is open',
   'commands/actions/command.ts': 'help and usage errors',
   'commands/recovery/command.ts': 'help and usage errors',
   'config/applied-file.ts': '`trust` is about ./config.json',

@@ -222,7 +222,7 @@ describe.concurrent('wrong usage of logs', () => {
     ],
     [['logs', 'moon', '-s', 'etcd'], 'no node "moon"; nodes: ryzen (192.168.1.101), intel (192.168.1.102), '],
     [['logs', '-k', 'nonsense'], 'no container matches "nonsense"; the nearest are '],
-    [['logs', 'kubelet'], 'no node "kubelet"; kubelet is a service: -s kubelet\n'],
+    [['logs', 'kubelet', '--dmesg'], 'no node "kubelet"; kubelet is a service: -s kubelet\n'],
     [['logs', '-s', 'etcd', '--grep', '('], '--grep: the regular expression is wrong: unterminated group'],
   ])('%j', async (args, message) => {
     const one = lab();

@@ -4,7 +4,6 @@ import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import packageJson from '../../package.json' with { type: 'json' };
 import { helpOf } from '../../source/commands/help.ts';
-import { view } from '../../source/commands/view/command.ts';
 import { cleanUp, runProgram } from '../helpers/program.ts';
 import { openSandbox } from '../helpers/sandbox.ts';
 import { installReplay, putTalosconfig } from '../helpers/talosctl-programs.ts';
@@ -27,7 +26,7 @@ describe.concurrent('wrong usage', () => {
   ])('%j is told in one sentence, with a remedy', async (args, message) => {
     const { stderr, ...rest } = await runProgram(openSandbox(), args);
     expect(rest).toEqual(nothingPrinted);
-    expect(stderr).toMatch(/^talos-tui: [^\x00-\x09\x0b-\x1f]+\n→ see talos-tui --help\n$/);
+    expect(stderr).toMatch(/^talos-tui: [^\x00-\x09\x0b-\x1f]+\n→ see talos-tui (trust )?--help\n$/);
     expect(stderr).toContain(message);
   });
 
@@ -63,7 +62,7 @@ describe.concurrent('wrong usage', () => {
 describe.concurrent('help and version', () => {
   it.each(['--help', '-h'])('%s prints the whole usage', async (flag) => {
     const ended = await runProgram(openSandbox(), [flag]);
-    expect(ended).toEqual({ exitCode: 0, signal: null, stdout: helpOf(view), stderr: '' });
+    expect(ended).toEqual({ exitCode: 0, signal: null, stdout: helpOf(null), stderr: '' });
   });
 
   it.each(['--version', '-v'])('%s prints the version of the package', async (flag) => {

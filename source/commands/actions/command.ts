@@ -6,9 +6,9 @@ const shared = {
   yes: {
     type: 'string',
     value: 'NAME',
-    help: 'confirm with the exact name of the node, for scripts',
+    help: 'skip the prompt by giving the node’s exact name',
   },
-  'dry-run': { type: 'boolean', help: 'print the command and what blocks it; change nothing' },
+  'dry-run': { type: 'boolean', help: 'only print the command and any blockers' },
 } as const;
 
 const modes: readonly RebootMode[] = ['default', 'powercycle', 'force'];
@@ -19,9 +19,9 @@ const ofReboot = {
     type: 'string',
     value: 'MODE',
     choices: modes,
-    help: 'default (kexec), powercycle (through the firmware) or force (no clean stop)',
+    help: 'default (kexec), powercycle (through the firmware) or force (no graceful shutdown)',
   },
-  'no-drain': { type: 'boolean', help: 'let the pods stop with the node' },
+  'no-drain': { type: 'boolean', help: 'reboot without draining the node first' },
   override: overrideOption,
 } as const;
 
@@ -81,7 +81,7 @@ async function run(...[program, request, shutdown]: Parameters<AnyCommand['run']
 }
 
 const exitCodes =
-  'Exit codes: 0 done, or nothing to do; 1 blocked, not confirmed, or failed; 2 the cluster could not be read; 64 wrong usage, e.g. --yes with another name.';
+  'Exit codes: 0 done or nothing to do; 1 blocked, not confirmed or failed; 2 the cluster could not be read; 64 invalid usage, e.g. --yes with the wrong name.';
 
 const common = {
   group: 'change',
@@ -93,8 +93,8 @@ const reboot = defineCommand({
   ...common,
   name: 'reboot',
   words: 'NODE',
-  summary: 'drain and reboot a node, and wait until it is back and Ready',
-  details: `Checks etcd and quorum first. Ctrl+C does not stop a reboot that has begun; run the same command again to watch it.\n${exitCodes}`,
+  summary: 'drain and reboot a node, then wait until it is Ready',
+  details: `Checks etcd health and quorum first. Ctrl+C does not stop a reboot that has started; run the same command again to keep watching it.\n${exitCodes}`,
   options: ofReboot,
   read: (values, words) =>
     requestOf(
@@ -115,8 +115,8 @@ const restart = defineCommand({
   ...common,
   name: 'restart',
   words: 'NODE SERVICE',
-  summary: 'restart a service, and wait until it is healthy',
-  details: `Also: restart SERVICE --nodes NODE. Talos allows it for the kubelet and extension services (ext-…).\n${exitCodes}`,
+  summary: 'restart a service and wait until it is healthy',
+  details: `Talos allows restarting the kubelet and extension services (ext-…).\n${exitCodes}`,
   options: shared,
   read(values, words) {
     const service = words.at(-1);
@@ -150,11 +150,11 @@ function schedulingCommand(
 export const nodeChanges: readonly AnyCommand[] = [
   reboot,
   restart,
-  schedulingCommand('cordon', 'keep new pods away from a node', 'Like kubectl cordon.'),
+  schedulingCommand('cordon', 'mark a node as unschedulable', 'Works like kubectl cordon.'),
   schedulingCommand(
     'drain',
-    'cordon a node and evict its pods, and wait until they are gone',
-    'Like kubectl drain --ignore-daemonsets --delete-emptydir-data. It ends after upgrade.drainTimeout of config.json (5 minutes).',
+    'cordon a node and evict its pods',
+    'Works like kubectl drain --ignore-daemonsets --delete-emptydir-data. Waits until the pods are gone, for up to 5 minutes (upgrade.drainTimeout in config.json).',
   ),
-  schedulingCommand('uncordon', 'let a node take new pods again', 'Like kubectl uncordon.'),
+  schedulingCommand('uncordon', 'mark a node as schedulable', 'Works like kubectl uncordon.'),
 ];

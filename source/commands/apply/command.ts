@@ -12,12 +12,12 @@ const options = {
   trial: {
     type: 'string',
     value: 'DURATION',
-    help: 'how long a new configuration is on trial, e.g. 90s or 5m; default: 2m; at least 5m if a static pod changes',
+    help: 'how long you have to confirm a change before Talos reverts it, e.g. 90s; default: 2m, and at least 5m if a static pod changes',
   },
-  kubernetes: { type: 'boolean', help: 'apply Kubernetes versions, too, within the cluster’s minor' },
-  remove: { type: 'boolean', help: 'remove what only the node has, except Kubernetes images' },
+  kubernetes: { type: 'boolean', help: 'also apply Kubernetes versions, within the current minor version' },
+  remove: { type: 'boolean', help: 'remove settings that are not in your files, except Kubernetes images' },
   override: overrideOption,
-  'dry-run': { type: 'boolean', help: 'print what would change, and every command; change nothing' },
+  'dry-run': { type: 'boolean', help: 'only print the changes and commands' },
   plain: { type: 'boolean', help: 'has no effect: apply always prints lines' },
 } as const;
 
@@ -72,9 +72,9 @@ export const apply = defineCommand({
   name: 'apply',
   group: 'cluster',
   words: '[NODE…]',
-  summary: 'apply what your folder of machine configurations says, one node at a time',
+  summary: 'apply your configuration files, one node at a time',
   details:
-    'Values that take effect at once are on trial first: they revert unless you keep them. Exit code of --dry-run: 0 ready, or nothing to apply; 1 blocked; 2 not all could be read (talos-tui docs machine-config).',
+    'Changes that take effect immediately are tried first: Talos reverts them unless you confirm.\nExit codes with --dry-run: 0 ready or nothing to apply; 1 blocked; 2 something could not be read.\nSee also: talos-tui docs machine-config',
   options,
   refusesOnce: '--dry-run prints the plan',
   read,
@@ -85,10 +85,10 @@ const ofUpgrade = {
   to: {
     type: 'string',
     value: 'VERSION',
-    help: 'e.g. v1.36.3, or 1.37 for its newest patch; default: the newest patch of the running minor',
+    help: 'the target version, e.g. v1.36.3, or 1.37 for its latest patch; default: the latest patch of the current minor version',
   },
-  drain: { type: 'boolean', help: 'evict the pods of each node before a new minor of its kubelet' },
-  'workers-in-a-row': { type: 'boolean', help: 'confirm the first worker for all; stops if one fails' },
+  drain: { type: 'boolean', help: 'drain each node before its kubelet moves to a new minor version' },
+  'workers-in-a-row': { type: 'boolean', help: 'confirm once for all workers; stop if one fails' },
   override: overrideOption,
   'dry-run': options['dry-run'],
   plain: { type: 'boolean', help: 'has no effect: upgrade-k8s always prints lines' },
@@ -97,9 +97,9 @@ const ofUpgrade = {
 export const upgradeKubernetes = defineCommand({
   name: 'upgrade-k8s',
   group: 'cluster',
-  summary: 'upgrade Kubernetes, one image on one node at a time',
+  summary: 'upgrade Kubernetes, one component at a time',
   details:
-    'Each image must run well before the next one; otherwise its node returns to the old one by itself. Exit code of --dry-run: 0 ready, or nothing to upgrade; 1 blocked; 2 not all could be read (talos-tui docs upgrade).',
+    'Each component must be healthy before the next one is upgraded. If a new image is unhealthy, Talos rolls it back automatically.\nExit codes with --dry-run: 0 ready or nothing to upgrade; 1 blocked; 2 something could not be read.\nSee also: talos-tui docs upgrade',
   options: ofUpgrade,
   refusesOnce: '--dry-run prints the plan',
   checksAllNodes: true,

@@ -13,13 +13,8 @@ export const completion: AnyCommand = defineCommand({
   group: 'setup',
   words: 'bash|zsh|fish',
   choices: shells,
-  summary: 'print the script that completes commands in your shell',
+  summary: 'print a shell completion script',
   options: {},
-  details:
-    'Add the line for your shell to its startup file:\n' +
-    'bash, ~/.bashrc: source <(talos-tui completion bash)\n' +
-    'zsh, ~/.zshrc after compinit: source <(talos-tui completion zsh)\n' +
-    'fish, ~/.config/fish/config.fish: talos-tui completion fish | source',
   read(_values, [name, ...words]): CompletionRequest {
     if (name === 'line') return { line: words };
     refuseWords('completion', words, ': it takes one shell');

@@ -3,6 +3,7 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { commands } from '../all.ts';
 import type { AnyCommand, Option } from '../command.ts';
+import { talosServices } from '../logs/command.ts';
 import { parseUnfinished, sharedOptions } from '../options.ts';
 import { openPrint } from '../shared/print.ts';
 import { view } from '../view/command.ts';
@@ -21,12 +22,6 @@ export interface CompletionNames {
   nodes(typed: Readonly<Record<string, unknown>>): Promise<readonly string[]>;
 }
 
-/** The services of Talos itself; extensions add others. */
-const services: readonly string[] = [
-  ...['apid', 'auditd', 'containerd', 'cri', 'dashboard', 'etcd'],
-  ...['kubelet', 'machined', 'syslogd', 'trustd', 'udevd'],
-];
-
 /** What the help calls a value says what can stand there: `NODE,…`, `[NODE…]`. */
 async function namesFor(
   placeholder: string,
@@ -39,7 +34,7 @@ async function namesFor(
     case 'NODE':
       return known.nodes(typed);
     case 'SERVICE':
-      return services;
+      return talosServices;
     default:
       return [];
   }

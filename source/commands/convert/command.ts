@@ -50,17 +50,17 @@ const options = {
     multiple: true,
     value: 'NAME,…',
     choices: subsystemNames,
-    help: 'only these parts, e.g. hostname,kubelet',
+    help: 'convert only these parts, e.g. hostname,kubelet',
   },
   offline: {
     type: 'string',
     value: 'VERSION',
-    help: 'ask no machine; all of them run this Talos, e.g. 1.14',
+    help: 'do not contact the nodes; assume that they run this Talos version, e.g. 1.14',
   },
-  'dry-run': { type: 'boolean', help: 'print what would change; change nothing' },
+  'dry-run': { type: 'boolean', help: 'only print the changes' },
   verify: {
     type: 'boolean',
-    help: 'compare what rebooted nodes make of their configuration with before',
+    help: 'check that the converted configuration behaves the same after a reboot',
   },
 } as const;
 
@@ -88,7 +88,9 @@ function read(values: Values<typeof options> & SharedValues, words: readonly str
   if (unknown !== undefined) {
     const meant = didYouMean(unknown, subsystemNames);
     throw usage(
-      `--only takes ${meant === null ? subsystemNames.join(', ') : `no such part; did you mean ${meant}?`}`,
+      meant === null
+        ? `--only takes ${subsystemNames.join(', ')}`
+        : `--only: no such part; did you mean ${meant}?`,
     );
   }
   const version = /^v?(1\.\d{1,2})(\.\d+\S*)?$/.exec(talos ?? '');
@@ -100,9 +102,9 @@ export const convert = defineCommand({
   name: 'convert',
   group: 'cluster',
   words: '[--verify [NODE…]]',
-  summary: 'bring your folder of machine configurations to the documents of Talos 1.14',
+  summary: 'convert your configuration files to the Talos 1.14 format',
   details:
-    'Shows what moves and what stays, and asks before it writes. No machine is changed. Exit code of --dry-run: 0 nothing can be converted, 1 something can, 2 not all could be read (talos-tui docs machine-config).',
+    'Shows which settings move to the new documents, and asks before it writes any file. No node is changed.\nExit codes with --dry-run: 0 nothing to convert; 1 something can be converted; 2 something could not be read.\nSee also: talos-tui docs machine-config',
   options,
   refusesOnce: '--dry-run prints the plan',
   read,

@@ -6,10 +6,10 @@ export const deploy = defineCommand({
   name: 'deploy',
   group: 'setup',
   words: '[ADDRESS…]',
-  summary: 'make a cluster of machines that were booted from the Talos ISO',
+  summary: 'create a cluster from machines booted from the Talos ISO',
   details:
-    'Addresses are e.g. 192.168.1.21 or 192.168.1.21-23; only these are asked.\n' +
-    'The configuration is written to the folder of --folder, or to ./talos (talos-tui docs deploy).',
+    'Give single addresses (192.168.1.21) or ranges (192.168.1.21-23). No other address is contacted.\n' +
+    'The configuration files are written to ./talos, or to the directory set with --folder.\nSee also: talos-tui docs deploy',
   options: {},
   refusesOnce: 'it asks before it changes a machine',
   read(values, words): readonly string[] {
@@ -21,7 +21,7 @@ export const deploy = defineCommand({
   },
   draws: () => true,
   async run(program, addresses, shutdown) {
-    if (program.flags.readOnly) throw usage('--read-only forbids to deploy');
+    if (program.flags.readOnly) throw usage('deploy does not work with --read-only');
     needsTerminal('deploy needs a terminal');
     needsCursor('deploy needs a terminal that can move its cursor');
     return (await import('../view/open.ts')).openLiveView(program, { deploy: addresses }, shutdown);

@@ -8,7 +8,8 @@ export const docs = defineCommand({
   group: 'setup',
   words: '[PAGE]',
   choices: manualPages,
-  summary: 'print a page of the manual; without a PAGE, list them',
+  summary: 'read a page of the manual, or list the pages',
+  details: 'On a terminal, the page is formatted to fit its width. Pipes and files get Markdown.',
   options: {},
   refusesOnce: null,
   read(_values, [name, ...words]): ManualPage | null {

@@ -4,9 +4,10 @@ import { refuseWords } from '../usage.ts';
 export const health = defineCommand({
   name: 'health',
   group: 'cluster',
-  summary: 'what Talos reports, and talosctl health, check by check',
+  summary: 'run the cluster health checks',
+  details: 'Shows the health that Talos reports, then the result of each talosctl health check.',
   options: {
-    talos: { type: 'boolean', help: 'without talosctl health, which waits for Kubernetes' },
+    talos: { type: 'boolean', help: 'skip talosctl health, which waits for Kubernetes' },
   },
   read({ talos = false }, words) {
     refuseWords('health', words, ', because it checks the whole cluster');

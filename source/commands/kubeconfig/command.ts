@@ -3,10 +3,10 @@ import { defineCommand, type Values } from '../command.ts';
 import { refuseWords, usage } from '../usage.ts';
 
 const options = {
-  merge: { type: 'boolean', help: 'merge it into PATH; keeps existing entries' },
-  print: { type: 'boolean', help: 'print it instead of writing a file' },
-  force: { type: 'boolean', help: 'replace an existing entry of the same name' },
-  'context-name': { type: 'string', value: 'NAME', help: 'name for its context' },
+  merge: { type: 'boolean', help: 'merge into PATH and keep its other entries' },
+  print: { type: 'boolean', help: 'print the kubeconfig instead of writing a file' },
+  force: { type: 'boolean', help: 'replace an existing entry with the same name' },
+  'context-name': { type: 'string', value: 'NAME', help: 'the name of the new context' },
 } as const;
 
 function read(values: Values<typeof options>, words: readonly string[]) {
@@ -39,7 +39,7 @@ export const kubeconfig = defineCommand({
   name: 'kubeconfig',
   group: 'cluster',
   words: '[PATH]',
-  summary: 'merge the kubeconfig into yours, or write it to PATH',
+  summary: 'add the cluster to your kubeconfig, or write one to PATH',
   options,
   read,
   run: async (program, request, shutdown) =>

@@ -1,4 +1,5 @@
-import { defineCommand, type Values } from '../command.ts';
+import { logsWithoutService, staticPods } from '../../domain/logs/source.ts';
+import { defineCommand, type SharedValues, type Values } from '../command.ts';
 import { listOf } from '../usage.ts';
 
 const options = {
@@ -7,37 +8,59 @@ const options = {
     short: 's',
     multiple: true,
     value: 'SERVICE,…',
-    help: 'services, e.g. kubelet or etcd; repeatable',
+    help: 'service logs, e.g. kubelet or etcd; repeatable',
   },
   dmesg: { type: 'boolean', help: 'kernel messages' },
-  previous: { type: 'boolean', help: 'kernel messages of the boot before this one' },
+  previous: { type: 'boolean', help: 'kernel messages from the previous boot' },
   events: { type: 'boolean', help: 'runtime events' },
   container: {
     type: 'string',
     short: 'k',
     multiple: true,
     value: 'ID,…',
-    help: 'Kubernetes containers: any part of NAMESPACE/POD',
+    help: 'container logs, by any part of NAMESPACE/POD',
   },
-  grep: { type: 'string', value: 'REGEX', help: 'only matching lines; lower case matches both cases' },
+  grep: { type: 'string', value: 'REGEX', help: 'only matching lines (smart case)' },
   level: {
     type: 'string',
     value: 'LEVEL',
     choices: ['debug', 'info', 'warn', 'error', 'fatal'],
-    help: 'this level and worse: debug, info, warn, error, fatal',
+    help: 'the minimum level: debug, info, warn, error or fatal',
   },
-  since: { type: 'string', value: 'TIME', help: '10m, 2h30m, 04:20 or 2026-11-23T04:20Z' },
-  until: { type: 'string', value: 'TIME', help: 'no lines written after this time' },
-  tail: { type: 'string', value: 'N', help: 'the last N lines of each log' },
+  since: {
+    type: 'string',
+    value: 'TIME',
+    help: 'only lines since this time, e.g. 10m, 2h30m, 04:20 or 2026-11-23T04:20Z',
+  },
+  until: { type: 'string', value: 'TIME', help: 'only lines up to this time' },
+  tail: { type: 'string', value: 'N', help: 'only the last N lines of each log' },
   follow: { type: 'boolean', short: 'f', help: 'keep printing new lines until Ctrl+C' },
-  raw: { type: 'boolean', help: 'raw lines, on a terminal too' },
+  raw: { type: 'boolean', help: 'do not format the lines, even on a terminal' },
 } as const;
 
-function read(values: Values<typeof options>, words: readonly string[]) {
+/** The services of Talos itself; extensions add others. */
+export const talosServices: readonly string[] = [
+  ...['apid', 'auditd', 'containerd', 'cri', 'dashboard', 'etcd'],
+  ...['kubelet', 'machined', 'syslogd', 'trustd', 'udevd'],
+];
+
+type Typed = Values<typeof options> & SharedValues;
+
+/** The words that name services, as in `talosctl logs kubelet -n ryzen`. If an option chooses the log, all words are nodes. */
+function servicesAmong(words: readonly string[], values: Typed): readonly string[] {
+  if (values.service || values.container || values.dmesg || values.events || values.previous) return [];
+  if (values.nodes) return words;
+  const known = [...talosServices, ...logsWithoutService, ...staticPods];
+  return words.filter((word) => known.includes(word) || word.startsWith('ext-'));
+}
+
+function read(values: Typed, typed: readonly string[]) {
+  const words = listOf(typed) ?? [];
+  const services = servicesAmong(words, values);
   return {
     /** Names or addresses. None: all nodes. */
-    nodes: listOf(words) ?? [],
-    services: listOf(values.service) ?? [],
+    nodes: words.filter((word) => !services.includes(word)),
+    services: listOf(values.service) ?? services,
     /** IDs of Kubernetes containers, or parts of them. */
     containers: listOf(values.container) ?? [],
     kernel: values.dmesg === true,
@@ -60,7 +83,9 @@ export const logs = defineCommand({
   name: 'logs',
   group: 'cluster',
   words: '[NODE…]',
-  summary: 'print the lines of several logs, merged by time',
+  summary: 'print logs from one or more nodes, merged by time',
+  details:
+    'Choose logs with --service, --dmesg, --events or --container. You can also name a service directly, as with talosctl: logs kubelet -n NODE.\nSee also: talos-tui docs logs',
   options,
   refusesOnce: null,
   read,

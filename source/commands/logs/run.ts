@@ -7,7 +7,7 @@ import type { ProgramOptions } from '../../program/program-options.ts';
 import { openOutput } from '../../terminal/output.ts';
 import { onceHungUp } from '../../terminal/restore.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
-import { AppError, exitCodes } from '../../text/errors.ts';
+import { exitCodes } from '../../text/errors.ts';
 import { whyFailed } from '../../text/file-words.ts';
 import { findPlainly, warn } from '../shared/print.ts';
 import { type LoggedCluster, openCluster } from './cluster.ts';
@@ -156,14 +156,5 @@ export async function runLogs(program: ProgramOptions, logs: LogsRequest, shutdo
   const wanted = readWanted(logs, Date.now());
   const { found, missing } = await findPlainly(program, shutdown);
   if (missing) return shutdown.begin({ kind: 'quit', exitCode: exitCodes.nothingRead, message: null });
-  try {
-    await run(program, wanted, found, shutdown);
-  } catch (error) {
-    if (!(error instanceof AppError)) throw error;
-    // End the child processes first.
-    const { kind, message, hint } = error;
-    const exitCode = kind === 'configuration' ? exitCodes.usage : exitCodes.nothingRead;
-    const lines = [`talos-tui: ${message}`, ...(hint === null ? [] : [`→ ${hint}`])];
-    shutdown.begin({ kind: 'quit', exitCode, message: lines.join('\n') });
-  }
+  await run(program, wanted, found, shutdown);
 }

@@ -1,12 +1,17 @@
 import { defineCommand } from '../command.ts';
-import { refuseWords } from '../usage.ts';
+import { nodesOf } from '../usage.ts';
 
 export const nodes = defineCommand({
   name: 'nodes',
   group: 'cluster',
-  summary: 'all nodes, like --once',
+  words: '[NODE…]',
+  summary: 'list nodes and their health',
   options: {},
   refusesOnce: null,
-  read: (_values, words) => refuseWords('nodes', words, '; use --nodes to limit the nodes'),
-  run: async (program, _request, shutdown) => (await import('./run.ts')).runOnce(program, shutdown),
+  read: (_values, words) => nodesOf(words),
+  async run(program, named, shutdown) {
+    const { flags } = program;
+    const nodes = named.length === 0 ? flags.nodes : [...named, ...(flags.nodes ?? [])];
+    return (await import('./run.ts')).runOnce({ ...program, flags: { ...flags, nodes } }, shutdown);
+  },
 });

@@ -5,10 +5,10 @@ export const replace = defineCommand({
   name: 'replace',
   group: 'change',
   words: 'NODE',
-  summary: 'remove a dead machine from etcd and Kubernetes, so that a new one can join',
+  summary: 'remove a dead node from etcd and Kubernetes, so that a new one can join',
   details:
-    'Checks that the machine is dead: if Kubernetes still reports it as Ready, waits up to two minutes for that to change. Saves an etcd snapshot, then removes the etcd member and the Node object, each after you typed its name. If it was interrupted, run it again (talos-tui docs backup).',
-  options: { 'dry-run': { type: 'boolean', help: 'print the steps and what blocks them; change nothing' } },
+    'First checks that the node is dead. If Kubernetes still reports it as Ready, the command waits up to two minutes for that to change.\nIt then saves an etcd snapshot and removes the etcd member and the Node object. You confirm each removal by typing the name. If the command is interrupted, run it again.\nSee also: talos-tui docs backup',
+  options: { 'dry-run': { type: 'boolean', help: 'only print the steps and any blockers' } },
   refusesOnce: '--dry-run prints what would be done',
   checksAllNodes: true,
   read({ nodes, json, 'dry-run': isDryRun = false }, words) {

@@ -2,10 +2,10 @@ import { defineCommand, type Values } from '../command.ts';
 import { nodesOf, usage } from '../usage.ts';
 
 const options = {
-  output: { type: 'string', short: 'O', value: 'FILE', help: 'path of the bundle' },
+  output: { type: 'string', short: 'O', value: 'FILE', help: 'where to write the bundle' },
   'no-encryption': {
     type: 'boolean',
-    help: 'do not encrypt; talosctl 1.14+ does, for Sidero Labs',
+    help: 'do not encrypt the bundle; by default, talosctl 1.14+ encrypts it for Sidero Labs',
   },
 } as const;
 

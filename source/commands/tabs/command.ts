@@ -22,6 +22,8 @@ interface Tab<T extends Options> {
   readonly options?: T;
   /** What may follow the name; by default nodes. */
   readonly words?: string;
+  /** With `words`: those of them that name nodes; by default none. */
+  nodesIn?(words: readonly string[]): readonly string[];
   /** The typed options, as the tab would have them from its keys. */
   choose?(values: Values<T>, words: readonly string[]): Partial<TabChoices>;
 }
@@ -34,7 +36,7 @@ function tabCommand<const T extends Options>(tab: Tab<T>): AnyCommand {
     group: 'machine',
     words,
     summary,
-    ...(takesNodes ? {} : { details: 'Select nodes with --nodes.' }),
+    ...(takesNodes || tab.nodesIn ? {} : { details: 'Select nodes with --nodes.' }),
     options: tab.options ?? {},
     read: (values, typed): TabCommand => ({
       tab: tab.tab,
@@ -45,7 +47,7 @@ function tabCommand<const T extends Options>(tab: Tab<T>): AnyCommand {
         network: { isWhole: true, connections: 'each', hasPrograms: true },
         ...choose?.(values as Values<T>, typed),
       },
-      nodes: takesNodes ? nodesOf(typed) : [],
+      nodes: nodesOf(takesNodes ? typed : (tab.nodesIn?.(typed) ?? [])),
     }),
     run: async (program, request, shutdown) => (await import('./run.ts')).runTab(program, request, shutdown),
   });
@@ -55,11 +57,17 @@ const orders = ['cpu', 'memory', 'pid', 'command'] as const;
 const namespaces = ['cri', 'system'] as const;
 const secrets = { 'show-secrets': { type: 'boolean', help: 'show secret values' } } as const;
 
-function pathOf([path = '/var', ...more]: readonly string[]): string {
-  if (more.length > 0) throw usage('it takes one path; select nodes with --nodes');
-  if (!path.startsWith('/')) throw usage('the path on the node must start with /');
+const isPath = (word: string): boolean => word.startsWith('/');
+
+/** Without a path, a word could be a node or a relative path, so it is refused. */
+function pathOf(words: readonly string[]): string {
+  const [path, ...more] = words.length === 0 ? ['/var'] : words.filter(isPath);
+  if (path === undefined) throw usage('the path on the node must start with /; select nodes with --nodes');
+  if (more.length > 0) throw usage('give only one path');
   return path;
 }
+
+const besidePath = (words: readonly string[]): readonly string[] => words.filter((word) => !isPath(word));
 
 function resourceOf(words: readonly string[], showsSecrets: boolean): TabChoices['resources'] {
   const [type, id = null, ...more] = words;
@@ -74,13 +82,24 @@ const networkPart = (name: string, summary: string): AnyCommand =>
 
 /** The tabs of the node screen as commands, and parts of them; services and etcd have commands of their own. */
 export const tabCommandList: readonly AnyCommand[] = [
-  tabCommand({ name: 'overview', summary: 'hardware, load, addresses, time and state', tab: 'overview' }),
-  tabCommand({ name: 'disks', summary: 'disks, their contents and usage', tab: 'disks' }),
+  tabCommand({
+    name: 'overview',
+    summary: 'show hardware, load, addresses, time and state',
+    tab: 'overview',
+  }),
+  tabCommand({ name: 'disks', summary: 'list disks, their contents and usage', tab: 'disks' }),
   tabCommand({
     name: 'processes',
-    summary: 'processes, by CPU',
+    summary: 'list processes, busiest first',
     tab: 'processes',
-    options: { sort: { type: 'string', value: 'BY', choices: orders, help: 'cpu, memory, pid or command' } },
+    options: {
+      sort: {
+        type: 'string',
+        value: 'BY',
+        choices: orders,
+        help: 'sort by cpu (default), memory, pid or command',
+      },
+    },
     choose({ sort }) {
       const by = oneOf('sort', sort, orders);
       return by === null ? {} : { processes: { ...initialChoices.processes, sort: by } };
@@ -88,18 +107,22 @@ export const tabCommandList: readonly AnyCommand[] = [
   }),
   tabCommand({
     name: 'containers',
-    summary: 'Talos and Kubernetes containers, static pods',
+    summary: 'list containers and static pods',
     tab: 'containers',
   }),
-  tabCommand({ name: 'network', summary: 'all of the five below', tab: 'network' }),
-  networkPart('links', 'network links and their traffic'),
-  networkPart('addresses', 'IP addresses'),
-  networkPart('routes', 'routes'),
-  networkPart('resolvers', 'DNS and time servers'),
-  networkPart('connections', 'open ports and connections'),
+  tabCommand({
+    name: 'network',
+    summary: 'show links, addresses, routes, resolvers and connections',
+    tab: 'network',
+  }),
+  networkPart('links', 'list network links and their traffic'),
+  networkPart('addresses', 'list IP addresses'),
+  networkPart('routes', 'list routes'),
+  networkPart('resolvers', 'list DNS and time servers'),
+  networkPart('connections', 'list open ports and connections'),
   tabCommand({
     name: 'config',
-    summary: 'the machine configuration, with secrets hidden',
+    summary: 'print the machine configuration, with secrets hidden',
     tab: 'configuration',
     options: secrets,
     choose: (values) => ({
@@ -108,14 +131,14 @@ export const tabCommandList: readonly AnyCommand[] = [
   }),
   tabCommand({
     name: 'images',
-    summary: 'container images',
+    summary: 'list container images',
     tab: 'images',
     options: {
       namespace: {
         type: 'string',
         value: 'NAME',
         choices: namespaces,
-        help: 'cri (of Kubernetes, default) or system (of Talos)',
+        help: 'cri for Kubernetes images (default), or system for Talos images',
       },
     },
     choose({ namespace }) {
@@ -123,19 +146,25 @@ export const tabCommandList: readonly AnyCommand[] = [
       return chosen === null ? {} : { images: { ...initialChoices.images, namespace: chosen } };
     },
   }),
-  tabCommand({ name: 'diagnostics', summary: 'problems that Talos itself finds', tab: 'diagnostics' }),
-  tabCommand({ name: 'security', summary: 'secure boot, encryption, roles, certificates', tab: 'security' }),
+  tabCommand({ name: 'diagnostics', summary: 'list the problems that Talos reports', tab: 'diagnostics' }),
+  tabCommand({
+    name: 'security',
+    summary: 'show Secure Boot, encryption, roles and certificates',
+    tab: 'security',
+  }),
   tabCommand({
     name: 'files',
-    words: '[PATH]',
-    summary: 'the files in a directory; default: /var',
+    words: '[PATH [NODE…]]',
+    nodesIn: besidePath,
+    summary: 'list the files in a directory; default: /var',
     tab: 'files',
     choose: (_values, words) => ({ files: { ...initialChoices.files, path: pathOf(words) } }),
   }),
   tabCommand({
     name: 'usage',
-    words: '[PATH]',
-    summary: 'disk usage by directory; default: /var',
+    words: '[PATH [NODE…]]',
+    nodesIn: besidePath,
+    summary: 'show disk usage by directory; default: /var',
     tab: 'files',
     choose: (_values, words) => ({
       // The largest come first.
@@ -145,7 +174,7 @@ export const tabCommandList: readonly AnyCommand[] = [
   tabCommand({
     name: 'get',
     words: '[TYPE [ID]]',
-    summary: 'any resource, as talosctl get prints it',
+    summary: 'print any resource, like talosctl get',
     tab: 'resources',
     options: secrets,
     choose: (values, words) => ({ resources: resourceOf(words, values['show-secrets'] === true) }),

@@ -5,19 +5,19 @@ import { oneOf, refuseWords, usage } from '../usage.ts';
 export const talosconfig = defineCommand({
   name: 'talosconfig',
   group: 'setup',
-  summary: 'make a new talosconfig from the secrets of the cluster',
+  summary: 'renew the talosconfig from the cluster’s secrets',
   details:
-    'For one that has expired or is lost. Without --from it uses the secrets in your folder of machine configurations. It replaces only the credentials of one context of this cluster. It keeps their role, the current context and a copy of the old file.',
+    'Use this command if your talosconfig has expired or is lost. It replaces only the credentials of one context of this cluster. The role and the current context stay the same, and the old file is kept as a backup.',
   options: {
     from: {
       type: 'string',
       value: 'FILE',
-      help: 'secrets.yaml, or the configuration of a control plane',
+      help: 'secrets.yaml or a control plane’s configuration; default: the secrets in your configuration files',
     },
     roles: {
       type: 'string',
       value: 'ROLE,…',
-      help: 'e.g. os:reader; default: as before, or os:admin',
+      help: 'the roles to grant, e.g. os:reader; default: the previous roles, or os:admin',
     },
   },
   read({ from, roles }, words) {

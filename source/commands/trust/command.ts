@@ -4,10 +4,10 @@ import { hasTerminal, refuseWords } from '../usage.ts';
 export const trust = defineCommand({
   name: 'trust',
   group: 'setup',
-  summary: 'trust ./config.json to run programs and name hosts',
+  summary: 'allow ./config.json to run programs and set hosts',
   options: {},
   details:
-    'With --folder: allow configCommand of config.json to run in the folder of machine configurations.',
+    'With --folder, it allows configCommand from config.json to run in the directory with your configuration files instead.',
   refusesOnce: null,
   read: (_values, words) => refuseWords('trust', words, ': it reads ./config.json'),
   run: async ({ flags }, _request, shutdown) => {

@@ -10,9 +10,9 @@ const options = {
   to: {
     type: 'string',
     value: 'VERSION',
-    help: 'e.g. v1.13.9, or 1.13 for its latest patch; default: upgrade.to of config.json',
+    help: 'the target version, e.g. v1.13.9, or 1.13 for its latest patch; default: upgrade.to in config.json',
   },
-  image: { type: 'string', value: 'IMAGE', help: 'this installer image, for every node' },
+  image: { type: 'string', value: 'IMAGE', help: 'use this installer image on every node' },
   'leave-out': { type: 'string', multiple: true, value: 'NODE,…', help: 'exclude these nodes; repeatable' },
   canary: { type: 'string', value: 'NODE', help: 'upgrade this node first' },
   order: {
@@ -21,10 +21,10 @@ const options = {
     choices: orders,
     help: 'controlplanes-first (default) or workers-first',
   },
-  'dry-run': { type: 'boolean', help: 'print the plan and every command; change nothing' },
+  'dry-run': { type: 'boolean', help: 'only print the plan and its commands' },
   plain: {
     type: 'boolean',
-    help: 'lines and numbered questions, for screen readers and serial consoles',
+    help: 'use plain text and numbered prompts, for screen readers and serial consoles',
   },
 } as const;
 
@@ -63,8 +63,9 @@ function read(values: Values<typeof options> & SharedValues, words: readonly str
 export const upgrade = defineCommand({
   name: 'upgrade',
   group: 'cluster',
-  summary: 'plan an upgrade, see what blocks it, and run it',
-  details: '--nodes names the nodes to upgrade; the checks still cover the whole cluster.',
+  summary: 'check, plan and run a Talos upgrade',
+  details:
+    'Use --nodes to upgrade only some nodes; the checks still cover the whole cluster.\nSee also: talos-tui docs upgrade',
   options,
   refusesOnce: '--dry-run prints the plan',
   checksAllNodes: true,

@@ -4,7 +4,7 @@ import { hasCursor, hasTerminal, usage } from '../usage.ts';
 const options = {
   plain: {
     type: 'boolean',
-    help: 'the live view as lines: a summary, then each change; for screen readers and dumb terminals',
+    help: 'print a summary, then each change as it happens; for screen readers and dumb terminals',
   },
 } as const;
 
@@ -19,7 +19,7 @@ function read({ plain = false, once, json }: Values<typeof options> & SharedValu
 export const view = defineCommand({
   name: 'view',
   group: 'cluster',
-  summary: 'the live view; without a terminal, one snapshot',
+  summary: 'open the live view; in a pipe, print the node table',
   options,
   refusesOnce: null,
   read,

@@ -36,44 +36,49 @@ function reportCommand(
 
 export const doctor = reportCommand({
   name: 'doctor',
-  summary: 'what is wrong, why, and what to do',
+  summary: 'diagnose problems and suggest fixes',
   details:
-    'Exit code: 0 nothing is wrong, 1 something is, 2 no node responds. Only reads (talos-tui docs troubleshooting).',
+    'Lists the root cause first, and the failures it causes under it. Changes nothing.\nExit codes: 0 no problems; 1 problems found; 2 no node responds.\nSee also: talos-tui docs troubleshooting',
 });
 
 export const services = reportCommand({
   name: 'services',
-  summary: 'the services of all nodes, or of these',
+  summary: 'list services and their health',
 });
 
 export const drift = reportCommand({
   name: 'drift',
-  summary: 'where nodes differ from your folder of machine configurations',
+  summary: 'compare nodes with your configuration files',
   details:
-    'Exit code: 0 all in step, 1 a node differs, 2 something could not be compared. Only reads (talos-tui docs machine-config).',
+    'Changes nothing.\nExit codes: 0 all nodes are in sync; 1 a node differs; 2 something could not be compared.\nSee also: talos-tui docs machine-config',
 });
 
 const etcdParts = ['members', 'status', 'alarms'] as const;
 
-const etcdOptions = {
+const snapshotOptions = {
   keep: {
     type: 'string',
     value: 'N',
-    help: 'snapshot: keep the newest N in the directory, delete older ones',
+    help: 'keep the newest N snapshots in the directory and delete older ones',
   },
   'age-recipient': {
     type: 'string',
     multiple: true,
     value: 'KEY',
-    help: 'snapshot: encrypt it for this age key; repeatable',
+    help: 'encrypt the snapshot for this age public key; repeatable',
   },
+} as const;
+
+const restoreOptions = {
   'age-identity': {
     type: 'string',
     value: 'FILE',
-    help: 'restore: the age key file of an encrypted snapshot',
+    help: 'the age key file that decrypts the snapshot',
   },
-  'dry-run': { type: 'boolean', help: 'restore: only show what comes next' },
+  'dry-run': { type: 'boolean', help: 'only show the next step' },
 } as const;
+
+const etcdOptions = { ...snapshotOptions, ...restoreOptions } as const;
 
 function keepOf(text: string | undefined): number | null {
   if (text === undefined) return null;
@@ -107,7 +112,7 @@ function refuseSecretKey(texts: readonly (string | undefined)[]): void {
 /** An option of another part would do nothing: a snapshot with `--dry-run` would be taken. */
 function checkOptions(part: string | undefined, values: object): void {
   for (const option of Object.keys(values).filter((name) => Object.hasOwn(etcdOptions, name))) {
-    const own = option === 'dry-run' || option === 'age-identity' ? 'restore' : 'snapshot';
+    const own = Object.hasOwn(restoreOptions, option) ? 'restore' : 'snapshot';
     if (part !== own) throw usage(`--${option} works only with etcd ${own}`);
   }
 }
@@ -136,11 +141,29 @@ export function readEtcd(words: readonly string[], values: Values<typeof etcdOpt
 
 export const etcd = reportCommand({
   name: 'etcd',
-  words: `[${etcdParts.join('|')}|snapshot PATH|restore FILE]`,
+  words: `[${etcdParts.join('|')}]`,
   choices: [...etcdParts, 'snapshot', 'restore'],
-  summary: 'etcd members, databases and alarms; or a snapshot',
-  details:
-    'Without an argument it prints all parts. `snapshot PATH` saves a snapshot and verifies it; in a directory, its name has date and revision. `restore FILE` leads through the restore after quorum is lost for good, and asks before each step; without a terminal it only says what comes next (talos-tui docs backup).',
+  summary: 'show etcd members, status and alarms',
+  subcommands: [
+    {
+      name: 'etcd snapshot',
+      words: 'PATH',
+      summary: 'back up etcd and verify the snapshot',
+      details:
+        'PATH is a file or a directory. In a directory, the snapshot is named after the date and the etcd revision.\n' +
+        'A snapshot contains your Kubernetes Secrets, so store it safely.\nSee also: talos-tui docs backup',
+      options: snapshotOptions,
+    },
+    {
+      name: 'etcd restore',
+      words: 'FILE',
+      summary: 'restore the cluster from a snapshot',
+      details:
+        'Use this command only if etcd has lost quorum permanently. Everything written to etcd since the snapshot is lost.\n' +
+        'It guides you through the restore and asks before each step. Without a terminal, it only shows the next step.\nSee also: talos-tui docs backup',
+      options: restoreOptions,
+    },
+  ],
   options: etcdOptions,
   read: (values, words) => readEtcd(words, values as Values<typeof etcdOptions>),
 });

@@ -24,7 +24,11 @@ describe('the tabs of the node screen as commands', () => {
     expect(tabOf('files', '/etc').choices.files).toMatchObject({ path: '/etc', mode: 'list' });
     expect(tabOf('usage').choices.files).toMatchObject({ path: '/var', mode: 'usage' });
     expect(() => tabOf('files', 'etc')).toThrow('the path on the node must start with /');
-    expect(() => tabOf('files', '/etc', 'ryzen')).toThrow('select nodes with --nodes');
+    expect(tabOf('files', 'ryzen', '/etc')).toMatchObject({
+      nodes: ['ryzen'],
+      choices: { files: { path: '/etc' } },
+    });
+    expect(() => tabOf('files', '/etc', '/var')).toThrow('only one path');
   });
 
   it('take a type of resource and an ID', () => {

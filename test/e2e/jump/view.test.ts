@@ -127,7 +127,7 @@ describe.skipIf(whyNoJumpServer !== null)(`the view by a jump host ${whyNoJumpSe
     jump.force('echo This account is not available; exit 1');
     jump.stop();
     await jump.start();
-    const { stderr, exitCode } = await run('--once');
+    const { stderr, exitCode } = await run('--once', '--jump-mode', 'remote');
     expect(exitCode).toBe(2);
     expect(stderr).toContain('runs no commands: This account is not available');
   });

@@ -1,0 +1,85 @@
+import { didYouMean } from '../config/names.ts';
+
+/** Names from talosctl and other tools for commands that only read, with what they stand for here. */
+const aliases: Readonly<Record<string, string>> = {
+  help: '--help',
+  version: '--version',
+  demo: '--demo=homelab',
+  dmesg: 'logs --dmesg',
+  events: 'logs --events',
+  ps: 'processes',
+  top: 'processes',
+  pods: 'containers',
+  stats: 'containers',
+  netstat: 'connections',
+  memory: 'overview',
+  time: 'overview',
+  mounts: 'disks',
+  ls: 'files',
+  list: 'files',
+  du: 'usage',
+  machineconfig: 'config',
+  mc: 'config',
+  diff: 'drift',
+  members: 'etcd members',
+  status: 'nodes',
+};
+
+/** These write a file or change the cluster, so the user must type the real command. */
+const recovery: Readonly<Record<string, readonly [name: string, word: string]>> = {
+  backup: ['etcd snapshot', 'PATH'],
+  snapshot: ['etcd snapshot', 'PATH'],
+  restore: ['etcd restore', 'FILE'],
+  recover: ['etcd restore', 'FILE'],
+};
+
+const nodeKey = (key: string): string => `start talos-tui, choose the node and press ${key}`;
+const withTalosctl = (command: string): string => `not a talos-tui command; run talosctl ${command}`;
+const withKubectl = (command: string): string => `not a talos-tui command; run kubectl ${command}`;
+const ours = (words: string): string => `run: talos-tui ${words}`;
+
+/** Commands that people know from talosctl, kubectl and k9s, with what replaces them here. */
+const elsewhere: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(Object.entries(recovery).map(([name, words]) => [name, ours(words.join(' '))])),
+  fleet: ours('--demo=fleet'),
+  aged: ours('--demo=aged'),
+  storage: ours('--demo=storage'),
+  bare: ours('--demo=bare'),
+  dashboard: 'run talos-tui without a command',
+  shutdown: nodeKey('X'),
+  poweroff: nodeKey('X'),
+  rollback: nodeKey('Z'),
+  reset: nodeKey('W'),
+  wipe: nodeKey('W'),
+  start: 'start talos-tui, press Tab to go to the services, then S',
+  stop: 'start talos-tui, press Tab to go to the services, then x',
+  contexts: ours('--context NAME'),
+  ...Object.fromEntries(
+    [
+      ...['apply-config', 'bootstrap', 'cgroups', 'cluster', 'copy', 'cp', 'debug', 'edit', 'gen', 'inject'],
+      ...['inspect', 'meta', 'patch', 'pcap', 'read', 'rotate-ca', 'validate'],
+    ].map((command) => [command, withTalosctl(command)]),
+  ),
+  ...Object.fromEntries(['delete', 'describe', 'exec'].map((command) => [command, withKubectl(command)])),
+};
+
+const lookUp = <T>(table: Readonly<Record<string, T>>, name: string): T | null =>
+  Object.hasOwn(table, name) ? (table[name] ?? null) : null;
+
+/** The arguments that this word stands for; null if it is not an alias. */
+export const aliasFor = (word: string): readonly string[] | null => lookUp(aliases, word)?.split(' ') ?? null;
+
+/** The name of the command whose help explains this word, e.g. `etcd snapshot` for `backup`. */
+export const explainedBy = (word: string): string | null => lookUp(recovery, word)?.[0] ?? null;
+
+/** A hint for an unknown command; null if nothing is similar. @param commands - the names of those that exist */
+export function commandHint(typed: string, commands: readonly string[]): string | null {
+  const word = typed.toLowerCase();
+  // Of equally similar names the first wins, so our own commands come first.
+  const known = [...commands, ...Object.keys(aliases), ...Object.keys(elsewhere)];
+  const meant = known.includes(word) ? word : didYouMean(word, known);
+  if (meant === null) return null;
+  const advice = lookUp(elsewhere, meant);
+  if (advice === null) return `did you mean talos-tui ${meant}?`;
+  return meant === word ? advice : `${meant}: ${advice}`;
+}

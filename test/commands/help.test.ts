@@ -1,0 +1,55 @@
+import { expect, it } from 'vitest';
+import { commands } from '../../source/commands/all.ts';
+import { readArguments } from '../../source/commands/arguments.ts';
+import { ownOptions, withSubcommands } from '../../source/commands/command.ts';
+import { examples } from '../../source/commands/examples.ts';
+import { helpOf } from '../../source/commands/help.ts';
+import type { LogsRequest } from '../../source/commands/logs/command.ts';
+import { readWanted } from '../../source/commands/logs/wanted.ts';
+import { sharedOptions } from '../../source/commands/options.ts';
+import { parseFault } from '../../source/simulator/practice.ts';
+
+const pages = commands.flatMap(withSubcommands);
+const helpFor = (...words: readonly string[]): string => helpOf(readArguments([...words, '--help']).page);
+
+/** The arguments that a shell would pass to talos-tui. */
+function argumentsOf(line: string): readonly string[] {
+  const [, words = ''] = /talos-tui([^|>)]*)/.exec(line.replace(/"\$\(age-keygen.*\)"/, 'age1key')) ?? [];
+  return words.split(' ').filter((word) => word !== '');
+}
+
+it.each([null, ...pages].map((page) => [page?.name ?? 'view', page] as const))(
+  '%s has two or three examples that it accepts',
+  (name, page) => {
+    const own = examples[name] ?? [];
+    expect([2, 3]).toContain(own.length);
+    for (const [, line] of own) {
+      expect(helpOf(page)).toContain(`$ ${line}\n`);
+      const read = readArguments(argumentsOf(line));
+      expect(read.page).toBe(page);
+      // These are checked only when the command runs.
+      read.program.faults.forEach(parseFault);
+      if (name === 'logs') readWanted(read.request as LogsRequest, Date.now());
+    }
+  },
+);
+
+it('lists every command and option, in at most 80 columns', () => {
+  const whole = helpOf(null);
+  for (const name of Object.keys(sharedOptions)) expect(whole).toContain(`--${name}`);
+  for (const page of pages) {
+    expect(whole).toContain(`\n  ${page.name} `);
+    for (const name of Object.keys(ownOptions(page))) expect(helpOf(page)).toContain(`--${name}`);
+  }
+  const lines = [null, ...pages].flatMap((page) => helpOf(page).split('\n'));
+  expect(lines.filter((line) => line.length > 80)).toEqual([]);
+});
+
+it('has a page for each subcommand, with only its own options', () => {
+  const options = (help: string) => help.match(/(?<=^ {6})--[\w-]+/gm);
+  expect(options(helpFor('etcd', 'snapshot'))).toEqual(['--keep', '--age-recipient']);
+  expect(options(helpFor('etcd', 'restore', 'etcd.db'))).toEqual(['--age-identity', '--dry-run']);
+  expect(options(helpFor('etcd'))).toBeNull();
+  expect(helpFor('backup')).toBe(helpFor('etcd', 'snapshot'));
+  expect(helpFor('restore')).toBe(helpFor('etcd', 'restore'));
+});
