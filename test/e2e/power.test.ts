@@ -153,6 +153,8 @@ it.concurrent('a shutdown that hangs is ended and tried again; the machine is sw
   await begin(run, 'intel');
   await sees('intel is being shut down');
   // The node has begun: else nothing is to be waited for.
+  await sees(/[⠋⠙⠸⠴⠦⠇✔] (drain|stop|reboot) /);
+  run.key('l');
   await sees(/phase: \w+ action: START/);
   expect(started(lab, 'shutdown')).toEqual([intel]);
   await endTalosctl(run);
@@ -325,6 +327,8 @@ it.concurrent('a quorum is broken only by who types so; a reboot that never goes
   await begin(run, 'intel');
   await sees('intel is being rebooted');
   // The node has begun: it is on its way, and stays so.
+  await sees(/[⠋⠙⠸⠴⠦⠇✔] (drain|stop|reboot) /);
+  run.key('l');
   await sees(/phase: \w+ action: START/);
   await endTalosctl(run);
   await sees('IN PROGRESS: the reboot is not finished yet.');

@@ -18,7 +18,7 @@ async function open(): Promise<{ readonly lab: Lab; readonly terminal: Terminal 
 
 /** Waits until the question takes keys, and answers it. */
 async function confirm(terminal: Terminal, name: string): Promise<void> {
-  await terminal.waitFor(`kubelet on ${name}: confirm below`);
+  await terminal.waitFor(`kubelet on ${name}: Confirm below`);
   await typeName(terminal, name);
 }
 
@@ -37,7 +37,7 @@ describe.concurrent('services', () => {
     await terminal.waitFor('Restart kubelet · homelab · 1 of 2');
     await confirm(terminal, 'intel');
     await terminal.waitFor(/✔ kubelet on intel +done/);
-    await terminal.waitFor('kubelet on m1mac: confirm below');
+    await terminal.waitFor('kubelet on m1mac: Confirm below');
     terminal.write('\x1b');
     await terminal.waitFor('Press Enter, then type');
     terminal.write('s');
