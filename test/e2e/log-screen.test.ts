@@ -46,6 +46,7 @@ describe.concurrent('the log page', () => {
     );
     terminal.write('P');
     await terminal.waitFor(() => title(terminal) === 'ryzen · kernel log · following');
+    terminal.write('f');
     await quit(terminal);
   });
 
