@@ -129,7 +129,7 @@ async function showMachines(terminal: Terminal): Promise<void> {
 async function showChoices(terminal: Terminal): Promise<void> {
   await showMachines(terminal);
   terminal.write('c');
-  await terminal.waitFor(/Nothing has to be changed/);
+  await terminal.waitFor(/No changes are needed/);
   const names = ['ryzen', 'intel', 'm1mac'];
   terminal.write('jjjjj');
   for (const name of names) terminal.write(`\r\x15${name}\rjjjjj`);

@@ -37,7 +37,7 @@ async function obeyed(places: Places, file: ConfigFile): Promise<{ value: Config
   if (trust === 'trusted' || needTrust.length === 0) return { value: file.value, warnings: [] };
   const why = trust === 'changed' ? 'has changed since it was trusted' : 'is not trusted';
   const warning =
-    `${sanitizeLine(file.path)} ${why}, so these keys of it are ignored: ${needTrust.join(', ')}. ` +
+    `${sanitizeLine(file.path)} ${why}, so these keys are ignored: ${needTrust.join(', ')}. ` +
     'Read the file, then run `talos-tui trust` in its directory.';
   return { value: allowed, warnings: [warning] };
 }

@@ -12,7 +12,7 @@ function madeBy(made: string): Readonly<Record<(typeof fields)[number], string>>
   const [context = {}] = Object.values(contexts) as readonly Record<string, unknown>[];
   const [ca, crt, key] = fields.map((name) => context[name]);
   const isWhole = [ca, crt, key].every((value) => typeof value === 'string' && /^[\w+/=]+$/.test(value));
-  if (!isWhole) throw new AppError('other', 'talosctl made a talosconfig without a certificate');
+  if (!isWhole) throw new AppError('other', 'talosctl generated a talosconfig without a certificate');
   return { ca, crt, key } as Record<(typeof fields)[number], string>;
 }
 
@@ -90,7 +90,7 @@ export function mergeTalosconfig(
 ): string {
   const { contexts = {} } = (parseDocument(made).toJS() ?? {}) as { contexts?: Record<string, object> };
   const [context] = Object.values(contexts);
-  if (!context) throw new AppError('other', 'talosctl made a talosconfig without a context');
+  if (!context) throw new AppError('other', 'talosctl generated a talosconfig without a context');
   const file = openTalosconfig(text ?? '');
   if (file.contents === null) file.contents = file.createNode({}) as never;
   // An empty `contexts:` is none.

@@ -181,6 +181,6 @@ export async function practiceKeys(
     return { keys: (await loadConfig(places, flag)).config.keys, warnings: [] };
   } catch (error) {
     if (!(error instanceof AppError)) throw error;
-    return { keys: {}, warnings: [`Your own keys do not apply. ${sanitizeLine(error.message)}`] };
+    return { keys: {}, warnings: [`Your custom keys are ignored. ${sanitizeLine(error.message)}`] };
   }
 }

@@ -52,7 +52,7 @@ function rolesOf(text: string, context: string): readonly string[] {
 function newContext(text: string, { named, clusterName, endpoints }: WantedContext): string {
   const name = named ?? clusterName ?? 'talos';
   if (contextsOf(text)?.includes(name)) {
-    const message = `the context ${sanitizeLine(name)} belongs to another cluster than these secrets`;
+    const message = `the context ${sanitizeLine(name)} and these secrets belong to different clusters`;
     throw new AppError('configuration', message, 'Name a new one with --context NAME.');
   }
   if (endpoints.length > 0) return name;

@@ -47,7 +47,7 @@ export const jumpModes = ['auto', 'remote', 'forward'] as const;
 /** The name of a context as it is put into talosctl's arguments: no option, no control characters. */
 export const contextPattern = /^[^\u0000-\u001f\u007f-][^\u0000-\u001f\u007f]{0,254}$/;
 /** The same in words. */
-export const contextRule = 'a usable name of a context (not starting with -, no control characters)';
+export const contextRule = 'a valid context name (not starting with -, no control characters)';
 
 /**
  * The entries trimmed and without repetitions, in their order.

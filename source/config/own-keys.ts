@@ -46,12 +46,13 @@ export function keyMistakes(own: OwnKeys): readonly (readonly [string, string])[
   const others = clashes(own);
   return Object.entries(own).flatMap(([name, key]) => {
     const found = `found "${key}", which`;
-    if (leaving.includes(key ?? '')) return [[name, `${found} always leads out; choose another key`]];
+    if (leaving.includes(key ?? ''))
+      return [[name, `${found} always quits or goes back; choose another key`]];
     const taken = others.get(name);
     if (!taken) return [];
     const why = taken.has(null)
-      ? 'has a fixed meaning in one of its places; choose another key'
-      : `is also the key of ${[...taken].join(', ')}; give one of them another key`;
+      ? 'is reserved on one of the screens with this action; choose another key'
+      : `is also bound to ${[...taken].join(', ')}; give one of them another key`;
     return [[name, `${found} ${why}`]];
   });
 }

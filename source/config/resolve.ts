@@ -81,7 +81,7 @@ function misspelledMarks({ contexts }: Config, names: readonly string[]): readon
 
 /** Omni gives its users the role os:operator at most, and its talosconfig lists no nodes. */
 const omniWarnings = ({ nodesFrom }: Pick<Settings, 'nodesFrom'>): readonly string[] => [
-  ...(nodesFrom === 'none' ? ['an Omni talosconfig lists no nodes: name them with --nodes'] : []),
+  ...(nodesFrom === 'none' ? ['an Omni talosconfig lists no nodes: set them with --nodes'] : []),
   'Omni allows reading, reboots and service restarts, but no upgrades, resets, configurations, kubeconfig or restores (talos-tui docs install)',
 ];
 

@@ -36,7 +36,7 @@ const talosctl = z.strictObject({
   perMinor: z
     .record(matching(/^[1-9]\d*\.\d+$/, 'a Talos minor version, e.g. "1.12"'), path)
     .default({})
-    .describe('The talosctl to use for nodes of one Talos minor, e.g. {"1.12": "~/bin/talosctl-1.12"}.'),
+    .describe('The talosctl to use for each Talos minor version, e.g. {"1.12": "~/bin/talosctl-1.12"}.'),
 });
 
 const poll = z.strictObject({
@@ -44,38 +44,43 @@ const poll = z.strictObject({
     1,
     day,
     90,
-    'Seconds between two readings of stage and readiness. Talos events trigger a reading at once; without events, they are read three times as often.',
+    'Seconds between refreshes of stage and readiness. Talos events trigger an immediate refresh; without events, they are polled three times as often.',
   ),
-  services: seconds(1, day, 90, 'Seconds between two readings of the services; with events as above.'),
+  services: seconds(
+    1,
+    day,
+    90,
+    'Seconds between refreshes of the services. Talos events affect it in the same way.',
+  ),
   kubernetes: seconds(
     1,
     day,
     30,
-    'Seconds between two readings of the Kubernetes node: Ready and cordoned. There are no events for these.',
+    'Seconds between refreshes of the Ready and cordoned state in Kubernetes. Talos sends no events for these.',
   ),
   etcd: seconds(
     1,
     day,
     30,
-    'Seconds between two readings of the etcd status and its alarms. The member list is read a tenth as often, and when these change.',
+    'Seconds between refreshes of etcd status and alarms. The member list is refreshed every tenth time, and when these change.',
   ),
   resources: seconds(
     1,
     day,
     90,
-    'Seconds between two readings of CPU and memory. Talos itself refreshes them every 30 seconds.',
+    'Seconds between refreshes of CPU and memory usage. Talos itself updates them every 30 seconds.',
   ),
   inventory: seconds(
     1,
     day,
     600,
-    'Seconds between two readings of what seldom changes: versions, extensions, members. A reboot triggers a reading at once.',
+    'Seconds between refreshes of versions, extensions and members. A reboot triggers an immediate refresh.',
   ),
   probeTimeout: seconds(
     1,
     60,
     5,
-    'Seconds that a node has to respond when it is read alone: at the start, and while it is not responding.',
+    'Timeout in seconds for a request to a single node: at startup, and while it is not responding.',
   ),
 });
 
@@ -102,25 +107,28 @@ const stableVersion = matching(/^v\d+(\.(0|[1-9]\d*)){2}$/, 'a version, e.g. "v1
 
 const release = z
   .strictObject({
-    minor: minor.describe('The Talos minor, e.g. "1.13".'),
+    minor: minor.describe('The Talos minor version, e.g. "1.13".'),
     latest: matching(
       /^v\d+(\.(0|[1-9]\d*)){2}(-[0-9A-Za-z.-]+)?$/,
       'a version of this minor, e.g. "v1.13.9"',
     ).describe('Its latest patch, e.g. "v1.13.9".'),
     tagged: matching(/^\d{4}-\d{2}-\d{2}$/, 'a day, e.g. "2026-08-18"')
       .exactOptional()
-      .describe('The day of that patch, e.g. "2026-08-18".'),
-    etcd: minor.exactOptional().describe('The minor of the etcd that comes with it, e.g. "3.6".'),
+      .describe('The release date of that patch, e.g. "2026-08-18".'),
+    etcd: minor.exactOptional().describe('The etcd minor version that it ships with, e.g. "3.6".'),
     kubernetes: stableVersion
       .exactOptional()
       .describe('The Kubernetes version it installs by default, e.g. "v1.36.3".'),
     kubernetesRange: z
-      .strictObject({ oldest: minor.describe('The oldest one.'), newest: minor.describe('The newest one.') })
+      .strictObject({
+        oldest: minor.describe('The oldest supported minor version.'),
+        newest: minor.describe('The newest supported minor version.'),
+      })
       .exactOptional()
-      .describe('The Kubernetes minors it works with, e.g. {"oldest": "1.31", "newest": "1.36"}.'),
+      .describe('The Kubernetes minor versions that it supports, e.g. {"oldest": "1.31", "newest": "1.36"}.'),
     oldestSource: minor
       .exactOptional()
-      .describe('The oldest Talos minor that can be upgraded to it, e.g. "1.11".'),
+      .describe('The oldest Talos minor version that can be upgraded to it, e.g. "1.11".'),
   })
   .refine(({ minor, latest }) => latest.startsWith(`v${minor}.`), { path: ['latest'] });
 
@@ -144,7 +152,7 @@ const upgrade = z.strictObject({
     .optional()
     .describe('The installer image to upgrade to. Default: the image that matches what the node runs now.'),
   gateCommand: programWithArguments.describe(
-    'A program and its arguments, run between two nodes of an upgrade, and of reboots and rollbacks: the next node waits until it exits 0. ' +
+    'A program and its arguments, run between nodes during upgrades, reboots and rollbacks: the next node waits until it exits 0. ' +
       'A list, e.g. ["make", "smoke-test"]. It runs without a shell.',
   ),
   gateRetries: z
@@ -152,29 +160,29 @@ const upgrade = z.strictObject({
     .min(0)
     .max(1000)
     .default(20)
-    .describe('How often to retry a failed `gateCommand` before the run is paused.'),
+    .describe('How many times to retry a failed `gateCommand` before the run is paused.'),
   soak: seconds(
     0,
     day,
     0,
-    'Seconds to wait between two nodes of an upgrade, and of reboots and rollbacks, before `gateCommand` is run and the next node is checked.',
+    'Seconds to wait between nodes during upgrades, reboots and rollbacks, before `gateCommand` is run and the next node is checked.',
   ),
   order: z
     .enum(['controlplanes-first', 'workers-first'])
     .default('controlplanes-first')
-    .describe('Which nodes an upgrade takes first.'),
+    .describe('Which nodes are upgraded first.'),
   drainTimeout: z
     .int()
     .min(1)
     .max(day)
     .default(300)
-    .describe('Seconds for evicting the pods of a node before it goes down (Talos 1.13 and newer).'),
+    .describe('Timeout in seconds for draining a node before it goes down (Talos 1.13 and newer).'),
   releases: z
     .array(release)
     .min(1)
     .optional()
     .describe(
-      'Talos releases that this program does not know yet, or newer patches of known ones: `minor` and ' +
+      'Talos releases that talos-tui does not know yet, or newer patches of known ones: `minor` and ' +
         '`latest`, and if you know them `tagged`, `etcd`, `kubernetes`, `kubernetesRange` and `oldestSource`. ' +
         '`talos-tui docs upgrade` has an example.',
     ),
@@ -200,7 +208,7 @@ const notify = z.strictObject({
     .enum(['off', 'auto', 'osc9', 'osc777', 'osc99'])
     .default('off')
     .describe(
-      'Have the terminal show a desktop notification. `auto` picks the escape sequence that your terminal knows; `talos-tui docs screen` lists them.',
+      'Show a desktop notification through the terminal. `auto` picks the escape sequence that your terminal supports; `talos-tui docs screen` lists them.',
     ),
   command: programWithArguments.describe(
     'A program and its arguments to run for each notification. `{text}` is replaced by its text, e.g. ["notify-send", "{text}"]. ' +
@@ -214,7 +222,7 @@ const notify = z.strictObject({
     .boolean()
     .default(true)
     .describe('Notify when an upgrade or another run waits for your answer.'),
-  pause: seconds(0, day, 60, 'The least number of seconds between two notifications about health.'),
+  pause: seconds(0, day, 60, 'The minimum number of seconds between health notifications.'),
 });
 
 const doctor = z.strictObject({
@@ -222,13 +230,13 @@ const doctor = z.strictObject({
     .array(z.enum(findingNames))
     .default([])
     .describe(
-      'Problems that you accept, e.g. ["cni"]. They are only counted. `talos-tui docs troubleshooting` lists the names.',
+      'Problems to mute, e.g. ["cni"]. They are counted but not listed. `talos-tui docs troubleshooting` lists the names.',
     ),
 });
 
 const jumpHost = z.strictObject({
   destination: matching(jumpDestinationPattern, 'a user and a host, e.g. "user@host"').describe(
-    'Where ssh connects to, e.g. "user@host", or a Host of your ssh configuration. Required in jumpHost.',
+    'The SSH destination, e.g. "user@host", or a Host from your ssh configuration. Required in jumpHost.',
   ),
   port: z
     .int()
@@ -278,7 +286,7 @@ export const configSchema = z
       .min(1)
       .optional()
       .describe(
-        'The nodes, as addresses or host names. Default: those of the talosconfig and those discovered.',
+        'The nodes, as addresses or host names. Default: the nodes in the talosconfig, plus discovered nodes.',
       ),
     endpoints: z
       .array(address)
@@ -286,19 +294,19 @@ export const configSchema = z
       .optional()
       .describe(
         'The control planes that talosctl connects to, as addresses or host names. Not the virtual IP. ' +
-          'Default: those of the talosconfig.',
+          'Default: the endpoints in the talosconfig.',
       ),
     talosconfig: path
       .optional()
       .describe('The path of the talosconfig. The flag --talosconfig and TALOSCONFIG override it.'),
     context: matching(contextPattern, contextRule)
       .optional()
-      .describe('The context of the talosconfig. Default: its current context.'),
+      .describe('The talosconfig context to use. Default: its current context.'),
     contexts: z
       .record(matching(contextPattern, contextRule), contextMarks)
       .default({})
       .describe(
-        'Marks for single contexts, by name, e.g. {"work": {"production": true}}. `production` marks the context in the header, and asks ' +
+        'Settings for individual contexts, by name, e.g. {"work": {"production": true}}. `production` marks the context in the header, and asks ' +
           'for a name wherever a single key would confirm a change; `readOnly` disables everything that changes it.',
       ),
     talosctl: talosctl.prefault({}).describe('The talosctl program.'),
@@ -307,14 +315,12 @@ export const configSchema = z
     theme: z
       .enum(['auto', 'dark', 'light', 'high-contrast'])
       .default('auto')
-      .describe(
-        'The colours of the screen. `auto` and `high-contrast` follow the background of the terminal.',
-      ),
+      .describe('The colour theme. `auto` and `high-contrast` follow the background of the terminal.'),
     mouse: z
       .boolean()
       .default(false)
       .describe('Use the mouse: click, scroll and drag. Hold Shift to select text as usual.'),
-    logs: logs.prefault({}).describe('Log screens.'),
+    logs: logs.prefault({}).describe('Settings for the log viewer.'),
     upgrade: upgrade.prefault({}).describe('Upgrades.'),
     configDirectory: path
       .optional()
@@ -337,17 +343,15 @@ export const configSchema = z
         'Which nodes get each patch of a folder, in the order in which the patches are applied: "all", "controlplane", ' +
           '"worker" or a list of host names, e.g. {"~/homelab/talos": {"cni.yaml": "all", "gpu.yaml": ["ryzen"]}}.',
       ),
-    notify: notify
-      .prefault({})
-      .describe('Notifications while you look elsewhere. None by default: choose bell, desktop or command.'),
-    doctor: doctor.prefault({}).describe('The doctor.'),
+    notify: notify.prefault({}).describe('Notifications. Off by default: choose bell, desktop or command.'),
+    doctor: doctor.prefault({}).describe('Settings for talos-tui doctor.'),
     jumpHost: jumpHost
       .optional()
       .describe('Reach the cluster through this machine, over ssh. The flag --jump overrides it.'),
     jumpHosts: z
       .record(matching(contextPattern, contextRule), jumpHost)
       .default({})
-      .describe('The same for single contexts, by name, e.g. {"work": {"destination": "user@host"}}.'),
+      .describe('Jump hosts for individual contexts, by name, e.g. {"work": {"destination": "user@host"}}.'),
     jumpMode: z
       .enum(jumpModes)
       .default('auto')
@@ -357,7 +361,7 @@ export const configSchema = z
     keys: keys
       .default({})
       .describe(
-        'Your own keys for the live view, by the name of the action, e.g. {"upgrade": "U", "refresh": "ctrl+r"}. ' +
+        'Custom key bindings for the live view, by action name, e.g. {"upgrade": "U", "refresh": "ctrl+r"}. ' +
           '`talos-tui docs keys` lists the names.',
       ),
   })

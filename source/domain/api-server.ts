@@ -20,7 +20,7 @@ export function apiServerWords(problem: ApiServerProblem): readonly [short: stri
   return [short, problem.exitCode === null ? null : `exit code ${problem.exitCode}`];
 }
 
-export const noApiServer = 'the Kubernetes API is down: no API server serves';
+export const noApiServer = 'the Kubernetes API is down: no API server is serving';
 
 /** Whether every control plane has an API server that is known not to serve. One that restarts may serve in between. */
 export function isApiDown(nodes: readonly NodeRecord[], { memberCount }: EtcdSummary): boolean {

@@ -126,7 +126,7 @@ function mayTell(node: NodeRecord): boolean {
   return mayRunEtcd && node.contact.failures < triesUntilUnhealthy;
 }
 
-/** True if a node may still report its first status, so it is too early to judge. */
+/** True if a node may still report its first status, so it is too early to assess. */
 function isPending(node: NodeRecord): boolean {
   return mayTell(node) && node.facts.etcdStatus.status === 'loading';
 }

@@ -187,7 +187,7 @@ export function nodeAssessment(node: NodeRecord): Assessment {
     const error = contact.error ?? errorOf(facts.machineStatus);
     return {
       health: 'unknown',
-      reasons: [{ key: 'contact', short: 'cannot be read', text: error?.message ?? 'no answer yet' }],
+      reasons: [{ key: 'contact', short: 'cannot be read', text: error?.message ?? 'no response yet' }],
     };
   }
   const problem = apiServerProblemOf(node);

@@ -28,7 +28,7 @@ export function whyAnotherMachine(
   // This address's row may still have the previous machine's name.
   const owner = nodes.find((node) => node.address !== address && identityOf(node) === answering);
   const now = owner ? nodeName(owner) : 'another machine';
-  return `${address} now leads to ${now}, not to ${meant.name}; use an address that only ${meant.name} has`;
+  return `${address} now points to ${now}, not to ${meant.name}; use an address that only ${meant.name} has`;
 }
 
 /**

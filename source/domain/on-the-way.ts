@@ -14,7 +14,7 @@ export function isOnTheWay(stage: string): boolean {
 export const freshBoot = 5 * 60_000;
 
 /** The remedy for a stuck machine. */
-export const notByWaiting = 'waiting does not help; fix the cause, or continue if this is the cure';
+export const notByWaiting = 'waiting does not help; fix the cause, or continue if this is the fix';
 
 /** Others may only wait for this one. */
 const waitsForOthers = ({ message }: Service): boolean => message.includes('for service "');

@@ -27,7 +27,7 @@ async function saveLines(places: Places, typed: string, lines: ExportedLines): P
   if (name === '') return { problem: 'not saved: type a file name' };
   const path = expandPath(name, places.workingDirectory, places.homeDirectory);
   const shown = shownPath(path, places.homeDirectory);
-  const isTaken = { problem: `not saved, the file already exists: choose another name than ${shown}` };
+  const isTaken = { problem: `not saved, the file already exists: choose a name other than ${shown}` };
   try {
     if (name.endsWith('/') || (await isFolder(path)))
       throw Object.assign(new Error(name), { code: 'EISDIR' });
@@ -50,7 +50,7 @@ async function isFolder(path: string): Promise<boolean> {
   try {
     return (await stat(path)).isDirectory();
   } catch {
-    // Nothing, or a link that leads nowhere; anything else comes again when the file is written.
+    // Nothing, or a broken symbolic link; anything else comes again when the file is written.
     return false;
   }
 }

@@ -256,8 +256,7 @@ function isMissing(end: ProgramEnd): boolean {
 
 function problemOf(end: ProgramEnd, program: ProgramKind, { variable, commands }: Wanted, command: string) {
   const name = sanitizeLine(command);
-  if (end.kind === 'exited')
-    return end.exitCode === 0 ? null : `${name} ended with exit code ${end.exitCode}`;
+  if (end.kind === 'exited') return end.exitCode === 0 ? null : `${name} exited with code ${end.exitCode}`;
   if (end.kind === 'killed') return `${name} was stopped by ${end.signal}`;
   const of = variable === null ? '' : ` ($${variable})`;
   if (!isMissing(end)) return `${name}${of} could not be started: ${end.code}`;

@@ -60,7 +60,7 @@ export async function listFiles(
 
   /** It may have led to such a file, or to a folder with some. */
   function refuseLink(name: string, below: string): null {
-    if (endings.test(name) || path.extname(name) === '') refuse(below, 'a link that leads nowhere');
+    if (endings.test(name) || path.extname(name) === '') refuse(below, 'a broken symbolic link');
     return null;
   }
 

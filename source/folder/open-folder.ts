@@ -120,7 +120,7 @@ async function hasConfigurations(
 
 /** Whether a folder with any name has patches, in itself or in patches/. */
 async function hasLoosePatches(folder: string, readFiles: FileReader, signal: AbortSignal): Promise<boolean> {
-  // It is only a part of the folder above it.
+  // It is only part of the folder above it.
   if (/[\\/](?:patches|nodes)(?:[\\/][^\\/]+)?$/.test(folder)) return false;
   const list = await listFiles(folder, yamlFile, signal, 2).catch(() => null);
   const near =

@@ -110,7 +110,7 @@ export const withChecked = <T>(
       throw new AppError(
         'configuration',
         message,
-        'There is only a placeholder: write the value, or set what it names.',
+        'There is only a placeholder: write the value, or set the variable that it refers to.',
       );
     }
     const validate = ['validate', '--mode', 'metal', '--config', file];
@@ -126,7 +126,7 @@ export function generateSecrets(
 ): Promise<string> {
   const words = ['gen', 'secrets', '--output-file', '-', '--talos-version', contract];
   const make = (more: readonly string[]): Promise<string> =>
-    runTalosctl([...words, ...more], 'the secrets cannot be made', tools);
+    runTalosctl([...words, ...more], 'the secrets cannot be generated', tools);
   if (controlPlane === null) return make([]);
   return withPrivateFile('controlplane.yaml', controlPlane, (file) =>
     make(['--from-controlplane-config', file]),
@@ -141,7 +141,7 @@ export function generateTalosconfig(
 ): Promise<string> {
   const words = ['gen', 'config', '--with-secrets', secrets, '--output-types', 'talosconfig'];
   const args = [...words, '--output', '-', '--', clusterName, endpoint];
-  return runTalosctl(args, 'the talosconfig cannot be made', tools);
+  return runTalosctl(args, 'the talosconfig cannot be generated', tools);
 }
 
 /**
@@ -161,7 +161,7 @@ export async function withRendered<T>(
     const missing = missingPatch(plain, plain.patches);
     if (missing) throw new AppError('configuration', missing.reason, missing.next);
     const args = generateCommand(plain, plain.patches, machine.role, givenIn(plain));
-    return runTalosctl(args, `the configuration of ${machine.hostname} cannot be made`, tools);
+    return runTalosctl(args, `the configuration of ${machine.hostname} cannot be generated`, tools);
   };
   const make = async (plain: PlainFolder): Promise<string> => {
     if (running === null) return generate(plain);

@@ -214,7 +214,7 @@ export function whyRendererFailed(answer: Answer, secrets?: readonly string[]): 
   if (failure) return failure.message;
   if (exitCode === 0) return null;
   if (wantsPassphrase(answer)) return passphraseNeeded;
-  return firstWords(stderr, secrets) ?? `it ended with exit code ${exitCode}`;
+  return firstWords(stderr, secrets) ?? `it exited with code ${exitCode}`;
 }
 
 /** The same for a pipe: part of a template may be missing although the last program succeeded. */

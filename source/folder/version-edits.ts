@@ -17,7 +17,7 @@ export interface NewVersion {
 /** Files with variables that templates use. */
 const variableFiles = ['.env', 'talenv.yaml', 'talenv.yml'];
 
-/** The line with the new version; null if it does not have the old one, or names a digest. */
+/** The line with the new version; null if it does not have the old one, or is pinned to a digest. */
 function changed(line: string, { from, to }: NewVersion): string | null {
   const old = new RegExp(`(?<![\\d.])${from.replaceAll('.', '\\.')}(?![\\d.-]*\\d)`);
   return old.test(line) && !line.includes('@sha256:') ? line.replace(old, to) : null;

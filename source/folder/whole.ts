@@ -153,7 +153,7 @@ export function whyNone(files: readonly ReadFile[]): readonly [message: string, 
   if (empty) return [`${empty.file} is empty`, 'Restore it, e.g. from the history of the repository.'];
   return [
     'no machine configuration in this folder',
-    'Name the command that prints the configuration of a node: configCommand in config.json (talos-tui docs machine-config).',
+    'Set the command that prints the configuration of a node: configCommand in config.json (talos-tui docs machine-config).',
   ];
 }
 
@@ -248,7 +248,7 @@ export function withPatchesBeside(
         ? missingBy(mistake)
         : {
             reason: `${entry.file} does not have what ${first?.file} says`,
-            next: 'Write it into that file, too, or name a command that prints the merged configuration: configCommand in config.json.',
+            next: 'Write it into that file, too, or set a command that prints the merged configuration: configCommand in config.json.',
           },
       placeOf: (difference) => placeInPatches(good, difference) ?? entry.placeOf?.(difference) ?? null,
     };

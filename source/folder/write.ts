@@ -77,7 +77,7 @@ export async function writeChanges(
 ): Promise<readonly string[]> {
   for (const { path: file, before } of changes) {
     if ((await readFile(file, 'utf8')) === before) continue;
-    const message = `${path.basename(file)} was changed meanwhile, so nothing was written.`;
+    const message = `${path.basename(file)} has changed since it was read, so nothing was written.`;
     throw new AppError('configuration', message, 'Run talos-tui convert again.');
   }
   const copies: string[] = [];

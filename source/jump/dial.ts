@@ -41,7 +41,7 @@ export function dialThrough(wire: SshTarget, to: string): Duplex {
   ssh.on('error', ({ message }) => fail(message));
   ssh.on('close', (code) => {
     if (code === 0) stream.push(null);
-    else fail(said.trim().split('\n').at(-1) || 'ssh has ended');
+    else fail(said.trim().split('\n').at(-1) || 'ssh has exited');
   });
   // The user of the connection sees the error in its own request; without a user, it does not matter.
   stream.on('error', () => {});

@@ -50,7 +50,7 @@ const rules: readonly Rule[] = [
     pattern: /REMOTE HOST IDENTIFICATION HAS CHANGED|host key .* has changed/i,
     message: 'has a different host key than before',
     hint: (destination) =>
-      `another machine may be answering. If the machine was reinstalled, remove its old key with \`ssh-keygen -R HOST\`, then connect once with \`ssh ${destination}\``,
+      `another machine may be responding. If the machine was reinstalled, remove its old key with \`ssh-keygen -R HOST\`, then connect once with \`ssh ${destination}\``,
     isWorthAnotherTry: false,
   },
   {

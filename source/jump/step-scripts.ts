@@ -130,7 +130,7 @@ export function createFrameReader(tell: (told: StepReply) => void): (piece: Buff
     if (kind === 'out' || kind === 'err') open = { kind, left: Number(count) };
     else if (kind === 'exit') tell({ kind, code: Number(count) });
     else if (line === 'gone') tell({ kind: 'gone' });
-    else if (line !== '.') throw new Error('unexpected answer from the jump host');
+    else if (line !== '.') throw new Error('unexpected response from the jump host');
   }
 
   /** @returns how many bytes of it are the frame's */

@@ -139,7 +139,7 @@ export async function withApi<T>(
   const signal = AbortSignal.any([limits.signal, over.signal]);
   const requests = openRequests(connection, { ...limits, signal });
   const timer = setTimeout(() => {
-    const what = `did not answer within ${limits.timeoutMs / 1000} s`;
+    const what = `did not respond within ${limits.timeoutMs / 1000} s`;
     const hint = `check that this machine reaches it, e.g. with \`${kubectlLine('version')}\``;
     over.abort(apiFailure(connection, 'timeout', what, hint));
   }, limits.timeoutMs);

@@ -43,8 +43,7 @@ const nodeNames = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/;
  * @throws AppError when the API server did not take it, or did not answer: then it may be deleted all the same.
  */
 export async function deleteNode(kubeconfig: string, name: string, limits: Limits): Promise<void> {
-  if (!nodeNames.test(name))
-    throw new AppError('other', `${JSON.stringify(name)} is not a valid name of a Node`);
+  if (!nodeNames.test(name)) throw new AppError('other', `${JSON.stringify(name)} is not a valid Node name`);
   await withApi(kubeconfig, limits, (api) => api.remove(`/api/v1/nodes/${name}`, `the node ${name}`));
 }
 

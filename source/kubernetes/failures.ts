@@ -88,7 +88,7 @@ const rules = (): readonly Rule[] => [
     what: 'does not speak TLS as expected',
     hint: wrongServer,
   },
-  { pattern: /^HPE_/, kind: 'parse', what: 'answered something that is not HTTP', hint: wrongServer },
+  { pattern: /^HPE_/, kind: 'parse', what: 'sent a response that is not HTTP', hint: wrongServer },
 ];
 
 const expired = {
@@ -123,7 +123,7 @@ const refusedCertificate = {
 
 const broken = {
   kind: 'unavailable',
-  what: 'closed the connection before its answer was complete',
+  what: 'closed the connection before its response was complete',
   hint: 'try again, because the API server may be restarting; otherwise check for a proxy in between',
 } as const;
 
@@ -179,19 +179,19 @@ export function answerFailure(
   }
   if (status === 404) return failure('unimplemented', `has no list of ${resource}`, wrongServer);
   if (status === 429 || status >= 500) {
-    return failure('unavailable', `answered ${status} for ${resource}${said}`, 'try again in a moment');
+    return failure('unavailable', `returned ${status} for ${resource}${said}`, 'try again in a moment');
   }
   if (status >= 300 && status < 400) {
-    return failure('other', `answered with a redirect (${status}), which is not followed`, wrongServer);
+    return failure('other', `returned a redirect (${status}), which is not followed`, wrongServer);
   }
-  return failure('other', `answered ${status} for ${resource}${said}`, wrongServer);
+  return failure('other', `returned ${status} for ${resource}${said}`, wrongServer);
 }
 
-/** The failure for an unreadable answer. @param isPage - a web page. */
+/** The failure for an unreadable response. @param isPage - a web page. */
 export function unreadable(connection: ApiConnection, resource: string, isPage: boolean): AppError {
   const what = isPage
-    ? 'answered with a web page: something else answers at this address, such as a login or a proxy'
-    : `sent an unreadable answer for ${resource}`;
+    ? 'returned a web page: something else responds at this address, such as a login or a proxy'
+    : `sent an unreadable response for ${resource}`;
   return apiFailure(connection, 'parse', what, wrongServer);
 }
 
@@ -200,7 +200,7 @@ export function tooMuch(connection: ApiConnection): AppError {
   return apiFailure(
     connection,
     'output-limit',
-    'sent an answer that is too large',
+    'sent a response that is too large',
     'check the cluster endpoint in the machine configuration; no cluster is that large',
   );
 }

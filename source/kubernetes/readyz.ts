@@ -77,7 +77,7 @@ async function ask(connection: ApiConnection, own: URL, limits: ReadyzLimits): P
     return { kind: 'unasked', problem: answerFailure(named, '/readyz', status, '').message };
   } catch (error) {
     const { kind, message } = over.signal.aborted
-      ? apiFailure(named, 'timeout', `did not answer within ${over.signal.reason / 1000} s`, '')
+      ? apiFailure(named, 'timeout', `did not respond within ${over.signal.reason / 1000} s`, '')
       : connectionFailure(named, error);
     const isOfCertificate = kind === 'certificate' || kind === 'certificate-expired';
     return { kind: isOfCertificate ? 'unasked' : 'silent', problem: message };

@@ -83,7 +83,7 @@ export interface Missing extends Failure {
   readonly lookedFor: readonly TalosconfigSearch[];
 }
 
-export const practiceHint = 'No cluster at hand? `talos-tui --demo` starts a practice cluster.';
+export const practiceHint = 'No cluster yet? `talos-tui --demo` starts a practice cluster.';
 
 /**
  * The configured cluster, or that practice cluster.
@@ -178,7 +178,7 @@ async function findReal(
 export function whatIsMissing({ settings, way }: ClusterSetup): Missing | null {
   if (!settings.talosconfig) {
     const message = 'No talosconfig was found.';
-    const hint = 'Lost it? `talos-tui talosconfig` makes a new one from the secrets of your cluster.';
+    const hint = 'Lost it? `talos-tui talosconfig` creates a new one from your cluster’s secrets.';
     return { kind: 'configuration', message, hint, lookedFor: settings.lookedFor };
   }
   return missingProgram(way.file);

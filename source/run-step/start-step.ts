@@ -54,7 +54,7 @@ function startSupervisor(
     });
     supervisor.on('error', ({ message }) => ended(message));
     supervisor.on('exit', (code, signal) => {
-      const without = `the supervisor ended with ${signal ?? code} and could not say why; the disk may be full`;
+      const without = `the supervisor exited with ${signal ?? code} and could not say why; the disk may be full`;
       ended(complaintIn(files) ?? without);
     });
     supervisor.unref();

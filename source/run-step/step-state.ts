@@ -120,7 +120,7 @@ export function stateOfStep(folder: string): StepState {
   if (exit !== null) return exit;
   if (existsSync(files.step)) return { kind: 'waiting' };
   if (!existsSync(files.begun)) {
-    return { kind: 'not started', reason: 'talos-tui ended before talosctl began' };
+    return { kind: 'not started', reason: 'talos-tui exited before talosctl started' };
   }
   const child = toIdentity(readJson(files.child));
   if (isRunning(files, child)) return { kind: 'running', child };

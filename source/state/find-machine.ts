@@ -45,7 +45,7 @@ export async function findMachine(
   });
   const identity = values.get(node);
   if (identity === undefined) {
-    const why = errors.get(node)?.message ?? 'no answer';
+    const why = errors.get(node)?.message ?? 'no response';
     return { problem: `cannot check that ${node} is ${meant.name}: ${why}` };
   }
   const problem = whyAnotherMachine(node, meant, identity, selectNodes(cluster.getState().nodes));
@@ -86,7 +86,7 @@ async function readKept(
   const read = (part: PartName, words: readonly string[]) => client.readPart({ part, words }, [node], via);
   const { values, errors } = await read('addresses', []);
   if (!values.has(node)) {
-    return { problem: `cannot read the addresses of ${node}: ${errors.get(node)?.message ?? 'no answer'}` };
+    return { problem: `cannot read the addresses of ${node}: ${errors.get(node)?.message ?? 'no response'}` };
   }
   // Some virtual IPs have a network, like an address of the machine.
   const listed = isShared ? [] : ((values.get(node) as PartValue<'addresses'> | null) ?? []);
@@ -133,7 +133,7 @@ async function steadyTarget(
     if (!('problem' in same)) return { target: there, identity: same.identity };
   }
   return {
-    problem: `${target.node} may lead to another machine at any time, and no address is known that only ${meant.name} has; find one with talosctl get addresses, and name ${meant.name} by it: -n ADDRESS`,
+    problem: `${target.node} may move to another machine at any time, and ${meant.name} has no known address of its own; find one with talosctl get addresses, and use it: -n ADDRESS`,
   };
 }
 

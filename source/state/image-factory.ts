@@ -29,7 +29,7 @@ export async function jsonOf({ body }: Response): Promise<unknown> {
   // Leaving the loop ends the connection.
   for await (const chunk of body ?? []) {
     bytes += chunk.length;
-    if (bytes > mostBytes) throw new Error('the answer is too long');
+    if (bytes > mostBytes) throw new Error('the response is too long');
     chunks.push(chunk);
   }
   return JSON.parse(Buffer.concat(chunks).toString('utf8'));

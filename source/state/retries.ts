@@ -19,7 +19,7 @@ export function whileWaiting(previous: Contact, at: number): Contact {
   return {
     state: 'waiting',
     failures: 0,
-    error: { kind: 'timeout', message: 'no answer yet', hint: null },
+    error: { kind: 'timeout', message: 'no response yet', hint: null },
     since: at,
   };
 }

@@ -34,7 +34,7 @@ export function limitSilence(store: ClusterStore, starvedMs: () => number): { st
       since !== null &&
       Date.now() - since >= limit;
     const silent = nodes.filter(isOver).map(({ address, contact }) => {
-      const message = 'no answer: the machine may be off';
+      const message = 'no response: the machine may be off';
       const error =
         contact.state === 'failing' ? contact.error : ({ kind: 'timeout', message, hint: null } as const);
       return [address, { ...contact, state: 'failing', failures: triesUntilUnhealthy, error }] as const;

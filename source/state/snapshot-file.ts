@@ -146,7 +146,7 @@ function whyNoDatabase(
     case 'damaged':
       return `the etcd snapshot ${name} is damaged: parts of its database cannot be read; use another one`;
     case 'empty':
-      return `the etcd snapshot ${name} has no keys: it is of a new, empty etcd; use an older one`;
+      return `the etcd snapshot ${name} has no keys: it is from a new, empty etcd; use an older one`;
   }
 }
 

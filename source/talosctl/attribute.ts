@@ -97,7 +97,7 @@ function errorOfNode(
   if (own) return ofNode(own);
   if (answer.failure) return toNodeFailure(answer.failure);
   const unreadable = parsed.unreadable.get(node);
-  if (unreadable !== undefined) return parseFailure(`the answer cannot be read (${unreadable})`);
+  if (unreadable !== undefined) return parseFailure(`the response cannot be read (${unreadable})`);
   const [any] = report.unnamed;
   if (any && answer.exitCode !== 0) return ofNode(any);
   return parseFailure(

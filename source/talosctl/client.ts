@@ -52,7 +52,7 @@ function createDerivedClient(
     if (values) return values;
     const failure = reading.errors.get(address) ?? reading.endpointFailure;
     if (failure?.kind === 'unimplemented' || failure?.kind === 'permission') return new Map();
-    return failure?.message ?? 'no answer';
+    return failure?.message ?? 'no response';
   }
 
   return {

@@ -50,8 +50,8 @@ const rules: readonly Rule[] = [
     pattern: ofOtherService,
     kind: 'unavailable',
     connection: true,
-    hint: 'check the address: it may be that of another machine, or of a load balancer that leads to another port',
-    message: 'something else than Talos uses port 50000',
+    hint: 'check the address: it may be that of another machine, or of a load balancer that forwards to another port',
+    message: 'something other than Talos uses port 50000',
   },
   {
     pattern: /tls: expired certificate|certificate has expired/,

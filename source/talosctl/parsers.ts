@@ -58,7 +58,7 @@ function reason(error: unknown): string {
     const [issue] = error.issues;
     return sanitizeLine(`${issue?.path.join('.') ?? ''}: ${issue?.message ?? 'unexpected'}`);
   }
-  return error instanceof Error ? sanitizeLine(error.message) : 'unexpected answer';
+  return error instanceof Error ? sanitizeLine(error.message) : 'unexpected response';
 }
 
 /** Pieces of an answer by the node they belong to. */

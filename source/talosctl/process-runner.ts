@@ -57,7 +57,7 @@ function failureOf(
   if (ending !== null) return failureOfEnding(ending, timeoutMs);
   if (notStartable.includes(outcome.code ?? '')) return missingFailure(program);
   if (outcome.exitCode === null) {
-    const why = outcome.signal ? `ended by ${outcome.signal}` : (outcome.code ?? 'did not start');
+    const why = outcome.signal ? `killed by ${outcome.signal}` : (outcome.code ?? 'did not start');
     return { kind: 'other', message: `talosctl ${why}`, hint: null };
   }
   return null;

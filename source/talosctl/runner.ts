@@ -78,7 +78,7 @@ export const overLong: Failure = {
 export function failureOfEnding(ending: Ending, timeoutMs: number): Failure {
   if (ending === 'cancelled') return cancelled;
   if (ending === 'output-limit') return overLong;
-  return { kind: 'timeout', message: `no answer within ${timeoutMs / 1000} s`, hint: null };
+  return { kind: 'timeout', message: `no response within ${timeoutMs / 1000} s`, hint: null };
 }
 
 /** A runner whose `stop` ends all its calls, and waits until they have ended. @param stopping - what they end with */

@@ -52,9 +52,9 @@ function unknownFields(listed: string, kind: string): readonly (readonly string[
 const plainWords: readonly (readonly [RegExp, string])[] = [
   [/^cannot \w+ .* into \*?bool$/, 'needs true or false'],
   [/^cannot \w+ .* into \*?u?int\d*$/, 'needs a number'],
-  [/^cannot \w+ .* into \*?string$/, 'needs a text'],
+  [/^cannot \w+ .* into \*?string$/, 'needs a string'],
   [/^cannot \w+ .* into \*?\[\].*$/, 'needs a list'],
-  [/^cannot \w+ .* into \*?(?:map|v1alpha1).*$/, 'needs fields of its own'],
+  [/^cannot \w+ .* into \*?(?:map|v1alpha1).*$/, 'needs a mapping'],
   [/^strconv\.\w+: .*$/, 'not a valid number or size'],
 ];
 
@@ -117,7 +117,7 @@ export function readValidation(
   }
   const [, unknownKind] = /^"([^"]*)" "[^"]*": not registered$/.exec(problem) ?? [];
   if (unknownKind !== undefined) {
-    const reason = `this talosctl knows no document of the kind ${hidden(unknownKind)}`;
+    const reason = `this talosctl does not know the document kind ${hidden(unknownKind)}`;
     const line = at === undefined ? find({ kind: unknownKind, name: null }, []) : Number(at);
     return [{ reason, line, isUnknown: true }];
   }

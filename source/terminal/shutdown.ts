@@ -235,7 +235,7 @@ function messages(reason: Reason, troubles: readonly unknown[], debug: boolean):
     lines.push(`talos-tui stopped because of an internal error: ${describe(reason.error, debug)}`);
     if (!debug) lines.push('Start it with --debug to see where. Please report it.');
   }
-  if (debug) lines.push(...troubles.map((trouble) => `While ending: ${describe(trouble, debug)}`));
+  if (debug) lines.push(...troubles.map((trouble) => `While exiting: ${describe(trouble, debug)}`));
   return lines.map(sanitizeText);
 }
 

@@ -15,7 +15,7 @@ const words: Readonly<Record<string, Words>> = {
   EPERM: { why: 'permission denied', next: 'Choose a directory that you own.' },
   EROFS: { why: 'it is on a read-only disk', next: 'Choose another disk.' },
   unmade: {
-    why: 'it is on a read-only disk, or behind a link that leads nowhere',
+    why: 'it is on a read-only disk, or behind a broken symbolic link',
     next: 'Choose another directory.',
   },
   ENOSPC: { why: 'the disk is full', next: 'Free some space, or choose another disk.' },

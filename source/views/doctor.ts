@@ -110,7 +110,7 @@ function detailsOf({ finding, group, isCause }: DoctorRow, input: Input): readon
   return [
     ...(isCause
       ? []
-      : [{ label: 'follows from', text: sentence({ finding: group.cause, nodes: group.nodes }) }]),
+      : [{ label: 'caused by', text: sentence({ finding: group.cause, nodes: group.nodes }) }]),
     ...findingDetails({ ...finding, evidence: newEvidence(finding) }, input.now),
     ...(isCause ? group.before.map((change) => ({ label: 'before', text: changeText(change, input) })) : []),
     ...(isCause && undo !== undefined ? [{ label: 'undo', text: undo }] : []),
@@ -239,7 +239,7 @@ function scope(input: Input): readonly Detail[] {
     ),
     ...(diagnosis.starting.length === 0
       ? []
-      : [{ label: 'starting', text: `${listed(diagnosis.starting)}: a few minutes of waiting are normal` }]),
+      : [{ label: 'starting', text: `${listed(diagnosis.starting)}: waiting a few minutes is normal` }]),
     ...diagnosis.recovering.map((text) => ({ label: 'recovering', text })),
     ...(muted.length === 0 ? [] : [{ label: 'muted', text: muted.join(', ') }]),
   ];
@@ -267,7 +267,7 @@ function verdict(input: Input): ViewVerdict {
     return length === 0
       ? { text: 'nothing is wrong', gravity: 'fine' }
       : {
-          text: `too early to judge ${counted(length, 'node')}; nothing else is wrong`,
+          text: `too early to assess ${counted(length, 'node')}; nothing else is wrong`,
           gravity: 'not known',
         };
   }
@@ -286,7 +286,7 @@ export const doctorView: View<DoctorRow, DoctorState> = {
   isWanted: (cluster) =>
     ['degraded', 'unhealthy'].includes(selectClusterVerdict(cluster).health) ||
     selectUnavailable(cluster).length > 0,
-  refresh: 'look again',
+  refresh: 'check again',
   rows: rowsOf,
   keyOf: ({ key }) => key,
   nodesOf: ({ group }) => group.addresses,

@@ -114,7 +114,7 @@ it.each<Partial<ShownConversion>>([
 
 it('warns that there is no way back, and of an older talosctl', () => {
   expect(warningLines(shown)).toEqual([
-    '! A machine with its new configuration cannot go back to Talos 1.13: that never responds again, not even for maintenance.',
+    '! A machine with its new configuration cannot go back to Talos 1.13: it would never respond again, not even in maintenance mode.',
     '! ../.mise.toml:3 names Talos 1.13: a talosctl of that version does not know the new documents.',
   ]);
   const [first] = shown.files;

@@ -40,7 +40,7 @@ describe('the marks of contexts', () => {
     const wrong = { contexts: { '-x': {}, homelab: { prodution: true }, expired: { readOnly: 'yes' } } };
     const text = await errorOf('', () => resolve(wrong));
     expect(text.split('\n').slice(1, -1)).toEqual([
-      'contexts["-x"]: the key must be a usable name of a context (not starting with -, no control characters)',
+      'contexts["-x"]: the key must be a valid context name (not starting with -, no control characters)',
       'contexts.homelab.prodution: unknown key, did you mean `production`?',
       'contexts.expired.readOnly: found "yes", must be true or false',
     ]);

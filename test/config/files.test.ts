@@ -194,7 +194,7 @@ describe('mistakes', () => {
       nodes[2]: found 3, must be an address or a host name (letters, digits and . : - _ % / [ ], not starting with -)
       endpoints: found [], must be a list of one or more, each an address or a host name (letters, digits and . : - _ % / [ ], not starting with -)
       talosconfig: found "", must be a path (not empty, no control characters)
-      context: found "--x", must be a usable name of a context (not starting with -, no control characters)
+      context: found "--x", must be a valid context name (not starting with -, no control characters)
       talosctl.perMinor.latest: the key must be a Talos minor version, e.g. "1.12"
       talosctl.perMinor["1.12"]: found 5, must be a path (not empty, no control characters)
       poll.services: found "5", must be a number from 1 to 86400

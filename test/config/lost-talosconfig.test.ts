@@ -50,10 +50,10 @@ describe('a talosconfig that has expired', () => {
 
   it('is not changed for another cluster', () => {
     expect(() => run(file, home, { named: 'work' })).toThrow(
-      'the context work belongs to another cluster than these secrets',
+      'the context work and these secrets belong to different clusters',
     );
     expect(() => run(file, third, { clusterName: 'work', endpoints: ['10.1.1.1'] })).toThrow(
-      'belongs to another cluster',
+      'belong to different clusters',
     );
   });
 });

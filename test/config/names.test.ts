@@ -60,8 +60,8 @@ describe('cleanAddresses', () => {
 describe('checkContextName', () => {
   it('takes spaces and @, refuses options and control characters', () => {
     expect(() => checkContextName('admin@my cluster', '--context')).not.toThrow();
-    expect(() => checkContextName('-x', '--context')).toThrow('--context: "-x" is not a usable name');
-    expect(() => checkContextName('a\u001b[31m', '--context')).toThrow('is not a usable name');
+    expect(() => checkContextName('-x', '--context')).toThrow('--context: "-x" is not a valid context name');
+    expect(() => checkContextName('a\u001b[31m', '--context')).toThrow('is not a valid context name');
   });
 });
 

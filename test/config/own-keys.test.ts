@@ -46,9 +46,9 @@ describe('own keys', () => {
       "The configuration file /home/.config/talos-tui/config.json has mistakes:
       keys.sort: found "F5", must be a key, e.g. "U", "ctrl+u" or "pageup"
       keys.upgarde: unknown action, did you mean \`upgrade\`?
-      keys.reverse: found "u", which is also the key of upgrade; give one of them another key
-      keys.reboot: found "escape", which always leads out; choose another key
-      keys.edit: found "enter", which has a fixed meaning in one of its places; choose another key
+      keys.reverse: found "u", which is also bound to upgrade; give one of them another key
+      keys.reboot: found "escape", which always quits or goes back; choose another key
+      keys.edit: found "enter", which is reserved on one of the screens with this action; choose another key
       → Fix it. \`talos-tui docs configuration\` lists every key and its values."
     `);
   });
@@ -89,7 +89,7 @@ describe('own keys', () => {
     const { keys, warnings } = await practiceKeys(await placesWith({ help: 'q' }), undefined);
     expect(keys).toEqual({});
     expect(warnings[0]).toMatch(
-      /^Your own keys do not apply\. .*config\.json has a mistake: keys\.help: found "q"/,
+      /^Your custom keys are ignored\. .*config\.json has a mistake: keys\.help: found "q"/,
     );
   });
 });

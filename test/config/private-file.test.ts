@@ -67,7 +67,7 @@ describe('what is there already', () => {
     expect(await readFile(path, 'utf8')).toBe('after');
   });
 
-  it('is left alone by createFile, be it made meanwhile, or a link that leads nowhere', async () => {
+  it('is left alone by createFile, be it made meanwhile, or a broken symbolic link', async () => {
     const { folder, path } = await setUp();
     const late = createFile(path, async (file) => {
       await file.writeFile('mine');

@@ -96,7 +96,7 @@ describe('readTalosconfig', () => {
 
   it('refuses a context that talosctl could take for an option', async () => {
     expect(await error('context: "-x"\ncontexts: {"-x": {}}')).toMatchInlineSnapshot(`
-      "its current context: "-x" is not a usable name of a context (not starting with -, no control characters).
+      "its current context: "-x" is not a valid context name (not starting with -, no control characters).
       → Rename the context."
     `);
   });

@@ -61,7 +61,7 @@ describe('a config.json in the working directory', () => {
     }
     expect(before.warnings.map((line) => line.replaceAll(places.root, ''))).toMatchInlineSnapshot(`
       [
-        "/work/config.json is not trusted, so these keys of it are ignored: nodes, endpoints, talosconfig, context, talosctl, upgrade.installerImage, upgrade.gateCommand, upgrade.imageFactory, upgrade.kubernetesReleases, upgrade.updateReleases, configDirectory, notify, jumpHost. Read the file, then run \`talos-tui trust\` in its directory.",
+        "/work/config.json is not trusted, so these keys are ignored: nodes, endpoints, talosconfig, context, talosctl, upgrade.installerImage, upgrade.gateCommand, upgrade.imageFactory, upgrade.kubernetesReleases, upgrade.updateReleases, configDirectory, notify, jumpHost. Read the file, then run \`talos-tui trust\` in its directory.",
       ]
     `);
 

@@ -105,7 +105,7 @@ describe('health', () => {
     ).toMatchObject([{ id: 'api-servers' }]);
   });
 
-  it('15b: the cluster is unhealthy if no API server serves', () => {
+  it('15b: the cluster is unhealthy if no API server is serving', () => {
     expect(verdictWith(stopped, stopped, { kind: 'not serving', checks: ['etcd'] }).health).toBe('unhealthy');
     expect(verdictWith(stopped, stopped, null).health).toBe('degraded');
     // The third control plane was not asked.

@@ -117,7 +117,7 @@ describe('etcd as a whole', () => {
     const node = homelabNode('ryzen');
     const listOf = (nodes: Parameters<typeof summarizeEtcd>[0], list: Parameters<typeof summarizeEtcd>[1]) =>
       summarizeEtcd(nodes, list).list;
-    const error = { kind: 'timeout', message: 'no answer', hint: null } as const;
+    const error = { kind: 'timeout', message: 'no response', hint: null } as const;
     const stale = { status: 'stale', value: homelabMembers, at: readAt, error } as const;
     expect(listOf([node], ok(homelabMembers))).toBe('read');
     expect(listOf([node], stale)).toBe('read');
@@ -153,7 +153,7 @@ describe('etcd as a whole', () => {
 
 describe('the leader', () => {
   const names = ['ryzen', 'intel', 'm1mac'] as const;
-  const timeout = { kind: 'timeout', message: 'no answer', hint: null } as const;
+  const timeout = { kind: 'timeout', message: 'no response', hint: null } as const;
   const stale = (name: Name, changes: Partial<EtcdStatus> = {}) =>
     homelabNode(name, {
       etcdStatus: {

@@ -12,7 +12,7 @@ import { hasBooted } from '../../source/domain/node.ts';
 import { denied, makeNode, ok } from '../helpers/nodes.ts';
 
 const same = Object.is;
-const timeout = { kind: 'timeout', message: 'no answer', hint: null } as const;
+const timeout = { kind: 'timeout', message: 'no response', hint: null } as const;
 const refused = { kind: 'refused', message: 'refused', hint: null } as const;
 
 describe('a remote value', () => {

@@ -70,23 +70,23 @@ describe('the health of a node', () => {
 
   it('2: what nothing was read of is unknown', () => {
     const node = makeNode('a', { machineStatus: loading }, { contact: unasked });
-    expect(assessNode(node)).toEqual({ health: 'unknown', reasons: ['no answer yet'] });
+    expect(assessNode(node)).toEqual({ health: 'unknown', reasons: ['no response yet'] });
   });
 
   it('2: a machine status that cannot be read is unknown, with the reason', () => {
-    const error = { kind: 'parse', message: 'the answer cannot be read', hint: null } as const;
+    const error = { kind: 'parse', message: 'the response cannot be read', hint: null } as const;
     const node = makeNode('a', { machineStatus: { status: 'failed', at: readAt, error } });
-    expect(assessNode(node)).toEqual({ health: 'unknown', reasons: ['the answer cannot be read'] });
+    expect(assessNode(node)).toEqual({ health: 'unknown', reasons: ['the response cannot be read'] });
   });
 
   it('2: a node that answers, but tells its status or services no more, is unknown', () => {
-    const error = { kind: 'parse', message: 'the answer cannot be read', hint: null } as const;
+    const error = { kind: 'parse', message: 'the response cannot be read', hint: null } as const;
     for (const fact of ['machineStatus', 'services'] as const) {
       const loaded = makeNode('a').facts[fact];
       if (loaded.status !== 'ok') throw new Error('not read');
       const node = makeNode('a', { [fact]: { status: 'stale', value: loaded.value, at: readAt, error } });
       expect(assessNode(node).health).toBe('unknown');
-      expect(assessNode(node).reasons[0]).toMatch(/cannot be read: the answer cannot be read$/);
+      expect(assessNode(node).reasons[0]).toMatch(/cannot be read: the response cannot be read$/);
     }
   });
 
@@ -282,7 +282,7 @@ describe('the health of the cluster', () => {
   });
 
   it('17: unknown while no node has said anything', () => {
-    const nodes = [{ name: 'a', verdict: { health: 'unknown', reasons: ['no answer yet'] } }] as const;
+    const nodes = [{ name: 'a', verdict: { health: 'unknown', reasons: ['no response yet'] } }] as const;
     expect(assessCluster(nodes, summarizeEtcd([], loading)).health).toBe('unknown');
   });
 });

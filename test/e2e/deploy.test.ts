@@ -38,7 +38,7 @@ async function confirm(terminal: Terminal, question: string, name: string): Prom
 async function toFolder(terminal: Terminal): Promise<void> {
   await terminal.waitFor('c continue');
   terminal.write('c');
-  await terminal.waitFor('Nothing has to be changed');
+  await terminal.waitFor('No changes are needed');
 }
 
 async function writeFolder(terminal: Terminal): Promise<void> {
@@ -73,7 +73,7 @@ describe.concurrent('talos-tui deploy', () => {
     await confirm(terminal, 'control-2 gets its configuration', 'control-2');
     await confirm(terminal, 'control-3 gets its configuration', 'control-3');
     await confirm(terminal, 'ryzen starts etcd', 'ryzen');
-    await terminal.waitFor('The cluster runs');
+    await terminal.waitFor('The cluster is running');
     terminal.write('\r');
     await terminal.waitFor('● healthy');
     await terminal.waitFor('control-3');
@@ -126,9 +126,9 @@ describe.concurrent('talos-tui deploy', () => {
     await terminal.waitFor(/worker-1 .* (installing|in this cluster)/);
     await restart();
     await confirm(terminal, 'control-1 starts etcd', 'control-1');
-    await terminal.waitFor(/etcd starts|The cluster runs/i);
+    await terminal.waitFor(/etcd is starting|The cluster is running/i);
     await restart();
-    await terminal.waitFor('The cluster runs');
+    await terminal.waitFor('The cluster is running');
     terminal.write('q');
     expect((await terminal.waitForExit()).exitCode).toBe(0);
 
@@ -150,6 +150,6 @@ describe.concurrent('talos-tui deploy', () => {
     await writeFolder(terminal);
     await confirm(terminal, 'control-1 gets its configuration', 'control-1');
     await confirm(terminal, 'control-1 starts etcd', 'control-1');
-    await terminal.waitFor('The cluster runs');
+    await terminal.waitFor('The cluster is running');
   });
 });

@@ -63,8 +63,8 @@ describe.concurrent('a node that is away from the start', () => {
     ['node-down', '192.168.1.103', 'connect: no route to host'],
     ['node-refused', '192.168.1.101', 'connect: connection refused'],
     ['node-refused', '192.168.1.103', 'connect: connection refused'],
-    ['node-blackholed', '192.168.1.101', 'no answer within 2 s'],
-    ['node-blackholed', '192.168.1.103', 'no answer within 2 s'],
+    ['node-blackholed', '192.168.1.101', 'no response within 2 s'],
+    ['node-blackholed', '192.168.1.103', 'no response within 2 s'],
   ])(
     '%s %s: the others are there, it has its row and its error, and comes back',
     async (name, node, error) => {

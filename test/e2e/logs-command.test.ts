@@ -221,9 +221,9 @@ describe.concurrent('wrong usage of logs', () => {
       'choose what to print: --service NAME, --dmesg, --events or --container ID; the services are apid, ',
     ],
     [['logs', 'moon', '-s', 'etcd'], 'no node "moon"; nodes: ryzen (192.168.1.101), intel (192.168.1.102), '],
-    [['logs', '-k', 'nonsense'], 'no container matches "nonsense"; the nearest are '],
+    [['logs', '-k', 'nonsense'], 'no container matches "nonsense"; the closest matches are '],
     [['logs', 'kubelet', '--dmesg'], 'no node "kubelet"; kubelet is a service: -s kubelet\n'],
-    [['logs', '-s', 'etcd', '--grep', '('], '--grep: the regular expression is wrong: unterminated group'],
+    [['logs', '-s', 'etcd', '--grep', '('], '--grep: invalid regular expression: unterminated group'],
   ])('%j', async (args, message) => {
     const one = lab();
     const { exitCode, stdout, stderr } = await one.run(...args);
@@ -235,9 +235,7 @@ describe.concurrent('wrong usage of logs', () => {
   it.concurrent('and a service that no node has', async () => {
     const { exitCode, stdout, stderr } = await lab().run('logs', '-s', 'nonsense');
     expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
-    expect(stderr).toBe(
-      'talos-tui: no node has a log "nonsense"; for containers of Kubernetes: -k nonsense\n',
-    );
+    expect(stderr).toBe('talos-tui: no node has a log "nonsense"; for Kubernetes containers: -k nonsense\n');
     const near = await lab().run('logs', '-s', 'etdc');
     expect(near).toMatchObject({
       exitCode: 2,

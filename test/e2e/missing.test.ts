@@ -26,8 +26,8 @@ describe.concurrent('without a talosconfig', () => {
         '- talosconfig in config.json: not set',
         `- ${sandbox.environment.HOME}/.talos/config: no such file`,
         '- /var/run/secrets/talos.dev/config: no such file',
-        'Lost it? `talos-tui talosconfig` makes a new one from the secrets of your cluster.',
-        '→ No cluster at hand? `talos-tui --demo` starts a practice cluster.',
+        'Lost it? `talos-tui talosconfig` creates a new one from your cluster’s secrets.',
+        '→ No cluster yet? `talos-tui --demo` starts a practice cluster.',
         '',
       ].join('\n'),
     );

@@ -143,7 +143,7 @@ describe.concurrent('warnings', () => {
     expect(exitCode).toBe(0);
     expect(readSnapshot(stdout).nodes).toHaveLength(3);
     expect(stderr).toMatch(
-      /^talos-tui: \S+\/work\/config\.json is not trusted, so these keys of it are ignored: nodes, talosctl\. .*\n$/,
+      /^talos-tui: \S+\/work\/config\.json is not trusted, so these keys are ignored: nodes, talosctl\. .*\n$/,
     );
   });
 

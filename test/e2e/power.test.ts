@@ -163,7 +163,7 @@ it.concurrent('a shutdown that hangs is ended and tried again; the machine is sw
   await sees('r retry: Checks intel again');
   run.key('r');
   await run.confirm('intel');
-  await sees(/✔ intel .*shut down, and away/);
+  await sees(/✔ intel .*shut down, now offline/);
   await sees('complete: 1 of 1 node shut down');
   await sees('Power the machines on by hand');
   await backToTable(run);
@@ -193,7 +193,7 @@ it.concurrent('resets of two marked nodes leave etcd, survive kill -9, and wipe 
   await run.terminal.waitForExit();
   resetIntel();
   const second = drive(lab, lab.open(['upgrade']));
-  await second.sees(/✔ intel .*reset, and away/);
+  await second.sees(/✔ intel .*reset, now offline/);
   const resetM1mac = lab.talosctl.hold('reset');
   await second.confirm('m1mac');
   await second.sees('m1mac is being reset');
@@ -222,7 +222,7 @@ it.concurrent('a reset that leaves nothing is told so: the dead member is remove
   await choose(run, 'graceful', 'no');
   await choose(run, 'snapshot', 'no');
   await begin(run, 'intel');
-  await sees(/✔ intel .*reset, and away/);
+  await sees(/✔ intel .*reset, now offline/);
   await sees('The etcd member of intel stays. Remove it from another control plane');
   await backToTable(run);
   key('e');
@@ -270,7 +270,7 @@ it.concurrent('a reset that fails is tried again, and is done then', async () =>
   await sees('r retry: Checks intel again');
   key('r');
   await run.confirm('intel');
-  await sees(/✔ intel .*reset, and away/);
+  await sees(/✔ intel .*reset, now offline/);
   expect(audited(lab, 'reset')).toEqual([
     `${intel} begun`,
     `${intel} exit code 1`,
@@ -420,7 +420,7 @@ it.concurrent.each(older)(
     await backToTable(run);
     await openPage(run, second, 'W', 'Reset', isReady);
     await begin(run, second);
-    await sees(new RegExp(`✔ ${second} .*reset, and away`));
+    await sees(new RegExp(`✔ ${second} .*reset, now offline`));
     await sees('etcd 2/2, tolerates 0');
     expect([started(lab, 'reboot'), started(lab, 'reset')].map(({ length }) => length)).toEqual([1, 1]);
     expect(await run.quit()).toEqual(left);

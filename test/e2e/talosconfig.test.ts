@@ -35,7 +35,7 @@ it('a new talosconfig is made from the secrets in the folder, and the old contex
   // Now it is known by its CA.
   const { stdout } = await lab.run('talosconfig');
   expect(stdout).toContain('Renewed the certificate of the context again');
-  expect(stdout).toContain('It is for os:reader');
+  expect(stdout).toContain('It grants os:reader');
   expect(stdout).toContain('It is not the current context');
   const files = readdirSync(path.dirname(talosconfigPath)).filter((name) => name.includes('.bak-'));
   expect(files).toHaveLength(2);

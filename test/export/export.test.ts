@@ -156,7 +156,7 @@ describe('save', () => {
       yield 'new';
     }
     await writeFile(inWork('log'), 'old\n');
-    const problem = `not saved, the file already exists: choose another name than ${inWork('log')}`;
+    const problem = `not saved, the file already exists: choose a name other than ${inWork('log')}`;
     expect(await takeAway.save('log', lines())).toEqual({ problem });
     expect(await readFile(inWork('log'), 'utf8')).toBe('old\n');
     expect(await takeAway.save('new', lines())).toEqual({ sentence: `saved 1 line to ${inWork('new')}` });
@@ -194,7 +194,7 @@ describe('save', () => {
     ['link', 'not saved, it is a directory. Choose a file in it. (/work/link)'],
     ['a/b', 'not saved, its directory does not exist. Create it first, or choose another. (/work/a/b)'],
     ['file/b', 'not saved, part of the path is a file, not a directory. Choose another path. (/work/file/b)'],
-    ['pipe', 'not saved, the file already exists: choose another name than /work/pipe'],
+    ['pipe', 'not saved, the file already exists: choose a name other than /work/pipe'],
     ['n'.repeat(256), `not saved, its name is too long. Choose a shorter one. (/work/${'n'.repeat(256)})`],
     [
       'a\x1b[31m/b',
@@ -310,7 +310,7 @@ describe('open', () => {
   });
 
   it.each<[string, ProgramEnd, string]>([
-    ['less', exited(2), 'less ended with exit code 2'],
+    ['less', exited(2), 'less exited with code 2'],
     ['less', { kind: 'killed', signal: 'SIGKILL' }, 'less was stopped by SIGKILL'],
     ['less', { kind: 'not started', code: 'EACCES' }, 'less could not be started: EACCES'],
     ['less', missing, 'found neither less nor more: set $PAGER to your pager'],
@@ -371,7 +371,7 @@ describe('a real program', () => {
       'const [to, from] = process.argv.slice(2); require("fs").copyFileSync(from, to); process.exitCode = 3;',
     )} '${copy}'`;
     expect(await takeAway.open('pager', ['one', 'two'], 'log', () => 1)).toBe(
-      `${process.execPath} ended with exit code 3`,
+      `${process.execPath} exited with code 3`,
     );
     expect(await readFile(copy, 'utf8')).toBe('one\ntwo\n');
   });

@@ -97,8 +97,8 @@ describe('what is missing of a configuration that was not read whole', () => {
       expect(compared.states).toEqual({ ryzen: 'in part', intel: 'in part', m1mac: 'in part' });
       expect(compared.folder).toMatchObject({
         mistakes: [
-          { file: 'patches/worker', reason: 'a link that leads nowhere' },
-          { file: 'patches/nodes/ntp.yaml', reason: 'a link that leads nowhere' },
+          { file: 'patches/worker', reason: 'a broken symbolic link' },
+          { file: 'patches/nodes/ntp.yaml', reason: 'a broken symbolic link' },
         ],
       });
     });

@@ -143,7 +143,7 @@ export function openHands(
       const isReached = own && !world.faults.some(({ name }) => name === 'api-down');
       return isReached && servesKubernetes(own, world)
         ? { kind: 'serving' }
-        : { kind: 'silent', problem: 'no answer' };
+        : { kind: 'silent', problem: 'no response' };
     },
     note: () => {},
     now: Date.now,

@@ -107,7 +107,7 @@ export function simulatedRunner(
       return { ...printed, exitCode, durationMs: Date.now() - startedAt, failure: null };
     } catch {
       const failure = timeout.signal.aborted
-        ? ({ kind: 'timeout', message: `no answer within ${call.timeoutMs / 1000} s`, hint: null } as const)
+        ? ({ kind: 'timeout', message: `no response within ${call.timeoutMs / 1000} s`, hint: null } as const)
         : cancelled;
       return { ...printed, exitCode: null, durationMs: Date.now() - startedAt, failure };
     } finally {

@@ -59,7 +59,7 @@ it('one that takes too long or is not wanted ends with all it has started, and t
   const { runner, logins } = openThere();
   const command = ['sh', '-c', 'trap "" TERM; sleep 1000 & echo $!; wait; wait'];
   const late = await runner.run({ ...target, command, timeoutMs: 300 });
-  expect(late.failure?.message).toBe('no answer within 0.3 s');
+  expect(late.failure?.message).toBe('no response within 0.3 s');
   expect(isAlive(Number(late.stdout))).toBe(false);
   const abort = new AbortController();
   const pieces: string[] = [];

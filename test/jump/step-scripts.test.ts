@@ -32,7 +32,7 @@ describe('what a step on the jump host tells', () => {
   });
 
   it('is refused when it is something else', () => {
-    expect(() => read([whole])).toThrow('unexpected answer');
+    expect(() => read([whole])).toThrow('unexpected response');
     expect(read([Buffer.from('.\ngone\n')]).ends).toEqual([{ kind: 'gone' }]);
   });
 });

@@ -57,5 +57,5 @@ it.each([
 
 it('no answer in time', async () => {
   const { done } = await cordon(() => {}, true, 'intel', 50);
-  expect((await failureOf(done)).message).toMatch(/did not answer within 0.05 s$/);
+  expect((await failureOf(done)).message).toMatch(/did not respond within 0.05 s$/);
 });

@@ -30,7 +30,7 @@ it.each([
 // A DELETE of /api/v1/nodes/ deletes every Node there is.
 it.each(['', '.', '..', './', '../pods/x?y', 'a/../..'])('%j is no name: nothing is asked', async (name) => {
   const { asked, done } = await remove((_, response) => json(response, {}), name);
-  expect((await failureOf(done)).message).toMatch(/is not a valid name of a Node/);
+  expect((await failureOf(done)).message).toMatch(/is not a valid Node name/);
   expect(asked).toEqual([]);
 });
 

@@ -26,7 +26,7 @@ describe('an answer that is no list', () => {
     [429, 'unavailable: the Kubernetes API at API answered 429 for nodes: its words'],
     [503, 'unavailable: the Kubernetes API at API answered 503 for nodes: its words'],
     [418, 'other: the Kubernetes API at API answered 418 for nodes: its words'],
-    [410, 'parse: the Kubernetes API at API sent an unreadable answer for nodes'],
+    [410, 'parse: the Kubernetes API at API sent an unreadable response for nodes'],
   ])('%i', async (code, expected) => {
     const answer = nodesAre((_, response) => status(response, code, '\u001b[31mits\nwords'));
     expect(await toldOf(answer)).toBe(expected);
@@ -38,11 +38,11 @@ describe('an answer that is no list', () => {
       response.writeHead(302, { location: `https://127.0.0.1:${elsewhere.port}/` });
       response.end();
     });
-    expect(await toldOf(answer)).toContain('answered with a redirect (302), which is not followed');
+    expect(await toldOf(answer)).toContain('returned a redirect (302), which is not followed');
     expect(elsewhere.requests).toEqual([]);
   });
 
-  const notUnderstood = 'parse: the Kubernetes API at API sent an unreadable answer for nodes';
+  const notUnderstood = 'parse: the Kubernetes API at API sent an unreadable response for nodes';
 
   it.each([
     ['nothing', '', notUnderstood],
@@ -52,7 +52,7 @@ describe('an answer that is no list', () => {
     [
       'a web page',
       '<!doctype html><title>Sign in</title>',
-      'parse: the Kubernetes API at API answered with a web page: something else answers at this address, such as a login or a proxy',
+      'parse: the Kubernetes API at API returned a web page: something else responds at this address, such as a login or a proxy',
     ],
   ])('%s', async (_, text, expected) => {
     expect(await toldOf(nodesAre((_request, response) => response.end(text)))).toBe(expected);
@@ -64,7 +64,7 @@ describe('an answer that is no list', () => {
       response.write('{"items":[', () => response.destroy());
     });
     expect(await toldOf(answer)).toBe(
-      'unavailable: the Kubernetes API at API closed the connection before its answer was complete',
+      'unavailable: the Kubernetes API at API closed the connection before its response was complete',
     );
   });
 
@@ -75,7 +75,7 @@ describe('an answer that is no list', () => {
       more();
     });
     expect(await toldOf(answer)).toBe(
-      'output-limit: the Kubernetes API at API sent an answer that is too large',
+      'output-limit: the Kubernetes API at API sent a response that is too large',
     );
   });
 
@@ -138,7 +138,7 @@ describe('a certificate', () => {
     [
       'of the client, of another cluster',
       { client: 'foreign-client' },
-      'unavailable: the Kubernetes API at API closed the connection before its answer was complete',
+      'unavailable: the Kubernetes API at API closed the connection before its response was complete',
     ],
   ])('%s', async (_, parts, expected) => expect(await readWith(parts)).toBe(expected));
 
@@ -202,7 +202,7 @@ describe('a server that does not answer', () => {
   it('is given up after the time limit', async () => {
     const { port } = await openApiServer(() => {});
     const reading = read(kubeconfigOf({ server: `https://127.0.0.1:${port}` }), undefined, 50);
-    expect(await told(reading)).toBe('timeout: the Kubernetes API at API did not answer within 0.05 s');
+    expect(await told(reading)).toBe('timeout: the Kubernetes API at API did not respond within 0.05 s');
   });
 
   it('is given up in the middle of an answer as well', async () => {
@@ -227,7 +227,7 @@ describe('a server that does not answer', () => {
       'https',
       /^certificate: .* does not speak TLS as expected$/,
     ],
-    ['speaks no HTTP', 'SSH-2.0-OpenSSH_9.6\r\n', 'http', /^parse: .* answered something that is not HTTP$/],
+    ['speaks no HTTP', 'SSH-2.0-OpenSSH_9.6\r\n', 'http', /^parse: .* sent a response that is not HTTP$/],
   ])('%s', async (_, words, scheme, expected) => {
     const port = await listen(createServer((socket) => void socket.once('data', () => socket.end(words))));
     expect(await told(read(kubeconfigOf({ server: `${scheme}://127.0.0.1:${port}` })))).toMatch(expected);

@@ -233,7 +233,7 @@ describe.skipIf(lacksKubernetes)('the drain of a node with storage', () => {
   it('fails if a budget holds, as the drain of talosctl would', async () => {
     await addGuardedPod('shop', 'web', { app: 'web' });
     const { says, skipMinutes, ended } = await startDrain();
-    await says('shop/web may not go');
+    await says('shop/web cannot be evicted');
     skipMinutes(5);
     expect(await ended).toMatch(/not drained after 5 min: .*The disruption budget web needs 1 healthy pods/);
     expect(await podNames()).toEqual(['web']);
@@ -243,7 +243,7 @@ describe.skipIf(lacksKubernetes)('the drain of a node with storage', () => {
     await addGuardedPod('shop', 'cart', { app: 'cart' });
     await addPod(cluster, { namespace: 'shop', name: 'debug', node: name });
     const { says, skipMinutes, ended, warnings } = await startDrain(byTalos);
-    await says('shop/cart may not go');
+    await says('shop/cart cannot be evicted');
     skipMinutes(5);
     expect([await ended, await podNames()]).toEqual([null, ['cart', 'debug']]);
     expect(warnings).toEqual([expect.stringContaining('not drained after 5 min')]);

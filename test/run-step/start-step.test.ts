@@ -103,7 +103,7 @@ describe('a step', () => {
   });
 
   it('that was never laid down has never run', () => {
-    const reason = 'talos-tui ended before talosctl began';
+    const reason = 'talos-tui exited before talosctl started';
     expect(settleStep(lab.folder)).toEqual({ kind: 'not started', reason });
     expect(existsSync(lab.folder)).toBe(false);
   });

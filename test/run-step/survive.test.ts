@@ -150,7 +150,7 @@ describe('on a full disk', () => {
     const lab = openLab();
     withFullDisk('the start');
     const state = await startStep(lab.folder, lab.command);
-    const reason = 'the supervisor ended with 1 and could not say why; the disk may be full';
+    const reason = 'the supervisor exited with 1 and could not say why; the disk may be full';
     expect(state).toEqual({ kind: 'not started', reason });
     expect(nameOf(await outcomeOf(lab))).toBe('not started');
   });

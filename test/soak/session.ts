@@ -18,7 +18,7 @@ export interface Outcome {
 }
 
 /** The program says so itself when something was thrown that nobody expected. */
-const ownError = /cannot be shown \(|because of an internal error|^While ending: /m;
+const ownError = /cannot be shown \(|because of an internal error|^While exiting: /m;
 
 /** Exit codes of a program that has ended by itself, or at a key: 130 is a Ctrl+C before keys were read. */
 const usualCodes = [0, 1, 2, 130];

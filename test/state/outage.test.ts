@@ -29,7 +29,7 @@ function hang({ timeoutMs, signal }: Call): Promise<Answer> {
         stderr: '',
         exitCode: null,
         durationMs: timeoutMs,
-        failure: { kind, message: `no answer within ${timeoutMs / 1000} s`, hint: null },
+        failure: { kind, message: `no response within ${timeoutMs / 1000} s`, hint: null },
       });
     const timer = setTimeout(end('timeout'), timeoutMs);
     signal?.addEventListener('abort', () => {
@@ -125,7 +125,7 @@ describe('a node that comes back while many others are silent', () => {
     const all = scenario.nodes.map(({ address }) => address);
     const [back = ''] = all.slice(100);
     const faults = all.slice(101).map((node) => ({ name: 'node-blackholed', node }) as const);
-    const failure = { kind: 'timeout', message: 'no answer', hint: null } as const;
+    const failure = { kind: 'timeout', message: 'no response', hint: null } as const;
     const silence = { stdout: '', stderr: '', exitCode: null, durationMs: 0, failure };
     const backAt = Date.now() + 2 * minute;
     lab = startLab({

@@ -31,8 +31,8 @@ describe('talosctl 1.14, which asks no node where one is away', () => {
   it.each<[FaultName, string, 'at the start' | 'later']>([
     ['node-down', 'no route to host', 'at the start'],
     ['node-down', 'no route to host', 'later'],
-    ['node-blackholed', 'no answer within 5 s', 'at the start'],
-    ['node-blackholed', 'no answer within 5 s', 'later'],
+    ['node-blackholed', 'no response within 5 s', 'at the start'],
+    ['node-blackholed', 'no response within 5 s', 'later'],
   ])('reads the 19 others of 20 nodes with few starts: %s (%s), %s', async (name, reason, when) => {
     const endpoints = ['10.64.0.1', '10.64.0.2', '10.64.0.3'];
     const scenario = { ...fleetScenario(20, now), talosctlVersion: '1.14.0-rc.1' } as const;

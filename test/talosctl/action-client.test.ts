@@ -67,7 +67,7 @@ describe('what may have been done all the same', () => {
     ['the server gives up', failed('rpc error: code = DeadlineExceeded desc = context deadline exceeded\n')],
     [
       'it takes too long',
-      answer({ exitCode: null, failure: { kind: 'timeout', message: 'no answer within 1 s', hint: null } }),
+      answer({ exitCode: null, failure: { kind: 'timeout', message: 'no response within 1 s', hint: null } }),
     ],
     [
       'it was ended',

@@ -28,7 +28,7 @@ const brokenPipe = readRecordings('v1.13.3', 'cert-expired').find(({ stderr }) =
 const hungUp = { stderr: brokenPipe?.stderr ?? 'none recorded', exitCode: 1 };
 const late = {
   exitCode: null,
-  failure: { kind: 'timeout', message: 'no answer within 5 s', hint: null },
+  failure: { kind: 'timeout', message: 'no response within 5 s', hint: null },
 } as const;
 const denied = { stderr: 'rpc error: code = PermissionDenied desc = not authorized', exitCode: 1 };
 

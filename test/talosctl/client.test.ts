@@ -327,7 +327,7 @@ describe('answers that are not as they should be', () => {
   });
 
   it('give a timeout to every node that said nothing', async () => {
-    const failure = { kind: 'timeout', message: 'no answer within 5 s', hint: null } as const;
+    const failure = { kind: 'timeout', message: 'no response within 5 s', hint: null } as const;
     const runner = expectCalls([
       [`version --json -n ${ryzen},${intel} -e 127.0.0.1`, answer({ exitCode: null, failure })],
     ]);

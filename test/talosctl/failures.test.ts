@@ -85,7 +85,7 @@ it.each([
 ])('a machine on which another server has the port is no Talos: %s', (words) => {
   const said = `rpc error: code = Unavailable desc = connection error: desc = "transport: authentication handshake failed: ${words}"`;
   expect(classify(said)).toMatchObject({
-    message: 'something else than Talos uses port 50000',
+    message: 'something other than Talos uses port 50000',
     connection: true,
     hint: expect.stringMatching(/^check the address/),
   });

@@ -111,7 +111,7 @@ describe('a child', () => {
     const answer = await runnerOf(deaf).run({ ...call, timeoutMs: 500 });
     expect(answer).toMatchObject({
       exitCode: null,
-      failure: { kind: 'timeout', message: 'no answer within 0.5 s' },
+      failure: { kind: 'timeout', message: 'no response within 0.5 s' },
     });
   });
 
@@ -150,7 +150,7 @@ describe('a child', () => {
     const answer = await runnerOf("process.kill(process.pid, 'SIGKILL'); setInterval(() => {}, 1000);").run(
       call,
     );
-    expect(answer.failure).toMatchObject({ kind: 'other', message: 'talosctl ended by SIGKILL' });
+    expect(answer.failure).toMatchObject({ kind: 'other', message: 'talosctl killed by SIGKILL' });
     expect(answer.isKilled).toBe(true);
   });
 

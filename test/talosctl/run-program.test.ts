@@ -29,7 +29,7 @@ it('tells what kept it from running to its end', async () => {
   const nowhere = await run({ folder: '/no/such/folder' });
   expect(nowhere.failure).not.toBeNull();
   const late = await run({ arguments: ['-c', 'sleep 600 & echo $!; wait'], timeoutMs: 500 });
-  expect(late.failure?.message).toBe('no answer within 0.5 s');
+  expect(late.failure?.message).toBe('no response within 0.5 s');
   // What it has started ends with it.
   expect(existsSync(`/proc/${late.stdout.trim()}/exe`)).toBe(false);
 });

@@ -178,7 +178,7 @@ describe('a machine configuration that breaks off', () => {
     );
 
   it('is not taken for a whole one, though what there is of it can be read', async () => {
-    const late = { kind: 'timeout', message: 'no answer within 25 s', hint: null } as const;
+    const late = { kind: 'timeout', message: 'no response within 25 s', hint: null } as const;
     for (const parts of [
       { stdout: printed.slice(0, -40) },
       { stdout: printed.slice(0, printed.lastIndexOf('    cluster:')), exitCode: 1 },

@@ -319,8 +319,8 @@ describe('messages', () => {
     process.emit('uncaughtException', new Error('a late one'));
     await settle();
     const text = printed.map(([message]) => message).join('\n');
-    expect(text).toContain('While ending: Error: no such process');
-    expect(text).toContain('While ending: Error: a late one');
+    expect(text).toContain('While exiting: Error: no such process');
+    expect(text).toContain('While exiting: Error: a late one');
   });
 
   it.each<[string, Reason, 'screen' | 'output' | null]>([

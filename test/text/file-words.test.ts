@@ -10,7 +10,7 @@ it.each([
   [ofSystem('ENOENT'), 'no such file or directory'],
   [
     Object.assign(ofSystem('ENOENT'), { syscall: 'mkdir' }),
-    'it is on a read-only disk, or behind a link that leads nowhere',
+    'it is on a read-only disk, or behind a broken symbolic link',
   ],
   [ofSystem('ENODEV', "ENODEV: no such device, open '/dev/a,b'"), 'no such device'],
   [new AppError('other', 'it was changed'), 'it was changed'],
@@ -23,7 +23,7 @@ it.each([
   ['spawn make ENOENT', 'make: no such file or directory'],
   ['spawn EACCES', 'permission denied'],
   ['ENOSPC: no space left on device, write', 'the disk is full'],
-  ['the supervisor ended with 1', 'the supervisor ended with 1'],
+  ['the supervisor exited with 1', 'the supervisor exited with 1'],
 ])('the words of another process, %s: %s', (words, shown) => {
   expect(whyTold(words)).toBe(shown);
 });

@@ -83,13 +83,13 @@ describe('a node without an answer', () => {
     const contact = {
       state: 'waiting',
       failures: 0,
-      error: { kind: 'timeout', message: 'no answer yet', hint: null },
+      error: { kind: 'timeout', message: 'no response yet', hint: null },
       since: readAt,
     } as const;
     const { lastFrame, press } = await renderApp(
       clusterOf([homelabNode('ryzen'), makeNode('192.168.1.103', { machineStatus: loading }, { contact })]),
     );
-    expect(lastFrame()).toContain('○ no answer yet');
+    expect(lastFrame()).toContain('○ no response yet');
     await press('G');
     expect(lastFrame()).toMatch(/waiting for a response since \d\d:\d\d/);
   });

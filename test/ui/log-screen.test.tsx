@@ -285,7 +285,7 @@ describe('filter and level', () => {
     await app.press('&/line 4.\\./');
     expect(shownLines(app)).toEqual(range(10).map((index) => 40 + index));
     await app.press(' /(/');
-    expect(footerOf(app)).toMatch(/✖ the regular expression is wrong/);
+    expect(footerOf(app)).toMatch(/✖ invalid regular expression/);
     expect(shownLines(app)).toEqual(range(10).map((index) => 40 + index));
     await app.press(escapeKey);
     expect(shownLines(app)).toHaveLength(21);

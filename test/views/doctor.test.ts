@@ -39,7 +39,7 @@ describe('the page of the doctor', () => {
       changes: [pastChange(readAt - 180_000, addresses.m1mac, 'reboot')],
     });
     const { text } = reportText(doctorReport, input);
-    expect(text).toMatch(/^doctor: too early to judge 1 node; nothing else is wrong$/m);
+    expect(text).toMatch(/^doctor: too early to assess 1 node; nothing else is wrong$/m);
     expect(text).toMatch(/^starting: m1mac: /m);
     expect(doctorReport.exitCode(input)).toBe(0);
   });

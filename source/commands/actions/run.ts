@@ -166,7 +166,7 @@ async function changeFound(
     if (isOver) return;
     const words = leftWords();
     // Ctrl+C leaves "^C" on its line.
-    await voice.say(['', ...(found.faults === null ? words : ['the practice cluster ends with talos-tui'])]);
+    await voice.say(['', ...(found.faults === null ? words : ['the practice cluster is discarded on exit'])]);
   });
   const onLeave = (words: () => readonly string[]): void => {
     leftWords = words;

@@ -39,7 +39,7 @@ function ask(question: string): Promise<string> {
 type Print = (lines: readonly string[]) => Promise<unknown>;
 
 const nextLines = (): readonly string[] => [
-  'No machine has it yet. Give it to one first, and reboot that: only a reboot proves it.',
+  'No node has it yet. Apply it to one node first, then reboot that node to verify it.',
   `  ${talosTuiLine('apply', 'NODE')}`,
   `  ${talosTuiLine('reboot', 'NODE')}`,
   `  ${talosTuiLine('convert', '--verify', 'NODE')}`,
@@ -47,7 +47,7 @@ const nextLines = (): readonly string[] => [
 
 /** The machines of a practice end with this command. */
 const practiceLines = (): readonly string[] => [
-  'To practise the rest, up to the reboot that proves it: talos-tui --demo=1.14',
+  'To practise the rest, including the reboot that verifies it: talos-tui --demo=1.14',
   `There, ${userKey('compare', 'c')} opens the page of differences, and ${userKey('convert', 'D')} converts.`,
 ];
 

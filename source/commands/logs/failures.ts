@@ -53,7 +53,7 @@ function nowhereNotes(
     const hint = services.includes(name)
       ? ''
       : meant === null
-        ? `; for containers of Kubernetes: -k ${name}`
+        ? `; for Kubernetes containers: -k ${name}`
         : `: did you mean ${meant}?`;
     return `${asked > 1 ? `${who} has a` : `${who} has no`} log ${JSON.stringify(name)}${hint}`;
   });

@@ -65,7 +65,7 @@ function unknownContainer(wanted: string, ids: readonly string[]): AppError {
     names.map((name) => [name, farFrom(wanted.slice(0, mostCompared), name.slice(0, mostCompared))]),
   );
   const near = names.toSorted((a, b) => (far.get(a) ?? 0) - (far.get(b) ?? 0)).slice(0, mostNear);
-  const list = near.length === 0 ? '; none are running' : `; the nearest are ${near.join(', ')}`;
+  const list = near.length === 0 ? '; none are running' : `; the closest matches are ${near.join(', ')}`;
   return new AppError('configuration', `no container matches ${JSON.stringify(sanitizeLine(wanted))}${list}`);
 }
 

@@ -107,7 +107,7 @@ function headLines({ state, journal, meanwhile }: RunProgress): readonly string[
 }
 
 function endWords(end: StepEnd): string {
-  return end.kind === 'code' ? `ended with exit code ${end.code}` : 'is gone; result unknown';
+  return end.kind === 'code' ? `exited with code ${end.code}` : 'is gone; result unknown';
 }
 
 /** talosctl has ended. This is no verdict, because its exit code is not trusted. */

@@ -21,7 +21,7 @@ export const talosconfig = defineCommand({
     },
   },
   read({ from, roles }, words) {
-    refuseWords('talosconfig', words, '; name the secrets with --from FILE');
+    refuseWords('talosconfig', words, '; set the secrets file with --from FILE');
     if (from === '') throw usage('--from needs a non-empty path');
     const named = roles?.split(',').flatMap((role) => oneOf('roles', role.trim(), talosRoles) ?? []);
     return { from: from ?? null, roles: named ? [...new Set(named)] : null };

@@ -36,7 +36,7 @@ export async function runTalosconfig(
     const switchTo = ['talosctl', '--talosconfig', made.path, 'config', 'context', made.context];
     const lines = [
       `${made.isNew ? 'Added the context' : 'Renewed the certificate of the context'} ${made.context} in ${made.path}.`,
-      `It is for ${made.roles.join(', ')} and valid for a year, made from ${made.from}.`,
+      `It grants ${made.roles.join(', ')}, is valid for a year, and was created from ${made.from}.`,
       ...(made.currentContext === made.context
         ? []
         : [`It is not the current context. To switch, run: ${quoteForShell(switchTo)}`]),

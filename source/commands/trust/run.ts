@@ -26,7 +26,7 @@ export function consequences(command: readonly string[]): { readonly when: strin
   if (command[0] === 'sops' && command[1] === '--decrypt' && !has('{node}'))
     return { when: 'once for each file', does: 'It decrypts these files.' };
   const when = has('{output}') ? 'once for each change' : 'once for each node';
-  return { when, does: 'It makes machine configurations.' };
+  return { when, does: 'It generates machine configurations.' };
 }
 
 /**
@@ -41,7 +41,7 @@ export async function trustFolder(flags: Flags, isTerminal: boolean): Promise<nu
   const { when, does } = consequences(command);
   process.stdout.write(`In ${sanitizeLine(folder)}, ${when}:\n  ${sanitizeLine(words)}\n${does}\n`);
   if (isTrusted) {
-    process.stdout.write('It is allowed already.\n');
+    process.stdout.write('It is already allowed.\n');
     return exitCodes.healthy;
   }
   if (isTerminal && !['y', 'yes'].includes(await ask('Allow it to run? Type yes: '))) {

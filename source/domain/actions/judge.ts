@@ -179,18 +179,18 @@ const hangsMs = 5 * 60_000;
 function judgeWiped(looked: Looked): Judgement {
   const { now, heldMs } = looked;
   const { answers, service } = now;
-  if (!answers) return notYet('it restarts');
+  if (!answers) return notYet('it is restarting');
   if (service === null) return notYet('it is starting');
   const { state } = service;
   const isSettled = heldMs >= settledMs;
   if (state === 'Preparing' && isSettled && !isOlder(service, looked)) {
-    return so('its etcd data is wiped, and etcd waits');
+    return so('its etcd data is wiped, and etcd is waiting');
   }
   if (state === 'Running' && isSettled && isNewer(service, looked)) {
     return never('not wiped: it has restarted, and etcd runs with its old data');
   }
   if (state === 'Finished' && heldMs >= hangsMs) {
-    return never(`not wiped: etcd has stopped, but it does not restart since ${durationText(heldMs)}`);
+    return never(`not wiped: etcd has stopped, but it has not restarted for ${durationText(heldMs)}`);
   }
   return notYet(eventText(service));
 }

@@ -160,7 +160,7 @@ function warnings(member: MemberCondition, node: NodeRecord | null, rest: KnownE
           `${nodeName(node)} responds, but etcd is not running on it; continue only if its data was wiped, e.g. by a reset that was not graceful`,
         ]
       : []),
-    ...(tolerates === 0 ? ['etcd will then tolerate no further loss'] : []),
+    ...(tolerates === 0 ? ['etcd cannot lose another member after that'] : []),
   ];
 }
 
@@ -173,7 +173,7 @@ function doesWords(member: MemberCondition, { voters }: KnownEtcd): readonly str
       ? 'etcd will have no members.'
       : `etcd will have ${quorumText(healthy, rest.length)}.`;
   return [
-    `The member ${member.name} (${member.id}) is removed from etcd for good.`,
+    `The member ${member.name} (${member.id}) is removed from etcd permanently.`,
     count,
     'Its data on disk becomes useless. The machine can rejoin only as a new member, with EPHEMERAL wiped.',
     'Its Node object in Kubernetes stays.',

@@ -102,7 +102,7 @@ function doesWords(name: string, report: KubernetesReport | null): readonly stri
   return [
     `Kubernetes starts no new pods on ${name}.`,
     ...evicted,
-    'Static pods and pods of daemon sets keep running.',
+    'Static pods and DaemonSet pods keep running.',
     `${name} stays cordoned until you uncordon it.`,
   ];
 }

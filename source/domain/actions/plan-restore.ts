@@ -24,7 +24,7 @@ export function planWipeEtcd(input: PlanInput, { address, isApart, isCorrupt }: 
     ? [`etcd on ${name} is healthy, although its status cannot be read`]
     : [];
   const inContainer = isContainer(node)
-    ? [`${name} runs in a container, which a reset only stops; delete its data of etcd where that is kept`]
+    ? [`${name} runs in a container, which a reset only stops; delete the etcd data from its volume`]
     : [];
   return actionStep({
     key,
@@ -61,7 +61,7 @@ export function planRestoreEtcd(input: PlanInput, { address, ...snapshot }: Of<'
     command: commandFor(input, node, restoreEtcdCommand(snapshot)),
     does: [
       `etcd starts on ${name} with the data of this snapshot. The other control planes join it.`,
-      'What was changed in Kubernetes after the snapshot is lost.',
+      'All Kubernetes changes since the snapshot are lost.',
     ],
     blocked: [
       ...forbidden(input, 'bootstrap'),
@@ -74,7 +74,7 @@ export function planRestoreEtcd(input: PlanInput, { address, ...snapshot }: Of<'
       ...(silent.length === 0
         ? []
         : [
-            `not responding: ${nodeNames(silent)}. If etcd still runs there, this makes a second cluster: switch them off`,
+            `not responding: ${nodeNames(silent)}. If etcd still runs there, this creates a second cluster: switch them off`,
           ]),
     ],
     word: name,

@@ -86,7 +86,7 @@ function attempt(file: FolderFile, subsystem: Subsystem, context: Context): Atte
         ...(documents.some(({ name }) => name === '')
           ? [`an entry of ${places.join(' or ')} has no name`]
           : []),
-        ...old.left(places, othersIn(subsystem)).map((place) => `${place} has no new place`),
+        ...old.left(places, othersIn(subsystem)).map((place) => `${place} has no equivalent in the new form`),
         ...takenFields(documents, file),
       ];
   return { subsystem, places, documents, refusals: [...new Set(refusals)] };

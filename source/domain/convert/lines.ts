@@ -83,11 +83,11 @@ export function warningLines(shown: ShownConversion): readonly string[] {
   return [
     ...(unproved.length === 0
       ? []
-      : [`! Nothing is proved for ${listed(unproved)}: Talos may refuse the new configuration.`]),
+      : [`! Nothing was validated for ${listed(unproved)}: Talos may refuse the new configuration.`]),
     ...(minor === null
       ? []
       : [
-          `! A machine with its new configuration cannot go back to Talos ${minor}: that never responds again, not even for maintenance.`,
+          `! A machine with its new configuration cannot go back to Talos ${minor}: it would never respond again, not even in maintenance mode.`,
         ]),
     ...shown.others.map(
       ({ file, line, minor: own }) =>
@@ -99,7 +99,7 @@ export function warningLines(shown: ShownConversion): readonly string[] {
 /** @param copied - the paths of files that get a copy */
 export function keptLine({ folder }: ShownConversion, copied: readonly string[]): readonly string[] {
   const names = copied.map((file) => file.slice(folder.length + 1));
-  return names.length === 0 ? [] : [`! A copy is kept of what is not committed: ${names.join(', ')}`];
+  return names.length === 0 ? [] : [`! Files with uncommitted changes are backed up: ${names.join(', ')}`];
 }
 
 function whyNoWork(shown: ShownConversion): string {

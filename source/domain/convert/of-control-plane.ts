@@ -72,7 +72,7 @@ function authorizersFor(old: OldForm, { isFirst, earlier }: Context): readonly N
   const isRepeated = listed.some(({ name }) => before.some((one) => one.name === name));
   if (isRepeated || order(withUsual([...before, ...listed])) !== order([...withUsual(before), ...listed])) {
     old.refuse(
-      `the authorisers would be asked in another order: move ${authorizers} to the first file that has ${apiServer}`,
+      `the authorisers would run in a different order: move ${authorizers} to the first file that has ${apiServer}`,
     );
   }
   return listed;

@@ -98,7 +98,7 @@ export const ofInstall: Subsystem = {
     // Talos ignores it.
     section.read('bootloader');
     if (section.read('legacyBIOSSupport') === true)
-      old.refuse(`${install}.legacyBIOSSupport has no new place`);
+      old.refuse(`${install}.legacyBIOSSupport has no equivalent in the new form`);
     const match = matchFor(old, context);
     // Nothing is wiped by default in the old form, everything in the new one.
     const wipe = section.take('wipe') ?? (context.isFirst ? false : undefined);

@@ -83,7 +83,9 @@ function vlanFor(old: OldForm, vlan: OldSection, parent: string): readonly NewDo
   if (!id?.value) old.refuse(`${fieldPathWords(vlan.path)} has no vlanId`);
   // nethelpers.VLANLinkName
   if (parent.length > 10)
-    old.refuse(`the VLANs of ${parent} would get other names, because Talos shortens a name of that length`);
+    old.refuse(
+      `the VLANs of ${parent} would get different names, because Talos shortens a name of that length`,
+    );
   const name = `${parent}.${String(id?.value)}`;
   return [
     ...document('VLANConfig', { vlanID: id, parent, ...linkFields(old, vlan) }, name),
@@ -176,11 +178,12 @@ function interfaceFor(old: OldForm, link: OldSection, earlier: OtherFiles): read
   const selector = link.in('deviceSelector');
   const alias = selector.value === null ? null : aliasFor(old, selector);
   const name = String(link.read('interface') || (alias?.name ?? ''));
-  if (link.read('ignore') === true) old.refuse(`${fieldPathWords(link.path)}.ignore has no new place`);
+  if (link.read('ignore') === true)
+    old.refuse(`${fieldPathWords(link.path)}.ignore has no equivalent in the new form`);
   const kind = kindOf(old, link, name, earlier);
   if (alias && (kind !== 'LinkConfig' || link.in('vlans').entries().length > 0)) {
     old.refuse(
-      `${fieldPathWords(link.path)} would get other interface names: use interface instead of deviceSelector`,
+      `${fieldPathWords(link.path)} would get different interface names: use interface instead of deviceSelector`,
     );
   }
   const bond = link.in('bond').value === null ? null : bondFor(old, link.in('bond'));

@@ -231,7 +231,8 @@ export const ofKubernetes: readonly Subsystem[] = [
         given(old.at(`${registries}.service`).take('endpoint')) ??
         (isFirst ? 'https://discovery.talos.dev/' : undefined);
       if (!isSwitchedOn(old, 'cluster.discovery', context)) return [];
-      if (hasKubernetes) old.refuse(`${registries}.kubernetes is not disabled, and has no new place`);
+      if (hasKubernetes)
+        old.refuse(`${registries}.kubernetes is not disabled, and has no equivalent in the new form`);
       if (!hasService && others.values('cluster.discovery').length > 0) refuseSplit(old, 'cluster.discovery');
       return hasService && endpoint ? document('DiscoveryServiceConfig', { endpoint }, 'default') : [];
     },

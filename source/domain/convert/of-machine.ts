@@ -45,7 +45,7 @@ function fileFor(old: OldForm, file: OldSection, earlier: OtherFiles): readonly 
       old.refuse(`${path} has no permissions, so everybody could read it in the new form: set them first`);
     return document('EtcFileConfig', { mode, contents }, name);
   }
-  old.refuse(`${fieldPathWords(file.path)} writes ${path}, which has no new place`);
+  old.refuse(`${fieldPathWords(file.path)} writes ${path}, which has no equivalent in the new form`);
   return [];
 }
 

@@ -14,7 +14,8 @@ export const ofNetwork: readonly Subsystem[] = [
       const isStable = old.at('machine.features').read('stableHostname');
       // Another file may have the automatic one, which excludes this.
       if (hostname) return document('HostnameConfig', { hostname, ...(!isFirst && { auto: 'off' }) });
-      if (isStable === false) old.refuse('machine.features.stableHostname: false has no new place');
+      if (isStable === false)
+        old.refuse('machine.features.stableHostname: false has no equivalent in the new form');
       if (earlier.values(`${network}.hostname`).some(Boolean)) refuseSplit(old, 'the hostname');
       return isStable === true ? document('HostnameConfig', { auto: 'stable' }) : [];
     },

@@ -43,7 +43,7 @@ export interface OldSection {
 
 export interface OldForm {
   at(place: string): OldSection;
-  /** Keeps the subsystem in the old form, with a reason such as "machine.kubelet.extraMounts has no new place". */
+  /** Keeps the subsystem in the old form, with a reason such as "machine.kubelet.extraMounts has no equivalent in the new form". */
   refuse(reason: string): void;
   readonly refusals: readonly string[];
   /** Whether a part below this place deletes something from the files before, and no rule has read that. */

@@ -51,14 +51,14 @@ export const situationWords: Readonly<Record<Situation, SituationWords>> = {
     short: 'ready for a configuration',
     long: 'It runs Talos from the image it was booted from (maintenance mode), and has no configuration yet.',
   },
-  member: { short: 'in this cluster', long: 'It is a node of this cluster already: nothing to do.' },
+  member: { short: 'in this cluster', long: 'It is already a node of this cluster: nothing to do.' },
   expired: {
     short: 'in this cluster; talosconfig expired',
     long: 'It is a node of this cluster, but the certificate in your talosconfig has expired. Make a new talosconfig from secrets.yaml: `talos-tui talosconfig`.',
   },
   installing: {
     short: 'installing',
-    long: 'It has its configuration, installs Talos on its disk, and restarts. This takes some minutes.',
+    long: 'It has its configuration and is installing Talos, then restarts. This takes a few minutes.',
   },
   late: {
     short: 'not back after installing',
@@ -66,7 +66,7 @@ export const situationWords: Readonly<Record<Situation, SituationWords>> = {
   },
   returned: {
     short: 'back without a configuration',
-    long: 'It got a configuration, but waits for one again. Either the installation failed (its console says why), or it was booted from the stick or ISO again: remove that, and restart the machine.',
+    long: 'It received a configuration, but is back in maintenance mode. Either the installation failed (its console says why), or it was booted from the stick or ISO again: remove that, and restart the machine.',
   },
   foreign: {
     short: 'in another cluster',
@@ -74,15 +74,15 @@ export const situationWords: Readonly<Record<Situation, SituationWords>> = {
   },
   'too old': {
     short: 'booted from an old image',
-    long: 'It was booted from Talos 1.12 or older, which talosctl 1.14 cannot ask. Boot it from a newer image: https://factory.talos.dev makes them.',
+    long: 'It was booted from Talos 1.12 or older, which talosctl 1.14 cannot query. Boot it from a newer image, from https://factory.talos.dev.',
   },
   occupied: {
     short: 'no Talos here',
-    long: 'Something else than Talos uses port 50000. Check that the address is right, and that the machine has booted the image.',
+    long: 'Something other than Talos uses port 50000. Check that the address is right, and that the machine has booted the image.',
   },
   refused: {
     short: 'no Talos here',
-    long: 'A machine responds, but nothing uses port 50000 on it. Either it runs something else than Talos, or it is still starting. If its console says that Talos is already installed, remove the stick and restart it.',
+    long: 'A machine responds, but nothing uses port 50000 on it. Either it runs something other than Talos, or it is still starting. If its console says that Talos is already installed, remove the stick and restart it.',
   },
   silent: {
     short: 'not responding',
@@ -161,7 +161,7 @@ function aboutEtcd(
   const planes = all.filter(({ role, isLeftOut }) => role === 'controlplane' && !isLeftOut);
   if (planes.some(({ etcd }) => etcd === 'running' || etcd === 'learner')) return null;
   if (bootstrap !== null && now - bootstrap.at < bootstrapMs) {
-    return { kind: 'wait', words: 'etcd starts; this takes about a minute', isEtcdStarting: true };
+    return { kind: 'wait', words: 'etcd is starting; this takes about a minute', isEtcdStarting: true };
   }
   const ready = planes.filter(({ etcd }) => etcd === 'waiting');
   // Each may have started a cluster without saying so: another one would start a second cluster.

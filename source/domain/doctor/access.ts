@@ -43,7 +43,7 @@ export function examineCertificate(
           run: talosconfigCommand(),
         }
       : {
-          next: 'Renew it before it ends.',
+          next: 'Renew it before it expires.',
           run: newTalosconfig('os:admin', controlPlane),
           fix: { does: 'renew' },
         }),
@@ -100,7 +100,7 @@ export function examineAccess(
       (isOfTheView(failure) ? 'Nothing can be read until this works.' : 'Check the network to the cluster.'),
   });
   return {
-    name: 'way to the cluster',
+    name: 'connection to the cluster',
     command: 'version',
     state: 'read',
     fine: 'open',

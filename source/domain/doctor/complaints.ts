@@ -136,7 +136,7 @@ function retryFindings(messages: Messages, patient: Patient): readonly Found[] {
         gravity: 'warning',
         text: `Talos keeps logging an error: ${cleanError(streak.last.text)}`,
         evidence: streak.last.error === '' ? [] : quotesOf(streak.last),
-        next: 'No cure is known for this error. The lines around it in the log may say more.',
+        next: 'No fix is known for this error. The lines around it in the log may say more.',
         isAlone: true,
         ...placeOf(patient),
         since: streak.since,
@@ -155,7 +155,7 @@ export function complaintsCheck(patient: Patient): DoctorCheck {
     command: isContainer(node) ? 'logs controller-runtime' : 'dmesg',
     loaded: isContainer(node) ? exam('serviceLog', 'controller-runtime') : exam('kernelLog'),
     findings: () => [],
-    fine: () => 'no lasting errors',
+    fine: () => 'no persistent errors',
   });
   // Any of the logs may show these, even if the first could not be read.
   const findings = [

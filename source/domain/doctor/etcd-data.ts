@@ -39,7 +39,7 @@ export function foreignData(patient: Patient): DoctorFinding | null {
     name: 'etcd-member',
     key: otherData,
     text: 'its etcd has the data of another cluster, e.g. from before a restore',
-    next: `If etcd was restored on another machine, wipe ${what}, and start no other old control plane before. If it was restored here, never wipe it: switch the old control planes off.`,
+    next: `If etcd was restored on another machine, wipe ${what}, and do not start another old control plane until then. If it was restored here, never wipe it: switch the old control planes off.`,
     run,
   };
 }

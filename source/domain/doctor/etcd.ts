@@ -30,7 +30,7 @@ export function etcdUnknown(etcd: EtcdSummary): Failure | null {
   if (members === null) {
     return because(
       unknownEtcd(etcd),
-      `list every control plane with -n, or leave out -n; if the machine of one is gone for good: ${talosctlLine('etcd', 'remove-member', 'ID')}`,
+      `list every control plane with -n, or omit -n; if the machine of one is gone for good: ${talosctlLine('etcd', 'remove-member', 'ID')}`,
     );
   }
   if (list !== 'read') return because(unlisted, `run: ${talosctlLine('etcd', 'members')}`);
@@ -130,7 +130,7 @@ export function quorumAdvice(away: readonly string[], areAllRunning = false): st
   if (areAllRunning) {
     return 'The members still have their data. Check that they can reach each other on port 2380, and read their etcd logs. Do not bootstrap again: that creates a second cluster.';
   }
-  return `Bring ${away.length === 0 ? 'the other control planes' : `etcd on ${listed(away)}`} back; the cluster then recovers automatically. Do not bootstrap again: that creates a second cluster. Only if their data is lost for good, restore a snapshot with ${talosTuiLine('etcd', 'restore', 'SNAPSHOT')}.`;
+  return `Bring ${away.length === 0 ? 'the other control planes' : `etcd on ${listed(away)}`} back; the cluster then recovers automatically. Do not bootstrap again: that creates a second cluster. Only if their data is permanently lost, restore a snapshot with ${talosTuiLine('etcd', 'restore', 'SNAPSHOT')}.`;
 }
 
 /** etcd as a whole, which no single node can tell. */

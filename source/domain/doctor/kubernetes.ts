@@ -66,7 +66,7 @@ function readyFinding(patient: Asked): Found {
     key: 'kubernetes',
     gravity: 'warning',
     text: 'not ready in Kubernetes: there is no network for pods (CNI)',
-    next: 'Install the CNI, e.g. Cilium, if the configuration says `cni: none`. Otherwise check the pods of Flannel.',
+    next: 'Install the CNI, e.g. Cilium, if the configuration says `cni: none`. Otherwise check the Flannel pods.',
     opens: { log: 'kubelet' },
     since,
     evidence: [{ label: 'kubelet', text: cleanLine(line) }],
@@ -134,7 +134,7 @@ const knownDiagnostics = (): Readonly<
   'kubelet-csr': {
     name: 'kubelet-certificate',
     opens: { log: 'kubelet' },
-    next: `Install an approver for the certificates of kubelets, or approve the requests: ${kubectlLine('get', 'csr')}`,
+    next: `Install an approver for kubelet certificates, or approve the requests: ${kubectlLine('get', 'csr')}`,
   },
   'address-overlap': {
     name: 'address-overlap',
@@ -195,7 +195,7 @@ export function formerNames(
           node: node.address,
           gravity: 'warning',
           text: `is in Kubernetes twice: ${object.name} is an earlier name of ${nodeName(node)}`,
-          next: 'Set its host name in the configuration, so that it stays. Then delete the old Node.',
+          next: 'Set a fixed host name in its configuration. Then delete the old Node.',
           run: kubectlLine('delete', 'node', object.name),
           fix: { does: 'delete node', name: object.name },
           opens: { tab: 'overview' },

@@ -105,7 +105,7 @@ function stormIn(
         node: node.address,
         gravity: 'warning',
         text: `${id} is running, but keeps logging the same error`,
-        next: 'No cure is known for this error. The lines around it in the log may say more.',
+        next: 'No fix is known for this error. The lines around it in the log may say more.',
         isAlone: true,
         opens: part === 'serviceLog' ? { log: id } : { tab: 'containers' },
         witness: [],

@@ -34,20 +34,20 @@ const strangers: Partial<
   },
   occupied: {
     name: 'not-responding',
-    text: 'something else than Talos has its address or its port 50000',
-    next: 'Check its address: the machine may have another one now.',
+    text: 'something other than Talos has its address or its port 50000',
+    next: 'Check its address, which may have changed.',
   },
 };
 
 const unlistedAddress = {
   text: 'is on, but its certificate does not list this address',
-  next: 'Use an address that the machine has itself, or add this one to machine.certSANs.',
+  next: 'Use one of the machine’s own addresses, or add this one to machine.certSANs.',
 };
 
 const checkPower = 'Check its power, its console, and whether its port 50000 can be reached.';
 /** Kubernetes takes up to a minute to notice that a machine is gone. */
 const stillReady =
-  'Kubernetes still has it as Ready. If that lasts, the machine runs and only its Talos API is missing: check that it reaches trustd on port 50001 of the control planes.';
+  'Kubernetes still reports it as Ready. If that persists, the machine is running and only its Talos API is down: check that it reaches trustd on port 50001 of the control planes.';
 
 /** Whether it responds at all. A single failure may be a lost packet. @param told - what is known without asking it */
 export function contactCheck(
@@ -56,7 +56,7 @@ export function contactCheck(
 ): DoctorCheck {
   const { node, withoutCredentials } = patient;
   const { contact } = node;
-  const why = contact.error?.message ?? 'no answer';
+  const why = contact.error?.message ?? 'no response';
   // It asks a stranger for a certificate, as it should: only the way through the endpoint fails.
   const isThere = withoutCredentials === 'configured' && contact.error?.kind !== 'certificate';
   const stranger = isThere
@@ -178,7 +178,7 @@ function memoryFindings(actions: readonly MemoryAction[], now: number): readonly
       name: 'out-of-memory',
       key: 'out-of-memory',
       gravity: 'warning',
-      text: 'out of memory: Talos ended processes in the last 6 h',
+      text: 'out of memory: Talos killed processes in the last 6 h',
       next: 'Set memory limits for its pods. Talos 1.12 and 1.13 may also do this while the disk is busy: use the newest patch release.',
       opens: { tab: 'processes' },
       since: recent.at(-1)?.at ?? null,
@@ -198,7 +198,7 @@ export const outOfMemoryCheck = ({ node, now, exam }: Patient): DoctorCheck =>
     command: 'get oomactions',
     loaded: exam('memoryActions'),
     findings: (actions) => memoryFindings(actions, now),
-    fine: () => 'no process was ended',
+    fine: () => 'no process was killed',
   });
 
 const clockNext = 'etcd and certificates need synchronised clocks. Check that it can reach its time servers.';

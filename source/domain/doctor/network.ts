@@ -83,7 +83,7 @@ function missingLinks(links: readonly Link[], wanted: readonly WantedLink[]): re
       key: `no link:${name}`,
       gravity: 'warning',
       text: `has no link ${name}, which its configuration sets up`,
-      next: 'The kernel may call it otherwise now. Select it by its MAC address or bus path instead of its name.',
+      next: 'The kernel may have renamed it. Select it by its MAC address or bus path instead of its name.',
       opens,
       evidence: [{ label: 'its links', text: listed(physical) }],
     }));
@@ -112,7 +112,7 @@ function nameServerFindings(servers: readonly NameServer[], node: NodeRecord): r
       name: 'dns',
       key: 'dns',
       gravity: 'bad',
-      text: `names do not resolve: ${ill.length === 1 ? 'its name server does' : 'its name servers do'} not answer`,
+      text: `names do not resolve: ${ill.length === 1 ? 'its name server does' : 'its name servers do'} not respond`,
       next: 'Check that it can reach them, or set others in its configuration.',
       opens,
       // Since the last of them fell silent.

@@ -27,7 +27,7 @@ function ofService(id: string, services: readonly Service[]): Advice {
   return id.startsWith('ext-')
     ? { next: `The machine has no service ${id}. Upgrade to an image with that extension.`, fix: upgrade }
     : {
-        next: `Talos has not started ${id} yet. Check the kernel log for the step of the boot that blocks it.`,
+        next: `Talos has not started ${id} yet. Check the kernel log for the boot step that blocks it.`,
       };
 }
 
@@ -45,7 +45,7 @@ const conditions: readonly (readonly [words: RegExp, next: string])[] = [
   ],
   [
     /\bapi certificates/,
-    'Check its clock, and that it can reach the control planes on port 50001: they issue the certificates of workers.',
+    'Check its clock, and that it can reach the control planes on port 50001: they issue worker certificates.',
   ],
 ];
 

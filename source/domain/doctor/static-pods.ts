@@ -51,7 +51,7 @@ const none: Found = {
   name: 'static-pods',
   key: 'static-pods',
   gravity: 'bad',
-  text: 'runs no part of the control plane: it has no static pods',
+  text: 'runs no control plane components: it has no static pods',
   next: 'Fix the error in the kubelet log or the machined log. If they show none, restart the kubelet, then the machine.',
   fix: { does: 'restart', service: 'kubelet' },
   opens: { log: 'machined' },

@@ -83,7 +83,7 @@ function volumeFinding({ name, phase, error, changedAt }: VolumeStatus, node: No
     text: `volume ${name} ${hasFailed ? 'has failed' : `is ${phase}`}${error === null ? '' : `: ${error}`}`,
     next:
       volumeAdvice.find(([words]) => words.test(error ?? ''))?.[1] ??
-      'Check that its disk is there, that the disk selector matches it, and that it has room.',
+      'Check that its disk is there, that the disk selector matches it, and that it has free space.',
     ...(!systemVolumes.includes(name) && !holdsBoot && { isAlone: true }),
     opens: { tab: 'disks' },
     since: toOurClock(node, changedAt),

@@ -71,7 +71,7 @@ const hintFor = (task: OpenTask | null): string =>
 function adviceFor({ node }: Machine, stage: string, task: OpenTask | null): Pick<Found, 'next' | 'run'> {
   if (writesDisk.test(task?.name ?? '')) {
     return {
-      next: 'It is writing to its disk, which can take long. Watch its kernel log, and keep it powered on.',
+      next: 'It is writing to its disk, which can take a long time. Watch its kernel log, and keep it powered on.',
     };
   }
   // Without the task, it may be writing to its disk.
@@ -83,7 +83,7 @@ function adviceFor({ node }: Machine, stage: string, task: OpenTask | null): Pic
         next: `${hintFor(task)} If that does not help, force the reboot, which skips stopping pods and services.`,
         run: talosctlLine('-n', node.address, 'reboot', '--mode=force'),
       }
-    : { next: `${hintFor(task)} As a last resort, power it off and on.` };
+    : { next: `${hintFor(task)} As a last resort, power-cycle it.` };
 }
 
 /** An orderly shutdown takes a few minutes at most. */

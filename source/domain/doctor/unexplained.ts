@@ -40,7 +40,7 @@ function ofNode(node: NodeRecord): readonly DoctorFinding[] {
         .map(({ key, short, text }) => (key === 'contact' ? `${short}: ${text}` : text))
         .join('; '),
       next: isUnknown
-        ? 'Try again. If the error stays, check the machined log and the load on the node.'
+        ? 'Try again. If the error persists, check the machined log and the load on the node.'
         : 'The cause is unknown. Check the events of the node.',
       opens: isUnknown ? { log: 'machined' } : { tab: 'events' },
     },
@@ -126,7 +126,7 @@ function ofApi({ nodes, etcd, machines }: LiveView, planes: readonly NodeRecord[
     {
       ...common,
       gravity: 'warning',
-      text: 'the Kubernetes API does not serve at the cluster’s endpoint',
+      text: 'the Kubernetes API is not available at the cluster’s endpoint',
       next: 'Check the load balancer, virtual IP or DNS name of the endpoint, then the API servers.',
       evidence: [{ label: 'error', text: error.message }],
     },

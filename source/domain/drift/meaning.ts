@@ -162,7 +162,7 @@ const subjects: readonly (readonly [place: RegExp, subject: string])[] = [
   [/^v1alpha1 machine\.nodeTaints|^KubeNodeConfig taints/, 'a taint of the Kubernetes node'],
   [/^v1alpha1 machine\.certSANs/, 'a name in the certificate of the Talos API'],
   [/^v1alpha1 cluster\.apiServer\.certSANs/, 'a name in the certificate of the Kubernetes API'],
-  [/^v1alpha1 machine\.time|^TimeSyncConfig/, 'where the clock comes from'],
+  [/^v1alpha1 machine\.time|^TimeSyncConfig/, 'the time source'],
   [
     /^v1alpha1 machine\.network|^(Link|Bond|Bridge|VLAN|Hostname|Resolver|DHCPv\d|\w+Route)Config/,
     'how the node is reached',
@@ -175,13 +175,13 @@ const subjects: readonly (readonly [place: RegExp, subject: string])[] = [
 ];
 
 const effects: Readonly<Record<Effect, string>> = {
-  'at once': 'takes effect at once when it is applied',
+  'at once': 'takes effect immediately',
   reboot: 'needs a reboot to take effect',
   upgrade: 'takes effect with the next upgrade',
 };
 
 const behind = {
-  folder: 'the folder still names the version from before the upgrade',
+  folder: 'the folder still has the version from before the upgrade',
   node: 'the node has the older version',
 } as const;
 

@@ -127,6 +127,6 @@ export const servicesCheck = (nodes: readonly NodeRecord[], now: number): Health
 export function apiServersCheck(nodes: readonly NodeRecord[]): readonly HealthCheck[] {
   const look: Look = (node) => apiServerCheck({ node });
   const troubled = nodes.filter((node) => !isSilent(node) && look(node).length > 0);
-  const titles = { id: 'api-servers', title: 'API servers serve', passed: '' };
+  const titles = { id: 'api-servers', title: 'API servers are serving', passed: '' };
   return troubled.length === 0 ? [] : [checkNodes(troubled, { ...titles, look })];
 }

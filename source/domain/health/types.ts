@@ -85,6 +85,6 @@ export interface HealthReport {
   readonly steps: readonly HealthStep[];
   /** False while it is running. */
   readonly isOver: boolean;
-  /** Why it ended, if no step failed, e.g. "no answer within 75 s"; otherwise null. */
+  /** Why it ended, if no step failed, e.g. "no response within 75 s"; otherwise null. */
   readonly problem: string | null;
 }

@@ -5,9 +5,9 @@ const escapes = /\\(?:x[0-9a-f]{2}|u[0-9a-f]{4}|u\{[0-9a-f]{1,6}\}|[pP]\{[^}]*\}
 const foreign: readonly (readonly [RegExp, (text: string) => string])[] = [
   [/^\\p/iu, (text) => `Unicode classes such as ${text} are not supported; list the letters, e.g. [a-zà-ÿ]`],
   [/^\\[<>]$/u, (text) => `${text} is not supported; use \\b for the start or end of a word`],
-  [/^\\[xu]$/u, (text) => `the regular expression is wrong: ${text} needs a character code, e.g. \\x41`],
+  [/^\\[xu]$/u, (text) => `invalid regular expression: ${text} needs a character code, e.g. \\x41`],
   [/^\\[AzZ]$/u, (text) => `${text} is not supported; use ^ and $ for the start and end of a line`],
-  [/^\\[a-z]$/iu, (text) => `the regular expression is wrong: ${text} has no meaning`],
+  [/^\\[a-z]$/iu, (text) => `invalid regular expression: ${text} has no meaning`],
 ];
 
 /** One-letter escapes that mean the same in JavaScript. */
@@ -21,7 +21,7 @@ function misunderstood(piece: string): string | null {
     const name = piece.slice(piece.indexOf('[:'));
     return `classes such as ${name} are not supported; write the characters, e.g. [a-z0-9]`;
   }
-  if (/^\{,\d+\}$/u.test(piece)) return `a count needs its least: write {0${piece.slice(1)}`;
+  if (/^\{,\d+\}$/u.test(piece)) return `a count needs a minimum: write {0${piece.slice(1)}`;
   for (const text of piece.startsWith('\\') || piece.startsWith('[') ? (piece.match(escapes) ?? []) : []) {
     if (known.test(text)) continue;
     const [, tell] = foreign.find(([form]) => form.test(text)) ?? [];
@@ -96,7 +96,7 @@ function compile(source: string): RegExp | { readonly problem: string } {
   } catch (error) {
     // "Invalid regular expression: /(/gm: Unterminated group": the screen already shows the expression.
     const [, reason] = /: ([^:]*)$/.exec(String(error)) ?? [];
-    return { problem: `the regular expression is wrong: ${(reason ?? 'not understood').toLowerCase()}` };
+    return { problem: `invalid regular expression: ${(reason ?? 'not understood').toLowerCase()}` };
   }
 }
 

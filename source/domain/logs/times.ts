@@ -59,7 +59,7 @@ const clock = /^(\d{1,2}):(\d\d)(?::(\d\d)(\.\d{1,9})?)?(?: ?(Z|UTC))?$/i;
 const moment =
   /^(\d{4})-(\d\d)-(\d\d)(?:[T ](\d{1,2}):(\d\d)(?::(\d\d)(\.\d{1,9})?)?)?(?: ?(Z|UTC|[+-]\d\d:?\d\d))?$/i;
 
-const problem = 'not a time: 04:20, 2026-11-23 04:20 (with Z for UTC), or 10m, 2h30m, 1d for so long ago';
+const problem = 'not a time: 04:20, 2026-11-23 04:20 (with Z for UTC), or 10m, 2h30m, 1d for that long ago';
 
 /**
  * Parses a time (ms since the epoch): `04:20[:31]` is the latest one that is not after `now`; also `2026-11-23`,

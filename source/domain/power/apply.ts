@@ -75,8 +75,8 @@ export function trialText(seconds: number): string {
 const ways: Readonly<Record<Method, (task: ApplyTask) => string>> = {
   trial: ({ trial, upgrade }) =>
     upgrade
-      ? `one image at a time; each reverts within ${trialText(trial)} unless it runs well`
-      : `on trial for ${trialText(trial)}; reverts by itself unless you keep it`,
+      ? `one image at a time; each reverts within ${trialText(trial)} unless it is healthy`
+      : `on trial for ${trialText(trial)}; reverts automatically unless you keep it`,
   staged: () => 'staged for a reboot with a drain, which asks for its own confirmation',
   written: () => 'without a trial: only an upgrade or installation uses it',
 };
@@ -98,7 +98,7 @@ export const afterKubernetes: readonly Afterwards[] = [
   {
     address: null,
     words:
-      'The manifests of kube-proxy, CoreDNS and the network, and your folder, still have the old versions. talos-tui upgrade-k8s says at its end how to update them; after a run from the live view, run it again.',
+      'The manifests of kube-proxy, CoreDNS and the network, and your folder, still have the old versions. Run talos-tui upgrade-k8s (again, if you used the live view) to see how to update them.',
   },
 ];
 

@@ -42,7 +42,7 @@ export function quorumFindings(
   const { address } = record;
   const { unknown, ill, breaks, warnings } = etcdAgainst(input.etcd, loss);
   const isWipedOut = endsCluster && task.kind === 'reset' && wipesEphemeral(task) && warnings.length > 0;
-  const ofLoss = isWipedOut ? ['the only etcd member, so all etcd data is lost for good'] : warnings;
+  const ofLoss = isWipedOut ? ['the only etcd member, so all etcd data is permanently lost'] : warnings;
   const told = staysUp(input, task, address) ? [] : ofLoss;
   if (task.kind === 'reset' && task.graceful && isLast && loss.role !== 'worker') {
     const reason = `${loss.name} is the last control plane, so its member cannot leave etcd`;

@@ -98,7 +98,7 @@ export function doesOf(input: PlanInput, task: PowerTask, going: Going): readonl
 const rebootWords = {
   default: 'Its services stop and it reboots, skipping firmware and boot loader (kexec).',
   powercycle: 'Its services stop and the machine does a full power cycle, with firmware and boot loader.',
-  force: 'It reboots at once; nothing is stopped cleanly.',
+  force: 'It reboots immediately; nothing is stopped cleanly.',
 } as const;
 
 function resetWords(input: PlanInput, task: Reset, going: Going): readonly string[] {

@@ -117,7 +117,7 @@ function whyNoDrain(input: PlanInput, record: Going['record']): string | null {
   if (errorOf(survey.cluster.kubernetes)) {
     return whyNotAllowed(input, 'kubeconfig') ?? 'the Kubernetes API cannot be reached from here';
   }
-  if (isKubeletStopped(record)) return 'its kubelet does not run, so its pods could not end';
+  if (isKubeletStopped(record)) return 'its kubelet is not running, so its pods could not be stopped';
   const own = lastValue(record.facts.kubernetes);
   const name = own?.name ?? nodeName(record);
   const listed = lastValue(survey.cluster.kubernetes)?.nodes.find((node) => node.name === name);

@@ -178,7 +178,7 @@ const passed: Readonly<Record<PowerCheckId, string>> = {
   kubernetes: 'nothing blocks the pods',
   storage: 'nothing puts the data at risk',
   configuration: 'nothing blocks it',
-  wipe: 'the settings fit together',
+  wipe: 'the settings are consistent',
 };
 
 /** Checks that other tasks do not need. */

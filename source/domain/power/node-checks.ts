@@ -95,7 +95,7 @@ function stageFindings({ now }: PlanInput, record: NodeRecord, name: string): re
   if (stage === null || !isOnTheWay(stage)) return [];
   const stuck = stuckFinding(record, name, now);
   if (stuck) return [stuck];
-  const remedy = 'wait until it is running, or ask who is doing it';
+  const remedy = 'wait until it is running, or find out who is working on it';
   return [finding('blocked', `${name} is ${stage}`, remedy, { address, key: `stage/${stage}` })];
 }
 

@@ -116,6 +116,6 @@ function breakWords(rest: Rest, name: string): string {
 }
 
 function tightWords({ voters }: Rest, name: string): string {
-  const left = voters === 1 ? '1 member stays and tolerates' : `${voters} members stay and tolerate`;
-  return `${name} leaves etcd; ${left} no further loss`;
+  const left = voters === 1 ? '1 member stays' : `${voters} members stay`;
+  return `${name} leaves etcd; ${left}, and etcd cannot lose another`;
 }

@@ -32,12 +32,12 @@ export function fatesOf(
   return new Map([...own].map(([fate, same]) => [fate, [...new Set(same.map(({ subject }) => subject))]]));
 }
 
-/** They follow e.g. "intel loses Longhorn data". The worst first; where data is lost for good, every name counts. */
+/** They follow e.g. "intel loses Longhorn data". The worst first; where data is permanently lost, every name counts. */
 const endings: readonly (readonly [Fate, (subjects: readonly string[]) => string])[] = [
-  ['last', (all) => `for good, because no other node has a good replica: ${all.join(', ')}`],
+  ['last', (all) => `permanently, because no other node has a good replica: ${all.join(', ')}`],
   [
     'with the others',
-    (all) => `whose other replicas are wiped first, so it may be lost for good: ${all.join(', ')}`,
+    (all) => `whose other replicas are wiped first, so it may be lost permanently: ${all.join(', ')}`,
   ],
   ['unknown', (all) => `that other nodes may not have: ${listed(all)}`],
   ['safe', (all) => `that other nodes also have: ${listed(all)}`],

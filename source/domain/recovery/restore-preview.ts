@@ -97,7 +97,7 @@ function stepLines(
         ...snapshot.before,
         `Restore the snapshot on ${nodeName(step.plane)}, and on no other one:`,
         talosctlOn(step.plane, ...restoreEtcdCommand(snapshot)),
-        `The others join it. One that is off now must be wiped before it joins. When \`${talosTuiLine('etcd')}\` shows all members, restart the kubelets, the network plugin and the controllers, because their caches do not notice that the database went back.`,
+        `The others join it. One that is off now must be wiped before it joins. When \`${talosTuiLine('etcd')}\` shows all members, restart the kubelets, the network plugin and the controllers, because their caches do not notice that the database was restored.`,
       ];
     case 'wait':
       return [

@@ -53,7 +53,7 @@ export type RestoreRisk = (typeof restoreRisks)[number];
 
 /** What the user has decided. It is stored, so a restore that continues does not ask again. */
 export interface RestoreAnswers {
-  /** The addresses of the control planes that are lost for good. */
+  /** The addresses of the control planes that are permanently lost. */
   readonly lost: readonly string[];
   readonly accepted: readonly RestoreRisk[];
   /** Whether to restore the saved data of this revision instead of the named snapshot; null if that was not asked. */

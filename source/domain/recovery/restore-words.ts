@@ -66,10 +66,10 @@ function giveUpLines({ orders, now }: RestoreSight, plane: NodeRecord): readonly
       : ['First try to start it again, or to repair its network: that is better than any restore.']),
     ...(restore?.address === plane.address
       ? [
-          `It was told to restore etcd ${timeSince(restore.at, now)} ago. If etcd runs there, another restore makes a second cluster.`,
+          `It was told to restore etcd ${timeSince(restore.at, now)} ago. If etcd runs there, another restore creates a second cluster.`,
         ]
       : []),
-    'If it is lost for good, wipe its disk before you ever start it again, or it may form a second cluster.',
+    'If it is permanently lost, wipe its disk before you ever start it again, or it may form a second cluster.',
   ];
 }
 
@@ -80,13 +80,13 @@ function riskLines(sight: RestoreSight, { risk, planes }: Of<'accept'>): readonl
       return [
         `etcd on ${names} has no leader, so other members are down or cut off. Some may be missing from the node list, because discovery forgets a machine after 30 minutes.`,
         'First try to start the other control planes, or to repair the network between them (port 2380): that is better than any restore.',
-        'If they are lost for good, wipe their disks before you ever start them again, or they may form a second cluster.',
+        'If they are permanently lost, wipe their disks before you ever start them again, or they may form a second cluster.',
       ];
     case 'corrupt':
       if (corruptionOf(sight.nodes) === 'unnamed')
         return [`etcd has the alarm CORRUPT. ${unnamedCorruption}`];
       return [
-        `etcd has the alarm CORRUPT on every member that responds (${names}), so none has sound data for the others. Use a snapshot from before the damage.`,
+        `etcd has the alarm CORRUPT on every member that responds (${names}), so none has intact data for the others. Use a snapshot from before the damage.`,
       ];
     case 'crashes':
       return [
@@ -160,7 +160,7 @@ function obstacleLines({ obstacle, planes }: Of<'blocked'>): readonly SaidLine[]
         ...planes.map((node) => talosctlOn(node, 'reboot', '--wait=false')),
       ];
     case 'hangs':
-      return [`${names} did not restart after the order to wipe. Power-cycle it, then run this again.`];
+      return [`${names} did not restart after the wipe command. Power-cycle it, then run this again.`];
     case 'unread':
       return [
         `The machine type, volumes, services or images of ${names} cannot be read, and the checks need them. Run this again in a moment.`,
@@ -212,7 +212,7 @@ export function endLines(sight: RestoreSight, end: RestoreEnd): readonly SaidLin
     case 'finished':
       return [
         'etcd is restored, and all control planes that respond are members.',
-        'The network plugin and other controllers have not noticed that the database went back. Restart them:',
+        'The network plugin and other controllers have not noticed that the database was restored. Restart them:',
         { command: kubectlLine('-n', 'kube-system', 'rollout', 'restart', 'daemonset,deployment') },
         'Do the same in the namespaces of your operators, e.g. for storage and certificates.',
         ...end.planes.flatMap((node) => [
@@ -230,7 +230,7 @@ export function adviceLines(sight: RestoreSight, { plane, problem }: Of<'advise'
     case 'old data': {
       const isApart = isApartOn(sight, plane) ?? false;
       return [
-        `etcd on ${name} has data from before the restore, so it cannot join. Start no other old control plane: together they would be a second cluster.`,
+        `etcd on ${name} has data from before the restore, so it cannot join. Do not start another old control plane: together they would form a second cluster.`,
         `Wipe it in another terminal.${isApart ? '' : ' This also deletes its local volumes and images.'}`,
         talosctlOn(plane, ...wipeEtcdCommand(isApart)),
       ];
@@ -242,7 +242,7 @@ export function adviceLines(sight: RestoreSight, { plane, problem }: Of<'advise'
       ];
     case 'late':
       return [
-        `Kubernetes works already. To see why ${name} does not join, run in another terminal:`,
+        `Kubernetes is already working. To see why ${name} does not join, run in another terminal:`,
         // An etcd that has never run has no log.
         ['reports', 'mute', 'crashes'].includes(etcdOn(sight, plane))
           ? talosTuiCommand('logs', name, '-s', 'etcd')
@@ -275,7 +275,7 @@ export function wipeReasons(sight: RestoreSight, { planes, hasLeader }: Of<'wipe
     ...failedRestores(sight),
     ...(hasLeader && planes.length > 1
       ? [
-          'Wipe the control planes right after one another: while the corrupt etcd has a leader, a wiped machine rejoins it and must be wiped again.',
+          'Wipe the control planes in quick succession: while the corrupt etcd has a leader, a wiped machine rejoins it and must be wiped again.',
         ]
       : []),
   ];
@@ -293,6 +293,6 @@ export function whyRetry(sight: RestoreSight, plane: NodeRecord, askedAt: number
     (node) => node.address === plane.address && etcdOn(sight, node) === 'empty',
   );
   return isEmpty
-    ? `etcd on ${nodeName(plane)} still has no data. A control plane that restarts forgets the order, so give it again.`
+    ? `etcd on ${nodeName(plane)} still has no data. A reboot interrupts the restore, so retry it on this control plane.`
     : null;
 }

@@ -46,7 +46,7 @@ export function whyForeign(inSnapshot: readonly string[], nodes: readonly NodeRe
   const own = nodes.flatMap((node) => kubernetesNameOf(node) ?? []).map(firstLabel);
   const isUnknown = inSnapshot.length === 0 || own.length === 0;
   if (isUnknown || inSnapshot.some((name) => own.includes(firstLabel(name)))) return null;
-  return `This snapshot has no node of this cluster, but ${firstThree(inSnapshot)}: it is probably of another cluster.`;
+  return `This snapshot has no node of this cluster, but ${firstThree(inSnapshot)}: it is probably from another cluster.`;
 }
 
 /** One of several snapshots, and why it was chosen. */
@@ -74,13 +74,14 @@ export function chooseBackup(
   const which = own.length === 1 ? 'the only snapshot' : `the newest of ${own.length} snapshots`;
   const sentences = [
     `${file} is ${which} of this cluster there${revision === 0 ? '' : `, with revision ${revision}`}.`,
-    !newest.isProven && 'Its name has no CA fingerprint, so it may be of another cluster with the same name.',
+    !newest.isProven &&
+      'Its name has no CA fingerprint, so it may be from another cluster with the same name.',
     revision > 0 &&
       highest.revision > revision &&
       `${highest.file} has a higher revision, ${highest.revision}: etcd was restored or created again after it, or a clock was wrong. If you want its data, name that file.`,
     future.length > 0 && `Dated in the future, so a clock was or is wrong: ${firstThree(future)}.`,
     newer.length > 0 &&
-      `Newer, but of an unknown cluster: ${firstThree(newer.map((one) => one.file))}. To restore such a file, name it.`,
+      `Newer, but from an unknown cluster: ${firstThree(newer.map((one) => one.file))}. To restore such a file, name it.`,
   ];
   return { file, why: sentences.filter(Boolean).join(' ') };
 }

@@ -182,7 +182,7 @@ const says: Readonly<Record<Choice, Say>> = {
     return `Checks ${node.name} until its state is known. Nothing is started${goesOn}.`;
   },
   'stop waiting': ({ node }) =>
-    `Judges ${node.name} by what was seen so far, and shows what you can do. Nothing is started or stopped.`,
+    `Assesses ${node.name} from what was seen so far, and shows what you can do. Nothing is started or stopped.`,
   reboot: repair('reboot'),
   uncordon: ({ node }) =>
     `Lets Kubernetes schedule pods on ${node.name} again, then checks it. Nothing else on it changes.`,
@@ -191,7 +191,7 @@ const says: Readonly<Record<Choice, Say>> = {
   keep: ({ node }) =>
     `Checks ${node.name} and asks for confirmation; then makes its new configuration permanent.`,
   revert: ({ node }) =>
-    `Asks no more, and watches ${node.name} until its previous configuration is back. Nothing is started.`,
+    `Stops asking, and watches ${node.name} until its previous configuration is back. Nothing is started.`,
   override: ({ node }, { storage }) =>
     `Stops waiting, although the storage is not ready: ${obstacleSummary(storage?.awaited ?? [])}. If ${node.name} goes down now, data may become unavailable or be lost. ${node.name} is checked next, and asks for confirmation.`,
   skip,

@@ -69,10 +69,10 @@ const says: Readonly<Record<Condition, Say>> = {
   reset: () => ['Reset.'],
   'on trial': () => [
     'ON TRIAL: it has the new configuration.',
-    'Unless you keep it, its previous configuration comes back by itself.',
+    'Unless you keep it, it reverts to its previous configuration.',
   ],
   'on trial, without an end': () => [
-    'ON TRIAL, WITHOUT AN END: something else was applied, and that stopped the timer.',
+    'ON TRIAL, NO TIMEOUT: something else was applied, and that stopped the timer.',
     'The new configuration stays active until the next reboot, which brings back the previous one. Keep it, or reboot.',
   ],
   reverted: () => ['REVERTED: it has its previous configuration again.'],

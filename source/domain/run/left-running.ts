@@ -56,7 +56,7 @@ function untilBoot(name: string, { condition }: NodeState): readonly string[] {
     case 'perhaps installed':
       return [`${name} may boot the new system at its next boot`];
     case 'on trial':
-      return [`${name} has its new configuration on trial, which reverts by itself`];
+      return [`${name} has its new configuration on trial, which reverts automatically`];
     case 'on trial, without an end':
       return [`${name} has its new configuration on trial until its next reboot`];
     case 'staged':

@@ -123,7 +123,7 @@ export function recheck(run: RunState, action: Action, cluster: PlanInput, bootI
   if (action === 'upgrade') return recheckUpgrade(question);
   // An upgrade can only be repaired by a reboot or a rollback.
   if (action === 'reboot' || action === 'rollback') return recheckRestart(question, action);
-  throw new RangeError(`${action} is no part of an upgrade`);
+  throw new RangeError(`${action} is not part of an upgrade`);
 }
 
 function recheckUpgrade(question: RecheckQuestion): Rechecked {

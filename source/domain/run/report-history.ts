@@ -152,7 +152,7 @@ function incidentWords({ event, before, after }: Passage): string | null {
     case 'paused':
       return 'paused by you';
     case 'continued':
-      return 'continued by you';
+      return 'resumed by you';
     case 'resumed':
       return 'resumed by a new talos-tui';
     default:

@@ -56,7 +56,7 @@ function shellLine(words: readonly string[]): string {
 const titles: Readonly<Record<RunReport['outcome'], string>> = {
   complete: 'complete',
   aborted: 'ended early',
-  'not ended': 'not ended',
+  'not ended': 'unfinished',
 };
 
 /** ISO 8601 in readable form: "2026-11-23 04:20:11 UTC". */
@@ -102,7 +102,7 @@ function table(nodes: readonly ReportNode[]): readonly string[] {
       nameOf(node, nodes),
       text(node.address),
       text(node.versionBefore),
-      text(node.versionAfter ?? 'not known'),
+      text(node.versionAfter ?? 'unknown'),
       took,
       node.state === 'skipped' ? `skipped, ${node.condition}` : node.condition,
     ];
@@ -119,9 +119,9 @@ function endWords({ end, exitCode, endedAt }: ReportCommand): string {
   const when = endedAt === null ? '' : `, ${time(endedAt)}`;
   switch (end) {
     case 'exit code':
-      return `ended with exit code ${exitCode}${when}`;
+      return `exited with code ${exitCode}${when}`;
     case 'not known':
-      return `unknown how it ended${when}`;
+      return `unknown how it exited${when}`;
     case 'not ended':
       return 'still running when last seen';
     case 'never started':
@@ -161,7 +161,7 @@ function nodeLines(node: ReportNode, _: number, nodes: readonly ReportNode[]): r
     `### ${nameOf(node, nodes)}`,
     '',
     ...bullets([
-      `${versionsText(node)}; after it: ${text(node.versionAfter ?? 'not known')}`,
+      `${versionsText(node)}; after it: ${text(node.versionAfter ?? 'unknown')}`,
       `Condition: ${node.condition}`,
       ...node.reasons.map(text),
       ...(node.image === null ? [] : [`Image: ${code(node.image)}`]),

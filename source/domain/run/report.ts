@@ -272,7 +272,7 @@ export function wayBackOf({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): re
   const { from, to } = upgradeIn(plan.task) ?? {};
   const isUsed = nodes.some(({ state }) => state === 'done');
   return from && isUsed
-    ? [`If Kubernetes ${to} turns out bad, go back: ${talosTuiLine('upgrade-k8s', '--to', from)}`]
+    ? [`To downgrade from Kubernetes ${to}, run: ${talosTuiLine('upgrade-k8s', '--to', from)}`]
     : [];
 }
 

@@ -40,9 +40,9 @@ export function trialWords(state: RunState, left: number): string {
   const clock = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
   if (own?.condition === 'does not answer') {
     const through = own.seen?.through === undefined ? '' : ` through the endpoint ${own.seen.through}`;
-    return `${name} does not respond${through}. Its previous configuration comes back by itself in ${clock}.`;
+    return `${name} does not respond${through}. Its configuration reverts automatically in ${clock}.`;
   }
-  const unless = task && upgradeIn(task) ? 'unless it runs well' : 'unless you keep it';
+  const unless = task && upgradeIn(task) ? 'unless it is healthy' : 'unless you keep it';
   const end = state.step?.isRevertChosen ? 'as you chose' : unless;
   return `The new configuration of ${name} is on trial. It reverts in ${clock}, ${end}.`;
 }

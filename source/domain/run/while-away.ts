@@ -24,7 +24,7 @@ function stepWords(node: RunNode, before: RunState, now: RunState): readonly str
   const talosctl = `talosctl ${actions[step.action].noun} of ${node.name}`;
   if (now.at !== before.at) {
     const isLeft = now.nodes[before.at]?.isTalosctlLeft === true;
-    return isLeft ? [`${talosctl} hangs and was left running`] : [`${talosctl} has ended`];
+    return isLeft ? [`${talosctl} hangs and was left running`] : [`${talosctl} has exited`];
   }
   return [sameNodeWords(talosctl, step, now)];
 }
@@ -37,8 +37,8 @@ function sameNodeWords(talosctl: string, { ticket }: Step, { step, reasons }: Ru
     return step.isStarted ? `${talosctl} is still running` : `unknown whether ${talosctl} is running`;
   }
   return step.end.kind === 'code'
-    ? `${talosctl} ended with exit code ${step.end.code}`
-    : `unknown how ${talosctl} ended`;
+    ? `${talosctl} exited with code ${step.end.code}`
+    : `unknown how ${talosctl} exited`;
 }
 
 /** What changed on the node in progress. */

@@ -10,10 +10,10 @@ import type { Before, NodeState, Observation, RunNode, RunState, RunTask, StepEn
 export { choiceWords, drainWords, lateEvictions } from './choice-words.ts';
 export { conditionOf } from './condition-words.ts';
 
-/** E.g. "has ended with exit code 143". */
+/** E.g. "has exited with code 143". */
 function stepEndWords(end: StepEnd): string {
   if (end.kind === 'unknown') return 'disappeared';
-  return end.code === 0 ? 'is done' : `ended with exit code ${end.code}`;
+  return end.code === 0 ? 'is done' : `exited with code ${end.code}`;
 }
 
 function workingWords({ node }: Turn, { plan, step, action, pauseWanted }: RunState): string {
@@ -59,7 +59,7 @@ export function phaseWords(state: RunState): string {
         : 'preparing: etcd snapshot';
     case 'checking':
       if (upgradeIn(turn.task)) return `checking ${turn.node.name}: ${stepName(turn.task, state.plan)}`;
-      if (state.action === 'keep') return `comparing ${turn.node.name} with before its trial`;
+      if (state.action === 'keep') return `comparing ${turn.node.name} with its state before the trial`;
       return `checking ${turn.node.name} before its ${nounFor(state.action, state.plan)}`;
     case 'confirming':
       return 'waiting for confirmation';
@@ -146,7 +146,7 @@ function doneWords(
   task: RunTask,
 ): string {
   const left = isTalosctlLeft ? '; its talosctl was left running' : '';
-  if (staysAway(task)) return `${condition}, and away${left}`;
+  if (staysAway(task)) return `${condition}, now offline${left}`;
   return `${verifiedWords(node, seen, before)}${left}`;
 }
 

@@ -134,7 +134,7 @@ function newImage(old: string, part: KubernetesPart, to: string): string | Refus
   const reference = parseImage(old);
   const [, version = '', variant = ''] = versionedTag.exec(reference?.tag ?? '') ?? [];
   if (!reference || !isVersion(version) || reference.digest !== null) {
-    const what = reference?.digest ? 'names a digest' : 'has no version as its tag';
+    const what = reference?.digest ? 'is pinned to a digest' : 'has no version as its tag';
     return { reason: `the image of ${part} ${what}: ${old}`, remedy: 'change that image by hand first' };
   }
   return whyNotFrom(version, part, to) ?? formatImage({ ...reference, tag: `${to}${variant}` });
@@ -199,7 +199,7 @@ export function manifestsAfter(documents: Documents, to: string): Manifests {
   for (const [flag, place] of Object.entries(flags)) {
     const image = imageAt(documents, place);
     const reference = image === null ? null : parseImage(image);
-    if (reference?.digest) return { problem: `talosctl would replace ${image}, which names a digest` };
+    if (reference?.digest) return { problem: `talosctl would replace ${image}, which is pinned to a digest` };
     const name = reference && formatImage({ ...reference, tag: null });
     if (name !== null && name !== place.standard) command.push(flag, name);
   }
@@ -292,9 +292,9 @@ const remedies: readonly (readonly [RegExp, string])[] = [
     /too old to be used with Talos/,
     'Talos is ahead of Kubernetes here. Go back to the previous Talos (talosctl rollback), and upgrade Kubernetes first',
   ],
-  [/: not found$/, 'Check that this version exists; its images may come hours after its release'],
+  [/: not found$/, 'Check that this version exists; its images may be published hours after its release'],
   [/unsupported upgrade path/, 'This talosctl is too old for this version. Install a newer one'],
-  [/for unexpected object/, 'This is a fault of early releases of talosctl 1.13. Install its newest patch'],
+  [/for unexpected object/, 'This is a bug in early releases of talosctl 1.13. Install its newest patch'],
   [
     /conflict with "/,
     'Somebody else has changed these fields in Kubernetes. Undo that change, or remove the object from the manifests',
@@ -305,7 +305,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /field is immutable/,
-    'Kubernetes cannot change this field. Delete the object with kubectl: talosctl then creates it anew',
+    'Kubernetes cannot change this field. Delete the object with kubectl: talosctl then recreates it',
   ],
 ];
 

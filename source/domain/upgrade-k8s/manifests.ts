@@ -99,7 +99,7 @@ function whyNotNow({ controlPlanes, unread }: ManifestsInput): string | null {
     controlPlanes.filter(({ pending }) => pending === kind).map(({ name }) => name),
   );
   const reasons = [
-    ...(trial?.length ? [`the configuration on trial on ${listed(trial)} would stay for good`] : []),
+    ...(trial?.length ? [`the configuration on trial on ${listed(trial)} would become permanent`] : []),
     ...(staged?.length ? [`the configuration staged on ${listed(staged)} would be lost`] : []),
     ...(unread.length > 0
       ? [`unknown whether a configuration is staged or on trial on ${listed(unread)}`]

@@ -108,7 +108,7 @@ export function steadyWait(
   if (steadyMs >= seconds * 1000) return [];
   const wait = `must stay ready for ${seconds} s without a restart`;
   if (isUnasked) return [`its API server cannot be checked from here, so its pods ${wait}`];
-  return [server ? `its API server serves, and its pods ${wait}` : `the node and its pods ${wait}`];
+  return [server ? `its API server is serving, and its pods ${wait}` : `the node and its pods ${wait}`];
 }
 
 /** For a plan, about the API servers that only their pods speak for. */

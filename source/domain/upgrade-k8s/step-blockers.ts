@@ -60,7 +60,7 @@ export function whyNoRestart(
 ): string | null {
   const down = part === 'kube-controller-manager' ? [] : othersDown(all, node);
   if (down.length === 0) return null;
-  return `this step restarts the API server of ${node.name} while that of ${listed(down)} does not serve: wait, or skip to the step that repairs it and run this again afterwards`;
+  return `this step restarts the API server of ${node.name} while the one on ${listed(down)} is not serving: wait, or skip to the step that repairs it and run this again afterwards`;
 }
 
 /** Control planes whose API server is down, and gets another image in this upgrade. */
@@ -73,7 +73,7 @@ function ailmentsOn({ to, part }: KubernetesUpgrade, plane: ControlPlaneNow): re
   const unready = unreadyOf(pods, to);
   const isOld = part !== 'kube-apiserver' && !hasServer(plane, to);
   return [
-    ...(server.kind === 'down' ? [`the API server of ${name} does not serve: ${server.why}`] : []),
+    ...(server.kind === 'down' ? [`the API server of ${name} is not serving: ${server.why}`] : []),
     ...(unready.length === 0 ? [] : [`not ready on ${name}: ${listed(unready)}`]),
     ...(isOld ? [`the API server of ${name} does not run ${to}, and ${part} must not be newer`] : []),
   ];

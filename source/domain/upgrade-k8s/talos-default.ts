@@ -76,7 +76,7 @@ function judged(
     ];
   const distance = minorDistance(from, to);
   const change = `changes Kubernetes from ${from} to ${to}`;
-  if (distance === 0) return ['patch', `may bring another patch of Kubernetes ${to}`];
+  if (distance === 0) return ['patch', `may change the patch version of Kubernetes ${to}`];
   if (distance < 0) return ['back', `${change}, and Kubernetes does not support downgrades`];
   if (distance > 1) return ['skips', `${change}, and Kubernetes cannot skip a minor version`];
   if (skew !== null) return ['skew', `${change}, and ${skew}`];

@@ -133,7 +133,11 @@ export function checkVersions(question: VersionQuestion): VersionAnswer {
     };
   }
   return question.isWanted
-    ? { notes: [`changes Kubernetes (${all}); only talos-tui upgrade-k8s checks that each component serves`] }
+    ? {
+        notes: [
+          `changes Kubernetes (${all}); only talos-tui upgrade-k8s checks that each component is healthy`,
+        ],
+      }
     : {
         problem: `this would change Kubernetes (${all})`,
         remedy: `put the running version into the folder, or run ${talosTuiLine('upgrade-k8s')}`,

@@ -23,7 +23,7 @@ interface Given {
   readonly running: RunningImage;
 }
 
-const leaveOut = 'leave --image out, so that the image follows from what the node runs';
+const leaveOut = 'omit --image to derive the image from what the node runs';
 
 /** @param key - null if the image cannot work in any case */
 function refusal(reason: string, remedy: string, key: string | null): ImageRefusal {
@@ -117,7 +117,7 @@ function nameRefusal({ reference, installer, version, running }: Given): ImageRe
     const platform = running.platform ?? 'metal';
     const instead = `factory.talos.dev/${platform}-installer/${emptySchematic}:${version}`;
     const remedy = running.schematic === null ? `use ${instead}, or ${leaveOut}` : leaveOut;
-    return refusal('ghcr.io/siderolabs/installer ends with 1.13', remedy, null);
+    return refusal('ghcr.io/siderolabs/installer is not published after 1.13', remedy, null);
   }
   if (installer.platform !== null && isFrom('1.10', version) === false) {
     const name = `installer${installer.secureBoot ? '-secureboot' : ''}`;

@@ -62,7 +62,7 @@ function makeStock(running: RunningImage, version: string): Made {
     return { ...stockImage(running, version), how: 'stock', schematicAfter: null };
   }
   const why = isGone(version)
-    ? 'the stock image ghcr.io/siderolabs/installer ends with 1.13'
+    ? 'the stock image ghcr.io/siderolabs/installer is not published after 1.13'
     : `the stock image would change the platform from ${platform} to metal`;
   const { configured } = running;
   const mirror =

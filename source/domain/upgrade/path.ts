@@ -42,7 +42,7 @@ function stationsBetween(from: string, target: string, table: ReleaseTable): Sta
     const minor = minorAfter(source, count) ?? source;
     const station = latestStable(table, minor);
     if (station === null) {
-      const gap = blocked(`no release of Talos ${minor}, a step in between, is known`, extendTable(minor));
+      const gap = blocked(`no release of Talos ${minor}, an intermediate step, is known`, extendTable(minor));
       return { versions, problems: [...problems, gap], reachesTarget: false };
     }
     versions.push(station);

@@ -136,8 +136,7 @@ export function createJudge({ talosctlFor, run, signal, isQuick }: JudgeTools): 
       return { blamed: await firstRefused(moved, isRefused), reason };
     }
     // What was refused before proves nothing: one mistake can hide all others.
-    if (isUnknown(before))
-      return { unchecked: `it has values that only another program knows: ${reasons[0]}` };
+    if (isUnknown(before)) return { unchecked: `it has values that another program fills in: ${reasons[0]}` };
     const reason = `talosctl refuses the configuration of ${machine.name} even before the conversion: ${reasons[0]}`;
     return isWritten ? { blamed: moved, reason, refused: reasons[0] } : { unchecked: reason };
   }

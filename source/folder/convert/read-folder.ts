@@ -63,7 +63,7 @@ const isAlone = (nodes: ReadOptions['nodes']): nodes is { readonly version: stri
 function whyNotWritten({ documents }: GoodFile, text: string | null): string | null {
   if (hasSignature(documents)) return 'the file is encrypted with SOPS';
   if (text === null) return 'the file is not written in UTF-8';
-  return /\r(?!\n)/.test(text) ? 'the file has the line ends of old Macs' : whyFixed(text);
+  return /\r(?!\n)/.test(text) ? 'the file has classic Mac (CR) line endings' : whyFixed(text);
 }
 
 /** A file that may be written, unless something in it forbids that. */

@@ -188,7 +188,7 @@ async function whyIdle(job: RenderJob, options: FormOptions): Promise<Idle | nul
   if (refusal) return { missing: missingBy(refusal), notes: [refusal] };
   if (!options.isInstalled(name)) {
     const next =
-      'Install it, or name another command that prints the configuration of a node: configCommand in config.json.';
+      'Install it, or set another command that prints the configuration of a node: configCommand in config.json.';
     return idle(form, 'is not installed here', next);
   }
   if (!(await options.isTrusted(folder, command))) {
@@ -207,7 +207,10 @@ async function whyIdle(job: RenderJob, options: FormOptions): Promise<Idle | nul
 function whyNotMade({ program }: FolderForm, [mistake]: Outputs['mistakes']): MissingPart {
   const [name = ''] = program.command;
   if (mistake) return missingBy(mistake);
-  return { reason: `${name} makes no configuration for it`, next: `Run ${name} in the folder to see why.` };
+  return {
+    reason: `${name} generates no configuration for it`,
+    next: `Run ${name} in the folder to see why.`,
+  };
 }
 
 /** Encrypted values, which are not compared. */

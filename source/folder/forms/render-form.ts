@@ -165,7 +165,7 @@ function read(name: string, text: string): Outputs {
   if ('documents' in found) return { outputs: [{ name, documents: found.documents }], mistakes: [] };
   return {
     outputs: [],
-    mistakes: [{ file: name, line: null, reason: `the configuration made for it: ${found.reason}` }],
+    mistakes: [{ file: name, line: null, reason: `the configuration generated for it: ${found.reason}` }],
   };
 }
 
@@ -194,7 +194,7 @@ async function check(
     const node = job.form.nodes.find((one) => one.name === name);
     mistakes.push({
       ...(node?.place ?? { file: name, line: null }),
-      reason: `Talos refuses the configuration made for ${name}: ${why}`,
+      reason: `Talos refuses the configuration generated for ${name}: ${why}`,
       next: `Correct the patches of ${name}: ${job.form.program.command[0]} does not check them.`,
     });
   }

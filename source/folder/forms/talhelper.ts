@@ -177,7 +177,7 @@ function notesOn(files: FormFiles, main: MainFile, nodes: readonly FormNode[]): 
 const refusal: FolderNote = {
   file: 'talsecret.sops.yaml',
   line: null,
-  reason: 'missing: talhelper would make new secrets for the whole cluster, so it is not run',
+  reason: 'missing: talhelper would generate new secrets for the whole cluster, so it is not run',
   next: 'Put the file back, e.g. from a backup or the history of the repository.',
 };
 

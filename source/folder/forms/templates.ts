@@ -138,7 +138,7 @@ function programOf(files: FormFiles, nodes: readonly FormNode[]): FormProgram {
     file: nodes[0]?.place.file ?? '',
     line: null,
     reason: 'no recipe here renders the templates, so only the values that are written in them are compared',
-    next: 'Name a command that prints the configuration of a node: configCommand in config.json.',
+    next: 'Set a command that prints the configuration of a node: configCommand in config.json.',
   };
   return { command: [], refusal };
 }

@@ -116,7 +116,7 @@ const copies = (nodes: readonly FormNode[]): readonly FolderNote[] =>
       next: 'Delete it, or move it out of the folder.',
     }));
 
-/** It would make new secrets, and perhaps store them in clear text. */
+/** It would generate new secrets, and perhaps store them in clear text. */
 function refusalOf(files: FormFiles, main: MainFile): FolderNote | null {
   const file = (main.text('secretsPath') ?? 'secrets.yaml').replace(/^\.\//, '');
   const isElsewhere = /^(?:\/|\.\.)/.test(file) || main.text('secretsProvider') !== null;
@@ -124,7 +124,7 @@ function refusalOf(files: FormFiles, main: MainFile): FolderNote | null {
   return {
     file,
     line: null,
-    reason: 'missing: topf would make new secrets for the whole cluster, so it is not run',
+    reason: 'missing: topf would generate new secrets for the whole cluster, so it is not run',
     next: 'Put the file back, e.g. from a backup or the history of the repository.',
   };
 }

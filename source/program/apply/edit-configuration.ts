@@ -33,7 +33,7 @@ const ended = (sentence: string): EditResult => ({ kind: 'ended', sentence });
 
 const pendingReasons = {
   staged: 'a configuration is staged for the next reboot: reboot the node first',
-  trial: 'a configuration is on trial: wait until it reverts, or apply it for good',
+  trial: 'a configuration is on trial: wait until it reverts, or apply it permanently',
 } as const;
 
 /** Where the edited configuration of a node is kept. */
@@ -142,7 +142,7 @@ export function createConfigurationEditor({ engine, found, run, now }: EditorOpt
 
   return {
     async edit(...wanted) {
-      if (isBusy) return ended('a configuration is being edited already');
+      if (isBusy) return ended('a configuration is already being edited');
       isBusy = true;
       try {
         return await edit(...wanted);

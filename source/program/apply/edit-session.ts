@@ -124,7 +124,11 @@ async function firstTurn({ file, start, now, homeDirectory }: EditSession): Prom
   const before = await readEdit(file);
   if (before === null) return { edit: fresh, mistakes: [], notes: [] };
   if ('text' in before && before.base === base) {
-    return { edit: before, mistakes: [], notes: ['This is your unfinished edit. An empty file drops it.'] };
+    return {
+      edit: before,
+      mistakes: [],
+      notes: ['This is your unfinished edit. Save an empty file to discard it.'],
+    };
   }
   const aside = shownPath(await setAside(file, now()), homeDirectory);
   const notes = ['The configuration has changed since your last edit, which is kept in', `  ${aside}`];

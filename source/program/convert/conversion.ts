@@ -150,7 +150,7 @@ export function openConversions(
       store.setState({ oldForm: null });
       void read();
       const files = counted(changedIn(opened.shown).length, 'file');
-      return `${files} written; apply to one node first (${userKey('apply', 'A')}), and reboot that`;
+      return `${files} written; apply to one node first (${userKey('apply', 'A')}), then reboot it`;
     },
   };
 }

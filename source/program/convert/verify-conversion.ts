@@ -36,12 +36,12 @@ function judge(name: string, before: DerivedRecord, now: DerivedReading, boot: s
     now.configuration === before.configuration
       ? `still has its configuration of ${since}: ${talosTuiLine('apply', name)}`
       : boot === before.boot || isNewer
-        ? `not rebooted with its new configuration, and only that proves it: ${talosTuiLine('reboot', name)}`
+        ? `not rebooted with its new configuration yet, so it cannot be verified: ${talosTuiLine('reboot', name)}`
         : null;
   const changes = changesOf(before.derived, now.derived);
   const isProof = next === null;
   if (changes.length === 0) {
-    const words = 'rebooted with its new configuration, and makes the same of it as before';
+    const words = 'rebooted with its new configuration, and behaves as before';
     return isProof
       ? { lines: [`${name}: ${words}`], exitCode: exitCodes.healthy, isProof }
       : notProven(`${name}: ${next}`);

@@ -102,7 +102,7 @@ export function driftSource(reader: DriftReader, open: () => Promise<OpenFolder>
     const isForAll = addresses.length > 1 && addresses.length === Object.keys(nodes).length;
     const file = comparison?.kind === 'compared' ? comparison.file : '';
     const home = (await open()).written()?.home(isForAll ? null : address, file);
-    if (!home) return { why: 'only the program of the folder knows where it belongs' };
+    if (!home) return { why: 'only the tool that generates the folder knows where it belongs' };
     const others = isForAll ? 0 : addresses.length - 1;
     return { text: home.write(patch.text), file: home.file, where: home.where, others };
   }

@@ -98,7 +98,7 @@ export function runningCluster(
     async ask(signal) {
       const forbidden = whyForbidden(state);
       if (forbidden !== null) return { why: forbidden };
-      let last: NodeAnswer | { readonly why: string } = { why: 'no node answers' };
+      let last: NodeAnswer | { readonly why: string } = { why: 'no node responds' };
       for (const node of [...(first ?? []), ...(others ?? [])].slice(0, tries)) {
         last = await askOne(node, signal);
         if ('documents' in last) return last;

@@ -53,14 +53,14 @@ async function secretsOf(
   throw new AppError(
     'configuration',
     `no secrets of a cluster were found in ${folder ?? `${workingDirectory} and the directories above it`}`,
-    'Name the file: --from secrets.yaml, or the complete configuration of a control plane.',
+    'Set the file with --from secrets.yaml, or the complete configuration of a control plane.',
   );
 }
 
 const readOnly = (why: string): AppError =>
   new AppError(
     'configuration',
-    `no talosconfig was made, because ${why}`,
+    `no talosconfig was created, because ${why}`,
     'Run it again without that setting.',
   );
 

@@ -41,7 +41,7 @@ async function textOf(response: http.IncomingMessage): Promise<string> {
   let size = 0;
   for await (const piece of response as AsyncIterable<Buffer>) {
     size += piece.length;
-    if (size > mostBytes) throw new Unusable('the answer is too long');
+    if (size > mostBytes) throw new Unusable('the response is too long');
     pieces.push(piece);
   }
   return Buffer.concat(pieces).toString();

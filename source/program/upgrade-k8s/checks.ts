@@ -44,11 +44,11 @@ async function inCluster(
       lostResources(...minors),
       limits,
     );
-    const reason = `Kubernetes ${minors[1]} no longer has what something in the cluster asks for: ${listed(requested)}`;
+    const reason = `Kubernetes ${minors[1]} removes APIs that clients still use: ${listed(requested)}`;
     return [
       ...(requested.length === 0
         ? []
-        : [finding('warning', reason, 'update the programs and manifests that use it')]),
+        : [finding('warning', reason, 'update the programs and manifests that use them')]),
       ...lost.map((what) =>
         finding('warning', `Kubernetes ${minors[1]} drops ${what}`, 'save what you still need'),
       ),
@@ -116,7 +116,7 @@ async function ofControlPlanes(
     ...down.map(({ name }) =>
       finding(
         'warning',
-        `the API server of ${name} does not serve, and no other is restarted until it does`,
+        `the API server of ${name} is not serving, and no other is restarted until it does`,
         remedy,
       ),
     ),

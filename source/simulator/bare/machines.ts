@@ -8,7 +8,7 @@ export interface BareMachine {
   readonly name: string;
   readonly node: SimulatedNode;
   /**
-   * `waiting`: booted from the ISO, without a configuration; `halted`: the same, but Talos is on its disk already, and
+   * `waiting`: booted from the ISO, without a configuration; `halted`: the same, but Talos is already on its disk, and
    * the ISO installs nothing then; `member`: of another cluster; `other`: no Talos.
    */
   readonly kind: 'waiting' | 'halted' | 'member' | 'other';

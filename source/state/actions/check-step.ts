@@ -106,7 +106,7 @@ async function againstRemoving(
     }),
   );
   const name = member.hostname || memberId;
-  return answers.flat().map((host) => `${name} answers at ${host}, so it is alive; reset its node instead`);
+  return answers.flat().map((host) => `${name} responds at ${host}, so it is alive; reset its node instead`);
 }
 
 type Findings = Pick<ActionStep, 'blocked' | 'warnings'>;

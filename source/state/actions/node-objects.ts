@@ -126,7 +126,7 @@ function leftWords(left: Left, released: readonly ReleasedPod[] = []): string {
     left.map(({ pod }) => pod),
     mostNamed,
   );
-  const why = refused ? `; ${refused.pod} may not go: ${refused.refusal}` : '';
+  const why = refused ? `; ${refused.pod} cannot be evicted: ${refused.refusal}` : '';
   const wait = awaited ? `; waiting for ${awaited.operator} to allow the eviction of ${awaited.pod}` : '';
   return `${counted(left.length, 'pod')} left: ${names}${why || wait}`;
 }

@@ -47,7 +47,7 @@ export const notReady = (reason: string, remedy: string | null = null): NotReady
 /** From a folder that was read only in part, nobody knows what the node should get. */
 const inPart = ({ reason, next }: MissingPart): NotReady => ({
   kind: 'blocked',
-  reason: `only a part of the folder could be read, so nothing is applied: ${reason}`,
+  reason: `only part of the folder could be read, so nothing is applied: ${reason}`,
   remedy: asRemedy(next),
   isUnread: true,
 });
@@ -61,7 +61,7 @@ function whyNoFolder(reading: Exclude<MatchedFolder, { readonly kind: 'matched' 
     case 'none':
       return notReady(
         'there is no folder of configurations',
-        'name one: --folder DIR, or configDirectory in config.json',
+        'set one with --folder DIR, or configDirectory in config.json',
       );
     case 'failed':
       return notReady(reading.error.message, reading.error.hint && asRemedy(reading.error.hint));
@@ -98,7 +98,7 @@ function entryFor(
   if (entry?.problem !== undefined) return notReady(entry.problem);
   if (entry) return entry;
   const files = ambiguous[address];
-  if (files) return notReady(`several files are for it: ${files.join(', ')}`);
+  if (files) return notReady(`several files match it: ${files.join(', ')}`);
   return { kind: 'left out', reason: 'no file in the folder' };
 }
 

@@ -171,7 +171,7 @@ function whyNot(documents: Documents, kept: Documents, talosVersion: string | nu
   if (standIn !== undefined) {
     return {
       reason: `${standIn} is a placeholder, not a value`,
-      remedy: 'have the folder say the value itself',
+      remedy: 'put the real value in the folder',
     };
   }
   const added = documents.filter(({ kind }) => kind !== 'v1alpha1' && !kept.some((one) => one.kind === kind));

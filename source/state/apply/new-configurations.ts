@@ -66,7 +66,7 @@ interface Source {
 const otherForm =
   'if only the node has the old form of a setting, remove that: --remove, or "only on the node"';
 
-const newForm = 'bring the folder to the form of the node: talos-tui convert';
+const newForm = 'convert the folder to the node’s form: talos-tui convert';
 
 /** What to do about a configuration that Talos refuses. @param stays - the places that only the node has */
 export function remedyFor(refused: string, stays: readonly string[]): string | null {
@@ -223,7 +223,7 @@ export function createNewConfigurations(options: NewConfigurationsOptions): NewC
     async takeActive(address, replacement, signal) {
       texts.delete(address);
       const there = (await readKept(options, [address], signal)).get(address);
-      if (!there || 'kind' in there) return there && 'reason' in there ? there.reason : 'no answer';
+      if (!there || 'kind' in there) return there && 'reason' in there ? there.reason : 'no response';
       const text = there.active?.text;
       if (text === undefined || digestsOf(there, replacement).active !== replacement.to)
         return 'the new configuration is not active';

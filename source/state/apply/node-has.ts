@@ -27,7 +27,7 @@ export async function readKept(
     const kept = there?.disk?.text ?? there?.active?.text;
     if (there && kept !== undefined) return [address, { ...there, kept }];
     const failure = reading.errors.get(address) ?? reading.endpointFailure;
-    const reason = `its configuration cannot be read: ${failure?.message ?? 'no answer'}`;
+    const reason = `its configuration cannot be read: ${failure?.message ?? 'no response'}`;
     return [address, { kind: 'blocked', reason, remedy: failure?.hint ?? null, isUnread: true }];
   });
   return new Map(found);

@@ -77,7 +77,7 @@ export function createRenewal(options: RenewalOptions): Renewal {
       );
       if (values.has(node)) return readFile(file, 'utf8');
       const failure = errors.get(node) ?? endpointFailure;
-      throw new AppError(failure?.kind ?? 'other', failure?.message ?? 'no answer', failure?.hint ?? null);
+      throw new AppError(failure?.kind ?? 'other', failure?.message ?? 'no response', failure?.hint ?? null);
     });
 
   function failureOf(error: unknown): RenewalState {

@@ -170,7 +170,7 @@ export function createDeployment(tools: DeployTools, unfinished: DeployRecord | 
     const { address, hostname } = machine;
     const words = ['talosctl', 'apply-config', '--insecure', '-n', address, '-f', `${hostname}.yaml`];
     if ((await maintenance.look(address, signal)) !== 'answers') {
-      const message = `${hostname} no longer waits for a configuration`;
+      const message = `${hostname} is no longer waiting for a configuration`;
       return { kind: 'other', message, hint: 'Nothing was sent. Its row shows its new state.' };
     }
     const use = async (file: string): Promise<Failure | null> => {

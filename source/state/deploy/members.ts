@@ -101,7 +101,7 @@ export function createMembers(client: Pick<Client, 'readFact' | 'act'>): Members
       const name = values.get(address);
       // Its own name may be another than here: that of its file, if a program makes its configuration.
       if (name && others.some((one) => isAlike(name, one))) {
-        const message = `${address} now leads to ${name}`;
+        const message = `${address} now points to ${name}`;
         const hint = 'Nothing was changed. Give each machine a fixed address.';
         return { kind: 'refused', failure: { kind: 'other', message, hint } };
       }

@@ -62,7 +62,7 @@ export async function registerSchematic(factory: string, text: string, id: strin
   } catch (error) {
     if (error instanceof AppError) throw error;
     const { code } = ((error as Error).cause ?? {}) as { readonly code?: unknown };
-    throw refused(typeof code === 'string' ? code : 'no valid answer');
+    throw refused(typeof code === 'string' ? code : 'no valid response');
   }
   if ((answer as { readonly id?: unknown } | null)?.id !== id) throw refused('it returned another ID');
 }

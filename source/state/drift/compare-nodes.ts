@@ -78,7 +78,7 @@ function viewOf({ entries, ...read }: ReadFolder, none: readonly string[], befor
 }
 
 const inClear =
-  'Set the key or variable that it needs, or name a command that prints the real value: configCommand in config.json.';
+  'Set the key or variable that it needs, or set a command that prints the real value: configCommand in config.json.';
 
 /** What the node would have: where the folder says nothing, its own. */
 function documentsFor(
@@ -196,7 +196,7 @@ export async function compareNodes(
       if (signal.aborted) return;
       const [entry, there] = [entries[node.address], reading.values.get(node.address)];
       const reason =
-        reading.errors.get(node.address)?.message ?? reading.endpointFailure?.message ?? 'no answer';
+        reading.errors.get(node.address)?.message ?? reading.endpointFailure?.message ?? 'no response';
       if (entry) put({ [node.address]: there ? compare(node, entry, there) : { kind: 'unread', reason } });
       // Keys are read between two nodes.
       await new Promise((resolve) => setImmediate(resolve));

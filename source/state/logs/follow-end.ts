@@ -34,7 +34,7 @@ function troubleOf(
   if (failure.kind === 'permission') {
     const what = kind === 'events' ? 'receive events' : 'read logs';
     return {
-      error: `the role of this talosconfig may not ${what} (${failure.message})`,
+      error: `the role of this talosconfig is not allowed to ${what} (${failure.message})`,
       slow: true,
     };
   }

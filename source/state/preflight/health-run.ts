@@ -127,7 +127,7 @@ export async function runHealth(options: HealthRunOptions): Promise<Result<Healt
   const steps = progress.steps();
   if (enough.signal.aborted) return { value: { steps, isOver: true, problem: null } };
   if (!late.signal.aborted) return concludeHealth(steps, end);
-  const problem = `no answer within ${timeLimitMs / 1000} s`;
+  const problem = `no response within ${timeLimitMs / 1000} s`;
   if (steps.length === 0) return { error: { kind: 'timeout', message: problem, hint: null } };
   return { value: { steps, isOver: true, problem } };
 }

@@ -34,7 +34,7 @@ export async function chooseSnapshot(
   const chosen = chooseBackup(own, unknown, now);
   if (chosen) return { ...chosen, why: sanitizeLine(chosen.why) };
   const others = files.some((file) => file.startsWith('etcd-'))
-    ? ', only files of another cluster, of an earlier CA or with other names'
+    ? ', only files from another cluster, from an earlier CA or with other names'
     : '';
   return { problem: `${folder} has no snapshot of this cluster${others}; name the file itself` };
 }

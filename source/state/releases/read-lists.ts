@@ -18,7 +18,7 @@ async function readJsonAt(download: Download, url: string): Promise<{ readonly v
   try {
     return { value: JSON.parse(answer.text) };
   } catch {
-    return { problem: 'the answer is not valid JSON' };
+    return { problem: 'the response is not valid JSON' };
   }
 }
 
@@ -37,12 +37,12 @@ export async function readTalosList(download: Download, factory: string): Promis
   ]);
   if ('problem' in good) return good;
   const offered = stableVersionsIn(good.value);
-  if (offered.length === 0) return { problem: 'the answer is not a list of Talos versions' };
+  if (offered.length === 0) return { problem: 'the response is not a list of Talos versions' };
   const withdrawn = 'problem' in broken ? null : withdrawnIn(broken.value, offered);
   return { latest: latestOf(offered), withdrawn };
 }
 
-const notAVersion = { problem: 'the answer is not the expected Kubernetes version' };
+const notAVersion = { problem: 'the response is not the expected Kubernetes version' };
 
 /**
  * The latest patch of each minor that still gets patches, or nothing: half a list would look complete.

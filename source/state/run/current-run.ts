@@ -31,7 +31,7 @@ function leftStep(stateFolder: string, clusterId: string, steps: Steps): string 
     const which = child === null ? '' : ` (pid ${child.pid} on ${child.host})`;
     const name = turnOf(state)?.node.name ?? step.command.node;
     return sanitizeLine(
-      `talosctl ${step.action} of ${name}${which}, from the previous run, is still running: wait until it ends, or end it; if it is surely gone, remove ${folder}`,
+      `talosctl ${step.action} of ${name}${which}, from the previous run, is still running: wait until it exits, or kill it; if you are sure that it is gone, remove ${folder}`,
     );
   }
   return null;
@@ -101,7 +101,7 @@ export function lookAtRun(place: RunPlace, clusterId: string): void {
         place,
         clusterId,
         found.file,
-        `${lock.words}; you can watch it here, and continue it if that one ends`,
+        `${lock.words}; you can watch it here, and continue it if that one exits`,
       );
   } catch (error) {
     hold({ kind: 'broken', words: errorWords(error) });

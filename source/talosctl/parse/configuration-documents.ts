@@ -77,7 +77,7 @@ export function readDocuments(text: string): ReadDocuments {
     try {
       value = one.toJS({ maxAliasCount: 100 });
     } catch {
-      return { reason: 'aliases that repeat themselves', line };
+      return { reason: 'recursive aliases', line };
     }
     if (value === null) continue;
     if (!isFields(value)) return { reason: 'a document without fields', line };

@@ -134,7 +134,7 @@ const sections: readonly FieldPath[] = [
 
 /** Why the lines of a file cannot be moved; null if they can. */
 export function whyFixed(text: string): string | null {
-  if (text.includes('\r\n') && /(?<!\r)\n/.test(text)) return 'the file has two kinds of line ends';
+  if (text.includes('\r\n') && /(?<!\r)\n/.test(text)) return 'the file has mixed line endings';
   const main = [...YAML.parseAllDocuments(text, asWritten)].filter(isMain);
   if (main.length > 1) return 'the file has two main documents';
   const [contents] = main.map((one) => one.contents);

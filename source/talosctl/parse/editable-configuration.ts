@@ -134,7 +134,7 @@ export function editable(whole: string): EditableConfiguration | ConfigurationMi
       hideIn(document, shown, kind === null ? [] : [kind, nameIn(shown) ?? ''].filter(Boolean), collector);
     }
   } catch {
-    return { reason: 'aliases that repeat themselves', line: null };
+    return { reason: 'recursive aliases', line: null };
   }
   const { secrets, edits, placeholderFor } = collector;
   const comments = secretComments(text, [...secrets.values()]).map(({ start, end }) => {

@@ -36,7 +36,7 @@ export function clientHandlers(told: ToldOutput): Handlers<ClientKind> {
         told.steps.finish('install', at);
         told.steps.begin(told.command.isDrained ? 'drain' : 'reboot', at);
       } else {
-        const words = told.steps.wordsOf('install') ?? `the installer ended with ${code}`;
+        const words = told.steps.wordsOf('install') ?? `the installer exited with code ${code}`;
         told.problems.add('install', words, true);
         told.steps.fail('install', at);
       }

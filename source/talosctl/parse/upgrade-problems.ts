@@ -93,7 +93,7 @@ const isInterrupted = ({ kind, text }: Told): boolean =>
 
 function messageOf(told: Told): string {
   const { kind, text } = told;
-  if (isInterrupted(told)) return 'it was ended while it drained the node';
+  if (isInterrupted(told)) return 'it was killed while draining the node';
   const installer = failedInstaller.exec(text)?.[1];
   if (installer !== undefined) return `the installer failed: ${installer}`.slice(0, longestMessage);
   const message = kind === 'image' ? imageMessage(text) : unwrapped(text);

@@ -88,7 +88,7 @@ function clusterRows({ choices, releases, problems, machines }: ChoicesInput): r
             value: isVirtual
               ? 'yes, the control planes share this address'
               : 'no, a load balancer has this address',
-            help: `A virtual IP works if all control planes are in one network. It responds once the cluster runs. Until then, nobody may use it: ${userKey('continue', 'c')} checks whether a machine responds there, but does not notice one that is off. Keep it out of the range of your DHCP server.`,
+            help: `A virtual IP works if all control planes are in one network. It responds once the cluster is running. Until then, it must be unused: ${userKey('continue', 'c')} checks whether a machine responds there, but does not notice one that is off. Keep it out of the range of your DHCP server.`,
             problem: null,
             next: () => change({ isVirtual: !isVirtual }),
           },
@@ -98,7 +98,7 @@ function clusterRows({ choices, releases, problems, machines }: ChoicesInput): r
       key: 'talos',
       label: 'Talos',
       value: talos,
-      help: 'The version to install. Its minor version is that of the image that the machines were booted from.',
+      help: 'The version to install. Its minor version matches the image that the machines were booted from.',
       problem: problem('talos'),
       typed: {
         text: talos,
@@ -227,7 +227,7 @@ function headLines({ choices, problems, skipped }: ChoicesInput, columns: number
     ...(problems.length === 0
       ? hanging(
           ' ',
-          `Nothing has to be changed: press ${userKey('continue', 'c')} to continue.${tolerance}`,
+          `No changes are needed: press ${userKey('continue', 'c')} to continue.${tolerance}`,
           columns,
           'dim',
         )

@@ -206,15 +206,15 @@ export function machineAt(screen: Screen): DeployedMachine | undefined {
 
 export function whyNoExclusion(screen: Screen): string | null {
   const machine = machineAt(screen);
-  if (!machine || machine.isLeftOut) return 'this machine is left out already';
-  return machine.isReady ? 'this machine runs already' : null;
+  if (!machine || machine.isLeftOut) return 'this machine is already excluded';
+  return machine.isReady ? 'this machine is already running' : null;
 }
 
 export function whyNoRetry(screen: Screen): string | null {
   const machine = machineAt(screen);
   return machine?.isLeftOut || machine?.situation === 'returned'
     ? null
-    : 'only for a machine that was left out, or came back without a configuration';
+    : 'only for a machine that was excluded, or came back without a configuration';
 }
 
 /** From details to the list, otherwise to the page before. */

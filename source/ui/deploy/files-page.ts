@@ -35,7 +35,7 @@ const standing = (file: DeployFile): readonly [string, Tone] => {
 
 /** What happens beside the files. */
 function otherWords({ factory, isPractice }: DeploySource, { cluster }: DeployChoices): string {
-  const images = isPractice ? '' : `${factory} is asked to make the images. `;
+  const images = isPractice ? '' : `${factory} will build the images. `;
   return cluster.joins
     ? `${images}Your talosconfig stays as it is.`
     : `${images}Your talosconfig gets the context ${cluster.name}, which becomes the current one.`;
@@ -46,7 +46,7 @@ function content(screen: Screen, columns: number): PageContent {
   const { choices } = screen.view.getState().deploy;
   const head = newsLines(source.store.getState(), columns);
   if (!choices || choices.cluster.isPrepared) {
-    const words = `The configurations are those of ${source.folder}. Nothing is written there. Press ${userKey('write', 'w')} to continue.`;
+    const words = `The configurations come from ${source.folder}. Nothing is written there. Press ${userKey('write', 'w')} to continue.`;
     return { head, rows: [], keys: [], title: 'files', details: hanging(' ', words, columns) };
   }
   const files = source.store.getState().files ?? [];

@@ -74,7 +74,7 @@ function imageWords(machine: BareMachine, extensions: readonly string[]): ImageW
   if (!canExtend(image) || (image.schematic === null && image.extensions.length > 0)) {
     return {
       help: `${needs} Only these extensions will be in its image. Anything else in the image that it was booted from is lost, e.g. an overlay or kernel arguments.`,
-      risk: 'all else in its image is lost',
+      risk: 'the rest of its image is lost',
     };
   }
   return {
@@ -147,7 +147,7 @@ export function machineRows(choice: MachineChoices, input: ChoicesInput): readon
     row('network', {
       label: 'network',
       value: network === 'dhcp' ? 'DHCP' : `${ownAddress(machine)?.address ?? address}, fixed`,
-      help: 'With DHCP, have your router give this machine the same address each time. Control planes need one that stays.',
+      help: 'With DHCP, have your router give this machine the same address each time. Control planes need a fixed address.',
       next: () => change({ network: network === 'dhcp' ? 'static' : 'dhcp' }),
     }),
     row('extensions', extensionsRow(choice, machine, change)),

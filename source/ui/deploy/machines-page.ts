@@ -83,7 +83,7 @@ const addressWidth = 16;
 const situationWidth = 30;
 
 const usedWords =
-  'Talos is on its disk already, perhaps as a node of another cluster. To keep using that, remove the stick and restart the machine.';
+  'Talos is already on its disk, perhaps as a node of another cluster. To keep using that, remove the stick and restart the machine.';
 
 const noDiskWords =
   'Talos needs a disk of at least 10 GB inside the machine. Add one and restart the machine, or remove it from the list.';
@@ -101,7 +101,7 @@ function unreadWords({ unread: [first, ...rest] }: BareMachine): string {
 /** Shown before the first address. */
 const introduction = () => [
   'Boot each machine from the Talos ISO or a USB stick. Its console then shows its address.',
-  'https://factory.talos.dev makes the image: choose "Bare-metal Machine", and for a Mac the ARM64 image for a virtual machine.',
+  'https://factory.talos.dev builds the image: choose "Bare-metal Machine", and for a Mac the ARM64 image for a virtual machine.',
   `Then press ${userKey('add', 'a')} and type the addresses, e.g. 192.168.1.21-23. Only these are contacted.`,
 ];
 

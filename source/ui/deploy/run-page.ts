@@ -49,7 +49,7 @@ function giveUpContent({ record }: DeployState, columns: number): PageContent {
     head: [],
     rows: [],
     keys: [],
-    title: 'give up this deployment',
+    title: 'abandon this deployment',
     details: [
       ...hanging(
         ' ',
@@ -78,7 +78,7 @@ function standing(
   { situation, isReady, isLeftOut, etcd }: DeployedMachine,
   member: MemberLook | null,
 ): [string, Tone] {
-  if (isLeftOut) return ['left out', 'dim'];
+  if (isLeftOut) return ['excluded', 'dim'];
   if (situation !== 'member') {
     return [
       situationWords[situation].short,
@@ -98,7 +98,7 @@ const remedies: Readonly<Record<string, string>> = {
 };
 
 const installingWords =
-  'A machine downloads Talos, installs it and restarts: some minutes. After 15 minutes, this page says what to check.';
+  'A machine downloads Talos, installs it and restarts in a few minutes. After 15 minutes, this page says what to check.';
 
 /** What is awaited, and each machine that waits for something itself. */
 function waitLines(
@@ -132,7 +132,7 @@ function stuckLines(
   const isBack = situation === 'returned';
   const machine = machines[address];
   return [
-    ...text(`${hostname} needs you. ${situation ? situationWords[situation].long : ''}`),
+    ...text(`${hostname} needs attention. ${situation ? situationWords[situation].long : ''}`),
     ...(isBack && machine && diskMark !== null && !hasDisk(machine, diskMark)
       ? hanging(' ▲ ', goneWords(hostname), columns, 'warning')
       : []),
@@ -146,7 +146,7 @@ function stuckLines(
 }
 
 const goneWords = (hostname: string): string =>
-  `The machine no longer has the disk that was chosen for Talos. Check its cables, or name another disk in patches/nodes/${hostname}.yaml.`;
+  `The machine no longer has the disk that was chosen for Talos. Check its cables, or set another disk in patches/nodes/${hostname}.yaml.`;
 
 function configureLines(
   { fingerprints }: DeployState,
@@ -200,7 +200,7 @@ function bootstrapLines(
 const endWords = {
   added: () => 'The new machines are part of the cluster. Press Enter for the live view.',
   finished: () =>
-    `The cluster runs. Press Enter for the live view; there, ${userKey('kubeconfig', 'K')} writes your kubeconfig.`,
+    `The cluster is running. Press Enter for the live view; there, ${userKey('kubeconfig', 'K')} writes your kubeconfig.`,
   empty: () =>
     `No control plane is left for this cluster. Select a machine and press ${userKey('add', 'a')} to include it again.`,
 } as const;
@@ -242,7 +242,7 @@ function content(screen: Screen, columns: number): PageContent {
       ...news,
       ...(news.length === 0 || busy !== null ? [] : [blank]),
       ...(busy === null ? stepLines(state, step, columns) : []),
-      ...(field ? [blank, lineOf(' Press Esc for other keys, e.g. to leave a machine out.', 'dim')] : []),
+      ...(field ? [blank, lineOf(' Press Esc for other keys, e.g. to exclude a machine.', 'dim')] : []),
     ],
   };
 }

@@ -41,7 +41,7 @@ function whyNoPatch(comparison: NodeComparison | undefined, { kind }: Difference
   if (comparison?.kind !== 'compared') return null;
   const { drift, missing, oldForm } = comparison;
   if (drift.pending !== null) return pendingWhy[drift.pending];
-  if (missing) return 'only a part of the folder was read';
+  if (missing) return 'only part of the folder was read';
   // Talos refuses both forms of one setting together.
   return oldForm?.includes(kind)
     ? `the node has ${kind} in the old form: apply the folder (${userKey('apply', 'A')})`
@@ -107,14 +107,14 @@ export const copyForFolder = planned((screen) => {
 /** Plans to give the nodes of the row what the folder says: all of it, not only this difference. */
 export const applyFolder = planned((screen) => {
   const { addresses = [] } = rowOf(screen) ?? {};
-  if (addresses.length === 0) return 'this row is about no node';
+  if (addresses.length === 0) return 'this row has no node';
   return whyNotOpen(screen, 'apply') ?? (() => openPowerFor(screen, applyTask, addresses));
 });
 
 /** The configuration of the row's node, with its differences marked. */
 export const openConfiguration = planned((screen) => {
   const address = nodeAtCursor(screen, 'drift');
-  return address === null ? 'this row is about no node' : () => openNode(screen, address, 'configuration');
+  return address === null ? 'this row has no node' : () => openNode(screen, address, 'configuration');
 });
 
 /** A file of the folder. */

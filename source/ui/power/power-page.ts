@@ -55,7 +55,7 @@ function checkLines(screen: Screen, check: PowerCheck, columns: number): readonl
 const askedFor: Readonly<Record<PowerNode['confirmation'], string>> = {
   y: 'type y',
   name: 'type the node’s name',
-  cluster: 'type the cluster’s name, because this ends the cluster',
+  cluster: 'type the cluster’s name, because this destroys the cluster',
 };
 
 /** Without a description, only the new configuration is missing. */
@@ -177,7 +177,7 @@ export const powerPage: PageDefinition = {
     { override: confirmField('power', { ask: askOverride, confirmed: overrideTyped }) },
     {
       label: () => ' user disks to wipe:',
-      hint: () => '/dev/sdb, /dev/nvme1n1; nothing for none',
+      hint: () => '/dev/sdb, /dev/nvme1n1; leave empty for none',
       submit: submitOption,
       confirms: () => false,
     },

@@ -107,7 +107,7 @@ function reboot({ mode }: Extract<PowerTask, { readonly kind: 'reboot' }>): Stor
     isForGood: false,
     sentences: [
       isForced
-        ? 'The node is cut off at once and reboots into the same Talos.'
+        ? 'The node stops immediately and reboots into the same Talos.'
         : 'The node stops its pods and services, then reboots into the same Talos. Nothing is wiped.',
       'You confirm the next node once this one is back and healthy, and etcd is complete again.',
     ],
@@ -121,18 +121,18 @@ function applyStory({ trial, source, upgrade }: ApplyTask): Story {
       isForGood: true,
       sentences: [
         'First all API servers, then the controller managers, the schedulers, and last the kubelets.',
-        'A new image that does not run well within 5 minutes reverts by itself. Kubernetes cannot go back to an older minor.',
+        'Talos rolls back a new image that is not healthy within 5 minutes. Kubernetes cannot go back to an older minor.',
       ],
     };
   }
-  const what = source === 'folder' ? 'what the folder says' : 'what you have edited';
+  const what = source === 'folder' ? 'the folder’s configuration' : 'your edited configuration';
   return {
     short: `applies ${what}, on trial for ${trialText(trial)} where that is possible`,
     isForGood: false,
     sentences: [
-      `Applies ${what}. Values that take effect at once are on trial first, for ${trialText(trial)}.`,
-      'During the trial you see what has changed on the node, and keep it or let it revert. Without an answer it reverts, also when the node is cut off.',
-      'What needs a reboot is staged. The reboot is a step of its own, which you confirm.',
+      `Applies ${what}. Changes that take effect immediately are on trial first, for ${trialText(trial)}.`,
+      'During the trial you see what has changed on the node, and keep it or let it revert. If you do not answer, it reverts, even if the node is unreachable.',
+      'Changes that need a reboot are staged. The reboot is a separate step, which you confirm.',
     ],
   };
 }

@@ -41,7 +41,7 @@ export function findingSummary(finding: DriftFinding): string {
     case 'no file':
       return 'no file in the folder';
     case 'other cluster':
-      return 'the file is of another cluster';
+      return 'the file is for another cluster';
     case 'ambiguous':
       return `${finding.files.length} files: ${finding.files.join(', ')}`;
     case 'unread':
@@ -55,7 +55,7 @@ export function findingSummary(finding: DriftFinding): string {
     case 'note':
       return `${mistakeText(finding.note)}`;
     case 'unmatched':
-      return `${finding.file}: no node for it`;
+      return `${finding.file}: matches no node`;
   }
 }
 
@@ -75,7 +75,7 @@ export function adviceOf(
       return finding.pending === 'trial'
         ? [
             'The configuration in use is not the one on disk: it was applied with --mode=try.',
-            'It reverts by itself, or at the next reboot. To keep it, apply its file without --mode=try.',
+            'It reverts automatically, or at the next reboot. To keep it, apply its file without --mode=try.',
             'Do not patch the node before that: a patch makes the whole trial permanent.',
           ]
         : [
@@ -85,17 +85,17 @@ export function adviceOf(
           ];
     case 'no file':
       return [
-        'A file is for a node if it has its host name or address, or is named after it, e.g. ryzen.yaml. A file without a machine is for all nodes of its type.',
+        'A file matches a node if it has its host name or address, or is named after it, e.g. ryzen.yaml. A file without a machine is for all nodes of its type.',
         'Add one, or correct the host name in the file.',
       ];
     case 'other cluster':
       return [
-        'Cluster ID and certificate authority are not those of this node.',
+        'Its cluster ID and certificate authority do not match this node.',
         'Correct the file, or the host name in it.',
       ];
     case 'ambiguous':
       return [
-        `Each of these files could be for it: ${finding.files.join(', ')}.`,
+        `Each of these files could match it: ${finding.files.join(', ')}.`,
         'Set the host name in each file, or remove the old ones.',
       ];
     case 'unread':
@@ -110,7 +110,7 @@ export function adviceOf(
     case 'old form':
       return [
         `The node has these settings in the form from before Talos 1.14, with the same values: ${finding.documents.join(', ')}.`,
-        `${userKey('apply', 'A')} gives it the new form. Reboot it then: only a reboot proves that all is as before.`,
+        `${userKey('apply', 'A')} applies the new form. Then reboot the node to verify that it behaves the same.`,
       ];
     case 'mistake':
       return [
@@ -211,7 +211,7 @@ const countedAs: Readonly<Record<DriftWord, string>> = {
   'on trial': 'on trial',
   'no file': 'without a file',
   'several files': 'with several files',
-  'other cluster': 'of another cluster',
+  'other cluster': 'for another cluster',
   'not read': 'not compared',
 };
 

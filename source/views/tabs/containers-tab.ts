@@ -94,7 +94,7 @@ function rowOf(container: Container, kind: 'pod' | 'talos', use: Figures, proble
       { label: 'status', text: `${word} (${status}), containerd namespace ${namespace}` },
       {
         label: 'uses',
-        text: `CPU ${share} of one core now, ${use.cpuSeconds?.toFixed(0) ?? unknown} s since its start · memory ${memory}`,
+        text: `CPU ${share} of one core now, ${use.cpuSeconds?.toFixed(0) ?? unknown} s since it started · memory ${memory}`,
       },
     ],
   };
@@ -141,7 +141,7 @@ function podRows({ id, rows, use, report }: NodePod, uses: Uses, hasReports: boo
     const details = () => [{ label: 'status', text: 'never started: it has no sandbox on this node' }];
     return [withReport({ key: `pod:${id}`, cells, tone: 'warning', details }, reports, report?.message)];
   }
-  const problem = emptyPods(rows).size > 0 ? (waiting ?? 'no container runs') : waiting;
+  const problem = emptyPods(rows).size > 0 ? (waiting ?? 'no container is running') : waiting;
   return rows.map((one) => {
     const { container } = containerParts(one.id);
     const row = one.isInPod

@@ -71,7 +71,7 @@ function detailsOf(process: Process, rest: Rest): readonly Detail[] {
     { label: 'state', text: word === undefined ? state : `${state}: ${word}` },
     {
       label: 'CPU',
-      text: `${shareText(pid, rest)} of one core now, ${cpuSeconds.toFixed(2)} s since its start`,
+      text: `${shareText(pid, rest)} of one core now, ${cpuSeconds.toFixed(2)} s since it started`,
     },
     {
       label: 'memory',

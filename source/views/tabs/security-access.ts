@@ -173,7 +173,7 @@ function rowOf(allowed: Allowed, what: GuardedCommand): SheetRow {
       { label: 'needs', text: rolesText(roles) },
       {
         label: 'you',
-        text: why ?? (allowed.roles === null ? 'your roles are unknown; Talos decides' : 'may'),
+        text: why ?? (allowed.roles === null ? 'your roles are unknown; Talos checks each request' : 'may'),
       },
     ],
   };

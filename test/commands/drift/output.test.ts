@@ -69,7 +69,7 @@ describe('the text', () => {
         machine.sysctls["vm.swappiness"]
           folder   1
           node     60
-          meaning  a kernel parameter; takes effect at once when it is applied
+          meaning  a kernel parameter; takes effect immediately
 
       intel (all.yaml)
         machine.kubelet.extraMounts
@@ -87,7 +87,7 @@ describe('the text', () => {
                        - x
                    … 2 more lines
           node     does not have it
-          meaning  only the folder has it; takes effect at once when it is applied
+          meaning  only the folder has it; takes effect immediately
 
       intel: staged for the next reboot
       m1mac: not compared: no route to host
@@ -191,7 +191,7 @@ describe('the warnings', () => {
     const mistakes = [{ file: 'ryzen.yaml', line: 12, reason: 'a quote or a bracket is not closed' }];
     expect(driftWarnings({ ...folder, mistakes, unmatched: ['old.yaml'] })).toEqual([
       'ryzen.yaml:12: a quote or a bracket is not closed',
-      'old.yaml: no node for it',
+      'old.yaml: matches no node',
     ]);
   });
 

@@ -50,7 +50,7 @@ describe('what is told of it', () => {
       'node a has no log "kublet": did you mean kubelet?',
     ]);
     expect(await notes([reading('a', 'coredns', absent)])).toEqual([
-      'node a has no log "coredns"; for containers of Kubernetes: -k coredns',
+      'node a has no log "coredns"; for Kubernetes containers: -k coredns',
     ]);
     // It is one, and has not been written.
     expect(await notes([reading('a', 'etcd', absent)])).toEqual(['node a has no log "etcd"']);

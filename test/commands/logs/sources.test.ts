@@ -97,7 +97,7 @@ describe('containers', () => {
 
   it('that there are not are wrong usage, with the nearest', async () => {
     await expect(chosen(both, '-k', 'kube-proxi')).rejects.toThrow(
-      'no container matches "kube-proxi"; the nearest are kube-system/kube-proxy-x1:kube-proxy, kube-system/kube-proxy-x2:kube-proxy, ',
+      'no container matches "kube-proxi"; the closest matches are kube-system/kube-proxy-x1:kube-proxy, kube-system/kube-proxy-x2:kube-proxy, ',
     );
   });
 });

@@ -79,7 +79,7 @@ describe('what is to be printed', () => {
   });
 
   it.each([
-    [['--grep', '('], '--grep: the regular expression is wrong: unterminated group'],
+    [['--grep', '('], '--grep: invalid regular expression: unterminated group'],
     [['--grep', '(?=a)'], '--grep: look-around and back-references'],
     [['--level', 'loud'], '--level "loud"; use debug, info, warning, error, fatal'],
     [['--level', ' '], '--level ""; use debug'],

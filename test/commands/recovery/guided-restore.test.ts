@@ -61,7 +61,7 @@ const troubles = [
   {
     name: 'the order is forgotten in a restart',
     faults: [on('restore-forgotten')],
-    says: /still has no data\. A control plane that restarts forgets the order/,
+    says: /still has no data\. A reboot interrupts the restore/,
     changes: [wiped, ordered, restarted],
   },
   {
@@ -176,7 +176,7 @@ it('the snapshot of another cluster is questioned before anything is wiped', asy
   const { said } = await lab.restore(file, { killedAfter: 3 });
   expect(said).toEqual([
     expect.stringContaining('Nothing is changed before you type a name'),
-    expect.stringContaining('has no node of this cluster, but work-1: it is probably of another cluster'),
+    expect.stringContaining('has no node of this cluster, but work-1: it is probably from another cluster'),
     'Type other to continue with this snapshot',
   ]);
   expect(lab.changes()).toEqual([]);
@@ -241,7 +241,7 @@ it('reports the wipe if the old etcd comes back afterwards', async () => {
   for (const node of [intel, m1mac]) lab.runner.fault(on('node-down', node));
   const { said } = await lab.restore(file, {
     meanwhile(words) {
-      if (words === 'it restarts') lab.runner.clear('node-down', null);
+      if (words === 'it is restarting') lab.runner.clear('node-down', null);
     },
   });
   expect(said.at(-1)).toMatch(/the snapshot was not restored\.\nryzen was wiped/);

@@ -102,7 +102,7 @@ describe('what has happened in a run', () => {
     ]);
     run.end(exit(1), 'no');
     expect(news(before, ours(run.state(), { step: followed(run.state()) }))).toContain(
-      'm1mac: talosctl ended with exit code 1',
+      'm1mac: talosctl exited with code 1',
     );
   });
 

@@ -124,11 +124,11 @@ describe('a refusal', () => {
 
 it('a lost answer is looked after, and said', () => {
   const asked = stateAfter(checked, confirmed);
-  const end = { kind: 'lost', words: 'no answer within 120 s' } as const;
+  const end = { kind: 'lost', words: 'no response within 120 s' } as const;
   const lost = advanceAction(asked, { type: 'ended', ticket: asked.ticket, end }, 50);
-  expect(lost.effects).toMatchObject([{ type: 'watch', lost: 'no answer within 120 s' }]);
+  expect(lost.effects).toMatchObject([{ type: 'watch', lost: 'no response within 120 s' }]);
   expect(lost.state.progress[0]?.words).toBe(
-    'the response was lost (no answer within 120 s); checking again',
+    'the response was lost (no response within 120 s); checking again',
   );
 });
 

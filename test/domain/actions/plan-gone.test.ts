@@ -23,7 +23,7 @@ describe('remove a member', () => {
       name: 'etcd member m1mac',
       command: { command: ['etcd', 'remove-member', '00000000000000a3'], endpoint: intel, node: ryzen },
       blocked: [],
-      warnings: ['etcd will then tolerate no further loss'],
+      warnings: ['etcd cannot lose another member after that'],
       word: 'm1mac',
     });
     expect(step.does).toContain('etcd will have 2 of 2 members, tolerates 0.');
@@ -40,7 +40,7 @@ describe('remove a member', () => {
   });
 
   it('not one that has missed a single answer: that may be a lost packet', () => {
-    const error = { kind: 'timeout', message: 'no answer within 10 s', hint: null } as const;
+    const error = { kind: 'timeout', message: 'no response within 10 s', hint: null } as const;
     const stale = { status: 'stale', value: status('m1mac'), at: 0, error } as const;
     const once = homelabNode('m1mac', { etcdStatus: stale }, { contact: failingContact(1) });
     expect(stepOf(remove(memberId('m1mac')), inputOf({ m1mac: once })).blocked).toEqual([

@@ -68,7 +68,7 @@ it('warns of a second cluster, and of a file without a checksum', () => {
   const { warnings, command } = stepOf({ ...restore, isCopy: true }, input);
   expect(warnings).toEqual([
     expect.stringContaining('has no checksum'),
-    expect.stringMatching(/^not responding: m1mac\. If etcd still runs there, this makes a second cluster/),
+    expect.stringMatching(/^not responding: m1mac\. If etcd still runs there, this creates a second cluster/),
   ]);
   expect(command?.command).toContain('--recover-skip-hash-check');
 });

@@ -69,7 +69,7 @@ describe('interfaces', () => {
     ['deviceSelector: {physical: true}', 'may match several'],
     ['deviceSelector: {busPath: "0*"}', 'may match several'],
     ['deviceSelector: {hardwareAddr: "AA:00:00:00:00:01"}', 'lowercase'],
-    ['deviceSelector: {busPath: "0000:01:00.0"}, vlans: [{vlanId: 5}]', 'other interface names'],
+    ['deviceSelector: {busPath: "0000:01:00.0"}, vlans: [{vlanId: 5}]', 'different interface names'],
     ['interface: eth0, vlans: [{vlanId: 5, addresses: [10.5.0.2]}]', 'prefix length'],
     ['interface: enx001122334455, vlans: [{vlanId: 5}]', 'other names'],
     ['interface: bond0, bond: {deviceSelectors: [{hardwareAddr: "aa:00:00:00:00:01"}]}', 'permanentAddr'],

@@ -38,7 +38,7 @@ const kubelet = (more: object = {}) => ({
   machine: { kubelet: { image: 'kubelet:v1.36.1', disableManifestsDirectory: true, ...more } },
 });
 const longhorn = kubelet({ extraMounts: [{ source: '/var/lib/longhorn' }] });
-const noMounts = 'kubelet: machine.kubelet.extraMounts has no new place';
+const noMounts = 'kubelet: machine.kubelet.extraMounts has no equivalent in the new form';
 
 describe('what moves to the new form', () => {
   it('is one subsystem in all files that are merged, or in none', () => {

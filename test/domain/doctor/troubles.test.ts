@@ -174,7 +174,7 @@ const troubles: readonly (readonly [name: string, first: string, wanted: Case])[
     'm1mac: out of memory',
     { read: { m1mac: { memoryActions: [{ at: readAt - hour, processes: ['/usr/bin/java'] }] } } },
   ],
-  ['static-pods', 'ryzen: runs no part of the control plane', { read: { ryzen: { staticPods: [] } } }],
+  ['static-pods', 'ryzen: runs no control plane components', { read: { ryzen: { staticPods: [] } } }],
   [
     'dns',
     'ryzen: names do not resolve',

@@ -50,7 +50,7 @@ describe('a node', () => {
       ['running: Kubernetes', 'v1.36.0', 'v1.36.1'],
     ]);
     expect(meaningOf(found[0] as Difference, 'v1.13.3')).toEqual([
-      'the folder still names the version from before the upgrade',
+      'the folder still has the version from before the upgrade',
       'takes effect with the next upgrade',
     ]);
   });

@@ -43,7 +43,7 @@ describe('readFilter', () => {
     ['-"', 'the quoted text is not finished: a " is missing at the end'],
     ['etcd /two words', 'the regular expression is not finished: a / is missing at the end'],
     ['-/x', 'the regular expression is not finished: a / is missing at the end'],
-    ['ok /(/', 'the regular expression is wrong: unterminated group'],
+    ['ok /(/', 'invalid regular expression: unterminated group'],
   ])('names the problem of %s', (typed, problem) => {
     expect(readFilter(typed)).toEqual({ problem });
   });

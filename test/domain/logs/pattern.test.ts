@@ -89,10 +89,10 @@ describe('patterns', () => {
     ['/', 'the regular expression is not finished: a / is missing at the end'],
     ['/a\\/', 'the regular expression is not finished: a / is missing at the end'],
     ['//', 'the regular expression is empty'],
-    ['/(/', 'the regular expression is wrong: unterminated group'],
-    ['/[/', 'the regular expression is wrong: unterminated character class'],
-    ['/*/', 'the regular expression is wrong: nothing to repeat'],
-    ['/a\\(b)/', "the regular expression is wrong: unmatched ')'"],
+    ['/(/', 'invalid regular expression: unterminated group'],
+    ['/[/', 'invalid regular expression: unterminated character class'],
+    ['/*/', 'invalid regular expression: nothing to repeat'],
+    ['/a\\(b)/', "invalid regular expression: unmatched ')'"],
     ['/(?=a)/', 'look-around and back-references are not supported, because they can take forever'],
     ['/(?<!a)b/', 'look-around and back-references are not supported, because they can take forever'],
     ['/(a)\\1/', 'look-around and back-references are not supported, because they can take forever'],
@@ -106,9 +106,9 @@ describe('patterns', () => {
     ['/[[:digit:]]+/', 'classes such as [:digit:] are not supported; write the characters, e.g. [a-z0-9]'],
     ['/\\<etcd/', '\\< is not supported; use \\b for the start or end of a word'],
     ['/\\Aetcd/', '\\A is not supported; use ^ and $ for the start and end of a line'],
-    ['/\\hetcd/', 'the regular expression is wrong: \\h has no meaning'],
-    ['/\\x4/', 'the regular expression is wrong: \\x needs a character code, e.g. \\x41'],
-    ['/a{,3}/', 'a count needs its least: write {0,3}'],
+    ['/\\hetcd/', 'invalid regular expression: \\h has no meaning'],
+    ['/\\x4/', 'invalid regular expression: \\x needs a character code, e.g. \\x41'],
+    ['/a{,3}/', 'a count needs a minimum: write {0,3}'],
   ])('say what is wrong with %s', (typed, problem) => {
     expect(problemOf(typed)).toBe(problem);
   });

@@ -360,7 +360,7 @@ describe('a reset', () => {
     const plan = planOf(reset, ['10.0.0.2']);
     expect(check(plan, 'quorum')).toMatchObject({
       status: 'warning',
-      summary: 'cp-2 leaves etcd; 2 members stay and tolerate no further loss',
+      summary: 'cp-2 leaves etcd; 2 members stay, and etcd cannot lose another',
     });
     expect(plan.afterwards.map(({ words }) => words)).toEqual([
       'The Node object cp-2 stays in Kubernetes. Delete it: kubectl delete node cp-2, or D on its row.',
@@ -384,7 +384,7 @@ describe('a reset', () => {
     });
     const plan = planOf({ ...reset, graceful: false } as PowerTask, ['10.0.0.1'], { nodes });
     expect(plan.verdict).toBe('ready');
-    expect(check(plan, 'quorum').summary).toBe('the only etcd member, so all etcd data is lost for good');
+    expect(check(plan, 'quorum').summary).toBe('the only etcd member, so all etcd data is permanently lost');
     expect(plan.nodes[0]?.confirmation).toBe('cluster');
   });
 
@@ -402,7 +402,7 @@ describe('a reset', () => {
       findings: [
         {
           reason: 'the etcd status is unknown: not every member is on a known node',
-          remedy: expect.stringMatching(/^list every control plane with -n, or leave out -n/),
+          remedy: expect.stringMatching(/^list every control plane with -n, or omit -n/),
           canOverride: true,
         },
       ],
@@ -547,7 +547,7 @@ it('waits while Kubernetes is being asked, and goes on without it', () => {
   const nodes = controlPlanes(3);
   const reading = planOf(reboot, ['10.0.0.2'], { nodes, cluster: { kubernetes: { status: 'loading' } } });
   expect(reading.verdict).toBe('reading');
-  const error = { kind: 'unavailable' as const, message: 'no answer', hint: null };
+  const error = { kind: 'unavailable' as const, message: 'no response', hint: null };
   const gone = planOf(drained, ['10.0.0.2'], { nodes, cluster: { kubernetes: failed(error) } });
   expect(gone.verdict).toBe('ready');
   expect(check(gone, 'kubernetes').summary).toBe(

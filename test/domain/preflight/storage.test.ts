@@ -191,9 +191,9 @@ describe('replicas that go with a machine', () => {
 
   it('are named before a reset, and one on an earlier node is no safety', () => {
     expect(reasons(power(input, resetVar, [one, two, three]), 'wipe').slice(0, 4)).toEqual([
-      'w-1 loses Longhorn data for good, because no other node has a good replica: tmp/cache',
+      'w-1 loses Longhorn data permanently, because no other node has a good replica: tmp/cache',
       'w-1 loses Longhorn data that other nodes also have: media/photos',
-      'w-2 loses Longhorn data whose other replicas are wiped first, so it may be lost for good: media/photos',
+      'w-2 loses Longhorn data whose other replicas are wiped first, so it may be lost permanently: media/photos',
       'w-3 loses Longhorn data that other nodes may not have: osd.2',
     ]);
   });

@@ -131,7 +131,7 @@ describe('the snapshot to restore', () => {
     ];
     const why = chooseBackup(own, unknown, now)?.why;
     expect(why).toContain('Its name has no CA fingerprint');
-    expect(why).toContain('Newer, but of an unknown cluster: etcd-newer.db.');
+    expect(why).toContain('Newer, but from an unknown cluster: etcd-newer.db.');
   });
 
   it('may lack what a control plane had before it was wiped', () => {

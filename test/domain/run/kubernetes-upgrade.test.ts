@@ -111,7 +111,7 @@ it('a cordon of a drain that was interrupted is taken away afterwards', () => {
   run.confirm();
   const { address = '' } = run.state().plan.nodes[0] ?? {};
   const ticket = run.state().step?.ticket ?? -1;
-  run.send({ type: 'not started', address, ticket, reason: 'talos-tui ended before talosctl began' });
+  run.send({ type: 'not started', address, ticket, reason: 'talos-tui exited before talosctl started' });
   run.choose('retry');
   run.check({ before: { ...before, cordoned: true } });
   expect(run.state().asked?.before.cordoned).toBe(false);

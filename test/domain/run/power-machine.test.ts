@@ -172,7 +172,7 @@ describe('a reset', () => {
     expect(run.effects().map(({ type }) => type)).toContain('grace');
     run.timeIsUp();
     expect(run.state().nodes[0]).toMatchObject({ state: 'done', condition: 'reset', isTalosctlLeft: true });
-    expect(nodeWords(run.state(), 0)).toBe('reset, and away; its talosctl was left running');
+    expect(nodeWords(run.state(), 0)).toBe('reset, now offline; its talosctl was left running');
   });
 
   it('reports what was done, and what is left to do', () => {
@@ -235,5 +235,7 @@ it('says of each condition what it means for this task', () => {
     'It has not rebooted: the shutdown did not take place.',
   );
   expect(words('not as planned', 'reboot').heading).toContain('the reboot did not have the planned result');
-  expect(words('rolled back', 'rollback').heading).toBe('Rolled back: it runs its other system, verified.');
+  expect(words('rolled back', 'rollback').heading).toBe(
+    'Rolled back: it runs its previous installation, verified.',
+  );
 });

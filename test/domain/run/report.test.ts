@@ -113,7 +113,7 @@ describe('a run that is complete', () => {
     expect(markdown).toContain('`/state/snapshots/etcd.db`, 20480 bytes, SHA-256 `ab12`');
     expect(markdown).toContain('| m1mac | 10.0.0.3 | v1.13.1 | v1.13.3 | 30 s | upgraded |');
     expect(markdown).toContain('talosctl -e 10.0.0.9 -n 10.0.0.3 upgrade\n');
-    expect(markdown).toContain('ended with exit code 0, 2026-11-23 04:20:50 UTC');
+    expect(markdown).toContain('exited with code 0, 2026-11-23 04:20:50 UTC');
     expect(markdown).toContain('Also change it in your configuration files.');
     expect(markdown).not.toContain('## Overridden');
     expect(markdown).not.toMatch(/undefined|null|NaN/);

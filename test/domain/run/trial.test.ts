@@ -51,7 +51,7 @@ describe('the time that a trial has left', () => {
     run.see(silent);
     expect(leftOf(run)).toBe(50);
     expect(trialWords(run.state(), 50 * second)).toBe(
-      'pi does not respond. Its previous configuration comes back by itself in 0:50.',
+      'pi does not respond. Its configuration reverts automatically in 0:50.',
     );
   });
 

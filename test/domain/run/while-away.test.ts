@@ -70,7 +70,7 @@ describe('at a node', () => {
         run.end(exit(0), 'yes');
         run.see({ ...upgraded, ready: false });
       }),
-    ).toEqual(['talosctl upgrade of m1mac ended with exit code 0', 'm1mac has rebooted and runs v1.13.3']);
+    ).toEqual(['talosctl upgrade of m1mac exited with code 0', 'm1mac has rebooted and runs v1.13.3']);
   });
 
   it('all of it went well, and the next one waits', () => {
@@ -80,7 +80,7 @@ describe('at a node', () => {
       run.check();
     });
     expect(said).toEqual([
-      'talosctl upgrade of m1mac has ended',
+      'talosctl upgrade of m1mac has exited',
       'm1mac has rebooted and runs v1.13.3',
       'm1mac is done and verified',
       'nothing was started: intel is waiting for confirmation',

@@ -164,7 +164,7 @@ describe('choices', () => {
     const run = atWork();
     expect(phaseWords(run.state())).toBe('m1mac is being upgraded');
     run.end(exit(143), 'not known');
-    expect(phaseWords(run.state())).toBe('talosctl ended with exit code 143: checking the node');
+    expect(phaseWords(run.state())).toBe('talosctl exited with code 143: checking the node');
   });
 
   it('does not say that a node has failed that another one kept from starting, and names that one', () => {

@@ -81,7 +81,7 @@ describe('the new images', () => {
   it.each([
     ['v1.34.1', /cannot skip a minor version/],
     ['v1.37.0', /is newer than v1\.36\.3/],
-    [`v1.36.1@sha256:${'a'.repeat(64)}`, /names a digest/],
+    [`v1.36.1@sha256:${'a'.repeat(64)}`, /is pinned to a digest/],
     ['latest', /has no version/],
   ])('are refused for %s', (tag, reason) => {
     const changes = imageChanges([kubelet(`ghcr.io/siderolabs/kubelet:${tag}`)], 'worker', { to: 'v1.36.3' });

@@ -58,7 +58,7 @@ describe('the manifests after an upgrade of Kubernetes', () => {
     const nodes = [node('intel', old), node('m1mac', old, 'trial'), node('mini', old, 'staged')];
     const said = lines(nodes, 'v1.14.8', ['ryzen']).join('\n');
     expect(said).toMatch(
-      /Do not run .* on trial on m1mac would stay .* staged on mini would be lost; unknown .* ryzen/,
+      /Do not run .* on trial on m1mac would become .* staged on mini would be lost; unknown .* ryzen/,
     );
     expect(said).not.toMatch(/--pre-pull-images/);
   });

@@ -29,7 +29,7 @@ const unread: ControlPlaneNow = {
   server: { kind: 'unasked', why: '' },
 };
 const on = (name: string) => ({ name, address: name, role: 'controlplane' }) as const;
-const restarts = [expect.stringMatching(/^this step restarts the API server of intel while that of /)];
+const restarts = [expect.stringMatching(/^this step restarts the API server of intel while the one on /)];
 
 describe('a step of an upgrade', () => {
   const upgrade = { to: 'v1.36.3', part: 'kube-apiserver' } as const;
@@ -53,7 +53,7 @@ describe('a step of an upgrade', () => {
   it('does not follow an API server that is "ready" and does not serve', () => {
     const all = [plane('intel', 'v1.36.1'), plane('ryzen', 'v1.36.3', down)];
     expect(stepBlockers(upgrade, all, on('intel'))).toEqual([
-      `the API server of ryzen does not serve: ${down.why}`,
+      `the API server of ryzen is not serving: ${down.why}`,
     ]);
   });
 

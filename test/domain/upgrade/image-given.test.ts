@@ -252,21 +252,21 @@ describe('an image that was given', () => {
       stock,
       'v1.14.0',
       'ghcr.io/siderolabs/installer:v1.14.0',
-      'ghcr.io/siderolabs/installer ends with 1.13',
+      'ghcr.io/siderolabs/installer is not published after 1.13',
     ],
     [
       'from ghcr from 1.14 on, when only the image is given',
       stock,
       null,
       'ghcr.io/siderolabs/installer:v1.14.0',
-      'ghcr.io/siderolabs/installer ends with 1.13',
+      'ghcr.io/siderolabs/installer is not published after 1.13',
     ],
     [
       'from ghcr from 1.14 on, by digest',
       stock,
       'v1.14.0',
       `ghcr.io/siderolabs/installer${digest}`,
-      'ghcr.io/siderolabs/installer ends with 1.13',
+      'ghcr.io/siderolabs/installer is not published after 1.13',
     ],
   ])('cannot be taken, whatever is typed: %s', (_, runs, version, image, reason) => {
     const { refusals } = choose(runs, version, image);

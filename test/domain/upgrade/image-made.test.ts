@@ -243,7 +243,7 @@ describe('the stock image', () => {
       'v1.14.0',
       'metal-installer',
       [
-        'the stock image ghcr.io/siderolabs/installer ends with 1.13, so the Image Factory image without extensions is used',
+        'the stock image ghcr.io/siderolabs/installer is not published after 1.13, so the Image Factory image without extensions is used',
       ],
     ],
     [
@@ -252,7 +252,7 @@ describe('the stock image', () => {
       'v1.14.0-rc.1',
       'metal-installer',
       [
-        'the stock image ghcr.io/siderolabs/installer ends with 1.13, so the Image Factory image without extensions is used',
+        'the stock image ghcr.io/siderolabs/installer is not published after 1.13, so the Image Factory image without extensions is used',
       ],
     ],
     [
@@ -261,7 +261,7 @@ describe('the stock image', () => {
       'v1.14.0',
       'metal-installer',
       [
-        'the stock image ghcr.io/siderolabs/installer ends with 1.13, so the Image Factory image without extensions is used',
+        'the stock image ghcr.io/siderolabs/installer is not published after 1.13, so the Image Factory image without extensions is used',
         'the install image in its configuration, registry.lan/siderolabs/installer:v1.13.0, is not used',
       ],
     ],

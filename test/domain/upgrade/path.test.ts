@@ -266,7 +266,7 @@ describe('what lies in between', () => {
     expect(stepsOf(path)).toEqual(['Talos v1.12.11', 'Talos v1.13.9']);
     expect(path.problems[0]).toEqual({
       status: 'blocked',
-      reason: 'no release of Talos 1.14, a step in between, is known',
+      reason: 'no release of Talos 1.14, an intermediate step, is known',
       remedy: 'add the latest patch of Talos 1.14 to the releases in config.json',
       address: null,
       canOverride: false,

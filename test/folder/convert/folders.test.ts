@@ -202,7 +202,7 @@ describe('a folder of complete configurations', () => {
       'machine:\n  kubelet:\n    extraMounts:\n      - source: /var/lib/longhorn\n',
     );
     const found = summary(await convertedFolder(copy.top, {}, ['kubelet', 'sysctls']));
-    const reason = 'stays: machine.kubelet.extraMounts has no new place';
+    const reason = 'stays: machine.kubelet.extraMounts has no equivalent in the new form';
     expect(found).toEqual({
       'intel.yaml': ['sysctls', `${reason} (patches/longhorn.yaml)`],
       'm1mac.yaml': ['sysctls', `${reason} (patches/longhorn.yaml)`],
@@ -230,7 +230,7 @@ describe('a folder of complete configurations', () => {
     copy.put('ryzen.yaml', copy.text('ryzen.yaml').replaceAll('\n', '\r'));
     const { files } = await convertedFolder(copy.top, {}, ['sysctls']);
     expect(files.find(({ file }) => file === 'ryzen.yaml')).toMatchObject({
-      fixed: 'the file has the line ends of old Macs',
+      fixed: 'the file has classic Mac (CR) line endings',
       byHand: { removes: ['machine.sysctls'], adds: expect.stringContaining('kind: SysctlConfig') },
     });
   });
@@ -332,7 +332,7 @@ describe('writing', () => {
     const { files } = await convertedFolder(copy.top, {}, ['sysctls']);
     copy.put('ryzen.yaml', 'other: text');
     const changes = files.flatMap(({ change }) => change ?? []);
-    await expect(writeChanges(changes, [])).rejects.toThrow('ryzen.yaml was changed meanwhile');
+    await expect(writeChanges(changes, [])).rejects.toThrow('ryzen.yaml has changed since it was read');
     expect(copy.text('intel.yaml')).not.toContain('kind: SysctlConfig');
   });
 });

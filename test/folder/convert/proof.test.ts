@@ -80,7 +80,7 @@ it('says that nothing is proved with an older talosctl, even if that accepts the
     ['time'],
   );
   expect(moves).toEqual(['time']);
-  expect(warningLines(shown)[0]).toMatch(/^! Nothing is proved for .*ryzen/);
+  expect(warningLines(shown)[0]).toMatch(/^! Nothing was validated for .*ryzen/);
 });
 
 it('asks to rewrite a JSON patch, and writes nothing that would break it', async () => {

@@ -219,7 +219,7 @@ describe('a program that fails, or says that it has not', () => {
       return program.arguments.at(-1)?.endsWith('ryzen.yaml') ? refused(program) : answer({});
     });
     expect(texts).toEqual([
-      'talstomize.yaml:27 Talos refuses the configuration made for ryzen: static hostname is already set in v1alpha1 config',
+      'talstomize.yaml:27 Talos refuses the configuration generated for ryzen: static hostname is already set in v1alpha1 config',
     ]);
     expect(mistakes[0]?.next).toContain('talstomize does not check them');
   });

@@ -91,7 +91,7 @@ it('says in words why nothing was written', async () => {
   expect(await conversion.find()).toBeNull();
   writeFileSync(file, `${readFileSync(file, 'utf8')}# mine\n`);
   expect(await conversion.write()).toBe(
-    'not written: ryzen.yaml was changed meanwhile, so nothing was written.',
+    'not written: ryzen.yaml has changed since it was read, so nothing was written.',
   );
   expect(readFileSync(file, 'utf8')).not.toContain('SysctlConfig');
   expect(await conversion.find()).toBeNull();
@@ -109,6 +109,6 @@ it('says what a node makes of its new configuration once it has rebooted with it
   cluster.setState(booted('2026-12-20T10:00:00Z'));
   expect(store.getState().proofs).toBeUndefined();
   cluster.setState(booted('2026-12-20T12:00:00Z'));
-  const text = 'ryzen: rebooted with its new configuration, and makes the same of it as before';
+  const text = 'ryzen: rebooted with its new configuration, and behaves as before';
   await expect.poll(() => store.getState().proofs, { timeout: 20_000 }).toEqual([{ text, isSame: true }]);
 });

@@ -58,7 +58,7 @@ it('a conversion is proven only by a node that is known to have rebooted', async
     const said: string[] = [];
     return [await verifyNodes(engine, folder, [now], async (lines) => said.push(...lines)), ...said];
   };
-  expect(await verify('another')).toEqual([0, expect.stringContaining('makes the same of it as before')]);
+  expect(await verify('another')).toEqual([0, expect.stringContaining('behaves as before')]);
   // With another address, its secrets are still the same.
   expect(await verify('another', '192.168.1.55')).toEqual([0, expect.any(String)]);
   expect(await verify(bootMarkerOf(node))).toEqual([1, expect.stringContaining('not rebooted with its new')]);

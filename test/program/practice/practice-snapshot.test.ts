@@ -149,8 +149,8 @@ describe('a snapshot that cannot be rehearsed with', () => {
     ).toMatchInlineSnapshot(`
       "The snapshot FILE cannot be used for practice:
       schema: found 2, must be 1
-      cluster.name: found "--x", must be a usable name of a context (not starting with -, no control characters)
-      cluster.context: missing, must be a usable name of a context (not starting with -, no control characters)
+      cluster.name: found "--x", must be a valid context name (not starting with -, no control characters)
+      cluster.context: missing, must be a valid context name (not starting with -, no control characters)
       nodes: found {}, must be a list of nodes"
     `);
     expect(await refusalOf(snapshot({ nodes: [] }))).toContain('a list of at least one node');

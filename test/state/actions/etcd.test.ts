@@ -77,7 +77,7 @@ describe('defragment', () => {
 
   it('a lost answer: only a smaller database tells that it was done', async () => {
     const lab = await startActionsLab();
-    const failure = { kind: 'timeout', message: 'no answer within 300 s', hint: null } as const;
+    const failure = { kind: 'timeout', message: 'no response within 300 s', hint: null } as const;
     lab.intercept = async ({ command }, answer) => {
       const own = await answer();
       return command[1] === 'defrag' ? { ...own, exitCode: null, failure } : own;
@@ -200,7 +200,7 @@ describe('remove a member', () => {
     // It has come back just now, and no other look was due.
     addresses.holders.set('192.168.1.150', m1mac);
     lab.actions.confirm(ticket, 'm1mac');
-    expect((await lab.until('failed')).progress[0]?.words).toContain('m1mac answers at 192.168.1.150');
+    expect((await lab.until('failed')).progress[0]?.words).toContain('m1mac responds at 192.168.1.150');
     expect(lab.changes).toEqual([]);
   });
 
@@ -242,7 +242,7 @@ describe('remove a member', () => {
       /^m1mac is healthy; reset its node instead/,
     );
     lab.actions.close();
-    const error = { kind: 'unavailable', message: 'no answer', hint: null } as const;
+    const error = { kind: 'unavailable', message: 'no response', hint: null } as const;
     // As after a reading that has failed; the next one is kept from coming.
     const { etcdMembers } = lab.state();
     const stop = lab.store.subscribe(({ etcdMembers: now }) => {
@@ -255,7 +255,7 @@ describe('remove a member', () => {
     }
     lab.actions.begin(defragment(intel));
     expect((await lab.until('failed')).progress[0]?.words).toBe(
-      'the etcd member list cannot be read: no answer',
+      'the etcd member list cannot be read: no response',
     );
     stop();
     expect(lab.changes).toEqual([]);

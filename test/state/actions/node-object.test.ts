@@ -99,7 +99,7 @@ it('a lost answer is looked after', async () => {
   const own = lab.deleteNode.getMockImplementation();
   lab.deleteNode.mockImplementationOnce(async (...rest) => {
     await own?.(...rest);
-    throw new AppError('timeout', 'did not answer within 20 s');
+    throw new AppError('timeout', 'did not respond within 20 s');
   });
   await confirm(lab);
   expect(wordsOf(await lab.until('over'))).toEqual([

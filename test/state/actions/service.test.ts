@@ -68,7 +68,7 @@ describe('an address that another machine gets', () => {
     expect(lab.actions.begin(request)).toBeNull();
     addresses.holders.set(moving, m1mac);
     const state = await lab.until('failed');
-    expect(state.progress[0]?.words).toContain('192.168.1.100 now leads to ');
+    expect(state.progress[0]?.words).toContain('192.168.1.100 now points to ');
     expect(state.progress[0]?.words).toContain('not to intel');
     expect(lab.changes).toEqual([]);
   });
@@ -80,7 +80,7 @@ describe('an address that another machine gets', () => {
     addresses.holders.set(moving, m1mac);
     expect(lab.actions.confirm(asked.ticket, 'intel')).toBe(true);
     const state = await lab.until('failed');
-    expect(state.progress[0]?.words).toContain('192.168.1.100 now leads to another machine, not to intel');
+    expect(state.progress[0]?.words).toContain('192.168.1.100 now points to another machine, not to intel');
     expect(lab.changes).toEqual([]);
   });
 
@@ -152,7 +152,7 @@ describe('a virtual IP, while neither discovery nor etcd lists an address', () =
     lab.actions.begin(request);
     const { progress } = await lab.until('failed');
     expect(progress[0]?.words).toBe(
-      `${virtual} may lead to another machine at any time, and no address is known that only intel has; find one with talosctl get addresses, and name intel by it: -n ADDRESS`,
+      `${virtual} may move to another machine at any time, and intel has no known address of its own; find one with talosctl get addresses, and use it: -n ADDRESS`,
     );
     expect(lab.changes).toEqual([]);
   });
@@ -166,7 +166,7 @@ describe('a virtual IP, while neither discovery nor etcd lists an address', () =
     };
     lab.actions.begin(request);
     const { progress } = await lab.until('failed');
-    expect(progress[0]?.words).toContain('no address is known that only intel has');
+    expect(progress[0]?.words).toContain('intel has no known address of its own');
     expect(lab.changes).toEqual([]);
   });
 });
@@ -188,7 +188,7 @@ it('nothing is changed by a virtual IP that looks like an own address, if the ma
   const lab = await startActionsLab({ nodes: [virtual, ryzen], source: 'configuration', addresses });
   lab.actions.begin(serviceRequest('kubelet', 'restart', virtual));
   const { progress } = await lab.until('failed');
-  expect(progress[0]?.words).toContain(`${virtual} may lead to another machine at any time`);
+  expect(progress[0]?.words).toContain(`${virtual} may move to another machine at any time`);
   expect(lab.changes).toEqual([]);
 });
 
@@ -332,7 +332,7 @@ describe('refused', () => {
 });
 
 describe('a lost connection', () => {
-  const timeout = { kind: 'timeout', message: 'no answer within 120 s', hint: null } as const;
+  const timeout = { kind: 'timeout', message: 'no response within 120 s', hint: null } as const;
 
   it('after it was done: told by looking', async () => {
     const lab = await startActionsLab();
@@ -351,7 +351,7 @@ describe('a lost connection', () => {
         ),
       ],
     ]);
-    expect(lab.notes.at(-1)?.[2]).toBe('no answer within 120 s');
+    expect(lab.notes.at(-1)?.[2]).toBe('no response within 120 s');
   });
 
   it('before it was done: nothing has changed, and that is said', async () => {

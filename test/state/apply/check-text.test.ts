@@ -61,7 +61,7 @@ it('checks configurations once that differ only in name and address', async () =
 
 it('says if talosctl is too old to know', async () => {
   const said = { Kubelet: unknownKind('KubeletConfig') };
-  const unchecked = expect.stringContaining('knows no document of the kind KubeletConfig');
+  const unchecked = expect.stringContaining('does not know the document kind KubeletConfig');
   expect(await open(said, 'v1.11.0').check('kind: KubeletConfig')).toEqual({ unchecked });
   expect(await open(said, null).check('kind: KubeletConfig')).toEqual({ unchecked });
   expect(await open(said).check('kind: KubeletConfig')).toEqual({ refused: unchecked });

@@ -158,7 +158,7 @@ describe('the configuration of the folder for a node', () => {
     [
       'two files for it',
       folder(entry(own, 'a.yaml'), entry(own, 'b.yaml')),
-      { kind: 'blocked', reason: 'several files are for it: a.yaml, b.yaml' },
+      { kind: 'blocked', reason: 'several files match it: a.yaml, b.yaml' },
     ],
     [
       'a file that cannot be read',
@@ -175,7 +175,7 @@ describe('the configuration of the folder for a node', () => {
       folder({ ...entry(own), missing: { reason: 'topf is not allowed yet', next: 'Allow topf.' } }),
       {
         ...{ kind: 'blocked', isUnread: true, remedy: 'allow topf' },
-        reason: expect.stringMatching(/^only a part .*, so nothing is applied: topf is not allowed yet$/),
+        reason: expect.stringMatching(/^only part .*, so nothing is applied: topf is not allowed yet$/),
       },
     ],
   ])('is missing: %s', (_, reading, expected) => {

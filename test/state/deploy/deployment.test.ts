@@ -221,7 +221,9 @@ describe('a deployment', () => {
     expect(deployment.store.getState().trouble?.message).toBe('the disk is full');
     world.without = 'configured';
     expect(await deployment.configure(address)).toBe(false);
-    expect(deployment.store.getState().trouble?.message).toBe('ryzen no longer waits for a configuration');
+    expect(deployment.store.getState().trouble?.message).toBe(
+      'ryzen is no longer waiting for a configuration',
+    );
     expect(events).toEqual([]);
     deployment.stop();
   });

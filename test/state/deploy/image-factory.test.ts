@@ -35,7 +35,7 @@ it('tells an Image Factory the extensions', async () => {
 it.each([
   [500, '', 'HTTP status 500'],
   [201, '{"id":"other"}', 'another ID'],
-  [201, '<html>', 'no valid answer'],
+  [201, '<html>', 'no valid response'],
 ])('says why it did not work: %i %j', async (status, answer, why) => {
   const { url } = await factory(status, answer);
   await expect(registerSchematic(url, '', 'abc')).rejects.toThrow(why);

@@ -17,6 +17,6 @@ it.each([
   const end = await createMembers({ readFact, act }).bootstrap(address, AbortSignal.timeout(1000), ['cp-2']);
   expect(act).toHaveBeenCalledTimes(isRun ? 1 : 0);
   expect(end).toMatchObject(
-    isRun ? { kind: 'taken' } : { failure: { message: '192.168.1.50 now leads to cp-2.home.lan' } },
+    isRun ? { kind: 'taken' } : { failure: { message: '192.168.1.50 now points to cp-2.home.lan' } },
   );
 });

@@ -182,7 +182,7 @@ it('an empty file gets a current context', async () => {
 
 describe('what is left alone', () => {
   it.each([
-    ['a link that leads nowhere', () => symlinkSync(at('gone'), at('config')), 'is a broken symbolic link'],
+    ['a broken symbolic link', () => symlinkSync(at('gone'), at('config')), 'is a broken symbolic link'],
     ['a folder', () => mkdirSync(at('config')), 'the path is a directory'],
     [
       'what is no text',

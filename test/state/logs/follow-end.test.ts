@@ -36,7 +36,7 @@ describe('what an end means', () => {
     ['something else\n', 'something else; trying again', false],
     [
       'ERROR: rpc error: code = PermissionDenied desc = not authorized\n',
-      'the role of this talosconfig may not read logs (not authorized)',
+      'the role of this talosconfig is not allowed to read logs (not authorized)',
       true,
     ],
   ])('%j is told as it is', (stderr, error, slow) => {

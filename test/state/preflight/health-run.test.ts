@@ -87,7 +87,7 @@ describe('a run of health', () => {
   it('that never ends is ended', async () => {
     const open = run('waiting for etcd to be healthy: ...\n', null);
     await vi.advanceTimersByTimeAsync(75_000);
-    expect(report(await open)).toMatchObject({ isOver: true, problem: 'no answer within 75 s' });
+    expect(report(await open)).toMatchObject({ isOver: true, problem: 'no response within 75 s' });
     const silent = run('', null);
     await vi.advanceTimersByTimeAsync(75_000);
     expect((await silent).result).toMatchObject({ error: { kind: 'timeout' } });

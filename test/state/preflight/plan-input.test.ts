@@ -58,7 +58,7 @@ it("a cordon that an interrupted run has left is not an administrator's", () => 
 });
 
 it('a machine that hangs counts as silent after 5 seconds, long before its request has timed out', () => {
-  const error = { kind: 'timeout', message: 'no answer yet', hint: null } as const;
+  const error = { kind: 'timeout', message: 'no response yet', hint: null } as const;
   const contactAfter = (since: number) => {
     const contact = { state: 'waiting', failures: 0, error, since } as const;
     const cluster = clusterOf([homelabNode('ryzen'), { ...homelabNode('intel'), contact }]);

@@ -145,7 +145,7 @@ describe('a survey', () => {
   });
 
   it('finds out which node of a call hangs, and reads the others', async () => {
-    const failure = { kind: 'timeout', message: 'no answer within 25 s', hint: null } as const;
+    const failure = { kind: 'timeout', message: 'no response within 25 s', hint: null } as const;
     const lab = begin({
       run: (call) =>
         call.command.includes('securitystate') && call.nodes.includes(intel)
@@ -174,7 +174,7 @@ describe('a survey', () => {
   });
 
   it('of many nodes that hang runs few children at once, and reads each of them in the end', async () => {
-    const failure = { kind: 'timeout', message: 'no answer within 25 s', hint: null } as const;
+    const failure = { kind: 'timeout', message: 'no response within 25 s', hint: null } as const;
     const run = async (call: { readonly command: readonly string[] }) => {
       await new Promise((resolve) => setTimeout(resolve, 1));
       return answer({ exitCode: null, failure: call.command[0] === 'health' ? null : failure });
@@ -188,7 +188,7 @@ describe('a survey', () => {
   });
 
   it('does not go on to look for who hangs among those that have gone silent meanwhile', async () => {
-    const failure = { kind: 'timeout', message: 'no answer within 25 s', hint: null } as const;
+    const failure = { kind: 'timeout', message: 'no response within 25 s', hint: null } as const;
     const nodes = fleet(20);
     const away = nodes.map((node) => ({ ...node, contact: failingContact(3) }));
     const lab = begin({
@@ -209,7 +209,7 @@ describe('a survey', () => {
 
   it('does not wait for a machine that begins to hang: the others are read without it', async () => {
     const lab = begin({ run: ({ nodes }) => (nodes.includes(m1mac) ? forever : undefined) });
-    const error = { kind: 'timeout', message: 'no answer yet', hint: null } as const;
+    const error = { kind: 'timeout', message: 'no response yet', hint: null } as const;
     const contact = { state: 'waiting', failures: 0, error, since: Date.now() } as const;
     setNodes(lab, [homelabNode('ryzen'), homelabNode('intel'), { ...homelabNode('m1mac'), contact }]);
     const done = whenSurveyed(lab.reader, 120_000);

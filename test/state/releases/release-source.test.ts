@@ -134,11 +134,11 @@ describe('refreshing in the background', () => {
 });
 
 describe('a bad answer', () => {
-  const notTalos = 'the answer is not a list of Talos versions';
+  const notTalos = 'the response is not a list of Talos versions';
   it.each<[string, Reply, string]>([
     ['an error', (response) => response.writeHead(503).end('no'), 'HTTP status 503'],
     ['a redirect', (response) => response.writeHead(302, { location: '/other' }).end(), 'HTTP status 302'],
-    ['a page', '<html>', 'the answer is not valid JSON'],
+    ['a page', '<html>', 'the response is not valid JSON'],
     ['an object', '{"versions":["v1.14.8"]}', notTalos],
     ['no version', JSON.stringify(['\u001b[31mv1', 'v1.14.99999999999999999999', 7]), notTalos],
   ])('of the factory leaves the Talos list alone: %s', async (_, reply, reason) => {
@@ -174,7 +174,7 @@ describe('a bad answer', () => {
   ])('in %s leaves the Kubernetes list alone: %j', async (name, reply) => {
     const { start } = await openLab({ [name]: reply });
     const source = start();
-    expect(await source.update()).toMatch(/: the answer is not the expected Kubernetes version; /);
+    expect(await source.update()).toMatch(/: the response is not the expected Kubernetes version; /);
     expect(source.getState().kubernetes).toEqual(known.kubernetes);
   });
 });

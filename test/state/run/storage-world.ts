@@ -42,7 +42,7 @@ export function acceptedWith(...storage: StorageReading[]): Pick<RunPlan, 'stora
 }
 
 export interface StorageSetup {
-  /** The nodes with a good replica of each volume, and the number of replicas that are lost for good. */
+  /** The nodes with a good replica of each volume, and the number of replicas that are permanently lost. */
   readonly volumes: readonly { readonly nodes: readonly string[]; readonly lost: number }[];
   /** Seconds that a replica needs once its node is back. */
   readonly rebuild: number;

@@ -183,7 +183,7 @@ describe('a runner that is killed', () => {
     expect(next.getState().kind).toBe('ours');
     await pass(60_000);
     expect(runOf(next).meanwhile).toEqual([
-      'talosctl upgrade of m1mac has ended',
+      'talosctl upgrade of m1mac has exited',
       'm1mac has rebooted and runs v1.13.3',
       'm1mac is done and verified',
       'nothing was started: the wait before intel starts again',

@@ -185,12 +185,12 @@ describe('a bundle', () => {
   });
 
   it('is none where talosctl failed and what it wrote is no whole archive', async () => {
-    const failure = { kind: 'timeout', message: 'no answer within 600 s', hint: null } as const;
+    const failure = { kind: 'timeout', message: 'no response within 600 s', hint: null } as const;
     const { options } = talosctl((call) => {
       writeFileSync(fileOf(call), 'PK, and then nothing');
       return answer({ exitCode: null, failure });
     });
-    expect(await collectBundle(options, job())).toEqual({ problem: 'no answer within 600 s' });
+    expect(await collectBundle(options, job())).toEqual({ problem: 'no response within 600 s' });
     expect(readdirSync(folder)).toEqual([]);
   });
 

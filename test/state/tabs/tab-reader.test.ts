@@ -32,7 +32,7 @@ function readingFor(node: string, told: Told): Reading<unknown> {
 
 const silent: NodeFailure = {
   kind: 'timeout',
-  message: 'no answer',
+  message: 'no response',
   hint: null,
   connection: true,
   answered: false,

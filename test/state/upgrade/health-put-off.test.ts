@@ -88,7 +88,7 @@ it('asks nobody else where talosctl health says nothing within its time limit', 
   const complete = lab.reader.whenComplete();
   await vi.advanceTimersByTimeAsync(80_000);
   await complete;
-  expect(errorOf(lab.survey.getState().cluster.health)?.message).toBe('no answer within 75 s');
+  expect(errorOf(lab.survey.getState().cluster.health)?.message).toBe('no response within 75 s');
   expect(lab.calls.filter((call) => call.startsWith('health'))).toHaveLength(1);
   lab.reader.stop();
 });

@@ -129,11 +129,11 @@ describe('settings that stay', () => {
   it.each<readonly [old: string, reason: string]>([
     [
       'machine:\n  kubelet:\n    image: x\n    extraMounts:\n      - source: /var/lib/longhorn',
-      'kubelet: machine.kubelet.extraMounts has no new place',
+      'kubelet: machine.kubelet.extraMounts has no equivalent in the new form',
     ],
     [
       'machine:\n  files:\n    - path: /var/x\n      content: a',
-      'files: machine.files[0] writes /var/x, which has no new place',
+      'files: machine.files[0] writes /var/x, which has no equivalent in the new form',
     ],
     [
       'cluster:\n  apiServer:\n    image: x\n    extraArgs:\n      oidc-issuer-url: https://a',

@@ -166,7 +166,7 @@ hostDNS:
     ['machine:\n  sysctls: &a {b: c}\n  sysfs: *a', null],
     ['machine: {}\n---\nmachine: {}', 'the file has two main documents'],
     ['{"machine": {"time": {"servers": ["a"]}}}', 'the file is written in one line, or as JSON'],
-    ['machine:\r\n  type: worker\n', 'the file has two kinds of line ends'],
+    ['machine:\r\n  type: worker\n', 'the file has mixed line endings'],
     ['machine:\n  sysctls:\n    vm.swappiness: {{ swappiness }}', 'the file has {{ … }} without quotes'],
     ['machine:\n  install:\n    image: "{{ image }}"\n    disk: /dev/{{ disk }}', null],
     ['machine:\n  kernel: {modules: [{name: zfs}]}', null],

@@ -241,7 +241,7 @@ name: not-an-address
       });
       expect(reading.errors.get(node)).toMatchObject({
         kind: 'parse',
-        message: 'the answer cannot be read (the machine configuration)',
+        message: 'the response cannot be read (the machine configuration)',
       });
       expect(JSON.stringify([...reading.errors, ...reading.values])).not.toContain('s3cret');
     },

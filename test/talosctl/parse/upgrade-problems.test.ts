@@ -71,7 +71,7 @@ describe('an error of talosctl', () => {
     const ended =
       'error draining node "m1": [error when evicting pods/"web" -n "default": client rate limiter Wait returned an error: context canceled]';
     const problem = problemOf(ended);
-    expect(problem).toMatchObject({ kind: 'drain', message: 'it was ended while it drained the node' });
+    expect(problem).toMatchObject({ kind: 'drain', message: 'it was killed while draining the node' });
     expect(problem?.hint).toContain('left cordoned');
   });
 

@@ -41,7 +41,7 @@ const entries: readonly ContextEntry[] = [
       versions: ['v1.12.4', 'v1.13.1'],
     },
   }),
-  entryOf('branch', { nodes: [], check: { kind: 'unknown', why: 'no answer within 6 s' } }),
+  entryOf('branch', { nodes: [], check: { kind: 'unknown', why: 'no response within 6 s' } }),
   entryOf('old', {
     endpoints: [],
     nodes: [],

@@ -149,7 +149,7 @@ describe('the keys of a deployment', () => {
     await press('c');
     expect(text()).toContain('zfs; lacks amd-ucode; signed for Secure Boot');
     await press(end, '\r', clear, 'x', '\r');
-    expect(text()).toContain('x; all else in its image is lost');
+    expect(text()).toContain('x; the rest of its image is lost');
   });
 
   it.each([
@@ -161,7 +161,7 @@ describe('the keys of a deployment', () => {
       'cannot be read completely',
       'cannot read its disks: no response',
     ],
-    ['occupied', {}, 'no Talos here', 'Something else than Talos uses port 50000'],
+    ['occupied', {}, 'no Talos here', 'Something other than Talos uses port 50000'],
   ] as const)('stand below what is wrong with a machine: %s', async (situation, known, row, remedy) => {
     const seen = { [address]: { situation, member: null } };
     const { text } = await openPages({ state: { seen, machines: { [address]: machineOf(known) } } });

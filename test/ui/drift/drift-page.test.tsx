@@ -226,7 +226,7 @@ describe('a key on it', () => {
     expect(app.lastFrame()).toContain('Set the key.');
     await app.press('\u001b[B');
     await app.press('y');
-    expect(app.lastFrame()).toContain('y: only a part of the folder was read');
+    expect(app.lastFrame()).toContain('y: only part of the folder was read');
   });
 
   it('Enter shows the configuration of the node, and comes back', async () => {

@@ -94,10 +94,10 @@ it('says that requests to machined are hidden, and what shows them', () => {
 describe('what stands against the logs', () => {
   it.each([
     [[followed()], null],
-    [[followed(kubelet, 'waiting', 'no answer')], 'no answer'],
-    [[followed(), followed(etcd, 'waiting', 'no answer')], 'ryzen etcd: no answer'],
+    [[followed(kubelet, 'waiting', 'no response')], 'no response'],
+    [[followed(), followed(etcd, 'waiting', 'no response')], 'ryzen etcd: no response'],
     [
-      [followed(kubelet, 'waiting', 'gone'), followed(etcd, 'waiting', 'no answer'), followed()],
+      [followed(kubelet, 'waiting', 'gone'), followed(etcd, 'waiting', 'no response'), followed()],
       'ryzen kubelet: gone (and 1 more of 3 logs)',
     ],
   ] as const)('%j: %s', (sources, text) => {

@@ -25,7 +25,7 @@ function toApply(run: Drive): void {
     before: beforeApply('trial'),
     command: command('try', '--timeout', '120s'),
     does: [
-      '1 change, on trial for 2 minutes; reverts by itself unless you keep it',
+      '1 change, on trial for 2 minutes; reverts automatically unless you keep it',
       'machine.sysctls["vm.swappiness"]: 60 → 10',
     ],
     meanwhile: [],
@@ -44,7 +44,7 @@ function toKeep(run: Drive): void {
   onTrial(run);
   toQuestion(run, {
     command: command('no-reboot'),
-    does: ['What Talos made of it:', 'vm.swappiness: 60 → 10'],
+    does: ['Effects on the node:', 'vm.swappiness: 60 → 10'],
     meanwhile: [],
     warnings: [],
   });

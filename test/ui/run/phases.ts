@@ -169,7 +169,7 @@ function toReset(run: Drive): void {
       'Its etcd member leaves the cluster. 2 members stay; etcd tolerates 0 more down.',
       'This cannot be undone.',
     ],
-    warnings: ['m1mac leaves etcd; 2 members are left, that tolerate no further loss'],
+    warnings: ['m1mac leaves etcd; 2 members stay, and etcd cannot lose another'],
   });
 }
 

@@ -17,11 +17,14 @@ it('say of each part why it is not there', async () => {
     ...readings,
     [wantedKey('pods')]: notTold('permission', 'not authorized'),
     [wantedKey('staticPods')]: notTold('unavailable', 'connection refused'),
-    [wantedKey('talosStats')]: stale(readings[wantedKey('talosStats')] ?? notTold('other', ''), 'no answer'),
+    [wantedKey('talosStats')]: stale(
+      readings[wantedKey('talosStats')] ?? notTold('other', ''),
+      'no response',
+    ),
   });
   expect(app.lastFrame()).toContain('– not allowed: not authorized');
   expect(app.lastFrame()).toContain('✖ could not be read: connection refused');
-  expect(app.lastFrame()).toMatch(/▲ stale, as of .*: stats: no answer/);
+  expect(app.lastFrame()).toMatch(/▲ stale, as of .*: stats: no response/);
 });
 
 it('lead to the log of a container, and back', async () => {

@@ -73,9 +73,9 @@ describe('while not all is there', () => {
   });
 
   it('what was read before stays, with its age', async () => {
-    const mounts = stale(readings[wantedKey('mounts')] ?? notTold('other', ''), 'no answer within 25 s');
+    const mounts = stale(readings[wantedKey('mounts')] ?? notTold('other', ''), 'no response within 25 s');
     const frame = await frameOf({ ...readings, [wantedKey('mounts')]: mounts });
-    expect(frame).toMatch(/▲ stale, as of .*: mounts: no answer within 25 s/);
+    expect(frame).toMatch(/▲ stale, as of .*: mounts: no response within 25 s/);
     expect(frame).toContain('✖ /var is nearly full');
   });
 

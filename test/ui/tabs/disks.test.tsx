@@ -32,19 +32,19 @@ describe('what is not there', () => {
     const frame = await shown({
       ...readings,
       [mounts]: notTold('permission', 'not authorized'),
-      [wantedKey('volumes')]: notTold('timeout', 'no answer within 25 s'),
+      [wantedKey('volumes')]: notTold('timeout', 'no response within 25 s'),
     });
     expect(frame).toContain('└─ nvme0n1p4');
     expect(frame).toContain('– not allowed: not authorized');
-    expect(frame).toContain('✖ could not be read: no answer within 25 s');
+    expect(frame).toContain('✖ could not be read: no response within 25 s');
     expect(await shown({})).toContain('… loading');
     expect(await shown({ ...readings, [mounts]: told([]) })).toContain('nothing is mounted');
   });
 
   it('stays from before, with its age', async () => {
     const before = readings[mounts] ?? notTold('other', '');
-    const frame = await shown({ ...readings, [mounts]: stale(before, 'no answer within 25 s') });
-    expect(frame).toMatch(/▲ stale, as of \d\d:\d\d:?\d*: mounts: no answer within 25 s/);
+    const frame = await shown({ ...readings, [mounts]: stale(before, 'no response within 25 s') });
+    expect(frame).toMatch(/▲ stale, as of \d\d:\d\d:?\d*: mounts: no response within 25 s/);
     expect(frame).toContain('/system/state');
   });
 });

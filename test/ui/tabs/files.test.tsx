@@ -58,8 +58,8 @@ describe('while they are not there', () => {
 
   it('what was read before stays, with its age', async () => {
     const before = (await readings())[printed.list('/var')];
-    const text = await frame(stale(before ?? notTold('other', ''), 'no answer within 25 s'));
-    expect(text).toMatch(/▲ stale, as of \d\d:\d\d: list -l \/var: no answer within 25 s/);
+    const text = await frame(stale(before ?? notTold('other', ''), 'no response within 25 s'));
+    expect(text).toMatch(/▲ stale, as of \d\d:\d\d: list -l \/var: no response within 25 s/);
     expect(text).toContain('lib/');
   });
 });

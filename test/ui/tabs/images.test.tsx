@@ -28,9 +28,9 @@ it('say why they are not there', async () => {
     (await renderTab('images', { [key]: reading })).lastFrame();
   expect(await shown(told([]))).toContain('no image');
   expect(await shown(notTold('permission', 'not authorized'))).toContain('– not allowed: not authorized');
-  expect(await shown(notTold('timeout', 'no answer'))).toContain('✖ could not be read: no answer');
-  const frame = await shown(stale(told(images), 'no answer'));
-  expect(frame).toMatch(/▲ stale, as of \d\d:\d\d:?\d*: image list --namespace cri: no answer/);
+  expect(await shown(notTold('timeout', 'no response'))).toContain('✖ could not be read: no response');
+  const frame = await shown(stale(told(images), 'no response'));
+  expect(frame).toMatch(/▲ stale, as of \d\d:\d\d:?\d*: image list --namespace cri: no response/);
   expect(frame).toContain('nginx');
 });
 

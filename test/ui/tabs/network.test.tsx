@@ -58,14 +58,14 @@ describe('while it is not there', () => {
     expect(await frameOf({})).toMatchSnapshot();
     const frame = await frameOf({
       ...readings,
-      [wantedKey('routes')]: notTold('timeout', 'no answer within 25 s'),
+      [wantedKey('routes')]: notTold('timeout', 'no response within 25 s'),
       [wantedKey('addresses')]: notTold('permission', 'not authorized'),
       [wantedKey('resolvers')]: stale(
         readings[wantedKey('resolvers')] ?? notTold('other', ''),
         'no route to host',
       ),
     });
-    expect(frame).toContain('✖ could not be read: no answer within 25 s');
+    expect(frame).toContain('✖ could not be read: no response within 25 s');
     expect(frame).toContain('– not allowed: not authorized');
     expect(frame).toMatch(/▲ stale, as of .*: get resolvers: no route to host/);
     expect(frame).toContain('enp5s0');

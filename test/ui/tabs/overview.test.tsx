@@ -114,11 +114,14 @@ it('of a silent node has all that is known of it', async () => {
 it('says of each part why it is not there, and of what age the rest is', async () => {
   const app = await renderTab('overview', {
     ...readings,
-    [wantedKey('links')]: notTold('timeout', 'no answer within 25 s'),
-    [wantedKey('timeStatus')]: stale(readings[wantedKey('timeStatus')] ?? notTold('other', ''), 'no answer'),
+    [wantedKey('links')]: notTold('timeout', 'no response within 25 s'),
+    [wantedKey('timeStatus')]: stale(
+      readings[wantedKey('timeStatus')] ?? notTold('other', ''),
+      'no response',
+    ),
   });
-  expect(app.lastFrame()).toContain('✖ could not be read: no answer within 25 s');
-  expect(app.lastFrame()).toMatch(/▲ stale, as of .*: get timestatus: no answer/);
+  expect(app.lastFrame()).toContain('✖ could not be read: no response within 25 s');
+  expect(app.lastFrame()).toMatch(/▲ stale, as of .*: get timestatus: no response/);
 });
 
 it('of a name in wide characters stays in its columns', async () => {

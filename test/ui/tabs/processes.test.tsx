@@ -19,8 +19,8 @@ describe('while they are not there', () => {
 
   it('it is said why', async () => {
     expect(await told({})).toContain('… loading');
-    expect(await told({ [key]: notTold('timeout', 'no answer within 25 s') })).toContain(
-      '✖ could not be read: no answer within 25 s',
+    expect(await told({ [key]: notTold('timeout', 'no response within 25 s') })).toContain(
+      '✖ could not be read: no response within 25 s',
     );
     expect(await told({ [key]: notTold('permission', 'not authorized') })).toContain(
       '– not allowed: not authorized',
@@ -29,9 +29,9 @@ describe('while they are not there', () => {
 
   it('what was read before stays, with its age', async () => {
     const frame = await told({
-      [key]: stale(readings[key] ?? notTold('other', ''), 'no answer within 25 s'),
+      [key]: stale(readings[key] ?? notTold('other', ''), 'no response within 25 s'),
     });
-    expect(frame).toMatch(/▲ stale, as of \d\d:\d\d:?\d*: processes: no answer within 25 s/);
+    expect(frame).toMatch(/▲ stale, as of \d\d:\d\d:?\d*: processes: no response within 25 s/);
     expect(frame).toContain('nginx: master process');
   });
 });

@@ -39,17 +39,17 @@ describe('while something is not there', () => {
     });
     expect(denied).toContain('– not allowed: not authorized');
     expect(denied).toMatch(/secure boot +✔ on/);
-    const failed = notTold('timeout', 'no answer within 25 s');
+    const failed = notTold('timeout', 'no response within 25 s');
     expect(await frame({ ...readings, [wantedKey('securityState')]: failed })).toMatch(
-      /security state +✖ could not be read: no answer within 25 s/,
+      /security state +✖ could not be read: no response within 25 s/,
     );
   });
 
   it('keeps what was read before, with its age', async () => {
     const key = wantedKey('securityState');
-    const old = stale(readings[key] ?? notTold('other', ''), 'no answer');
+    const old = stale(readings[key] ?? notTold('other', ''), 'no response');
     const text = await frame({ ...readings, [key]: old });
-    expect(text).toMatch(/▲ stale, as of \d\d:\d\d: get securitystate: no answer/);
+    expect(text).toMatch(/▲ stale, as of \d\d:\d\d: get securitystate: no response/);
     expect(text).toMatch(/secure boot +✔ on/);
   });
 });

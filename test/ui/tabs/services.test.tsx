@@ -65,9 +65,9 @@ describe('events of a service', () => {
   it('may not be there', async () => {
     const app = await renderTab('services', {}, { state: degraded });
     await app.press('\r');
-    app.tabs.tell({ [key]: notTold('timeout', 'no answer') });
+    app.tabs.tell({ [key]: notTold('timeout', 'no response') });
     await app.press('');
-    expect(app.lastFrame()).toContain('could not be read: no answer');
+    expect(app.lastFrame()).toContain('could not be read: no response');
   });
 });
 

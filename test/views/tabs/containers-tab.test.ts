@@ -113,8 +113,8 @@ describe('a container', () => {
     const rows = sheetOf('containers', { [wantedKey('pods')]: told(pods) }).sections[0]?.rows ?? [];
     expect(rows.filter(({ depth }) => depth === 0).map(({ cells }) => cells.slice(0, 2))).toEqual([
       ['a/b', 'ready'],
-      ['default/web', '▲ no container runs'],
-      ['kube-system/kube-apiserver-ryzen', '▲ no container runs'],
+      ['default/web', '▲ no container is running'],
+      ['kube-system/kube-apiserver-ryzen', '▲ no container is running'],
     ]);
   });
 

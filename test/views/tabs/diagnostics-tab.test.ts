@@ -240,9 +240,9 @@ describe('a node that', () => {
   });
 
   it('has stopped to tell something has what it told before, and it is said', () => {
-    const readings = { ...fine, [wantedKey('mounts')]: stale(told([mount]), 'no answer within 25 s') };
+    const readings = { ...fine, [wantedKey('mounts')]: stale(told([mount]), 'no response within 25 s') };
     const text = sheetText(sheetOf('diagnostics', readings, withNode(homelabNode('ryzen'))));
-    expect(text).toContain('1 file system with free space, last known state: no answer within 25 s');
+    expect(text).toContain('1 file system with free space, last known state: no response within 25 s');
     expect(text).toMatch(/^no problems found in the available data; 1 of 12/);
   });
 });

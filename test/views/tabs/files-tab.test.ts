@@ -79,9 +79,9 @@ describe('what fills a folder', () => {
     const waiting = sheetOf('files', list, { choices: usage });
     expect(waiting.notes[0]?.text).toContain('Talos is adding up all files below /var');
     expect(waiting.sections[0]?.rows[0]?.cells.slice(0, 3)).toEqual(['lib/', '…', '–']);
-    const failed = { ...list, [printed.usage('/var')]: notTold('timeout', 'no answer within 900 s') };
+    const failed = { ...list, [printed.usage('/var')]: notTold('timeout', 'no response within 900 s') };
     expect(sheetOf('files', failed, { choices: usage }).notes[0]?.text).toBe(
-      '✖ could not be calculated: no answer within 900 s',
+      '✖ could not be calculated: no response within 900 s',
     );
   });
 

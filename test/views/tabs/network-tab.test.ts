@@ -123,8 +123,8 @@ describe('links', () => {
     const text = textOf({ ...links, [wantedKey('deviceCounters')]: notTold('permission', 'not authorized') });
     expect(text).toContain('! rates – need the role os:admin');
     expect(text).toContain('bond0 | ✔ up | – | – | – | – | –');
-    const away = textOf({ ...links, [wantedKey('deviceCounters')]: notTold('timeout', 'no answer') });
-    expect(away).toContain('! rates ✖ could not be read: no answer');
+    const away = textOf({ ...links, [wantedKey('deviceCounters')]: notTold('timeout', 'no response') });
+    expect(away).toContain('! rates ✖ could not be read: no response');
   });
 });
 

@@ -162,7 +162,7 @@ describe('the load in the overview', () => {
 
   it.each([
     ['permission', 'not authorized', '– not allowed: not authorized |  |    [dim]'],
-    ['timeout', 'no answer', '✖ could not be read: no answer |  |    [bad]'],
+    ['timeout', 'no response', '✖ could not be read: no answer |  |    [bad]'],
     ['unimplemented', 'came with 1.8', '– came with 1.8 |  |    [dim]'],
   ] as const)('says of %s what it is', (kind, message, words) => {
     expect(textOf({ [wantedKey('loadAverage')]: notTold(kind, message) })).toContain(`load | ${words}`);
@@ -272,11 +272,11 @@ describe('the hardware and the time in the overview', () => {
     const readings = {
       [wantedKey('systemInformation')]: told(null),
       [wantedKey('processors')]: told([]),
-      [wantedKey('memoryModules')]: notTold('timeout', 'no answer'),
+      [wantedKey('memoryModules')]: notTold('timeout', 'no response'),
     };
     const text = textOf(readings);
     expect(text).toContain('machine | –');
     expect(text).toContain('processor | – not reported by the firmware');
-    expect(text).toContain('memory | ✖ could not be read: no answer');
+    expect(text).toContain('memory | ✖ could not be read: no response');
   });
 });

@@ -57,9 +57,9 @@ export const rollbackKind: Kind<Of<'rollback'>> = {
   noun: 'rollback',
   participle: 'rolled back',
   gerund: 'rolling back nodes of',
-  purpose: 'boot its other system',
+  purpose: 'boot its previous installation',
   wanted: 'rolled back',
-  says: { 'rolled back': () => ['Rolled back: it runs its other system, verified.'] },
+  says: { 'rolled back': () => ['Rolled back: it runs its previous installation, verified.'] },
 };
 
 export const resetKind: Kind<Of<'reset'>> = {
@@ -141,7 +141,7 @@ function afterRollback({ before, now, isMember }: PowerJudged): StepVerdict {
   const why =
     before.schematic === null
       ? 'unknown whether it is a different system'
-      : 'the other system did not boot, or has the same version';
+      : 'the previous installation did not boot, or has the same version';
   const reasons = [`still runs ${now.version}: ${why}`];
   return { condition: 'not as planned', reasons, isFinal: now.stage === 'running' };
 }

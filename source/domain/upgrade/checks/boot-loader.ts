@@ -108,7 +108,7 @@ function containerdFindings({ name, address, from, to }: NodePlan, input: PlanIn
       : [finding('warning', old, 'write them for version 4 of its configuration', { address })]),
     ...(toolkit === undefined
       ? []
-      : [finding('warning', gone, 'take runtimeClassName: nvidia from the pods first', { address })]),
+      : [finding('warning', gone, 'remove runtimeClassName: nvidia from the pods first', { address })]),
   ];
 }
 

@@ -75,7 +75,7 @@ export const cordonsCheck: CheckRule = (input, { nodes }) => {
           .map((node) => leftFinding(node, input)),
         ...targets.map((node) => targetFinding(node, input)),
         ...forAll(others, (left) =>
-          finding('warning', `cordoned, and stays so: ${left}; evicted pods cannot move there`, null),
+          finding('warning', `cordoned, and stays cordoned: ${left}; evicted pods cannot move there`, null),
         ),
         ...unreadFindings(what, unread),
       ],

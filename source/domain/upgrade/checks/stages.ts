@@ -81,7 +81,7 @@ const clockError = 60_000;
 function stageFinding({ name, address }: NodePlan, stage: string | undefined): readonly Finding[] {
   if (stage === undefined || !isOnTheWay(stage)) return [];
   const reason = `${name} is ${stage}: somebody else may be upgrading`;
-  return [finding('blocked', reason, 'wait until it is done, or ask who is doing it', { address })];
+  return [finding('blocked', reason, 'wait until it is done, or find out who is working on it', { address })];
 }
 
 function bootFinding(record: NodeRecord, name: string, now: number): readonly Finding[] {

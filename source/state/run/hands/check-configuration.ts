@@ -51,7 +51,7 @@ export type ConfigurationCheck = (
   signal: AbortSignal,
 ) => Promise<CheckResult>;
 
-const changesWords = 'What Talos made of it:';
+const changesWords = 'Effects on the node:';
 
 export function createConfigurationChecks(
   options: HandsOptions,
@@ -79,7 +79,7 @@ export function createConfigurationChecks(
       return { blocked: await whyNoStep(options, upgrade, { node, all }, tell, signal), warnings: [] };
     // The change may be what the others need, too, so the user decides.
     const down = othersDown(all, node);
-    const restart = `this may restart the API server of ${node.name} while that of ${listed(down)} does not serve`;
+    const restart = `this may restart the API server of ${node.name} while the one on ${listed(down)} is not serving`;
     return { blocked: [], warnings: down.length > 0 ? [restart] : [] };
   }
 
@@ -93,7 +93,7 @@ export function createConfigurationChecks(
     async beforeApply(state, node, tell, signal) {
       const task = taskAt(state.plan, state.at);
       if (task.kind !== 'apply') throw new RangeError('no configuration is applied');
-      tell('making the new configuration');
+      tell('generating the new configuration');
       const made = await configurations.prepare(task, node.address, signal);
       if (!('standing' in made)) return blockedBy(`${node.name}: ${whyNone(made)}`);
       const result = await check(options, state, node, 'apply', tell, signal);
@@ -103,7 +103,7 @@ export function createConfigurationChecks(
       const pods = task.upgrade ? [] : podsChangedBy(change, node.role);
       const { blocked, warnings } = await checkPods(task.upgrade, pods, node, tell, signal);
       if (blocked.length > 0) return { ...result, blocked };
-      tell(`${node.name} checks its new configuration`);
+      tell(`${node.name} is validating its new configuration`);
       const { found } = result;
       const via = { endpoint: found.command.endpoint, timeoutMs: readMs, signal };
       const types = typesFor(options, node, change.withMoves ?? change.differences);
@@ -120,7 +120,7 @@ export function createConfigurationChecks(
     async beforeKeep(state, node, tell, signal) {
       const { before } = state.nodes[state.at] ?? {};
       if (!before?.configuration) return blockedBy('it is unknown what is on trial');
-      tell('comparing the node with before');
+      tell('comparing the node with its previous state');
       const problem = await configurations.takeActive(node.address, before.configuration, signal);
       if (problem !== null) return blockedBy(problem);
       const seen = await watch.complete(state, node, await observe(options, state, node, signal), signal);
@@ -167,9 +167,7 @@ const withPods = (replacement: Replacement, pods: ChangedPods): Replacement =>
 
 /** What is confirmed, with what the step is about. */
 function withConfiguration(found: Asked, configuration: Replacement, upgrade?: KubernetesUpgrade): Asked {
-  const evicted = isDrainedFor(upgrade)
-    ? ['Its pods are evicted first. Afterwards it takes pods again.']
-    : [];
+  const evicted = isDrainedFor(upgrade) ? ['Its pods are evicted first. It is uncordoned afterwards.'] : [];
   return { ...found, does: [...evicted, ...found.does], before: { ...found.before, configuration } };
 }
 
@@ -185,8 +183,8 @@ function typesFor(
 
 /** @param changes - null if they could not be compared */
 function doesOf(changes: readonly string[] | null): readonly string[] {
-  if (changes === null) return ['What Talos made of it could not be compared with before.'];
-  return changes.length === 0 ? ['Talos shows no change that follows from it.'] : [changesWords, ...changes];
+  if (changes === null) return ['Its effects could not be compared with the previous state.'];
+  return changes.length === 0 ? ['Talos reports no resulting change.'] : [changesWords, ...changes];
 }
 
 /** null if it cannot be read. */

@@ -35,7 +35,7 @@ async function bootIdOf(
   const told = await within(bootIdMs, signal, () => feed.ask(address, client.readBootId));
   const id = told?.values.get(address);
   if (id !== undefined) return { id };
-  return { problem: told?.errors.get(address)?.message ?? 'no answer' };
+  return { problem: told?.errors.get(address)?.message ?? 'no response' };
 }
 
 /** Reads the data for checking a step. @returns why that failed; null if it worked. */

@@ -34,7 +34,7 @@ function reasonOf(end: GateEnd): string | null {
       return `not finished within ${timeLimitMs / 60_000} min${lastWords(end.lastOutput)}`;
     case 'code': {
       if (end.code === 0) return null;
-      const how = end.code === null ? `ended by ${end.signal}` : `exit code ${end.code}`;
+      const how = end.code === null ? `killed by ${end.signal}` : `exit code ${end.code}`;
       return `${how}${lastWords(end.lastOutput)}`;
     }
   }

@@ -59,5 +59,7 @@ export async function whyNoStep(
     timeoutMs: pullMs,
   });
   if (pulled.values.has(address)) return [];
-  return [withRemedy(`${name} cannot pull ${image}: ${pulled.errors.get(address)?.message ?? 'no answer'}`)];
+  return [
+    withRemedy(`${name} cannot pull ${image}: ${pulled.errors.get(address)?.message ?? 'no response'}`),
+  ];
 }

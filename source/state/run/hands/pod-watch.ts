@@ -106,7 +106,7 @@ async function lookAt({ plan, nodes, at, step }: RunState, watched: Watched): Pr
 }
 
 const problemsOf = ({ lacks, server }: PodLook): readonly string[] =>
-  server?.kind === 'down' ? [...lacks, `its API server does not serve: ${server.why}`] : lacks;
+  server?.kind === 'down' ? [...lacks, `its API server is not serving: ${server.why}`] : lacks;
 
 async function findCauses(memory: StepMemory, { pods }: PodLook, watched: Watched): Promise<void> {
   const { options, node, before, seen, signal } = watched;

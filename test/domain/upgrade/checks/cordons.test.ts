@@ -52,7 +52,7 @@ it.each<{ name: string; rest: Partial<NodePlan>; reason: string; remedy: string 
   {
     name: 'not upgraded',
     rest: { part: 'left out' },
-    reason: 'cordoned, and stays so: intel; evicted pods cannot move there [192.168.1.102]',
+    reason: 'cordoned, and stays cordoned: intel; evicted pods cannot move there [192.168.1.102]',
     remedy: null,
   },
 ])('warns: $name', ({ rest, reason, remedy }) => {
@@ -64,7 +64,7 @@ it.each<{ name: string; rest: Partial<NodePlan>; reason: string; remedy: string 
 it('finds a cordon that only the Kubernetes API tells of', () => {
   const nodes = [{ name: 'intel', cordoned: true, ready: true }];
   const input = makeInput({
-    nodes: [homelabNode('intel', { kubernetes: failedWith('no answer') })],
+    nodes: [homelabNode('intel', { kubernetes: failedWith('no response') })],
     survey: surveyWith({}, { kubernetes: ok({ nodes, evictable: {}, blocked: [] }) }),
   });
   expect(cordonsCheck(input, makeDraft(input)).findings).toHaveLength(2);
@@ -76,9 +76,9 @@ it('waits for the reading, and warns where it fails', () => {
     return said(cordonsCheck(input, makeDraft(input)));
   };
   expect(of(loading)).toEqual(['reading']);
-  expect(of(failedWith('no answer'))).toEqual([
+  expect(of(failedWith('no response'))).toEqual([
     'warning',
-    'warning: could not check the cordon of intel: no answer [192.168.1.102]',
+    'warning: could not check the cordon of intel: no response [192.168.1.102]',
   ]);
 });
 

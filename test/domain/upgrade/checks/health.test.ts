@@ -41,10 +41,10 @@ describe('talosctl health is evidence', () => {
 
   it('takes a step that was waited for until the end as failed', () => {
     const waiting: HealthStep = { name: 'apid to be ready', state: 'waiting', message: null };
-    expect(said(check({ steps: [passed, waiting], problem: 'no answer within 75 s' }))).toEqual([
+    expect(said(check({ steps: [passed, waiting], problem: 'no response within 75 s' }))).toEqual([
       'warning',
       'warning: talosctl health: apid to be ready: timed out',
-      'warning: talosctl health: no answer within 75 s',
+      'warning: talosctl health: no response within 75 s',
     ]);
   });
 
@@ -60,7 +60,7 @@ describe('talosctl health is evidence', () => {
 describe('the schedulable step', () => {
   it.each(['failed', 'waiting'] as const)('is left out with a cordon: %s', (state) => {
     const steps = [passed, { ...schedulable, state }];
-    expect(check({ steps, problem: 'no answer within 75 s' }, { nodes: cordoned })).toMatchObject({
+    expect(check({ steps, problem: 'no response within 75 s' }, { nodes: cordoned })).toMatchObject({
       status: 'passed',
       summary: 'every step passed, except for cordoned nodes',
     });

@@ -57,9 +57,9 @@ it('is being read while it is pulled, and while images are listed', () => {
 });
 
 it('warns where the images cannot be listed', () => {
-  expect(said(check({ '192.168.1.102': { systemImages: failedWith('no answer') } }))).toEqual([
+  expect(said(check({ '192.168.1.102': { systemImages: failedWith('no response') } }))).toEqual([
     'warning',
-    'warning: could not check the images of intel: no answer [192.168.1.102]',
+    'warning: could not check the images of intel: no response [192.168.1.102]',
   ]);
 });
 

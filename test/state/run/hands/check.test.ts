@@ -118,7 +118,7 @@ describe('the preflight of one node', () => {
     async (action) => {
       const { lab, state } = await prepared();
       lab.intercept = ({ command }) => {
-        const error: Failure = { kind: 'timeout', message: 'no answer within 10 s', hint: null };
+        const error: Failure = { kind: 'timeout', message: 'no response within 10 s', hint: null };
         if (command[0] === 'read') {
           update(lab.store, (cluster) => ({
             ...cluster,
@@ -128,7 +128,7 @@ describe('the preflight of one node', () => {
         return undefined;
       };
       const { blocked } = await check(lab, state, action);
-      expect(blocked).toEqual(['the etcd member list cannot be read: no answer within 10 s']);
+      expect(blocked).toEqual(['the etcd member list cannot be read: no response within 10 s']);
     },
   );
 

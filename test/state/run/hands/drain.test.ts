@@ -39,7 +39,7 @@ it('a node stays cordoned for its step once its pods are gone', async () => {
 
 it('a pod that may not go keeps the step from starting', async () => {
   const { reason, cordons } = await drain(async () => [{ pod: 'default/db-0', refusal: 'its budget' }]);
-  expect(reason).toMatch(/not drained after 5 min: .*default\/db-0 may not go: its budget$/);
+  expect(reason).toMatch(/not drained after 5 min: .*default\/db-0 cannot be evicted: its budget$/);
   expect(cordons).toEqual([true]);
 });
 

@@ -194,7 +194,7 @@ describe('the gate', () => {
       { ...failed, code: null, signal: 'SIGKILL' },
     );
     const { why } = await gate(lab, { gateCommand: command });
-    expect(why).toBe('the gate command failed 3 times: ended by SIGKILL: not yet');
+    expect(why).toBe('the gate command failed 3 times: killed by SIGKILL: not yet');
     expect(lab.told).toEqual([
       'gate command: try 1 of 3',
       'gate command: try 2 of 3: exit code 1: not yet',
