@@ -25,11 +25,11 @@ describe.concurrent('the environment', () => {
 
   it.concurrent('NO_COLOR=1 writes no colour, and the selection is still to be seen', async () => {
     const terminal = openLab({ faults: ['node-down'] }).view({ environment: { NO_COLOR: '1' } });
-    await waitForScreen(terminal, /m1mac .*✖ not responding/);
-    terminal.write('j');
+    await waitForScreen(terminal, /▸ m1mac .*✖ not responding/);
+    terminal.write('k');
     await terminal.waitFor(/^ ▸ intel/m);
     const row = terminal.screen().findIndex((line) => line.startsWith(' ▸ intel'));
-    const inverse = [row - 1, row, row + 1].map((at) => terminal.cell(70, at)?.inverse);
+    const inverse = [row - 1, row, row + 1].map((at) => terminal.cell(5, at)?.inverse);
     expect(inverse).toEqual([false, true, false]);
     terminal.write('/mac');
     await terminal.waitFor(/^ \/ mac▏$/m);
