@@ -20,6 +20,7 @@ import type { Engine } from './engine.ts';
 import type { ClusterSetup } from './find.ts';
 import { openKubeconfig } from './kubeconfig/kubeconfig.ts';
 import { openMeters } from './meters/meters.ts';
+import { openRecoveries } from './recovery/recoveries.ts';
 import { openSnapshots, type Snapshots, snapshotSentences } from './recovery/snapshots.ts';
 import { openSupport } from './support/support.ts';
 import { openPodReports } from './tabs/pod-reports.ts';
@@ -115,11 +116,15 @@ function readNewest({ store }: Pick<Engine, 'store'>, snapshots: Pick<Snapshots,
   };
 }
 
-/** Snapshots of etcd and support bundles, written to files of this machine. */
-function openFiles(engine: Engine, found: ClusterSetup): FilesSource {
+/** Snapshots of etcd and support bundles, written to files of this machine, and the tasks that save or restore snapshots. */
+function openFiles(
+  engine: Engine,
+  found: ClusterSetup,
+  opened: OpenUpgrade,
+): Pick<EverydaySources, 'files' | 'recovery'> {
   const snapshots = openSnapshots(engine, found);
   const newest = readNewest(engine, snapshots);
-  return {
+  const files: FilesSource = {
     newestSnapshot: newest.get,
     snapshotPath: snapshots.suggestedPath,
     async takeSnapshot(address, path) {
@@ -129,6 +134,10 @@ function openFiles(engine: Engine, found: ClusterSetup): FilesSource {
     },
     kubeconfig: openKubeconfig(engine, found),
     support: openSupport(engine, found),
+  };
+  return {
+    files,
+    recovery: openRecoveries(engine, found, (address) => whyBusy(opened, address), newest.look),
   };
 }
 
@@ -171,7 +180,7 @@ export function openEveryday(
       subscribe: timeline.store.subscribe,
       again: timeline.again,
     },
-    files: openFiles(engine, found),
+    ...openFiles(engine, found, opened),
     tabs: openTabs(engine, found),
     meters: openMeters(engine, found),
     drift,

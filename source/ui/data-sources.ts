@@ -11,6 +11,7 @@ import type { ContextsState } from '../state/contexts/context-list.ts';
 import type { DoctorState } from '../state/doctor/doctor.ts';
 import type { KubeconfigState, KubeconfigWritten } from '../state/kubeconfig/kubeconfig.ts';
 import type { NewestBackup } from '../state/recovery/backup.ts';
+import type { Recoveries } from '../state/recovery/recoveries.ts';
 import type { SupportState, SupportTarget } from '../state/support/support-bundle.ts';
 import type { NodeFileResult } from '../state/tabs/node-file.ts';
 import type { WantedTab } from '../state/tabs/tab-reader.ts';
@@ -197,6 +198,7 @@ export interface EverydaySources {
   readonly doctor: DoctorSource;
   readonly timeline: TimelineSource;
   readonly files: FilesSource;
+  readonly recovery: Recoveries;
   readonly tabs: TabsSource;
   readonly meters: MetersSource;
   readonly drift: DriftSource;

@@ -18,6 +18,7 @@ import { pageBindings, toggleWhole } from './pages/commands.ts';
 import { pageNames } from './pages/page.ts';
 import { openPalette } from './palette/palette-page.ts';
 import { powerBindings } from './power/bindings.ts';
+import { recoveryBindings } from './recovery/bindings.ts';
 import { rehearsalBindings } from './rehearsal/bindings.ts';
 import { nextSort, reversedSort } from './rows.ts';
 import { runBindings } from './run/bindings.ts';
@@ -360,6 +361,7 @@ const withoutDetails: readonly Binding[] = [
   ...runBindings,
   ...upgradeBindings,
   ...actionsBindings,
+  ...recoveryBindings,
   ...powerBindings,
   ...viewBindings,
   ...kubeconfigBindings,

@@ -23,6 +23,7 @@ import { createProblemFollower } from './overview/follow-problems.ts';
 import { isAsPlanned, plannedOutageOf } from './overview/planned.ts';
 import { openPage } from './pages/commands.ts';
 import { pages } from './pages/registry.ts';
+import { followRecovery } from './recovery/commands.ts';
 import { openRehearsal } from './rehearsal/bindings.ts';
 import { addressesOf, shownNodes } from './rows.ts';
 import { openAskedConfirm as openRunConfirm } from './run/commands.ts';
@@ -318,7 +319,7 @@ export function makeScreen(options: ScreenOptions): Screen {
     notice,
     now,
     later,
-    dropsKey: () => guard.drops() || questions?.drops() === true,
+    dropsKey: () => guard.drops() || questions.drops(),
     pageClosed: (page) => pages[page].onClose?.(screen),
     tell: (note) => view.setState({ note }),
     layout,
@@ -332,7 +333,7 @@ export function makeScreen(options: ScreenOptions): Screen {
   };
   fadeNotes(screen);
   const guard = followChanges(screen, options);
-  const questions = deploy && followDeployment(screen, deploy);
+  const questions = deploy ? followDeployment(screen, deploy) : followRecovery(screen);
   openAtStart(screen);
   return screen;
 }

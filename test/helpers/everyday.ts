@@ -1,4 +1,5 @@
 import { nothingExamined } from '../../source/state/doctor/doctor.ts';
+import { createRecoveries } from '../../source/state/recovery/recoveries.ts';
 import { noReadings } from '../../source/state/tabs/tab-store.ts';
 import { noTimeline } from '../../source/state/timeline/recorder.ts';
 import type { EverydaySources } from '../../source/ui/data-sources.ts';
@@ -41,7 +42,7 @@ export function fakeEveryday(given: Partial<EverydaySources> = {}): EverydaySour
     },
     timeline: { getState: () => noTimeline, subscribe: () => () => {}, again: () => {} },
     files: {
-      snapshotPath: unexpected('snapshot path'),
+      snapshotPath: () => '/state/snapshots/etcd.db',
       newestSnapshot: () => undefined,
       takeSnapshot: unexpected('snapshot'),
       kubeconfig: {
@@ -64,6 +65,7 @@ export function fakeEveryday(given: Partial<EverydaySources> = {}): EverydaySour
         close: () => {},
       },
     },
+    recovery: createRecoveries({ whyNot: () => null, work: unexpected('a backup, restore or replacement') }),
     tabs: {
       getState: () => noReadings,
       subscribe: () => () => {},

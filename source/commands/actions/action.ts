@@ -1,7 +1,8 @@
-import type { ActionRequest, ActionState } from '../../domain/actions/types.ts';
+import type { ActionRequest } from '../../domain/actions/types.ts';
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { openActions } from '../../program/actions/actions.ts';
+import { phaseOf, whenIn } from '../../program/actions/when-in.ts';
 import { findClusterId } from '../../program/run/unfinished-run.ts';
 import { shownCommand } from '../../program/shown-command.ts';
 import { unfinishedRun } from '../../state/run/find-run.ts';
@@ -32,22 +33,6 @@ function alreadyWords({ kind }: ShortChange, { target, engine }: ActionJob): str
   const isCordoned = record && lastValue(record.facts.kubernetes)?.cordoned;
   if (kind === 'cordon' && isCordoned === true) return `${target.name} is already cordoned`;
   return kind === 'uncordon' && isCordoned === false ? `${target.name} is not cordoned` : null;
-}
-
-export const phaseOf = (state: ActionState | null) => state?.progress[0]?.state ?? null;
-
-/** Resolves once the only step is in one of these phases. */
-export function whenIn(actions: ActionsSource, ...phases: readonly (string | null)[]): Promise<ActionState> {
-  return new Promise((resolve) => {
-    const look = (): void => {
-      const state = actions.getState();
-      if (state === null || !phases.includes(phaseOf(state))) return;
-      unsubscribe();
-      resolve(state);
-    };
-    const unsubscribe = actions.subscribe(look);
-    look();
-  });
 }
 
 /** What is in progress if the program ends now, and how to look at it. */

@@ -4,9 +4,9 @@ import type { RecoveryVoice } from './job.ts';
 /** After this much silence, a sign of life is printed. In ms. */
 const silenceMs = 15_000;
 
-export interface TalkingVoice extends RecoveryVoice {
-  /** Sets what is in progress, e.g. "waiting for intel to restart". @returns whether that is news */
-  doing(words: string): boolean;
+interface TalkingVoice extends RecoveryVoice {
+  /** Sets what is in progress, e.g. "waiting for intel to restart". */
+  doing(words: string): void;
   stop(): void;
 }
 
@@ -36,9 +36,7 @@ export function keepTalking(voice: RecoveryVoice): TalkingVoice {
     confirm: (name, purpose) => asking(() => voice.confirm(name, purpose)),
     request: (wanted, without) => asking(() => voice.request(wanted, without)),
     doing(words) {
-      if (words === current.words) return false;
-      current = { words, since: Date.now() };
-      return true;
+      if (words !== current.words) current = { words, since: Date.now() };
     },
     stop: () => clearInterval(timer),
   };

@@ -8,13 +8,13 @@ import {
   removalsOf,
 } from '../../domain/recovery/replacement.ts';
 import { openActions } from '../../program/actions/actions.ts';
+import { whenIn } from '../../program/actions/when-in.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import { shownCommand } from '../../program/shown-command.ts';
 import { remainsIn } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { ActionsSource } from '../../ui/data-sources.ts';
-import { whenIn } from '../actions/action.ts';
 import { type ActionTarget, type Preview, previewOfStep } from '../actions/preview.ts';
 import { plainText } from '../shared/dialogue.ts';
 import { jsonText, type Output } from '../shared/print.ts';

@@ -6,6 +6,7 @@ import { findMachines } from '../../program/machine-names.ts';
 import { showReleases } from '../../program/releases/show-releases.ts';
 import { readRemembered } from '../../program/remembered-file.ts';
 import { addressOf } from '../../program/upgrade/choices.ts';
+import { readDeadlineMs, withAllNodes } from '../../program/whole-cluster.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { whenSettled } from '../../state/settled.ts';
@@ -44,15 +45,7 @@ export function namedNodes(names: readonly string[], { nodes }: ClusterState): r
   return all.filter(({ address }) => wanted.has(address));
 }
 
-/** For what concerns the whole cluster: a fixed list of nodes in config.json would hide the others. */
-export function withAllNodes(found: ClusterSetup): ClusterSetup {
-  // Without any nodes, the search starts at the endpoints.
-  const nodesFrom = found.settings.nodes.length === 0 ? 'none' : 'talosconfig';
-  return { ...found, settings: { ...found.settings, nodesFrom } };
-}
-
-/** A snapshot gives a black-holed node its two tries (5 s each and a pause), and then some. */
-export const readDeadlineMs = 45_000;
+export { readDeadlineMs, withAllNodes };
 
 type IsEnough = (state: ClusterState) => boolean;
 

@@ -1,3 +1,3 @@
 /** What draws. In one place, so that it is loaded at once. */
-export { partingWords } from '../../ui/run/notices.ts';
+export { wordsAfterQuit } from '../../ui/run/quit.ts';
 export { startScreen } from '../../ui/start.tsx';

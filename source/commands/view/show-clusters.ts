@@ -167,7 +167,7 @@ async function showCluster(
   const { openUpgrade, openEveryday, createExporter, startForeground, keepUpReleases, showReleases } =
     await import('./sources.ts');
   await setImmediate();
-  const { startScreen, partingWords } = await import('./screen.ts');
+  const { startScreen, wordsAfterQuit } = await import('./screen.ts');
   const opened = openUpgrade(engine, found, first !== null && 'upgrade' in first ? first.upgrade : null);
   const { upgrade, warnings } = opened;
   for (const stop of [showReleases(engine.store, found), keepUpReleases(found)])
@@ -207,7 +207,7 @@ async function showCluster(
     },
     onQuit() {
       // A practice cluster ends with the program, and its run with it.
-      const message = found.faults === null ? partingWords(upgrade.run.getState()) : null;
+      const message = found.faults === null ? wordsAfterQuit(upgrade.run, everyday.recovery) : null;
       shutdown.begin({ kind: 'quit', exitCode: exitCodes.healthy, message });
     },
     onCrash: (error) => shutdown.begin({ kind: 'bug', error }),

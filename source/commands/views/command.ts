@@ -1,3 +1,4 @@
+import { hasSecretKey } from '../../domain/recovery/secret-key.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { AnyCommand, Values } from '../command.ts';
 import type { SnapshotWanted } from '../recovery/snapshot.ts';
@@ -97,12 +98,9 @@ function checkRecipient(text: string): void {
   if (!/^age1\w+$/.test(text)) throw usage('--age-recipient takes a public key, which starts with age1');
 }
 
-/** An age or SSH secret key, perhaps with the comments of its file around it. */
-const secretKey = /AGE-(?:SECRET-KEY|PLUGIN)-[\w-]*1\w{12}|PRIVATE KEY-----/i;
-
 /** Any later message would repeat the key, as a path or a wrong value. */
 function refuseSecretKey(texts: readonly (string | undefined)[]): void {
-  if (!texts.some((text) => secretKey.test(text ?? ''))) return;
+  if (!texts.some((text) => hasSecretKey(text ?? ''))) return;
   throw usage(
     'an argument is a secret key; --age-identity takes the path of the key file',
     'remove the key from your shell history',

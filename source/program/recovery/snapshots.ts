@@ -205,6 +205,8 @@ export interface NamedSnapshot {
   readonly typed: string;
   /** The file with the age key; null without one. */
   readonly ageIdentity: string | null;
+  /** How to name the key file, if not with the option of the command. */
+  readonly keyHint?: string;
 }
 
 const fullPath = (typed: string): string => {
@@ -258,7 +260,7 @@ export function decryptionOf(
 export async function openSnapshot(
   engine: Pick<Engine, 'store' | 'beforeStop'>,
   { stateFolder }: Pick<ClusterSetup, 'stateFolder'>,
-  { typed, ageIdentity }: NamedSnapshot,
+  { typed, ageIdentity, keyHint = 'add --age-identity KEY-FILE' }: NamedSnapshot,
   signal: AbortSignal,
 ): Promise<OpenedSnapshot | { readonly problem: string }> {
   const typedPath = fullPath(typed);
@@ -271,7 +273,7 @@ export async function openSnapshot(
     const isEncrypted = (await ageFormatOf(named)) !== null;
     if (isEncrypted && ageIdentity === null) {
       const { command } = decryptionOf(named, 'KEY-FILE');
-      return { problem: `the snapshot is encrypted: add --age-identity KEY-FILE, or run: ${command}` };
+      return { problem: `the snapshot is encrypted: ${keyHint}, or run: ${command}` };
     }
     const folder = path.join(stateFolder, 'snapshots');
     const plain =

@@ -80,6 +80,20 @@ export const catalogue: readonly CatalogueEntry[] = [
     'Shows members by name with size, fragmentation and lag. Changes one member at a time, the leader last. Removes only a dead member, and only if quorum stays. Verifies every snapshot.',
   ),
   entry(
+    'b',
+    'etcd',
+    'back up',
+    ['talosctl etcd snapshot PATH'],
+    'Picks a healthy control plane and verifies the file. Can encrypt it and delete older ones, and checks that you have the cluster’s secrets.',
+  ),
+  entry(
+    'V',
+    'etcd',
+    'restore',
+    ['talosctl bootstrap --recover-from FILE'],
+    'Checks the snapshot and every control plane before the first wipe, and saves what each still has. You confirm each step. It continues after an interruption.',
+  ),
+  entry(
     'h',
     'cluster',
     'health',
@@ -189,7 +203,7 @@ export const catalogue: readonly CatalogueEntry[] = [
     'node',
     'replace a dead machine',
     ['talosctl etcd remove-member ID', 'kubectl delete node NAME'],
-    'Saves an etcd snapshot and removes its etcd member; press it again to delete its Node object. Then `talos-tui deploy ADDRESS` adds the new machine.',
+    'Checks that it is dead and saves an etcd snapshot, then removes its etcd member and its Node object. Then `talos-tui deploy ADDRESS` adds the new machine.',
   ),
 ];
 

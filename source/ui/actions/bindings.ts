@@ -1,12 +1,8 @@
 import type { ActionRequest } from '../../domain/actions/types.ts';
-import { talosTuiLine } from '../../domain/command-line.ts';
-import { memberToAsk } from '../../domain/etcd-members.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
-import { nextReplacement, nothingReplaced } from '../../domain/recovery/replacement.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import type { ServiceVerb } from '../../domain/service-verbs.ts';
-import { remainsIn, selectMembers } from '../../state/selectors.ts';
 import { type Binding, planned } from '../binding.ts';
 import type { Key } from '../input/keys.ts';
 import { closePage } from '../pages/commands.ts';
@@ -64,42 +60,6 @@ const deleteNode = planned((screen) => {
   if (node.contact.state !== 'failing') return `${nodeName(node)} is not gone; it responds`;
   const name = lastValue(node.facts.kubernetes)?.name ?? nodeName(node);
   return () => beginAction(screen, { kind: 'delete node', name });
-});
-
-/** Saves what etcd has before its member is removed. @returns whether that went well */
-async function saveEtcd(screen: Screen): Promise<boolean> {
-  const { files } = screen.everyday;
-  const member = memberToAsk(selectMembers(screen.cluster()), undefined);
-  if (!member?.address) {
-    screen.tell('nothing was removed, because no healthy etcd member can save a snapshot first');
-    return false;
-  }
-  screen.tell('saving an etcd snapshot first');
-  const written = await files.takeSnapshot(member.address, files.snapshotPath());
-  if ('sentences' in written) return true;
-  screen.tell('refused' in written ? written.refused : written.problem);
-  return false;
-}
-
-/** Removes the next thing that is left of a dead machine, so that a new one can take its place. */
-const replaceNode = planned((screen) => {
-  const reason = whyNotAllowed(screen.cluster(), 'etcd remove member') ?? whyBusy(screen) ?? noNodes(screen);
-  if (reason !== null) return reason;
-  if (screen.cluster().trouble !== null) return 'the cluster cannot be read now';
-  const node = onlyTarget(screen);
-  if (!node) return 'several nodes are marked; replace one at a time';
-  const cluster = screen.cluster();
-  const remains = remainsIn(cluster, node, screen.everyday.actions.plan);
-  const step = nextReplacement(remains, nothingReplaced, cluster.clock);
-  if (step.kind === 'blocked') return step.message;
-  if (step.kind === 'join') {
-    return `nothing is left of ${nodeName(node)}; to add the new machine, run: ${talosTuiLine('deploy', 'ADDRESS')}`;
-  }
-  // The list of Node objects may be minutes old. The action reads it again, and then blocks or warns.
-  const { request } = step;
-  return async () => {
-    if (request.kind !== 'remove member' || (await saveEtcd(screen))) beginAction(screen, request);
-  };
 });
 
 const noNodes = (screen: Screen): string | null =>
@@ -161,15 +121,6 @@ const onNodes: readonly Binding[] = [
     description: 'delete the Node object of a machine that is gone for good; asks first',
     isOfRow: true,
     ...deleteNode,
-  },
-  {
-    name: 'replace',
-    keys: ['P'],
-    focus: ['table'],
-    footer: null,
-    description: 'remove what is left of a dead machine, so that a new one can replace it; asks first',
-    isOfRow: true,
-    ...replaceNode,
   },
 ];
 

@@ -43,6 +43,7 @@ function withoutCluster({ releases }: DeploySource) {
     doctor: still(),
     timeline: still({ entries: [], lastLookedAt: null, missing: [], isReading: false }, { again: ignore }),
     files: still(null, { kubeconfig: still(), support: still() }),
+    recovery: still({ draft: null, session: null }),
     tabs: still(null, { want: ignore }),
     meters: { want: ignore },
     drift: still({ folder: { kind: 'none' }, nodes: {} }),

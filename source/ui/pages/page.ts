@@ -11,6 +11,8 @@ const everydayPages = [
   'action',
   'power',
   ...viewNames,
+  'recovery-plan',
+  'recovery',
   'kubeconfig',
   'support',
   'certificate',

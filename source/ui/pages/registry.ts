@@ -11,6 +11,8 @@ import { driftPage } from '../drift/drift-page.ts';
 import { kubeconfigPage } from '../kubeconfig/kubeconfig-page.ts';
 import { palettePage } from '../palette/palette-page.ts';
 import { powerPage } from '../power/power-page.ts';
+import { recoveryPlanPage } from '../recovery/plan-page.ts';
+import { recoveryPage } from '../recovery/session-page.ts';
 import { newestLines, snapshotField, snapshotLines } from '../recovery/snapshot.ts';
 import { runPageDefinitions } from '../run/pages.ts';
 import { supportPage } from '../support/support-page.ts';
@@ -28,6 +30,8 @@ export const pages: Readonly<Record<PageName, PageDefinition>> = {
     PageDefinition
   >),
   etcd: viewPage('etcd', { head: newestLines, progress: snapshotLines, field: snapshotField }),
+  'recovery-plan': recoveryPlanPage,
+  recovery: recoveryPage,
   kubeconfig: kubeconfigPage,
   support: supportPage,
   drift: driftPage,

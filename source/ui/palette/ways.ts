@@ -59,6 +59,8 @@ export const ways: Readonly<Record<Focus, Way | null>> = {
   actions: { key: 'a' },
   action: { key: 'a', first: 'choose an action' },
   power: { key: 'a', first: 'choose an action' },
+  'recovery-plan': { key: 'b' },
+  recovery: { key: 'b', first: 'start a backup, a restore or a replacement' },
   kubeconfig: { key: 'K' },
   support: { key: 'B' },
   certificate: { key: 'N' },

@@ -1,16 +1,26 @@
 import { isUnderWay as isActionUnderWay } from '../../domain/actions/machine.ts';
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { userKey } from '../../domain/own-keys.ts';
+import { recoveryNouns, unfinishedSentences } from '../../domain/recovery/session.ts';
+import type { Recoveries } from '../../state/recovery/recoveries.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
 import { wrapWords } from '../../text/width.ts';
 import { closePageField } from '../pages/commands.ts';
 import { isWizardPage } from '../pages/page.ts';
-import type { Screen } from '../screen.ts';
+import { openSession } from '../recovery/commands.ts';
+import type { RunSource, Screen } from '../screen.ts';
+import { partingWords } from './notices.ts';
 import { isRunUnderWay } from './page-view.ts';
 
-/** A short action is in progress: its talosctl ends together with this program. */
-export function actionUnderWay({ everyday }: Screen): string | null {
+function shortAction({ everyday }: Screen): string | null {
   const state = everyday.actions.getState();
   return state !== null && isActionUnderWay(state) ? state.plan.title : null;
+}
+
+/** A short action, a backup, a restore or a replacement is in progress: its talosctl ends together with this program. */
+export function actionUnderWay(screen: Screen): string | null {
+  const session = openSession(screen);
+  return shortAction(screen) ?? (session && recoveryNouns[session.request.task]);
 }
 
 /** Quits. If a run or an action is in progress, explains the consequences first. */
@@ -50,11 +60,24 @@ function ofRun(screen: Screen): readonly string[] {
   ];
 }
 
+function ofRecovery(screen: Screen): readonly string[] {
+  const session = openSession(screen);
+  if (!session) return [];
+  const left = unfinishedSentences(session);
+  return [
+    `A ${recoveryNouns[session.request.task]} is in progress. If you quit now:`,
+    ...(left.length === 0 ? ['it is canceled; this attempt has not changed the cluster'] : left).map(
+      (text) => `· ${sanitizeLine(text)}`,
+    ),
+  ];
+}
+
 /** What quitting leaves behind, as lines that fit. */
 export function quitLines(screen: Screen, columns: number): readonly string[] {
-  const action = actionUnderWay(screen);
+  const action = shortAction(screen);
   const texts = [
     ...ofRun(screen),
+    ...ofRecovery(screen),
     ...(action === null
       ? []
       : [
@@ -64,4 +87,11 @@ export function quitLines(screen: Screen, columns: number): readonly string[] {
     `${userKey('quit', 'q')} or Ctrl+C quits. Escape stays.`,
   ];
   return texts.flatMap((text) => wrapWords(text, columns - 2).map((line) => (line === '' ? '' : ` ${line}`)));
+}
+
+/** What is printed after quitting; null if nothing is left unfinished. */
+export function wordsAfterQuit(run: RunSource, recovery: Recoveries): string | null {
+  const { session } = recovery.getState();
+  const left = session === null ? [] : unfinishedSentences(session).map((text) => sanitizeLine(text));
+  return [partingWords(run.getState()) ?? [], left].flat().join('\n') || null;
 }

@@ -6,8 +6,7 @@ import type { ClusterState } from '../../../source/state/cluster.ts';
 import { focusOf } from '../../../source/ui/view-state.ts';
 import { type AppFrame, type AppFrameOptions, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
-import { fakeEveryday } from '../../helpers/everyday.ts';
-import { failingContact, homelabNode, makeNode, memberId, ok, readAt } from '../../helpers/nodes.ts';
+import { failingContact, homelabNode, makeNode, readAt } from '../../helpers/nodes.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
 import { states } from '../../helpers/states.ts';
 import { type FakeActions, fakeActions, progress, requestAt, requests, restartOn } from './requests.ts';
@@ -249,36 +248,6 @@ describe('P', () => {
     const { app } = await open();
     await app.press('P');
     expect(note(app)).toBe('P: ryzen responds, and is a healthy member of etcd');
-  });
-
-  it('removes what is left of a dead machine', async () => {
-    const gone = homelabNode('m1mac', {}, { contact: failingContact(3) });
-    const object = { name: 'm1mac', role: 'controlplane', ready: false, addresses: [] } as const;
-    const cluster = clusterOf([homelabNode('ryzen'), homelabNode('intel'), gone], {
-      kubernetesNodes: ok([object]),
-      etcdMembers: ok([]),
-    });
-    const { app, actions } = await open(beginning(), cluster);
-    await app.press('jjP');
-    expect(begun(actions)).toEqual([{ kind: 'delete node', name: 'm1mac' }]);
-  });
-
-  it.each([
-    ['is saved', { sentences: ['saved'] }, [{ kind: 'remove member', memberId: memberId('m1mac') }]],
-    ['cannot be saved', { problem: 'the disk is full' }, []],
-  ])('removes its etcd member only if a snapshot %s first', async (_, written, wanted) => {
-    const files = {
-      ...fakeEveryday().files,
-      snapshotPath: () => '/etcd.db',
-      takeSnapshot: async () => written,
-    };
-    const gone = homelabNode('m1mac', {}, { contact: failingContact(3) });
-    const cluster = clusterOf([homelabNode('ryzen'), homelabNode('intel'), gone]);
-    const actions = beginning();
-    const { app } = await open(actions, cluster, { everyday: { actions, files } });
-    await app.press('jjP');
-    await app.elapse(100);
-    expect(begun(actions)).toEqual(wanted);
   });
 });
 

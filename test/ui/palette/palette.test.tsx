@@ -207,6 +207,8 @@ const typedWords = [
   ['nodes', 'table'],
   // ours
   ['allow', 'drift'],
+  ['backup', 'recovery-plan'],
+  ['restore', 'recovery-plan'],
   ['certificate', 'certificate'],
   ['convert', 'drift'],
   ['doctor', 'doctor'],
@@ -254,6 +256,7 @@ const chosenAt: Readonly<Record<string, string>> = {
   power: 'actions',
   sheet: 'preflight',
   report: 'run',
+  recovery: 'recovery-plan',
 };
 
 it('finds every action from every page, and does none of another page', async () => {

@@ -22,25 +22,19 @@ import {
   wipeReasons,
 } from '../../domain/recovery/restore-words.ts';
 import { lossWarnings } from '../../domain/recovery/wipe-loss.ts';
-import type { RestoreReader } from '../../program/recovery/restore-reader.ts';
-import {
-  type OpenedSnapshot,
-  openSnapshot,
-  openSnapshots,
-  savingBefore,
-} from '../../program/recovery/snapshots.ts';
 import { pause } from '../../state/pause.ts';
+import { takeFrom } from './back-up.ts';
 import { change } from './change.ts';
-import type { RecoveryJob } from './job.ts';
-import type { TalkingVoice } from './keep-talking.ts';
-import { takeFrom } from './snapshot.ts';
+import type { RestoreReader } from './restore-reader.ts';
+import { type OpenedSnapshot, openSnapshot, openSnapshots, savingBefore } from './snapshots.ts';
+import type { RecoveryWork } from './work.ts';
 
 /* Carries out the steps that `nextRestore` chooses. Each returns the new memory, or null if the restore cannot continue. */
 
 /** What a step works with. */
 export interface RestoreTools {
   readonly sight: RestoreSight;
-  readonly job: RecoveryJob & { readonly voice: TalkingVoice };
+  readonly work: RecoveryWork;
   readonly reader: RestoreReader;
   readonly memory: RestoreMemory;
   /** The snapshot that the user named. */
@@ -54,63 +48,57 @@ type Outcome = Promise<RestoreMemory | null>;
 /** Between two looks while it waits, in ms. */
 const lookMs = 3000;
 
-async function announce({ job: { voice } }: RestoreTools, words: string): Promise<void> {
-  if (voice.doing(words)) await voice.say([words]);
-}
-
 async function choose(tools: RestoreTools, question: Of<'choose'>): Outcome {
-  const { job, memory } = tools;
-  for (;;) {
-    const typed = await job.voice.request('"mine" to restore your snapshot', 'restore the newest');
-    if (typed !== null && /^"?mine"?$/i.test(typed)) return withAnswer(memory, question);
-    if (typed === null)
-      return (await openSaved(tools, question.saved.file)) && withAnswer(memory, question, true);
-  }
+  const { work, memory } = tools;
+  if ((await work.guide.chooseData()) === 'mine') return withAnswer(memory, question);
+  return (await openSaved(tools, question.saved.file)) && withAnswer(memory, question, true);
 }
 
 /** A saved file gets the same checks as the named one. */
-async function openSaved({ job, signal }: RestoreTools, file: string): Promise<OpenedSnapshot | null> {
-  const opened = await openSnapshot(job.engine, job.found, { typed: file, ageIdentity: null }, signal);
+async function openSaved({ work, signal }: RestoreTools, file: string): Promise<OpenedSnapshot | null> {
+  const opened = await openSnapshot(work.engine, work.found, { typed: file, ageIdentity: null }, signal);
   if (!('problem' in opened)) return opened;
-  await job.voice.say([opened.problem]);
+  await work.guide.tell('failed', opened.problem);
   return null;
 }
 
 async function ask(tools: RestoreTools, question: RestoreQuestion): Outcome {
-  const { voice } = tools.job;
-  await voice.say(askedLines(tools.sight, question));
+  const { guide } = tools.work;
+  await guide.tell('info', ...askedLines(tools.sight, question));
   if (question.kind === 'choose') return choose(tools, question);
-  if (question.kind === 'accept') await voice.confirm(...riskConfirmations[question.risk]);
-  else await voice.confirm(nodeName(question.plane), 'continue without it');
+  if (question.kind === 'accept') await guide.confirm(...riskConfirmations[question.risk]);
+  else await guide.confirm(nodeName(question.plane), 'continue without it');
   return withAnswer(tools.memory, question);
 }
 
 async function save(tools: RestoreTools, { plane, canAsk }: Of<'save'>): Outcome {
-  const { job, memory } = tools;
+  const { work, memory } = tools;
   const name = nodeName(plane);
   const noted = async (isSaved: boolean, lines: readonly SaidLine[]): Outcome => {
-    await job.voice.say(lines);
+    await work.guide.tell(isSaved ? 'done' : 'failed', ...lines);
     return { ...memory, saved: new Map(memory.saved).set(plane.address, isSaved) };
   };
   if (!canAsk) return noted(false, unsavedLines(plane));
-  await announce(tools, `saving what etcd has on ${name}`);
+  await work.guide.announce(`saving what etcd has on ${name}`);
   const taken = await takeFrom(
     [plane.address],
-    openSnapshots(job.engine, job.found),
-    ...savingBefore('wipe', job.found),
+    openSnapshots(work.engine, work.found),
+    (words) => void work.guide.tell('warning', words),
+    ...savingBefore('wipe', work.found),
   );
   if ('problem' in taken) return noted(false, unsavedLines(plane));
   if ('snapshot' in taken) {
     const revision = taken.info?.revision ?? 'unknown';
     return noted(true, [`Saved what etcd has on ${name}, revision ${revision}: ${taken.snapshot.path}`]);
   }
-  await job.voice.say([
+  await work.guide.tell(
+    'failed',
     `${name} was not wiped: what etcd has there must be saved on this machine first, and that failed.`,
-  ]);
+  );
   return null;
 }
 
-/** It got the order, and did not carry it out. */
+/** Explains why a control plane did not wipe its disk. */
 async function sayNotWiped(
   tools: RestoreTools,
   { plane }: WipeStep,
@@ -119,46 +107,47 @@ async function sayNotWiped(
   if ((orders.wipes.get(plane.address) ?? 0) < tools.sight.now) return;
   const name = nodeName(plane);
   const isBack = nodes.some((one) => one.address === plane.address && freshStatus(one) !== null);
-  await tools.job.voice.say(
-    isBack
+  await tools.work.guide.tell(
+    'info',
+    ...(isBack
       ? [
           `The kernel log of ${name} shows why, but ends with the restart. Follow it in another terminal during the next try:`,
           talosctlOn(plane, 'dmesg', '--follow'),
         ]
-      : [`If ${name} did not restart, it could not wipe its disk: switch it off and on.`],
+      : [`If ${name} did not restart, it could not wipe its disk: switch it off and on.`]),
   );
 }
 
 async function wipe(tools: RestoreTools, step: WipeStep): Outcome {
-  const { job, sight, memory, reader } = tools;
+  const { work, sight, memory, reader } = tools;
   const { plane, planes, hasLeader } = step;
   const { address } = plane;
-  await job.voice.say([...wipeReasons(sight, step), ...lossWarnings(sight, memory, planes)]);
-  job.voice.doing(`working on the wipe of ${nodeName(plane)}`);
+  await work.guide.tell('info', ...wipeReasons(sight, step), ...lossWarnings(sight, memory, planes));
+  work.guide.doing(`working on the wipe of ${nodeName(plane)}`);
   const unsaved = memory.saved.get(address) === false ? ['nothing of its data was saved'] : [];
   const isApart = isApartOn(sight, plane) === true;
   const request = { kind: 'wipe etcd', address, isApart, isCorrupt: hasLeader } as const;
-  if (await change({ ...job, warnings: [...unsaved, ...job.warnings] }, request)) return memory;
+  if (await change({ ...work, warnings: [...unsaved, ...work.warnings] }, request)) return memory;
   await sayNotWiped(tools, step, await reader.look());
   return null;
 }
 
 async function recover(tools: RestoreTools, { plane, saved }: Of<'recover'>): Outcome {
-  const { job, sight, memory, reader } = tools;
+  const { work, sight, memory, reader } = tools;
   const snapshot = saved ? await openSaved(tools, saved.file) : tools.snapshot;
   if (!snapshot) return null;
   const { file, isCopy } = snapshot;
-  job.voice.doing(`working on the restore on ${nodeName(plane)}`);
-  if (await change(job, { kind: 'restore etcd', address: plane.address, file, isCopy })) {
+  work.guide.doing(`working on the restore on ${nodeName(plane)}`);
+  if (await change(work, { kind: 'restore etcd', address: plane.address, file, isCopy })) {
     return { ...memory, isRestored: true };
   }
   const retry = whyRetry(await reader.look(), plane, sight.now);
-  if (retry !== null) await job.voice.say([retry]);
+  if (retry !== null) await work.guide.tell('info', retry);
   return retry === null ? null : memory;
 }
 
 export async function doRestoreStep(tools: RestoreTools, step: Exclude<RestoreStep, RestoreEnd>): Outcome {
-  const { job, sight, memory, reader, signal } = tools;
+  const { work, sight, memory, reader, signal } = tools;
   switch (step.kind) {
     case 'give up':
     case 'accept':
@@ -168,29 +157,29 @@ export async function doRestoreStep(tools: RestoreTools, step: Exclude<RestoreSt
       return answered;
     }
     case 'wait':
-      await announce(tools, waitWords(step));
+      await work.guide.announce(waitWords(step));
       await pause(lookMs, signal);
       return memory;
     case 'save':
       return save(tools, step);
     case 'measure':
-      await announce(tools, `checking what else a wipe deletes on ${nodeNames(step.planes)}`);
+      await work.guide.announce(`checking what else a wipe deletes on ${nodeNames(step.planes)}`);
       return reader.measure(sight, memory, step.planes);
     case 'wipe':
       return wipe(tools, step);
     case 'recover':
       return recover(tools, step);
     case 'advise':
-      await job.voice.say(adviceLines(sight, step));
+      await work.guide.tell('info', ...adviceLines(sight, step));
       return {
         ...memory,
         advised: [...memory.advised, { address: step.plane.address, problem: step.problem }],
       };
     case 'restart kubelet': {
-      job.voice.doing(`working on the kubelet of ${nodeName(step.plane)}`);
+      work.guide.doing(`working on the kubelet of ${nodeName(step.plane)}`);
       const targets = [{ address: step.plane.address, service: 'kubelet' }];
-      if (await change(job, { kind: 'service', verb: 'restart', targets })) return memory;
-      await job.voice.say(['etcd is restored, but some kubelets still need a restart.']);
+      if (await change(work, { kind: 'service', verb: 'restart', targets })) return memory;
+      await work.guide.tell('failed', 'etcd is restored, but some kubelets still need a restart.');
       return null;
     }
   }

@@ -1,19 +1,18 @@
 import type { ActionRequest, ActionState } from '../../domain/actions/types.ts';
-import { shownCommand } from '../../program/shown-command.ts';
 import { pause } from '../../state/pause.ts';
-import { phaseOf, whenIn } from '../actions/action.ts';
-import { previewOfStep } from '../actions/preview.ts';
-import type { RecoveryJob } from './job.ts';
+import { phaseOf, whenIn } from '../actions/when-in.ts';
+import { shownCommand } from '../shown-command.ts';
+import type { RecoveryWork } from './work.ts';
 
 /** Says what a step waits for, whenever that changes: a machine needs minutes to restart. @returns ends it */
-function tellProgress({ actions, voice }: RecoveryJob): () => void {
+function tellProgress({ actions, guide }: RecoveryWork): () => void {
   let said = '';
   return actions.subscribe(() => {
     const state = actions.getState();
     const words = state?.progress[0]?.words ?? '';
     if (words === said || !['working', 'watching'].includes(phaseOf(state) ?? '')) return;
     said = words;
-    if (words !== '') void voice.say([words]);
+    if (words !== '') guide.progress(words);
   });
 }
 
@@ -22,49 +21,48 @@ const mostTries = 60;
 const againMs = 2000;
 
 /** Shows a step with its command and its risks, and has its name typed. @returns false if it is blocked */
-async function agree({ found, voice, warnings }: RecoveryJob, asked: ActionState): Promise<boolean> {
+async function agree({ found, guide, warnings }: RecoveryWork, asked: ActionState): Promise<boolean> {
   const [step] = asked.plan.steps;
   if (!step || phaseOf(asked) === 'failed') {
     const words = asked.progress[0]?.words ?? null;
-    await voice.say([`blocked: ${step?.blocked.join('; ') || (words ?? 'it cannot be done')}`]);
+    await guide.tell('blocked', step?.blocked.join('; ') || (words ?? 'it cannot be done'));
     return false;
   }
-  const shown = previewOfStep(step, (one) => shownCommand(one, found.way.identity), warnings);
-  await voice.say([
-    asked.plan.title,
-    ...shown.does,
-    ...(shown.command === null ? [] : [{ command: shown.command }]),
-    ...shown.findings.map(({ status, reason }) => `${status}: ${reason}`),
-  ]);
-  await voice.confirm(step.word, asked.plan.title);
+  await guide.confirmChange({
+    title: asked.plan.title,
+    word: step.word,
+    does: step.does,
+    command: step.command ? shownCommand(step.command, found.way.identity) : step.instead,
+    warnings: [...step.warnings, ...warnings],
+  });
   return true;
 }
 
 /** Checks a step, and does it once its name was typed. @returns whether it was done */
-export async function change(job: RecoveryJob, request: ActionRequest): Promise<boolean> {
-  const { voice, actions } = job;
+export async function change(work: RecoveryWork, request: ActionRequest): Promise<boolean> {
+  const { guide, actions } = work;
   const refusal = actions.begin(request);
   if (refusal !== null) {
-    await voice.say([`nothing was changed: ${refusal}`]);
+    await guide.tell('refused', refusal);
     return false;
   }
   let isAgreed = false;
   for (let tries = 1; ; ) {
     const asked = await whenIn(actions, 'confirming', 'failed');
-    if ((!isAgreed || phaseOf(asked) === 'failed') && !(await agree(job, asked))) {
+    if ((!isAgreed || phaseOf(asked) === 'failed') && !(await agree(work, asked))) {
       actions.close();
       return false;
     }
     // If the check is too old by now, it is made again.
     isAgreed = actions.confirm(asked.ticket, asked.plan.steps[0]?.word ?? '');
     if (!isAgreed) continue;
-    const stopTelling = tellProgress(job);
+    const stopTelling = tellProgress(work);
     const ended = await whenIn(actions, 'done', 'failed');
     stopTelling();
     const isDone = phaseOf(ended) === 'done';
-    const words = ended.progress[0]?.words ?? (isDone ? 'done' : 'failed');
+    const outcome = isDone ? 'done' : 'failed';
     if (isDone || ended.progress[0]?.refusal !== 'too-early' || tries === mostTries) {
-      await voice.say([words]);
+      await guide.tell(outcome, ended.progress[0]?.words ?? outcome);
       actions.close();
       return isDone;
     }

@@ -1,0 +1,135 @@
+import { talosTuiLine } from '../command-line.ts';
+import type { SaidLine } from '../lines.ts';
+import {
+  type RecoveryChange,
+  type RecoveryNoteKind,
+  type RecoveryPhase,
+  type RecoveryResult,
+  recoveryPhases,
+} from './guide.ts';
+
+/** What the user has asked for on the screen. Paths are as typed. */
+export type RecoveryRequest =
+  | {
+      readonly task: 'backup';
+      readonly path: string;
+      readonly keep: number | null;
+      readonly recipients: readonly string[];
+    }
+  | { readonly task: 'restore'; readonly path: string; readonly ageIdentity: string | null }
+  | { readonly task: 'replace'; readonly address: string; readonly name: string };
+
+export interface RecoveryQuestion {
+  /** Never used twice, so that a word typed for one question cannot confirm another. */
+  readonly ticket: number;
+  /** Any one of them answers it. */
+  readonly word: readonly string[];
+  readonly purpose: string;
+  readonly change: RecoveryChange | null;
+}
+
+export interface RecoveryNote {
+  readonly kind: RecoveryNoteKind;
+  readonly lines: readonly SaidLine[];
+}
+
+/** Times are in ms since the epoch. */
+export interface SessionPhase {
+  readonly phase: RecoveryPhase;
+  readonly state: 'waiting' | 'running' | 'done' | 'failed';
+  readonly startedAt: number | null;
+  readonly endedAt: number | null;
+}
+
+/** A backup, restore or replacement as its page shows it. It is not stored: after an interruption, the cluster shows what is left to do. */
+export interface RecoverySession {
+  readonly request: RecoveryRequest;
+  readonly phases: readonly SessionPhase[];
+  /** What is in progress. */
+  readonly words: string;
+  readonly notes: readonly RecoveryNote[];
+  /** How many notes came before the last answer. */
+  readonly answered: number;
+  readonly question: RecoveryQuestion | null;
+  /** The confirmed change, until its result is known. */
+  readonly running: RecoveryChange | null;
+  /** The cluster may have been changed, so stopping now leaves the task half done. */
+  readonly isHalfDone: boolean;
+  readonly result: RecoveryResult | null;
+}
+
+const waiting = (phase: RecoveryPhase): SessionPhase => ({
+  phase,
+  state: 'waiting',
+  startedAt: null,
+  endedAt: null,
+});
+
+/** Phases that were skipped disappear, and those after an earlier phase are to come again. */
+export function inPhase(session: RecoverySession, phase: RecoveryPhase, now: number): RecoverySession {
+  const order: readonly RecoveryPhase[] = recoveryPhases[session.request.task];
+  const phases = order.flatMap((one, at): SessionPhase[] => {
+    const known = session.phases.find((old) => old.phase === one) ?? waiting(one);
+    if (one === phase) return [{ phase, state: 'running', startedAt: known.startedAt ?? now, endedAt: null }];
+    if (at > order.indexOf(phase)) return [{ ...known, state: 'waiting' }];
+    return known.startedAt === null ? [] : [{ ...known, state: 'done', endedAt: known.endedAt ?? now }];
+  });
+  // An earlier attempt has wiped the control planes.
+  const isHalfDone = session.isHalfDone || phase === 'restore' || phase === 'join';
+  return { ...session, phases, isHalfDone };
+}
+
+export function newSession(request: RecoveryRequest, now: number): RecoverySession {
+  const empty = { phases: [], notes: [], answered: 0, question: null, running: null, result: null };
+  return inPhase({ ...empty, request, words: 'reading the cluster', isHalfDone: false }, 'check', now);
+}
+
+export function endedSession(session: RecoverySession, result: RecoveryResult, now: number): RecoverySession {
+  const isComplete = result.kind === 'complete';
+  const phases = session.phases
+    .filter(({ state }) => !isComplete || state !== 'waiting')
+    .map(
+      (one): SessionPhase =>
+        one.state === 'running' ? { ...one, state: isComplete ? 'done' : 'failed', endedAt: now } : one,
+    );
+  return { ...session, phases, question: null, running: null, result };
+}
+
+export const recoveryNouns = { backup: 'backup', restore: 'restore', replace: 'replacement' } as const;
+
+/** The command that does the same. */
+export function recoveryCommand(request: RecoveryRequest): string {
+  if (request.task === 'replace') return talosTuiLine('replace', request.name);
+  if (request.task === 'restore') {
+    const { path, ageIdentity } = request;
+    return talosTuiLine(
+      'etcd',
+      'restore',
+      path || 'FILE',
+      ...(ageIdentity === null ? [] : ['--age-identity', ageIdentity]),
+    );
+  }
+  const { path, keep, recipients } = request;
+  const keeping = keep === null ? [] : ['--keep', String(keep)];
+  return talosTuiLine(
+    'etcd',
+    'snapshot',
+    path,
+    ...keeping,
+    ...recipients.flatMap((key) => ['--age-recipient', key]),
+  );
+}
+
+/** What is left if the session ends now, and how to continue; nothing if the cluster is as before. */
+export function unfinishedSentences({
+  request,
+  running,
+  isHalfDone,
+  result,
+}: RecoverySession): readonly string[] {
+  if (!isHalfDone || (result !== null && result.kind !== 'stopped')) return [];
+  return [
+    ...(running === null ? [] : [`"${running.title}" was started, and its result is not checked.`]),
+    `The ${recoveryNouns[request.task]} is not finished. To continue it, run: ${recoveryCommand(request)}`,
+  ];
+}

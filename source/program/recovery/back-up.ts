@@ -1,0 +1,98 @@
+import { hostOf } from '../../domain/address.ts';
+import { certificateText } from '../../domain/age.ts';
+import { hasWholeCopy, snapshotSources } from '../../domain/recovery/snapshots.ts';
+import { newTalosconfig } from '../../domain/talosconfig.ts';
+import { counted } from '../../domain/words.ts';
+import type { ClusterState } from '../../state/cluster.ts';
+import type { TakenBackup } from '../../state/recovery/backup.ts';
+import { selectMembers } from '../../state/selectors.ts';
+import type { NotTaken } from '../../state/snapshot-file.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import { findSecretsOf, secretsSentence } from '../deploy/cluster-secrets.ts';
+import type { Engine } from '../engine.ts';
+import type { ClusterSetup } from '../find.ts';
+import { type BackupWishes, openSnapshots, type Snapshots, snapshotSentences } from './snapshots.ts';
+
+export interface BackupWanted extends BackupWishes {
+  /** A file, or a directory. */
+  readonly path: string;
+}
+
+type TakenFrom = TakenBackup & { readonly node: string };
+type Warn = (words: string) => void;
+
+/** A scheduled job fails when its certificate ends: nobody looks at the header of a screen there. */
+function warnOfCertificate({ settings }: ClusterSetup, node: string, warn: Warn): void {
+  const { certificateNotAfter, roles, talosconfig } = settings;
+  const soon = certificateText(certificateNotAfter, Date.now());
+  if (soon === null) return;
+  warn(`the client ${soon}: ${talosconfig?.path}`);
+  warn(`→ renew it with an os:admin talosconfig: ${newTalosconfig(roles?.join(',') || 'os:operator', node)}`);
+}
+
+/** A member whose etcd hangs is not waited for. The name of the cluster is part of the file's. */
+export const canSave = (state: ClusterState): boolean =>
+  state.etcdMembers.status === 'ok' &&
+  state.clusterName.status !== 'loading' &&
+  hasWholeCopy(selectMembers(state));
+
+/** Tries one control plane after the other, and warns of each that fails. `refused`: this machine cannot save any. */
+export async function takeFrom(
+  sources: readonly string[],
+  snapshots: Snapshots,
+  warn: Warn,
+  path: string,
+  wishes?: BackupWishes,
+): Promise<TakenFrom | NotTaken> {
+  let last: NotTaken | null = null;
+  for (const node of sources) {
+    const taken = await snapshots.take(node, path, wishes);
+    if ('snapshot' in taken) return { ...taken, node };
+    warn('refused' in taken ? taken.refused : taken.problem);
+    if ('refused' in taken) return taken;
+    last = taken;
+  }
+  if (last) return last;
+  const problem = 'cannot take an etcd snapshot, because no control plane is known';
+  warn(problem);
+  return { problem };
+}
+
+/** A snapshot is of no use without the secrets of its cluster. */
+type SavedBackup = TakenFrom & { readonly secrets: Awaited<ReturnType<typeof findSecretsOf>> };
+
+/** Saves a snapshot from the fittest control plane. @returns null if none was saved: the warnings say why */
+export async function backUp(
+  engine: Engine,
+  found: ClusterSetup,
+  { path, ...wishes }: BackupWanted,
+  warn: Warn,
+): Promise<SavedBackup | null> {
+  const { nodes, endpoints } = found.settings;
+  const members = selectMembers(engine.store.getState());
+  const sources = snapshotSources(members, nodes.length > 0 ? nodes : endpoints.map(hostOf));
+  warnOfCertificate(found, sources[0] ?? 'CONTROL-PLANE', warn);
+  const taken = await takeFrom(sources, openSnapshots(engine, found), warn, path, wishes);
+  if (!('snapshot' in taken)) return null;
+  const { node, earlier, unproven, notDeleted } = taken;
+  if (members.some(({ address, standing }) => address === node && standing === 'unhealthy')) {
+    warn(`etcd on ${node} is not healthy, so this snapshot may lack the newest changes`);
+  }
+  for (const problem of notDeleted) warn(`an older snapshot could not be deleted: ${problem}`);
+  if (earlier.length > 0) {
+    warn(
+      `--keep leaves ${counted(earlier.length, 'older snapshot')} alone: the revision went back since, so etcd was restored or created again, or a clock was wrong. Delete what you no longer need.`,
+    );
+  }
+  if (unproven.length > 0) {
+    warn(
+      `--keep leaves ${counted(unproven.length, 'snapshot')} without this cluster's CA fingerprint alone, e.g. ${sanitizeLine(unproven[0] ?? '')}: another cluster may have the same name. Delete what you no longer need.`,
+    );
+  }
+  return { ...taken, secrets: await findSecretsOf(found) };
+}
+
+export const backupSentences = (saved: SavedBackup): readonly string[] => [
+  ...snapshotSentences(saved),
+  secretsSentence(saved.secrets),
+];

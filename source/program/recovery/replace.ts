@@ -1,0 +1,84 @@
+import { talosTuiLine } from '../../domain/command-line.ts';
+import { type NodeRecord, nodeName, roleOfNode } from '../../domain/node.ts';
+import type { RecoveryResult } from '../../domain/recovery/guide.ts';
+import {
+  afterReplacementStep,
+  nextReplacement,
+  nothingReplaced,
+  type ReplacementStep,
+} from '../../domain/recovery/replacement.ts';
+import { snapshotSources } from '../../domain/recovery/snapshots.ts';
+import { pause } from '../../state/pause.ts';
+import { remainsIn, selectMembers } from '../../state/selectors.ts';
+import { takeFrom } from './back-up.ts';
+import { change } from './change.ts';
+import { openSnapshots, savingBefore, snapshotSentences } from './snapshots.ts';
+import { type RecoveryWork, stoppedWith } from './work.ts';
+
+/** Saves what etcd has before it is changed. @returns whether that went well */
+async function save({ engine, found, guide }: RecoveryWork): Promise<boolean> {
+  const sources = snapshotSources(selectMembers(engine.store.getState()), []);
+  const snapshots = openSnapshots(engine, found);
+  guide.phase('snapshot');
+  await guide.announce('saving an etcd snapshot first');
+  const warn = (words: string): void => void guide.tell('warning', words);
+  const taken = await takeFrom(sources, snapshots, warn, ...savingBefore('replace', found));
+  if ('snapshot' in taken) await guide.tell('done', ...snapshotSentences(taken));
+  else await guide.tell('blocked', 'no etcd snapshot could be saved');
+  return 'snapshot' in taken;
+}
+
+const joinLines = (node: NodeRecord): readonly string[] => [
+  `Nothing is left of ${nodeName(node)} in etcd and Kubernetes.`,
+  `Now boot the new machine from the Talos image. To add it later, run: ${talosTuiLine('deploy', 'ADDRESS')}`,
+  'It joins with the secrets of this cluster. Never run talosctl bootstrap for it: that would make a second cluster.',
+  ...(roleOfNode(node) === 'worker'
+    ? []
+    : [`It counts for quorum once \`${talosTuiLine('etcd')}\` shows it as a member.`]),
+  `If ${nodeName(node)} ever starts again, wipe its disk first.`,
+];
+
+/** Between two readings of the Node objects, in ms. */
+const lookMs = 3000;
+
+/** @returns whether the step has succeeded */
+async function take(
+  work: RecoveryWork,
+  node: NodeRecord,
+  step: Extract<ReplacementStep, { readonly request: unknown }>,
+): Promise<boolean> {
+  const { guide } = work;
+  switch (step.kind) {
+    case 'wait':
+      await guide.announce(step.message);
+      await pause(lookMs);
+      return true;
+    case 'ask':
+      await guide.tell('info', step.message);
+      await guide.confirm(nodeName(node), 'confirm that it is dead');
+      return true;
+    case 'snapshot':
+      return save(work);
+    case 'remove':
+      guide.phase(step.request.kind);
+      return change(work, step.request);
+  }
+}
+
+/** Removes what is left of a dead machine, one confirmed step after the other. */
+export async function replaceMachine(work: RecoveryWork, node: NodeRecord): Promise<RecoveryResult> {
+  const { engine, actions, guide } = work;
+  for (let history = nothingReplaced; ; ) {
+    await engine.kubernetesNodes.read();
+    const now = Date.now();
+    const step = nextReplacement(remainsIn(engine.store.getState(), node, actions.plan), history, now);
+    if (step.kind === 'join') return { kind: 'complete', lines: joinLines(node) };
+    if (step.kind === 'blocked') await guide.tell('blocked', step.message);
+    if (step.kind === 'blocked' || !(await take(work, node, step))) {
+      // A removal that has failed may still have happened.
+      const isUntouched = history.removed.length === 0 && step.kind !== 'remove';
+      return stoppedWith(isUntouched ? 'Nothing was changed.' : work.left);
+    }
+    history = afterReplacementStep(history, step, now);
+  }
+}

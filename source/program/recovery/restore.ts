@@ -1,0 +1,125 @@
+import { planesOf } from '../../domain/etcd-members.ts';
+import { nodeNames } from '../../domain/node.ts';
+import type { RecoveryGuide, RecoveryPhase, RecoveryResult } from '../../domain/recovery/guide.ts';
+import { isEtcdUsable, nextRestore, withSight } from '../../domain/recovery/next-restore.ts';
+import {
+  isRestoreEnd,
+  type RestoreEnd,
+  type RestoreMemory,
+  type RestoreSight,
+  type RestoreStep,
+  startMemory,
+} from '../../domain/recovery/restore-state.ts';
+import { endLines } from '../../domain/recovery/restore-words.ts';
+import { counted } from '../../domain/words.ts';
+import { openRestoreReader } from './restore-reader.ts';
+import { doRestoreStep } from './restore-steps.ts';
+import { type NamedSnapshot, type OpenedSnapshot, openSnapshot, removeEarlierSaves } from './snapshots.ts';
+import { type RecoveryWork, stoppedWith } from './work.ts';
+
+function resultKindOf(end: RestoreEnd): RecoveryResult['kind'] {
+  if (end.kind === 'unreachable') return 'unreachable';
+  const isWhole =
+    end.kind === 'quorum returned' ? end.missing.length === 0 : ['has quorum', 'finished'].includes(end.kind);
+  return isWhole ? 'complete' : 'incomplete';
+}
+
+/** Null for a step that can come in any phase. */
+function phaseOfStep(step: RestoreStep): RecoveryPhase | null {
+  switch (step.kind) {
+    case 'save':
+    case 'wipe':
+      return step.kind;
+    case 'recover':
+      return 'restore';
+    case 'advise':
+    case 'restart kubelet':
+      return 'join';
+    case 'wait':
+      if (step.what === 'join') return 'join';
+      return step.what === 'order' || step.what === 'leader' ? 'restore' : null;
+    default:
+      return null;
+  }
+}
+
+function enterPhase(guide: RecoveryGuide, step: RestoreStep): void {
+  const phase = phaseOfStep(step);
+  if (phase !== null) guide.phase(phase);
+}
+
+function introduction({ nodes }: RestoreSight, { lost }: RestoreMemory): readonly string[] {
+  const given = planesOf(nodes).silent.filter(({ address }) => lost.includes(address));
+  return [
+    'etcd is not working: running pods continue, but Kubernetes can change nothing.',
+    'The plan: save what each control plane still has, wipe them all, then restore etcd on one of them. The others join it. Nothing is changed before you type a name.',
+    ...(given.length === 0 ? [] : [`Continuing without ${nodeNames(given)}, as you confirmed before.`]),
+  ];
+}
+
+const isQuestion = ({ kind }: RestoreStep): boolean => ['give up', 'accept', 'choose'].includes(kind);
+
+async function tidy({ engine, found, guide }: RecoveryWork, { file }: OpenedSnapshot): Promise<void> {
+  const removed = await removeEarlierSaves(engine, found, file);
+  if (removed > 0) await guide.tell('info', `Deleted ${counted(removed, 'snapshot')} of earlier restores.`);
+}
+
+/** Decrypts and verifies the snapshot. @returns null if etcd cannot be restored from it */
+export async function checkSnapshot(
+  { engine, found, guide }: RecoveryWork,
+  named: NamedSnapshot,
+  signal: AbortSignal,
+): Promise<OpenedSnapshot | null> {
+  if (found.settings.jumpHost?.mode === 'remote') {
+    const why =
+      'the snapshot is on this machine, but talosctl runs on the jump host; use --jump-mode forward';
+    await guide.tell('refused', why);
+    return null;
+  }
+  await guide.announce('checking the snapshot');
+  const opened = await openSnapshot(engine, found, named, signal);
+  if ('problem' in opened) {
+    await guide.tell('refused', opened.problem);
+    return null;
+  }
+  if (opened.why !== null) await guide.tell('info', opened.why);
+  return opened;
+}
+
+/** Does one confirmed step after the other, until etcd is restored. */
+export async function restoreFrom(
+  work: RecoveryWork,
+  snapshot: OpenedSnapshot,
+  signal: AbortSignal,
+): Promise<RecoveryResult> {
+  const { guide } = work;
+  const reader = openRestoreReader(work.engine, work.found, snapshot, signal);
+
+  async function look(): Promise<RestoreSight> {
+    const seen = await reader.look();
+    // The user has left: nothing more may be done or said.
+    return signal.aborted ? new Promise<never>(() => {}) : seen;
+  }
+
+  let sight = await look();
+  let memory = withSight(startMemory(reader.answers.read(sight.orders, sight.now)), sight);
+  let step = nextRestore(sight, memory);
+  if (!isRestoreEnd(step) && !isEtcdUsable(sight, memory))
+    await guide.tell('info', ...introduction(sight, memory));
+  while (!isRestoreEnd(step)) {
+    enterPhase(guide, step);
+    const next = await doRestoreStep({ work, reader, sight, memory, snapshot, signal }, step);
+    if (next === null) return stoppedWith(work.left);
+    memory = next;
+    // One question follows the other at once, because what is typed between them is dropped.
+    if (!isQuestion(step) || !isQuestion(nextRestore(sight, memory))) {
+      if (step.kind !== 'wait') guide.doing('checking the control planes');
+      sight = await look();
+      memory = withSight(memory, sight);
+    }
+    step = nextRestore(sight, memory);
+  }
+  if (isEtcdUsable(sight, memory) && step.kind !== 'leaderless') reader.answers.forget();
+  if (step.kind === 'finished') await tidy(work, snapshot);
+  return { kind: resultKindOf(step), lines: endLines(sight, step) };
+}

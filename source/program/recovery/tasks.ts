@@ -1,0 +1,55 @@
+import type { RecoveryResult } from '../../domain/recovery/guide.ts';
+import type { RecoveryRequest } from '../../domain/recovery/session.ts';
+import { counted } from '../../domain/words.ts';
+import { isSettled, whenSettled } from '../../state/settled.ts';
+import { openActions } from '../actions/actions.ts';
+import { type Engine, startEngine } from '../engine.ts';
+import { readDeadlineMs, withAllNodes } from '../whole-cluster.ts';
+import { type BackupWanted, backUp, backupSentences, canSave } from './back-up.ts';
+import { replaceMachine } from './replace.ts';
+import { checkSnapshot, restoreFrom } from './restore.ts';
+import { type RecoveryWork, readForRecovery, stoppedWith } from './work.ts';
+
+interface TaskTools extends Pick<RecoveryWork, 'engine' | 'found' | 'guide'> {
+  readonly whyBusy: (address: string) => string | null;
+  readonly signal: AbortSignal;
+}
+
+async function doBackup(wanted: BackupWanted, { engine, found, guide }: TaskTools): Promise<RecoveryResult> {
+  await whenSettled(engine.store, readDeadlineMs, (state) => canSave(state) || isSettled(state));
+  if (wanted.keep !== null) {
+    await guide.confirm('delete', `keep only the newest ${counted(wanted.keep, 'snapshot')}`);
+  }
+  guide.phase('snapshot');
+  await guide.announce('saving an etcd snapshot');
+  const saved = await backUp(engine, found, wanted, (words) => void guide.tell('warning', words));
+  return saved ? { kind: 'complete', lines: backupSentences(saved) } : stoppedWith('No snapshot was saved.');
+}
+
+/** A view of only some nodes would hide control planes, so the whole cluster is then read beside it. */
+function wholeEngine({ engine, found }: TaskTools): Engine {
+  if (found.settings.nodesFrom !== 'configuration') return engine;
+  const own = startEngine({ ...withAllNodes(found), keepUp: true });
+  engine.beforeStop(own.stop);
+  return own;
+}
+
+/** Runs the steps of the commands for a request of the screen. */
+export async function doRecovery(request: RecoveryRequest, tools: TaskTools): Promise<RecoveryResult> {
+  if (request.task === 'backup') return doBackup(request, tools);
+  const { found, guide, whyBusy, signal } = tools;
+  const engine = wholeEngine(tools);
+  const warnings = await readForRecovery(engine, found, request.task);
+  const actions = openActions(engine, found, whyBusy);
+  const work = { engine, found, guide, actions, warnings, left: 'What was done until now stays.' };
+  if (request.task === 'replace') {
+    const node = engine.store.getState().nodes.byId[request.address];
+    await guide.announce(`checking that ${request.name} is dead`);
+    return node ? replaceMachine(work, node) : stoppedWith(`The cluster no longer lists ${request.name}.`);
+  }
+  const named = { typed: request.path, ageIdentity: request.ageIdentity, keyHint: 'name its age key file' };
+  const snapshot = await checkSnapshot(work, named, signal);
+  if (snapshot === null) return stoppedWith('Nothing was changed.');
+  guide.doing('checking the control planes');
+  return restoreFrom(work, snapshot, signal);
+}

@@ -1,0 +1,45 @@
+import { lastValue } from '../../domain/loaded.ts';
+import type { RecoveryGuide, RecoveryResult, RecoveryTask } from '../../domain/recovery/guide.ts';
+import type { ClusterState } from '../../state/cluster.ts';
+import { unfinishedRun } from '../../state/run/find-run.ts';
+import { isSettled, whenSettled } from '../../state/settled.ts';
+import type { ActionsSource } from '../../ui/data-sources.ts';
+import { type Engine, whenWhole } from '../engine.ts';
+import type { ClusterSetup } from '../find.ts';
+import { findClusterId } from '../run/unfinished-run.ts';
+import { readDeadlineMs } from '../whole-cluster.ts';
+
+/** What a restore or a replacement works with, as a command and on the screen. */
+export interface RecoveryWork {
+  readonly engine: Engine;
+  readonly found: ClusterSetup;
+  readonly guide: RecoveryGuide;
+  readonly actions: ActionsSource;
+  /** What a run of talos-tui may still do to the nodes. */
+  readonly warnings: readonly string[];
+  /** What stays if it ends here, and how to continue. */
+  readonly left: string;
+}
+
+export const stoppedWith = (...lines: readonly string[]): RecoveryResult => ({ kind: 'stopped', lines });
+
+/** A restore needs no more than this to start: without quorum, neither etcd nor Kubernetes answers. */
+export const isNamed = (state: ClusterState): boolean =>
+  isSettled(state) || state.clusterName.status === 'ok';
+
+/** Waits until enough of the cluster is known. @returns the warnings for every change */
+export async function readForRecovery(
+  engine: Engine,
+  found: ClusterSetup,
+  task: Exclude<RecoveryTask, 'backup'>,
+): Promise<readonly string[]> {
+  if (task === 'restore') await whenSettled(engine.store, readDeadlineMs, isNamed);
+  else await whenWhole(engine, readDeadlineMs);
+  const { clusterName, context } = engine.store.getState();
+  const run = unfinishedRun(
+    found.stateFolder,
+    lastValue(clusterName) ?? context,
+    await findClusterId(engine),
+  );
+  return run === null ? [] : [run];
+}

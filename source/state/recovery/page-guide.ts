@@ -1,0 +1,81 @@
+import type { SaidLine } from '../../domain/lines.ts';
+import type { RecoveryGuide } from '../../domain/recovery/guide.ts';
+import { inPhase, type RecoveryQuestion, type RecoverySession } from '../../domain/recovery/session.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+
+interface PageGuideOptions {
+  readonly change: (next: (session: RecoverySession) => RecoverySession) => void;
+  readonly nextTicket: () => number;
+  /** The user has left. */
+  readonly signal: AbortSignal;
+}
+
+export interface PageGuide extends RecoveryGuide {
+  /** Answers the open question, if it has this ticket and this word. */
+  answer(ticket: number, typed: string): void;
+}
+
+const sanitized = (line: SaidLine): SaidLine =>
+  typeof line === 'string' ? sanitizeLine(line) : { command: sanitizeLine(line.command) };
+
+/** Talks by changing the session that a page shows. */
+export function pageGuide({ change, nextTicket, signal }: PageGuideOptions): PageGuide {
+  let open: { readonly question: RecoveryQuestion; readonly resolve: (typed: string) => void } | null = null;
+
+  function show(next: (session: RecoverySession) => RecoverySession): Promise<void> {
+    if (signal.aborted) return new Promise<never>(() => {});
+    change(next);
+    return Promise.resolve();
+  }
+
+  const announce = (words: string): Promise<void> =>
+    show((session) => ({ ...session, words: sanitizeLine(words) }));
+
+  function ask(asked: Omit<RecoveryQuestion, 'ticket'>): Promise<string> {
+    const question = { ...asked, ticket: nextTicket() };
+    return new Promise((resolve) => {
+      open = { question, resolve };
+      void show((session) => ({ ...session, question, running: null }));
+    });
+  }
+
+  return {
+    phase: (phase) => void show((session) => inPhase(session, phase, Date.now())),
+    doing: (words) => void announce(words),
+    announce,
+    progress: (words) => void announce(words),
+    tell: (kind, ...lines) =>
+      show((session) => ({
+        ...session,
+        notes: [...session.notes, { kind, lines: lines.map(sanitized) }],
+        running: null,
+      })),
+    async confirm(word, purpose) {
+      await ask({ word: [word], purpose, change: null });
+    },
+    async confirmChange(step) {
+      await ask({ word: [step.word], purpose: step.title, change: step });
+    },
+    async chooseData() {
+      const typed = await ask({
+        word: ['mine', 'newest'],
+        purpose: 'choose the data to restore',
+        change: null,
+      });
+      return typed === 'mine' ? 'mine' : 'newest';
+    },
+    answer(ticket, typed) {
+      if (signal.aborted || open?.question.ticket !== ticket || !open.question.word.includes(typed)) return;
+      const { question, resolve } = open;
+      open = null;
+      change((session) => ({
+        ...session,
+        question: null,
+        answered: session.notes.length,
+        running: question.change,
+        isHalfDone: session.isHalfDone || question.change !== null,
+      }));
+      resolve(typed);
+    },
+  };
+}

@@ -1,0 +1,81 @@
+import { createStore } from 'zustand/vanilla';
+import type { RecoveryGuide, RecoveryResult } from '../../domain/recovery/guide.ts';
+import {
+  endedSession,
+  newSession,
+  type RecoveryRequest,
+  type RecoverySession,
+  recoveryNouns,
+} from '../../domain/recovery/session.ts';
+import { type PageGuide, pageGuide } from './page-guide.ts';
+
+export interface RecoveriesState {
+  /** The settings on the page before the start; null before it was first opened. */
+  readonly draft: Exclude<RecoveryRequest, { readonly task: 'replace' }> | null;
+  readonly session: RecoverySession | null;
+}
+
+/** One backup, restore or replacement at a time, for the screen. */
+export interface Recoveries {
+  getState(): RecoveriesState;
+  subscribe(listener: () => void): () => void;
+  setDraft(draft: RecoveriesState['draft']): void;
+  /** @returns why it cannot start; null if it started. The cluster is not changed before a confirmation. */
+  begin(request: RecoveryRequest): string | null;
+  answer(ticket: number, typed: string): void;
+  /** Ends the session with these words, unless a confirmed change is in progress. */
+  stop(words: string): void;
+  /** Forgets a session that has ended. */
+  dismiss(): void;
+}
+
+interface RecoveriesOptions {
+  readonly whyNot: (request: RecoveryRequest) => string | null;
+  /** Does the task. The signal is aborted when the session has ended, for whatever reason. */
+  readonly work: (
+    request: RecoveryRequest,
+    guide: RecoveryGuide,
+    signal: AbortSignal,
+  ) => Promise<RecoveryResult>;
+}
+
+export function createRecoveries({ whyNot, work }: RecoveriesOptions): Recoveries {
+  const store = createStore<RecoveriesState>()(() => ({ draft: null, session: null }));
+  const change = (next: (session: RecoverySession) => RecoverySession): void =>
+    store.setState(({ session }) => ({ session: session && next(session) }));
+  let current: { readonly guide: PageGuide; readonly end: (result: RecoveryResult) => void } | null = null;
+  let tickets = 0;
+
+  return {
+    getState: store.getState,
+    subscribe: store.subscribe,
+    setDraft: (draft) => store.setState({ draft }),
+    begin(request) {
+      const { session } = store.getState();
+      if (session?.result === null) return `the ${recoveryNouns[session.request.task]} is still in progress`;
+      const refusal = whyNot(request);
+      if (refusal !== null) return refusal;
+      const ending = new AbortController();
+      const guide = pageGuide({ change, nextTicket: () => ++tickets, signal: ending.signal });
+      const end = (result: RecoveryResult): void => {
+        if (ending.signal.aborted) return;
+        ending.abort();
+        change((last) => endedSession(last, result, Date.now()));
+      };
+      current = { guide, end };
+      store.setState({ session: newSession(request, Date.now()) });
+      work(request, guide, ending.signal).then(end, async (error: unknown) => {
+        await guide.tell('failed', error instanceof Error ? error.message : String(error));
+        end({ kind: 'stopped', lines: [] });
+      });
+      return null;
+    },
+    answer: (ticket, typed) => current?.guide.answer(ticket, typed),
+    stop(words) {
+      if (store.getState().session?.running === null) current?.end({ kind: 'stopped', lines: [words] });
+    },
+    dismiss() {
+      if (store.getState().session?.result) store.setState({ session: null });
+    },
+  };
+}

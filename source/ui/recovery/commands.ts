@@ -1,0 +1,124 @@
+import { userKey } from '../../domain/own-keys.ts';
+import { guardOfTask, type RecoveryTask } from '../../domain/recovery/guide.ts';
+import { type RecoveryRequest, type RecoverySession, recoveryNouns } from '../../domain/recovery/session.ts';
+import { whyNotAllowed } from '../../domain/roles.ts';
+import { readSnapshotName } from '../../domain/snapshot-names.ts';
+import type { RecoveriesState } from '../../state/recovery/recoveries.ts';
+import {
+  changePage,
+  closePage,
+  closePageField,
+  openPage,
+  openPageField,
+  pageView,
+  topPage,
+} from '../pages/commands.ts';
+import { createSilence, notAsked } from '../run/silence.ts';
+import type { Screen } from '../screen.ts';
+import { focusOf } from '../view-state.ts';
+
+export type RecoveryDraft = NonNullable<RecoveriesState['draft']>;
+
+export const sessionOf = ({ everyday }: Screen): RecoverySession | null =>
+  everyday.recovery.getState().session;
+
+/** The session, unless it has ended. */
+export function openSession(screen: Screen): RecoverySession | null {
+  const session = sessionOf(screen);
+  return session?.result === null ? session : null;
+}
+
+export const keyOfTask = (task: RecoveryTask): string =>
+  ({ backup: userKey('backup', 'b'), restore: userKey('restore', 'V'), replace: userKey('replace', 'P') })[
+    task
+  ];
+
+export function beginRecovery(screen: Screen, request: RecoveryRequest): void {
+  const problem = screen.everyday.recovery.begin(request);
+  if (problem !== null) {
+    screen.tell(problem);
+    return;
+  }
+  if (topPage(screen) === 'recovery-plan') closePage(screen);
+  openPage(screen, 'recovery');
+}
+
+/** What the key of a task does: it returns to its session if there is one, otherwise it does what `start` plans. */
+export function planTask(
+  screen: Screen,
+  task: RecoveryTask,
+  start: () => string | (() => void),
+): string | (() => void) {
+  if (sessionOf(screen)?.request.task === task) return () => openPage(screen, 'recovery');
+  const other = openSession(screen)?.request.task;
+  if (other) return `the ${recoveryNouns[other]} is in progress; press ${keyOfTask(other)} to see it`;
+  return whyNotAllowed(screen.cluster(), guardOfTask[task]) ?? start();
+}
+
+function firstDraft({ everyday: { files } }: Screen, task: RecoveryDraft['task']): RecoveryDraft {
+  if (task === 'backup')
+    return { task, path: files.snapshotPath().replace(/[^/]*$/, ''), keep: null, recipients: [] };
+  const newest = files.newestSnapshot()?.path ?? '';
+  // What an interrupted restore has saved is not the snapshot that it was restoring.
+  const isOfRestore = readSnapshotName(newest.replace(/.*\//, ''))?.before === 'wipe';
+  return { task, path: isOfRestore ? '' : newest, ageIdentity: null };
+}
+
+export function openDraft(screen: Screen, task: RecoveryDraft['task']): void {
+  const { recovery } = screen.everyday;
+  if (recovery.getState().draft?.task !== task) recovery.setDraft(firstDraft(screen, task));
+  openPage(screen, 'recovery-plan');
+}
+
+export function stopRecovery(screen: Screen): void {
+  const isHalfDone = sessionOf(screen)?.isHalfDone;
+  screen.everyday.recovery.stop(
+    isHalfDone ? 'What was done until now stays.' : 'This attempt changed nothing.',
+  );
+}
+
+/** Cancels a session that has changed nothing. Any other continues up to its next question. */
+export function leaveRecovery(screen: Screen): void {
+  const session = openSession(screen);
+  if (session) {
+    const { task } = session.request;
+    if (session.isHalfDone || (task === 'backup' && session.question === null)) {
+      screen.tell(`the ${recoveryNouns[task]} is not finished; press ${keyOfTask(task)} to return to it`);
+      return;
+    }
+    stopRecovery(screen);
+    screen.tell(`${recoveryNouns[task]} canceled; this attempt changed nothing`);
+  }
+  screen.everyday.recovery.dismiss();
+}
+
+export function openRecoveryField(screen: Screen): void {
+  const question = sessionOf(screen)?.question;
+  if (question) openPageField(screen, 'recovery', 'confirm', '', question.ticket);
+}
+
+/** Draws the session after each change, and protects its questions from keys that were typed before they appeared. */
+export function followRecovery(screen: Screen): ReturnType<typeof createSilence> {
+  const { view, everyday } = screen;
+  const isHere = (): boolean => focusOf(view.getState()) === 'recovery';
+  let asked = notAsked;
+  const silence = createSilence(
+    {
+      question: () => (isHere() ? (sessionOf(screen)?.question?.ticket ?? null) : null),
+      asked: () => asked,
+      isTypedForNothing: (question) => (pageView(screen, 'recovery').field?.ticket ?? question) !== question,
+      isHere,
+      change(next) {
+        const isNew = next.question !== asked.question;
+        asked = next;
+        if (isNew) changePage(screen, 'recovery', { top: 0 });
+      },
+      dropField: () => closePageField(screen, 'recovery'),
+      openField: () => openRecoveryField(screen),
+    },
+    screen.later,
+  );
+  view.subscribe(silence.settle);
+  everyday.recovery.subscribe(() => view.setState({}));
+  return silence;
+}

@@ -1,0 +1,146 @@
+import { userKey } from '../../domain/own-keys.ts';
+import { hasSecretKey } from '../../domain/recovery/secret-key.ts';
+import { recoveryCommand } from '../../domain/recovery/session.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import { clusterTitle } from '../format/header.ts';
+import { type ChoiceRow, choiceDetails, choiceLines, submitChoice } from '../pages/choice-rows.ts';
+import { pageView } from '../pages/commands.ts';
+import type { PageContent, PageDefinition } from '../pages/page.ts';
+import type { Screen } from '../screen.ts';
+import { plannedStepLines } from '../text/commands.ts';
+import { blank, hanging, lineOf } from '../text/lines.ts';
+import type { RecoveryDraft } from './commands.ts';
+
+type Row = ChoiceRow<RecoveryDraft>;
+type DraftOf<Task> = Extract<RecoveryDraft, { readonly task: Task }>;
+
+/** Any later message would repeat a secret key. */
+const whyNoPath = (text: string): string | null =>
+  hasSecretKey(text) ? 'this is a secret key, not a path' : null;
+
+const keysIn = (text: string): readonly string[] => text.split(/[\s,]+/).filter(Boolean);
+
+const backupRows = (draft: DraftOf<'backup'>): readonly Row[] => [
+  {
+    key: 'path',
+    label: 'save to',
+    value: sanitizeLine(draft.path),
+    help: 'A file, or a directory (end it with /). In a directory, the name has the date and the revision. No file is overwritten.',
+    typed: {
+      text: draft.path,
+      refuses: (text) => (text === '' ? 'type a path' : whyNoPath(text)),
+      take: (path) => ({ ...draft, path }),
+    },
+  },
+  {
+    key: 'keep',
+    label: 'keep',
+    value: draft.keep === null ? 'all snapshots' : `the newest ${draft.keep}`,
+    isRisky: draft.keep !== null,
+    help: 'How many snapshots of this cluster stay in the directory. Older ones are deleted after the new one is verified. Leave it empty to keep all.',
+    typed: {
+      text: String(draft.keep ?? ''),
+      refuses: (text) => (/^(?:[1-9]\d{0,3})?$/.test(text) ? null : 'type a number from 1 to 9999'),
+      take: (text) => ({ ...draft, keep: text === '' ? null : Number(text) }),
+    },
+  },
+  {
+    key: 'recipients',
+    label: 'encrypt for',
+    value: draft.recipients.join(' ') || 'nobody: not encrypted',
+    help: 'Public age keys, separated by spaces. Encrypt a snapshot that leaves this machine: it has all data of the cluster.',
+    typed: {
+      text: draft.recipients.join(' '),
+      refuses: (text) =>
+        keysIn(text).every((key) => /^age1\w+$/.test(key)) ? null : 'a public key starts with age1',
+      take: (text) => ({ ...draft, recipients: keysIn(text) }),
+    },
+  },
+];
+
+const restoreRows = (draft: DraftOf<'restore'>): readonly Row[] => [
+  {
+    key: 'path',
+    label: 'snapshot',
+    value: sanitizeLine(draft.path) || 'none chosen',
+    help: 'A snapshot, or a directory with snapshots of this cluster. To continue a restore, choose the same one again.',
+    typed: { text: draft.path, refuses: whyNoPath, take: (path) => ({ ...draft, path }) },
+  },
+  {
+    key: 'identity',
+    label: 'age key file',
+    value: sanitizeLine(draft.ageIdentity ?? 'none'),
+    help: 'The path of the key file, if the snapshot is encrypted.',
+    typed: {
+      text: draft.ageIdentity ?? '',
+      refuses: whyNoPath,
+      take: (text) => ({ ...draft, ageIdentity: text || null }),
+    },
+  },
+];
+
+export const draftOf = ({ everyday }: Screen): RecoveryDraft | null => everyday.recovery.getState().draft;
+
+function rowsOf(screen: Screen): readonly Row[] {
+  const draft = draftOf(screen);
+  if (draft === null) return [];
+  return draft.task === 'backup' ? backupRows(draft) : restoreRows(draft);
+}
+
+export function draftRowAt(screen: Screen): Row | undefined {
+  const rows = rowsOf(screen);
+  return rows.find(({ key }) => key === pageView(screen, 'recovery-plan').cursor) ?? rows[0];
+}
+
+const plans = {
+  backup: {
+    title: 'Back up etcd',
+    start: 'The cluster is not changed.',
+    notes: [
+      '1. Save a snapshot from a healthy control plane, and verify it.',
+      '2. Look for the cluster’s secrets, which a recovery also needs.',
+    ],
+  },
+  restore: {
+    title: 'Restore etcd',
+    start: 'Nothing is changed before you type a name.',
+    notes: [
+      '1. Check the snapshot, and that etcd has lost quorum.',
+      '2. Save what each control plane still has.',
+      '3. Wipe etcd on each control plane.',
+      '4. Restore it on one of them. The others join it.',
+    ],
+  },
+} as const;
+
+function content(screen: Screen, columns: number): PageContent {
+  const [draft, rows, row] = [draftOf(screen), rowsOf(screen), draftRowAt(screen)];
+  if (!draft || !row) return { head: [], rows: [], keys: [], title: '', details: [] };
+  const { title, start, notes } = plans[draft.task];
+  const steps = [
+    { title: 'The plan', notes, commands: [] },
+    { title: 'The same in a shell', commands: [sanitizeLine(recoveryCommand(draft))] },
+  ];
+  return {
+    head: [
+      lineOf(` ${title} · ${clusterTitle(screen)}`, 'bold'),
+      ...hanging(' ', `Press ${userKey('continue', 'c')} to start. ${start}`, columns, 'dim'),
+    ],
+    rows: choiceLines(rows),
+    keys: rows.map(({ key }) => key),
+    title: row.label,
+    details: [...choiceDetails(row, columns), blank, ...plannedStepLines(steps, columns).slice(0, -1)],
+  };
+}
+
+/** The settings and the plan of a backup or a restore. */
+export const recoveryPlanPage: PageDefinition = {
+  content,
+  field: {
+    label: (screen) => ` ${draftRowAt(screen)?.label}:`,
+    hint: () => 'Esc cancels',
+    submit: (screen, field) =>
+      submitChoice(screen, 'recovery-plan', rowsOf(screen), field, screen.everyday.recovery.setDraft),
+    confirms: () => false,
+  },
+};

@@ -1,0 +1,93 @@
+import type { SaidLine } from '../../domain/lines.ts';
+import { userKey } from '../../domain/own-keys.ts';
+import type { RecoveryChange, RecoveryNoteKind, RecoveryResult } from '../../domain/recovery/guide.ts';
+import {
+  type RecoveryNote,
+  type RecoverySession,
+  recoveryNouns,
+  unfinishedSentences,
+} from '../../domain/recovery/session.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import { capital } from '../actions/action-view.ts';
+import { exactCommandLines } from '../text/commands.ts';
+import { blank, hanging, type Line, statusGlyphs, type Tone } from '../text/lines.ts';
+import { resultLines } from '../text/summary.ts';
+
+const statuses = {
+  info: null,
+  warning: 'warning',
+  done: 'passed',
+  failed: 'blocked',
+  blocked: 'blocked',
+  refused: 'blocked',
+} as const satisfies Record<RecoveryNoteKind, Tone | null>;
+
+const saidLines = (line: SaidLine, columns: number, before = ' ', tone: Tone = 'plain'): readonly Line[] =>
+  typeof line === 'string'
+    ? hanging(before, sanitizeLine(line), columns, tone)
+    : exactCommandLines(sanitizeLine(line.command), columns);
+
+function noteLines({ kind, lines }: RecoveryNote, columns: number): readonly Line[] {
+  const status = statuses[kind];
+  if (status === null) return lines.flatMap((line) => saidLines(line, columns));
+  return lines.flatMap((line, at) =>
+    at === 0
+      ? saidLines(line, columns, ` ${statusGlyphs[status]} `, status)
+      : saidLines(line, columns, '   '),
+  );
+}
+
+const paragraphs = (parts: readonly (readonly Line[])[]): readonly Line[] =>
+  parts.filter((part) => part.length > 0).flatMap((part, at) => (at === 0 ? part : [blank, ...part]));
+
+/** The command comes last, right above the field that confirms it. */
+const changeLines = (
+  { title, does, warnings, command }: RecoveryChange,
+  columns: number,
+): readonly Line[] => [
+  ...saidLines(capital(title), columns, ' ', 'bold'),
+  ...does.flatMap((text) => saidLines(text, columns)),
+  ...warnings.flatMap((text) => noteLines({ kind: 'warning', lines: [text] }, columns)),
+  ...(command === null ? [] : saidLines({ command }, columns)),
+];
+
+function endedLines(
+  session: RecoverySession,
+  { kind, lines }: RecoveryResult,
+  columns: number,
+): readonly Line[] {
+  const { request, notes, answered } = session;
+  const [first, ...rest] = lines;
+  const hasVerdict = kind !== 'stopped' && typeof first === 'string';
+  const headline = hasVerdict ? sanitizeLine(first) : `The ${recoveryNouns[request.task]} has stopped.`;
+  const isComplete = kind === 'complete';
+  const left = unfinishedSentences(session).map((text) => sanitizeLine(text));
+  const next = [
+    ...(isComplete
+      ? []
+      : [{ key: userKey('retry', 'r'), does: 'start again; what is done is not repeated' }]),
+    { key: 'Esc', does: 'close this page' },
+  ];
+  // The reasons of a stop are in the last notes. Elsewhere, only what still needs attention is repeated.
+  const shown = notes.slice(answered).filter((note) => kind === 'stopped' || note.kind === 'warning');
+  return paragraphs([
+    resultLines({ isComplete, headline, left, facts: [], next }, columns),
+    shown.flatMap((note) => noteLines(note, columns)),
+    (hasVerdict ? rest : lines).flatMap((line) => saidLines(line, columns)),
+  ]);
+}
+
+/** What was said since the last answer, and the change that is asked for or in progress; or the result. */
+export function sessionLines(session: RecoverySession, columns: number): readonly Line[] {
+  const { notes, answered, question, running, result } = session;
+  if (result) return endedLines(session, result, columns);
+  const change = question?.change ?? running;
+  return paragraphs([
+    ...notes.slice(answered).map((note) => noteLines(note, columns)),
+    change ? changeLines(change, columns) : [],
+  ]);
+}
+
+/** Everything that was said, with the paths of all saved snapshots. */
+export const historyLines = ({ notes }: RecoverySession, columns: number): readonly Line[] =>
+  paragraphs(notes.map((note) => noteLines(note, columns)));

@@ -1,0 +1,88 @@
+import { userKey } from '../../domain/own-keys.ts';
+import type { RecoveryPhase } from '../../domain/recovery/guide.ts';
+import type { RecoveryRequest, RecoverySession } from '../../domain/recovery/session.ts';
+import { clusterTitle } from '../format/header.ts';
+import { shareOf } from '../format/layout.ts';
+import { changePage, pageView } from '../pages/commands.ts';
+import { confirmField } from '../pages/confirm-field.ts';
+import type { PageContent, PageDefinition, PageField } from '../pages/page.ts';
+import type { Screen } from '../screen.ts';
+import { hanging, lineOf } from '../text/lines.ts';
+import { progressLines, wheelAt } from '../text/progress.ts';
+import { leaveRecovery, openSession, sessionOf } from './commands.ts';
+import { historyLines, sessionLines } from './session-lines.ts';
+
+const phaseNames: Readonly<Record<RecoveryPhase, string>> = {
+  check: 'check',
+  snapshot: 'save a snapshot',
+  save: 'save current data',
+  wipe: 'wipe etcd',
+  restore: 'restore',
+  join: 'members join',
+  'remove member': 'remove etcd member',
+  'delete node': 'delete Node object',
+};
+
+function titleOf(request: RecoveryRequest): string {
+  if (request.task === 'replace') return `Replace ${request.name}`;
+  return request.task === 'backup' ? 'Back up etcd' : 'Restore etcd';
+}
+
+function stateOf({ question, result }: RecoverySession): string {
+  if (result) return 'result';
+  return question ? 'waiting for your confirmation' : 'in progress';
+}
+
+function content(screen: Screen, columns: number): PageContent {
+  const session = sessionOf(screen);
+  const empty = { head: [], rows: [], keys: [], title: '', details: [] };
+  if (!session) return empty;
+  const { request, question, result, words } = session;
+  const title = lineOf(` ${titleOf(request)} · ${clusterTitle(screen)}`, 'bold');
+  if (pageView(screen, 'recovery').isWhole) {
+    return {
+      ...empty,
+      title: `history · ${userKey('details', 'd')}: back`,
+      details: historyLines(session, columns),
+    };
+  }
+  const now = screen.now();
+  const phases = session.phases.map((one) => ({ ...one, name: phaseNames[one.phase], usualMs: null }));
+  const doing = question || result ? [] : hanging(` ${wheelAt(now)} `, words, columns, 'accent');
+  return {
+    ...empty,
+    head: [title, ...progressLines(phases, now, columns, Math.floor(screen.layout().page / 3) - 1)],
+    title: stateOf(session),
+    details: [...doing, ...sessionLines(session, columns)],
+  };
+}
+
+/** Nobody confirms warnings and a command that are below the edge of the screen. */
+function confirmed(screen: Screen, { ticket, state }: PageField): string | undefined {
+  const { page, needs } = screen.layout();
+  const { top, isWhole } = pageView(screen, 'recovery');
+  if (isWhole) {
+    changePage(screen, 'recovery', { isWhole: false, top: 0 });
+    return 'read the question first';
+  }
+  const shown = content(screen, needs.columns);
+  if (top + shareOf({ ...shown, cursor: 0 }, page).details < shown.details.length) {
+    return 'press ↓ and read to the end first';
+  }
+  screen.everyday.recovery.answer(ticket, state.text);
+  return undefined;
+}
+
+/** The progress, the questions and the result of a backup, a restore or a replacement. */
+export const recoveryPage: PageDefinition = {
+  content,
+  isTicking: (screen) => openSession(screen) !== null,
+  onClose: leaveRecovery,
+  field: confirmField('recovery', {
+    ask(screen, { ticket }) {
+      const question = sessionOf(screen)?.question;
+      return question?.ticket === ticket ? question : null;
+    },
+    confirmed,
+  }),
+};

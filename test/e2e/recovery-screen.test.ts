@@ -1,0 +1,61 @@
+import { readFileSync } from 'node:fs';
+import { afterAll, expect, it } from 'vitest';
+import { folderFiles } from '../../source/simulator/folder.ts';
+import { closeLabs, openLab } from '../helpers/lab.ts';
+import { quit, typeName, whenHealthy } from '../helpers/live-view.ts';
+import type { Terminal } from '../helpers/pty.ts';
+
+afterAll(closeLabs);
+
+const size = { columns: 150, rows: 50 };
+const patience = { timeoutMs: 120_000 };
+
+async function step(terminal: Terminal, keys: string, shown: string | RegExp): Promise<void> {
+  terminal.write(keys);
+  await terminal.waitFor(shown, patience);
+}
+
+async function confirm(terminal: Terminal, word: string, question: string): Promise<void> {
+  await terminal.waitFor(new RegExp(`Type ${question}.*Esc: other keys`), patience);
+  await step(terminal, word, new RegExp(`Type ${question}.*: ${word}`));
+  terminal.write('\r');
+}
+
+it('a backup from the screen is restored on the screen, once, also if talos-tui is killed after the wipe', async () => {
+  const lab = openLab({});
+  const first = lab.view(size);
+  await whenHealthy(first);
+  await step(first, 'b', 'Back up etcd');
+  await step(first, '\r', 'save to:');
+  await step(first, '\x15backups/', 'save to: backups/');
+  await step(first, '\r', 'etcd snapshot backups/');
+  await step(first, 'c', 'Saved the etcd snapshot');
+  await step(first, 'q', /NODE +ADDRESS/);
+  lab.fault('quorum-lost');
+
+  async function restore(terminal: Terminal): Promise<void> {
+    await step(terminal, 'V', 'Restore etcd');
+    await step(terminal, '\r', 'snapshot:');
+    await step(terminal, '\x15backups', /snapshot: backups/);
+    await step(terminal, '\r', 'etcd restore backups');
+    terminal.write('c');
+  }
+  await restore(first);
+  await confirm(first, 'mine', 'mine or newest');
+  await first.waitFor(/Type ryzen to wipe.*Esc: other keys/, patience);
+  expect(first.text()).toMatch(/talosctl reset /);
+  expect(lab.talosctl.calls().filter((call) => / (reset|bootstrap) /.test(call))).toEqual([]);
+  await typeName(first, 'ryzen');
+  await first.waitFor(/etcd data is wiped/, patience);
+  first.kill('SIGKILL');
+
+  const second = lab.view(size);
+  await second.waitFor(/NODE +ADDRESS[\s\S]*\? help/);
+  await restore(second);
+  await confirm(second, 'ryzen', 'ryzen to restore etcd');
+  await second.waitFor('etcd is restored, and all control planes', patience);
+  const happened = readFileSync(folderFiles(lab.practice.directory).actions, 'utf8');
+  expect([happened.match(/"wiped"/g), happened.match(/"restored"/g)]).toEqual([['"wiped"'], ['"restored"']]);
+  await step(second, 'q', /NODE +ADDRESS/);
+  await quit(second);
+});

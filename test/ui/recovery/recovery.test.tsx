@@ -1,0 +1,186 @@
+import { afterEach, describe, expect, it } from 'vitest';
+import type { RecoveryChange, RecoveryGuide, RecoveryResult } from '../../../source/domain/recovery/guide.ts';
+import type { RecoveryRequest } from '../../../source/domain/recovery/session.ts';
+import type { ClusterState } from '../../../source/state/cluster.ts';
+import { createRecoveries } from '../../../source/state/recovery/recoveries.ts';
+import { handleKey, handlePaste } from '../../../source/ui/handle-key.ts';
+import { wordsAfterQuit } from '../../../source/ui/run/quit.ts';
+import { focusOf } from '../../../source/ui/view-state.ts';
+import { type AppFrameOptions, renderApp } from '../../helpers/app.tsx';
+import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { failingContact, homelabNode } from '../../helpers/nodes.ts';
+import { expectFits } from '../../helpers/pictures.ts';
+import { unmountAllFrames } from '../../helpers/render.tsx';
+import { states } from '../../helpers/states.ts';
+
+afterEach(unmountAllFrames);
+
+const escapeKey = '\u001b';
+const wipe: RecoveryChange = {
+  title: 'wipe etcd on ryzen',
+  word: 'ryzen',
+  does: ['ryzen restarts without its etcd data.'],
+  command: 'talosctl reset --system-labels-to-wipe EPHEMERAL -n 192.168.1.101',
+  warnings: ['nothing of its data was saved'],
+};
+
+/** The screen with a task that wipes twice; `finish` ends the wipe in progress. */
+async function open(
+  cluster: ClusterState = clusterOf(homelabNodes),
+  options: AppFrameOptions = {},
+  change = wipe,
+) {
+  const begun: RecoveryRequest[] = [];
+  const done: string[] = [];
+  let running = Promise.withResolvers<void>();
+  async function work(request: RecoveryRequest, guide: RecoveryGuide): Promise<RecoveryResult> {
+    begun.push(request);
+    guide.phase('wipe');
+    for (const turn of ['first', 'second']) {
+      await guide.confirmChange(change);
+      done.push(turn);
+      running = Promise.withResolvers<void>();
+      await running.promise;
+      await guide.tell('done', `the ${turn} one is wiped`);
+    }
+    return { kind: 'complete', lines: ['etcd is restored.', { command: 'kubectl rollout restart' }] };
+  }
+  const recovery = createRecoveries({ whyNot: () => null, work });
+  const app = await renderApp(cluster, { columns: 80, rows: 24, ...options, everyday: { recovery } });
+  async function type(...keys: readonly string[]): Promise<void> {
+    for (const key of keys) await app.press(key);
+  }
+  return {
+    ...app,
+    recovery,
+    begun,
+    done,
+    type,
+    focus: () => focusOf(app.screen.view.getState()),
+    note: () => app.screen.view.getState().note,
+    async start() {
+      await type('V', '\r', 'backup.db', '\r', 'c');
+      await app.elapse(400);
+    },
+    async finish() {
+      running.resolve();
+      await app.press('j');
+    },
+  };
+}
+
+describe('the plan', () => {
+  it('of a backup has all options of the command', async () => {
+    const { type, lastFrame, begun } = await open();
+    await type('b', 'j', '\r', '0', '\r');
+    expect(lastFrame()).toContain('type a number from 1 to 9999');
+    await type('\u007f', '7', '\r', 'j', '\r', 'age1abc', '\r');
+    expectFits(lastFrame(), { columns: 80, rows: 24 });
+    expect(lastFrame()).toMatch(/etcd snapshot \/state\/snapshots\/ --keep 7 --age-recipient\s+age1abc/);
+    await type('c');
+    expect(begun).toEqual([{ task: 'backup', path: '/state/snapshots/', keep: 7, recipients: ['age1abc'] }]);
+  });
+
+  it('of a restore opens while nothing responds, and needs a snapshot and no secret key', async () => {
+    const { type, note, recovery, begun, lastFrame } = await open(states['the view lost']);
+    await type(':', 'restore', '\r', 'c');
+    expect([note(), begun]).toEqual(['c: choose a snapshot first', []]);
+    await type('j', '\r', 'AGE-SECRET-KEY-1ABCDEFGHIJKLMNOP', '\r');
+    expect(lastFrame()).toContain('this is a secret key');
+    expect(recovery.getState().draft).toMatchObject({ ageIdentity: null });
+  });
+
+  it('is refused in read-only mode, except for a backup', async () => {
+    const { type, note, focus } = await open(clusterOf(homelabNodes, { readOnly: true }));
+    for (const key of ['V', 'P']) {
+      await type(key);
+      expect(note()).toBe(`${key}: this context is read-only`);
+    }
+    await type('b');
+    expect(focus()).toBe('recovery-plan');
+  });
+});
+
+it.each([['jjP'], ['ejjP']])('%s replaces the selected dead machine', async (keys) => {
+  const gone = homelabNode('m1mac', {}, { contact: failingContact(3) });
+  const { type, begun } = await open(clusterOf([homelabNode('ryzen'), homelabNode('intel'), gone]));
+  await type(...keys);
+  expect(begun).toEqual([{ task: 'replace', address: '192.168.1.103', name: 'm1mac' }]);
+});
+
+describe('a change', () => {
+  it('shows its command and warnings, and takes only its typed word with a lone Enter', async () => {
+    const { start, type, screen, done, lastFrame } = await open();
+    await start();
+    expect(lastFrame()).toContain(wipe.command);
+    expect(lastFrame()).toContain('▲ nothing of its data was saved');
+    await type('\r', 'intel', '\r');
+    handlePaste('ryzen', screen);
+    await type('\r', 'ryzen');
+    handleKey('enter', screen, false);
+    await type('\u001b[A');
+    expect(done).toEqual([]);
+    await type('\r');
+    expect(done).toEqual(['first']);
+  });
+
+  it('drops keys that were typed ahead, and answers for an earlier question', async () => {
+    const { start, type, finish, done, elapse, recovery, lastFrame } = await open();
+    await start();
+    const ticket = recovery.getState().session?.question?.ticket ?? 0;
+    await type('ryzen', '\r');
+    await finish();
+    recovery.answer(ticket, 'ryzen');
+    await type('\r', 'ryzen', '\r');
+    expect(done).toEqual(['first']);
+    await elapse(400);
+    await type('ryzen', '\r');
+    await finish();
+    expect(lastFrame()).toMatch(/✔ etcd is restored\.[\s\S]*kubectl rollout restart/);
+  });
+
+  it('is not confirmed while its command is below the edge of the screen', async () => {
+    const long = { ...wipe, warnings: Array.from({ length: 20 }, (_, at) => `volume ${at} is lost`) };
+    const { start, type, done, lastFrame } = await open(undefined, {}, long);
+    await start();
+    await type('ryzen', '\r');
+    expect([done, lastFrame().includes(wipe.command ?? '')]).toEqual([[], false]);
+    await type('\u001b[6~', '\u001b[6~');
+    expect(lastFrame()).toContain(wipe.command);
+    await type('ryzen', '\r');
+    expect(done).toEqual(['first']);
+  });
+});
+
+describe('leaving', () => {
+  it('before the first change cancels for good', async () => {
+    const { start, type, recovery, done, note } = await open();
+    await start();
+    const ticket = recovery.getState().session?.question?.ticket ?? 0;
+    await type(escapeKey, 'q');
+    expect(note()).toBe('restore canceled; this attempt changed nothing');
+    recovery.answer(ticket, 'ryzen');
+    await type('j');
+    expect([done, recovery.getState().session]).toEqual([[], null]);
+  });
+
+  it('after it says what is unfinished, and the key leads back', async () => {
+    const { start, type, note, focus, asked, lastFrame, screen, recovery, finish, elapse } = await open();
+    await start();
+    await type('ryzen', '\r', 'x');
+    expect(note()).toMatch(/^x: .* is in progress/);
+    await type('q');
+    expect(note()).toBe('the restore is not finished; press V to return to it');
+    await type('b');
+    expect(note()).toMatch(/^b: the restore is in progress/);
+    await type('q');
+    expect([focus(), asked]).toEqual(['quit', []]);
+    expect(lastFrame()).toContain('its result is not checked');
+    expect(wordsAfterQuit(screen.upgrade.run, recovery)).toMatch(/not finished.* etcd restore backup\.db$/);
+    await type(escapeKey, 'V');
+    await finish();
+    await elapse(400);
+    await type(escapeKey, 'x');
+    expect(lastFrame()).toMatch(/The restore has stopped\.[\s\S]*is not finished/);
+  });
+});
