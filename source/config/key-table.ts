@@ -106,7 +106,6 @@ mark-all | * ctrl+a | table
 cordon | o | table | yields
 drain | O | table | yields
 delete-node | D | table
-replace | P | table
 - | space | services
 restart-service | R t | services
 start-service | S | services
@@ -118,6 +117,15 @@ retry | r | action
 skip | s | action
 service-log | l L | action
 copy | y | action
+backup | b | table etcd | yields
+restore | V | table etcd | yields
+replace | P | table
+replace-member | P | etcd | yields
+continue | c | recovery-plan
+- | enter | recovery-plan
+- | enter | recovery
+abort | x | recovery
+retry | r | recovery
 apply | A | table
 reboot | R | table
 shutdown | X | table
@@ -236,8 +244,8 @@ sort | s | node-files
 parent | - backspace | node-resources
 watch | w | node-resources
 secrets | v | node-resources
-back | escape q | actions action power doctor etcd drift contexts kubeconfig support certificate palette node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security
-details | d | actions action power doctor etcd drift contexts kubeconfig support certificate palette node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run
+back | escape q | actions action power doctor etcd drift contexts recovery-plan recovery kubeconfig support certificate palette node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security
+details | d | actions action power doctor etcd drift contexts recovery-plan recovery kubeconfig support certificate palette node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run
 copy | y | table
 copy | y | services
 copy | y | node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security
@@ -261,12 +269,12 @@ reverse | S | table
 - | escape q F | faults
 search | / | dialog
 back | escape q enter | dialog
-down | j down | table services log logs line dialog faults rehearsal actions action power doctor etcd drift contexts kubeconfig support certificate palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run
-up | k up | table services log logs line dialog faults rehearsal actions action power doctor etcd drift contexts kubeconfig support certificate palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run
-page-down | ctrl+d pagedown | table services log logs line dialog faults rehearsal actions action power doctor etcd drift contexts kubeconfig support certificate palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run
-page-up | ctrl+u pageup | table services log logs line dialog faults rehearsal actions action power doctor etcd drift contexts kubeconfig support certificate palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run
-top | g home | table services log logs line dialog faults rehearsal actions action power doctor etcd drift contexts kubeconfig support certificate palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files
-bottom | G end | table services line dialog faults rehearsal actions action power doctor etcd drift contexts kubeconfig support certificate palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run
+down | j down | table services log logs line dialog faults rehearsal actions action power doctor etcd drift contexts recovery-plan recovery kubeconfig support certificate palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run
+up | k up | table services log logs line dialog faults rehearsal actions action power doctor etcd drift contexts recovery-plan recovery kubeconfig support certificate palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run
+page-down | ctrl+d pagedown | table services log logs line dialog faults rehearsal actions action power doctor etcd drift contexts recovery-plan recovery kubeconfig support certificate palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run
+page-up | ctrl+u pageup | table services log logs line dialog faults rehearsal actions action power doctor etcd drift contexts recovery-plan recovery kubeconfig support certificate palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run
+top | g home | table services log logs line dialog faults rehearsal actions action power doctor etcd drift contexts recovery-plan recovery kubeconfig support certificate palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files
+bottom | G end | table services line dialog faults rehearsal actions action power doctor etcd drift contexts recovery-plan recovery kubeconfig support certificate palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run
 log-pane | l | table services
 logs | L | table services
 - | tab | table services log
@@ -278,18 +286,20 @@ faults | F | table services log target plan preflight commands node-overview nod
 faults | F | run report
 quit | q ctrl+c | quit
 - | escape n | quit
-help | ? | table services log logs line dialog actions action power doctor etcd drift contexts kubeconfig support certificate palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run
-palette | : ctrl+p | table services log logs line dialog actions action power doctor etcd drift contexts kubeconfig support certificate target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run
+help | ? | table services log logs line dialog actions action power doctor etcd drift contexts recovery-plan recovery kubeconfig support certificate palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run
+palette | : ctrl+p | table services log logs line dialog actions action power doctor etcd drift contexts recovery-plan recovery kubeconfig support certificate target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run
 - | ctrl+p | node-files | yields
 quit | q | table services log
-- | ctrl+c | table services log logs line dialog faults rehearsal actions action power doctor etcd drift contexts kubeconfig support certificate palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run sources
-- | ctrl+z | table services log logs line dialog faults rehearsal actions action power doctor etcd drift contexts kubeconfig support certificate palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run sources quit
-redraw | ctrl+l | table services log logs line dialog faults rehearsal actions action power doctor etcd drift contexts kubeconfig support certificate palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run sources quit
+- | ctrl+c | table services log logs line dialog faults rehearsal actions action power doctor etcd drift contexts recovery-plan recovery kubeconfig support certificate palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run sources
+- | ctrl+z | table services log logs line dialog faults rehearsal actions action power doctor etcd drift contexts recovery-plan recovery kubeconfig support certificate palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run sources quit
+redraw | ctrl+l | table services log logs line dialog faults rehearsal actions action power doctor etcd drift contexts recovery-plan recovery kubeconfig support certificate palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run sources quit
 - | enter | node-overview node-processes node-etcd node-network node-configuration node-images node-events node-security etcd | yields
 - | t | actions
 start-service | S | actions
 stop-service | x | actions
 etcd | e | actions
+backup | b | actions | yields
+restore | V | actions | yields
 health | h | actions
 compare | c | actions
 apply | A | actions

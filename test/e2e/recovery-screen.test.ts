@@ -31,7 +31,8 @@ it('a backup from the screen is restored on the screen, once, also if talos-tui 
   await step(first, '\r', 'etcd snapshot backups/');
   await step(first, 'c', 'Saved the etcd snapshot');
   await step(first, 'q', /NODE +ADDRESS/);
-  lab.fault('quorum-lost');
+  // The cordon makes what the members have newer than the backup.
+  lab.fault('cordoned:m1mac', 'quorum-lost');
 
   async function restore(terminal: Terminal): Promise<void> {
     await step(terminal, 'V', 'Restore etcd');

@@ -92,6 +92,8 @@ const openers: readonly Binding[] = [
     yields: true,
     description: 'replace this member’s dead machine; asks first',
     ...taskKey('replace', (screen) => planReplacement(screen, selectedMember(screen))),
+    // The user's own key for `replace` may mean something else on this page.
+    name: 'replace-member',
   },
 ];
 

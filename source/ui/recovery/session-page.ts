@@ -47,7 +47,13 @@ function content(screen: Screen, columns: number): PageContent {
     };
   }
   const now = screen.now();
-  const phases = session.phases.map((one) => ({ ...one, name: phaseNames[one.phase], usualMs: null }));
+  const phases = session.phases.map((one) => ({
+    ...one,
+    name: phaseNames[one.phase],
+    // A spinner beside "wipe etcd" would say that it has begun.
+    state: question && one.state === 'running' ? 'waiting' : one.state,
+    usualMs: null,
+  }));
   const doing = question || result ? [] : hanging(` ${wheelAt(now)} `, words, columns, 'accent');
   return {
     ...empty,

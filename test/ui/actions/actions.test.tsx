@@ -301,7 +301,7 @@ describe('the page of the actions', () => {
     const keys = [...app.lastFrame().matchAll(/^ [▸ ] (\S) +(?:service|etcd|cluster|node) /gm)].map(
       ([, key]) => key,
     );
-    expect(keys).toHaveLength(20);
+    expect(keys).toHaveLength(22);
     expect(new Set(keys).size).toBe(keys.length);
     await app.press('e');
     expect(focus(app)).toBe('etcd');
