@@ -2,6 +2,7 @@
 export const jsonSamples: Readonly<Record<string, string>> = {
   nodes: '--demo=storage --fault etcd-alarm:intel --fault node-refused:m1mac --fault volume-faulted',
   doctor: '--demo --fault service-failed:intel',
+  timeline: '--demo',
   logs: '--demo -s etcd --tail 1 -n 192.168.1.101',
   etcd: '--demo --fault etcd-alarm:intel',
   'etcd snapshot': 'sample.db --demo',

@@ -13,6 +13,7 @@ import { replace } from './recovery/command.ts';
 import { support } from './support/command.ts';
 import { tabCommandList } from './tabs/command.ts';
 import { talosconfig } from './talosconfig/command.ts';
+import { timeline } from './timeline/command.ts';
 import { trust } from './trust/command.ts';
 import { upgrade } from './upgrade/command.ts';
 import { doctor, drift, etcd, services } from './views/command.ts';
@@ -22,6 +23,7 @@ export const commands: readonly AnyCommand[] = [
   nodes,
   doctor,
   health,
+  timeline,
   services,
   drift,
   apply,

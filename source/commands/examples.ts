@@ -26,6 +26,11 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
     ['Diagnose one node', 'talos-tui doctor intel'],
     ['Practise on a cluster without a CNI', 'talos-tui doctor --demo --fault cni-missing'],
   ],
+  timeline: [
+    ['Show what happened in the last two days', 'talos-tui timeline --since 2d'],
+    ['Find out why a node rebooted', 'talos-tui timeline intel'],
+    ['Print all events as JSON', 'talos-tui timeline --json'],
+  ],
   health: [
     ['Run all checks', 'talos-tui health'],
     ['Check only Talos, e.g. while Kubernetes is down', 'talos-tui health --talos'],

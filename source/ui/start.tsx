@@ -126,11 +126,12 @@ function openGates(options: StartOptions) {
   const run = paced(options.upgrade.run);
   const actions = paced(options.everyday.actions);
   const doctor = paced(options.everyday.doctor);
+  const timeline = paced(options.everyday.timeline);
   // Its progress bars change often.
   const support = paced(options.everyday.files.support);
   const tabs = paced(options.everyday.tabs);
   const drift = paced(options.everyday.drift);
-  const gates = { cluster, log, survey, run, actions, doctor, support, tabs, drift };
+  const gates = { cluster, log, survey, run, actions, doctor, timeline, support, tabs, drift };
   return {
     ...gates,
     /** Keys change the view, and end the log's rest. */
@@ -143,6 +144,26 @@ function openGates(options: StartOptions) {
     },
     close() {
       for (const gate of Object.values(gates)) gate.close();
+    },
+  };
+}
+
+/** The same sources, with changes that arrive at the pace of the screen. */
+function gatedEveryday(
+  everyday: StartOptions['everyday'],
+  gates: ReturnType<typeof openGates>,
+): StartOptions['everyday'] {
+  const { files } = everyday;
+  return {
+    ...everyday,
+    actions: { ...everyday.actions, ...sourceOf(gates.actions) },
+    doctor: { ...everyday.doctor, ...sourceOf(gates.doctor) },
+    timeline: { ...everyday.timeline, ...sourceOf(gates.timeline) },
+    tabs: { ...everyday.tabs, ...sourceOf(gates.tabs) },
+    drift: { ...everyday.drift, ...sourceOf(gates.drift) },
+    files: {
+      ...files,
+      support: { ...files.support, ...sourceOf(gates.support) },
     },
   };
 }
@@ -169,7 +190,6 @@ export function startScreen(options: StartOptions): StartedScreen {
   const { terminal, output, warnings, colours, everyday, onRefresh, onQuit, onCrash } = options;
   const { stdin, stdout } = terminal;
   const gates = openGates(options);
-  const { files } = everyday;
   const { cluster, log } = gates;
   const { page = null, node = null, ...start } = readRememberedView(options.remembered);
   let suspension: Suspension | null = null;
@@ -182,17 +202,7 @@ export function startScreen(options: StartOptions): StartedScreen {
     takeAway: options.takeAway(async (callback) => suspension?.handOver(callback)),
     faults: options.faults,
     upgrade: { ...options.upgrade, survey: gates.survey, run: { ...options.upgrade.run, ...gates.run } },
-    everyday: {
-      ...everyday,
-      actions: { ...everyday.actions, ...sourceOf(gates.actions) },
-      doctor: { ...everyday.doctor, ...sourceOf(gates.doctor) },
-      tabs: { ...everyday.tabs, ...sourceOf(gates.tabs) },
-      drift: { ...everyday.drift, ...sourceOf(gates.drift) },
-      files: {
-        ...files,
-        support: { ...files.support, ...sourceOf(gates.support) },
-      },
-    },
+    everyday: gatedEveryday(everyday, gates),
     warnings,
     deploy: options.deploy ?? null,
     keys: options.keys,

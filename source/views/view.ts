@@ -71,6 +71,8 @@ export interface View<Row, Own = null> {
   readonly key: string;
   /** The name of this key in config.json. */
   readonly keyName: string;
+  /** True if the key came later than users' own keys: see `yields` of a binding. */
+  readonly yields?: true;
   /** What the key does, for the help. */
   readonly description: string;
   /** Whether users most likely want it now: then its key comes first in the footer of the nodes. */

@@ -2,11 +2,13 @@ import { contextsView } from './contexts.ts';
 import { doctorView } from './doctor.ts';
 import { driftView } from './drift/drift.ts';
 import { etcdView } from './etcd.ts';
+import { timelineView } from './timeline/timeline.ts';
 import type { View } from './view.ts';
 
 /** The pages about the cluster, in the order of the help. */
 export const views = {
   doctor: doctorView,
+  timeline: timelineView,
   etcd: etcdView,
   drift: driftView,
   contexts: contextsView,

@@ -63,7 +63,8 @@ const times = '10m, 2h30m, 1d (ago), 04:20, 2026-11-23 04:20';
 /** "10min", "2 hours": the first letter is the unit. */
 const longUnit = /(?<=\d) ?(days?|hours?|hrs?|minutes?|mins?|seconds?|secs?)(?![a-z])/gi;
 
-function timeFrom(option: string, text: string | null, now: number): number | null {
+/** The value of an option, in ms since the epoch. @throws AppError `configuration` if it is not a time. */
+export function timeFrom(option: string, text: string | null, now: number): number | null {
   if (text === null) return null;
   const time = readTime(
     text.replace(longUnit, (unit) => unit.trim().charAt(0).toLowerCase()),

@@ -26,8 +26,13 @@ export const spellKinds = ['silent', 'leaving', 'service', 'member', 'quorum', '
 
 /** What is stored: only what was seen or read, never a conclusion. Times are by our clock, in ms since the epoch. */
 export type TimelineNote =
-  /** A live view was open from `at` to `until`. */
-  | { readonly kind: 'watch'; readonly at: number; readonly until: number }
+  /** A live view was open from `at` to `until`. `only`: the addresses that it was limited to. */
+  | {
+      readonly kind: 'watch';
+      readonly at: number;
+      readonly until: number;
+      readonly only?: readonly string[] | undefined;
+    }
   /** Something lasted from `at` to `until`. */
   | {
       readonly kind: 'spell';
@@ -85,6 +90,19 @@ export type NoteOf<K extends TimelineNote['kind']> = Extract<TimelineNote, { rea
 
 export const notesOf = <K extends TimelineNote['kind']>(notes: readonly TimelineNote[], kind: K) =>
   notes.filter((note): note is NoteOf<K> => note.kind === kind).sort((a, b) => a.at - b.at);
+
+/**
+ * Leaves out the times in which a live view watched only some of the wanted nodes.
+ *
+ * @param wanted - addresses; missing: the whole cluster
+ */
+export const withoutPartialWatches = (
+  notes: readonly TimelineNote[],
+  wanted?: readonly string[],
+): readonly TimelineNote[] =>
+  notes.filter(
+    (note) => note.kind !== 'watch' || !note.only || wanted?.every((one) => note.only?.includes(one)),
+  );
 
 /** How far back the timeline goes, in ms. */
 export const timelineMs = 30 * 24 * 60 * 60_000;

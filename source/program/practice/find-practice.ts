@@ -5,11 +5,13 @@ import { resolveSettings } from '../../config/resolve.ts';
 import type { Settings } from '../../config/settings.ts';
 import { readScenario } from '../../simulator/folder.ts';
 import { neighbourMarks } from '../../simulator/practice.ts';
+import { timelineFolder } from '../../state/timeline/note-files.ts';
 import { AppError } from '../../text/errors.ts';
 import type { ClusterSetup } from '../find.ts';
 import type { Demo, ProgramOptions } from '../program-options.ts';
 import { wayHere } from '../way.ts';
 import { faultsOf, openWorld, type PracticeWorld } from './practice.ts';
+import { recordPracticeNight } from './practice-night.ts';
 
 /** With the absolute path of its snapshot, where it has one. */
 function inPlaces(demo: Demo, { workingDirectory, homeDirectory }: Places): Demo {
@@ -58,6 +60,10 @@ export async function findPractice(
   const open = async (context: string): Promise<ClusterSetup> => {
     const { practice, program, openApi, stateFolder, configuration } = world.of(context);
     const settings = await settle(wanted, places, world, context);
+    if (demo === 'homelab' && context === world.first) {
+      const cluster = { clusterKey: settings.talosconfig?.clusterKey ?? null, context };
+      recordPracticeNight(timelineFolder(stateFolder, cluster), readScenario(practice.directory));
+    }
     return {
       settings,
       typedNames: new Map(),

@@ -17,6 +17,7 @@ export function openTimeline(
     askAll: feed.askAll,
     readBoots: (address, options) => readBoots(feed.follow, address, options),
     folder: timelineFolder(found.stateFolder, cluster.getState()),
+    ...(found.settings.nodesFrom === 'configuration' && { only: found.settings.nodes }),
     readChanges: () => readHistory(found, cluster.getState()),
     now: Date.now,
   });

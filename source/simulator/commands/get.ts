@@ -196,6 +196,9 @@ type Write = (node: string, document: ReturnType<typeof asDocument>) => void;
 /** Prints one resource after another; null for a table. */
 async function writer({ line, stdout }: Call): Promise<Write | null> {
   if (line.output === 'json') return (node, document) => stdout(resourceJson({ ...document, node }));
+  // The only path that is asked for.
+  if (line.output === 'jsonpath={.node}{.metadata.updated}')
+    return (node, { metadata }) => stdout(`${node}\n"${metadata.updated}"\n`);
   if (line.output !== 'yaml') return null;
   // Each call is a program of its own, and hardly one needs it.
   const { resourceYaml } = await import('../yaml-format.ts');

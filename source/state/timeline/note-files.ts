@@ -30,7 +30,7 @@ const pastBoot = z.object({
 });
 
 const noteSchema = z.discriminatedUnion('kind', [
-  z.object({ kind: z.literal('watch'), at, until: at }),
+  z.object({ kind: z.literal('watch'), at, until: at, only: z.array(text).optional() }),
   z.object({
     kind: z.literal('spell'),
     machine: machine.nullable(),

@@ -6,7 +6,7 @@ import { lastValue } from '../../domain/loaded.ts';
 import { hasBooted } from '../../domain/node.ts';
 import { type TimelineInput, timelineEntries, unexpectedBoots } from '../../domain/timeline/entries.ts';
 import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
-import { notesOf } from '../../domain/timeline/notes.ts';
+import { notesOf, withoutPartialWatches } from '../../domain/timeline/notes.ts';
 import {
   type ClusterMoment,
   standingFacts,
@@ -26,6 +26,8 @@ export interface RecorderOptions extends AskOptions {
   readonly cluster: ClusterStore;
   /** See `timelineFolder`. */
   readonly folder: string;
+  /** The addresses that this program is limited to; missing: it sees the whole cluster. */
+  readonly only?: readonly string[];
   /** From the audit log. */
   readonly readChanges: () => readonly PastChange[];
 }
@@ -79,9 +81,10 @@ function withNews(state: ClusterState, before: ClusterState): readonly string[] 
 
 /** The notes, and the timeline that follows from them. */
 function openRecord(options: RecorderOptions, store: StoreApi<Timeline>) {
-  const { cluster, now } = options;
+  const { cluster, now, only } = options;
   const book = openNotebook(options.folder, now);
-  const ends = notesOf(book.all(), 'watch').map(({ until }) => Math.min(until, now()));
+  const known = () => withoutPartialWatches(book.all(), only);
+  const ends = notesOf(known(), 'watch').map(({ until }) => Math.min(until, now()));
   const lastLookedAt = ends.length === 0 ? null : Math.max(...ends);
   const asker = createAsker(book, options, lastLookedAt ?? 0);
   /** So that the doctor and the live view never read the same file. */
@@ -89,7 +92,7 @@ function openRecord(options: RecorderOptions, store: StoreApi<Timeline>) {
   let watching: Watching | null = null;
   const nodes = () => selectNodes(cluster.getState().nodes);
   const input = (): TimelineInput => ({
-    notes: book.all(),
+    notes: known(),
     nodes: nodes(),
     changes: placeChanges(options.readChanges(), nodes()),
     now: watching?.watch.until ?? now(),
@@ -103,14 +106,14 @@ function openRecord(options: RecorderOptions, store: StoreApi<Timeline>) {
       ended.length > 0 || next.open.size !== watching?.open.size || next.watch.at !== watching.watch.at;
     watching = next;
     // A command sees one moment, which says nothing about the time around it.
-    if (isLive) book.add([next.watch, ...next.open.values(), ...ended]);
+    if (isLive) book.add([{ ...next.watch, ...(only && { only }) }, ...next.open.values(), ...ended]);
     return book.add(standingFacts(sight, book.all())) || hasChanged;
   }
 
   function publish(isLive: boolean, isReading: boolean): Timeline {
     look(isLive);
     const unsaved = book.save();
-    const notes = [...book.all(), ...(isLive ? [] : (watching?.open.values() ?? []))];
+    const notes = [...known(), ...(isLive ? [] : (watching?.open.values() ?? []))];
     const entries = timelineEntries({ ...input(), notes });
     const first =
       'nobody has watched this cluster from here before, so earlier outages without a reboot are unknown';
@@ -131,8 +134,8 @@ function openRecord(options: RecorderOptions, store: StoreApi<Timeline>) {
     publish,
     isLogDue: () => asker.isLogDue(nodes()),
     readLogs: (signal: AbortSignal) => inTurn(() => asker.readLogs(nodes(), signal)),
-    readRecent: (only: ReadonlySet<string> | null, signal: AbortSignal) =>
-      asker.readRecent(nodes(), only, cluster.getState(), signal),
+    readRecent: (some: ReadonlySet<string> | null, signal: AbortSignal) =>
+      asker.readRecent(nodes(), some, cluster.getState(), signal),
   };
 }
 

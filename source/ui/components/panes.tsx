@@ -1,6 +1,7 @@
 import { Box, Text } from 'ink';
 import { Component, type ReactElement, type ReactNode } from 'react';
 import { sanitizeLine } from '../../text/sanitize.ts';
+import type { TimelineSource } from '../data-sources.ts';
 import type { Layout } from '../format/layout.ts';
 import { LogPane } from '../logs/log-pane.tsx';
 import { NodeCard } from '../overview/card.tsx';
@@ -37,6 +38,7 @@ interface PanesProps {
   readonly layout: Layout;
   readonly columns: number;
   readonly planned: PlannedOutage | null;
+  readonly timeline: TimelineSource;
 }
 
 /** The line between two panes. */
@@ -45,7 +47,7 @@ function Divider({ rows }: { readonly rows: number }): ReactElement {
 }
 
 /** The card of the selected node and the pane beside it; below them the log, over the whole width. */
-export function Panes({ layout: { card, side, log }, columns, planned }: PanesProps): ReactElement {
+export function Panes({ layout: { card, side, log }, columns, planned, timeline }: PanesProps): ReactElement {
   const pane = useView((view) => view.pane);
   const left = side === 0 ? columns : columns - side - 1;
   return (
@@ -67,8 +69,8 @@ export function Panes({ layout: { card, side, log }, columns, planned }: PanesPr
                 <Divider rows={card} />
               </Box>
               <Box width={side} flexShrink={0} flexDirection="column">
-                <ErrorBoundary pane="this pane">
-                  <SidePane columns={side} rows={card} />
+                <ErrorBoundary pane="the timeline">
+                  <SidePane timeline={timeline} columns={side} rows={card} />
                 </ErrorBoundary>
               </Box>
             </>

@@ -27,7 +27,7 @@ export function Overview({ screen, columns, layout, notice }: OverviewProps): Re
           hasCard={layout.card > 0}
         />
       )}
-      <Panes layout={layout} columns={columns} planned={planned} />
+      <Panes layout={layout} columns={columns} planned={planned} timeline={screen.everyday.timeline} />
     </>
   );
 }

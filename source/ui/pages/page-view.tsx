@@ -9,10 +9,11 @@ import { contentOf } from './content.ts';
 import { initialPageView, type PageName } from './page.ts';
 import { pages } from './registry.ts';
 
-/** Re-renders when an action, what the doctor has read, a written file, a tab, the comparison, another cluster or the certificate changes. */
+/** Re-renders when an action, what the doctor has read, the timeline, a written file, a tab, the comparison, another cluster or the certificate changes. */
 export function useEveryday({
   actions,
   doctor,
+  timeline,
   files,
   tabs,
   drift,
@@ -21,6 +22,7 @@ export function useEveryday({
 }: EverydaySources): void {
   useSyncExternalStore(actions.subscribe, actions.getState);
   useSyncExternalStore(doctor.subscribe, doctor.getState);
+  useSyncExternalStore(timeline.subscribe, timeline.getState);
   useSyncExternalStore(files.kubeconfig.subscribe, files.kubeconfig.getState);
   useSyncExternalStore(tabs.subscribe, tabs.getState);
   useSyncExternalStore(drift.subscribe, drift.getState);

@@ -19,6 +19,7 @@ const otherWords: Readonly<Record<string, string>> = {
   find: 'filter',
   forfeit: 'hand over',
   get: 'resources',
+  history: 'timeline',
   image: 'images',
   join: 'deploy',
   leader: 'leadership',

@@ -7,6 +7,7 @@ import { openFilterField, pageView } from '../pages/commands.ts';
 import { snapshotBinding } from '../recovery/snapshot.ts';
 import type { Screen } from '../screen.ts';
 import { pageOfTab } from '../tabs/node-view.ts';
+import { isTimelineOffered, timelineBindings } from '../timeline/bindings.ts';
 import { type Focus, panes } from '../view-state.ts';
 import { beginViewAction, copyRow, openView, outlookOf, showViewLog, whyNoLog } from './commands.ts';
 import { readingsOf, tableOf, viewRowAtCursor } from './shown.ts';
@@ -14,21 +15,28 @@ import { readingsOf, tableOf, viewRowAtCursor } from './shown.ts';
 /** Keys that only one view has. */
 const ownBindings: Readonly<Partial<Record<ViewName, readonly Binding[]>>> = {
   doctor: doctorBindings,
+  timeline: timelineBindings,
   etcd: [snapshotBinding],
   drift: driftBindings,
   contexts: contextsBindings,
 };
 
+/** When the footer offers the key of a view although it is not urgent. */
+const offered: Readonly<Partial<Record<ViewName, (screen: Screen) => boolean>>> = {
+  timeline: isTimelineOffered,
+};
+
 /** Opens the page. */
 function opener(name: ViewName): Binding {
-  const { title, key, keyName, description, isOfAll, isWanted } = viewOf(name);
+  const { title, key, keyName, description, isOfAll, isWanted, yields } = viewOf(name);
   const isUrgent = (screen: Screen): boolean => isWanted?.(screen.cluster()) ?? false;
   return {
     name: keyName,
     keys: [key],
     focus: isOfAll ? panes : ['table'],
     footer: null,
-    footerNow: (screen) => (isUrgent(screen) ? title : null),
+    footerNow: (screen) => (offered[name]?.(screen) || isUrgent(screen) ? title : null),
+    ...(yields && { yields }),
     urgent: isUrgent,
     description,
     unavailable: (screen) => (isOfAll || screen.cluster().nodes.ids.length > 0 ? null : 'no nodes found yet'),

@@ -29,6 +29,11 @@ const readings: Readonly<Partial<Record<ViewName, (screen: Screen) => OwnReading
     refresh: doctor.start,
     close: doctor.stop,
   }),
+  timeline: ({ everyday: { timeline } }) => ({
+    getState: timeline.getState,
+    open: timeline.again,
+    refresh: timeline.again,
+  }),
   contexts: ({ everyday: { contexts } }) => ({
     getState: contexts.getState,
     open: contexts.start,

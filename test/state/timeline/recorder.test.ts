@@ -246,3 +246,15 @@ describe('the files', () => {
     expect(readdirSync(folder).sort()).toEqual(['1.jsonl', '2.jsonl', '3.jsonl', '4.jsonl']);
   });
 });
+
+it('does not count watching some nodes as watching the others', async () => {
+  const partial = open(homelabNodes, { only: ['10.0.0.1', '10.0.0.2'] });
+  partial.keepUp();
+  await vi.advanceTimersByTimeAsync(2000);
+  partial.stop();
+  const lastLooked = async (more: Partial<RecorderOptions>) =>
+    (await open(homelabNodes, more).read(new AbortController().signal)).lastLookedAt;
+  expect(await lastLooked({})).toBeNull();
+  expect(await lastLooked({ only: ['10.0.0.3'] })).toBeNull();
+  expect(await lastLooked({ only: ['10.0.0.2'] })).toBe(readAt + 2000);
+});

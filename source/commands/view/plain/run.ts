@@ -3,6 +3,7 @@ import { type Engine, startEngine } from '../../../program/engine.ts';
 import type { ClusterSetup } from '../../../program/find.ts';
 import type { ProgramOptions } from '../../../program/program-options.ts';
 import { showReleases } from '../../../program/releases/show-releases.ts';
+import { openTimeline } from '../../../program/timeline/timeline.ts';
 import { selectLooks, tellChanges } from '../../../state/changes/tell-changes.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
 import { selectReleaseNotices } from '../../../state/release-notices.ts';
@@ -93,6 +94,7 @@ export async function watchPlainly(program: ProgramOptions, shutdown: Shutdown):
   shutdown.onCleanUp('processes', engine.stop);
   const { store } = engine;
   showReleases(store, found);
+  openTimeline(engine, found).keepUp();
   await say([`connecting to ${lastValue(store.getState().clusterName) ?? store.getState().context}`]);
   if (!(await whenSettled(store, readDeadlineMs, isHealthKnown))) warn('some requests timed out');
   void say(summaryLines(store.getState()));

@@ -1,0 +1,24 @@
+import { defineCommand } from '../command.ts';
+import { nodesOf } from '../usage.ts';
+
+export interface TimelineRequest {
+  /** Names or addresses; none: all nodes. */
+  readonly nodes: readonly string[];
+  /** As typed; null: everything that is recorded. */
+  readonly since: string | null;
+}
+
+export const timeline = defineCommand({
+  name: 'timeline',
+  group: 'cluster',
+  words: '[NODE…]',
+  summary: 'list outages, reboots and changes',
+  details:
+    'Shows the last 30 days, oldest first: what the live view recorded and what the nodes remember. Changes nothing in the cluster.\nExit codes: 0 the timeline was read; 2 no node responds.',
+  options: {
+    since: { type: 'string', value: 'TIME', help: 'only events since 2d, 12h, 04:20 or 2026-11-23' },
+  },
+  read: (values, words): TimelineRequest => ({ nodes: nodesOf(words), since: values.since ?? null }),
+  run: async (program, request, shutdown) =>
+    (await import('./run.ts')).runTimeline(program, request, shutdown),
+});

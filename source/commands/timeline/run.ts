@@ -1,0 +1,36 @@
+import type { ProgramOptions } from '../../program/program-options.ts';
+import { readTimeline } from '../../program/timeline/timeline.ts';
+import type { Shutdown } from '../../terminal/shutdown.ts';
+import { timelineReport } from '../../views/timeline/timeline.ts';
+import { reachesInto } from '../../views/timeline/words.ts';
+import { timeFrom } from '../logs/wanted.ts';
+import { warn, withCluster } from '../shared/print.ts';
+import { readNodes } from '../shared/read-cluster.ts';
+import { reportJson, reportText } from '../views/run.ts';
+import type { TimelineRequest } from './command.ts';
+
+/** How long the nodes may take to send their logs, in ms. */
+const limitMs = 60_000;
+
+/** @throws AppError `configuration` without a talosconfig, and for a wrong time or node. */
+export async function runTimeline(
+  program: ProgramOptions,
+  request: TimelineRequest,
+  shutdown: Shutdown,
+): Promise<void> {
+  const since = timeFrom('--since', request.since, Date.now()) ?? 0;
+  await withCluster(program, shutdown, async (found) => {
+    const { engine, nodes } = await readNodes(found, request.nodes, shutdown, true);
+    const limit = AbortSignal.timeout(limitMs);
+    const all = await readTimeline(engine, found, limit);
+    const input = {
+      cluster: engine.store.getState(),
+      own: { ...all, entries: all.entries.filter((entry) => reachesInto(entry, since)) },
+      nodes: nodes.map(({ address }) => address),
+      now: Date.now(),
+    };
+    if (limit.aborted) warn('some nodes did not send their logs in time, so events may be missing');
+    for (const warning of timelineReport.warnings?.(input) ?? []) warn(warning);
+    return (program.json ? reportJson : reportText)(timelineReport, input);
+  });
+}

@@ -1,0 +1,83 @@
+import type { Timeline, TimelineEntry } from '../../domain/timeline/types.ts';
+import { counted } from '../../domain/words.ts';
+import { displayWidth, toWidth, wrapWords } from '../../text/width.ts';
+import {
+  dayAndMinute,
+  entryGlyph,
+  entrySubject,
+  entryText,
+  entryTime,
+  reachesInto,
+} from '../../views/timeline/words.ts';
+import { blank, type Line, lineOf, piece } from '../text/lines.ts';
+
+const tones = { bad: 'blocked', warning: 'warning', calm: 'passed' } as const;
+const ranks = { bad: 0, warning: 1, calm: 2 } as const;
+const longestSubject = 16;
+
+/** The lines of each entry, with the columns aligned. A text gets at most two lines. */
+function blocksOf(entries: readonly TimelineEntry[], now: number, columns: number): readonly Line[][] {
+  const timeOf = (entry: TimelineEntry): string => entryTime(entry, (at) => dayAndMinute(at, now));
+  const widest = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
+  const timeWidth = widest(entries.map(timeOf));
+  const subjectWidth = Math.min(longestSubject, widest(entries.map(entrySubject)));
+  return entries.map((entry) => {
+    const subject = entry.nodes.length === 0 ? '' : `${toWidth(entrySubject(entry), subjectWidth)}  `;
+    const indent = timeWidth + 3 + displayWidth(subject);
+    const [first = '', ...rest] = wrapWords(entryText(entry), Math.max(10, columns - indent));
+    const isGap = entry.kind === 'unwatched';
+    return [
+      [
+        piece(`${timeOf(entry).padStart(timeWidth)} `, 'dim'),
+        piece(`${entryGlyph(entry)} `, isGap ? 'dim' : tones[entry.gravity]),
+        piece(subject, 'bold'),
+        piece(first, isGap ? 'dim' : 'plain'),
+      ],
+      ...(rest.length === 0 ? [] : [lineOf(`${' '.repeat(indent)}${rest.join(' ')}`)]),
+    ];
+  });
+}
+
+/** As many entries as fit, oldest first. The ongoing and the gravest ones stay, then the newest. */
+function fitted(entries: readonly TimelineEntry[], now: number, columns: number, rows: number): Line[] {
+  const rank = ({ kind, gravity, isOngoing }: TimelineEntry): number =>
+    kind === 'unwatched' ? 3 : ranks[gravity] - (isOngoing ? 3 : 0);
+  const best = entries.toSorted((a, b) => rank(a) - rank(b) || b.at - a.at);
+  for (let count = Math.min(rows, best.length); count > 0; count--) {
+    const shown = best.slice(0, count).sort((a, b) => a.at - b.at);
+    const more =
+      count < best.length ? [lineOf(`and ${counted(best.length - count, 'more event')}`, 'dim')] : [];
+    const lines = [...blocksOf(shown, now, columns).flat(), ...more];
+    if (lines.length <= rows) return lines;
+  }
+  return [];
+}
+
+/** The pane of the first screen: what happened since the user last looked, then earlier events if there is room. */
+export function timelineLines(
+  { entries, lastLookedAt, isReading, missing }: Timeline,
+  now: number,
+  columns: number,
+  rows: number,
+): readonly Line[] {
+  const since = lastLookedAt ?? 0;
+  const recent = entries.filter((entry) => reachesInto(entry, since));
+  const earlier = entries.filter((entry) => !reachesInto(entry, since) && entry.kind !== 'unwatched');
+  if (isReading && entries.length === 0) return [lineOf('asking the nodes …', 'dim')];
+  const heading =
+    lastLookedAt === null ? 'the last 30 days' : `since you last looked, ${dayAndMinute(since, now)}`;
+  const isQuiet = recent.every(({ kind }) => kind === 'unwatched');
+  const quiet = isReading ? 'asking the nodes …' : 'no events recorded';
+  const lines = [
+    lineOf(heading, 'dim'),
+    ...fitted(recent, now, columns, rows - 1),
+    ...(isQuiet ? [lineOf(quiet, isReading ? 'dim' : 'plain')] : []),
+    // Otherwise an empty list would look like a quiet night.
+    ...(isQuiet ? missing.flatMap((text) => wrapWords(text, columns).map((one) => lineOf(one, 'dim'))) : []),
+  ];
+  const before = fitted(earlier, now, columns, rows - lines.length - 2);
+  return [...lines, ...(before.length === 0 ? [] : [blank, lineOf('earlier', 'dim'), ...before])].slice(
+    0,
+    rows,
+  );
+}

@@ -1,0 +1,160 @@
+import { talosTuiLine } from '../../domain/command-line.ts';
+import type { Timeline, TimelineEntry } from '../../domain/timeline/types.ts';
+import { counted, listed } from '../../domain/words.ts';
+import { selectNodes } from '../../state/selectors.ts';
+import { exitCodes } from '../../text/errors.ts';
+import type { Detail, Section, SheetRow } from '../sheet.ts';
+import type { Report, View, ViewInput } from '../view.ts';
+import {
+  dateAndMinute,
+  dayAndMinute,
+  entryGlyph,
+  entrySubject,
+  entryText,
+  entryTime,
+  reachesInto,
+} from './words.ts';
+
+type Input = ViewInput<Timeline>;
+
+/** Those about the wanted nodes and about the whole cluster, oldest first. */
+function entriesOf({ own, nodes, cluster }: Input): readonly TimelineEntry[] {
+  // Includes nodes that have left the cluster.
+  if (nodes.length >= cluster.nodes.ids.length) return own.entries;
+  return own.entries.filter(
+    (entry) => entry.nodes.length === 0 || entry.nodes.some(({ address }) => nodes.includes(address)),
+  );
+}
+
+function whenText({ at, endedAt, notBefore, isOngoing }: TimelineEntry): string {
+  const start =
+    notBefore === undefined
+      ? dateAndMinute(at)
+      : `between ${dateAndMinute(notBefore)} and ${dateAndMinute(at)}`;
+  if (isOngoing) return `${start}, ongoing`;
+  return endedAt === null ? start : `${start}, until ${dateAndMinute(endedAt)}`;
+}
+
+const explanations = ({ nodes, details }: TimelineEntry): readonly Detail[] => [
+  ...(nodes.length > 2 ? [{ label: 'nodes', text: listed(nodes.map(({ name }) => name)) }] : []),
+  ...details.map((text) => ({ label: null, text })),
+];
+
+const tones = { bad: 'bad', warning: 'warning', calm: 'plain' } as const;
+
+const sheetRow = (entry: TimelineEntry, now: number): SheetRow => ({
+  key: entry.key,
+  cells: [
+    entryTime(entry, (at) => dayAndMinute(at, now)),
+    entrySubject(entry),
+    `${entryGlyph(entry)} ${entryText(entry)}`,
+  ],
+  tone: entry.kind === 'unwatched' ? 'dim' : tones[entry.gravity],
+  words: [entry.kind, ...entry.nodes.flatMap(({ name, address }) => [name, address])].join(' '),
+  details: () => [
+    { label: 'what', text: entryText(entry) },
+    { label: 'when', text: whenText(entry) },
+    ...explanations(entry),
+  ],
+});
+
+const sectionOf = (rows: readonly SheetRow[]): Section => ({
+  key: 'entries',
+  columns: [
+    { title: 'TIME', align: 'right' },
+    { title: 'NODE', most: 28, isName: true },
+    { title: 'EVENT', grows: true, least: 30, hasTone: true },
+  ],
+  rows,
+});
+
+const newestFirst = (input: Input): readonly TimelineEntry[] => entriesOf(input).toReversed();
+
+function summaryOf(input: Input): string {
+  const { lastLookedAt, isReading } = input.own;
+  if (isReading) return 'asking the nodes …';
+  const events = entriesOf(input).filter(({ kind }) => kind !== 'unwatched');
+  if (lastLookedAt === null) return `${counted(events.length, 'event')} in the last 30 days`;
+  const { length } = events.filter((entry) => reachesInto(entry, lastLookedAt));
+  return `${counted(length, 'event')} since you last looked, ${dayAndMinute(lastLookedAt, input.now)}`;
+}
+
+const nothing = 'no events recorded';
+
+/** What happened in the cluster, newest first. */
+export const timelineView: View<TimelineEntry, Timeline> = {
+  title: 'timeline',
+  key: 't',
+  keyName: 'timeline',
+  yields: true,
+  description: 'show the timeline: outages, reboots and their reasons, upgrades, memory kills',
+  refresh: 'ask the nodes for new events',
+  filter: 'filter events by node, kind or text',
+  rows: newestFirst,
+  keyOf: ({ key }) => key,
+  // The page opens on the newest event, whichever node is selected.
+  nodesOf: () => [],
+  titleOf: (entry) => entrySubject(entry) || 'cluster',
+  table: (input) => sectionOf(newestFirst(input).map((entry) => sheetRow(entry, input.now))),
+  verdict: (input) => ({ text: summaryOf(input), gravity: 'plain' }),
+  remarks: ({ own }) => own.missing.map((text) => ({ label: 'note', text, tone: 'dim' })),
+  none: nothing,
+  waiting: ({ own }) => (own.isReading ? [] : [{ label: null, text: 'No events in the last 30 days.' }]),
+  actions: [],
+};
+
+/** `logs --previous` reaches only the boot before the current one, so it is offered once for each node. */
+function previousLogHint(entry: TimelineEntry, { own }: Input): readonly Detail[] {
+  const [node] = entry.nodes;
+  if (!node || !entry.log?.isBeforeBoot || entry.gravity === 'calm') return [];
+  const lastBoot = own.entries.findLast(
+    ({ log, nodes }) => log?.isBeforeBoot && nodes.some(({ address }) => address === node.address),
+  );
+  const text = `To see its last lines, run: ${talosTuiLine('logs', node.address, '--previous')}`;
+  return lastBoot === entry ? [{ label: null, text, kind: 'value' }] : [];
+}
+
+function printedRow(entry: TimelineEntry, input: Input): SheetRow {
+  const what = [entrySubject(entry), entryText(entry)].filter(Boolean).join(': ');
+  const range = entry.notBefore === undefined ? [] : [{ label: null, text: `Time: ${whenText(entry)}.` }];
+  return {
+    key: entry.key,
+    cells: [entryTime(entry, dateAndMinute), `${entryGlyph(entry)} ${what}`],
+    details: () =>
+      entry.kind === 'unwatched' ? [] : [...range, ...explanations(entry), ...previousLogHint(entry, input)],
+  };
+}
+
+const iso = (at: number | null = null): string | null => (at === null ? null : new Date(at).toISOString());
+
+const isAnswered = ({ cluster }: Input): boolean =>
+  selectNodes(cluster.nodes).some(({ contact }) => contact.state === 'answering');
+
+/** The same for `talos-tui timeline`, oldest first like a log. */
+export const timelineReport: Report<Timeline> = {
+  head: (input) => (entriesOf(input).length === 0 ? [nothing] : []),
+  sections: (input) => [
+    { ...sectionOf(entriesOf(input).map((entry) => printedRow(entry, input))), isList: true },
+  ],
+  foot: ({ own }) => own.missing.map((text) => `note: ${text}`),
+  warnings: (input) =>
+    isAnswered(input) ? [] : ['no node responds; showing only what was recorded earlier'],
+  json: (input) => ({
+    lastLookedAt: iso(input.own.lastLookedAt),
+    entries: entriesOf(input).map((entry) => ({
+      id: entry.key,
+      kind: entry.kind,
+      gravity: entry.gravity,
+      at: iso(entry.at),
+      notBefore: iso(entry.notBefore),
+      endedAt: iso(entry.endedAt),
+      isOngoing: entry.isOngoing,
+      nodes: entry.nodes.map(({ address }) => address),
+      names: entry.nodes.map(({ name }) => name),
+      text: entry.text,
+      details: entry.details,
+    })),
+    missing: input.own.missing,
+  }),
+  exitCode: (input) => (isAnswered(input) ? exitCodes.healthy : exitCodes.nothingRead),
+};

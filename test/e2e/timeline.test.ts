@@ -1,0 +1,35 @@
+import { afterAll, expect, it } from 'vitest';
+import { cleanUp, openProgram, runProgram } from '../helpers/program.ts';
+import { openSandbox } from '../helpers/sandbox.ts';
+
+afterAll(cleanUp);
+
+it.concurrent('tells the night on the first screen, and leads to the last lines before the reboot', async () => {
+  const terminal = openProgram(openSandbox(), ['--demo'], { columns: 120, rows: 40 });
+  await terminal.waitFor(/▲ m1mac +out of memory:[\s\S]*default\/web/);
+  expect(terminal.text()).toMatch(
+    /since you last looked[\s\S]*not watched for 9 h[\s\S]*● ryzen +configuration changed[\s\S]*✖ intel +down for up to 4 min/,
+  );
+  terminal.write('t');
+  await terminal.waitFor(/3 events since you last looked/);
+  terminal.write('/outage');
+  await terminal.waitFor(/▸ .* intel +✖ down/);
+  terminal.write('\r');
+  await terminal.waitFor(/↵ log before the reboot/);
+  expect(terminal.text()).not.toContain('out of memory');
+  terminal.write('\r');
+  await terminal.waitFor(/intel · earlier-boot log/);
+});
+
+it.concurrent('prints the events of one node since a time', async () => {
+  const args = ['timeline', 'intel', '--since', '1d', '--demo', '--json'];
+  const { stdout, stderr, exitCode } = await runProgram(openSandbox(), args);
+  expect({ stderr, exitCode }).toEqual({ stderr: '', exitCode: 0 });
+  expect(JSON.parse(stdout)).toMatchObject({
+    entries: [
+      { kind: 'unwatched', names: [], isOngoing: true },
+      { kind: 'outage', gravity: 'bad', names: ['intel'], notBefore: expect.any(String) },
+    ],
+    missing: [],
+  });
+});

@@ -1,0 +1,56 @@
+import { expect, it } from 'vitest';
+import type { Timeline, TimelineEntry } from '../../../source/domain/timeline/types.ts';
+import { textOf } from '../../../source/ui/text/lines.ts';
+import { timelineLines } from '../../../source/ui/timeline/pane-lines.ts';
+
+const hour = 3_600_000;
+const now = new Date(2026, 10, 24, 8).getTime();
+
+const entry = (hoursAgo: number, text: string, more: Partial<TimelineEntry> = {}): TimelineEntry => ({
+  key: text,
+  kind: 'boot',
+  gravity: 'calm',
+  at: now - hoursAgo * hour,
+  endedAt: null,
+  isOngoing: false,
+  nodes: [{ name: 'intel', address: '10.0.0.2' }],
+  text,
+  details: [],
+  ...more,
+});
+
+const shown = (timeline: Partial<Timeline>, rows = 10): readonly string[] =>
+  timelineLines(
+    { entries: [], lastLookedAt: now - 10 * hour, missing: [], isReading: false, ...timeline },
+    now,
+    50,
+    rows,
+  ).map(textOf);
+
+it('separates what is new from what is older, and marks a time that is not exact', () => {
+  const entries = [entry(30, 'upgraded'), entry(5, 'stopped', { gravity: 'bad', notBefore: now - 9 * hour })];
+  expect(shown({ entries })).toEqual([
+    'since you last looked, Mon 22:00',
+    'by 03:00 ✖ intel  stopped',
+    '',
+    'earlier',
+    'Mon 02:00 ● intel  upgraded',
+  ]);
+});
+
+it('keeps the gravest events if there is too little room, and counts the others', () => {
+  const entries = [
+    entry(7, 'stopped', { gravity: 'bad' }),
+    ...[3, 2, 1].map((ago) => entry(ago, `boot ${ago}`)),
+  ];
+  expect(shown({ entries }, 4).slice(1)).toEqual([
+    '01:00 ✖ intel  stopped',
+    '07:00 ● intel  boot 1',
+    'and 2 more events',
+  ]);
+});
+
+it('does not report a quiet night while it is reading, or without saying what is missing', () => {
+  expect(shown({ isReading: true })).toEqual(['asking the nodes …']);
+  expect(shown({ missing: ['needs os:admin'] }).slice(1)).toEqual(['no events recorded', 'needs os:admin']);
+});
