@@ -36,7 +36,7 @@ describe('terminalSvg', () => {
   it('places words that are two spaces apart by themselves, and keeps single spaces', () => {
     const svg = terminalSvg([cells(' no answer   v1.13.1  ')], '');
     expect(parts(svg)).toEqual([
-      { attributes: 'x="24.4" textLength="75.6"', text: 'no response' },
+      { attributes: 'x="24.4" textLength="75.6"', text: 'not known' },
       { attributes: 'x="125.2" textLength="58.8"', text: 'v1.13.1' },
     ]);
   });

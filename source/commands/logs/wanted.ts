@@ -85,7 +85,7 @@ function checkPrevious({ previous, follow, services, containers, events }: LogsR
   if (!previous) return;
   if (follow) throw usage('--previous does not work with --follow');
   if (services.length > 0 || containers.length > 0 || events) {
-    throw usage('--previous prints only kernel messages; leave out --service, --container and --events');
+    throw usage('--previous prints only kernel messages; omit --service, --container and --events');
   }
 }
 

@@ -53,7 +53,7 @@ export async function findPractice(
   places: Places,
 ): Promise<ClusterSetup> {
   if (demo === 'bare' && wanted.flags.folder) {
-    const hint = 'Leave --folder out: the files of a practice deployment are deleted when it ends.';
+    const hint = 'Omit --folder: the files of a practice deployment are deleted on exit.';
     throw new AppError('configuration', 'Practice machines are not deployed from your own folder.', hint);
   }
   const world = await openWorld(inPlaces(demo, places), wanted.faults);

@@ -105,14 +105,14 @@ export const catalogue: readonly CatalogueEntry[] = [
     'cluster',
     'configuration',
     ['talosctl get machineconfig -o yaml'],
-    'Compares what each node has with your folder, by meaning and for all nodes at once; secrets stay hidden.',
+    'Compares all nodes with your folder, ignoring formatting; secrets stay hidden.',
   ),
   entry(
     'A',
     'node',
     'apply configuration',
     ['talosctl apply-config -f FILE'],
-    'Brings nodes in line with your folder, one at a time. New values are on trial first: they revert unless you keep them, also if they cut the node off. A reboot asks first, and drains the node.',
+    'Brings nodes in line with your folder, one at a time. New values are on trial first: they revert unless you keep them, even if they make the node unreachable. A reboot asks first, and drains the node.',
   ),
   entry(
     'E',
@@ -140,7 +140,7 @@ export const catalogue: readonly CatalogueEntry[] = [
     'node',
     'logs',
     ['talosctl logs ID -f', 'talosctl dmesg -f', 'talosctl events'],
-    'Merges the logs of several nodes and services, with search and filter. No line is lost or repeated when a log stream breaks off.',
+    'Merges the logs of several nodes and services, with search and filter. No line is lost or repeated when a log stream is interrupted.',
   ),
   entry(
     'u',
@@ -168,7 +168,7 @@ export const catalogue: readonly CatalogueEntry[] = [
     'node',
     'roll back',
     ['talosctl rollback'],
-    'Checks quorum first. Nobody can know beforehand which version comes back, so the node is watched until it runs, and you are warned if nothing changed. talosctl exits at once without a result.',
+    'Checks quorum first. The previous version cannot be known in advance, so the node is watched until it is back, and you are warned if nothing changed. talosctl exits at once without a result.',
   ),
   entry(
     'W',
@@ -189,7 +189,7 @@ export const catalogue: readonly CatalogueEntry[] = [
     'node',
     'drain',
     ['kubectl drain NAME'],
-    'Names the pods that a disruption budget holds, and those that do not come back. You type the node’s name to confirm.',
+    'Lists the pods that a disruption budget protects, and those that do not come back. You type the node’s name to confirm.',
   ),
   entry(
     'D',

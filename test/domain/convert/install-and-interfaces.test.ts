@@ -71,7 +71,7 @@ describe('interfaces', () => {
     ['deviceSelector: {hardwareAddr: "AA:00:00:00:00:01"}', 'lowercase'],
     ['deviceSelector: {busPath: "0000:01:00.0"}, vlans: [{vlanId: 5}]', 'different interface names'],
     ['interface: eth0, vlans: [{vlanId: 5, addresses: [10.5.0.2]}]', 'prefix length'],
-    ['interface: enx001122334455, vlans: [{vlanId: 5}]', 'other names'],
+    ['interface: enx001122334455, vlans: [{vlanId: 5}]', 'different names'],
     ['interface: bond0, bond: {deviceSelectors: [{hardwareAddr: "aa:00:00:00:00:01"}]}', 'permanentAddr'],
     ['interface: bond0, bond: {interfaces: [eth0], primary: eth0}', 'bond.primary'],
     ['interface: eth0, routes: [{network: 0.0.0.0/1, gateway: 10.0.0.1}]', 'default route'],

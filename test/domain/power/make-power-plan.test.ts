@@ -676,7 +676,7 @@ it('of a machine that is stuck while booting is allowed, with the reason', () =>
   });
   // Without a kubelet no pod ends: the drain would time out, and nothing would reboot.
   expect(plan.nodes[0]?.command?.command).not.toContain('--drain');
-  expect(check(plan, 'kubernetes').summary).toContain('is not drained: its kubelet does not run');
+  expect(check(plan, 'kubernetes').summary).toContain('is not drained: its kubelet is not running');
   expect(check(plan, 'nodes')).toMatchObject({
     status: 'warning',
     summary: 'w-1 is stuck: booting for 1 h: kubelet preparing: no such image',

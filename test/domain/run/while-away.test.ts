@@ -93,7 +93,7 @@ describe('at a node', () => {
         run.end({ kind: 'unknown' }, 'not known');
         run.see(silent);
       }),
-    ).toEqual(['unknown how talosctl upgrade of m1mac ended']);
+    ).toEqual(['unknown how talosctl upgrade of m1mac exited']);
   });
 
   it('talosctl is still running, or may', () => {

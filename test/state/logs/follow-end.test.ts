@@ -45,7 +45,7 @@ describe('what an end means', () => {
 
   it('of events that may not be heard is said so', () => {
     const stderr = 'rpc error: code = PermissionDenied desc = not authorized\n';
-    expect(describeEnd(ended(stderr), eventLog('a'))?.error).toContain('may not receive events');
+    expect(describeEnd(ended(stderr), eventLog('a'))?.error).toContain('is not allowed to receive events');
   });
 
   it('says when talosctl itself cannot be started, and nothing when we have ended it', () => {
