@@ -83,12 +83,14 @@ function plannedBoot(absence: Absence, boot: KnownBoot, down: readonly string[])
 const lastReset = ({ hardware }: KnownBoot): readonly string[] =>
   hardware === null ? [] : [`Last hardware reset, which may be older: ${hardware}.`];
 
-const stopsTogether = (verb: string): NonNullable<Words['series']> => ({
+const stopsTogether: NonNullable<Words['series']> = {
   name: 'stopped',
   withinMs: minute,
-  text: (count) => `${count} machines ${verb} within a minute`,
+  // A reboot whose reason is unknown may have been planned.
+  text: (count, all) =>
+    `${count} machines ${all.every(({ gravity }) => gravity === 'bad') ? 'stopped unexpectedly' : 'rebooted'} within a minute`,
   advice: 'Check what they share: the power supply, the UPS, or the host of virtual machines.',
-});
+};
 
 function unexpectedStop({ hardware, detail }: KnownBoot, down: string | null): Words {
   const reasons = [detail, hardware].filter((one) => one !== null);
@@ -98,7 +100,7 @@ function unexpectedStop({ hardware, detail }: KnownBoot, down: string | null): W
     gravity: 'bad',
     text: `${down ?? 'stopped unexpectedly'}: ${['no clean shutdown', ...reasons].join(', ')}`,
     details: reasons.length === 0 ? [unknown, nextTimeAdvice] : [],
-    series: stopsTogether('stopped unexpectedly'),
+    series: stopsTogether,
   };
 }
 
@@ -123,7 +125,7 @@ function unplannedBoot({ from, isFirst, spell }: Absence, boot: KnownBoot, down:
     gravity: 'warning',
     text: `rebooted${down === null ? '' : `, ${down}`}: reason unknown`,
     details: [`Its kernel log ${why}.`, ...lastReset(boot), nextTimeAdvice],
-    series: stopsTogether('rebooted'),
+    series: stopsTogether,
   };
 }
 

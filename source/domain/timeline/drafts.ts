@@ -19,7 +19,7 @@ export interface EntryDraft extends TimelineEntry {
     readonly name: string;
     readonly withinMs: number;
     /** For that entry, if the drafts are not all the same; otherwise the first one's text. */
-    readonly text?: (count: number) => string;
+    readonly text?: (count: number, all: readonly TimelineEntry[]) => string;
     readonly advice?: string;
   };
 }
@@ -38,7 +38,7 @@ function asOne(first: EntryDraft, drafts: readonly EntryDraft[]): EntryDraft {
   if (drafts.length === 1) return entry;
   const nodes = [...new Map(drafts.flatMap((one) => one.nodes).map((node) => [node.address, node])).values()];
   const isOngoing = drafts.some((one) => one.isOngoing);
-  const text = series?.text?.(drafts.length) ?? first.text;
+  const text = series?.text?.(drafts.length, drafts) ?? first.text;
   const named = (one: EntryDraft, line: string): string =>
     nodes.length > 1 && one.nodes[0] ? `${one.nodes[0].name}: ${line}` : line;
   const isCommon = (line: string): boolean => drafts.every(({ details }) => details.includes(line));

@@ -1,6 +1,6 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
 import type { Timeline, TimelineEntry } from '../../domain/timeline/types.ts';
-import { counted, listed } from '../../domain/words.ts';
+import { counted } from '../../domain/words.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { Detail, Section, SheetRow } from '../sheet.ts';
@@ -36,7 +36,7 @@ function whenText({ at, endedAt, notBefore, isOngoing }: TimelineEntry): string 
 }
 
 const explanations = ({ nodes, details }: TimelineEntry): readonly Detail[] => [
-  ...(nodes.length > 2 ? [{ label: 'nodes', text: listed(nodes.map(({ name }) => name)) }] : []),
+  ...(nodes.length > 2 ? [{ label: null, text: `Nodes: ${nodes.map(({ name }) => name).join(', ')}` }] : []),
   ...details.map((text) => ({ label: null, text })),
 ];
 

@@ -155,6 +155,11 @@ describe('a machine that was away', () => {
     expect(entries(notes)[0]?.details[0]).toContain('power supply');
   });
 
+  it('does not make an unexpected stop of another reboot whose reason is unknown', () => {
+    const notes = [log('ryzen', logged(300, 310, 'unexpected')), log('intel', logged(299.5, 310, 'unknown'))];
+    expect(lines(notes)).toEqual(['bad [ryzen,intel] 2 machines rebooted within a minute']);
+  });
+
   it('is one entry in a boot loop', () => {
     const boots = Array.from({ length: 200 }, (_, index) =>
       logged(500 - 2 * index, 501 - 2 * index, 'unexpected'),
