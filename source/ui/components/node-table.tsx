@@ -62,6 +62,8 @@ interface NodeTableProps {
   readonly everyday: Pick<EverydaySources, 'drift' | 'meters'>;
   /** Whether the card of the selected node is on the screen. */
   readonly hasCard: boolean;
+  /** Whether that card lists the busiest pods. */
+  readonly hasPods?: boolean;
 }
 
 function emptyText(filter: string): string {
@@ -120,6 +122,7 @@ export function NodeTable({
   planned,
   everyday,
   hasCard,
+  hasPods = false,
 }: NodeTableProps): ReactElement {
   const { drift } = everyday;
   const all = useCluster((state) => state.nodes.ids.length);
@@ -140,7 +143,11 @@ export function NodeTable({
   const { top, end } = windowAround(heights, cursor, previousTop.current, room);
   previousTop.current = top;
   const gauged = placed.some(({ name }) => name === 'disk') ? addressesOf(shown).slice(top, end) : [];
-  useWantedMeters(everyday.meters, { rows: gauged, card: (hasCard && shown[cursor]?.address) || null });
+  useWantedMeters(everyday.meters, {
+    rows: gauged,
+    card: (hasCard && shown[cursor]?.address) || null,
+    hasPods,
+  });
 
   return (
     <Box flexDirection="column" height={rows} flexShrink={0} overflow="hidden">

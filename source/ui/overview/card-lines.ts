@@ -1,9 +1,9 @@
 import { bytesText, gibibytesText } from '../../domain/bytes.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { cpuFigure, graphOf, type Meters, metersOf } from '../../domain/meters/meters.ts';
-import type { NodeRecord } from '../../domain/node.ts';
+import { isSilent, type NodeRecord } from '../../domain/node.ts';
 import { selectVerdict } from '../../state/selectors.ts';
-import { clip, displayWidth, fitParts, toWidth, wrapWords } from '../../text/width.ts';
+import { clip, clipMiddle, displayWidth, fitParts, toWidth, wrapWords } from '../../text/width.ts';
 import { contactText } from '../../views/words.ts';
 import { glyphs, type NodeCells, percent, unknownCell } from '../format/cells.ts';
 import { bitRateText, graphRows, graphTop } from '../format/graph.ts';
@@ -122,6 +122,25 @@ function gaugesLine({ node, meters, columns }: CardInput): Line {
   return [3, 2, 1].map(first).find((line) => displayWidth(textOf(line)) <= columns) ?? blank;
 }
 
+/** A card of this many lines, with its title, lists the busiest pods. */
+export const leastWithPods = 15;
+const shownPods = 3;
+
+/** Always the same number of lines, so that the graphs keep their height while the pods are read. */
+function podLines({ node, meters, columns }: CardInput): readonly Line[] {
+  const { pods } = metersOf(meters, node.address);
+  const figures = (cpu: string, memory: string): string =>
+    `${toWidth(cpu, 9, 'right')}${toWidth(memory, 9, 'right')}`;
+  const width = columns - displayWidth(figures('', ''));
+  const rows = Array.from({ length: shownPods }, (_, at): Line => {
+    const pod = pods?.[at];
+    if (!pod) return at === 0 && pods ? lineOf('none running', 'dim') : blank;
+    const cpu = pod.cpuPercent === null ? unknownCell : `${pod.cpuPercent.toFixed(1)} %`;
+    return lineOf(`${toWidth(clipMiddle(pod.id, width), width)}${figures(cpu, bytesText(pod.memoryBytes))}`);
+  });
+  return [lineOf(`${toWidth('busiest pods', width)}${figures('CPU', 'MEMORY')}`, 'dim'), ...rows];
+}
+
 /** Why the node is not healthy, in at most `rows` lines. Each service that is not up has its own. */
 function problemLines({ node, planned, columns }: CardInput, rows: number): readonly Line[] {
   if (planned?.address === node.address) return [lineOf(`${plannedGlyph} ${planned.words}`, 'accent')];
@@ -162,7 +181,8 @@ export function cardLines(input: CardInput): readonly Line[] {
   const bottom = [...problems, servicesLine(input)];
   const isRoomy = rows - problems.length >= leastRoomy;
   const above = isRoomy ? [factsLine(input), blank] : [factsLine(input)];
-  const below = isRoomy ? [gaugesLine(input), blank] : [];
+  const hasPods = rows + 1 - problems.length >= leastWithPods && !isSilent(input.node);
+  const below = isRoomy ? [gaugesLine(input), blank, ...(hasPods ? podLines(input) : [])] : [];
   const height = rows - above.length - 1 - below.length - bottom.length;
   const top = height < 1 ? above : [...above, ...graphLines(input, height), ...below];
   const room = Math.max(0, rows - bottom.length);

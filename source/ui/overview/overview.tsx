@@ -3,6 +3,7 @@ import { NodeTable } from '../components/node-table.tsx';
 import { Panes } from '../components/panes.tsx';
 import type { Layout } from '../format/layout.ts';
 import type { Screen } from '../screen.ts';
+import { leastWithPods } from './card-lines.ts';
 import { usePlannedOutage } from './planned.ts';
 
 interface OverviewProps {
@@ -25,6 +26,7 @@ export function Overview({ screen, columns, layout, notice }: OverviewProps): Re
           planned={planned}
           everyday={screen.everyday}
           hasCard={layout.card > 0}
+          hasPods={layout.card >= leastWithPods}
         />
       )}
       <Panes layout={layout} columns={columns} planned={planned} timeline={screen.everyday.timeline} />

@@ -1,0 +1,25 @@
+import { afterEach, expect, it } from 'vitest';
+import { withGauges } from '../../../source/domain/meters/record.ts';
+import { renderApp } from '../../helpers/app.tsx';
+import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { metersEnding } from '../../helpers/meters.ts';
+import { unmountAllFrames } from '../../helpers/render.tsx';
+
+afterEach(unmountAllFrames);
+
+it('lists the busiest pods on a large card, without moving what is below them', async () => {
+  const cluster = clusterOf(homelabNodes);
+  const address = '192.168.1.101';
+  const pods = [{ id: 'media/jellyfin-0', cpuPercent: 6.21, cpuSeconds: 1, memoryBytes: 1.9e9 }];
+  const app = await renderApp(cluster, { columns: 120, rows: 40 });
+  const place = (text: string) =>
+    app
+      .lastFrame()
+      .split('\n')
+      .findIndex((line) => line.startsWith(text));
+  const before = [place(' busiest pods'), place(' services')];
+  app.show({ ...cluster, meters: withGauges(metersEnding(address, [5]), address, { pods }) });
+  await app.waitFor('media/jellyfin-0');
+  expect(app.lastFrame()).toMatch(/media\/jellyfin-0 +6\.2 % +1\.9 GB/);
+  expect([place(' busiest pods'), place(' services')]).toEqual(before);
+});
