@@ -34,7 +34,7 @@ function wrapping(voice: Prompter): RecoveryVoice {
 }
 
 const leftWords = 'What was done until now stays. To continue, run the same command again.';
-const practiceWords = 'The practice cluster ends with talos-tui.';
+const practiceWords = 'The practice cluster is discarded on exit.';
 
 /**
  * Reads the whole cluster, and begins a dialogue.

@@ -37,7 +37,7 @@ const backupRows = (draft: DraftOf<'backup'>): readonly Row[] => [
     label: 'keep',
     value: draft.keep === null ? 'all snapshots' : `the newest ${draft.keep}`,
     isRisky: draft.keep !== null,
-    help: 'How many snapshots of this cluster stay in the directory. Older ones are deleted after the new one is verified. Leave it empty to keep all.',
+    help: 'How many snapshots of this cluster to keep in the directory. Older ones are deleted after the new one is verified. Leave it empty to keep all.',
     typed: {
       text: String(draft.keep ?? ''),
       refuses: (text) => (/^(?:[1-9]\d{0,3})?$/.test(text) ? null : 'type a number from 1 to 9999'),
@@ -47,8 +47,8 @@ const backupRows = (draft: DraftOf<'backup'>): readonly Row[] => [
   {
     key: 'recipients',
     label: 'encrypt for',
-    value: draft.recipients.join(' ') || 'nobody: not encrypted',
-    help: 'Public age keys, separated by spaces. Encrypt a snapshot that leaves this machine: it has all data of the cluster.',
+    value: draft.recipients.join(' ') || 'nobody (not encrypted)',
+    help: 'Public age keys, separated by spaces. Encrypt a snapshot that leaves this machine: it contains all of the cluster’s data.',
     typed: {
       text: draft.recipients.join(' '),
       refuses: (text) =>
@@ -119,7 +119,7 @@ function content(screen: Screen, columns: number): PageContent {
   const { title, start, notes } = plans[draft.task];
   const steps = [
     { title: 'The plan', notes, commands: [] },
-    { title: 'The same in a shell', commands: [sanitizeLine(recoveryCommand(draft))] },
+    { title: 'Equivalent command', commands: [sanitizeLine(recoveryCommand(draft))] },
   ];
   return {
     head: [
