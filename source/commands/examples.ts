@@ -55,7 +55,7 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
   ],
   'etcd snapshot': [
     ['Save a snapshot to a file', 'talos-tui etcd snapshot etcd.db'],
-    ['Save into a directory, and keep the newest 14', 'talos-tui etcd snapshot backups/ --keep 14'],
+    ['Save into a directory, and keep the latest 14', 'talos-tui etcd snapshot backups/ --keep 14'],
     ['Encrypt it with age', 'talos-tui etcd snapshot backups/ --age-recipient "$(age-keygen -y key.txt)"'],
   ],
   'etcd restore': [

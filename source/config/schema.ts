@@ -188,11 +188,11 @@ const upgrade = z.strictObject({
     ),
   imageFactory: webAddress('https://factory.talos.dev')
     .default('https://factory.talos.dev')
-    .describe('The Image Factory that lists the newest Talos releases.'),
+    .describe('The Image Factory that lists the latest Talos releases.'),
   kubernetesReleases: webAddress('https://dl.k8s.io/release')
     .optional()
     .describe(
-      'Where the newest Kubernetes patches are listed (`stable.txt`). By default dl.k8s.io, or nowhere if you set another `imageFactory`.',
+      'Where the latest Kubernetes patches are listed (`stable.txt`). By default dl.k8s.io, or nowhere if you set another `imageFactory`.',
     ),
   updateReleases: z
     .boolean()

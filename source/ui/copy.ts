@@ -88,14 +88,14 @@ function copying(focus: readonly Focus[], description: string, textOf: (screen: 
 
 /** `y` on the pages with a cursor that have no other use for it. */
 export const copyBindings: readonly Binding[] = [
-  copying(['table'], 'copy the name of the node, or of all marked nodes', (screen) =>
+  copying(['table'], 'copy the node’s name, or those of all marked nodes', (screen) =>
     targetNodes(screen).map(screen.nodeName).join('\n'),
   ),
-  copying(['services'], 'copy the name of the service, or of all marked services', (screen) =>
+  copying(['services'], 'copy the service’s name, or those of all marked services', (screen) =>
     targetServices(screen).join('\n'),
   ),
   copying([...tabPages], 'copy the selected row: its name or path, or the whole line', ofTab),
-  copying(['actions'], 'copy the talosctl commands that the action stands for', (screen) =>
+  copying(['actions'], 'copy the action’s talosctl commands', (screen) =>
     commandsAtCursor(screen).join('\n'),
   ),
   {

@@ -95,7 +95,7 @@ export const contextsView: View<ContextEntry, ContextsState> = {
   isOfAll: true,
   key: 'C',
   keyName: 'contexts',
-  description: 'contexts: show all clusters of the talosconfig, and switch to another',
+  description: 'switch cluster: list the contexts of the talosconfig',
   refresh: 'read the talosconfig and check all clusters again',
   filter: 'filter by name or address',
   rows: ({ own: { entries } }) => (entries ?? []).toSorted((a, b) => (a.name < b.name ? -1 : 1)),

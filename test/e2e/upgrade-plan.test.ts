@@ -239,7 +239,7 @@ describe.concurrent('a dry run on the practice clusters', () => {
     const ended = await runProgram(openSandbox(), ['upgrade', '--dry-run', '--json', '--demo']);
     const newest = releases.releases.findLast(({ latest }) => !latest.includes('-'))?.latest;
     expect(ended.exitCode).toBe(0);
-    expect(ended.stderr).toContain(`no target given: planning for ${newest}, the newest release`);
+    expect(ended.stderr).toContain(`no target given: planning for ${newest}, the latest release`);
     expect(JSON.parse(ended.stdout).target).toEqual({ version: newest, image: null });
   });
 

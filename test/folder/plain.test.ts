@@ -148,7 +148,7 @@ describe('secrets that talosctl refuses, although Talos runs with them', () => {
     const { top, put, text } = open();
     put('secrets.yaml', change(text('secrets.yaml')));
     const { states } = await openCompared(top, (node) => change(made(node)), { run }).compare();
-    expect(states).toEqual({ ryzen: 'in step', intel: 'in step', m1mac: 'in step' });
+    expect(states).toEqual({ ryzen: 'in sync', intel: 'in sync', m1mac: 'in sync' });
   });
 
   it('differ from those of a node with another key', async () => {
@@ -193,7 +193,7 @@ describe('secrets that SOPS has encrypted', () => {
     const run = async (program: LocalProgram): Promise<Answer> =>
       program.file === 'sops' ? answer({ stdout: clear }) : talosctl()(program);
     const { compare, started } = openCompared(top, made, { run });
-    const inStep = { ryzen: 'in step', intel: 'in step', m1mac: 'in step' };
+    const inStep = { ryzen: 'in sync', intel: 'in sync', m1mac: 'in sync' };
     expect((await compare()).states).toEqual(inStep);
     expect((await compare()).states).toEqual(inStep);
     expect(started).toHaveLength(4);
@@ -222,7 +222,7 @@ describe('secrets that SOPS has encrypted', () => {
       given.push(readFileSync(own.slice(1), 'utf8'));
       return talosctl()(program);
     };
-    expect((await openCompared(top, made, { run }).compare()).states.ryzen).toBe('in step');
+    expect((await openCompared(top, made, { run }).compare()).states.ryzen).toBe('in sync');
     expect(new Set(given)).toEqual(new Set([patch]));
     // The names of documents are no secrets.
     const words = 'no kind "ResolverConfig" in "v1alpha1": not registered';
@@ -242,7 +242,7 @@ describe('secrets that SOPS has encrypted', () => {
       program.file === 'sops' ? answer({ stdout: clear }) : talosctl()(program);
     const options = { run, trust: { isTrusted, add: async () => {} } };
     const { folder, states } = await openCompared(top, made, options).compare();
-    expect(states).toEqual({ ryzen: 'in part', intel: 'in step', m1mac: 'in step' });
+    expect(states).toEqual({ ryzen: 'in part', intel: 'in sync', m1mac: 'in sync' });
     expect(folder).toMatchObject({
       asks: ['sops', '--decrypt', 'secrets.yaml', 'patches/nodes/ryzen.yaml'],
     });

@@ -57,7 +57,7 @@ type Machine = keyof typeof addresses;
 const machines = Object.keys(addresses) as readonly Machine[];
 
 export interface Compared {
-  /** "in step", "3 differences", by machine. */
+  /** "in sync", "3 differences", by machine. */
   readonly states: Readonly<Record<Machine, string | null>>;
   /** The differences of one: "machine.install.disk: /dev/sda / /dev/sdb (talconfig.yaml:12)". */
   of(machine: Machine): readonly string[];

@@ -93,7 +93,7 @@ it('the footer has what fits, the way out first', () => {
     ' / search   n next   N previous   & filter   a logs   Tab pane   ? help   q quit',
   );
   expect(footerText('sources', 80, () => ({ canAct: true, isUrgent: false }))).toBe(
-    ' ↵ show   Tab select   esc back',
+    ' ↵ show   Space mark   esc back',
   );
   expect(footerText('dialog', 80, () => ({ canAct: true, isUrgent: false }))).toBe(
     ' / search   esc back   ? help',

@@ -164,7 +164,7 @@ const oneLine = (line: string): string => sanitizeText(line).replaceAll('\n', ' 
 export function planText(outcome: PlanOutcome, heading: Heading): { text: string; exitCode: number } {
   const { plan } = outcome;
   const { version, image } = plan.target;
-  const goal = [version, image].filter((part) => part !== null).join(' with ') || 'the newest release';
+  const goal = [version, image].filter((part) => part !== null).join(' with ') || 'the latest release';
   const what = plan.step && isDowngrade(plan.step) ? 'Downgrade' : 'Upgrade';
   const lines = [
     `${what} of ${heading.clusterName} to ${goal}: dry run, changes nothing`,

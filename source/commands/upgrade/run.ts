@@ -88,7 +88,7 @@ function withTarget(job: Job, state: ClusterState): Job {
   const { version, isNewer } = found;
   warn(
     isNewer
-      ? `no target given: planning for ${version}, the newest release that this cluster can reach`
+      ? `no target given: planning for ${version}, the latest release that this cluster can reach`
       : `no target given, and no release newer than ${version} is known`,
   );
   return { ...job, target: { version, image: null } };

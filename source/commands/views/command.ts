@@ -60,7 +60,7 @@ const snapshotOptions = {
   keep: {
     type: 'string',
     value: 'N',
-    help: 'keep the newest N snapshots in the directory and delete older ones',
+    help: 'keep the latest N snapshots in the directory and delete older ones',
   },
   'age-recipient': {
     type: 'string',

@@ -23,7 +23,7 @@ export interface KernelComplaint {
 /** Its group is the name of the link. */
 export const linkWentDown = /([^\s:]+):? (?:NIC )?Link (?:is )?down/i;
 
-const newerKernel = 'If it began after a Talos upgrade, roll back or try the newest patch release.';
+const newerKernel = 'If it began after a Talos upgrade, roll back or try the latest patch release.';
 
 /** The first that matches counts. */
 export const kernelComplaints: readonly KernelComplaint[] = [

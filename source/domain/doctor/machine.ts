@@ -179,7 +179,7 @@ function memoryFindings(actions: readonly MemoryAction[], now: number): readonly
       key: 'out-of-memory',
       gravity: 'warning',
       text: 'out of memory: Talos killed processes in the last 6 h',
-      next: 'Set memory limits for its pods. Talos 1.12 and 1.13 may also do this while the disk is busy: use the newest patch release.',
+      next: 'Set memory limits for its pods. Talos 1.12 and 1.13 may also do this while the disk is busy: use the latest patch release.',
       opens: { tab: 'processes' },
       since: recent.at(-1)?.at ?? null,
       evidence: [

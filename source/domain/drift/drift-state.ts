@@ -211,12 +211,13 @@ export function placeIn(comparison: NodeComparison | undefined, difference: Diff
   return comparison.places[at] ?? null;
 }
 
-/** In a word or two, for a column: "in step", "3 differences", "staged". null while it is read. */
+/** In a word or two, for a column: "in sync", "3 differences", "staged". null while it is read. */
 export function comparisonText(comparison: NodeComparison | undefined): string | null {
   if (comparison === undefined || comparison.kind === 'reading') return null;
   if (comparison.kind === 'ambiguous') return `${comparison.files.length} files`;
   const word = driftWord(comparison);
   if (word === 'not read') return 'unknown';
+  if (word === 'in step') return 'in sync';
   if (word !== 'differs' || comparison.kind !== 'compared') return word;
   if (comparison.drift.differences.length === 0) return 'old form';
   return counted(comparison.drift.differences.length, 'difference');

@@ -118,7 +118,7 @@ export function targetsFor(
   const offers = [
     { version: latestStable(releases, current), note: `latest patch of ${current}` },
     { version: latestStable(releases, minorAfter(current) ?? current), note: 'next minor' },
-    { version: newest, note: 'newest stable release' },
+    { version: newest, note: 'latest stable release' },
   ];
   return offers.flatMap(({ version, note }, index): readonly TargetSuggestion[] => {
     const isRepeated = offers.findIndex((offer) => offer.version === version) < index;

@@ -49,7 +49,7 @@ export const applyBindings: readonly Binding[] = [
     focus: ['table', ...tabPages],
     footer: null,
     isOfRow: true,
-    description: 'edit the node’s machine configuration in $EDITOR',
+    description: 'edit the machine config (in $EDITOR)',
     ...editNode,
   },
 ];

@@ -170,7 +170,7 @@ export const certificateBindings: readonly Binding[] = [
     keys: ['N'],
     focus: ['table', 'services'],
     footer: null,
-    description: 'renew the client certificate of the talosconfig; shows the command and asks first',
+    description: 'renew your certificate (in the talosconfig); asks first',
     run: openCertificatePage,
   },
   {

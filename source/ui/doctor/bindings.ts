@@ -91,14 +91,14 @@ export const doctorBindings: readonly Binding[] = [
     focus: ['doctor'],
     footer: 'fix',
     footerNow: (screen) => findingAtCursor(screen)?.fix?.does ?? 'fix',
-    description: 'do what helps, if talos-tui can: restart, defragment, reboot, upgrade, renew; asks first',
+    description: 'apply the suggested fix; asks first',
     ...fixAtCursor,
   },
   {
     keys: ['enter'],
     focus: ['doctor'],
     footer: 'open',
-    description: 'open the log or the tab that shows more',
+    description: 'open the related log or tab',
     unavailable: whyNothing,
     run: openPlace,
   },
@@ -107,7 +107,7 @@ export const doctorBindings: readonly Binding[] = [
     keys: ['y'],
     focus: ['doctor'],
     footer: 'copy command',
-    description: 'copy the command that helps, or else what is wrong',
+    description: 'copy the suggested command, or the problem',
     unavailable: whyNothing,
     async run(screen) {
       const finding = findingAtCursor(screen);

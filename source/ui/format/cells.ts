@@ -20,7 +20,7 @@ import { clipMiddle } from '../../text/width.ts';
 
 /** What the table shows about configurations. */
 interface ConfigTexts {
-  /** The CONFIG column by address, with null while a node is being compared; null: no column. */
+  /** The DRIFT column by address, with null while a node is being compared; null: no column. */
   readonly texts: Readonly<Record<string, string | null>> | null;
   /** A one-line summary if the column does not fit, e.g. "2 nodes differ from the folder"; null if nothing differs. */
   readonly summary: string | null;

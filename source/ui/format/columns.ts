@@ -19,7 +19,7 @@ const titles = {
   disk: '/VAR',
   temperature: 'TEMP',
   uptime: 'UP',
-  config: 'CONFIG',
+  config: 'DRIFT',
 } as const;
 
 export type ColumnName = keyof typeof titles;

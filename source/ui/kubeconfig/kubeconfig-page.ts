@@ -151,7 +151,7 @@ export const kubeconfigBindings: readonly Binding[] = [
     keys: ['K'],
     focus: ['table'],
     footer: null,
-    description: 'merge the kubeconfig into yours, or write a separate file',
+    description: 'get a kubeconfig: merge it into yours, or write a separate file',
     unavailable: whyNoKubeconfig,
     run: openKubeconfigPage,
   },

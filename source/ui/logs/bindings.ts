@@ -31,7 +31,14 @@ import {
 } from './commands.ts';
 import { openField } from './fields.ts';
 import { isEarlierBootShown, togglePreviousBoot } from './open-at.ts';
-import { closeSources, moveChoice, openSources, showChosen, toggleAtCursor } from './sources-commands.ts';
+import {
+  closeSources,
+  isTypingWord,
+  moveChoice,
+  openSources,
+  showChosen,
+  toggleAtCursor,
+} from './sources-commands.ts';
 
 const logs: readonly Focus[] = ['log', 'logs'];
 
@@ -71,7 +78,7 @@ const reading: readonly Binding[] = [
     keys: ['/'],
     focus: logs,
     footer: 'search',
-    description: 'search for text or a /regular expression/; shows the nearest match above as you type',
+    description: 'search for text or a /regex/',
     run: (screen) => openField(screen, 'search'),
   },
   {
@@ -99,7 +106,7 @@ const reading: readonly Binding[] = [
     keys: ['&'],
     focus: logs,
     footer: 'filter',
-    description: 'show only lines with these words, "these words" or a /regular expression/; -word excludes',
+    description: 'filter lines: words, "a phrase" or a /regex/; -word excludes',
     run: (screen) => openField(screen, 'filter'),
   },
   {
@@ -107,7 +114,7 @@ const reading: readonly Binding[] = [
     keys: ['a', 'L'],
     focus: logs,
     footer: 'logs',
-    description: 'pick one or more logs: services, kernel, events or containers of any node',
+    description: 'choose logs: services, kernel, events or containers',
     run: openSources,
   },
   {
@@ -116,7 +123,7 @@ const reading: readonly Binding[] = [
     focus: logs,
     footer: null,
     footerNow: (screen) => (isEarlierBootShown(screen) ? 'this boot' : null),
-    description: 'show the kernel log of the previous boot; then that of this one',
+    description: 'show the previous boot’s kernel log; press again for this boot',
     unavailable: (screen) => (screen.log().sources.length === 0 ? 'no log is shown yet' : null),
     run: togglePreviousBoot,
   },
@@ -125,7 +132,7 @@ const reading: readonly Binding[] = [
     keys: ['e'],
     focus: logs,
     footer: 'level',
-    description: 'show only lines from info, warning or error up; then all again',
+    description: 'set the minimum level: info, warning, error or all',
     run: cycleLevel,
   },
   {
@@ -134,7 +141,7 @@ const reading: readonly Binding[] = [
     focus: logs,
     footer: 'follow',
     urgent: isPaused,
-    description: 'go to the newest lines and follow them',
+    description: 'follow the latest lines',
     unavailable: notPaused,
     run: followAgain,
   },
@@ -168,7 +175,7 @@ const reading: readonly Binding[] = [
     keys: ['t'],
     focus: logs,
     footer: null,
-    description: 'show times as local time, UTC or age',
+    description: 'change the time format: local, UTC or age',
     run: cycleTimes,
   },
   {
@@ -223,7 +230,7 @@ const taking: readonly Binding[] = [
     footer: 'select',
     footerNow: whilePaused('select'),
     urgent: isPaused,
-    description: 'select lines from here to the cursor',
+    description: 'select a range of lines',
     ...ofLine(toggleRange),
   },
   {
@@ -233,7 +240,7 @@ const taking: readonly Binding[] = [
     footer: 'copy',
     footerNow: whilePaused('copy'),
     urgent: isPaused,
-    description: 'copy the selected lines, else the marked ones, else this one',
+    description: 'copy lines: the selection, the marked ones or the current one',
     unavailable: whyNoCopy,
     run: (screen) => void copyLines(screen),
   },
@@ -242,7 +249,7 @@ const taking: readonly Binding[] = [
     keys: ['s'],
     focus: logs,
     footer: 'save',
-    description: 'save to a file: the selected lines, else the marked ones, else all that match the filter',
+    description: 'save to a file: the selection, the marked lines or all filtered lines',
     run: (screen) => openField(screen, hasChosen(screen) ? 'save chosen' : 'save'),
   },
   {
@@ -250,7 +257,7 @@ const taking: readonly Binding[] = [
     keys: ['S'],
     focus: logs,
     footer: null,
-    description: 'save all lines, ignoring the filter',
+    description: 'save all lines (ignores the filter)',
     run: (screen) => openField(screen, 'save everything'),
   },
   {
@@ -258,7 +265,7 @@ const taking: readonly Binding[] = [
     keys: ['p'],
     focus: logs,
     footer: 'pager',
-    description: 'open the filtered lines in $PAGER',
+    description: 'open in $PAGER (filtered lines only)',
     run: (screen) => void openLines(screen, 'pager'),
   },
   {
@@ -266,7 +273,7 @@ const taking: readonly Binding[] = [
     keys: ['E'],
     focus: logs,
     footer: null,
-    description: 'open the filtered lines in $EDITOR',
+    description: 'open in $EDITOR (filtered lines only)',
     run: (screen) => void openLines(screen, 'editor'),
   },
 ];
@@ -292,7 +299,7 @@ const leaving: readonly Binding[] = [
     keys: ['escape'],
     focus: ['log'],
     footer: 'nodes',
-    description: 'clear the selection, search and filter; then go back to the nodes',
+    description: 'go back to the nodes; first clears the selection, search and filter',
     run: (screen) => {
       if (!stepBack(screen)) focusPane(screen, 'table');
     },
@@ -301,7 +308,7 @@ const leaving: readonly Binding[] = [
     keys: ['escape'],
     focus: ['logs'],
     footer: null,
-    description: 'clear the selection, search and filter; then go back',
+    description: 'go back; first clears the selection, search and filter',
     run: (screen) => {
       if (!stepBack(screen)) backFromLog(screen);
     },
@@ -350,14 +357,22 @@ const choosing: readonly Binding[] = [
     keys: ['enter'],
     focus: ['sources'],
     footer: 'show',
-    description: 'show the selected logs; if you changed nothing, the one under the cursor',
+    description: 'show the marked logs, or the one under the cursor',
     run: showChosen,
+  },
+  {
+    keys: [' '],
+    focus: ['sources'],
+    footer: 'mark',
+    description: 'mark or unmark this log; on the first line, clear the marks',
+    unavailable: (screen) => (isTypingWord(screen) ? 'it separates the words you type' : null),
+    run: toggleAtCursor,
   },
   {
     keys: ['tab'],
     focus: ['sources'],
-    footer: 'select',
-    description: 'select or deselect this log; on the first line, clear the selection',
+    footer: 'mark',
+    description: 'mark or unmark this log, even while you type',
     run: toggleAtCursor,
   },
   {

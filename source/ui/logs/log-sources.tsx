@@ -40,7 +40,7 @@ function partsOf(rows: number): {
   return { hasTitle, hasPart, list: Math.max(1, rows - 1 - Number(hasTitle) - Number(hasPart)) };
 }
 
-/** The page for choosing logs: type to search, Tab to select several, Enter to show them. */
+/** The page for choosing logs: type to search, Space or Tab to mark several, Enter to show them. */
 export function LogSources({ screen, columns, rows, colours }: LogSourcesProps): ReactElement {
   const picker = useView((view) => view.picker);
   // Subscribing to the nodes covers the choices, too.
@@ -52,7 +52,7 @@ export function LogSources({ screen, columns, rows, colours }: LogSourcesProps):
   const { top, end } = windowAround(heights, picker.cursor, previousTop.current, list);
   previousTop.current = top;
   const chosen = new Set(picker.chosen.map(sourceKey));
-  const count = chosen.size === 0 ? '' : ` · ${chosen.size} selected`;
+  const count = chosen.size === 0 ? '' : ` · ${chosen.size} marked`;
   const part = end - top < choices.length ? `${top + 1}–${end} of ${choices.length}` : '';
   return (
     <Box flexDirection="column" height={rows} overflow="hidden">

@@ -87,11 +87,16 @@ export function showChosen(screen: Screen): void {
   changeLog(screen, { picked: picked.length > 0 ? picked : null, isFull: true });
 }
 
+/** Space marks, as in other lists, except right after a typed word: there it separates words. */
+export function isTypingWord({ view }: Screen): boolean {
+  const { query, cursor } = view.getState().picker;
+  return cursor === 0 && /\S$/.test(query.text);
+}
+
 /** Typing filters the list, and the cursor moves to the first match. */
 export function typeQuery(screen: Screen, key: Key): void {
   const { query } = screen.view.getState().picker;
-  // Before anything is typed, a space selects, as in other lists.
-  if (key === ' ' && query.text === '') {
+  if (key === ' ' && !isTypingWord(screen)) {
     toggleAtCursor(screen);
     return;
   }

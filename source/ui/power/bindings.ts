@@ -40,10 +40,10 @@ function opening(key: Key, kind: PowerKind, description: string): Binding {
 }
 
 export const powerBindings: readonly Binding[] = [
-  opening('A', 'apply', 'apply the folder’s configuration; shows the changes first'),
+  opening('A', 'apply', 'apply your config files; shows the changes first'),
   opening('R', 'reboot', 'reboot; shows the checks first'),
   opening('X', 'shutdown', 'shut down; shows the checks first'),
-  opening('Z', 'rollback', 'roll back to the previous installation; shows the checks first'),
+  opening('Z', 'rollback', 'roll back Talos: boot the previous version; shows the checks first'),
   opening('W', 'reset', 'reset (wipe); shows what is wiped and the checks first'),
   {
     name: 'start-run',
@@ -59,7 +59,7 @@ export const powerBindings: readonly Binding[] = [
     keys: [' ', 'enter', 'right'],
     focus: ['power'],
     footer: 'change',
-    description: 'change the selected option to its next value; disks are typed',
+    description: 'change the selected option',
     unavailable: whyNoPowerChange,
     run: (screen) => changeOption(screen, 1),
   },

@@ -94,6 +94,6 @@ export function newestLines(screen: Screen, columns: number): readonly Line[] {
   if (newest === null) return hanging(' ', 'no snapshot saved from this account yet', columns, 'dim');
   const { clock } = screen.cluster();
   const folder = newest.path.slice(0, newest.path.lastIndexOf('/'));
-  const text = `newest snapshot: ${timeSince(newest.at, clock)} ago, in ${sanitizeLine(folder)}`;
+  const text = `latest snapshot: ${timeSince(newest.at, clock)} ago, in ${sanitizeLine(folder)}`;
   return hanging(' ', text, columns, clock - newest.at > oldAfterMs ? 'warning' : 'dim');
 }

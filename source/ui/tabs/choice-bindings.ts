@@ -143,7 +143,7 @@ export const networkBindings: readonly Binding[] = [
     keys: ['p'],
     focus: ['node-network'],
     footer: 'programs',
-    description: 'toggle the programs of connections; adds a little load to the node',
+    description: 'toggle each connection’s program; adds a little load to the node',
     run: (screen) => chooseInTab(screen, 'network', { hasPrograms: !networkChoices(screen).hasPrograms }),
   },
   {
@@ -151,7 +151,7 @@ export const networkBindings: readonly Binding[] = [
     keys: ['v'],
     focus: ['node-network'],
     footer: 'all links',
-    description: 'toggle links made by Kubernetes and the kernel, with addresses and routes',
+    description: 'toggle virtual links, with their addresses and routes',
     run: (screen) => chooseInTab(screen, 'network', { isWhole: !networkChoices(screen).isWhole }),
   },
 ];
@@ -245,7 +245,7 @@ export const resourcesBindings: readonly Binding[] = [
     keys: ['w'],
     focus: ['node-resources'],
     footer: 'watch',
-    description: 'toggle watching the type: shows changes live',
+    description: 'watch for changes, or stop watching',
     unavailable: whyNotWatched,
     run: (screen) => showResources(screen, { isWatched: !resourceChoices(screen).isWatched }),
   },

@@ -131,7 +131,7 @@ function waiting({ own, nodes: addresses, cluster }: DriftInput): readonly Detai
   const who =
     addresses.length === 1 ? `${selectNodeNames(cluster)(only)} is` : `All ${addresses.length} nodes are`;
   const when = folder.comparedAt === null ? '' : `, compared at ${clockTime(folder.comparedAt)}`;
-  return [say(`✔ ${who} in step with the folder${when}.`, 'good')];
+  return [say(`✔ ${who} in sync with the folder${when}.`, 'good')];
 }
 
 /** What a cluster on Talos 1.14 still has to convert. */
@@ -418,10 +418,10 @@ function exitCode({ own: { folder, nodes }, nodes: addresses }: DriftInput): num
 
 /** Where the nodes differ from the folder with their configurations. */
 export const driftView: View<DriftRow, DriftState> & Report<DriftState> = {
-  title: 'Configuration',
+  title: 'Drift',
   key: 'c',
   keyName: 'compare',
-  description: 'compare the configuration of the marked nodes, or of all, with your folder',
+  description: 'show drift: compare the nodes with your config files',
   refresh: 'read the folder and the nodes again',
   filter: 'filter the differences by place or node',
   rows: ({ own, nodes }) => (isOtherCluster(own) ? [] : driftRows(own, nodes)),

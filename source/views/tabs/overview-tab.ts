@@ -46,7 +46,7 @@ const sourceTexts: Readonly<Record<NodeSource, string>> = {
 };
 
 const tones = { healthy: 'good', degraded: 'warning', unhealthy: 'bad', unknown: 'dim' } as const;
-const glyphs = { healthy: '●', degraded: '▲', unhealthy: '✖', unknown: '?' } as const;
+const glyphs = { healthy: '●', degraded: '▲', unhealthy: '✖', unknown: '○' } as const;
 
 /** The node's health, one reason per line, problems first. */
 function conditionRows(node: NodeRecord): readonly SheetRow[] {

@@ -28,10 +28,10 @@ describe('the targets on offer', () => {
       [
         'v1.6.8, 1, latest patch of 1.6',
         'v1.7.7, 2, next minor',
-        'v1.13.9, 8, newest stable release, newest',
+        'v1.13.9, 8, latest stable release, newest',
       ],
     ],
-    [['v1.11.6'], ['v1.12.11, 1, next minor', 'v1.13.9, 2, newest stable release, newest']],
+    [['v1.11.6'], ['v1.12.11, 1, next minor', 'v1.13.9, 2, latest stable release, newest']],
     [['v1.12.3'], ['v1.12.11, 1, latest patch of 1.12', 'v1.13.9, 2, next minor, newest']],
     [['v1.13.1'], ['v1.13.9, 1, latest patch of 1.13, newest']],
     [['v1.13.9'], []],

@@ -81,7 +81,7 @@ describe.each(Object.entries(forms))('a folder of %s', (name, { made, command, r
   it('is made by its program once for each state of the folder', async () => {
     const { top } = open(name);
     const { compare, started } = openCompared(top, made, { run: async (program) => run(program) });
-    const inStep = { ryzen: 'in step', intel: 'in step', m1mac: 'in step' };
+    const inStep = { ryzen: 'in sync', intel: 'in sync', m1mac: 'in sync' };
     const first = await compare();
     expect(first.folder).toMatchObject({ mistakes: [], notes: [] });
     expect(first.states).toEqual(inStep);
@@ -111,8 +111,8 @@ it('a program that may ask for a fingerprint is run only when the user waits for
   expect((await compare()).folder).toMatchObject({ notes: [{ next: 'Press r to run it.' }] });
   expect(started).toEqual([]);
   folder.again();
-  expect((await compare()).states.ryzen).toBe('in step');
-  expect((await compare()).states.ryzen).toBe('in step');
+  expect((await compare()).states.ryzen).toBe('in sync');
+  expect((await compare()).states.ryzen).toBe('in sync');
   put('.env', 'TALOS_VERSION=v1.13.3\n');
   expect((await compare()).states.ryzen).toBe('in part');
   expect(started).toHaveLength(3);
@@ -146,7 +146,7 @@ it('a patch that was cut off after a whole line is still valid: what it lacks is
     return made;
   };
   const { of, states } = await openCompared(top, forms.talstomize.made, { run }).compare();
-  expect(states).toMatchObject({ ryzen: 'in step', intel: 'in step' });
+  expect(states).toMatchObject({ ryzen: 'in sync', intel: 'in sync' });
   expect(of('m1mac')).toContainEqual(expect.stringMatching(/^LinkConfig enp0s1: – \/ /));
 });
 
@@ -157,7 +157,7 @@ it('talstomize ignores fields that only newer versions know, and so does the com
   const run = async (program: LocalProgram): Promise<Answer> =>
     program.file === 'talosctl' ? answer({}) : whole(program);
   expect((await openCompared(top, forms.talstomize.made, untrusted).compare()).of('ryzen')).toEqual([]);
-  expect((await openCompared(top, forms.talstomize.made, { run }).compare()).states.ryzen).toBe('in step');
+  expect((await openCompared(top, forms.talstomize.made, { run }).compare()).states.ryzen).toBe('in sync');
 });
 
 it('talstomize names the version of its images at the top level since 1.0, and in `installer` before', async () => {
@@ -201,7 +201,7 @@ describe('a program that fails, or says that it has not', () => {
         program.file === 'talosctl' ? answer({}) : recordedRun('talstomize', 'build-broken-patch')(program),
       'patches/m1mac.yaml',
     );
-    expect(states).toEqual({ ryzen: 'in part', intel: 'in step', m1mac: 'in part' });
+    expect(states).toEqual({ ryzen: 'in part', intel: 'in sync', m1mac: 'in part' });
     expect(texts).toEqual([
       expect.stringMatching(/^patches\/m1mac.yaml:3 a field has no colon \(.*node "m1mac"/),
     ]);
@@ -256,7 +256,7 @@ describe('a program that fails, or says that it has not', () => {
           : `render-config-${program.arguments.at(-1)}`,
       )(program),
     );
-    expect(states).toEqual({ ryzen: 'in step', intel: 'in part', m1mac: 'in step' });
+    expect(states).toEqual({ ryzen: 'in sync', intel: 'in part', m1mac: 'in sync' });
   });
 
   it.each([

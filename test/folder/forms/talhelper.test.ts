@@ -82,7 +82,7 @@ describe('a folder of talhelper', () => {
   it('is made by talhelper in the folder itself, once for each state of the folder', async () => {
     const { top, put, text } = open('talhelper');
     const { compare, started } = openCompared(top, made, runOf('talhelper', 'genconfig-to-another-folder'));
-    const inStep = { ryzen: 'in step', intel: 'in step', m1mac: 'in step' };
+    const inStep = { ryzen: 'in sync', intel: 'in sync', m1mac: 'in sync' };
     expect((await compare()).states).toEqual(inStep);
     await compare();
     expect(started).toEqual([

@@ -128,7 +128,7 @@ describe('the page of differences', () => {
     );
     expect(app.lastFrame()).toContain('has the configuration of another cluster');
     await app.press('q');
-    expect(app.lastFrame()).not.toContain('CONFIG');
+    expect(app.lastFrame()).not.toContain('DRIFT');
   });
 
   it('has one row for what 200 nodes share', async () => {
@@ -342,12 +342,12 @@ describe('the table of nodes', () => {
 
   it('has a column for it where there is room, else a line', async () => {
     const wide = await table(200);
-    expect(wide).toMatch(/CONFIG/);
+    expect(wide).toMatch(/DRIFT/);
     expect(wide).toMatch(/ryzen .* 1 difference\b/);
     expect(wide).toMatch(/m1mac .* on trial\b/);
     expect(wide).not.toContain('nodes differ from the folder');
     const narrow = await table(80);
-    expect(narrow).not.toContain('CONFIG');
+    expect(narrow).not.toContain('DRIFT');
     expect(narrow).toContain(' 2 nodes differ from the folder, 1 on trial: c lists them');
   });
 

@@ -16,7 +16,7 @@ describe('columns', () => {
     [80, 'NODE HEALTH TALOS SERVICES ETCD CPU MEM'],
     [120, 'NODE HEALTH TALOS SERVICES ETCD CPU MEM /VAR TEMP UP'],
     [150, 'NODE ADDRESS ROLE HEALTH TALOS SERVICES ETCD CPU MEM /VAR TEMP UP'],
-    [200, 'NODE ADDRESS ROLE HEALTH TALOS SERVICES ETCD K8S CPU MEM /VAR TEMP UP CONFIG'],
+    [200, 'NODE ADDRESS ROLE HEALTH TALOS SERVICES ETCD K8S CPU MEM /VAR TEMP UP DRIFT'],
   ])('at a width of %i are %s', (columns, expected) => {
     expect(titles({ columns })).toBe(expected);
   });
