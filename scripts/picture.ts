@@ -106,7 +106,7 @@ async function showRun(terminal: Terminal): Promise<void> {
 async function showDrift(terminal: Terminal): Promise<void> {
   await terminal.waitFor(/2 nodes differ from the folder/, { timeoutMs: 60_000 });
   terminal.write('c');
-  await terminal.waitFor(/1 in sync, 2 differ/);
+  await terminal.waitFor(/1 in step, 2 differ/);
   terminal.write('G');
   await terminal.waitFor(/▸ machine\.sysctls/);
 }

@@ -35,6 +35,7 @@ copy | y | line
 next-line | right n | line
 previous-line | left N | line
 - | enter | sources
+- | space | sources
 - | tab | sources
 - | escape | sources
 - | down ctrl+n | sources
@@ -263,6 +264,9 @@ copy | y | plan
 copy | y | preflight
 copy | y | faults
 copy | y | rehearsal
+all-keys | a | dialog | yields
+search | / | dialog
+back | escape q enter | dialog
 filter | / | table
 upgrade | u | table
 sort | s | table
@@ -272,8 +276,6 @@ reverse | S | table
 - | escape | services
 - | enter space | faults
 - | escape q F | faults
-search | / | dialog
-back | escape q enter | dialog
 down | j down | table services log logs line dialog faults rehearsal actions action power doctor timeline etcd drift contexts recovery-plan recovery kubeconfig support certificate palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run
 up | k up | table services log logs line dialog faults rehearsal actions action power doctor timeline etcd drift contexts recovery-plan recovery kubeconfig support certificate palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run
 page-down | ctrl+d pagedown | table services log logs line dialog faults rehearsal actions action power doctor timeline etcd drift contexts recovery-plan recovery kubeconfig support certificate palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run

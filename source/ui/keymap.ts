@@ -7,6 +7,7 @@ import { certificateBindings } from './certificate/certificate-page.ts';
 import { changeShare, cyclePane, focusPane, openFaults, switchFault, whyNoShare } from './commands.ts';
 import { copyBindings } from './copy.ts';
 import { deployBindings } from './deploy/bindings.ts';
+import { helpBindings } from './help/bindings.ts';
 import { isText, type Key } from './input/keys.ts';
 import { textField } from './input/text-field.ts';
 import { kubeconfigBindings } from './kubeconfig/kubeconfig-page.ts';
@@ -62,7 +63,7 @@ const ownBindings: readonly Binding[] = [
     keys: ['/'],
     focus: ['table'],
     footer: 'filter',
-    description: 'filter nodes by name, address, role or health',
+    description: 'filter nodes: by name, address, role or health',
     run: (screen) => screen.view.setState((view) => ({ filterField: textField(view.filter) })),
   },
   {
@@ -70,7 +71,7 @@ const ownBindings: readonly Binding[] = [
     keys: ['u'],
     focus: ['table'],
     footer: 'upgrade',
-    description: 'plan an upgrade and see what blocks it; or open the run in progress',
+    description: 'plan an upgrade: Talos or Kubernetes; or open the run in progress',
     unavailable: (screen) => (screen.cluster().nodes.ids.length === 0 ? 'no nodes found yet' : null),
     run: openAnew,
   },
@@ -79,7 +80,7 @@ const ownBindings: readonly Binding[] = [
     keys: ['s'],
     focus: ['table'],
     footer: 'sort',
-    description: 'sort by health, name, Talos version, CPU, memory or uptime; then unsorted',
+    description: 'sort nodes: by health, name, Talos version, CPU, memory or uptime',
     run: (screen) => screen.view.setState(({ sort }) => ({ sort: nextSort(sort) })),
   },
   {
@@ -140,22 +141,6 @@ const ownBindings: readonly Binding[] = [
     run: (screen) => screen.view.setState({ dialog: 'none' }),
   },
   {
-    name: 'search',
-    keys: ['/'],
-    focus: ['dialog'],
-    footer: 'search',
-    description: 'search by key or description',
-    run: ({ view }) => view.setState(({ helpSearch }) => ({ helpField: textField(helpSearch) })),
-  },
-  {
-    name: 'back',
-    keys: ['escape', 'q', 'enter'],
-    focus: ['dialog'],
-    footer: 'back',
-    description: 'back',
-    run: (screen) => screen.view.setState({ dialog: 'none', dialogTop: 0 }),
-  },
-  {
     name: 'down',
     keys: ['j', 'down'],
     focus: everywhere,
@@ -208,7 +193,7 @@ const ownBindings: readonly Binding[] = [
     keys: ['l'],
     focus: ['table', 'services'],
     footer: 'log',
-    description: 'go to the log pane, which shows the selected service',
+    description: 'go to the log pane',
     run: (screen) => focusPane(screen, 'log'),
   },
   {
@@ -216,7 +201,7 @@ const ownBindings: readonly Binding[] = [
     keys: ['L'],
     focus: ['table', 'services'],
     footer: 'logs',
-    description: 'pick one or more logs: services, kernel, events or containers of any node',
+    description: 'choose logs: services, kernel, events or containers',
     run: openSources,
   },
   {
@@ -238,7 +223,7 @@ const ownBindings: readonly Binding[] = [
     keys: ['+', '='],
     focus: panes,
     footer: null,
-    description: 'give the nodes more lines',
+    description: 'make the table taller',
     unavailable: (screen) => whyNoShare(screen, 1),
     run: (screen) => changeShare(screen, 1),
   },
@@ -247,7 +232,7 @@ const ownBindings: readonly Binding[] = [
     keys: ['-'],
     focus: panes,
     footer: null,
-    description: 'give the nodes fewer lines, and the panes more',
+    description: 'make the table shorter',
     unavailable: (screen) => whyNoShare(screen, -1),
     run: (screen) => changeShare(screen, -1),
   },
@@ -264,7 +249,7 @@ const ownBindings: readonly Binding[] = [
     keys: ['F'],
     focus: [...panes, 'target', 'plan', 'preflight', 'commands', ...tabPages],
     footer: null,
-    description: 'cause or repair a fault, to see what it looks like',
+    description: 'cause or repair a fault (practice cluster only)',
     practice: true,
     ...faultsOf(openedNode),
   },
@@ -302,6 +287,7 @@ const ownBindings: readonly Binding[] = [
       screen.view.setState((view) => ({
         dialog: view.dialog === 'help' ? 'none' : 'help',
         dialogTop: 0,
+        helpShowsAll: false,
         helpSearch: '',
         helpField: null,
       })),
@@ -311,7 +297,7 @@ const ownBindings: readonly Binding[] = [
     keys: [':', 'ctrl+p'],
     focus: everywhere.filter((focus) => !['palette', 'faults', 'rehearsal', 'node-files'].includes(focus)),
     footer: null,
-    description: 'find any action or page by typing',
+    description: 'find any action or page',
     run: openPalette,
   },
   {
@@ -320,7 +306,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['node-files'],
     yields: true,
     footer: null,
-    description: 'find any action or page by typing',
+    description: 'find any action or page',
     run: openPalette,
   },
   {
@@ -350,7 +336,7 @@ const ownBindings: readonly Binding[] = [
     keys: ['ctrl+l'],
     focus: [...alsoTyping, 'quit'],
     footer: null,
-    description: 'redraw the screen after stray output',
+    description: 'redraw the screen',
     run: (screen) => screen.repaint(),
   },
 ];
@@ -372,6 +358,7 @@ const withoutDetails: readonly Binding[] = [
   ...nodeBindings,
   ...pageBindings,
   ...copyBindings,
+  ...helpBindings,
   ...ownBindings,
 ];
 
@@ -385,7 +372,7 @@ export const bindings: readonly Binding[] = [
     // On pages that change something, Enter is no key to try out.
     focus: [...tabPages, ...viewNames].filter((page) => !hasOwnEnter(page)),
     footer: null,
-    description: 'toggle the selected row’s details, if it opens nothing else',
+    description: 'toggle the selected row’s details',
     yields: true,
     run: toggleWhole,
   },

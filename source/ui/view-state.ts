@@ -35,6 +35,8 @@ export interface ViewState {
   readonly dialog: 'none' | 'help' | 'faults' | 'rehearsal' | 'line' | 'sources' | 'quit';
   /** First visible line of the dialog. */
   readonly dialogTop: number;
+  /** True while the help lists the keys of all pages. */
+  readonly helpShowsAll: boolean;
   /** The help only lists keys with these words; empty lists all. */
   readonly helpSearch: string;
   /** The help's search field while the user is typing. */
@@ -97,6 +99,7 @@ export const initialView: ViewState = {
   selected: null,
   dialog: 'none',
   dialogTop: 0,
+  helpShowsAll: false,
   helpSearch: '',
   helpField: null,
   filter: '',

@@ -282,7 +282,7 @@ export const doctorView: View<DoctorRow, DoctorState> = {
   title: 'doctor',
   key: 'h',
   keyName: 'health',
-  description: 'run the doctor: what is wrong, why, and what to do',
+  description: 'run the doctor: what is wrong, and how to fix it',
   isWanted: (cluster) =>
     ['degraded', 'unhealthy'].includes(selectClusterVerdict(cluster).health) ||
     selectUnavailable(cluster).length > 0,

@@ -38,7 +38,7 @@ it('another cluster replaces the first one, of which nothing is left, and back',
   terminal.write(':');
   await terminal.waitFor('e.g. logs, upgrade, reboot');
   terminal.write('ctx');
-  await terminal.waitFor(/▸ +C +contexts/);
+  await terminal.waitFor(/▸ +contexts +C /);
   terminal.write('\r');
   await terminal.waitFor(/▸ \* shop/);
   terminal.write('k');

@@ -243,7 +243,7 @@ describe.concurrent('with a real cluster', () => {
     await waitForScreen(terminal, /m1mac .*● healthy/);
     terminal.write('FG');
     await terminal.waitFor(() => selectedNode(terminal) === 'm1mac');
-    terminal.write('?');
+    terminal.write('?a');
     await terminal.waitFor(/^ {2}Ctrl\+Z +suspend/m);
     expect(terminal.text()).not.toMatch(/practice|^ {2}F |break something/m);
     terminal.write('q');

@@ -79,7 +79,7 @@ describe.concurrent('every way out restores the terminal and leaves no process a
       const terminal = lab.view();
       await waitForScreen(terminal, /ryzen .*● healthy/);
       terminal.write(keys);
-      await terminal.waitFor(keys === '?' ? '─ keys of this page first' : ' / frob');
+      await terminal.waitFor(keys === '?' ? '─ keys of this page' : ' / frob');
       terminal.write('\x03');
       expect(await terminal.waitForExit()).toEqual({ exitCode: 0, signal: 0 });
       expectRestored(terminal);

@@ -106,7 +106,7 @@ describe.concurrent('the log pane', () => {
     terminal.write('j');
     await terminal.waitFor(() => selectedNode(terminal) === 'intel');
     terminal.write('k?');
-    await terminal.waitFor('─ keys of this page first');
+    await terminal.waitFor('─ keys of this page');
     terminal.write('?l');
     await terminal.waitFor(isFlood);
     terminal.write('k');

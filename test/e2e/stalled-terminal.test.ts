@@ -58,7 +58,7 @@ describe('a terminal that stops reading', () => {
     for (const name of ['ryzen', 'intel', 'm1mac']) {
       expect(screen.filter((line) => new RegExp(`^ [▸ ] ${name} `).test(line))).toHaveLength(1);
     }
-    expect(screen.join('\n')).not.toContain('─ keys of this page first');
+    expect(screen.join('\n')).not.toContain('─ keys of this page');
     // It did stall, and of the frames that were drawn meanwhile only the newest came.
     expect(terminal.bytes() - before.bytes).toBeGreaterThan(buffered);
     expect(terminal.bytes() - before.bytes).toBeLessThan(3 * buffered);

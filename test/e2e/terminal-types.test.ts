@@ -47,7 +47,8 @@ async function lookAround(terminal: Terminal): Promise<void> {
   terminal.write('j');
   await terminal.waitFor(/^ ▸ intel .*● healthy/m);
   terminal.write('?');
-  await terminal.waitFor('─ keys of this page first');
+  await terminal.waitFor('─ keys of this page');
+  terminal.write('a');
   for (const page of ['1–', '2–', '3–', '4–']) {
     await terminal.waitFor(`─ ${page}`);
     terminal.write('j');
@@ -63,7 +64,7 @@ function isAsBefore(terminal: Terminal): boolean {
     screen.filter((line) => new RegExp(`^ [▸ ] ${name} .*● healthy`).test(line));
   return (
     /↵ open .*q quit$/.test(screen.at(-1) ?? '') &&
-    !screen.some((line) => line.includes('─ keys of this page first')) &&
+    !screen.some((line) => line.includes('─ all keys')) &&
     ['ryzen', 'intel', 'm1mac'].every((name) => rowsOf(name).length === 1)
   );
 }

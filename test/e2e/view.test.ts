@@ -77,7 +77,7 @@ describe.concurrent('keys', () => {
     terminal.write('jj');
     await waitForSelected(terminal, 'm1mac');
     terminal.write('kkj?');
-    await terminal.waitFor('─ keys of this page first');
+    await terminal.waitFor('─ keys of this page');
     terminal.write('?');
     await waitForSelected(terminal, 'intel');
     await quit(terminal);
@@ -95,7 +95,7 @@ describe.concurrent('keys', () => {
     const terminal = await openView({ rows: 100 });
     for (const back of ['?', 'q', '\x1b', '\r']) {
       terminal.write('?');
-      await terminal.waitFor('─ keys of this page first');
+      await terminal.waitFor('─ keys of this page');
       await terminal.waitFor(/^ {2}\? +show these keys/m);
       await terminal.waitFor(/^ {2}q +quit; on a page, go back/m);
       terminal.write(back);
@@ -208,7 +208,7 @@ describe.concurrent('pasted text', () => {
     // What comes behind it does, so all of it has been read.
     terminal.write('G');
     await waitForSelected(terminal, 'm1mac');
-    expect(terminal.text()).not.toContain('─ keys of this page first');
+    expect(terminal.text()).not.toContain('─ keys of this page');
     expect(terminal.isAlternateScreen()).toBe(true);
     await quit(terminal);
   });

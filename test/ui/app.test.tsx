@@ -115,7 +115,7 @@ describe('keys', () => {
 
   it('open and close the help', async () => {
     const { lastFrame, press } = await renderApp(healthy);
-    await press('?');
+    await press('?a');
     expect(lastFrame()).toContain('open the selected node');
     expect(lastFrame()).toContain('not now: nothing to clear');
     const headings = lastFrame().match(/^ [a-z]+(?= *$)/gm);

@@ -66,7 +66,7 @@ describe('the help', () => {
   it('has the keys of the open page first, then those of the others', async () => {
     const { press, lastFrame } = await renderApp(homelab, { rows: 400 });
     await press('e');
-    await press('?');
+    await press('?a');
     const headings = lastFrame().match(/^ (?! ).+(?<! )(?= *$)/gm) ?? [];
     // The first line is the header.
     expect(headings.slice(1, 5)).toEqual([' etcd', ' pages', ' everywhere', ' ── on other pages ──']);
@@ -88,7 +88,7 @@ describe('the help', () => {
     for (const key of 'xyz') await press(key);
     expect(lastFrame()).toContain('No key matches “Bxyz”');
     await press(escapeKey);
-    expect(lastFrame()).toMatch(/^ {2}W +reset \(wipe\)/m);
+    expect(lastFrame()).toContain('─ keys of this page');
     await press(escapeKey);
     expect(lastFrame()).toContain('HEALTH');
   });

@@ -96,7 +96,7 @@ it('the footer has what fits, the way out first', () => {
     ' ↵ show   Space mark   esc back',
   );
   expect(footerText('dialog', 80, () => ({ canAct: true, isUrgent: false }))).toBe(
-    ' / search   esc back   ? help',
+    ' a all keys   / search   esc back   ? help',
   );
   for (const focus of focuses) {
     for (let columns = 0; columns < 90; columns++) {

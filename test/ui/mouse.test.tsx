@@ -73,7 +73,7 @@ describe.each([
   it('on a key of the footer does what the key does', async () => {
     const { app, click } = await openMouse(size);
     await click('? help');
-    expect(app.lastFrame()).toContain('keys of this page first');
+    expect(app.lastFrame()).toContain('keys of this page');
     await click('esc back');
     expect(app.lastFrame()).toMatch(/^ ▸ ryzen/m);
   });
@@ -152,8 +152,8 @@ describe('the wheel', () => {
 
   it('scrolls text', async () => {
     const { app, turn } = await openMouse(size);
-    await app.press('?');
-    await turn('wheel down', 'keys of this page');
+    await app.press('?a');
+    await turn('wheel down', '─ all keys');
     expect(app.screen.view.getState().dialogTop).toBe(3);
   });
 });

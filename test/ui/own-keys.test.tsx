@@ -16,7 +16,7 @@ it('footer, help, actions and palette show the user’s keys, and only these act
   await app.press('o');
   expect(app.screen.view.getState().sort.column).toBe('health');
   await app.press('H');
-  expect(app.lastFrame()).toMatch(/^ {2}o +sort by health/m);
+  expect(app.lastFrame()).toMatch(/^ {2}o +sort nodes/m);
   await app.press('\u001b');
   await app.press('a');
   expect(app.lastFrame()).toMatch(/^ {3}Ctrl\+E +cluster +health/m);
@@ -26,7 +26,7 @@ it('footer, help, actions and palette show the user’s keys, and only these act
   await app.press('\u001b');
   await app.press(':');
   await app.press('what is wrong');
-  expect(app.lastFrame()).toMatch(/ ▸ {2}Ctrl\+E +what is wrong/);
+  expect(app.lastFrame()).toMatch(/ ▸ {2}doctor +Ctrl\+E /);
 });
 
 it('letters are typed into the picker of logs, whatever they do elsewhere', async () => {

@@ -457,7 +457,7 @@ describe('the faults of the practice cluster', () => {
     expect(app.lastFrame()).toMatch(/^ +F +cause or repair a fault/m);
     const real = await renderApp(healthy, { rows: 600 });
     await real.press('F?');
-    expect(real.lastFrame()).toContain('─ keys of this page first');
+    expect(real.lastFrame()).toContain('─ keys of this page');
     expect(real.lastFrame()).not.toMatch(/^ +F /m);
   });
 });

@@ -123,7 +123,7 @@ const reading: readonly Binding[] = [
     focus: logs,
     footer: null,
     footerNow: (screen) => (isEarlierBootShown(screen) ? 'this boot' : null),
-    description: 'show the previous boot’s kernel log; press again for this boot',
+    description: 'show the previous boot (kernel log); press again for this boot',
     unavailable: (screen) => (screen.log().sources.length === 0 ? 'no log is shown yet' : null),
     run: togglePreviousBoot,
   },

@@ -4,6 +4,7 @@ import { tabNames, tabTitles } from '../../views/tabs/tabs.ts';
 import { catalogue } from '../actions/actions-page.ts';
 import type { Binding } from '../binding.ts';
 import { focusPane } from '../commands.ts';
+import { keysByUse } from '../key-order.ts';
 import { groupOfFocus } from '../key-words.ts';
 import { closeAllPages, closePage, pageView } from '../pages/commands.ts';
 import type { PageName } from '../pages/page.ts';
@@ -12,11 +13,13 @@ import { leaveLog, openNode, showTab } from '../tabs/commands.ts';
 import { tabOfPage, tabPages } from '../tabs/node-view.ts';
 import { keyOfTab } from '../tabs/tab-bar.ts';
 import { type Focus, focusOf } from '../view-state.ts';
+import { type EntryNames, namesOfBinding, namesOfTab } from './names.ts';
 import { bestFirst, type Findable } from './search.ts';
+import { shellCommands } from './shell-commands.ts';
 import { ways } from './ways.ts';
 
 /** What can be done: a key of the place below the palette, of the nodes, of the services, or of another page. */
-interface PaletteEntry extends Findable {
+export interface PaletteEntry extends Findable {
   readonly id: string;
   /** Its key; missing if it has none. */
   readonly binding?: Binding;
@@ -26,6 +29,8 @@ interface PaletteEntry extends Findable {
   readonly whyNot: string | null;
   /** The page that it only opens, and its key there; missing if it is done at once. */
   readonly there?: { readonly page: string; readonly key: string };
+  /** The command line that it copies, if it has no page. */
+  readonly line?: string;
   /** Does it; on another page, opens that page and names the key. */
   readonly run: () => void;
 }
@@ -57,7 +62,7 @@ function tabEntries(screen: Screen, below: Focus): readonly PaletteEntry[] {
     id: `tab ${tab}`,
     keys: isNode ? '⇥' : `↵ then ${keyOfTab(tab) ?? '⇥'}`,
     description: `open the ${tabTitles[tab]} tab of the selected node`,
-    names: [tabTitles[tab]],
+    names: namesOfTab(tab),
     context: '',
     isHere: true,
     place: isNode ? below : 'table',
@@ -73,11 +78,11 @@ function tabEntries(screen: Screen, below: Focus): readonly PaletteEntry[] {
 function keylessEntries(screen: Screen, below: Focus): readonly PaletteEntry[] {
   const { view, tell, nextTheme } = screen;
   const { hasMouse } = view.getState();
-  const entry = (id: string, description: string, run: () => void, place = below): PaletteEntry => ({
-    id,
+  const entry = (names: EntryNames, description: string, run: () => void, place = below): PaletteEntry => ({
+    id: names[0],
     keys: '',
     description,
-    names: [id],
+    names,
     context: '',
     isHere: true,
     place,
@@ -88,24 +93,24 @@ function keylessEntries(screen: Screen, below: Focus): readonly PaletteEntry[] {
     },
   });
   return [
-    entry('mouse', hasMouse ? 'turn the mouse off' : 'turn the mouse on: click, scroll and drag', () => {
+    entry(['mouse'], hasMouse ? 'turn the mouse off' : 'turn the mouse on: click, scroll and drag', () => {
       view.setState({ hasMouse: !hasMouse });
       tell(hasMouse ? 'mouse off' : 'mouse on; hold Shift to select text');
     }),
-    entry('theme', 'change the theme: auto, dark, light or high contrast colours', () =>
-      tell(`theme: ${nextTheme()}; "theme" in config.json keeps it`),
+    entry(
+      ['theme', 'colours', 'colors', 'skin'],
+      'change the theme: auto, dark, light or high contrast',
+      () => tell(`theme: ${nextTheme()}; "theme" in config.json keeps it`),
     ),
-    entry('settings', 'show where the settings are', () =>
+    entry(['settings', 'preferences'], 'show where the settings are', () =>
       tell('settings are in config.json; `talos-tui docs configuration` lists them'),
     ),
-    ...(screen.deploy
-      ? []
-      : [
-          entry('nodes', 'go to the list of nodes', () => {}, 'table'),
-          entry('deploy', 'create a cluster, or add machines to one', () =>
-            tell(`to create a cluster or add machines, run: ${talosTuiLine('deploy')}`),
-          ),
-        ]),
+    ...(screen.deploy ? [] : [entry(['nodes', 'node', 'no'], 'go to the list of nodes', () => {}, 'table')]),
+    ...shellCommands.map(({ names, description, words, isOfCluster }) => {
+      const all = [names[0], ...words];
+      const line = isOfCluster ? talosTuiLine(...all) : ['talos-tui', ...all].join(' ');
+      return { ...entry(names, description, async () => tell(await screen.takeAway.copy(line, line))), line };
+    }),
   ];
 }
 
@@ -113,15 +118,12 @@ function keylessEntries(screen: Screen, below: Focus): readonly PaletteEntry[] {
 export const isAction = ({ focus, footer, keys }: Binding): boolean =>
   (footer !== null || !focus.includes('dialog')) && !keys.includes('escape');
 
-const namesOf = ({ footer, name = '' }: Binding): readonly string[] =>
-  [footer, ...name.split('-'), name].filter((one) => one !== null && one !== '') as readonly string[];
-
 /** Its key, or that of the list of actions, which has it too, if the user has given its key to another action. */
 const keyFor = ({ keys: [key] }: Binding): string => (key ? keyLabel(key) : userKey('actions', 'a'));
 
 const thereOf = (binding: Binding, place: Focus) => ({ page: groupOfFocus[place], key: keyFor(binding) });
 
-/** Names the key, e.g. "press f to defragment this member", or what comes before it. */
+/** EntryNames the key, e.g. "press f to defragment this member", or what comes before it. */
 function hintOf(screen: Screen, binding: Binding, place: Focus): string {
   const [short = ''] = binding.description.split(/[;:,]/);
   const isThere = binding.focus.includes(placeBelow(screen));
@@ -152,15 +154,15 @@ function nearEntries(
   const entries = new Map<Binding, PaletteEntry>();
   for (const place of new Set<Focus>([below, 'table', 'services'])) {
     const isSame = hasItsRows(below, place);
-    for (const binding of actions) {
-      if (!binding.focus.includes(place) || entries.has(binding)) continue;
+    for (const binding of keysByUse(actions, place)) {
+      if (entries.has(binding)) continue;
       const leads = binding.isOfRow === true && !isSame;
       entries.set(binding, {
         binding,
         id: `${place} ${binding.keys[0] ?? binding.name}`,
-        keys: binding.keys.slice(0, 2).map(keyLabel).join(' '),
+        keys: binding.keys.slice(0, 1).map(keyLabel).join(''),
         description: binding.description,
-        names: namesOf(binding),
+        names: namesOfBinding(binding),
         context: commands.get(binding) ?? '',
         isHere: true,
         place,
@@ -192,9 +194,9 @@ function farEntry(screen: Screen, below: Focus, binding: Binding): PaletteEntry 
     keys: isSameNode ? (way.label ?? '⇥') : keys,
     description: binding.description,
     ...(binding.isPage ? {} : { there: thereOf(binding, place) }),
-    names: namesOf(binding),
+    names: namesOfBinding(binding),
     context: place,
-    isHere: false,
+    isHere: binding.isPage === true,
     place,
     whyNot: tab === null ? (opener.unavailable?.(screen) ?? null) : null,
     run() {
@@ -212,7 +214,7 @@ function farEntry(screen: Screen, below: Focus, binding: Binding): PaletteEntry 
   };
 }
 
-/** Every action of the program, and the reason if it cannot be used now. Those of the current place come first. */
+/** Every action of the program, and the reason if it cannot be used now. Those of the current place come first, the most used on top. */
 export function paletteEntries(screen: Screen): readonly PaletteEntry[] {
   const below = placeBelow(screen);
   const actions = screen.bindings.filter(
@@ -233,6 +235,12 @@ export function paletteEntries(screen: Screen): readonly PaletteEntry[] {
     ],
     filter,
   );
+}
+
+/** Keys of other pages are only listed once something is typed: there are hundreds. */
+export function listedEntries(screen: Screen): readonly PaletteEntry[] {
+  const isSearching = pageView(screen, 'palette').filter.trim() !== '';
+  return paletteEntries(screen).filter(({ isHere }) => isHere || isSearching);
 }
 
 /** The selected entry, or the first one if it is gone. */

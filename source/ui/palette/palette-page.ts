@@ -1,11 +1,11 @@
-import { displayWidth, padEnd } from '../../text/width.ts';
+import { clip, toWidth } from '../../text/width.ts';
 import { capital } from '../actions/action-view.ts';
-import { groupOfFocus } from '../key-words.ts';
 import { changePage, closePage, keepField, openPage, openPageField } from '../pages/commands.ts';
 import type { PageContent, PageDefinition, PageField } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
-import { hanging, lineOf, piece } from '../text/lines.ts';
-import { entryAtCursor, paletteEntries } from './entries.ts';
+import { briefly } from '../text/briefly.ts';
+import { commandLines, hanging, type Line, piece } from '../text/lines.ts';
+import { entryAtCursor, listedEntries, type PaletteEntry } from './entries.ts';
 
 export function openPalette(screen: Screen): void {
   openPage(screen, 'palette');
@@ -14,7 +14,7 @@ export function openPalette(screen: Screen): void {
 
 /** Does what the selected row says, as its key would. */
 function runEntry(screen: Screen, field: PageField): void {
-  const entry = entryAtCursor(screen, paletteEntries(screen));
+  const entry = entryAtCursor(screen, listedEntries(screen));
   if (!entry) return;
   if (entry.whyNot !== null) {
     keepField(screen, 'palette', field, entry.whyNot);
@@ -23,31 +23,52 @@ function runEntry(screen: Screen, field: PageField): void {
   entry.run();
 }
 
+/** Fixed, so that nothing moves while the user types. */
+const widths = { mark: 3, name: 25, keys: 9 };
+
+function rowOf(
+  { names: [name], keys, description, whyNot, there, line }: PaletteEntry,
+  columns: number,
+): Line {
+  const page = there ? `${there.page.replace(/.*: /, '')}: ` : '';
+  const room = Math.max(1, columns - widths.mark - widths.name - widths.keys - 4);
+  const text =
+    whyNot === null ? briefly(description, null, room) : `${description.split(/[;:,]/)[0]} – ${whyNot}`;
+  return [
+    piece(` ${page}`, 'dim'),
+    piece(`${toWidth(name, Math.max(1, widths.name - page.length))} `, whyNot === null ? 'plain' : 'dim'),
+    line === undefined
+      ? piece(`${toWidth(there?.key ?? keys, widths.keys)} `, whyNot === null ? 'accent' : 'dim')
+      : piece(`${toWidth('shell', widths.keys)} `, 'dim'),
+    piece(clip(text, room), 'dim'),
+  ];
+}
+
+function detailsOf({ description, there, whyNot, line }: PaletteEntry, columns: number): readonly Line[] {
+  const what = hanging(' ', `${capital(description)}.`, columns);
+  if (whyNot !== null) return [...what, ...hanging(' ▲ ', `not now: ${whyNot}`, columns, 'warning')];
+  if (line !== undefined) {
+    return [
+      ...what,
+      ...hanging(' ', '↵ copies this command for your shell:', columns, 'dim'),
+      ...commandLines(line, columns),
+    ];
+  }
+  if (!there) return what;
+  return [...what, ...hanging(' ', `↵ goes to ${there.page}; press ${there.key} there.`, columns, 'dim')];
+}
+
 function content(screen: Screen, columns: number): PageContent {
-  const entries = paletteEntries(screen);
-  const width = Math.max(0, ...entries.map((entry) => displayWidth(entry.keys)));
+  const entries = listedEntries(screen);
   const selected = entryAtCursor(screen, entries);
   return {
-    head: [lineOf(' Actions and pages. Type to search; ↑ and ↓ select, ↵ runs.', 'bold')],
-    rows: entries.map((entry) => [
-      piece(` ${padEnd(entry.keys, width)}  `, entry.whyNot === null ? 'bold' : 'dim'),
-      ...(entry.there ? [piece(`${entry.there.page.replace(/.*: /, '')}: `, 'dim')] : []),
-      piece(entry.description, entry.whyNot === null ? 'plain' : 'dim'),
-      ...(entry.whyNot === null ? [] : [piece(` – ${entry.whyNot}`, 'dim')]),
-    ]),
+    head: [[piece(' Actions and pages', 'bold'), piece(' · type to search · ↑ ↓ select · ↵ run', 'dim')]],
+    rows: entries.map((entry) => rowOf(entry, columns)),
     keys: entries.map(({ id }) => id),
-    title: selected ? groupOfFocus[selected.place] : 'nothing found',
+    title: selected?.names[0] ?? 'no match',
     details: selected
-      ? [
-          ...hanging(' ', `${capital(selected.description)}.`, columns),
-          ...(selected.there
-            ? hanging(' ', `↵ leads to ${selected.there.page}; press ${selected.there.key} there.`, columns)
-            : []),
-          ...(selected.whyNot === null
-            ? []
-            : hanging(' ✖ ', `not now: ${selected.whyNot}`, columns, 'warning')),
-        ]
-      : hanging(' ', 'No action has these words.', columns),
+      ? detailsOf(selected, columns)
+      : hanging(' ', 'Nothing matches. Try another word.', columns),
   };
 }
 

@@ -1,107 +1,59 @@
-/** What users of kubectl, k9s, talosctl and Linux type, and our word for it. */
-const otherWords: Readonly<Record<string, string>> = {
-  alarm: 'disarm',
-  aliases: 'help',
-  bootstrap: 'deploy',
-  cfg: 'config',
-  clusters: 'contexts',
-  colors: 'colours',
-  context: 'contexts',
-  ctx: 'contexts',
-  dashboard: 'overview',
-  describe: 'open the selected node',
-  diff: 'compare',
-  dmesg: 'kernel',
-  doctor: 'health',
-  drift: 'compare',
-  du: 'usage',
-  exit: 'quit',
-  find: 'filter',
-  forfeit: 'hand over',
-  get: 'resources',
-  history: 'timeline',
-  image: 'images',
-  join: 'deploy',
-  leader: 'leadership',
-  list: 'files',
-  ls: 'files',
-  machineconfig: 'config',
-  mc: 'config',
-  memory: 'processes',
-  mounts: 'disks',
-  netstat: 'network',
-  no: 'nodes',
-  node: 'nodes',
-  patch: 'copy patch',
-  po: 'containers',
-  pod: 'containers',
-  pods: 'containers',
-  popeye: 'health',
-  poweroff: 'shut down',
-  ps: 'processes',
-  pulse: 'health',
-  pulses: 'health',
-  read: 'files',
-  routes: 'network',
-  screendump: 'save',
-  search: 'filter',
-  stats: 'processes',
-  svc: 'services',
-  time: 'overview',
-  top: 'processes',
-  'use-context': 'contexts',
-  version: 'overview',
-  wipe: 'reset',
-  yaml: 'resources',
-};
-
-/** The word as typed, and our word for it if there is one. */
-const meaningsOf = (word: string): readonly string[] => {
-  const ours = Object.hasOwn(otherWords, word) ? otherWords[word] : undefined;
-  return ours === undefined ? [word] : [word, ours];
-};
+import type { EntryNames } from './names.ts';
 
 /** What the search looks at. */
 export interface Findable {
   readonly keys: string;
+  readonly names: EntryNames;
   readonly description: string;
-  /** Its short names, e.g. the one in the footer. */
-  readonly names: readonly string[];
   /** Where it is, and the commands that it stands for. */
   readonly context: string;
-  /** True if its key works in the place where one searches. */
+  /** True if it is done at once; false if the user is only led to its page. */
   readonly isHere: boolean;
 }
 
-/** Further than any text is long. */
-const far = 1000;
+const hasWordStart = (text: string, word: string): boolean =>
+  ` ${text.replaceAll(/[(/]/g, ' ')}`.toLowerCase().includes(` ${word}`);
 
-/** How well the word fits, 0 is best: a whole name, the start of a word (earlier is better), its middle. */
-function distance(word: string, { names, description, context, isHere }: Findable): number {
-  if (names.includes(word)) return isHere ? 0 : far / 2;
-  const inContext = ` ${context}`.toLowerCase().indexOf(` ${word}`);
-  const text = ` ${description} ${names.join(' ')}`.toLowerCase();
-  const atStart = text.indexOf(` ${word}`);
-  const anywhere = text.indexOf(word);
-  const here = isHere ? 1 : 1 + far / 2;
-  if (atStart >= 0) return here + atStart;
-  if (inContext >= 0) return here + far + inContext;
-  return anywhere >= 0 ? here + 2 * far + anywhere : Number.POSITIVE_INFINITY;
+/** The ways in which a text can fit, the best first. */
+const fits: readonly ((typed: string, entry: Findable) => boolean)[] = [
+  (typed, { names }) => names[0] === typed,
+  (typed, { names }) => names.includes(typed),
+  (typed, { names }) => names[0].startsWith(typed),
+  (typed, { names }) => names.some((name) => hasWordStart(name, typed)),
+  (typed, { description }) => hasWordStart(description, typed),
+  (typed, { context }) => hasWordStart(context, typed),
+  (typed, { names, description }) => `${names.join(' ')} ${description}`.toLowerCase().includes(typed),
+];
+
+/** From this fit on, the text is only part of a word: "top" in "stop". */
+const weakest = fits.length - 1;
+
+function fitOf(typed: string, entry: Findable): number {
+  const at = fits.findIndex((matches) => matches(typed, entry));
+  return at < 0 ? Number.POSITIVE_INFINITY : at;
 }
 
-/** The entries that have all the words, best first: the typed key, then by how well the first word fits. */
+/** Several words fit as a phrase, or else like the worst of them, at best like a description. */
+const fitOfAll = (typed: string, entry: Findable): number =>
+  Math.min(fitOf(typed, entry), Math.max(4, ...typed.split(' ').map((word) => fitOf(word, entry))));
+
+/** A synonym of something here, or the start of its name, comes before the name of a key on another page. */
+const elsewhere = 2.5;
+
+/** The entries that have all the words, best first: the typed key, then names, synonyms and descriptions. */
 export function bestFirst<Entry extends Findable>(
   entries: readonly Entry[],
   filter: string,
 ): readonly Entry[] {
-  const typed = filter.trim();
+  const typed = filter.trim().replaceAll(/\s+/g, ' ');
   if (typed === '') return entries;
-  const words = typed.toLowerCase().split(/\s+/).map(meaningsOf);
-  const ranked = entries.flatMap((entry) => {
-    const distances = words.map((meanings) => Math.min(...meanings.map((word) => distance(word, entry))));
-    if (distances.includes(Number.POSITIVE_INFINITY)) return [];
-    const isItsKey = entry.isHere && entry.keys.split(' ').includes(typed);
-    return [{ entry, rank: isItsKey ? -1 : (distances[0] ?? 0) }];
+  const found = entries.flatMap((entry) => {
+    const isItsKey = entry.isHere && entry.keys === typed;
+    const fit = isItsKey ? -1 : fitOfAll(typed.toLowerCase(), entry);
+    return Number.isFinite(fit) ? [{ entry, fit, rank: fit + (entry.isHere ? 0 : elsewhere) }] : [];
   });
-  return ranked.sort((one, other) => one.rank - other.rank).map(({ entry }) => entry);
+  const good = found.filter(({ fit }) => fit < weakest);
+  return (good.length > 0 ? good : found)
+    .sort((one, other) => one.rank - other.rank)
+    .map(({ entry }) => entry);
 }

@@ -1,96 +1,18 @@
 import type { ReactElement } from 'react';
-import { keyLabel } from '../../domain/own-keys.ts';
-import { graphemes, toWidth, wrapWords } from '../../text/width.ts';
-import type { Binding } from '../binding.ts';
 import { Dialog } from '../components/dialog.tsx';
-import { groupOfFocus, groups, groupsOf, type KeyGroup } from '../key-words.ts';
+import { LineText } from '../components/lines.tsx';
+import { dialogRoom } from '../format/layout.ts';
+import { allKeyLines } from '../help/all-keys.ts';
+import { placeKeyLines } from '../help/place-keys.ts';
 import type { Screen } from '../screen.ts';
 import { useView } from '../stores.tsx';
-import { type Focus, focusOf } from '../view-state.ts';
+import type { Line } from '../text/lines.ts';
 
-const keysWidth = 16;
-
-/** One binding, with the reason if it is not available now. */
-function bindingLines(binding: Binding, screen: Screen, columns: number): readonly string[] {
-  const keys = binding.keys.map(keyLabel).join(', ');
-  const reason = binding.unavailable?.(screen) ?? null;
-  const text = `${binding.description}${reason ? ` (not now: ${reason})` : ''}`;
-  return wrapWords(text, columns - keysWidth - 4).map(
-    (line, index) => `  ${toWidth(index === 0 ? keys : '', keysWidth)} ${line}`,
-  );
-}
-
-/** Groups that several pages share. They come after a page's own group. */
-const common: readonly KeyGroup[] = ['node', 'upgrade', 'deploy', 'pages'];
-
-/** The groups of the open page, then all others. */
-function groupsInOrder(
-  bindings: readonly Binding[],
-  focus: Focus,
-): { readonly here: readonly KeyGroup[]; readonly others: readonly KeyGroup[] } {
-  const own = groupOfFocus[focus];
-  const shared = bindings
-    .filter((binding) => binding.focus.includes(focus))
-    .map(groupsOf)
-    // The table has this key too, so it is already listed there.
-    .filter((all) => !all.includes(own));
-  const here = new Set<KeyGroup>([
-    own,
-    ...common.filter((group) => shared.some((all) => all.includes(group))),
-    'everywhere',
-  ]);
-  return { here: [...here], others: groups.filter((group) => !here.has(group)) };
-}
-
-/** Whether a binding contains all these words. A single character means a key. */
-function isFound(binding: Binding, group: KeyGroup, search: string): boolean {
-  const keys = binding.keys.map(keyLabel);
-  if (graphemes(search).length === 1) return keys.includes(search);
-  const text = [group, ...keys, binding.footer ?? '', binding.description].join(' ').toLowerCase();
-  return search
-    .toLowerCase()
-    .split(/\s+/)
-    .every((word) => text.includes(word));
-}
-
-/** Said once, not in each line. */
-const aboutMarks = '  Keys act on the marked nodes, or else on this one.';
-
-/** The keys by group, each with its heading. Groups without a match are left out. */
-function keyLines(screen: Screen, columns: number): readonly string[] {
-  const view = screen.view.getState();
-  const search = view.helpSearch.trim();
-  const focus = focusOf({ ...view, dialog: 'none' });
-  const linesOf = (group: KeyGroup): readonly string[] => {
-    if (group === 'practice' && !screen.faults) return [];
-    const own = screen.bindings.filter(
-      (binding) =>
-        groupsOf(binding).includes(group) &&
-        // Some keys work the same in all panes but differently on a page.
-        (group !== 'everywhere' || binding.focus.includes(focus)) &&
-        (search === '' || isFound(binding, group, search)),
-    );
-    if (own.length === 0) return [];
-    const about = group === 'nodes' ? [aboutMarks] : [];
-    return [` ${group}`, ...about, ...own.flatMap((binding) => bindingLines(binding, screen, columns)), ''];
-  };
-  const { here, others } = groupsInOrder(screen.bindings, focus);
-  const [near, far] = [here.flatMap(linesOf), others.flatMap(linesOf)];
-  if (near.length + far.length === 0) return [` No key matches “${search}”. Esc clears the search.`, ''];
-  return [...near, ...(far.length === 0 ? [] : [' ── on other pages ──', '', ...far])];
-}
-
-const notes = [
-  '● healthy   ▲ degraded   ✖ unhealthy or not responding   ○ unknown',
-  'A node that stops responding keeps its last known values, with the error below them.',
-  'A cordoned node still counts as healthy. All health rules: talos-tui docs screen.',
-];
-
-export function helpLines(screen: Screen, columns: number): readonly string[] {
-  const wrapped = notes.flatMap((note) => wrapWords(note, columns - 2).map((line) => ` ${line}`));
-  const { helpSearch } = screen.view.getState();
-  const isAboutNodes = helpSearch === '' && screen.deploy === null;
-  return [...keyLines(screen, columns), ...(isAboutNodes ? wrapped : [])];
+export function helpLines(screen: Screen, columns: number): readonly Line[] {
+  const { helpSearch, helpShowsAll } = screen.view.getState();
+  return helpShowsAll || helpSearch !== ''
+    ? allKeyLines(screen, columns)
+    : placeKeyLines(screen, columns, dialogRoom(screen.layout().page));
 }
 
 export interface HelpProps {
@@ -102,6 +24,9 @@ export interface HelpProps {
 export function Help({ screen, columns, rows }: HelpProps): ReactElement {
   const top = useView((view) => view.dialogTop);
   const search = useView((view) => view.helpSearch);
-  const title = search === '' ? 'keys of this page first · / searches' : `keys with “${search}”`;
-  return <Dialog title={title} columns={columns} rows={rows} lines={helpLines(screen, columns)} top={top} />;
+  const listed = useView((view) => view.helpShowsAll) ? 'all keys' : 'keys of this page';
+  // biome-ignore lint/suspicious/noArrayIndexKey: lines of one text have no other identity.
+  const lines = helpLines(screen, columns).map((line, index) => <LineText key={index} line={line} />);
+  const title = search === '' ? listed : `keys with “${search}”`;
+  return <Dialog title={title} columns={columns} rows={rows} lines={lines} top={top} />;
 }

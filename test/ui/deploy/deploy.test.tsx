@@ -213,7 +213,7 @@ describe('the keys of a deployment', () => {
     await press(esc);
     expect(text()).toContain('ready for a configuration');
     await press(':', 'choose');
-    expect(text()).toMatch(/▸ +c ↵ +choose what the machines become/);
+    expect(text()).toMatch(/▸ +continue +c +choose what the machines become/);
     expect(text()).not.toContain('tab of the selected node');
     await press('\r');
     expect(page()).toBe('deploy-choices');
@@ -270,7 +270,7 @@ describe('the run of a deployment', () => {
     expect(text()).toContain('Type ryzen to ');
     expect(text()).toContain('Press Esc for other keys');
     await press(esc);
-    expect(text()).toContain('x leave out');
+    expect(text()).toContain('x exclude');
     expect(text()).not.toContain('Press Esc for other keys');
     await press('\r');
     expect(text()).toContain('on it:');

@@ -1,8 +1,10 @@
 import { afterEach, expect, it } from 'vitest';
+import { commands } from '../../../source/commands/all.ts';
+import { withSubcommands } from '../../../source/commands/command.ts';
 import { serviceLog } from '../../../source/domain/logs/source.ts';
 import type { EverydaySources } from '../../../source/ui/data-sources.ts';
 import { changePage } from '../../../source/ui/pages/commands.ts';
-import { isAction, paletteEntries } from '../../../source/ui/palette/entries.ts';
+import { isAction, listedEntries, paletteEntries } from '../../../source/ui/palette/entries.ts';
 import { openPalette } from '../../../source/ui/palette/palette-page.ts';
 import type { Screen } from '../../../source/ui/screen.ts';
 import { openNode, showTabLog } from '../../../source/ui/tabs/commands.ts';
@@ -225,6 +227,86 @@ it('leads from the nodes to the page where it is done, by the words of talosctl 
   });
   screen.view.setState(nodes, true);
   expect(led).toEqual(typedWords);
+});
+
+it('reaches every command by its name: its page, the action on the selected row, or its command line', async () => {
+  const { screen } = await renderApp(clusterOf(homelabNodes), { everyday: openPages() });
+  const nodes = screen.view.getState();
+  const reached = commands.flatMap(withSubcommands).map(({ name }) => {
+    screen.view.setState(nodes, true);
+    openPalette(screen);
+    changePage(screen, 'palette', { filter: name });
+    const [first] = listedEntries(screen);
+    expect(first?.names ?? [], name).toContain(name);
+    if (first?.line) return `${name}: ${first.line}`;
+    if (first?.binding?.isOfRow) return `${name}: ${first.keys} in ${first.place}`;
+    first?.run();
+    return `${name}: ${focusOf(screen.view.getState())}`;
+  });
+  screen.view.setState(nodes, true);
+  expect(reached.join('\n')).toMatchInlineSnapshot(`
+    "nodes: table
+    doctor: doctor
+    health: doctor
+    timeline: timeline
+    services: node-services
+    drift: drift
+    apply: A in table
+    convert: drift
+    etcd: etcd
+    etcd snapshot: recovery-plan
+    etcd restore: recovery-plan
+    logs: sources
+    upgrade: target
+    upgrade-k8s: target
+    kubeconfig: kubeconfig
+    support: B in table
+    reboot: R in table
+    restart: R in services
+    cordon: o in table
+    drain: O in table
+    uncordon: o in table
+    replace: P in table
+    overview: node-overview
+    disks: node-disks
+    processes: node-processes
+    containers: node-containers
+    network: node-network
+    links: node-network
+    addresses: node-network
+    routes: node-network
+    resolvers: node-network
+    connections: node-network
+    config: node-configuration
+    images: node-images
+    diagnostics: node-diagnostics
+    security: node-security
+    files: node-files
+    usage: node-disks
+    get: node-resources
+    deploy: talos-tui deploy
+    talosconfig: talos-tui talosconfig --from secrets.yaml
+    trust: talos-tui trust
+    completion: talos-tui completion bash
+    docs: talos-tui docs"
+  `);
+});
+
+it('shows the command line of a command that has no page, and copies it', async () => {
+  const app = await renderApp(clusterOf(homelabNodes));
+  await app.press(':');
+  await app.press('completion');
+  expect(app.lastFrame()).toContain('talos-tui completion bash');
+  await app.press('\r');
+  expect(app.lastFrame()).toContain('copied talos-tui completion bash');
+});
+
+it('lists the keys of other pages only once something is typed', async () => {
+  const { screen } = await renderApp(clusterOf(homelabNodes));
+  openPalette(screen);
+  const names = listedEntries(screen).map(({ names: [name] }) => name);
+  expect(names.slice(0, 3)).toEqual(['open node', 'logs', 'doctor']);
+  expect(names).not.toContain('defragment');
 });
 
 it('leaves a log that was opened from a node for good', async () => {

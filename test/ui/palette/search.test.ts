@@ -1,33 +1,39 @@
 import { expect, it } from 'vitest';
+import type { EntryNames } from '../../../source/ui/palette/names.ts';
 import { bestFirst } from '../../../source/ui/palette/search.ts';
 
-const entry = (keys: string, description: string, ...names: string[]) => ({
+const entry = (keys: string, names: EntryNames, description: string, isHere = true) => ({
   keys,
-  description,
   names,
+  description,
   context: '',
-  isHere: true,
+  isHere,
 });
 const entries = [
-  entry('q', 'quit; on a page, go back'),
-  entry('x', 'stop the marked services'),
-  entry('S', 'reverse the sort order'),
-  entry('↵ then 4', 'open the processes tab'),
-  entry('?', 'show these keys', 'help'),
+  entry('x', ['stop service'], 'stop the marked services'),
+  entry('S', ['reverse sort'], 'reverse the sort order'),
+  entry('s', ['sort'], 'sort nodes'),
+  entry('/', ['search'], 'search the log', false),
+  entry('f', ['filter', 'search'], 'filter nodes'),
+  entry('4', ['processes', 'top'], 'open the processes tab'),
 ];
-const keysFor = (filter: string) => bestFirst(entries, filter).map(({ keys }) => keys);
+const namesFor = (filter: string) => bestFirst(entries, filter).map(({ names }) => names[0]);
 
 it('keeps the order while nothing is typed', () => {
   expect(bestFirst(entries, ' ')).toBe(entries);
 });
 
 it.each([
-  ['the start of a word before its middle', 'top', ['↵ then 4', 'x']],
-  ['the action of a typed key first, with its letter case', 'S', ['S']],
-  ['all words, in any order', 'tab open', ['↵ then 4']],
-  ['the short name in the footer', 'help', ['?']],
-  ['words of other tools', 'exit', ['q']],
+  ['a synonym, and no part of a word besides', 'top', ['processes']],
+  ['part of a word if nothing else fits', 'rvice', ['stop service']],
+  ['the whole name before a word of a name', 'sort', ['sort', 'reverse sort']],
+  ['a synonym here before a name on another page', 'search', ['filter', 'search']],
+  ['all words, in any order and letter case', 'Tab  open', ['processes']],
   ['nothing for the names of object properties', 'constructor', []],
 ])('finds %s', (_, filter, expected) => {
-  expect(keysFor(filter).slice(0, Math.max(1, expected.length))).toEqual(expected);
+  expect(namesFor(filter)).toEqual(expected);
+});
+
+it('puts the action of a typed key first, with its letter case', () => {
+  expect([namesFor('S')[0], namesFor('s')[0]]).toEqual(['reverse sort', 'sort']);
 });

@@ -101,7 +101,7 @@ describe('keys', () => {
 
   it('stand in the help with those of all tabs behind them, and none that does something else here', async () => {
     const app = await renderTab('services', {}, { state: degraded, rows: 400 });
-    await app.press('?');
+    await app.press('?a');
     const lines = app.lastFrame().split('\n');
     const headings = lines.filter((line) => /^ [a-z][a-z: ]*$/.test(line)).map((line) => line.trim());
     expect(headings.slice(0, 5)).toEqual(['node: services', 'node', 'pages', 'everywhere', 'nodes']);

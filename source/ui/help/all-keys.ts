@@ -1,0 +1,85 @@
+import { keyLabel } from '../../domain/own-keys.ts';
+import { graphemes, toWidth, wrapWords } from '../../text/width.ts';
+import type { Binding } from '../binding.ts';
+import { groupOfFocus, groups, groupsOf, type KeyGroup } from '../key-words.ts';
+import type { Screen } from '../screen.ts';
+import { blank, type Line, lineOf, piece } from '../text/lines.ts';
+import { type Focus, focusOf } from '../view-state.ts';
+
+const keysWidth = 16;
+
+/** One binding, with the reason if it is not available now. */
+function bindingLines(binding: Binding, screen: Screen, columns: number): readonly Line[] {
+  const keys = binding.keys.map(keyLabel).join(', ');
+  const reason = binding.unavailable?.(screen) ?? null;
+  const text = `${binding.description}${reason ? ` (not now: ${reason})` : ''}`;
+  return wrapWords(text, columns - keysWidth - 4).map((line, index) => [
+    piece(`  ${toWidth(index === 0 ? keys : '', keysWidth)} `, 'accent'),
+    piece(line, reason ? 'dim' : 'plain'),
+  ]);
+}
+
+/** Groups that several pages share. They come after a page's own group. */
+const common: readonly KeyGroup[] = ['node', 'upgrade', 'deploy', 'pages'];
+
+/** The groups of the open page, then all others. */
+function groupsInOrder(
+  bindings: readonly Binding[],
+  focus: Focus,
+): { readonly here: readonly KeyGroup[]; readonly others: readonly KeyGroup[] } {
+  const own = groupOfFocus[focus];
+  const shared = bindings
+    .filter((binding) => binding.focus.includes(focus))
+    .map(groupsOf)
+    // The table has this key too, so it is already listed there.
+    .filter((all) => !all.includes(own));
+  const here = new Set<KeyGroup>([
+    own,
+    ...common.filter((group) => shared.some((all) => all.includes(group))),
+    'everywhere',
+  ]);
+  return { here: [...here], others: groups.filter((group) => !here.has(group)) };
+}
+
+/** Whether a binding contains all these words. A single character means a key. */
+function isFound(binding: Binding, group: KeyGroup, search: string): boolean {
+  const keys = binding.keys.map(keyLabel);
+  if (graphemes(search).length === 1) return keys.includes(search);
+  const text = [group, ...keys, binding.footer ?? '', binding.description].join(' ').toLowerCase();
+  return search
+    .toLowerCase()
+    .split(/\s+/)
+    .every((word) => text.includes(word));
+}
+
+/** Said once, not in each line. */
+const aboutMarks = '  Keys act on the marked nodes, or on the selected one.';
+
+/** The keys by group, each with its heading. Groups without a match are left out. */
+export function allKeyLines(screen: Screen, columns: number): readonly Line[] {
+  const view = screen.view.getState();
+  const search = view.helpSearch.trim();
+  const focus = focusOf({ ...view, dialog: 'none' });
+  const linesOf = (group: KeyGroup): readonly Line[] => {
+    if (group === 'practice' && !screen.faults) return [];
+    const own = screen.bindings.filter(
+      (binding) =>
+        groupsOf(binding).includes(group) &&
+        // Some keys work the same in all panes but differently on a page.
+        (group !== 'everywhere' || binding.focus.includes(focus)) &&
+        (search === '' || isFound(binding, group, search)),
+    );
+    if (own.length === 0) return [];
+    const about = group === 'nodes' ? [lineOf(aboutMarks, 'dim')] : [];
+    return [
+      lineOf(` ${group}`, 'bold'),
+      ...about,
+      ...own.flatMap((binding) => bindingLines(binding, screen, columns)),
+      blank,
+    ];
+  };
+  const { here, others } = groupsInOrder(screen.bindings, focus);
+  const [near, far] = [here.flatMap(linesOf), others.flatMap(linesOf)];
+  if (near.length + far.length === 0) return [lineOf(` No key matches “${search}”. Esc clears the search.`)];
+  return [...near, ...(far.length === 0 ? [] : [lineOf(' ── on other pages ──', 'dim'), blank, ...far])];
+}

@@ -1,0 +1,14 @@
+import { clip, displayWidth } from '../../text/width.ts';
+
+/** The longest form of a key's description that fits. Each begins with a short clause that can stand alone. */
+export function briefly(description: string, reason: string | null, columns: number): string {
+  const clauses = [...description.matchAll(/[;:,] | \(/g)].filter(
+    // Half a list would read as the whole one.
+    ({ 0: sign, index }) => sign !== ', ' || /^, (?:or|so|then|if|with) /.test(description.slice(index)),
+  );
+  const forms = [description, ...clauses.map(({ index }) => description.slice(0, index)).reverse()];
+  const withReason = reason === null ? [] : forms.map((form) => `${form} (not now: ${reason})`);
+  return (
+    [...withReason, ...forms].find((form) => displayWidth(form) <= columns) ?? clip(description, columns)
+  );
+}

@@ -1,0 +1,61 @@
+import { afterEach, expect, it } from 'vitest';
+import { displayWidth } from '../../source/text/width.ts';
+import { placeKeyLines } from '../../source/ui/help/place-keys.ts';
+import { isMinorKey, keysByUse } from '../../source/ui/key-order.ts';
+import { pageNames } from '../../source/ui/pages/page.ts';
+import { briefly } from '../../source/ui/text/briefly.ts';
+import { textOf } from '../../source/ui/text/lines.ts';
+import { renderApp } from '../helpers/app.tsx';
+import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
+import { unmountAllFrames } from '../helpers/render.tsx';
+
+afterEach(unmountAllFrames);
+
+it('begins with the most used keys, and has the others behind a key', async () => {
+  const { press, lastFrame } = await renderApp(clusterOf(homelabNodes), { columns: 80, rows: 24 });
+  await press('?');
+  expect(lastFrame()).toMatch(/^ inspect +maintain\n {2}↵ +open the selected node +a +list all actions/m);
+  expect(lastFrame()).not.toMatch(/1–\d+ of|…/);
+  await press('a');
+  expect(lastFrame()).toMatch(/─ all keys.*1–20 of/s);
+  await press('??');
+  expect(lastFrame()).toContain('─ keys of this page');
+});
+
+it('fits 80 by 24 on every page, with all keys but the minor ones', async () => {
+  const { screen } = await renderApp(clusterOf(homelabNodes));
+  // Whether a key is available depends on a page that is really open.
+  const bindings = screen.bindings.filter((one) => !one.practice).map(({ unavailable: _, ...rest }) => rest);
+  const nodes = screen.view.getState();
+  for (const place of ['table', 'services', 'log', ...pageNames] as const) {
+    const isPane = place === 'table' || place === 'services' || place === 'log';
+    const view = {
+      ...screen.view,
+      getState: () => ({ ...nodes, ...(isPane ? { pane: place } : { pages: [place] }) }),
+    };
+    const lines = placeKeyLines({ ...screen, view, bindings }, 80, 20).map(textOf);
+    expect(lines.length, place).toBeLessThanOrEqual(20);
+    expect(Math.max(...lines.map(displayWidth)), place).toBeLessThanOrEqual(80);
+    const missing = keysByUse(bindings, place)
+      .filter((one) => !isMinorKey(one))
+      .map(
+        ({ description }) =>
+          description
+            .split(/[;:,(]/)[0]
+            ?.slice(0, 20)
+            .trim() ?? '',
+      )
+      .filter((start) => !lines.some((line) => line.includes(start)));
+    expect(missing, place).toEqual([]);
+  }
+});
+
+it.each([
+  [60, null, 'sort nodes: by name, CPU or memory; asks first'],
+  [40, null, 'sort nodes: by name, CPU or memory'],
+  [25, null, 'sort nodes'],
+  [35, 'no nodes', 'sort nodes (not now: no nodes)'],
+  [6, 'no nodes', 'sort …'],
+])('shortens a description to %i columns at a clause', (columns, reason, expected) => {
+  expect(briefly('sort nodes: by name, CPU or memory; asks first', reason, columns)).toBe(expected);
+});
