@@ -1,11 +1,10 @@
 import type { ChangeStanding } from '../../domain/apply/change.ts';
-import { minorOf } from '../../domain/minors.ts';
 import { kubernetesVersionOf, talosVersionOf } from '../../domain/node-facts.ts';
 import type { PowerCheck, PowerPlan, PowerRequest } from '../../domain/power/types.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import { type KubernetesUpgrade, kubernetesTarget } from '../../domain/upgrade-k8s/images.ts';
+import { nextKubernetesUpgrade } from '../../domain/upgrade-k8s/offers.ts';
 import { type KubernetesOutlook, kubernetesOutlook } from '../../domain/upgrade-k8s/outlook.ts';
-import { commandsFor, stagesTo } from '../../domain/upgrade-k8s/path.ts';
 import { counted } from '../../domain/words.ts';
 import { type Engine, whenWhole } from '../../program/engine.ts';
 import type { OpenUpgrade } from '../../program/upgrade/upgrade.ts';
@@ -46,19 +45,8 @@ async function upgradeFor(
   if ('problem' in target) {
     throw new AppError('configuration', target.problem, 'give a full version, e.g. --to v1.36.3');
   }
-  const { to: goal } = target;
   const running = { talos: nodes.map(talosVersionOf), kubernetes };
-  const stages = stagesTo(goal, running, releases);
-  // Where Talos must be upgraded first, the plan is blocked, and says so.
-  const { to } = stages.find(({ kind }) => kind === 'kubernetes') ?? { to: goal };
-  const next = stages[0]?.kind === 'kubernetes' ? commandsFor(stages.slice(1), goal) : [];
-  const isNewMinor = kubernetes.some((one) => one !== null && minorOf(one) !== minorOf(to));
-  const upgrade = {
-    to,
-    drain: drain && isNewMinor,
-    workersInRow,
-    ...(next.length > 0 && { way: { to: goal, next } }),
-  };
+  const upgrade = nextKubernetesUpgrade(target.to, running, releases, { drain, workersInRow });
   return { upgrade, outlook: kubernetesOutlook(running, releases, Date.now()) };
 }
 

@@ -1,183 +1,38 @@
-import { isDeepStrictEqual } from 'node:util';
-import { keptOf } from '../../domain/drift/node-drift.ts';
-import { placeChanges } from '../../domain/history.ts';
-import { lastValue } from '../../domain/loaded.ts';
-import { identityOf } from '../../domain/machine.ts';
-import { nodeName, roleOfNode } from '../../domain/node.ts';
-import { kubernetesVersionOf, talosVersionOf } from '../../domain/node-facts.ts';
-import type { PlannedCommand } from '../../domain/preflight/plan.ts';
-import { commandOn, programFor } from '../../domain/preflight/planned-commands.ts';
-import { controlPlaneVersion } from '../../domain/upgrade-k8s/images.ts';
-import {
-  type ControlPlane,
-  type ManifestsInput,
-  manifestLines,
-  manifestsCommand,
-  manifestsFailure,
-  oldManifests,
-  whenToUpdate,
-} from '../../domain/upgrade-k8s/manifests.ts';
-import type { Engine } from '../../program/engine.ts';
+import type { ManifestsGuide } from '../../domain/upgrade-k8s/manifests-guide.ts';
 import type { ClusterSetup } from '../../program/find.ts';
-import { readHistory } from '../../program/history.ts';
-import { pendingOn, readKept } from '../../state/apply/node-has.ts';
-import type { ClusterState } from '../../state/cluster.ts';
-import { aimCommand } from '../../state/find-machine.ts';
-import { planInput } from '../../state/preflight/plan-input.ts';
-import { selectNodes, selectTalosVersions } from '../../state/selectors.ts';
-import { readDeployed } from '../../state/upgrade-k8s/deployed-images.ts';
+import { offerManifests } from '../../program/upgrade-k8s/manifests.ts';
 import type { PlainSession } from '../run/talk.ts';
 import { updateFolder } from '../run/update-folder.ts';
+import type { Dialogue } from '../shared/dialogue.ts';
 import { option } from '../shared/question.ts';
-import { updateManifests } from './update-manifests.ts';
 
-interface Standing {
-  readonly input: ManifestsInput;
-  /** As {@link manifestsCommand} has it, or why it may not run. */
-  readonly command: ReturnType<typeof manifestsCommand>;
-  /** Where the command goes; null if no endpoint leads there. */
-  readonly target: PlannedCommand | null;
-}
+const inLines = (dialogue: Dialogue): ManifestsGuide => ({
+  say: dialogue.say,
+  doing: (words) => dialogue.say([words]),
+  async ask({ key, text, command, word, purpose, decline }) {
+    const answer = await dialogue.ask({
+      key,
+      text: command === null ? text : [...text, command],
+      typed: word === null ? null : { word, prompt: `Type ${word} to ${purpose}` },
+      options: word === null ? [option(purpose), option(decline)] : [option(decline)],
+      other: null,
+    });
+    return word === null ? answer.kind === 'option' && answer.index === 0 : answer.kind === 'typed';
+  },
+});
 
-/** What the control planes have, and those that could not be read. */
-async function readControlPlanes(engine: Engine) {
-  const { store, feed, client } = engine;
-  const { signal } = new AbortController();
-  const records = selectNodes(store.getState().nodes).filter((one) => roleOfNode(one) === 'controlplane');
-  const addresses = records.map(({ address }) => address);
-  const [kept, { proxies, older }] = await Promise.all([
-    readKept({ client, channel: feed }, addresses, signal),
-    readDeployed(store, { client, askAll: feed.askAll, signal, now: Date.now }),
-  ]);
-  const read = records.flatMap((record): readonly (ControlPlane & { readonly version: string | null })[] => {
-    const there = kept.get(record.address);
-    const documents = there && !('kind' in there) && keptOf(there);
-    if (!documents) return [];
-    const version = controlPlaneVersion(documents, kubernetesVersionOf(record));
-    const proxy = proxies.get(record.address) ?? null;
-    return [
-      {
-        name: nodeName(record),
-        documents,
-        pending: there.disk ? pendingOn(there) : 'unknown',
-        proxy,
-        version,
-      },
-    ];
-  });
-  const names = read.map(({ name }) => name);
-  const unread = records.map(nodeName).filter((name) => !names.includes(name));
-  return { read, unread, older, teller: records[0] };
-}
-
-/** Whether the last update of the manifests from here failed, or was interrupted. */
-function hasFailed(found: ClusterSetup, state: ClusterState): boolean {
-  const changes = placeChanges(readHistory(found, state), selectNodes(state.nodes));
-  const last = changes.findLast(({ kind }) => kind === 'manifests');
-  return last !== undefined && last.end !== 'succeeded';
-}
-
-/** By what the control planes have now; null while their parts have different versions: an upgrade is not finished. */
-async function readStanding({ engine, opened }: PlainSession, found: ClusterSetup): Promise<Standing | null> {
-  const { store, surveyStore, feed, client } = engine;
-  const { upgrade } = opened;
-  const { read, unread, older, teller } = await readControlPlanes(engine);
-  const [version, ...others] = new Set(read.map((one) => one.version));
-  if (!version || others.length > 0) return null;
-  const input = planInput(
-    store.getState(),
-    surveyStore.getState(),
-    upgrade.defaults,
-    upgrade.releases,
-    Date.now(),
-  );
-  const program = programFor(teller ? talosVersionOf(teller) : null, input.survey.cluster.programs);
-  const planned = teller ? commandOn(input, teller, []) : null;
-  const shownAt =
-    (target: PlannedCommand | null): ManifestsInput['shown'] =>
-    (command) =>
-      target && upgrade.shown({ ...target, command });
-  const manifests: ManifestsInput = {
-    controlPlanes: read,
-    unread,
-    version,
-    talosctl: lastValue(program.version),
-    talos: selectTalosVersions(store.getState().nodes).at(-1) ?? null,
-    releases: upgrade.releases,
-    hasFailed: hasFailed(found, store.getState()),
-    older,
-    shown: shownAt(planned),
-  };
-  const command = manifestsCommand(manifests);
-  const isReady = command !== null && !('instead' in command);
-  if (!isReady || !planned || !teller) return { input: manifests, command, target: planned };
-  const meant = { name: nodeName(teller), identity: identityOf(teller) };
-  const aim = await aimCommand(
-    { cluster: store, feed, client },
-    planned,
-    meant,
-    new AbortController().signal,
-  );
-  return 'problem' in aim
-    ? { input: manifests, command: { instead: [oldManifests(manifests), aim.problem] }, target: planned }
-    : { input: { ...manifests, shown: shownAt(aim.command) }, command, target: aim.command };
-}
-
-/** Runs talosctl, unless the cluster has changed since `offered` was made: a configuration may have been staged, for example. */
-function checkedRunner(talk: PlainSession, found: ClusterSetup, offered: readonly string[]) {
-  const { engine, dialogue } = talk;
-  return async (words: readonly string[], timeoutMs: number): Promise<string | null> => {
-    const { command = null, target, input } = (await readStanding(talk, found)) ?? {};
-    if (command && 'instead' in command) {
-      await dialogue.say(command.instead);
-      return null;
-    }
-    if (!target || !input || !isDeepStrictEqual(command, offered)) {
-      await dialogue.say([
-        'The control planes have changed, so nothing was updated. Run this command again.',
-      ]);
-      return null;
-    }
-    const { node, endpoint } = target;
-    const { end, printed } = await engine.client.actTold(node, words, { endpoint, timeoutMs });
-    if (end.kind === 'taken') return printed;
-    const when = 'If nothing is staged or on trial, it is safe to run it again; this deletes nothing:';
-    const again = input.shown(words.includes('--dry-run') ? words : offered) ?? '';
-    await dialogue.say([`talosctl failed: ${manifestsFailure(end.failure)}`, when, again]);
-    return null;
-  };
-}
-
-/**
- * What is left to do for the manifests, once all nodes have the new version: it is offered where it is safe.
- *
- * @param after - of an upgrade of Talos only what that has brought is news
- */
+/** Offers to update the manifests, and then the user's folder. */
 export async function finishManifests(
   talk: PlainSession,
   found: ClusterSetup,
   after: 'Kubernetes' | 'Talos' = 'Kubernetes',
 ): Promise<void> {
-  const { dialogue } = talk;
+  const { engine, opened, dialogue } = talk;
   talk.conclude();
-  const standing = await readStanding(talk, found);
-  if (standing === null || (after === 'Talos' && standing.input.older.length === 0)) return;
-  const { input, command, target } = standing;
-  if (command && 'instead' in command) return dialogue.say(command.instead);
-  if (command === null || target?.program !== found.settings.talosctlPath)
-    return dialogue.say(manifestLines(input));
-  const shown = (words: readonly string[]): string => input.shown(words) ?? '';
-  const answer = await dialogue.ask({
-    key: 'manifests',
-    text: [oldManifests(input), whenToUpdate(input), shown(command)],
-    typed: null,
-    options: [option('show what it would change'), option('leave them')],
-    other: null,
-  });
-  if (answer.kind !== 'option' || answer.index !== 0) return;
-  const state = talk.engine.store.getState();
-  const clusterName = lastValue(state.clusterName) ?? state.context;
-  const run = checkedRunner(talk, found, command);
+  const end = await offerManifests(
+    { engine, found, upgrade: opened.upgrade, guide: inLines(dialogue) },
+    after,
+  );
   // The nodes have a new image of kube-proxy afterwards.
-  if (await updateManifests({ dialogue, clusterName, command, shown, run })) await updateFolder(talk, found);
+  if (end === 'updated') await updateFolder(talk, found);
 }

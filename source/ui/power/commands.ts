@@ -11,6 +11,7 @@ import type { Screen } from '../screen.ts';
 import { chooseTarget, openWizard } from '../upgrade/commands.ts';
 import { whyNotReady } from '../upgrade/plan-lines.ts';
 import { goToPage, isWizardOpen } from '../upgrade/upgrade-view.ts';
+import { manifestsUnderWay } from '../upgrade-k8s/under-way.ts';
 import { optionsOf, type PowerOption } from './options.ts';
 import { powerNow } from './plan.ts';
 import { type PowerRow, powerRowAtCursor, powerRows } from './rows.ts';
@@ -111,7 +112,8 @@ export function submitOption(screen: Screen, field: PageField): void {
 export function whyNoPowerBegin(screen: Screen): string | null {
   const now = powerNow(screen);
   if (!now) return 'nothing to start';
-  const reason = whyNotAllowed(screen.cluster(), now.request.task.kind) ?? otherRun(screen);
+  const reason =
+    whyNotAllowed(screen.cluster(), now.request.task.kind) ?? otherRun(screen) ?? manifestsUnderWay(screen);
   if (reason !== null) return reason;
   if (screen.upgrade.run.getState().kind === 'looking') {
     return 'still looking for an unfinished run of this cluster';

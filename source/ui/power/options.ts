@@ -1,6 +1,7 @@
 import { userKey } from '../../domain/own-keys.ts';
 import { trialText } from '../../domain/power/apply.ts';
 import { type ApplyTask, type PowerTask, type Reset, wipesEphemeral } from '../../domain/power/types.ts';
+import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
 import { type ChoiceRow, choiceOf } from '../pages/choice-rows.ts';
 import type { Abilities } from './plan.ts';
 
@@ -211,10 +212,37 @@ const resetOptions = (task: Reset, abilities: Abilities): readonly PowerOption[]
     : []),
 ];
 
+function upgradeOptions(task: ApplyTask, upgrade: KubernetesUpgrade): readonly PowerOption[] {
+  const drain = choiceOf(upgrade, { key: 'evict', label: 'drain first' }, [
+    { value: 'no', short: 'pods keep running while the kubelet restarts', change: { drain: false } },
+    {
+      value: 'yes',
+      short: 'evicts the pods of each node before its new kubelet',
+      means: 'Kubernetes recommends this for a new minor. A disruption budget (PDB) can delay it.',
+      change: { drain: true },
+    },
+  ]);
+  const workers = choiceOf(upgrade, { key: 'workers', label: 'workers' }, [
+    { value: 'confirm each', change: { workersInRow: false } },
+    { value: 'confirm once', short: 'the run stops if one fails', change: { workersInRow: true } },
+  ]);
+  // Only a new minor can be drained for.
+  return [...(upgrade.drain === undefined ? [] : [drain]), workers].map(
+    ({ key, label, value, help, next, values = [] }) => ({
+      key,
+      label,
+      value,
+      help,
+      values: values.map((one) => ({ ...one, change: {} })),
+      next: (direction) => ({ ...task, upgrade: next?.(direction) ?? upgrade }),
+    }),
+  );
+}
+
 /** How a configuration is applied. What the user has edited is applied whole, with its Kubernetes versions. */
 function applyOptions({ removes = false, ...rest }: ApplyTask): readonly PowerOption[] {
   // A new image has a trial of its own, and the folder has no part in it.
-  if (rest.upgrade) return [];
+  if (rest.upgrade) return upgradeOptions({ ...rest, removes }, rest.upgrade);
   const task = { ...rest, removes };
   const help = 'What takes effect at once reverts after this time, unless you keep it.';
   const trial = choiceOf(

@@ -11,6 +11,7 @@ import type { ConfirmQuestion } from '../pages/confirm-field.ts';
 import type { Screen } from '../screen.ts';
 import { whyNotReady } from '../upgrade/plan-lines.ts';
 import { changeUpgrade, goToPage, readOnly, upgradeViewOf } from '../upgrade/upgrade-view.ts';
+import { manifestsUnderWay } from '../upgrade-k8s/under-way.ts';
 import {
   isRunUnderWay,
   leastColumnsForBoth,
@@ -29,8 +30,8 @@ const stateOf = (screen: Screen) => runOf(screen.upgrade.run.getState())?.state 
 
 /** Why no run can start from the commands page; null if one can. */
 export function whyNoBegin(screen: Screen): string | null {
-  const isReadOnly = readOnly(screen);
-  if (isReadOnly !== null) return isReadOnly;
+  const reason = readOnly(screen) ?? manifestsUnderWay(screen);
+  if (reason !== null) return reason;
   const view = screen.upgrade.run.getState();
   if (view.kind === 'looking') return 'still looking for an unfinished run of this cluster';
   if (view.kind === 'theirs' || view.kind === 'broken') return view.words;

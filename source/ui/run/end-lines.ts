@@ -25,10 +25,16 @@ export function outdatedFolder(screen: Screen): string | null {
 function nextSteps(screen: Screen, { state, report }: RunProgress): Summary['next'] {
   const folder = outdatedFolder(screen);
   const isOnPath = isComplete(state) && nextOf(state) !== null;
-  const isUnfinished = !isComplete(state) && state.plan.task.kind === 'upgrade';
+  const isKubernetes = upgradeIn(state.plan.task) !== null;
+  const isUnfinished = !isComplete(state) && (state.plan.task.kind === 'upgrade' || isKubernetes);
   const canPlan = whyNoDismiss(screen) === null;
   const steps = [
     [whyNoUncordon(screen) === null, userKey('uncordon', 'U'), 'uncordon the nodes that a run left cordoned'],
+    [
+      canPlan && isKubernetes && isComplete(state),
+      userKey('manifests', 'm'),
+      'update the manifests of kube-proxy, CoreDNS and the network',
+    ],
     [canPlan && isOnPath, userKey('new-plan', 'n'), 'plan the next step of the upgrade path'],
     [canPlan && isUnfinished, userKey('new-plan', 'n'), 'plan the upgrade of the remaining nodes'],
     [

@@ -1,13 +1,18 @@
-import { imageTrial } from '../../domain/apply/change.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import type { KubernetesStep } from '../../domain/preflight/plan.ts';
-import { selectNodes } from '../../state/selectors.ts';
 import type { Binding } from '../binding.ts';
 import { closePage, openPage } from '../pages/commands.ts';
 import { stepPages } from '../pages/page.ts';
-import { openPowerFor, whyNotOpen } from '../power/commands.ts';
 import { beginUncordon, startPlannedRun, whyNoBegin, whyNoUncordon } from '../run/commands.ts';
 import type { Screen } from '../screen.ts';
+import {
+  chooseKubernetes,
+  openKubernetes,
+  showKubernetes,
+  upgradeTowards,
+  whyNoKubernetes,
+} from '../upgrade-k8s/commands.ts';
+import { manifestsBindings } from '../upgrade-k8s/manifests-page.ts';
 import {
   moveInOrder,
   openOverride,
@@ -56,22 +61,6 @@ function kubernetesFirst(screen: Screen): KubernetesStep | null {
   return first?.kind === 'kubernetes' ? first : null;
 }
 
-function whyNoKubernetes(screen: Screen): string | null {
-  const nodes = selectNodes(screen.cluster().nodes);
-  const isLimited = nodes.every(({ sources }) => sources.includes('configuration'));
-  // Kubernetes is upgraded as a whole.
-  return isLimited
-    ? 'config.json limits the view to some nodes: run the command'
-    : whyNotOpen(screen, 'apply');
-}
-
-/** Shows what the upgrade changes on each node, and its checks. It starts there. */
-function openKubernetes(screen: Screen, to: string): void {
-  const shared = { kind: 'apply', source: 'upgrade', trial: imageTrial, kubernetes: true } as const;
-  closeUpgrade(screen);
-  openPowerFor(screen, { ...shared, removes: false, upgrade: { to } }, screen.cluster().nodes.ids);
-}
-
 /** Keys of the individual pages. */
 const ownBindings: readonly Binding[] = [
   {
@@ -80,7 +69,7 @@ const ownBindings: readonly Binding[] = [
     footer: 'choose',
     description: 'choose the target and continue',
     unavailable: whyNoUpgradeChoice,
-    run: (screen) => chooseAtCursor(screen, true),
+    run: (screen) => chooseKubernetes(screen) || chooseAtCursor(screen, true),
   },
   {
     keys: [' '],
@@ -88,7 +77,17 @@ const ownBindings: readonly Binding[] = [
     footer: null,
     description: 'choose the target',
     unavailable: whyNoUpgradeChoice,
-    run: (screen) => chooseAtCursor(screen, false),
+    run: (screen) => chooseKubernetes(screen) || chooseAtCursor(screen, false),
+  },
+  {
+    name: 'upgrade-k8s',
+    keys: ['K'],
+    focus: ['target'],
+    footer: null,
+    description: 'upgrade Kubernetes: go to its versions',
+    yields: true,
+    isPage: true,
+    run: showKubernetes,
   },
   {
     name: 'update-releases',
@@ -217,8 +216,9 @@ const ownBindings: readonly Binding[] = [
     unavailable: (screen) => (kubernetesFirst(screen) ? whyNoKubernetes(screen) : whyNoBegin(screen)),
     run(screen) {
       const step = kubernetesFirst(screen);
-      if (step) openKubernetes(screen, step.to);
-      else startPlannedRun(screen);
+      if (!step) return startPlannedRun(screen);
+      closeUpgrade(screen);
+      openKubernetes(screen, upgradeTowards(screen, step.to));
     },
   },
   {
@@ -317,4 +317,4 @@ const ways: readonly Binding[] = [
   },
 ];
 
-export const upgradeBindings: readonly Binding[] = [...ownBindings, ...ways];
+export const upgradeBindings: readonly Binding[] = [...ownBindings, ...ways, ...manifestsBindings];

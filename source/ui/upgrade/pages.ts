@@ -1,7 +1,9 @@
+import { fieldByKind } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { runOf } from '../run/page-view.ts';
 import type { Screen } from '../screen.ts';
 import { blank, hanging, type Line, statusGlyphs } from '../text/lines.ts';
+import { kubernetesField } from '../upgrade-k8s/commands.ts';
 import { leaveWizard } from './commands.ts';
 import { commandsContent } from './commands-page.ts';
 import { overrideField, pullField, saveCommandsField, targetField } from './fields.ts';
@@ -41,7 +43,11 @@ const step = { first: stepsLine, onClose: leaveWizard };
 
 /** The pages on which an upgrade is planned. */
 export const wizardPageDefinitions = {
-  target: { ...step, content: targetContent, field: targetField },
+  target: {
+    ...step,
+    content: targetContent,
+    field: fieldByKind({ kubernetes: kubernetesField }, targetField),
+  },
   plan: { ...step, content: nodesContent },
   preflight: { ...step, content: preflightContent, field: overrideField },
   commands: { ...step, content: commandsContent, field: saveCommandsField },

@@ -8,6 +8,7 @@ import { releaseOf, releasesText, typedVersion } from '../../domain/releases.ts'
 import { nounFor } from '../../domain/run/kinds.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import { type TargetSuggestion, targetsFor, upgradePath } from '../../domain/upgrade/targets.ts';
+import { kubernetesOffers } from '../../domain/upgrade-k8s/offers.ts';
 import { allOf, counted } from '../../domain/words.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -17,6 +18,7 @@ import type { PageContent } from '../pages/page.ts';
 import { runOf } from '../run/page-view.ts';
 import type { Screen } from '../screen.ts';
 import { hanging, type Line, labelled, lineOf, type Piece, piece, textOf } from '../text/lines.ts';
+import { kubernetesCells, kubernetesPathLines, nodeVersions } from '../upgrade-k8s/targets.ts';
 import { findingLines, pathLines, verdictInShort } from './plan-lines.ts';
 import { type WizardPage, wizardPages } from './upgrade-view.ts';
 
@@ -24,6 +26,8 @@ import { type WizardPage, wizardPages } from './upgrade-view.ts';
 export interface TargetRow {
   readonly target: UpgradeTarget | null;
   readonly suggestion: TargetSuggestion | null;
+  /** Only in the rows of Kubernetes: its version, or null to enter one. */
+  readonly kubernetes?: string | null;
 }
 
 function sameTarget(a: UpgradeTarget, b: UpgradeTarget | null): boolean {
@@ -46,7 +50,7 @@ export function isReadingVersions(screen: Screen): boolean {
 
 /**
  * Suggestions for the running versions, then the given target if it is not one of them, then the row for entering
- * another one.
+ * another one. The same follows for Kubernetes.
  */
 export function targetRows(screen: Screen): readonly TargetRow[] {
   const { target } = screen.view.getState().upgrade.choices;
@@ -59,6 +63,9 @@ export function targetRows(screen: Screen): readonly TargetRow[] {
     ...suggested,
     ...(isGiven ? [{ target, suggestion: null }] : []),
     { target: null, suggestion: null },
+    ...[...kubernetesOffers(nodeVersions(screen), screen.upgrade.releases, screen.now()), null].map(
+      (kubernetes) => ({ target: null, suggestion: null, kubernetes }),
+    ),
   ];
 }
 
@@ -66,13 +73,23 @@ export function hasTarget({ version, image }: UpgradeTarget): boolean {
   return version !== null || image !== null;
 }
 
-const rowKey = ({ target }: TargetRow): string => (target ? targetText(target) : 'another');
+function rowKey({ target, kubernetes }: TargetRow): string {
+  if (kubernetes !== undefined)
+    return kubernetes === null ? 'another Kubernetes' : `Kubernetes ${kubernetes}`;
+  return target ? targetText(target) : 'another';
+}
+
+/** Not a row's key, because the versions may still be loading. */
+export const firstKubernetesKey = 'Kubernetes';
 
 /** The selected row: where the cursor was moved, otherwise the chosen target, otherwise the first. */
 export function targetCursor(screen: Screen): number {
   const { target } = screen.view.getState().upgrade.choices;
   const rows = targetRows(screen);
-  const moved = rows.map(rowKey).indexOf(pageView(screen, 'target').cursor ?? '');
+  const { cursor } = pageView(screen, 'target');
+  const moved = rows.findIndex((row) =>
+    cursor === firstKubernetesKey ? row.kubernetes !== undefined : rowKey(row) === cursor,
+  );
   return moved >= 0
     ? moved
     : Math.max(
@@ -109,12 +126,14 @@ function wayText({ steps, problems }: UpgradePath): string {
   return problems.some(({ status }) => status === 'blocked') ? 'no path' : 'up to date';
 }
 
-function rowTexts({ target, suggestion }: TargetRow, screen: Screen): readonly string[] {
-  if (!target) return ['another version or image…'];
+function rowTexts({ target, suggestion, kubernetes }: TargetRow, screen: Screen): readonly string[] {
+  if (kubernetes === null) return ['another Kubernetes version…'];
+  if (kubernetes) return kubernetesCells(screen, kubernetes);
+  if (!target) return ['another Talos version or image…'];
   const release = target.version === null ? null : releaseOf(screen.upgrade.releases, target.version);
   const range = release?.kubernetesRange;
   return [
-    targetText(target),
+    target.image ?? `Talos ${target.version}`,
     wayText(pathTo(screen, target)),
     release?.etcd ? `etcd ${release.etcd}` : '',
     range ? `Kubernetes ${range.oldest} to ${range.newest}` : '',
@@ -128,14 +147,18 @@ const widestCell = 60;
 function listOf(screen: Screen): readonly Line[] {
   const { target: chosen } = screen.view.getState().upgrade.choices;
   const rows = targetRows(screen).map((row) => ({ row, texts: rowTexts(row, screen) }));
-  const inColumns = rows.filter(({ row }) => row.target !== null && row.target.image === null);
-  const widths = [0, 1, 2, 3, 4].map((column) =>
-    Math.min(widestCell, Math.max(0, ...inColumns.map(({ texts }) => displayWidth(texts[column] ?? '')))),
-  );
+  // Talos and Kubernetes have different columns.
+  const tableOf = ({ target, kubernetes }: TargetRow) =>
+    kubernetes ? 'kubernetes' : target?.image === null ? 'talos' : null;
+  const widthOf = (row: TargetRow, column: number): number => {
+    const peers = rows.filter((one) => tableOf(one.row) === tableOf(row));
+    return Math.min(widestCell, Math.max(0, ...peers.map(({ texts }) => displayWidth(texts[column] ?? ''))));
+  };
   return rows.map(({ row, texts }) => {
-    const box = row.target === null ? '   ' : sameTarget(chosen, row.target) ? '[x]' : '[ ]';
-    const cells = inColumns.some((one) => one.row === row)
-      ? texts.map((text, column) => toWidth(text, widths[column] ?? 0))
+    const isChosen = row.target !== null && sameTarget(chosen, row.target);
+    const box = isChosen ? '[x]' : row.target || row.kubernetes ? '[ ]' : '   ';
+    const cells = tableOf(row)
+      ? texts.map((text, column) => toWidth(text, widthOf(row, column)))
       : texts.filter((text) => text !== '');
     return lineOf(`${box} ${cells.join(gap)}`.trimEnd());
   });
@@ -182,6 +205,9 @@ function headOf(screen: Screen, columns: number): readonly Line[] {
 
 /** The path to the selected target, and what blocks it. */
 function detailsOf(screen: Screen, row: TargetRow | undefined, columns: number): readonly Line[] {
+  if (row?.kubernetes) return kubernetesPathLines(screen, row.kubernetes, columns);
+  if (row?.kubernetes === null)
+    return hanging(' ', 'Type a version, e.g. v1.36.3, or 1.36 for its latest patch.', columns);
   if (!row?.target) {
     return hanging(
       ' ',
@@ -207,7 +233,7 @@ export function targetContent(screen: Screen, columns: number): PageContent {
     rows: listOf(screen),
     keys: rows.map(rowKey),
     ...(row && { initial: rowKey(row) }),
-    title: row?.target ? `path to ${targetText(row.target)}` : 'another target',
+    title: row?.target || row?.kubernetes ? `path to ${rowKey(row)}` : 'another target',
     details: detailsOf(screen, row, columns),
   };
 }

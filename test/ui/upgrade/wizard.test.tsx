@@ -296,9 +296,9 @@ describe('the target', () => {
   it('is chosen with Enter, which goes on, or with Space', async () => {
     const { app, chosen } = await open('', none);
     expect(stepsLine(app)).toContain('no target yet');
-    expect(app.lastFrame()).toContain('[ ] v1.13.9');
+    expect(app.lastFrame()).toContain('[ ] Talos v1.13.9');
     await app.press(' ');
-    expect(app.lastFrame()).toContain('[x] v1.13.9');
+    expect(app.lastFrame()).toContain('[x] Talos v1.13.9');
     expect(stepsLine(app)).toContain('▸1 target');
     await app.press('\r');
     expect(chosen().target).toEqual({ version: 'v1.13.9', image: null });

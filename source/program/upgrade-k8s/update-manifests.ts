@@ -1,13 +1,12 @@
 import { withPruning } from '../../domain/upgrade-k8s/manifests.ts';
+import type { ManifestsGuide } from '../../domain/upgrade-k8s/manifests-guide.ts';
 import { counted } from '../../domain/words.ts';
 import { type ManifestChanges, readManifestChanges } from '../../talosctl/parse/manifest-changes.ts';
-import type { Dialogue } from '../shared/dialogue.ts';
-import { option } from '../shared/question.ts';
 
 type Command = readonly string[];
 
 export interface ManifestsUpdate {
-  readonly dialogue: Pick<Dialogue, 'say' | 'ask'>;
+  readonly guide: ManifestsGuide;
   readonly clusterName: string;
   /** The talosctl command that updates the manifests and deletes nothing. */
   readonly command: Command;
@@ -39,18 +38,18 @@ function previewLines(changes: ManifestChanges | null): readonly string[] {
 const deletable = (changes: ManifestChanges | null): readonly string[] =>
   changes === null || changes.unknown.length > 0 ? [] : changes.deleted;
 
-async function confirmDeletion({ dialogue }: ManifestsUpdate, objects: readonly string[]): Promise<boolean> {
-  const answer = await dialogue.ask({
+function confirmDeletion({ guide }: ManifestsUpdate, objects: readonly string[]): Promise<boolean> {
+  return guide.ask({
     key: 'delete objects',
     text: [
       'Deleting cannot be undone. A Namespace or CustomResourceDefinition is deleted with everything in it.',
       'Keep them if another tool, such as Flux or Argo CD, manages them now.',
     ],
-    typed: { word: 'delete', prompt: `Type delete to delete ${counted(objects.length, 'object')}` },
-    options: [option('keep them')],
-    other: null,
+    command: null,
+    word: 'delete',
+    purpose: `delete ${counted(objects.length, 'object')}`,
+    decline: 'keep them',
   });
-  return answer.kind === 'typed';
 }
 
 function resultLines(done: ManifestChanges | null, kept: readonly string[]): readonly string[] {
@@ -68,13 +67,13 @@ function resultLines(done: ManifestChanges | null, kept: readonly string[]): rea
  * @returns whether they were updated
  */
 export async function updateManifests(update: ManifestsUpdate): Promise<boolean> {
-  const { dialogue, clusterName, command, shown, run } = update;
+  const { guide, clusterName, command, shown, run } = update;
   const preview = () => run([...withPruning(command), '--dry-run'], 10 * minute);
-  await dialogue.say(['asking talosctl what it would change, which can take some minutes']);
+  await guide.doing('asking talosctl what it would change, which can take some minutes');
   const printed = await preview();
   if (printed === null) return false;
   const changes = readManifestChanges(printed);
-  await dialogue.say([
+  await guide.say([
     // Talos makes its manifest from the configuration, which a dry run leaves as it is.
     'kube-proxy gets the new version if it is used; a dry run does not show that.',
     ...previewLines(changes),
@@ -82,27 +81,28 @@ export async function updateManifests(update: ManifestsUpdate): Promise<boolean>
   const objects = deletable(changes);
   const isPruning = objects.length > 0 && (await confirmDeletion(update, objects));
   const chosen = isPruning ? withPruning(command) : command;
-  const answer = await dialogue.ask({
+  const isAgreed = await guide.ask({
     key: 'update manifests',
-    text: [`This deletes ${isPruning ? counted(objects.length, 'object') : 'nothing'}:`, shown(chosen)],
-    typed: { word: clusterName, prompt: `Type ${clusterName} to update the manifests` },
-    options: [option('leave them')],
-    other: null,
+    text: [`This deletes ${isPruning ? counted(objects.length, 'object') : 'nothing'}:`],
+    command: shown(chosen),
+    word: clusterName,
+    purpose: 'update the manifests',
+    decline: 'leave them',
   });
-  if (answer.kind !== 'typed') return false;
-  await dialogue.say(['updating them, which can take some minutes']);
+  if (!isAgreed) return false;
+  await guide.doing('updating them, which can take some minutes');
   // talosctl takes no list of what to delete, and the configuration may have changed while the user was reading.
   if (isPruning) {
     const again = await preview();
     if (again === null) return false;
     const now = deletable(readManifestChanges(again));
     if (now.length === 0 || now.some((one) => !objects.includes(one))) {
-      await dialogue.say(['The list of objects to delete has changed, so nothing was updated.']);
+      await guide.say(['The list of objects to delete has changed, so nothing was updated.']);
       return updateManifests(update);
     }
   }
   const done = await run(chosen, 30 * minute);
   if (done === null) return false;
-  await dialogue.say(resultLines(readManifestChanges(done), isPruning ? [] : (changes?.deleted ?? [])));
+  await guide.say(resultLines(readManifestChanges(done), isPruning ? [] : (changes?.deleted ?? [])));
   return true;
 }

@@ -1,25 +1,26 @@
 import { describe, expect, it } from 'vitest';
-import { updateManifests } from '../../source/commands/upgrade-k8s/update-manifests.ts';
-import { readRecordings } from '../helpers/recordings.ts';
+import { updateManifests } from '../../../source/program/upgrade-k8s/update-manifests.ts';
+import { readRecordings } from '../../helpers/recordings.ts';
 
 const pruned = readRecordings('v1.13.3', 'real-manifests-pruned')[0]?.stdout ?? '';
 const preview = 'upgrade-k8s --dry-run';
 const keeping = 'upgrade-k8s --manifests-no-prune';
 
-/** @param previews - what each dry run prints; the last is repeated. @param typed - a wrong word chooses the option */
+/** @param previews - what each dry run prints; the last is repeated. @param typed - a wrong word declines */
 async function update(previews: readonly string[], typed: readonly string[]) {
   const [said, calls, asked]: [string[], string[], string[]] = [[], [], []];
   const isUpdated = await updateManifests({
     clusterName: 'homelab',
     command: keeping.split(' '),
     shown: (command) => `talosctl ${command.join(' ')}`,
-    dialogue: {
+    guide: {
+      doing: async (words) => void said.push(words),
       say: async (lines) => void said.push(...lines),
       async ask(question) {
         const word = typed[asked.length];
         asked.push(question.key);
-        said.push(...question.text);
-        return word === question.typed?.word ? { kind: 'typed' } : { kind: 'option', index: 0 };
+        said.push(...question.text, question.command ?? '');
+        return word === question.word;
       },
     },
     async run(command) {

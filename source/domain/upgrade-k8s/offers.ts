@@ -1,0 +1,38 @@
+import { minorOf } from '../minors.ts';
+import type { ReleaseTable } from '../releases.ts';
+import { type KubernetesUpgrade, kubernetesTarget } from './images.ts';
+import { kubernetesOutlook } from './outlook.ts';
+import { commandsFor, stagesTo } from './path.ts';
+
+/** The versions of each node; null if unknown. */
+export type NodeVersions = Readonly<Record<'talos' | 'kubernetes', readonly (string | null)[]>>;
+
+/** The versions to suggest: the latest patch of the running minor, even if it runs already, and that of each newer minor. */
+export function kubernetesOffers(running: NodeVersions, table: ReleaseTable, now: number): readonly string[] {
+  const patch = kubernetesTarget(null, running.kubernetes, table);
+  const minors = kubernetesOutlook(running, table, now).minors.map(({ latest }) => latest);
+  return [...new Set([...('to' in patch ? [patch.to] : []), ...minors])];
+}
+
+/**
+ * The next Kubernetes upgrade on the path to `goal`, which may be some minors away, with Talos upgrades in between. Only an upgrade
+ * to a new minor has `drain`.
+ */
+export function nextKubernetesUpgrade(
+  goal: string,
+  running: NodeVersions,
+  table: ReleaseTable,
+  { drain, workersInRow } = { drain: false, workersInRow: false },
+): KubernetesUpgrade {
+  const stages = stagesTo(goal, running, table);
+  // Where Talos must be upgraded first, the plan is blocked, and says so.
+  const { to } = stages.find(({ kind }) => kind === 'kubernetes') ?? { to: goal };
+  const next = stages[0]?.kind === 'kubernetes' ? commandsFor(stages.slice(1), goal) : [];
+  const isNewMinor = running.kubernetes.some((one) => one !== null && minorOf(one) !== minorOf(to));
+  return {
+    to,
+    ...(isNewMinor && { drain }),
+    workersInRow,
+    ...(next.length > 0 && { way: { to: goal, next } }),
+  };
+}

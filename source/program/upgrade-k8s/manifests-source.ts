@@ -1,0 +1,58 @@
+import { createStore } from 'zustand/vanilla';
+import type {
+  ManifestsEnd,
+  ManifestsGuide,
+  ManifestsProgress,
+} from '../../domain/upgrade-k8s/manifests-guide.ts';
+import { AppError } from '../../text/errors.ts';
+import type { ManifestsSource } from '../../ui/data-sources.ts';
+
+/** Keeps what an update of the manifests says and asks, for a page. It continues while that page is closed. */
+export function createManifestsSource(
+  offer: (guide: ManifestsGuide) => Promise<ManifestsEnd>,
+  now: () => number,
+): ManifestsSource {
+  const store = createStore<ManifestsProgress>()(() => ({
+    lines: [],
+    work: null,
+    question: null,
+    end: null,
+  }));
+  let respond: ((isAgreed: boolean) => void) | null = null;
+  const work = (words: string) => ({ words, since: now() });
+  const guide: ManifestsGuide = {
+    say: async (more) => store.setState(({ lines }) => ({ lines: [...lines, ...more] })),
+    doing: async (words) => store.setState({ work: work(words) }),
+    ask: (question) =>
+      new Promise((resolve) => {
+        respond = resolve;
+        store.setState({ question, work: null });
+      }),
+  };
+  async function run(): Promise<ManifestsEnd> {
+    try {
+      return await offer(guide);
+    } catch (error) {
+      if (!(error instanceof AppError)) throw error;
+      await guide.say([error.message]);
+      return 'left';
+    }
+  }
+  return {
+    getState: store.getState,
+    subscribe: store.subscribe,
+    start() {
+      const state = store.getState();
+      if (state.work !== null || state.question !== null) return;
+      store.setState({ lines: [], work: work('reading the control planes'), end: null });
+      void run().then((end) => store.setState({ end, work: null }));
+    },
+    answer(isAgreed) {
+      const resolve = respond;
+      if (resolve === null) return;
+      respond = null;
+      store.setState({ question: null, work: work('checking the control planes') });
+      resolve(isAgreed);
+    },
+  };
+}

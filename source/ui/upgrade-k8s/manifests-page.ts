@@ -1,0 +1,142 @@
+import { durationText } from '../../domain/duration.ts';
+import { userKey } from '../../domain/own-keys.ts';
+import type { ManifestsEnd, ManifestsQuestion } from '../../domain/upgrade-k8s/manifests-guide.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import { type Binding, planned } from '../binding.ts';
+import { clusterTitle } from '../format/header.ts';
+import { changePage, openPage, openPageField } from '../pages/commands.ts';
+import { confirmField } from '../pages/confirm-field.ts';
+import type { PageContent, PageDefinition } from '../pages/page.ts';
+import type { Screen } from '../screen.ts';
+import { exactCommandLines } from '../text/commands.ts';
+import { blank, hanging, type Line, lineOf, statusGlyphs } from '../text/lines.ts';
+import { resultLines } from '../text/summary.ts';
+import { whyNoKubernetes } from './commands.ts';
+
+const progressOf = (screen: Screen) => screen.everyday.manifests.getState();
+
+const headlines: Readonly<Record<ManifestsEnd, string>> = {
+  updated: 'The manifests are updated.',
+  current: 'The manifests are up to date.',
+  'not due':
+    'The control planes differ in their Kubernetes version, or could not be read. Finish the upgrade first.',
+  left: 'The update was not completed.',
+};
+
+function questionLines(question: ManifestsQuestion, columns: number): readonly Line[] {
+  const { text, command, word, purpose, decline } = question;
+  const agree = word === null ? `Press Enter to ${purpose}` : `Press Enter, then type ${word} to ${purpose}`;
+  return [
+    ...text.flatMap((one) => hanging(' ', sanitizeLine(one), columns)),
+    ...(command === null ? [] : exactCommandLines(command, columns)),
+    blank,
+    ...hanging(' ', `${agree}. Press ${userKey('decline', 'n')} to ${decline}.`, columns, 'accent'),
+  ];
+}
+
+/** What is asked, in progress, or the result. */
+function standingLines(screen: Screen, columns: number): readonly Line[] {
+  const { question, work, end } = progressOf(screen);
+  if (question) return questionLines(question, columns);
+  if (work) {
+    const took = durationText(Math.max(0, screen.now() - work.since));
+    return hanging(` ${statusGlyphs.reading} `, `${work.words} · ${took}`, columns, 'reading');
+  }
+  if (end === null) return [];
+  const isComplete = end === 'updated' || end === 'current';
+  const next = isComplete ? [] : [{ key: userKey('refresh', 'r'), does: 'check again' }];
+  return resultLines({ isComplete, headline: headlines[end], left: [], facts: [], next }, columns);
+}
+
+function content(screen: Screen, columns: number): PageContent {
+  const { lines, end } = progressOf(screen);
+  const details = lines
+    .filter((line) => end === null || line !== headlines[end])
+    .flatMap((line) => hanging(line.startsWith(' ') ? '   ' : ' ', sanitizeLine(line.trim()), columns));
+  const head = [
+    lineOf(` Manifests · ${clusterTitle(screen)}`, 'bold'),
+    blank,
+    ...standingLines(screen, columns),
+  ];
+  return { head, rows: [], keys: [], title: details.length === 0 ? '' : 'details', details };
+}
+
+function answer(screen: Screen, isAgreed: boolean): void {
+  changePage(screen, 'manifests', { top: 0 });
+  screen.everyday.manifests.answer(isAgreed);
+}
+
+/** The last part of a Kubernetes upgrade: a preview of the manifests, what to delete, and their update. */
+export const manifestsPage: PageDefinition = {
+  content,
+  isTicking: (screen) => progressOf(screen).work !== null,
+  field: confirmField('manifests', {
+    ask(screen) {
+      const { word = null, purpose = '' } = progressOf(screen).question ?? {};
+      return word === null ? null : { word, purpose };
+    },
+    confirmed: (screen) => answer(screen, true),
+  }),
+};
+
+function openManifests(screen: Screen): void {
+  screen.everyday.manifests.start();
+  openPage(screen, 'manifests');
+}
+
+/** An update that has begun can always be seen. */
+function whyNoManifests(screen: Screen): string | null {
+  if (progressOf(screen).work !== null) return null;
+  const isLooking = screen.upgrade.run.getState().kind === 'looking';
+  return isLooking ? 'still looking for an unfinished run of this cluster' : whyNoKubernetes(screen);
+}
+
+export const manifestsBindings: readonly Binding[] = [
+  {
+    name: 'manifests',
+    keys: ['m'],
+    focus: ['target', 'report'],
+    footer: null,
+    description: 'update the manifests of kube-proxy, CoreDNS and the network; shows the changes first',
+    yields: true,
+    unavailable: whyNoManifests,
+    run: openManifests,
+  },
+  {
+    keys: ['enter'],
+    focus: ['manifests'],
+    footer: 'continue',
+    description: 'show the changes, or open the confirmation field',
+    ...planned((screen) => {
+      const { question } = progressOf(screen);
+      if (question === null) return 'nothing to confirm';
+      const open = () =>
+        question.word === null ? answer(screen, true) : openPageField(screen, 'manifests', 'confirm');
+      return whyNoManifests(screen) ?? open;
+    }),
+  },
+  {
+    name: 'decline',
+    keys: ['n'],
+    focus: ['manifests'],
+    footer: 'no',
+    description: 'keep the objects, or leave the manifests as they are',
+    yields: true,
+    ...planned((screen) =>
+      progressOf(screen).question ? () => answer(screen, false) : 'nothing to decline',
+    ),
+  },
+  {
+    name: 'refresh',
+    keys: ['r'],
+    focus: ['manifests'],
+    footer: 'refresh',
+    description: 'check the manifests again',
+    yields: true,
+    ...planned((screen) =>
+      progressOf(screen).end === null
+        ? 'the update has not ended'
+        : (whyNoManifests(screen) ?? (() => openManifests(screen))),
+    ),
+  },
+];
