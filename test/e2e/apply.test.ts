@@ -99,8 +99,8 @@ it.concurrent('in lines: a configuration that is not valid is named, and a trial
   });
 
   const terminal = lab.open(['apply', 'm1mac', '--trial', '10m']);
-  const [apply, keep] = [/Type m1mac to apply its new configuration/, /Type m1mac to keep .* 1 revert/];
-  await answerPlainly(terminal, /Type a number: 1 start/, '1', apply);
+  const [apply, keep] = [/Type m1mac to apply its new configuration/, /Type m1mac to keep .* "revert"/];
+  await answerPlainly(terminal, /Type "start"/, 'start', apply);
   await answerPlainly(terminal, apply, 'm1mac', keep);
   await answerPlainly(terminal, keep, '1', /It reverts in \d+:\d\d, as you chose/);
   expect(applied(lab)).toEqual(['try']);
@@ -138,7 +138,7 @@ it.concurrent('in lines: an interrupted run comes first, then the node that was 
   const lab = await openFolder({});
   const [apply, keep] = [/Type m1mac to apply its new configuration/, /Type m1mac to keep/];
   const first = lab.open(['apply', 'm1mac']);
-  await answerPlainly(first, /Type a number: 1 start/, '1', apply);
+  await answerPlainly(first, /Type "start"/, 'start', apply);
   killAll([first.pid]);
   await first.waitForExit();
 
@@ -148,7 +148,7 @@ it.concurrent('in lines: an interrupted run comes first, then the node that was 
   await answerPlainly(second, keep, 'm1mac', /intel: 2 changes, staged/);
   await answerPlainly(
     second,
-    /Type a number: 1 start, 2 quit/,
+    /Type "start" or "quit"/,
     '2',
     /nothing is in progress|nothing was started/,
   );

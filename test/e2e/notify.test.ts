@@ -70,7 +70,7 @@ it.concurrent('a question of apply that nobody answers is told', async () => {
   const folder = join(lab.sandbox.workingDirectory, 'talos');
   cpSync(join(lab.practice.directory, 'configuration'), folder, { recursive: true });
   const terminal = lab.open(['apply', 'm1mac']);
-  await answerPlainly(terminal, /Type a number: 1 start/, '1', /Type m1mac to apply its new configuration/);
+  await answerPlainly(terminal, /Type "start"/, 'start', /Type m1mac to apply its new configuration/);
   const told = 'Talos homelab: configuration change of m1mac waits for your confirmation';
   await terminal.waitFor((one) => one.raw().includes(`\x1b]9;${told}\x07`), patience);
 });

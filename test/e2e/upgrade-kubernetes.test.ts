@@ -48,7 +48,7 @@ it.concurrent('every API server is upgraded after one confirmation, and a killed
   const begun = Date.now();
   const terminal = lab.open(['upgrade-k8s', '--to', '1.35']);
   const question = /Type (\w+) to apply its new configuration/;
-  await answerPlainly(terminal, /Type a number: 1 start/, '1', question);
+  await answerPlainly(terminal, /Type "start"/, 'start', question);
   await answerPlainly(terminal, question, 'intel', /step 1 of 12: intel is being/);
   await terminal.waitFor(/step 4 of 12: intel: waiting for confirmation/, patience);
   expect(applied(lab)).toEqual([
@@ -75,7 +75,7 @@ it.concurrent('the manifests are updated once it was seen what goes, and the nam
   const file = lab.sandbox.put('work/talos/m1mac.yaml', own.replace(/^cluster:$/m, `$&\n    ${proxy}`));
   const failing = lab.open(['upgrade-k8s', '--to', 'v1.34.1']);
   const calls = () => lab.talosctl.calls().filter((call) => call.includes('upgrade-k8s'));
-  const preview = [/1 show what it would change/, '1', /Type delete to delete 1 object/] as const;
+  const preview = [/Type "preview"/, 'preview', /Type delete to delete 1 object/] as const;
   await failing.waitFor(preview[0], patience);
   expect(calls()).toEqual([]);
   await answerPlainly(failing, ...preview);
@@ -84,7 +84,7 @@ it.concurrent('the manifests are updated once it was seen what goes, and the nam
   lab.fault('manifests-unexpected');
   const asked = /Type homelab to update the manifests/;
   const typed = [asked, 'homelab'] as const;
-  const keep = [/1 keep them/, '1', asked] as const;
+  const keep = [/"keep them"/, 'keep them', asked] as const;
   await answerPlainly(failing, ...keep);
   await answerPlainly(failing, ...typed, /Install its newest patch/);
   expect(calls()).toEqual([
@@ -96,7 +96,7 @@ it.concurrent('the manifests are updated once it was seen what goes, and the nam
 
   // It has written the image of kube-proxy, which alone proves nothing.
   const killed = lab.open(['upgrade-k8s', '--to', 'v1.34.1']);
-  await answerPlainly(killed, /1 write them/, '1', /written: /);
+  await answerPlainly(killed, /Type "write"/, 'write', /written: /);
   expect(readFileSync(file, 'utf8')).toContain(proxy.replace('v1.33.5', 'v1.34.1'));
   await answerPlainly(killed, ...preview);
   await answerPlainly(killed, ...keep);

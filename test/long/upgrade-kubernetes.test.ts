@@ -16,7 +16,7 @@ async function upgrade(
   steps: number,
   turns: readonly (readonly [step: number, name: string, word?: string])[],
 ): Promise<void> {
-  await answerPlainly(terminal, /Type a number: 1 start/, '1', new RegExp(`step 1 of ${steps}`));
+  await answerPlainly(terminal, /Type "start"/, 'start', new RegExp(`step 1 of ${steps}`));
   for (const [step, name, word = name] of turns) {
     await terminal.waitFor(new RegExp(`step ${step} of ${steps}: ${name}: waiting for conf`), {
       timeoutMs: 300_000,

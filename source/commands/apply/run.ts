@@ -63,6 +63,7 @@ async function begin(
     typed: null,
     options: [option('start'), option('quit')],
     other: null,
+    isByLabel: true,
   });
   if (answer.kind !== 'option' || answer.index !== 0) return exitCodes.notHealthy;
   const refusal = power.begin(request);

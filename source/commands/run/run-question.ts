@@ -50,12 +50,12 @@ const intentOf = (choice: Choice): Intent => ({
 /** In the few words of a line: skip, abort, end talosctl. */
 const short = (choice: Choice): Offer => [option(choice), intentOf(choice)];
 
-const pause: Offer = [{ ...option('pause'), id: 'pause' }, { kind: 'pause' }];
-const resume = (label: string): Offer => [option(label), { kind: 'resume' }];
+const pause: Offer = [option('pause'), { kind: 'pause' }];
+const resume: Offer = [option('continue'), { kind: 'resume' }];
 
 function from(key: string, text: readonly string[], offers: readonly Offer[]): RunQuestion {
   return {
-    question: { key, text, typed: null, options: offers.map(([one]) => one), other: null },
+    question: { key, text, typed: null, options: offers.map(([one]) => one), other: null, isByLabel: true },
     typed: null,
     options: offers.map(([, intent]) => intent),
   };
@@ -114,8 +114,8 @@ function confirming({ state, checks }: RunProgress, shown: Shown): RunQuestion |
 function failed({ state, step }: RunProgress): RunQuestion {
   const choices = choicesOf(state);
   const offers = choices.map((choice): Offer => {
-    const { label, does } = choiceWords(choice, state, step?.told ?? null);
-    return [option(label, does), intentOf(choice)];
+    const { does } = choiceWords(choice, state, step?.told ?? null);
+    return [option(choice, does), intentOf(choice)];
   });
   const support: Offer = [
     option('support bundle', 'Collects one from this node, for support.'),
@@ -127,15 +127,10 @@ function failed({ state, step }: RunProgress): RunQuestion {
 function busy({ state }: RunProgress): RunQuestion {
   const { pauseWanted, phase } = state;
   const choices = choicesOf(state);
-  const afterwards: Offer =
-    phase !== 'working'
-      ? pause
-      : pauseWanted === null
-        ? [{ ...pause[0], label: 'pause after it' }, pause[1]]
-        : resume('do not pause after it');
+  const afterwards = phase === 'working' && pauseWanted !== null ? resume : pause;
   const offers = [afterwards, ...choices.map(short)];
   const key = `${phase} ${state.at} ${pauseWanted !== null} ${choices.join()}`;
-  const menu = from(key, ['Press Enter for the current state and choices.'], offers);
+  const menu = from(key, ['Press Enter at any time for the current state and choices. A pause waits for the step in progress.'], offers);
   return { ...menu, question: { ...menu.question, isMenu: true } };
 }
 
@@ -175,7 +170,7 @@ function ofRun(run: RunProgress, wanted: RunChoiceWanted | null, shown: Shown): 
       return from(
         `paused ${standOf(state)}`,
         ['It does not continue on its own.'],
-        [resume('continue'), ...choicesOf(state).map(short)],
+        [resume, ...choicesOf(state).map(short)],
       );
     default:
       return busy(run);

@@ -97,8 +97,9 @@ async function askToWrite(
       ),
     ],
     typed: null,
-    options: [option('write them'), option('leave the folder as it is')],
+    options: [option('write'), option('leave')],
     other: null,
+    isByLabel: true,
   });
   if (answer.kind !== 'option' || answer.index !== 0) return null;
   const { isWritten, message } = await source.writeVersions();

@@ -153,6 +153,7 @@ export function createDialogue({ source, write, onEnd, now }: DialogueOptions): 
   let standing: () => readonly string[] = () => [];
   /** The question that was printed last; null once it has an answer. */
   let shown: Question | null = null;
+  let hasShownMenu = false;
   let saidAt = now();
   let printing: Promise<unknown> = Promise.resolve();
 
@@ -173,7 +174,7 @@ export function createDialogue({ source, write, onEnd, now }: DialogueOptions): 
   const answer = (open: Open, line: string): void => {
     const meant = answerTo(open.question, line);
     if (!meant) void say([`${quoted(line)} does not match. Nothing was done.`, ...promptAgain()]);
-    else if (open.question.isMenu && !isAsShown(open.question, shown, meant)) {
+    else if (open.question.isMenu && /^\d+$/.test(line.trim()) && !isAsShown(open.question, shown, meant)) {
       void say(['The choices have changed. Nothing was done.', ...promptAgain()]);
     } else {
       shown = null;
@@ -212,7 +213,8 @@ export function createDialogue({ source, write, onEnd, now }: DialogueOptions): 
   const open = (question: Question, onAnswer: Open['onAnswer']): void => {
     const mine: Open = { question, onAnswer, isLive: false };
     current = mine;
-    const isQuiet = question.isMenu === true && shown?.isMenu === true;
+    const isQuiet = question.isMenu === true && hasShownMenu;
+    hasShownMenu ||= question.isMenu === true;
     if (!isQuiet) shown = question;
     void say(isQuiet ? [] : questionLines(question)).then(() => goLive(mine));
   };

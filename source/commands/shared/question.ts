@@ -3,8 +3,6 @@ export interface QuestionOption {
   readonly label: string;
   /** What it does, in a sentence; null if the label says it. */
   readonly words: string | null;
-  /** Options with the same id mean the same, whatever their labels. */
-  readonly id?: string;
 }
 
 /** What is asked for at the end of the lines. */
@@ -19,7 +17,9 @@ export interface Question {
   readonly options: readonly QuestionOption[];
   /** What else can be typed, e.g. "a version as v1.13.9"; null for nothing. */
   readonly other: string | null;
-  /** It needs no answer. Of several such menus in a row, only the first is printed; Enter prints the current one. */
+  /** The options are typed as their labels, which keep their meaning from one question to the next. Their numbers still work. */
+  readonly isByLabel?: boolean;
+  /** It needs no answer. Only the first such menu is printed; Enter prints the current one. */
   readonly isMenu?: boolean;
 }
 
@@ -36,8 +36,19 @@ function numberOf({ typed }: Question, index: number): string {
   return typed !== null && /^\d+$/.test(typed.word) ? `#${number}` : number;
 }
 
+/** A node may be called "skip": then the options are numbered. */
+const hasLabels = ({ isByLabel, typed, options }: Question): boolean =>
+  isByLabel === true && options.length > 0 && options.every(({ label }) => label !== typed?.word);
+
+function labelPrompt({ typed, options }: Question): string {
+  const labels = options.map(({ label }) => `"${label}"`);
+  const choices = [labels.slice(0, -1).join(', '), labels.at(-1)].filter(Boolean).join(' or ');
+  return typed === null ? `Type ${choices}.` : `${typed.prompt}, or ${choices}.`;
+}
+
 /** The last line of a question: what to type. */
 export function promptOf(question: Question): string {
+  if (hasLabels(question)) return labelPrompt(question);
   const { typed, options, other } = question;
   const isListed = options.some(({ words }) => words !== null);
   const numbers = options.map((_, index) => numberOf(question, index));
@@ -56,24 +67,24 @@ export function questionLines(question: Question): readonly string[] {
   const { text, options } = question;
   const isListed = options.some(({ words }) => words !== null);
   const list = options.map(({ label, words }, index) => {
-    const head = `${numberOf(question, index)} ${label}`;
+    const head = hasLabels(question) ? label : `${numberOf(question, index)} ${label}`;
     return words === null ? head : `${head}: ${words}`;
   });
   return [...text, ...(isListed ? list : []), promptOf(question)];
 }
 
-/** Whether an answer means what it meant in the question that the user has seen. */
+/** Whether a number means what it meant in the question that the user has seen. */
 export function isAsShown(question: Question, shown: Question | null, answer: TypedAnswer): boolean {
   if (answer.kind !== 'option') return true;
   const [now, then] = [question, shown].map((one) => one?.options[answer.index]);
-  return (now?.id ?? now?.label) === (then?.id ?? then?.label);
+  return now?.label === then?.label;
 }
 
 /** What a line means as an answer; null for nothing. A confirmation must match exactly. */
 export function answerTo(question: Question, line: string): TypedAnswer | null {
   if (question.typed !== null && line === question.typed.word) return { kind: 'typed' };
   const text = line.trim();
-  const index = question.options.findIndex((_, at) => numberOf(question, at) === text);
+  const index = question.options.findIndex(({ label }, at) => numberOf(question, at) === text || (hasLabels(question) && label === text));
   if (index >= 0) return { kind: 'option', index };
   return question.other === null || text === '' ? null : { kind: 'other', text };
 }

@@ -14,8 +14,9 @@ const inLines = (dialogue: Dialogue): ManifestsGuide => ({
       key,
       text: command === null ? text : [...text, command],
       typed: word === null ? null : { word, prompt: `Type ${word} to ${purpose}` },
-      options: word === null ? [option(purpose), option(decline)] : [option(decline)],
+      options: word === null ? [option('preview'), option(decline)] : [option(decline)],
       other: null,
+      isByLabel: true,
     });
     return word === null ? answer.kind === 'option' && answer.index === 0 : answer.kind === 'typed';
   },

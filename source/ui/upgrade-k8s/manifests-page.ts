@@ -23,21 +23,24 @@ const headlines: Readonly<Record<ManifestsEnd, string>> = {
   left: 'The update was not completed.',
 };
 
-function questionLines(question: ManifestsQuestion, columns: number): readonly Line[] {
-  const { text, command, word, purpose, decline } = question;
-  const agree = word === null ? `Press Enter to ${purpose}` : `Press Enter, then type ${word} to ${purpose}`;
+/** The head has little room, so the question itself is the start of the details. */
+function questionLines({ text, command }: ManifestsQuestion, columns: number): readonly Line[] {
   return [
     ...text.flatMap((one) => hanging(' ', sanitizeLine(one), columns)),
     ...(command === null ? [] : exactCommandLines(command, columns)),
     blank,
-    ...hanging(' ', `${agree}. Press ${userKey('decline', 'n')} to ${decline}.`, columns, 'accent'),
   ];
+}
+
+function answerLines({ word, purpose, decline }: ManifestsQuestion, columns: number): readonly Line[] {
+  const agree = word === null ? `Press Enter to ${purpose}` : `Press Enter, then type ${word} to ${purpose}`;
+  return hanging(' ', `${agree}. Press ${userKey('decline', 'n')} to ${decline}.`, columns, 'accent');
 }
 
 /** What is asked, in progress, or the result. */
 function standingLines(screen: Screen, columns: number): readonly Line[] {
   const { question, work, end } = progressOf(screen);
-  if (question) return questionLines(question, columns);
+  if (question) return answerLines(question, columns);
   if (work) {
     const took = durationText(Math.max(0, screen.now() - work.since));
     return hanging(` ${statusGlyphs.reading} `, `${work.words} · ${took}`, columns, 'reading');
@@ -49,10 +52,11 @@ function standingLines(screen: Screen, columns: number): readonly Line[] {
 }
 
 function content(screen: Screen, columns: number): PageContent {
-  const { lines, end } = progressOf(screen);
-  const details = lines
+  const { lines, question, end } = progressOf(screen);
+  const said = lines
     .filter((line) => end === null || line !== headlines[end])
     .flatMap((line) => hanging(line.startsWith(' ') ? '   ' : ' ', sanitizeLine(line.trim()), columns));
+  const details = [...(question ? questionLines(question, columns) : []), ...said];
   const head = [
     lineOf(` Manifests · ${clusterTitle(screen)}`, 'bold'),
     blank,

@@ -102,9 +102,9 @@ describe('a run in lines', () => {
     const run = atQuestion();
     const { type, lines } = follow(run);
     await type('1');
-    expect(lines().at(-1)).toBe('Type skip to skip m1mac, or a number: 1 back.');
+    expect(lines().at(-1)).toBe('Type skip to skip m1mac, or "back".');
     await type('1');
-    expect(lines().at(-1)).toBe('Type m1mac to upgrade it, or a number: 1 skip, 2 pause, 3 abort.');
+    expect(lines().at(-1)).toBe('Type m1mac to upgrade it, or "skip", "pause" or "abort".');
     await type('1');
     await type('skip');
     expect(run.asked).toEqual(['skip']);
@@ -117,7 +117,7 @@ describe('a run in lines', () => {
     const { type, lines } = follow(run);
     await type('2');
     expect(run.state().phase).toBe('paused');
-    expect(lines().at(-1)).toBe('Type a number: 1 continue, 2 skip, 3 abort.');
+    expect(lines().at(-1)).toBe('Type "continue", "skip" or "abort".');
     await type('1');
     expect(run.state().phase).toBe('checking');
   });
@@ -135,7 +135,7 @@ describe('a run in lines', () => {
     await type(number('support bundle'));
     expect(lines()).toContain('the bundle is in /state/support/m1mac.zip');
     await type(number('abort the run'));
-    expect(lines().at(-1)).toBe('Type abort to end the run, or a number: 1 back.');
+    expect(lines().at(-1)).toBe('Type abort to end the run, or "back".');
     await type('abort');
     await vi.advanceTimersByTimeAsync(20_000);
     expect(ended).toHaveBeenCalledWith('incomplete');

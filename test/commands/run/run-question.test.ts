@@ -31,7 +31,7 @@ describe('the question of a run', () => {
       'While m1mac is down: etcd 2/3, tolerates 0',
       'Will run: talosctl upgrade -n 10.0.0.3',
       'To confirm a control plane, type its name. Only m1mac will be upgraded.',
-      'Type m1mac to upgrade it, or a number: 1 skip, 2 pause, 3 abort.',
+      'Type m1mac to upgrade it, or "skip", "pause" or "abort".',
     ]);
     expect(ask(view)?.typed).toEqual({ kind: 'confirm', ticket: run.state().ticket, word: 'm1mac' });
     expect(ask(view)?.options).toEqual([
@@ -49,7 +49,7 @@ describe('the question of a run', () => {
     run.choose('skip');
     run.toQuestion();
     expect(lines(ours(run.state())).at(-1)).toBe(
-      'Type y to upgrade it, or a number: 1 skip, 2 pause, 3 abort.',
+      'Type y to upgrade it, or "skip", "pause" or "abort".',
     );
   });
 
@@ -66,13 +66,13 @@ describe('the question of a run', () => {
   it('offers to pause, to end talosctl and to abort while a node is at work', () => {
     const run = working();
     expect(lines(ours(run.state()))).toEqual([
-      'Press Enter for the current state and choices.',
-      'Type a number: 1 pause after it, 2 end talosctl, 3 abort.',
+      'Press Enter at any time for the current state and choices. A pause waits for the step in progress.',
+      'Type "pause", "end talosctl" or "abort".',
     ]);
     run.send({ type: 'paused' });
     run.end(exit(0), 'yes');
     expect(lines(ours(run.state())).at(-1)).toBe(
-      'Type a number: 1 do not pause after it, 2 stop waiting, 3 abort.',
+      'Type "continue", "stop waiting" or "abort".',
     );
   });
 
@@ -96,7 +96,7 @@ describe('the question of a run', () => {
     const run = working();
     const asked = wanted(run.state(), 'end talosctl');
     expect(asked && questionLines(asked.question).at(-1)).toBe(
-      'Type end to end talosctl, or a number: 1 back.',
+      'Type end to end talosctl, or "back".',
     );
     expect(asked?.typed).toEqual({ kind: 'choose', choice: 'end talosctl' });
     expect(wanted(run.state(), 'abort')?.question.typed?.word).toBe('abort');

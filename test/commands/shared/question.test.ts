@@ -57,3 +57,12 @@ describe('a question', () => {
     expect(answerTo(question, '2')).toBeNull();
   });
 });
+
+it('takes an option by its label, and still by its number', () => {
+  const typed = { word: 'intel', prompt: 'Type intel to continue' };
+  const question = ask({ typed, isByLabel: true });
+  expect(promptOf(question)).toBe('Type intel to continue, or "skip", "pause" or "abort".');
+  for (const line of ['pause', '2']) expect(answerTo(question, line)).toEqual({ kind: 'option', index: 1 });
+  // A node with the name of an option.
+  expect(promptOf({ ...question, typed: { ...typed, word: 'skip' } })).toContain('1 skip');
+});

@@ -21,7 +21,7 @@ it.skipIf(whyNoJumpServer !== null)(
       /Type m1mac to apply its new configuration/,
       /Type m1mac to keep its new configuration/,
     ];
-    await answerPlainly(terminal, /Type a number: 1 start/, '1', apply);
+    await answerPlainly(terminal, /Type "start"/, 'start', apply);
     await answerPlainly(terminal, apply, 'm1mac', keep);
     await answerPlainly(terminal, keep, 'm1mac', /the run is complete/);
     expect((await terminal.waitForExit()).exitCode).toBe(0);

@@ -647,3 +647,28 @@ describe('the commands', () => {
     expect(app.asked.at(-1)).toMatch(/^save plan\.txt: # upgrade to v1\.13\.9/);
   });
 });
+
+describe('the Kubernetes versions', () => {
+  it('open their plan with Enter, and Escape returns to them', async () => {
+    const everyday = { power: fakePower(homelabNodes) };
+    const upgrade = fakeUpgrade((chosen) => planFor(homelabNodes, chosen));
+    const app = await renderApp(clusterOf(homelabNodes), { columns: 80, rows: 24, upgrade, everyday });
+    await app.press('uKj');
+    expect(app.lastFrame()).toMatch(/▸ \[ \] Kubernetes v1\.35\.\d+ +1 step +new minor/);
+    await app.press('\r');
+    const task = { upgrade: { to: expect.stringMatching(/^v1\.35/), drain: false } };
+    expect(app.screen.view.getState().power).toMatchObject({ request: { task } });
+    expect(app.lastFrame()).toMatch(/drain first +no/);
+    await app.press(escapeKey);
+    expect(stepsLine(app)).toContain('▸1 target');
+  });
+
+  it('open nothing in a read-only context, and refuse what is no version', async () => {
+    const { app } = await open('K\r', { readOnly: true });
+    expect(app.screen.view.getState().pages).toEqual(['target']);
+    await app.press('G\r');
+    await app.press('new');
+    await app.press('\r');
+    expect(footer(app)).toContain('type a version');
+  });
+});

@@ -99,7 +99,7 @@ describe('the plan in lines', () => {
     expect(run.asked).toEqual(['open']);
     await type('1');
     expect(run.asked).toEqual(['open', 'begin']);
-    expect(lines().at(-1)).toBe('Type a number: 1 pause, 2 abort.');
+    expect(lines().at(-1)).toBe('Type "pause" or "abort".');
     for (const line of lines()) expect(line).toMatch(/^[\x20-\x7e]*$/);
   });
 

@@ -1,0 +1,51 @@
+import { afterAll, expect, it } from 'vitest';
+import { fleetScenario } from '../../source/simulator/clusters.ts';
+import { drive } from '../helpers/run-driver.ts';
+import { closeRunPractices, openRunPractice } from '../helpers/run-practice.ts';
+
+afterAll(closeRunPractices);
+
+it('Kubernetes is upgraded on the screen, resumes after a kill, and ends with its manifests', async () => {
+  const nodes = fleetScenario(1, Date.now()).nodes;
+  const name = nodes[0]?.hostname ?? '';
+  const lab = await openRunPractice({ pace: 0.05, scenario: { nodes } });
+  const first = drive(lab, lab.open([]));
+  await first.sees('u upgrade');
+  first.key(':upgrade-k8s');
+  await first.sees('upgrade Kubernetes');
+  first.key('\r');
+  await first.sees(/▸ \[ \] Kubernetes v1\.34\.\d+ +1 step/);
+  first.key('\r');
+  await first.sees(/Kubernetes upgrade · .* ready/);
+  await first.start('R start');
+  await first.asked(name);
+  first.terminal.kill('SIGKILL');
+  await first.terminal.waitForExit();
+
+  const { sees, key, confirm } = drive(lab, lab.open([]));
+  await sees('u upgrade');
+  key('u');
+  for (const part of [1, 2, 3, 4]) {
+    await sees(() => lab.events().filter((type) => type === 'asked').length > part);
+    await confirm(name);
+  }
+  await sees(/m +update the manifests/);
+  const calls = () => lab.talosctl.calls().filter((call) => call.includes('upgrade-k8s'));
+  key('m');
+  await sees('Press Enter to show what it would change');
+  expect(calls()).toEqual([]);
+  key('\r');
+  await sees('type delete to delete 1 object');
+  key('n');
+  await sees('This deletes nothing');
+  key('\r');
+  await sees('Type homelab to update the manifests:');
+  key('homelab');
+  await sees(/manifests: homelab/);
+  key('\r');
+  await sees('The manifests are updated.');
+  expect(calls()).toEqual([
+    expect.stringContaining('--dry-run'),
+    expect.stringContaining('--manifests-no-prune'),
+  ]);
+});
