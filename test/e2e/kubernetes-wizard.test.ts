@@ -1,14 +1,14 @@
 import { afterAll, expect, it } from 'vitest';
-import { fleetScenario } from '../../source/simulator/clusters.ts';
+import { homelab } from '../../source/simulator/scenario.ts';
 import { drive } from '../helpers/run-driver.ts';
 import { closeRunPractices, openRunPractice } from '../helpers/run-practice.ts';
 
 afterAll(closeRunPractices);
 
 it('Kubernetes is upgraded on the screen, resumes after a kill, and ends with its manifests', async () => {
-  const nodes = fleetScenario(1, Date.now()).nodes;
+  const nodes = homelab(Date.now()).nodes.slice(0, 1);
   const name = nodes[0]?.hostname ?? '';
-  const lab = await openRunPractice({ pace: 0.05, scenario: { nodes } });
+  const lab = await openRunPractice({ pace: 0.05, scenario: { nodes, endpoints: nodes.map(({ address }) => address) } });
   const first = drive(lab, lab.open([]));
   await first.sees('u upgrade');
   first.key(':upgrade-k8s');
@@ -25,10 +25,8 @@ it('Kubernetes is upgraded on the screen, resumes after a kill, and ends with it
   const { sees, key, confirm } = drive(lab, lab.open([]));
   await sees('u upgrade');
   key('u');
-  for (const part of [1, 2, 3, 4]) {
-    await sees(() => lab.events().filter((type) => type === 'asked').length > part);
-    await confirm(name);
-  }
+  // The API server, the controller manager, the scheduler and the kubelet.
+  for (let part = 0; part < 4; part++) await confirm(name);
   await sees(/m +update the manifests/);
   const calls = () => lab.talosctl.calls().filter((call) => call.includes('upgrade-k8s'));
   key('m');

@@ -84,7 +84,16 @@ export const manifestsPage: PageDefinition = {
 };
 
 function openManifests(screen: Screen): void {
-  screen.everyday.manifests.start();
+  const { manifests } = screen.everyday;
+  const { work, question } = manifests.getState();
+  if (work === null && question === null) {
+    // The page and its footer are drawn again when the view changes.
+    const stop = manifests.subscribe(() => {
+      screen.view.setState({});
+      if (manifests.getState().end !== null) stop();
+    });
+    manifests.start();
+  }
   openPage(screen, 'manifests');
 }
 

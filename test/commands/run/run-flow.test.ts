@@ -128,13 +128,9 @@ describe('a run in lines', () => {
     await type('m1mac');
     finishNode(run, rolledBack);
     await vi.advanceTimersByTimeAsync(aMoment);
-    const number = (label: string): string => {
-      const line = lines().findLast((one) => one.includes(` ${label}: `)) ?? '';
-      return line.split(' ')[0] ?? '';
-    };
-    await type(number('support bundle'));
+    await type('support bundle');
     expect(lines()).toContain('the bundle is in /state/support/m1mac.zip');
-    await type(number('abort the run'));
+    await type('abort');
     expect(lines().at(-1)).toBe('Type abort to end the run, or "back".');
     await type('abort');
     await vi.advanceTimersByTimeAsync(20_000);
