@@ -49,8 +49,8 @@ export function isReadingVersions(screen: Screen): boolean {
 }
 
 /**
- * Suggestions for the running versions, then the given target if it is not one of them, then the row for entering
- * another one. The same follows for Kubernetes.
+ * Suggestions for the running versions, then the given target if it is not one of them, then those for
+ * Kubernetes, then the rows for entering another version.
  */
 export function targetRows(screen: Screen): readonly TargetRow[] {
   const { target } = screen.view.getState().upgrade.choices;
@@ -62,10 +62,10 @@ export function targetRows(screen: Screen): readonly TargetRow[] {
   return [
     ...suggested,
     ...(isGiven ? [{ target, suggestion: null }] : []),
-    { target: null, suggestion: null },
     ...[...kubernetesOffers(nodeVersions(screen), screen.upgrade.releases, screen.now()), null].map(
       (kubernetes) => ({ target: null, suggestion: null, kubernetes }),
     ),
+    { target: null, suggestion: null },
   ];
 }
 
@@ -82,7 +82,7 @@ function rowKey({ target, kubernetes }: TargetRow): string {
 /** Not a row's key, because the versions may still be loading. */
 export const firstKubernetesKey = 'Kubernetes';
 
-/** The selected row: where the cursor was moved, otherwise the chosen target, otherwise the first. */
+/** The selected row: where the cursor was moved, otherwise the chosen target, otherwise the first of Talos. */
 export function targetCursor(screen: Screen): number {
   const { target } = screen.view.getState().upgrade.choices;
   const rows = targetRows(screen);
@@ -93,7 +93,7 @@ export function targetCursor(screen: Screen): number {
   return moved >= 0
     ? moved
     : Math.max(
-        0,
+        rows.findIndex((row) => row.kubernetes === undefined),
         rows.findIndex((row) => sameTarget(target, row.target)),
       );
 }

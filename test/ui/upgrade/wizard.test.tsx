@@ -666,7 +666,7 @@ describe('the Kubernetes versions', () => {
   it('open nothing in a read-only context, and refuse what is no version', async () => {
     const { app } = await open('K\r', { readOnly: true });
     expect(app.screen.view.getState().pages).toEqual(['target']);
-    await app.press('G\r');
+    await app.press('Gk\r');
     await app.press('new');
     await app.press('\r');
     expect(footer(app)).toContain('type a version');
