@@ -1,3 +1,4 @@
+import { kubernetesPatchOf, releases } from '../../source/domain/releases.ts';
 import { afterAll, expect, it } from 'vitest';
 import { homelab } from '../../source/simulator/scenario.ts';
 import { drive } from '../helpers/run-driver.ts';
@@ -6,7 +7,17 @@ import { closeRunPractices, openRunPractice } from '../helpers/run-practice.ts';
 afterAll(closeRunPractices);
 
 it('Kubernetes is upgraded on the screen, resumes after a kill, and ends with its manifests', async () => {
-  const nodes = homelab(Date.now()).nodes.slice(0, 1);
+  // Only the kubelet is left, because each part of the control plane must run for half a minute.
+  const version = kubernetesPatchOf(releases, '1.34');
+  const image = (part: string) => ({ image: `registry.k8s.io/${part}:${version}`, extraArgs: {} });
+  const components = {
+    apiServer: image('kube-apiserver'),
+    controllerManager: image('kube-controller-manager'),
+    scheduler: image('kube-scheduler'),
+  };
+  const nodes = homelab(Date.now())
+    .nodes.slice(0, 1)
+    .map((node) => ({ ...node, components }));
   const name = nodes[0]?.hostname ?? '';
   const lab = await openRunPractice({ pace: 0.05, scenario: { nodes, endpoints: nodes.map(({ address }) => address) } });
   const first = drive(lab, lab.open([]));
@@ -25,8 +36,7 @@ it('Kubernetes is upgraded on the screen, resumes after a kill, and ends with it
   const { sees, key, confirm } = drive(lab, lab.open([]));
   await sees('u upgrade');
   key('u');
-  // The API server, the controller manager, the scheduler and the kubelet.
-  for (let part = 0; part < 4; part++) await confirm(name);
+  await confirm(name);
   await sees(/m +update the manifests/);
   const calls = () => lab.talosctl.calls().filter((call) => call.includes('upgrade-k8s'));
   key('m');
