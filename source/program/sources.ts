@@ -1,3 +1,4 @@
+import { createManifestsSource } from './upgrade-k8s/manifests-source.ts';
 import { userKey } from '../domain/own-keys.ts';
 import { actions } from '../domain/run/kinds.ts';
 import { taskAt } from '../domain/run/turn.ts';
@@ -187,6 +188,13 @@ export function openEveryday(
     conversion: openConversions(engine, found, reader),
     certificate: openCertificate(engine, found),
     contexts: openContexts(engine, found, onContext),
+    manifests: createManifestsSource(async (guide) => {
+      const { offerManifests } = await import('./upgrade-k8s/manifests.ts');
+      const end = await offerManifests({ engine, found, upgrade: opened.upgrade, guide }, 'Kubernetes');
+      // The nodes have a new image of kube-proxy, and the folder may not.
+      if (end === 'updated') reader.again();
+      return end;
+    }, Date.now),
     editConfiguration: createConfigurationEditor({ engine, found, run: runProgram, now: Date.now }),
   };
 }

@@ -1,3 +1,4 @@
+import type { ManifestsProgress } from '../domain/upgrade-k8s/manifests-guide.ts';
 import type { ActionPlan, ActionRequest, ActionState } from '../domain/actions/types.ts';
 import type { Difference } from '../domain/drift/difference.ts';
 import type { DriftState } from '../domain/drift/drift-state.ts';
@@ -206,6 +207,16 @@ export interface EverydaySources {
   readonly certificate: CertificateSource;
   readonly contexts: ContextsSource;
   readonly editConfiguration: ConfigurationEditor;
+  readonly manifests: ManifestsSource;
+}
+
+/** The update of the manifests that Talos deploys. */
+export interface ManifestsSource {
+  getState(): ManifestsProgress;
+  subscribe(listener: () => void): () => void;
+  /** Checks whether an update is due and asks, unless one is in progress. */
+  start(): void;
+  answer(isAgreed: boolean): void;
 }
 
 /** Opens a file in the user's editor at this line, until the editor ends; null on success, else a sentence. */

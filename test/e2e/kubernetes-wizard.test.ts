@@ -1,3 +1,4 @@
+import { fleetScenario } from '../../source/simulator/clusters.ts';
 import { kubernetesPatchOf, releases } from '../../source/domain/releases.ts';
 import { afterAll, expect, it } from 'vitest';
 import { homelab } from '../../source/simulator/scenario.ts';
@@ -7,19 +8,21 @@ import { closeRunPractices, openRunPractice } from '../helpers/run-practice.ts';
 afterAll(closeRunPractices);
 
 it('Kubernetes is upgraded on the screen, resumes after a kill, and ends with its manifests', async () => {
-  // Only the kubelet is left, because each part of the control plane must run for half a minute.
-  const version = kubernetesPatchOf(releases, '1.34');
+  // Only a worker is left, because each part of a control plane must run for half a minute or more.
+  const version = kubernetesPatchOf(releases, '1.34') ?? '';
   const image = (part: string) => ({ image: `registry.k8s.io/${part}:${version}`, extraArgs: {} });
   const components = {
     apiServer: image('kube-apiserver'),
     controllerManager: image('kube-controller-manager'),
     scheduler: image('kube-scheduler'),
   };
-  const nodes = homelab(Date.now())
-    .nodes.slice(0, 1)
-    .map((node) => ({ ...node, components }));
-  const name = nodes[0]?.hostname ?? '';
-  const lab = await openRunPractice({ pace: 0.05, scenario: { nodes, endpoints: nodes.map(({ address }) => address) } });
+  const servers = homelab(Date.now()).nodes.slice(0, 1);
+  const nodes = [
+    ...servers.map((node) => ({ ...node, kubernetesVersion: version, components })),
+    ...fleetScenario(4, Date.now()).nodes.slice(3),
+  ];
+  const endpoints = servers.map(({ address }) => address);
+  const lab = await openRunPractice({ pace: 0.05, scenario: { nodes, endpoints } });
   const first = drive(lab, lab.open([]));
   await first.sees('u upgrade');
   first.key(':upgrade-k8s');
@@ -29,14 +32,14 @@ it('Kubernetes is upgraded on the screen, resumes after a kill, and ends with it
   first.key('\r');
   await first.sees(/Kubernetes upgrade · .* ready/);
   await first.start('R start');
-  await first.asked(name);
+  await first.asked('y');
   first.terminal.kill('SIGKILL');
   await first.terminal.waitForExit();
 
   const { sees, key, confirm } = drive(lab, lab.open([]));
   await sees('u upgrade');
   key('u');
-  await confirm(name);
+  await confirm('y');
   await sees(/m +update the manifests/);
   const calls = () => lab.talosctl.calls().filter((call) => call.includes('upgrade-k8s'));
   key('m');

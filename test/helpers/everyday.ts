@@ -1,3 +1,4 @@
+import { createManifestsSource } from '../../source/program/upgrade-k8s/manifests-source.ts';
 import { nothingExamined } from '../../source/state/doctor/doctor.ts';
 import { createRecoveries } from '../../source/state/recovery/recoveries.ts';
 import { noReadings } from '../../source/state/tabs/tab-store.ts';
@@ -111,6 +112,7 @@ export function fakeEveryday(given: Partial<EverydaySources> = {}): EverydaySour
       open: unexpected('open a context'),
     },
     meters: { want: () => {} },
+    manifests: createManifestsSource(async () => 'current', Date.now),
     editConfiguration: { edit: unexpected('edit a configuration') },
     ...given,
   };

@@ -50,6 +50,7 @@ function withoutCluster({ releases }: DeploySource) {
     conversion: still(),
     certificate: still(),
     contexts: still(),
+    manifests: still({ lines: [], work: null, question: null, end: null }),
     editConfiguration: still(),
   };
   const cluster = initialCluster({

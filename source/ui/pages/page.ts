@@ -16,6 +16,7 @@ const everydayPages = [
   'kubeconfig',
   'support',
   'certificate',
+  'manifests',
   'palette',
 ] as const;
 

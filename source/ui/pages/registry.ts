@@ -1,3 +1,4 @@
+import { manifestsPage } from '../upgrade-k8s/manifests-page.ts';
 import { type ViewName, viewNames } from '../../views/views.ts';
 import { actionPage } from '../actions/action-page.ts';
 import { actionsPage } from '../actions/actions-page.ts';
@@ -37,6 +38,7 @@ export const pages: Readonly<Record<PageName, PageDefinition>> = {
   drift: driftPage,
   certificate: certificatePage,
   contexts: contextsPage,
+  manifests: manifestsPage,
   palette: palettePage,
   ...wizardPageDefinitions,
   ...runPageDefinitions,

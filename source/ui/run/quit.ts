@@ -13,6 +13,7 @@ import { partingWords } from './notices.ts';
 import { isRunUnderWay } from './page-view.ts';
 
 function shortAction({ everyday }: Screen): string | null {
+  if (everyday.manifests.getState().work !== null) return 'Update the manifests';
   const state = everyday.actions.getState();
   return state !== null && isActionUnderWay(state) ? state.plan.title : null;
 }
