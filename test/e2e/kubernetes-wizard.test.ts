@@ -8,7 +8,7 @@ import { closeRunPractices, openRunPractice } from '../helpers/run-practice.ts';
 afterAll(closeRunPractices);
 
 it('Kubernetes is upgraded on the screen, resumes after a kill, and ends with its manifests', async () => {
-  // Only a worker is left, because each part of a control plane must run for half a minute or more.
+  // Only a worker is left, because each new image must run for half a minute or more.
   const version = kubernetesPatchOf(releases, '1.34') ?? '';
   const image = (part: string) => ({ image: `registry.k8s.io/${part}:${version}`, extraArgs: {} });
   const components = {

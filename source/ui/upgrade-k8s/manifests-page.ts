@@ -1,3 +1,5 @@
+import { recoveryNouns } from '../../domain/recovery/session.ts';
+import { openSession } from '../recovery/commands.ts';
 import { durationText } from '../../domain/duration.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import type { ManifestsEnd, ManifestsQuestion } from '../../domain/upgrade-k8s/manifests-guide.ts';
@@ -100,6 +102,8 @@ function openManifests(screen: Screen): void {
 /** An update that has begun can always be seen. */
 function whyNoManifests(screen: Screen): string | null {
   if (progressOf(screen).work !== null) return null;
+  const task = openSession(screen)?.request.task;
+  if (task) return `the ${recoveryNouns[task]} is in progress`;
   const isLooking = screen.upgrade.run.getState().kind === 'looking';
   return isLooking ? 'still looking for an unfinished run of this cluster' : whyNoKubernetes(screen);
 }
