@@ -1,4 +1,3 @@
-import { createManifestsSource } from './upgrade-k8s/manifests-source.ts';
 import { userKey } from '../domain/own-keys.ts';
 import { actions } from '../domain/run/kinds.ts';
 import { taskAt } from '../domain/run/turn.ts';
@@ -27,6 +26,7 @@ import { openSupport } from './support/support.ts';
 import { openPodReports } from './tabs/pod-reports.ts';
 import { openTimeline } from './timeline/timeline.ts';
 import type { OpenUpgrade } from './upgrade/upgrade.ts';
+import { createManifestsSource } from './upgrade-k8s/manifests-source.ts';
 
 /** In these, a node has another configuration than before. */
 const changed: readonly Condition[] = ['configured', 'staged', 'on trial', 'reverted'];

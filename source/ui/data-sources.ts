@@ -1,4 +1,3 @@
-import type { ManifestsProgress } from '../domain/upgrade-k8s/manifests-guide.ts';
 import type { ActionPlan, ActionRequest, ActionState } from '../domain/actions/types.ts';
 import type { Difference } from '../domain/drift/difference.ts';
 import type { DriftState } from '../domain/drift/drift-state.ts';
@@ -7,6 +6,7 @@ import type { WantedMeters } from '../domain/meters/meters.ts';
 import type { PowerPlan, PowerRequest } from '../domain/power/types.ts';
 import type { PlannedCommand } from '../domain/preflight/plan.ts';
 import type { Timeline } from '../domain/timeline/types.ts';
+import type { ManifestsProgress } from '../domain/upgrade-k8s/manifests-guide.ts';
 import type { RenewalState } from '../state/certificate/renewal.ts';
 import type { ContextsState } from '../state/contexts/context-list.ts';
 import type { DoctorState } from '../state/doctor/doctor.ts';

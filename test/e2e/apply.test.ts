@@ -146,12 +146,7 @@ it.concurrent('in lines: an interrupted run comes first, then the node that was 
   await second.waitFor(/this comes first; then intel is compared with the folder/);
   await answerPlainly(second, apply, 'm1mac', keep);
   await answerPlainly(second, keep, 'm1mac', /intel: 2 changes, staged/);
-  await answerPlainly(
-    second,
-    /Type "start" or "quit"/,
-    '2',
-    /nothing is in progress|nothing was started/,
-  );
+  await answerPlainly(second, /Type "start" or "quit"/, '2', /nothing is in progress|nothing was started/);
   expect(await second.waitForExit()).toMatchObject({ exitCode: 1 });
   expect(applied(lab)).toEqual(['try', 'no-reboot']);
 });

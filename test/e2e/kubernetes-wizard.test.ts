@@ -1,6 +1,6 @@
-import { fleetScenario } from '../../source/simulator/clusters.ts';
-import { kubernetesPatchOf, releases } from '../../source/domain/releases.ts';
 import { afterAll, expect, it } from 'vitest';
+import { kubernetesPatchOf, releases } from '../../source/domain/releases.ts';
+import { fleetScenario } from '../../source/simulator/clusters.ts';
 import { homelab } from '../../source/simulator/scenario.ts';
 import { drive } from '../helpers/run-driver.ts';
 import { closeRunPractices, openRunPractice } from '../helpers/run-practice.ts';

@@ -130,7 +130,11 @@ function busy({ state }: RunProgress): RunQuestion {
   const afterwards = phase === 'working' && pauseWanted !== null ? resume : pause;
   const offers = [afterwards, ...choices.map(short)];
   const key = `${phase} ${state.at} ${pauseWanted !== null} ${choices.join()}`;
-  const menu = from(key, ['Press Enter at any time for the current state and choices. A pause waits for the step in progress.'], offers);
+  const menu = from(
+    key,
+    ['Press Enter at any time for the current state and choices. A pause waits for the step in progress.'],
+    offers,
+  );
   return { ...menu, question: { ...menu.question, isMenu: true } };
 }
 

@@ -84,7 +84,9 @@ export function isAsShown(question: Question, shown: Question | null, answer: Ty
 export function answerTo(question: Question, line: string): TypedAnswer | null {
   if (question.typed !== null && line === question.typed.word) return { kind: 'typed' };
   const text = line.trim();
-  const index = question.options.findIndex(({ label }, at) => numberOf(question, at) === text || (hasLabels(question) && label === text));
+  const index = question.options.findIndex(
+    ({ label }, at) => numberOf(question, at) === text || (hasLabels(question) && label === text),
+  );
   if (index >= 0) return { kind: 'option', index };
   return question.other === null || text === '' ? null : { kind: 'other', text };
 }

@@ -1,4 +1,3 @@
-import { manifestsPage } from '../upgrade-k8s/manifests-page.ts';
 import { type ViewName, viewNames } from '../../views/views.ts';
 import { actionPage } from '../actions/action-page.ts';
 import { actionsPage } from '../actions/actions-page.ts';
@@ -19,6 +18,7 @@ import { runPageDefinitions } from '../run/pages.ts';
 import { supportPage } from '../support/support-page.ts';
 import { tabPageDefinitions } from '../tabs/tab-page.ts';
 import { wizardPageDefinitions } from '../upgrade/pages.ts';
+import { manifestsPage } from '../upgrade-k8s/manifests-page.ts';
 import { viewPage } from '../views/view-page.ts';
 import type { PageDefinition, PageName } from './page.ts';
 

@@ -1,7 +1,6 @@
-import { recoveryNouns } from '../../domain/recovery/session.ts';
-import { openSession } from '../recovery/commands.ts';
 import { durationText } from '../../domain/duration.ts';
 import { userKey } from '../../domain/own-keys.ts';
+import { recoveryNouns } from '../../domain/recovery/session.ts';
 import type { ManifestsEnd, ManifestsQuestion } from '../../domain/upgrade-k8s/manifests-guide.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { type Binding, planned } from '../binding.ts';
@@ -9,6 +8,7 @@ import { clusterTitle } from '../format/header.ts';
 import { changePage, openPage, openPageField } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
+import { openSession } from '../recovery/commands.ts';
 import type { Screen } from '../screen.ts';
 import { exactCommandLines } from '../text/commands.ts';
 import { blank, hanging, type Line, lineOf, statusGlyphs } from '../text/lines.ts';

@@ -48,9 +48,7 @@ describe('the question of a run', () => {
     run.toQuestion();
     run.choose('skip');
     run.toQuestion();
-    expect(lines(ours(run.state())).at(-1)).toBe(
-      'Type y to upgrade it, or "skip", "pause" or "abort".',
-    );
+    expect(lines(ours(run.state())).at(-1)).toBe('Type y to upgrade it, or "skip", "pause" or "abort".');
   });
 
   it('is another one for each confirmation', () => {
@@ -71,9 +69,7 @@ describe('the question of a run', () => {
     ]);
     run.send({ type: 'paused' });
     run.end(exit(0), 'yes');
-    expect(lines(ours(run.state())).at(-1)).toBe(
-      'Type "continue", "stop waiting" or "abort".',
-    );
+    expect(lines(ours(run.state())).at(-1)).toBe('Type "continue", "stop waiting" or "abort".');
   });
 
   it('has a sentence for every choice after a failure, and never starts anything by a number', () => {
@@ -95,9 +91,7 @@ describe('the question of a run', () => {
   it('asks for the word of a choice, for as long as the run stands there', () => {
     const run = working();
     const asked = wanted(run.state(), 'end talosctl');
-    expect(asked && questionLines(asked.question).at(-1)).toBe(
-      'Type end to end talosctl, or "back".',
-    );
+    expect(asked && questionLines(asked.question).at(-1)).toBe('Type end to end talosctl, or "back".');
     expect(asked?.typed).toEqual({ kind: 'choose', choice: 'end talosctl' });
     expect(wanted(run.state(), 'abort')?.question.typed?.word).toBe('abort');
     const stand = standOf(run.state());
