@@ -6,6 +6,7 @@ import type { NewestBackup } from '../state/recovery/backup.ts';
 import type { RunView } from '../state/run/run-view.ts';
 import { createNodeFileReader } from '../state/tabs/node-file.ts';
 import { createTabReader } from '../state/tabs/tab-reader.ts';
+import { createManifestsSource } from '../state/upgrade-k8s/manifests-source.ts';
 import { runProgram } from '../talosctl/child.ts';
 import type { EverydaySources, FilesSource, TabsSource } from '../ui/data-sources.ts';
 import type { RunSource } from '../ui/screen.ts';
@@ -26,7 +27,6 @@ import { openSupport } from './support/support.ts';
 import { openPodReports } from './tabs/pod-reports.ts';
 import { openTimeline } from './timeline/timeline.ts';
 import type { OpenUpgrade } from './upgrade/upgrade.ts';
-import { createManifestsSource } from './upgrade-k8s/manifests-source.ts';
 
 /** In these, a node has another configuration than before. */
 const changed: readonly Condition[] = ['configured', 'staged', 'on trial', 'reverted'];

@@ -6,7 +6,6 @@ import type { WantedMeters } from '../domain/meters/meters.ts';
 import type { PowerPlan, PowerRequest } from '../domain/power/types.ts';
 import type { PlannedCommand } from '../domain/preflight/plan.ts';
 import type { Timeline } from '../domain/timeline/types.ts';
-import type { ManifestsProgress } from '../domain/upgrade-k8s/manifests-guide.ts';
 import type { RenewalState } from '../state/certificate/renewal.ts';
 import type { ContextsState } from '../state/contexts/context-list.ts';
 import type { DoctorState } from '../state/doctor/doctor.ts';
@@ -17,6 +16,7 @@ import type { SupportState, SupportTarget } from '../state/support/support-bundl
 import type { NodeFileResult } from '../state/tabs/node-file.ts';
 import type { WantedTab } from '../state/tabs/tab-reader.ts';
 import type { TabsState } from '../state/tabs/tab-store.ts';
+import type { ManifestsSource } from '../state/upgrade-k8s/manifests-source.ts';
 
 /** A store whose values are ready to draw. */
 export interface DataSource<S> {
@@ -208,15 +208,6 @@ export interface EverydaySources {
   readonly contexts: ContextsSource;
   readonly editConfiguration: ConfigurationEditor;
   readonly manifests: ManifestsSource;
-}
-
-/** The update of the manifests that Talos deploys. */
-export interface ManifestsSource {
-  getState(): ManifestsProgress;
-  subscribe(listener: () => void): () => void;
-  /** Checks whether an update is due and asks, unless one is in progress. */
-  start(): void;
-  answer(isAgreed: boolean): void;
 }
 
 /** Opens a file in the user's editor at this line, until the editor ends; null on success, else a sentence. */

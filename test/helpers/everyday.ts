@@ -1,8 +1,8 @@
-import { createManifestsSource } from '../../source/program/upgrade-k8s/manifests-source.ts';
 import { nothingExamined } from '../../source/state/doctor/doctor.ts';
 import { createRecoveries } from '../../source/state/recovery/recoveries.ts';
 import { noReadings } from '../../source/state/tabs/tab-store.ts';
 import { noTimeline } from '../../source/state/timeline/recorder.ts';
+import { createManifestsSource } from '../../source/state/upgrade-k8s/manifests-source.ts';
 import type { EverydaySources } from '../../source/ui/data-sources.ts';
 
 const unexpected = (what: string) => (): never => {

@@ -56,7 +56,7 @@ export const ways: Readonly<Record<Focus, Way | null>> = {
   commands: inWizard('commands'),
   run: { ...inWizard('run'), first: 'start a run' },
   report: { ...inWizard('run'), first: 'finish the run' },
-  manifests: null,
+  manifests: { ...inWizard('target'), first: 'open the manifests' },
   actions: { key: 'a' },
   action: { key: 'a', first: 'choose an action' },
   power: { key: 'a', first: 'choose an action' },

@@ -5,7 +5,15 @@ import type {
   ManifestsProgress,
 } from '../../domain/upgrade-k8s/manifests-guide.ts';
 import { AppError } from '../../text/errors.ts';
-import type { ManifestsSource } from '../../ui/data-sources.ts';
+
+/** The update of the manifests that Talos deploys. */
+export interface ManifestsSource {
+  getState(): ManifestsProgress;
+  subscribe(listener: () => void): () => void;
+  /** Checks whether an update is due and asks, unless one is in progress. */
+  start(): void;
+  answer(isAgreed: boolean): void;
+}
 
 /** Keeps what an update of the manifests says and asks, for a page. It continues while that page is closed. */
 export function createManifestsSource(
