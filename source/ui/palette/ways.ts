@@ -1,6 +1,7 @@
 import { type ViewName, viewNames, viewOf } from '../../views/views.ts';
 import { deployPages } from '../deploy/deploy-view.ts';
 import type { Key } from '../input/keys.ts';
+import { openPage } from '../pages/commands.ts';
 import type { Screen } from '../screen.ts';
 import { showTab } from '../tabs/commands.ts';
 import { type TabPage, tabOfPage, tabPages } from '../tabs/node-view.ts';
@@ -56,7 +57,7 @@ export const ways: Readonly<Record<Focus, Way | null>> = {
   commands: inWizard('commands'),
   run: { ...inWizard('run'), first: 'start a run' },
   report: { ...inWizard('run'), first: 'finish the run' },
-  manifests: { ...inWizard('target'), first: 'open the manifests' },
+  manifests: { key: 'u', label: 'm', goOn: (screen) => openPage(screen, 'manifests') },
   actions: { key: 'a' },
   action: { key: 'a', first: 'choose an action' },
   power: { key: 'a', first: 'choose an action' },

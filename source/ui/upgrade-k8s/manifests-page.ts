@@ -47,7 +47,7 @@ function standingLines(screen: Screen, columns: number): readonly Line[] {
     const took = durationText(Math.max(0, screen.now() - work.since));
     return hanging(` ${statusGlyphs.reading} `, `${work.words} · ${took}`, columns, 'reading');
   }
-  if (end === null) return [];
+  if (end === null) return hanging(' ', `Press ${userKey('refresh', 'r')} to check the manifests.`, columns);
   const isComplete = end === 'updated' || end === 'current';
   const next = isComplete ? [] : [{ key: userKey('refresh', 'r'), does: 'check again' }];
   return resultLines({ isComplete, headline: headlines[end], left: [], facts: [], next }, columns);
@@ -151,7 +151,7 @@ export const manifestsBindings: readonly Binding[] = [
     description: 'check the manifests again',
     yields: true,
     ...planned((screen) =>
-      progressOf(screen).end === null
+      progressOf(screen).work || progressOf(screen).question
         ? 'the update has not ended'
         : (whyNoManifests(screen) ?? (() => openManifests(screen))),
     ),
