@@ -80,7 +80,7 @@ const poll = z.strictObject({
     1,
     60,
     5,
-    'Timeout in seconds for a request to a single node: at startup, and while it is not responding.',
+    'Seconds before a request to a single node times out: at startup, and while it is not responding.',
   ),
 });
 
@@ -176,7 +176,7 @@ const upgrade = z.strictObject({
     .min(1)
     .max(day)
     .default(300)
-    .describe('Timeout in seconds for draining a node before it goes down (Talos 1.13 and newer).'),
+    .describe('Seconds allowed for draining a node before it goes down (Talos 1.13 and newer).'),
   releases: z
     .array(release)
     .min(1)

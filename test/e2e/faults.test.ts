@@ -43,7 +43,7 @@ describe.concurrent('a node that reboots', () => {
     terminal.write('\x1b');
     await terminal.waitFor(/^ ✖ dial tcp 192\.168\.1\.102:50000: connect: no route to host · since /m);
     await terminal.waitFor(/ ✖ 1 unhealthy$/m);
-    await terminal.waitFor(/ ✖ no answer from 192\.168\.1\.102; trying again$/m);
+    await terminal.waitFor(/ ✖ no response from 192\.168\.1\.102; trying again$/m);
     reboot.isBack();
     // Its boot falls between two tries.
     await terminal.waitFor(healthyRow('192.168.1.102'));

@@ -79,7 +79,7 @@ describe.concurrent('the log pane', () => {
     await whenLogShown(terminal, 'm1mac · kubelet log · following');
     lab.fault('node-down:m1mac');
     await terminal.waitFor(() => logPane(terminal)?.title === 'm1mac · kubelet log · retrying');
-    const isAway = (line = ''): boolean => line === '✖ no answer from 192.168.1.103; trying again';
+    const isAway = (line = ''): boolean => line === '✖ no response from 192.168.1.103; trying again';
     await terminal.waitFor(() => isAway(linesOf(terminal).at(-1)));
     // The log stays, and is whole above that line.
     const before = linesOf(terminal).at(-2) ?? '';

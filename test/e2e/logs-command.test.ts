@@ -279,7 +279,7 @@ describe.concurrent('lines of logs, followed', () => {
     const running = start(lab, 'logs', 'm1mac', '-s', 'kubelet', '-f', '--tail', '5');
     await running.waitFor(() => linesOf(running.stdout()).length >= 5);
     lab.fault('node-down:m1mac');
-    await running.waitFor(() => running.stderr().includes('no answer from 192.168.1.103; trying again'));
+    await running.waitFor(() => running.stderr().includes('no response from 192.168.1.103; trying again'));
     lab.practice.clearFaults();
     await running.waitFor(() => running.stderr().includes('no lines missing'));
     const before = linesOf(running.stdout()).length;
@@ -300,7 +300,7 @@ describe.concurrent('lines of logs, followed', () => {
     await running.waitFor(() => linesOf(running.stdout()).length >= 20);
     const reboot = rebootOf(lab, '192.168.1.103');
     reboot.goesAway();
-    await running.waitFor(() => running.stderr().includes('no answer from 192.168.1.103; trying again'));
+    await running.waitFor(() => running.stderr().includes('no response from 192.168.1.103; trying again'));
     reboot.isBack();
     await running.waitFor(() => /m1mac machined: m1mac rebooted/.test(running.stderr()));
     running.child.kill('SIGINT');

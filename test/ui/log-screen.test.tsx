@@ -142,7 +142,7 @@ describe('the smallest terminals', () => {
     const other = serviceLog('192.168.1.102', 'kubelet');
     app.showLines(kubelet, [...kubeletLines, `${timeOf(70)} ${'e\u0301👨‍👩‍👧'.repeat(300)}`]);
     app.showLines(other, ['节'.repeat(200), `${timeOf(71)} ${'\u0301'.repeat(50)}`, '']);
-    app.showStatus(other, 'waiting', `no answer from ${name}`);
+    app.showStatus(other, 'waiting', `no response from ${name}`);
     await app.press('');
     const keys = [
       '',

@@ -82,7 +82,7 @@ describe('panes', () => {
       const ring = app.archive.open(kubelet);
       app.archive.mark(ring, { kind: 'gap', from: readAt - 60_000, to: readAt });
       app.showLines(kubelet, ['other']);
-      app.showStatus(kubelet, 'waiting', 'no answer from 192.168.1.101; trying again');
+      app.showStatus(kubelet, 'waiting', 'no response from 192.168.1.101; trying again');
       await app.waitFor('retrying');
       return [paused, app.lastFrame()];
     });

@@ -130,7 +130,7 @@ function leftovers(planes: readonly Patient[], members: readonly EtcdMember[]): 
         node: own?.node.address ?? null,
         gravity: 'bad',
         text: `etcd member ${id} has no machine, but still counts for the quorum`,
-        next: 'If its machine is gone for good, remove the member. Otherwise, switch the machine on.',
+        next: 'If its machine is permanently gone, remove the member. Otherwise, switch the machine on.',
         run: talosctlLine('-n', teller.node.address, 'etcd', 'remove-member', id),
         opens,
         evidence: [{ label: `${name} (${peerHosts.join(', ')})`, text: why }],

@@ -79,7 +79,7 @@ function joinAdvice({ node, member, etcd }: Patient): Pick<DoctorFinding, 'next'
   const blockers = all.filter(({ id, healthy, learner }) => id !== member?.id && (learner || !healthy));
   if (blockers.length > 0) {
     return {
-      next: `etcd may refuse a new member while another is down or still a learner. Fix ${listed(blockers.map(({ name }) => name))} first; remove a member only if its machine is gone for good.`,
+      next: `etcd may refuse a new member while another is down or still a learner. Fix ${listed(blockers.map(({ name }) => name))} first; remove a member only if its machine is permanently gone.`,
       concerns: blockers.flatMap(({ address }) => address ?? []),
     };
   }

@@ -30,7 +30,7 @@ export function etcdUnknown(etcd: EtcdSummary): Failure | null {
   if (members === null) {
     return because(
       unknownEtcd(etcd),
-      `list every control plane with -n, or omit -n; if the machine of one is gone for good: ${talosctlLine('etcd', 'remove-member', 'ID')}`,
+      `list every control plane with -n, or omit -n; if the machine of one is permanently gone: ${talosctlLine('etcd', 'remove-member', 'ID')}`,
     );
   }
   if (list !== 'read') return because(unlisted, `run: ${talosctlLine('etcd', 'members')}`);
@@ -68,7 +68,7 @@ export function memberIllness(reason: string | null, hasStatus: boolean, remove?
   }
   return remove === undefined
     ? { ...trouble, next: 'Check its etcd log, and that the other members reach its port 2380.' }
-    : { ...trouble, next: 'Bring it back; if its machine is gone for good, remove it.', run: remove };
+    : { ...trouble, next: 'Bring it back; if its machine is permanently gone, remove it.', run: remove };
 }
 
 /** With whose it is, and in a whole sentence: "etcd member intel is a learner". */

@@ -83,7 +83,7 @@ export function removedCheck(
     gravity: 'warning',
     text: `was removed from ${last.kind === 'delete node' ? 'the cluster' : 'etcd'}, and is still ${isListed ? `in ${file}` : 'listed as a node'}`,
     next: isListed
-      ? `If it is gone for good, remove its address from ${file}: nodes and endpoints.`
+      ? `If it is permanently gone, remove its address from ${file}: nodes and endpoints.`
       : 'Discovery forgets it within 30 minutes. If its Node object is left, delete that.',
     isAlone: true,
     opens: { tab: 'overview' },

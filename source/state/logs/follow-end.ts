@@ -42,7 +42,7 @@ function troubleOf(
     return { error: 'the stream was interrupted; reconnecting', slow: false };
   const connection = 'connection' in failure && failure.connection;
   if (!connection) return { error: `${failure.message}; trying again`, slow: false };
-  return { error: `no answer from ${failure.dialled ?? address}; trying again`, slow: false };
+  return { error: `no response from ${failure.dialled ?? address}; trying again`, slow: false };
 }
 
 /**

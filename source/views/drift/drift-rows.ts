@@ -109,7 +109,7 @@ export function adviceOf(
       return [finding.missing.reason, finding.missing.next];
     case 'old form':
       return [
-        `The node has these settings in the form from before Talos 1.14, with the same values: ${finding.documents.join(', ')}.`,
+        `The node has these settings in the pre-1.14 form, with the same values: ${finding.documents.join(', ')}.`,
         `${userKey('apply', 'A')} applies the new form. Then reboot the node to verify that it behaves the same.`,
       ];
     case 'mistake':
@@ -122,7 +122,7 @@ export function adviceOf(
     case 'unmatched':
       return [
         'The file is for a machine that is not in this cluster now.',
-        'Remove it if the machine is gone for good; otherwise check the host name in it.',
+        'Remove it if the machine is permanently gone; otherwise check the host name in it.',
       ];
   }
 }

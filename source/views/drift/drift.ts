@@ -142,7 +142,7 @@ function oldFormText({ oldForm }: DriftState): string | null {
     files === 0
       ? `to see what to write there, run: ${talosTuiLine('convert', '--dry-run')}`
       : `press ${userKey('convert', 'D')} to convert ${files === 1 ? 'it' : 'them'}`;
-  return `▲ ${counted(files || byHand, 'file')} in the form from before Talos 1.14: ${how}`;
+  return `▲ ${counted(files || byHand, 'file')} in the pre-1.14 form: ${how}`;
 }
 
 function remarks({ own }: DriftInput): readonly Detail[] {

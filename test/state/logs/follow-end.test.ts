@@ -10,9 +10,9 @@ const versions = ['v1.13.3', 'v1.9.5', 'v1.6.4'];
 describe('what an end means', () => {
   it.each([
     ['healthy', 'nosuch', 'kubelet has no log yet; retrying from time to time'],
-    ['endpoint-dead', 'kubelet', 'no answer from 127.0.0.9; trying again'],
-    ['cert-expired', 'kubelet', 'no answer from 192.168.1.101; trying again'],
-    ['node-down', 'kubelet', 'no answer from 192.168.1.103; trying again'],
+    ['endpoint-dead', 'kubelet', 'no response from 127.0.0.9; trying again'],
+    ['cert-expired', 'kubelet', 'no response from 192.168.1.101; trying again'],
+    ['node-down', 'kubelet', 'no response from 192.168.1.103; trying again'],
   ])('%s, as recorded with every version', (scenario, service, error) => {
     for (const version of versions) {
       const failed = readRecordings(version, scenario).find(
@@ -26,7 +26,7 @@ describe('what an end means', () => {
     for (const version of versions) {
       const failed = readRecordings(version, 'node-down').find(({ argv }) => argv[0] === 'dmesg');
       expect(describeEnd(ended(failed?.stderr), kubelet)?.error).toBe(
-        'no answer from 192.168.1.103; trying again',
+        'no response from 192.168.1.103; trying again',
       );
     }
   });
@@ -71,7 +71,7 @@ describe('what a child says of one of its nodes', () => {
     const said = readNodeTrouble(line, sources);
     expect(said?.isNamed).toBe(true);
     expect(sources.filter((source) => said?.of(source))).toEqual([sources[2]]);
-    expect(said?.trouble(sources[2] ?? kubelet).error).toBe('no answer from 192.168.1.103; trying again');
+    expect(said?.trouble(sources[2] ?? kubelet).error).toBe('no response from 192.168.1.103; trying again');
   });
 
   it('may name nobody, or say nothing of a node', () => {

@@ -200,7 +200,7 @@ describe('a follower that ends', () => {
       await pass(100);
       expect(status()[0]).toMatchObject({
         status: 'waiting',
-        error: 'no answer from 192.168.1.101; trying again',
+        error: 'no response from 192.168.1.101; trying again',
       });
       while (children.length === before) await pass(100);
       starts.push(Math.round((Date.now() - since) / 1000));
@@ -477,7 +477,7 @@ describe('many logs', () => {
     child().stream.onErrors?.(noRoute('10.0.0.2'));
     await pass(200);
     expect(status().filter((one) => one.status === 'waiting')).toEqual([
-      { source: etcds[1], status: 'waiting', error: 'no answer from 10.0.0.2; trying again' },
+      { source: etcds[1], status: 'waiting', error: 'no response from 10.0.0.2; trying again' },
     ]);
     child().printOf('10.0.0.1', 'two');
     await pass(1000);

@@ -35,7 +35,7 @@ it('converts the folder from the page of differences, after it has shown what mo
     everyday: { drift: drift.source, conversion },
   });
   await app.press('c');
-  expect(app.lastFrame()).toContain('2 files in the form from before Talos 1.14: press D to convert them');
+  expect(app.lastFrame()).toContain('2 files in the pre-1.14 form: press D to convert them');
   await app.press('D');
   expect(app.lastFrame()).toContain(' moves  sysctls → SysctlConfig');
   expect(app.lastFrame()).toContain('Type convert to write the files');

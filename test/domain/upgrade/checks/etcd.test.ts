@@ -56,7 +56,7 @@ describe('etcd', () => {
     expect(etcdCheck({ nodes, choices: onlyWorkers })).toMatchObject({ status: 'warning', summary });
   });
 
-  const gone = `bring it back; if its machine is gone for good, remove it: talosctl -n 192.168.1.101 etcd remove-member ${memberId('m1mac')}`;
+  const gone = `bring it back; if its machine is permanently gone, remove it: talosctl -n 192.168.1.101 etcd remove-member ${memberId('m1mac')}`;
   const behind = 'wait until it catches up; if it does not, check its log';
   const notUp = {
     status: 'failed',
