@@ -23,9 +23,9 @@ describe('an answer that is no list', () => {
     [401, 'permission: the Kubernetes API at API rejects these credentials: its words'],
     [403, 'permission: the Kubernetes API at API does not allow reading nodes: its words'],
     [404, 'unimplemented: the Kubernetes API at API has no list of nodes'],
-    [429, 'unavailable: the Kubernetes API at API answered 429 for nodes: its words'],
-    [503, 'unavailable: the Kubernetes API at API answered 503 for nodes: its words'],
-    [418, 'other: the Kubernetes API at API answered 418 for nodes: its words'],
+    [429, 'unavailable: the Kubernetes API at API returned 429 for nodes: its words'],
+    [503, 'unavailable: the Kubernetes API at API returned 503 for nodes: its words'],
+    [418, 'other: the Kubernetes API at API returned 418 for nodes: its words'],
     [410, 'parse: the Kubernetes API at API sent an unreadable response for nodes'],
   ])('%i', async (code, expected) => {
     const answer = nodesAre((_, response) => status(response, code, '\u001b[31mits\nwords'));

@@ -162,7 +162,7 @@ describe('the load in the overview', () => {
 
   it.each([
     ['permission', 'not authorized', '– not allowed: not authorized |  |    [dim]'],
-    ['timeout', 'no response', '✖ could not be read: no answer |  |    [bad]'],
+    ['timeout', 'no response', '✖ could not be read: no response |  |    [bad]'],
     ['unimplemented', 'came with 1.8', '– came with 1.8 |  |    [dim]'],
   ] as const)('says of %s what it is', (kind, message, words) => {
     expect(textOf({ [wantedKey('loadAverage')]: notTold(kind, message) })).toContain(`load | ${words}`);
