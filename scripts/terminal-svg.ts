@@ -1,140 +1,215 @@
-import { displayWidth } from '../source/text/width.ts';
+import type { Cell } from '../test/helpers/screen.ts';
 
-/** One place on a terminal's screen. `text` is empty where nothing was written, and behind a wide character. */
-export interface TerminalCell {
-  readonly text: string;
-  readonly inverse: boolean;
-  readonly bold: boolean;
-  readonly dim: boolean;
-  /** A number of the palette of sixteen; null for the terminal's own colour. */
-  readonly foreground: number | null;
-}
+type Row = readonly Cell[];
 
-/** Cells of one style next to each other, drawn as one. */
-interface Run extends Omit<TerminalCell, 'text'> {
-  readonly column: number;
-  readonly text: string;
+/** One picture of an animation. */
+export interface Shot {
+  readonly rows: readonly Row[];
+  /** Shown in a bar above the screen. */
+  readonly caption: string;
+  readonly seconds: number;
 }
 
 /** In pixels. Most monospace fonts are 0.6 of their size wide. */
-const cell = { width: 8.4, height: 19, font: 14, baseline: 14 };
-const padding = 16;
+const cell = { width: 9, height: 20, font: 15, baseline: 15 };
+const padding = 12;
+const captionHeight = 44;
 const background = '#15181e';
 const foreground = '#d5d9e0';
-/** Black, red, green, yellow, blue, magenta, cyan, white, and the same again, bright. */
-const palette: readonly string[] = [
+/** Black, red, green, yellow, blue, magenta, cyan and white, then their bright forms. */
+const sixteenColours: readonly string[] = [
   ...['#3b4252', '#f07178', '#8fd18a', '#e9c46a', '#7aa2f7', '#c792ea', '#6fc3c9', '#d5d9e0'],
   ...['#7d8590', '#ff8b92', '#a9e5a4', '#f4d78a', '#9dbcff', '#dcb3f5', '#93dde2', '#ffffff'],
 ];
-const fonts =
-  "ui-monospace, SFMono-Regular, Menlo, Consolas, 'DejaVu Sans Mono', 'Liberation Mono', monospace";
+const fonts = "ui-monospace,SFMono-Regular,Menlo,Consolas,'DejaVu Sans Mono','Liberation Mono',monospace";
 
-/** What is drawn as one. Any other character stands alone, for its width is the font's choice. */
-const letters = /^[\x20-\x7e]+$/;
-const rule = /^─+$/;
+type Box = readonly [x: number, y: number, width: number, height: number];
+const whole: Box = [0, 0, cell.width, cell.height];
+const across: Box = [0, 10, cell.width, 1];
+
+/** Drawn as boxes, because a font's glyphs would leave gaps between the rows of a graph. */
+const shapes: Readonly<Record<string, readonly Box[]>> = {
+  ...Object.fromEntries(
+    [...'▁▂▃▄▅▆▇█'].map((block, index) => {
+      const height = (cell.height * (index + 1)) / 8;
+      return [block, [[0, cell.height - height, cell.width, height]]];
+    }),
+  ),
+  '─': [across],
+  '━': [[0, 8, cell.width, 4]],
+  '│': [[4, 0, 1, cell.height]],
+  '┬': [across, [4, 10, 1, 10]],
+  '┴': [across, [4, 0, 1, 10]],
+};
 
 /**
- * Draws a terminal's screen, given row by row, as an SVG of its own: no script, no font from elsewhere.
+ * Draws a terminal's screen as an SVG that needs no script and no external font.
  *
- * Every word group has its own place and length: fonts differ in the width of ● and ▲, and what follows them
- * must stay in its column all the same.
- *
- * @param title - what the picture shows, for those who do not see it.
+ * @param title - what the picture shows, for screen readers.
  */
-export function terminalSvg(rows: readonly (readonly TerminalCell[])[], title: string): string {
+export function terminalSvg(rows: readonly Row[], title: string): string {
+  const drawn = rows.map((row, index) => {
+    const content = drawRow(row);
+    return content && `<g transform="translate(0 ${index * cell.height})">${content}</g>`;
+  });
+  return svg(sizeOf(rows, 0), title, drawn);
+}
+
+/**
+ * The shots lie below each other like a film strip, which CSS moves: GitHub plays that, but runs no scripts.
+ * Each distinct row is stored once. A viewer without animations shows the first shot.
+ */
+export function animatedSvg(shots: readonly Shot[], title: string): string {
+  const size = sizeOf(shots[0]?.rows ?? [], captionHeight);
+  const ids = new Map<string, number>();
+  const use = (content: string, y: number): string => {
+    if (content === '') return '';
+    if (!ids.has(content)) ids.set(content, ids.size);
+    return `<use href="#r${ids.get(content)}" y="${y}"/>`;
+  };
+  const strip = shots.map(({ rows, caption }, place) => {
+    const drawn = rows.map((row, index) => use(drawRow(row), captionHeight + index * cell.height));
+    const above = use(drawCaption(caption, size.width), 0);
+    return `<g transform="translate(0 ${place * size.height})">${above}${drawn.join('')}</g>`;
+  });
+  return svg(size, title, [
+    `<style>${animation(shots, size.height)}</style>`,
+    '<defs>',
+    ...[...ids].map(([content, id]) => `<g id="r${id}">${content}</g>`),
+    '</defs>',
+    '<g id="strip">',
+    ...strip,
+    '</g>',
+  ]);
+}
+
+function animation(shots: readonly Shot[], height: number): string {
+  const secondsOf = (some: readonly Shot[]): number => some.reduce((sum, { seconds }) => sum + seconds, 0);
+  const total = secondsOf(shots);
+  const move = (place: number): string => `{transform:translateY(${-place * height}px)}`;
+  const steps = shots.map(
+    (_shot, place) => `${rounded((100 * secondsOf(shots.slice(0, place))) / total)}%${move(place)}`,
+  );
+  return [
+    `@keyframes play{${steps.join('')}to${move(shots.length - 1)}}`,
+    `#strip{animation:play ${rounded(total)}s step-end infinite}`,
+    '@media (prefers-reduced-motion){#strip{animation:none}}',
+  ].join('');
+}
+
+interface Size {
+  readonly width: number;
+  readonly height: number;
+}
+
+function sizeOf(rows: readonly Row[], above: number): Size {
   const columns = Math.max(0, ...rows.map((row) => row.length));
-  const width = pixels(columns * cell.width + 2 * padding);
-  const height = pixels(rows.length * cell.height + 2 * padding);
-  const lines = rows.flatMap((row, index) => drawRow(row, padding + index * cell.height));
+  return {
+    width: columns * cell.width + 2 * padding,
+    height: above + rows.length * cell.height + 2 * padding,
+  };
+}
+
+function svg({ width, height }: Size, title: string, content: readonly string[]): string {
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" role="img">`,
     `<title>${escapeXml(title)}</title>`,
-    `<rect width="100%" height="100%" rx="10" fill="${background}"/>`,
-    `<g font-family="${fonts}" font-size="${cell.font}" fill="${foreground}" xml:space="preserve">`,
-    ...lines,
-    '</g>',
-    '</svg>',
-    '',
+    `<rect width="${width}" height="${height}" rx="10" fill="${background}"/>`,
+    // The inner svg clips the strip, also in a window that is taller than the picture.
+    `<svg width="${width}" height="${height}">`,
+    `<g transform="translate(${padding} ${padding})" font-family="${fonts}" font-size="${cell.font}" fill="${foreground}">`,
+    ...content.filter((line) => line !== ''),
+    '</g></svg></svg>\n',
   ].join('\n');
 }
 
-function drawRow(row: readonly TerminalCell[], top: number): readonly string[] {
-  const runs = runsOf(row);
-  if (runs.length === 0) return [];
-  const blocks = runs.filter((run) => run.inverse).map((run) => drawBlock(run, top));
-  const words = runs.filter((run) => run.text.trim() !== '').map(drawWords);
-  if (words.length === 0) return blocks;
-  return [...blocks, `<text y="${pixels(top + cell.baseline)}">${words.join('')}</text>`];
+function drawCaption(caption: string, width: number): string {
+  const inner = width - 2 * padding;
+  return [
+    `<rect width="${inner}" height="34" rx="6" fill="#262c38"/>`,
+    `<text x="${inner / 2}" y="23" text-anchor="middle" font-family="system-ui,sans-serif" font-size="18" fill="#fff">`,
+    `${escapeXml(caption)}</text>`,
+  ].join('');
 }
 
-/** What is behind the text of a run in inverse video. */
-function drawBlock(run: Run, top: number): string {
-  const width = pixels(displayWidth(run.text) * cell.width);
-  return `<rect x="${left(run)}" y="${pixels(top)}" width="${width}" height="${cell.height}"${paint(run, colourOf(run))}/>`;
+function drawRow(row: Row): string {
+  const behind = drawBoxes(row, (here) => (isFilled(here) ? [whole] : []), fillBehind);
+  return behind + drawBoxes(row, ({ text }) => shapes[text] ?? [], fillOf) + drawWords(row);
 }
 
-function drawWords(run: Run): string {
-  const length = pixels(displayWidth(run.text) * cell.width);
-  const weight = run.bold ? ' font-weight="bold"' : '';
-  const colour = run.inverse ? background : colourOf(run);
-  // Letters are moved to their columns; a symbol or a rule is stretched to them.
-  const adjust = letters.test(run.text) ? '' : ' lengthAdjust="spacingAndGlyphs"';
-  return `<tspan x="${left(run)}" textLength="${length}"${adjust}${weight}${paint(run, colour)}>${escapeXml(run.text)}</tspan>`;
-}
-
-function colourOf(run: Run): string {
-  return run.foreground === null ? foreground : (palette[run.foreground] ?? foreground);
-}
-
-function paint(run: Run, colour: string): string {
-  return `${colour === foreground ? '' : ` fill="${colour}"`}${run.dim ? ' fill-opacity="0.6"' : ''}`;
-}
-
-/** The runs of a row, without what is not seen: two spaces or more that are not inverse. */
-function runsOf(row: readonly TerminalCell[]): readonly Run[] {
-  const runs: Run[] = [];
+/** One path for each colour. Neighbouring boxes of the same height become one. */
+function drawBoxes(row: Row, boxesOf: (here: Cell) => readonly Box[], paint: (here: Cell) => string): string {
+  const paths = new Map<string, Box[]>();
   for (const [column, here] of row.entries()) {
-    // Behind a wide character there is a cell without text that belongs to it.
-    if (here.text === '' && displayWidth(row[column - 1]?.text ?? '') === 2) continue;
-    const run: Run = { ...here, column, text: here.text || ' ' };
-    const last = runs.at(-1);
-    if (last && continues(last, run)) runs[runs.length - 1] = { ...last, text: last.text + run.text };
-    else runs.push(run);
+    for (const [offset, y, width, height] of boxesOf(here)) {
+      const x = column * cell.width + offset;
+      // Without smoothing, a scaled graph has no seams, but a thin line could vanish.
+      const style = paint(here) + (Math.min(width, height) > 1 ? ' shape-rendering="crispEdges"' : '');
+      const boxes = paths.get(style) ?? [];
+      const last = boxes.at(-1);
+      if (last && last[0] + last[2] === x && last[1] === y && last[3] === height) {
+        boxes[boxes.length - 1] = [last[0], y, last[2] + width, height];
+      } else boxes.push([x, y, width, height]);
+      paths.set(style, boxes);
+    }
   }
-  return runs.flatMap(visible);
+  const outline = ([x, y, width, height]: Box): string => `M${x} ${y}h${width}v${height}h-${width}z`;
+  return [...paths].map(([style, boxes]) => `<path${style} d="${boxes.map(outline).join('')}"/>`).join('');
 }
 
-function continues(last: Run, next: Run): boolean {
-  const sameStyle =
-    last.inverse === next.inverse &&
-    last.bold === next.bold &&
-    last.dim === next.dim &&
-    last.foreground === next.foreground;
-  if (!sameStyle) return false;
-  if (next.inverse) return true;
-  const startsGroup = last.text.endsWith('  ') && next.text !== ' ';
-  return !startsGroup && [letters, rule].some((kind) => kind.test(last.text + next.text));
+const isAscii = (text: string): boolean => /^[\x21-\x7e]/.test(text);
+
+/**
+ * Each group of words has its own position and length, and so does each symbol: fonts differ in the width of ● and ▲,
+ * and the text after them must stay in its column.
+ */
+function drawWords(row: Row): string {
+  const groups: { column: number; text: string; style: string }[] = [];
+  for (const [column, here] of row.entries()) {
+    if (here.text.trim() === '' || here.text in shapes) continue;
+    const style = fillOf(here) + (here.bold ? ' font-weight="bold"' : '');
+    const last = groups.at(-1);
+    const gap = last ? row.slice(last.column + last.text.length, column) : [];
+    const isNear = gap.length <= 1 && gap.every(({ text }) => text.trim() === '');
+    if (last?.style === style && isNear && isAscii(last.text) && isAscii(here.text)) {
+      last.text += ' '.repeat(gap.length) + here.text;
+    } else groups.push({ column, text: here.text, style });
+  }
+  return groups
+    .map(({ column, text, style }) => {
+      const length = isAscii(text) && text.length > 1 ? ` textLength="${text.length * cell.width}"` : '';
+      return `<text x="${column * cell.width}" y="${cell.baseline}"${length}${style}>${escapeXml(text)}</text>`;
+    })
+    .join('');
 }
 
-function visible(run: Run): readonly Run[] {
-  if (run.inverse) return [run];
-  const text = run.text.trim();
-  if (text === '') return [];
-  return [{ ...run, text, column: run.column + run.text.length - run.text.trimStart().length }];
+const isFilled = (here: Cell): boolean => here.inverse || here.background !== null;
+
+function fillBehind(here: Cell): string {
+  return fill(here.inverse ? here.foreground : here.background, foreground);
 }
 
-function left(run: Run): string {
-  return pixels(padding + run.column * cell.width);
+function fillOf(here: Cell): string {
+  const colour = here.inverse ? fill(here.background, background) : fill(here.foreground, foreground);
+  return colour + (here.dim ? ' fill-opacity="0.6"' : '');
 }
 
-function pixels(value: number): string {
-  return String(Math.round(value * 10) / 10);
+function fill(number: number | null, otherwise: string): string {
+  const colour = number === null ? otherwise : colourOf(number);
+  return colour === foreground ? '' : ` fill="${colour}"`;
 }
+
+/** The 256 colours of xterm: sixteen named ones, a cube of 6 × 6 × 6, and 24 greys. */
+function colourOf(number: number): string {
+  const level = (step: number): number => (step === 0 ? 0 : 55 + 40 * step);
+  const parts = [36, 6, 1].map((size) =>
+    number >= 232 ? 8 + 10 * (number - 232) : level(Math.floor((number - 16) / size) % 6),
+  );
+  return sixteenColours[number] ?? `#${parts.map((part) => part.toString(16).padStart(2, '0')).join('')}`;
+}
+
+const rounded = (value: number): number => Math.round(value * 100) / 100;
 
 function escapeXml(text: string): string {
-  return text
-    .replaceAll('&', '&amp;')
-    .replaceAll('<', '&lt;')
-    .replaceAll('>', '&gt;')
-    .replaceAll('"', '&quot;');
+  return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }

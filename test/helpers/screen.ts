@@ -7,6 +7,7 @@ export interface Cell {
   readonly dim: boolean;
   /** Palette number (0–255) or 24-bit colour; null for the terminal's own. */
   readonly foreground: number | null;
+  readonly background: number | null;
 }
 
 const beginUpdate = '\x1b[?2026h';
@@ -113,6 +114,7 @@ export class Screen {
       bold: cell.isBold() !== 0,
       dim: cell.isDim() !== 0,
       foreground: cell.isFgDefault() ? null : cell.getFgColor(),
+      background: cell.isBgDefault() ? null : cell.getBgColor(),
     };
   }
 
