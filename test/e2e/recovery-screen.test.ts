@@ -50,7 +50,8 @@ it('a backup from the screen is restored on the screen, once, also if talos-tui 
   await first.waitFor(/etcd data is wiped/, patience);
   first.kill('SIGKILL');
 
-  const second = lab.view(size);
+  // A view of one node must not hide the other control planes from the restore.
+  const second = lab.view({ ...size, args: ['--nodes', '192.168.1.102'] });
   await second.waitFor(/NODE +ADDRESS[\s\S]*\? help/);
   await restore(second);
   await confirm(second, 'ryzen', 'ryzen to restore etcd');

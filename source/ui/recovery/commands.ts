@@ -111,7 +111,7 @@ export function followRecovery(screen: Screen): ReturnType<typeof createSilence>
       change(next) {
         const isNew = next.question !== asked.question;
         asked = next;
-        if (isNew) changePage(screen, 'recovery', { top: 0 });
+        if (isNew) changePage(screen, 'recovery', { top: 0, isWhole: false });
       },
       dropField: () => closePageField(screen, 'recovery'),
       openField: () => openRecoveryField(screen),

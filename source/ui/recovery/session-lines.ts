@@ -77,13 +77,17 @@ function endedLines(
   ]);
 }
 
+/** The details of what went well are left to the history. */
+const inShort = (note: RecoveryNote): RecoveryNote =>
+  note.kind === 'done' ? { ...note, lines: note.lines.slice(0, 1) } : note;
+
 /** What was said since the last answer, and the change that is asked for or in progress; or the result. */
 export function sessionLines(session: RecoverySession, columns: number): readonly Line[] {
   const { notes, answered, question, running, result } = session;
   if (result) return endedLines(session, result, columns);
   const change = question?.change ?? running;
   return paragraphs([
-    ...notes.slice(answered).map((note) => noteLines(note, columns)),
+    ...notes.slice(answered).map((note) => noteLines(inShort(note), columns)),
     change ? changeLines(change, columns) : [],
   ]);
 }

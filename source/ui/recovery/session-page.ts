@@ -33,6 +33,12 @@ function stateOf({ question, result }: RecoverySession): string {
   return question ? 'waiting for your confirmation' : 'in progress';
 }
 
+/** Whether some of the text is below the edge of the screen. */
+function hasMore(screen: Screen, shown: PageContent): boolean {
+  const { details } = shareOf({ ...shown, cursor: 0 }, screen.layout().page);
+  return pageView(screen, 'recovery').top + details < shown.details.length;
+}
+
 function content(screen: Screen, columns: number): PageContent {
   const session = sessionOf(screen);
   const empty = { head: [], rows: [], keys: [], title: '', details: [] };
@@ -55,24 +61,22 @@ function content(screen: Screen, columns: number): PageContent {
     usualMs: null,
   }));
   const doing = question || result ? [] : hanging(` ${wheelAt(now)} `, words, columns, 'accent');
-  return {
+  const shown = {
     ...empty,
     head: [title, ...progressLines(phases, now, columns, Math.floor(screen.layout().page / 3) - 1)],
     title: stateOf(session),
     details: [...doing, ...sessionLines(session, columns)],
   };
+  return question && hasMore(screen, shown) ? { ...shown, title: '↓ read to the end, then confirm' } : shown;
 }
 
 /** Nobody confirms warnings and a command that are below the edge of the screen. */
 function confirmed(screen: Screen, { ticket, state }: PageField): string | undefined {
-  const { page, needs } = screen.layout();
-  const { top, isWhole } = pageView(screen, 'recovery');
-  if (isWhole) {
+  if (pageView(screen, 'recovery').isWhole) {
     changePage(screen, 'recovery', { isWhole: false, top: 0 });
     return 'read the question first';
   }
-  const shown = content(screen, needs.columns);
-  if (top + shareOf({ ...shown, cursor: 0 }, page).details < shown.details.length) {
+  if (hasMore(screen, content(screen, screen.layout().needs.columns))) {
     return 'press ↓ and read to the end first';
   }
   screen.everyday.recovery.answer(ticket, state.text);

@@ -143,6 +143,7 @@ describe('a change', () => {
     const long = { ...wipe, warnings: Array.from({ length: 20 }, (_, at) => `volume ${at} is lost`) };
     const { start, type, done, lastFrame } = await open(undefined, {}, long);
     await start();
+    expect(lastFrame()).toContain('read to the end, then confirm');
     await type('ryzen', '\r');
     expect([done, lastFrame().includes(wipe.command ?? '')]).toEqual([[], false]);
     await type('\u001b[6~', '\u001b[6~');
