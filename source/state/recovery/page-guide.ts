@@ -49,6 +49,7 @@ export function pageGuide({ change, nextTicket, signal }: PageGuideOptions): Pag
         ...session,
         notes: [...session.notes, { kind, lines: lines.map(sanitized) }],
         running: null,
+        words: kind === 'done' ? 'checking what comes next' : session.words,
       })),
     async confirm(word, purpose) {
       await ask({ word: [word], purpose, change: null });

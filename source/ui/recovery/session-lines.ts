@@ -66,14 +66,19 @@ function endedLines(
     ...(isComplete
       ? []
       : [{ key: userKey('retry', 'r'), does: 'start again; what is done is not repeated' }]),
-    { key: 'Esc', does: 'close this page' },
+    ...(notes.length === 0 ? [] : [{ key: userKey('details', 'd'), does: 'show all messages' }]),
   ];
   // The reasons of a stop are in the last notes. Elsewhere, only what still needs attention is repeated.
   const shown = notes.slice(answered).filter((note) => kind === 'stopped' || note.kind === 'warning');
+  const summary = { isComplete, headline, left, facts: [], next };
+  const verdict = resultLines({ ...summary, next: [] }, columns);
+  // The keys come after the text, which says whether they are needed.
+  const keys = resultLines(summary, columns).slice(verdict.length + 1);
   return paragraphs([
-    resultLines({ isComplete, headline, left, facts: [], next }, columns),
+    verdict,
     shown.flatMap((note) => noteLines(note, columns)),
     (hasVerdict ? rest : lines).flatMap((line) => saidLines(line, columns)),
+    keys,
   ]);
 }
 
