@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
 import { folderFiles } from '../../source/simulator/folder.ts';
 import { closeLabs, openLab } from '../helpers/lab.ts';
-import { quit, typeName, whenHealthy } from '../helpers/live-view.ts';
+import { quit, typeName } from '../helpers/live-view.ts';
 import type { Terminal } from '../helpers/pty.ts';
 
 afterAll(closeLabs);
@@ -23,8 +23,9 @@ async function confirm(terminal: Terminal, word: string, question: string): Prom
 
 it('a backup from the screen is restored on the screen, once, also if talos-tui is killed after the wipe', async () => {
   const lab = openLab({});
-  const first = lab.view(size);
-  await whenHealthy(first);
+  // A view of intel alone must not hide ryzen from the restore.
+  const first = lab.view({ ...size, args: ['--nodes', '192.168.1.102'] });
+  await first.waitFor(/intel .*healthy[\s\S]*\? help/);
   await step(first, 'b', 'Back up etcd');
   await step(first, '\r', 'save to:');
   await step(first, '\x15backups/', 'save to: backups/');
@@ -50,8 +51,7 @@ it('a backup from the screen is restored on the screen, once, also if talos-tui 
   await first.waitFor(/etcd data is wiped/, patience);
   first.kill('SIGKILL');
 
-  // A view of one node must not hide the other control planes from the restore.
-  const second = lab.view({ ...size, args: ['--nodes', '192.168.1.102'] });
+  const second = lab.view(size);
   await second.waitFor(/NODE +ADDRESS[\s\S]*\? help/);
   await restore(second);
   await confirm(second, 'ryzen', 'ryzen to restore etcd');

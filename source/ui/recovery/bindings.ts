@@ -4,12 +4,12 @@ import { type NodeRecord, nodeName } from '../../domain/node.ts';
 import type { RecoveryTask } from '../../domain/recovery/guide.ts';
 import { nextReplacement, nothingReplaced } from '../../domain/recovery/replacement.ts';
 import { recoveryNouns } from '../../domain/recovery/session.ts';
-import { remainsIn } from '../../state/selectors.ts';
+import { remainsIn, selectEtcd } from '../../state/selectors.ts';
 import { whyBusy } from '../actions/commands.ts';
 import { onlyTarget } from '../actions/marks.ts';
 import { type Binding, planned } from '../binding.ts';
 import { changeChoice } from '../pages/choice-rows.ts';
-import { closePage } from '../pages/commands.ts';
+import { closePage, topPage } from '../pages/commands.ts';
 import type { Screen } from '../screen.ts';
 import { viewRowAtCursor } from '../views/shown.ts';
 import {
@@ -23,13 +23,22 @@ import {
 } from './commands.ts';
 import { draftOf, draftRowAt } from './plan-page.ts';
 
+/** The task that the footer of the etcd page names. */
+function offeredTask(screen: Screen): RecoveryTask | null {
+  if (topPage(screen) !== 'etcd' || sessionOf(screen) !== null) return null;
+  if (selectEtcd(screen.cluster()).quorum?.held === false) return 'restore';
+  const node = selectedMember(screen);
+  return typeof node !== 'string' && node.contact.state === 'failing' ? 'replace' : 'backup';
+}
+
 /** The key of a task stays in the footer while its session waits behind another page. */
 function taskKey(task: RecoveryTask, start: (screen: Screen) => string | (() => void)) {
   const isOpen = (screen: Screen): boolean => sessionOf(screen)?.request.task === task;
   return {
     name: task,
     footer: null,
-    footerNow: (screen: Screen) => (isOpen(screen) ? `show ${recoveryNouns[task]}` : null),
+    footerNow: (screen: Screen) =>
+      isOpen(screen) ? `show ${recoveryNouns[task]}` : offeredTask(screen) === task ? task : null,
     urgent: isOpen,
     ...planned((screen) => planTask(screen, task, () => start(screen))),
   };

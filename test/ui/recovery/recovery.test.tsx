@@ -108,6 +108,13 @@ it.each([['jjP'], ['ejjP']])('%s replaces the selected dead machine', async (key
   expect(begun).toEqual([{ task: 'replace', address: '192.168.1.103', name: 'm1mac' }]);
 });
 
+it('the etcd page offers the restore without quorum', async () => {
+  const gone = (name: 'intel' | 'm1mac') => homelabNode(name, {}, { contact: failingContact(3) });
+  const { type, lastFrame } = await open(clusterOf([homelabNode('ryzen'), gone('intel'), gone('m1mac')]));
+  await type('e');
+  expect(lastFrame()).toContain('V restore');
+});
+
 describe('a change', () => {
   it('shows its command and warnings, and takes only its typed word with a lone Enter', async () => {
     const { start, type, screen, done, lastFrame } = await open();
