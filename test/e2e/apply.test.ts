@@ -65,7 +65,7 @@ it.concurrent('what differs is applied from its page: one node with a reboot, on
   key('\x1b');
   await sees(/NODE +HEALTH/);
   key('c');
-  await sees('3 nodes: 3 in step');
+  await sees('3 nodes: 3 in sync');
   expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
   await expectNothingRuns(lab);
   expect(JSON.stringify(lab.journal())).not.toMatch(canary);

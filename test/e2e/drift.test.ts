@@ -16,7 +16,7 @@ describe.concurrent('talos-tui drift', () => {
     const text = terminal.text();
     expect(text).toMatch(/^intel \(intel\.yaml\)\n {2}machine\.kubelet\.image\n {4}folder .*:v1\.33\.5$/m);
     expect(text).toMatch(/^m1mac .*\n {2}machine\.sysctls\["vm\.max_map_count"\]\n.* 262144\n.* 1048576$/m);
-    expect(text).toContain('3 nodes: 1 in step, 2 differ');
+    expect(text).toContain('3 nodes: 1 in sync, 2 differ');
     expect(text).not.toMatch(canary);
   });
 

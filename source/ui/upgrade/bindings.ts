@@ -94,7 +94,7 @@ const ownBindings: readonly Binding[] = [
     keys: ['r'],
     focus: ['target'],
     footer: 'update releases',
-    description: 'get the newest releases, now and every six hours',
+    description: 'check for the latest releases, now and every six hours',
     unavailable: whyNoUpdate,
     run: (screen) => void updateReleases(screen),
   },
@@ -225,7 +225,7 @@ const ownBindings: readonly Binding[] = [
     keys: ['enter'],
     focus: ['commands'],
     footer: null,
-    description: 'say which key starts the run; Enter never does',
+    description: 'show which key starts the run',
     run: (screen) => screen.tell(`Enter starts nothing; press ${userKey('start-run', 'R')} to start the run`),
   },
   {

@@ -51,7 +51,7 @@ function showReleases(screen: Screen, outcome: string | null): void {
 export async function updateReleases(screen: Screen): Promise<void> {
   const { releaseList } = screen.upgrade;
   if (releaseList === null) return;
-  screen.tell('getting the newest releases, now and every six hours from now on');
+  screen.tell('getting the latest releases, now and every six hours from now on');
   showReleases(screen, await releaseList.update());
 }
 

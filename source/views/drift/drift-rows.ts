@@ -204,7 +204,7 @@ export function driftRows(state: DriftState, addresses: readonly string[]): read
 }
 
 const countedAs: Readonly<Record<DriftWord, string>> = {
-  'in step': 'in step',
+  'in step': 'in sync',
   'in part': 'compared in part',
   differs: 'differ',
   staged: 'staged',
@@ -215,7 +215,7 @@ const countedAs: Readonly<Record<DriftWord, string>> = {
   'not read': 'not compared',
 };
 
-/** "3 nodes: 1 in step, 2 differ". */
+/** "3 nodes: 1 in sync, 2 differ". */
 export function driftCountsText({ nodes }: DriftState, addresses: readonly string[]): string {
   const words = addresses.map((address) => {
     const comparison = nodes[address];

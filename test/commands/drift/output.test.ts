@@ -101,7 +101,7 @@ describe('the text', () => {
     expect(driftText(inputOf(same, same, same)).text).toMatchInlineSnapshot(`
       "homelab, compared with /home/anna/talos
 
-      3 nodes: 3 in step
+      3 nodes: 3 in sync
       "
     `);
   });
