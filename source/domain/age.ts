@@ -61,14 +61,14 @@ export function uptime(bootedAt: number | null, now: number): string | null {
 /** Certificates valid for longer are not mentioned. */
 const soonDays = 30;
 
-/** E.g. "ends in 3 days"; null if that is far off or unknown. */
+/** E.g. "expires in 3 days"; null if that is far off or unknown. */
 export function expiryText(notAfter: number | null, now: number): string | null {
   if (notAfter === null) return null;
   const days = Math.floor((notAfter - now) / day);
   if (days >= soonDays) return null;
   if (notAfter <= now) return 'has expired';
-  if (days === 0) return 'ends today';
-  return `ends in ${days} day${days === 1 ? '' : 's'}`;
+  if (days === 0) return 'expires today';
+  return `expires in ${days} day${days === 1 ? '' : 's'}`;
 }
 
 /** When a certificate expires, as text; null if that is far off or unknown. */

@@ -68,7 +68,7 @@ function evictionRefusal({ status, text }: ApiAnswer): string | null {
   if (status !== 429 && status !== 500 && !isTerminating && !isAdmissionDenial(text)) return null;
   // Only the cause names the budget.
   const cause = statusCause(text, isTerminating ? 'NamespaceTerminating' : 'DisruptionBudget');
-  return sanitizeLine(cause || statusMessage(text)) || `answered ${status}`;
+  return sanitizeLine(cause || statusMessage(text)) || `returned ${status}`;
 }
 
 function understood(

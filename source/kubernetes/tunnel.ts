@@ -29,7 +29,7 @@ const httpConnect: Handshake = async (socket, read, { username, password }, serv
   const status = /^HTTP\/1\.[01] (\d{3})/.exec(head)?.[1];
   if (status === undefined) return 'is not an HTTP proxy';
   if (status === '407') return wantsLogin;
-  return status.startsWith('2') ? null : `answered ${status}`;
+  return status.startsWith('2') ? null : `returned ${status}`;
 };
 
 const withLength = (text: string): readonly number[] => [Buffer.byteLength(text), ...Buffer.from(text)];

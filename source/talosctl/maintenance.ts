@@ -123,7 +123,7 @@ function partIn<T>(
   if (garbage)
     return { problem: `talosctl printed unreadable output, starting with ${quoteOutput(answer.stdout)}` };
   const reason = unreadable.get(address);
-  if (reason !== undefined) return { problem: `the answer is not understood (${reason})` };
+  if (reason !== undefined) return { problem: `the response is not understood (${reason})` };
   return { value: values.get(address) ?? null };
 }
 

@@ -271,7 +271,7 @@ export interface DriftSource extends DataSource<DriftState> {
   readonly patches: {
     /** Puts the current assignment into the state, as a proposal. */
     propose(): void;
-    /** @returns why the answer is not understood, or null */
+    /** @returns why the response is not understood, or null */
     change(typed: string, nodes: readonly string[]): string | null;
     /** Saves the proposal in config.json. @returns the result, for the footer */
     save(): Promise<string>;

@@ -67,11 +67,11 @@ describe('the end of the certificate', () => {
   it.each([
     [365 * day, null],
     [30 * day, null],
-    [30 * day - 1, 'certificate ends in 29 days'],
-    [12.9 * day, 'certificate ends in 12 days'],
-    [day, 'certificate ends in 1 day'],
-    [day - 1, 'certificate ends today'],
-    [1, 'certificate ends today'],
+    [30 * day - 1, 'certificate expires in 29 days'],
+    [12.9 * day, 'certificate expires in 12 days'],
+    [day, 'certificate expires in 1 day'],
+    [day - 1, 'certificate expires today'],
+    [1, 'certificate expires today'],
     [0, 'certificate has expired'],
     [-90 * day, 'certificate has expired'],
   ])('in %d ms', (left, text) => {

@@ -68,7 +68,7 @@ it('a context that is gone leaves the cluster as it was, with the reason', async
 
 it('a certificate that expires soon is renewed in the talosconfig', async () => {
   const terminal = openProgram(openSandbox(), ['--demo', '--context', 'shop'], { columns: 120, rows: 30 });
-  await terminal.waitFor('! the client certificate ends in 12 days → press N to renew it');
+  await terminal.waitFor('! the client certificate expires in 12 days → press N to renew it');
   await terminal.waitFor(/shop-worker-2 .*● healthy/);
   terminal.write('N');
   await terminal.waitFor('Type shop to renew the certificate');

@@ -159,7 +159,7 @@ describe.concurrent('talos-tui etcd', () => {
     const { exitCode, stderr } = await runProgram(openSandbox(), args);
     expect([exitCode, stderr]).toEqual([
       0,
-      expect.stringContaining('the client certificate ends in 12 days'),
+      expect.stringContaining('the client certificate expires in 12 days'),
     ]);
     expect(stderr).toContain('→ renew it with an os:admin talosconfig: talosctl -n 192.168.1.101 config new');
     expect(stderr).not.toContain('belong to another cluster');

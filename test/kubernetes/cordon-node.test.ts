@@ -46,8 +46,8 @@ it.each([
   [403, 'permission', 'does not allow changes to the node intel: its words'],
   [404, 'unimplemented', 'does not know the node intel: its words'],
   [401, 'permission', 'rejects these credentials: its words'],
-  [409, 'other', 'answered 409 for the node intel: its words'],
-  [503, 'unavailable', 'answered 503 for the node intel: its words'],
+  [409, 'other', 'returned 409 for the node intel: its words'],
+  [503, 'unavailable', 'returned 503 for the node intel: its words'],
 ])('a refusal: %i', async (code, kind, words) => {
   const { done } = await cordon((_, response) => status(response, code, 'its\u001b[31m words'));
   const failure = await failureOf(done);

@@ -61,7 +61,7 @@ describe('which proxy the environment names', () => {
 });
 
 describe.each([
-  ['http', openHttpProxy, 'answered 502'],
+  ['http', openHttpProxy, 'returned 502'],
   ['socks5', openSocksProxy, 'could not connect (SOCKS5 error 5)'],
 ])('through a %s proxy', (scheme, openProxy, notConnected) => {
   it('HTTPS_PROXY: the proxy resolves the name, and gets the password', async () => {

@@ -67,9 +67,9 @@ describe('reading the storage', () => {
 
   it.each<[string, Answer]>([
     ['does not allow reading replicas.longhorn.io', refuse(403)],
-    ['answered 500 for replicas.longhorn.io', refuse(500)],
+    ['returned 500 for replicas.longhorn.io', refuse(500)],
     ['closed the connection', (request) => request.socket.destroy()],
-    ['unreadable answer', (_, response) => json(response, {})],
+    ['unreadable response', (_, response) => json(response, {})],
     ['replicas.longhorn.io: .spec.volumeName is missing', (_, response) => json(response, { items: [{}] })],
     ['.spec is not an object', (_, response) => json(response, { items: [{ spec: 1 }] })],
   ])('makes only that system unknown: %s', async (words, answer) => {

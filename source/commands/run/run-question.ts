@@ -65,7 +65,7 @@ const statuses: readonly (readonly [CheckStatus, string])[] = [
   ['passed', 'passed'],
   ['warning', 'with a warning'],
   ['blocked', 'blocked'],
-  ['reading', 'not known'],
+  ['reading', 'unknown'],
 ];
 
 /** E.g. "17 checks passed, 2 with a warning". */

@@ -58,7 +58,7 @@ export async function offerVersions(
   if (folder.kind === 'none' || folder.kind === 'reading') return;
   if (folder.kind !== 'read') {
     const why = folder.kind === 'failed' ? folder.error.message : 'its program is not allowed yet';
-    await dialogue.say([`${folder.path} may name the old versions, but cannot be read: ${why}`]);
+    await dialogue.say([`${folder.path} may contain the old versions, but cannot be read: ${why}`]);
     return;
   }
   const [unread, ...more] = Object.values(source.getState().nodes).filter(({ kind }) => kind === 'unread');
@@ -69,7 +69,7 @@ export async function offerVersions(
   const missing = partsLeftOut(source.getState());
   if (missing.length > 0) {
     await dialogue.say([
-      `${folder.path} does not name the images of ${listed(missing)}. talos-tui apply leaves them as they are; other tools would take them back.`,
+      `${folder.path} does not set the images of ${listed(missing)}. talos-tui apply leaves them as they are; other tools would revert them.`,
       `To add them, press ${userKey('compare', 'c')} in the live view, then ${userKey('copy-for-folder', 'Y')} on each.`,
     ]);
   }

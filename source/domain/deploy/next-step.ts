@@ -204,6 +204,6 @@ export function nextStep(all: readonly DeployedMachine[], history: DeployHistory
     ? { kind: 'finished' }
     : {
         kind: 'wait',
-        words: `Waiting until ${names(learners)} can vote in etcd; this can take some minutes`,
+        words: `Waiting until ${names(learners)} can vote in etcd; this can take a few minutes`,
       };
 }

@@ -65,7 +65,7 @@ const blocked = (cause: Blocked['cause'], message: string): Blocked => ({ kind: 
 
 function respondsMessage(name: string, member: MemberView | null): string {
   if (member?.standing === 'healthy' && member.role === 'learner') {
-    return `${name} has joined etcd, and does not vote yet: this can take some minutes`;
+    return `${name} has joined etcd, and does not vote yet: this can take a few minutes`;
   }
   return member?.standing === 'healthy'
     ? `${name} responds, and is a healthy member of etcd`

@@ -51,7 +51,7 @@ export function waitWords({ what, planes }: Of<'wait'>): string {
     case 'leader':
       return `waiting for etcd on ${names}, which was restored`;
     case 'join':
-      return `waiting for ${names} to join etcd, which can take some minutes`;
+      return `waiting for ${names} to join etcd, which can take a few minutes`;
   }
 }
 

@@ -80,8 +80,8 @@ export const lateEvictions = (evictions: readonly Eviction[], now: number): read
 
 const options: readonly string[] = [
   'Wait: the pods may still stop, or their disruption budgets may allow it. talosctl gives up when the drain times out.',
-  'End talosctl, then reboot to finish. The reboot does not drain; it stops the remaining pods.',
-  'End talosctl and uncordon. The node keeps running the old system; its next boot starts the new one.',
+  'Stop talosctl, then reboot to finish. The reboot does not drain; it stops the remaining pods.',
+  'Stop talosctl and uncordon. The node keeps running the old system; its next boot starts the new one.',
 ];
 
 /**
@@ -133,7 +133,7 @@ const labels: Readonly<Record<Exclude<Choice, 'skip'>, string>> = {
   reboot: 'reboot',
   uncordon: 'uncordon',
   rollback: 'roll back',
-  'end talosctl': 'end talosctl',
+  'end talosctl': 'stop talosctl',
   keep: 'keep it',
   revert: 'let it revert',
   override: 'override the wait',

@@ -418,7 +418,7 @@ export type RunEffect =
   | ({ readonly type: 'watch' } & StepEffect)
   /** Only the end of talosctl, or of a cordon, is missing: wait a little, then send `time is up`. */
   | ({ readonly type: 'grace' } & StepEffect)
-  /** End talosctl, as confirmed by the user. */
+  /** Stop talosctl, as confirmed by the user. */
   | ({ readonly type: 'end step' } & StepEffect)
   | ({ readonly type: 'uncordon' } & StepEffect)
   | ({ readonly type: 'cordon' } & StepEffect)

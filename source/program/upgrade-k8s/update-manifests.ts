@@ -69,7 +69,7 @@ function resultLines(done: ManifestChanges | null, kept: readonly string[]): rea
 export async function updateManifests(update: ManifestsUpdate): Promise<boolean> {
   const { guide, clusterName, command, shown, run } = update;
   const preview = () => run([...withPruning(command), '--dry-run'], 10 * minute);
-  await guide.doing('asking talosctl what it would change, which can take some minutes');
+  await guide.doing('asking talosctl what it would change, which can take a few minutes');
   const printed = await preview();
   if (printed === null) return false;
   const changes = readManifestChanges(printed);
@@ -90,7 +90,7 @@ export async function updateManifests(update: ManifestsUpdate): Promise<boolean>
     decline: 'leave them',
   });
   if (!isAgreed) return false;
-  await guide.doing('updating them, which can take some minutes');
+  await guide.doing('updating them, which can take a few minutes');
   // talosctl takes no list of what to delete, and the configuration may have changed while the user was reading.
   if (isPruning) {
     const again = await preview();

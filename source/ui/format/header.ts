@@ -1,4 +1,4 @@
-import { certificateText } from '../../domain/age.ts';
+import { expiryText } from '../../domain/age.ts';
 import { type EtcdSummary, tooFewRead } from '../../domain/etcd.ts';
 import type { Health } from '../../domain/health.ts';
 import { lastValue } from '../../domain/loaded.ts';
@@ -200,6 +200,7 @@ function partsOf(state: ClusterState, isAsking: boolean, health: Health): readon
   const count = state.nodes.ids.length;
   const name = lastValue(state.clusterName) ?? state.context;
   const late = selectLateness(state);
+  const expiry = expiryText(state.certificateNotAfter, state.clock);
   const endpoint = state.endpoint && `via ${state.endpoint}${selectIsVirtual(state) ? ' (virtual)' : ''}`;
   const { jump } = state;
   const notices = selectReleaseNotices(state);
@@ -214,7 +215,7 @@ function partsOf(state: ClusterState, isAsking: boolean, health: Health): readon
     ...(jump === null ? [] : jumpPart(jump)),
     ...part('read-only', 'right', state.readOnly ? 'read-only' : null),
     ...part('role', 'right', roleText(state.roles)),
-    ...part('certificate', 'right', certificateText(state.certificateNotAfter, state.clock)),
+    ...part('certificate', 'right', expiry && `cert ${expiry}`),
     ...part('lateness', 'right', late && `data ${late} old`),
     ...(isAsking
       ? part('health', 'right', 'connecting')

@@ -71,7 +71,7 @@ const deadMember = (): string =>
 
 function gracefulOption(task: Reset, { hasControlPlane }: Abilities) {
   const help = hasControlPlane
-    ? 'If you reset one of three control planes, two are left, and two tolerate no failure.'
+    ? 'If you reset one of three control planes, two are left, and etcd stops if either fails.'
     : '';
   return choiceOf(task, { key: 'graceful', label: 'graceful', help }, [
     {
@@ -244,7 +244,7 @@ function applyOptions({ removes = false, ...rest }: ApplyTask): readonly PowerOp
   // A new image has a trial of its own, and the folder has no part in it.
   if (rest.upgrade) return upgradeOptions({ ...rest, removes }, rest.upgrade);
   const task = { ...rest, removes };
-  const help = 'What takes effect at once reverts after this time, unless you keep it.';
+  const help = 'Changes that take effect immediately revert after this time, unless you keep them.';
   const trial = choiceOf(
     task,
     { key: 'trial', label: 'trial', help },
@@ -260,13 +260,13 @@ function applyOptions({ removes = false, ...rest }: ApplyTask): readonly PowerOp
     choiceOf(task, { key: 'removes', label: 'only on the node' }, [
       {
         value: 'keep',
-        short: 'what the folder does not mention stays',
-        means: 'The checks name it.',
+        short: 'settings not in the folder are kept',
+        means: 'The checks list them.',
         change: { removes: false },
       },
       {
         value: 'remove',
-        short: 'what the folder does not mention is removed',
+        short: 'settings not in the folder are removed',
         means: 'Each removal is listed first among the changes of its node.',
         change: { removes: true },
       },

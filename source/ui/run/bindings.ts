@@ -76,7 +76,7 @@ const onRun: readonly Binding[] = [
     run: togglePause,
   },
   chosen('abort', 'abort', 'end the run here'),
-  chosen('end talosctl', 'end talosctl', 'stop the running talosctl'),
+  chosen('end talosctl', 'stop talosctl', 'stop the running talosctl'),
 ];
 
 const onBoth: readonly Binding[] = [

@@ -107,7 +107,7 @@ export function askedOfNode(screen: Screen): ConfirmQuestion | null {
 const notOffered: Readonly<Record<Choice, string>> = {
   retry: 'no failed node can be retried',
   watch: 'no failed node to check',
-  'stop waiting': 'not waiting for a node whose talosctl has ended',
+  'stop waiting': 'not waiting for a node whose talosctl has exited',
   reboot: 'no node is waiting to boot its new system',
   uncordon: 'this run left no node cordoned',
   rollback: 'no node can be rolled back now',
@@ -211,7 +211,7 @@ function stillCordoned(screen: Screen): readonly string[] {
 }
 
 export function whyNoUncordon(screen: Screen): string | null {
-  if (stillCordoned(screen).length === 0) return 'no node was left cordoned by a run of talos-tui';
+  if (stillCordoned(screen).length === 0) return 'no node was left cordoned by a talos-tui run';
   return whyNotAllowed(screen.cluster(), 'uncordon') ?? whyBusy(screen);
 }
 

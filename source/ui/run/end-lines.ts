@@ -40,7 +40,7 @@ function nextSteps(screen: Screen, { state, report }: RunProgress): Summary['nex
     [
       folder !== null,
       userKey('compare', 'c'),
-      `compare with ${folder}, which may name the old versions; ${userKey('write-versions', 'v')} updates them there`,
+      `compare with ${folder}, which may contain the old versions; ${userKey('write-versions', 'v')} updates them there`,
     ],
     [report !== null, keyLabel('enter'), 'read the full report'],
   ] as const;

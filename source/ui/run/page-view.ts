@@ -13,7 +13,7 @@ const choiceQuestions: Readonly<Record<TypedChoice, (name: string) => ChoiceQues
   skip: (name) => ({ word: 'skip', purpose: `skip ${name}` }),
   abort: () => ({ word: 'abort', purpose: 'end the run' }),
   uncordon: (name) => ({ word: 'uncordon', purpose: `uncordon ${name}` }),
-  'end talosctl': () => ({ word: 'end', purpose: 'end talosctl' }),
+  'end talosctl': () => ({ word: 'end', purpose: 'stop talosctl' }),
   // As in a plan, an override needs the name of the node.
   override: (name) => ({ word: name, purpose: 'override the wait' }),
 };

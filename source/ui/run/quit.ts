@@ -40,7 +40,7 @@ export function askQuit(screen: Screen): void {
 }
 
 /** A practice cluster and the files of its run disappear when the program quits. */
-const practiceEnds = '· the practice cluster ends with the program, and the run with it';
+const practiceEnds = '· the practice cluster and its run are discarded';
 
 const takenUp = (): string =>
   `· ${talosTuiLine('upgrade')} resumes it: it checks the cluster and asks before every node`;

@@ -188,7 +188,7 @@ function headOf(screen: Screen, columns: number): readonly Line[] {
   const known = releasesText(screen.upgrade.releases, screen.cluster().clock);
   const isLooking = screen.upgrade.run.getState().kind === 'looking';
   return [
-    ...(isLooking ? [lineOf(' … looking for an unfinished run, which is shown then', 'dim')] : []),
+    ...(isLooking ? [lineOf(' … looking for an unfinished run to resume', 'dim')] : []),
     ...labelled(
       'running now',
       runningText(nodes, ({ facts }) => lastValue(facts.version)?.talosVersion ?? null, 'Talos'),

@@ -22,12 +22,12 @@ describe('the question of a run', () => {
     const found = {
       ...foundAt('10.0.0.3'),
       meanwhile: ['etcd 2/3, tolerates 0'],
-      warnings: ['certificate ends in 27 days'],
+      warnings: ['certificate expires in 27 days'],
     };
     run.send({ type: 'checked', blocked: [], found, ticket: run.state().ticket, address: '10.0.0.3' });
     const view = ours(run.state());
     expect(lines(view)).toEqual([
-      'Warning: certificate ends in 27 days',
+      'Warning: certificate expires in 27 days',
       'While m1mac is down: etcd 2/3, tolerates 0',
       'Will run: talosctl upgrade -n 10.0.0.3',
       'To confirm a control plane, type its name. Only m1mac will be upgraded.',
@@ -91,7 +91,7 @@ describe('the question of a run', () => {
   it('asks for the word of a choice, for as long as the run stands there', () => {
     const run = working();
     const asked = wanted(run.state(), 'end talosctl');
-    expect(asked && questionLines(asked.question).at(-1)).toBe('Type end to end talosctl, or "back".');
+    expect(asked && questionLines(asked.question).at(-1)).toBe('Type end to stop talosctl, or "back".');
     expect(asked?.typed).toEqual({ kind: 'choose', choice: 'end talosctl' });
     expect(wanted(run.state(), 'abort')?.question.typed?.word).toBe('abort');
     const stand = standOf(run.state());

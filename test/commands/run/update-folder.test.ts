@@ -80,13 +80,13 @@ describe('the folder after an upgrade of Kubernetes', () => {
     expect(text('controlplane.yaml')).toBe(node);
   });
 
-  it('that names no images is told that other tools would take them back', async () => {
+  it('that names no images is told that other tools would revert them', async () => {
     const { top, put, text } = open('whole-configurations');
     const whole = text('ryzen.yaml');
     put('ryzen.yaml', whole.replace(/^ *image: registry.k8s.io\/kube-scheduler.*\n/m, ''));
     const node = (machine: string) => (machine === 'ryzen' ? whole : text(`${machine}.yaml`));
     expect(await offer(top, node)).toEqual([
-      expect.stringMatching(/^FOLDER does not name the images of kube-scheduler\. /),
+      expect.stringMatching(/^FOLDER does not set the images of kube-scheduler\. /),
       expect.stringMatching(/^To add them, press c /),
     ]);
   });

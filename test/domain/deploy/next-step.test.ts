@@ -99,7 +99,7 @@ describe('the next step', () => {
     const addition = { ...fresh, isAddition: true };
     expect(nextStep([learner], addition, now)).toEqual({
       kind: 'wait',
-      words: 'Waiting until m1mac can vote in etcd; this can take some minutes',
+      words: 'Waiting until m1mac can vote in etcd; this can take a few minutes',
     });
     expect(nextStep([{ ...learner, etcd: 'running' }], addition, now)).toEqual({ kind: 'finished' });
   });

@@ -192,7 +192,7 @@ describe('the checks of Talos alone', () => {
 
   it.each([
     [null, 'warning', 'expiry date unknown'],
-    [readAt + 12 * day, 'warning', 'the talosconfig’s certificate ends in 12 days'],
+    [readAt + 12 * day, 'warning', 'the talosconfig’s certificate expires in 12 days'],
     [readAt - 1, 'failed', 'the talosconfig’s certificate has expired'],
     [readAt + 90 * day, 'passed', 'until 2027-02-21'],
   ])('of a certificate that ends at %s are %s', (certificateNotAfter, state, summary) => {

@@ -128,7 +128,7 @@ describe('a run that was ended early', () => {
   const run = record(runPlan({ overridden: ['health: m1mac is degraded'], gateCommand: ['ceph', 'health'] }));
   run.prepare(null);
   upgradeNext(run, upgraded);
-  run.check({ warnings: ['the certificate ends in 3 days'] });
+  run.check({ warnings: ['the certificate expires in 3 days'] });
   run.confirm();
   run.started();
   run.send({ type: 'paused' });
@@ -146,7 +146,7 @@ describe('a run that was ended early', () => {
     expect(report.nodes[1]?.commands[0]).toMatchObject({
       end: 'not ended',
       exitCode: null,
-      warnings: ['the certificate ends in 3 days'],
+      warnings: ['the certificate expires in 3 days'],
     });
     expect(report.nodes[1]).toMatchObject({ condition: 'on its way', versionAfter: null });
     expect(report.nodes[2]).toMatchObject({ condition: 'untouched', versionAfter: 'v1.13.1', commands: [] });
@@ -157,7 +157,7 @@ describe('a run that was ended early', () => {
     expect(markdown).toContain('ended early');
     expect(markdown).toContain('- talosctl upgrade of intel is running and continues on its own');
     expect(markdown).toContain('- health: m1mac is degraded');
-    expect(markdown).toContain('- warning: the certificate ends in 3 days');
+    expect(markdown).toContain('- warning: the certificate expires in 3 days');
     expect(markdown).toContain('- still running when last seen'.slice(2));
     expect(markdown).toContain('etcd snapshot: none');
   });

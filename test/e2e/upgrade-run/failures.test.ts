@@ -61,7 +61,7 @@ it.concurrent('back in the old version, and then one that never comes back', asy
   await run.confirm('m1mac');
   await sees(/last seen \d+ s ago/);
   await run.choose('E', 'end');
-  await sees((shown) => !shown.text().includes('E end talosctl'));
+  await sees((shown) => !shown.text().includes('E stop talosctl'));
   await expectNothingRuns(lab);
   await run.choose('x', 'abort');
   await sees('ended early: 0 of 2 nodes upgraded');

@@ -46,7 +46,7 @@ it('asks through HTTPS_PROXY, also after a redirect, and does not show its passw
   const { url } = await serveReleases({ '/file': redirect('https://releases.invalid/file') });
   const answer = await downloader(environment)(`${url}/file`, 1);
   expect([answer, wanted]).toEqual([
-    { problem: `the proxy at ${host} answered 403` },
+    { problem: `the proxy at ${host} returned 403` },
     ['releases.invalid:443'],
   ]);
 });

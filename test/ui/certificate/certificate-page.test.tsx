@@ -71,7 +71,7 @@ const footer = ({ lastFrame }: AppFrame): string => lastFrame().split('\n').at(-
 describe('the client certificate', () => {
   it('has a warning with its key from 30 days before it expires, whole at 80 columns', async () => {
     const { app } = await open({ columns: 80, rows: 24 });
-    expect(app.lastFrame()).toContain(' ! the client certificate ends in 12 days → press N to renew it');
+    expect(app.lastFrame()).toContain(' ! the client certificate expires in 12 days → press N to renew it');
     const { app: later } = await open({ daysLeft: 31 });
     expect(later.lastFrame()).not.toContain('press N');
   });

@@ -69,7 +69,7 @@ describe('the header', () => {
   it('says what a narrow terminal must not hide, before anything else', () => {
     const { late } = states;
     expect(textOf(late as ClusterState, 80)).toBe(
-      'homelab | read-only | certificate ends in 12 days | data 5 min old | ● healthy',
+      'homelab | read-only | cert expires in 12 days | data 5 min old | ● healthy',
     );
     expect(textOf(late as ClusterState, 40)).toBe('homelab | data 5 min old | ● healthy');
   });

@@ -520,7 +520,7 @@ describe('quitting', () => {
   it('says that a practice cluster ends with it, and promises no way back', async () => {
     const faults: Faults = { list: () => [], toggle: () => {} };
     const { app } = await open(runViews.confirming, ctrlC, { faults });
-    expect(app.lastFrame()).toContain('the practice cluster ends with the program, and the run with it');
+    expect(app.lastFrame()).toContain('the practice cluster and its run are discarded');
     expect(app.lastFrame()).not.toContain('upgrade resumes it');
   });
 

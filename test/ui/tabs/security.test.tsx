@@ -24,7 +24,7 @@ it('says what the line under the cursor means, and what to do about it', async (
 it('warns above all of what needs a look', async () => {
   const state = clusterOf([homelabNode('ryzen')], { certificateNotAfter: readAt + 3.5 * 86_400_000 });
   const app = await renderTab('security', readings, { state, columns: 80, rows: 24 });
-  expect(app.lastFrame()).toContain('▲ client certificate: ends in 3 days: valid until');
+  expect(app.lastFrame()).toContain('▲ client certificate: expires in 3 days: valid until');
 });
 
 describe('while something is not there', () => {

@@ -202,7 +202,7 @@ describe('access', () => {
     expect(certificate(readAt + 300 * day)).toMatch(
       /^✔ valid until 20\d\d-\d\d-\d\d \d\d:\d\d UTC \[good\]$/,
     );
-    expect(certificate(readAt + 12.5 * day)).toMatch(/^▲ ends in 12 days: valid until .* \[warning\]$/);
+    expect(certificate(readAt + 12.5 * day)).toMatch(/^▲ expires in 12 days: valid until .* \[warning\]$/);
     expect(certificate(readAt - day)).toMatch(/^✖ expired on .* \[bad\]$/);
     expect(certificate(null)).toBe('– expiry unknown [dim]');
     expect(detailsOf('client certificate', {})).toContain(

@@ -15,7 +15,7 @@ function dayAndTime(at: number): string {
   return `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 }
 
-/** What the doctor finds, and whether the certificate ends before the upgrade. */
+/** What the doctor finds, and whether the certificate expires before the upgrade. */
 function expiryFindings(input: PlanInput, draft: Draft): readonly Finding[] {
   const { certificateNotAfter: notAfter, now, choices } = input;
   if (notAfter === null) {

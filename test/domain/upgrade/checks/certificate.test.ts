@@ -22,7 +22,7 @@ it('passes when it ends in 30 days or later, and says when', () => {
 it('warns below 30 days, with the command that renews it', () => {
   const input = makeInput({ certificateNotAfter: readAt + 12 * day });
   const check = certificateCheck(input, makeDraft(input));
-  expect(said(check)).toEqual(['warning', 'warning: the talosconfig’s certificate ends in 12 days']);
+  expect(said(check)).toEqual(['warning', 'warning: the talosconfig’s certificate expires in 12 days']);
   expect(check.findings[0]?.remedy).toBe(
     'renew it before it expires: talosctl -n 192.168.1.101 config new --roles os:admin --crt-ttl 8760h NEW-TALOSCONFIG',
   );
