@@ -63,7 +63,7 @@ const containers = list(
 const podSchema = z
   .object({
     metadata: z.object({ namespace: word, name: word, deletionTimestamp: moment }),
-    spec: z.object({ nodeName: word }).nullish(),
+    spec: z.object({ nodeName: word, runtimeClassName: word }).nullish(),
     status: z
       .object({ conditions, initContainerStatuses: containers, containerStatuses: containers })
       .nullish(),
@@ -93,7 +93,15 @@ const podSchema = z
       const isDone = state?.terminated?.exitCode === 0 && initContainerStatuses.includes(one);
       if (isDone || (isReady && restarts === 0)) return [];
       const { reason = '', message = '' } = state?.waiting ?? {};
-      const pod = { id: `${namespace}/${name}`, container, node, isReady, restarts, ...processesOf([one]) };
+      const pod = {
+        id: `${namespace}/${name}`,
+        container,
+        node,
+        isReady,
+        restarts,
+        ...processesOf([one]),
+        ...(spec?.runtimeClassName && { runtimeClass: spec.runtimeClassName }),
+      };
       return [{ ...about, reason, message: `${reason}: ${message}`, at, pod }];
     });
   });

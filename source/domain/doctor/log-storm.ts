@@ -7,10 +7,10 @@ import { oncePerLog } from './kernel-log.ts';
 import type { Patient } from './patient.ts';
 import { kindOfMessage, recurrenceOf } from './recurring.ts';
 import { componentOf } from './static-pods.ts';
-import { isSystemPod, workloadOf } from './system-pods.ts';
+import { isNetworkWorkload, isSystemPod, workloadOf } from './system-pods.ts';
 import type { LogToRead } from './witness.ts';
 import { readWitnessLine } from './witness-line.ts';
-import { lastWords } from './witness-words.ts';
+import { joinValues, lastWords } from './witness-words.ts';
 
 const minute = 60_000;
 
@@ -20,7 +20,7 @@ const ordinary =
 
 /** Warnings and errors, by their message. */
 const complaintsIn = oncePerLog((lines: readonly string[]) => {
-  const complaints = lines.flatMap((line) => {
+  const complaints = joinValues(lines).flatMap((line) => {
     const { level, time, message } = readWitnessLine(line, 0);
     const pod = /(?:"pod":(?:\{"name":)?| pod=)"([^"]+)"/.exec(line)?.[1];
     return level < 3 || time === null || ordinary.test(line) ? [] : { line, level, time, message, pod };
@@ -100,13 +100,13 @@ function stormIn(
     return lastWords(said, { now: itsNow })
       .slice(0, 1)
       .map((quote) => ({
-        name: 'log-errors',
+        // Other pods fail if the network's do, so those are listed under it.
+        ...(isNetworkWorkload(id) ? { name: 'network-pod' } : { name: 'log-errors', isAlone: true }),
         key: `log-errors:${id}`,
         node: node.address,
         gravity: 'warning',
         text: `${id} is running, but keeps logging the same error`,
         next: 'No fix is known for this error. The lines around it in the log may say more.',
-        isAlone: true,
         opens: part === 'serviceLog' ? { log: id } : { tab: 'containers' },
         witness: [],
         since: series.since - node.clockDifferenceMs,
@@ -125,16 +125,23 @@ export function logStorms(
   found: readonly DoctorFinding[],
 ): readonly DoctorFinding[] {
   if (found.some(({ gravity }) => gravity === 'bad')) return [];
-  const ill = new Set(found.filter(({ isAlone }) => !isAlone).map(({ node }) => node));
+  const explaining = found.filter(({ isAlone }) => !isAlone);
+  const ill = new Set(explaining.map(({ node }) => node));
+  const down = new Set(explaining.filter(({ name }) => name !== 'system-pod').map(({ node }) => node));
+  const failing = new Set(found.map(({ node, key }) => `${node} ${key}`));
   // The kubelet and the runtime repeat what keeps pods from starting.
   const heard = found.some(({ name }) => name === 'pods') ? services.slice(-1) : services;
-  return patients
-    .filter((patient) => !ill.has(patient.node.address) && isSettled(patient))
-    .flatMap((patient) => {
-      const storms = [...heard, ...runningOn(patient)].flatMap((one) => {
-        const log = one.id === 'etcd' ? patient.exam('etcdLog') : patient.exam(one.part, one.name);
-        return stormIn(one, lastValue(log) ?? [], patient);
-      });
-      return storms.filter(({ key }, index) => storms.findIndex((one) => one.key === key) === index);
+  return patients.filter(isSettled).flatMap((patient) => {
+    const { address } = patient.node;
+    const logs = [...heard, ...runningOn(patient)].filter(
+      ({ id }) =>
+        !failing.has(`${address} pod:${id}`) &&
+        (!ill.has(address) || (isNetworkWorkload(id) && !down.has(address))),
+    );
+    const storms = logs.flatMap((one) => {
+      const log = one.id === 'etcd' ? patient.exam('etcdLog') : patient.exam(one.part, one.name);
+      return stormIn(one, lastValue(log) ?? [], patient);
     });
+    return storms.filter(({ key }, index) => storms.findIndex((one) => one.key === key) === index);
+  });
 }

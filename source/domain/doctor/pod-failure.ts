@@ -8,6 +8,8 @@ import { hideLogSecrets } from './witness-line.ts';
 export interface PodFailure extends Pick<StaticPod, 'id' | 'restarts' | 'running' | 'lastExit' | 'waiting'> {
   /** The name of the container that fails, if known. */
   readonly container?: string;
+  /** E.g. "kata" or "nvidia", which an extension of Talos provides; missing for the default runtime. */
+  readonly runtimeClass?: string;
 }
 
 const minute = 60_000;

@@ -74,6 +74,9 @@ function exitOf(message: string): string {
   return hideLogSecrets(lastEventOf({ message }).replace(/ \(last log ".*/, ''));
 }
 
+/** The last line of a panic is only the bottom of its stack. */
+const withoutStack = (line: string | null): string | null => (/\.go:\d+ \+0x/.test(line ?? '') ? null : line);
+
 /** Talos restarts it every few seconds, so another restart is no cure. */
 function exitFinding(service: Service, loop: RestartLoop | null): Found {
   const { id, changedAt } = service;
@@ -83,7 +86,7 @@ function exitFinding(service: Service, loop: RestartLoop | null): Found {
   // Other errors may have a process ID in them, and would look like a new problem each time.
   const code = /^(?:exit (?:code|status) \d+|signal: \w+)/.exec(exit)?.[0];
   const wasKilled = /\b(?:137|killed)$/.test(code ?? '');
-  const lastLog = lastLogOf(message, wasKilled);
+  const lastLog = withoutStack(lastLogOf(message, wasKilled));
   const settings = isExtension(id) ? 'its ExtensionServiceConfig' : 'recent changes to the machine config';
   return {
     name: known?.name ?? (isExtension(id) ? 'extension' : 'service'),

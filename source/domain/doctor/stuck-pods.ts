@@ -16,7 +16,12 @@ interface StuckPod {
   /** Of its last event; empty if it has none. */
   readonly reason: string;
   readonly message: string;
+  /** It fails for a reason that lies with the machine, or may. */
+  readonly isOfMachine: boolean;
 }
+
+/** 128 and the number of SIGILL: the CPU lacks an instruction. */
+const illegalInstruction = 132;
 
 const idOf = ({ namespace, object }: PodWarning): string => object.replace('Pod', namespace);
 
@@ -50,9 +55,19 @@ function stuckPodsIn(warnings: readonly PodWarning[], now: number): readonly Stu
     const { pod, held, at } = own;
     const exit = pod?.lastExit && (pod.lastExit.startError ?? `exit code ${pod.lastExit.code}`);
     const told = state === 'crashing' ? undefined : event;
-    const message = hideLogSecrets(told?.message ?? exit ?? pod?.waiting ?? own.message);
+    const runtime = pod?.runtimeClass ? ` (runtime class ${pod.runtimeClass})` : '';
+    const message = hideLogSecrets(`${told?.message ?? exit ?? pod?.waiting ?? own.message}${runtime}`);
+    const isOfMachine = runtime !== '' || pod?.lastExit?.code === illegalInstruction;
     return [
-      { id, node: pod?.node ?? held?.node ?? '', state, since: at, reason: told?.reason ?? '', message },
+      {
+        id,
+        node: pod?.node ?? held?.node ?? '',
+        state,
+        since: at,
+        reason: told?.reason ?? '',
+        message,
+        isOfMachine,
+      },
     ];
   });
 }
@@ -64,6 +79,7 @@ const isOfPlatform = ({ reason, message }: Pick<StuckPod, 'reason' | 'message'>)
 
 function isOfCluster(pods: readonly StuckPod[], state: State): boolean {
   const workloads = new Set(pods.map(({ id }) => workloadOf(id).replace(/-\d+$/, ''))).size;
+  if (pods.some(({ isOfMachine }) => isOfMachine)) return true;
   if (state === 'stuck in Pending' && pods.some(({ id }) => isSystemPod(id))) return true;
   if (state !== 'crashing') return pods.some(isOfPlatform) || workloads >= 2 || pods.length >= 3;
   return workloads >= 3;

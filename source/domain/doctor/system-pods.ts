@@ -9,6 +9,9 @@ import { componentOf } from './static-pods.ts';
 /** The CNI and kube-proxy: without them, no other pod on the node works. */
 const network = /flannel|cilium|calico|canal|kube-proxy|kube-router|kube-ovn|weave|antrea|multus/;
 
+export const isNetworkWorkload = (workload: string): boolean =>
+  network.test(workload) && !workload.includes('operator');
+
 /** The namespaces in which storage, load balancers and device plugins usually run. */
 const platform = /-system$|rook|ceph|longhorn|openebs|piraeus|\bcsi\b|metallb|gpu-operator|nvidia|tigera/;
 
@@ -54,7 +57,7 @@ function findingsOfNode({ node, exam }: Patient, reported: readonly Failing[]): 
     same.slice(0, 1).map(
       ({ pod, hasCrashed, since }): DoctorFinding => ({
         ...aboutPod(pod, containers, hasCrashed),
-        name: network.test(workload) && !workload.includes('operator') ? 'network-pod' : 'system-pod',
+        name: isNetworkWorkload(workload) ? 'network-pod' : 'system-pod',
         key: `pod:${workload}`,
         node: node.address,
         gravity: 'warning',

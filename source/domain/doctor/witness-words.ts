@@ -35,7 +35,7 @@ const farewell =
 
 /** Healthy machines say these too. */
 const harmless =
-  /Accounting not enabled|Failed to set rlimit|Failed to create existing container|checkpoint is not found|no imagefs label|Failed creating a mirror pod|status check may not have completed yet|is deprecated|has been deprecated|not cryptographically signed|grpc server on single port|ContainerStatus from runtime service failed|DeleteContainer returned error/;
+  /^RemoveContainer \(|Accounting not enabled|Failed to set rlimit|Failed to create existing container|checkpoint is not found|no imagefs label|Failed creating a mirror pod|status check may not have completed yet|is deprecated|has been deprecated|not cryptographically signed|grpc server on single port|ContainerStatus from runtime service failed|DeleteContainer returned error/;
 /** These repeat fastest, but only follow from another error. */
 const echo =
   /node "[^"]*" not found|Unable to write event|Failed to watch|Failed to get status for pod|CrashLoopBackOff|Authorization error|webhook authorizer request/;
@@ -43,7 +43,7 @@ const echo =
 const weights = ['plain', 'info', 'info', 'warning', 'error', 'fatal'] as const;
 
 /** klog writes a value of several lines between `=<` and ` >`. */
-function joinValues(lines: readonly string[]): readonly string[] {
+export function joinValues(lines: readonly string[]): readonly string[] {
   const bodies = lines.map(bodyOfLine);
   return lines.map((line, index) => {
     if (!line.endsWith('=<')) return line;

@@ -163,6 +163,10 @@ describe('pods', () => {
     ]);
   });
 
+  it('that crash in the runtime of an extension are a problem on their own', () => {
+    expect(textsOf(pod('web', { ...crashes, runtimeClass: 'kata' }))).toEqual(['1 pod on ryzen is crashing']);
+  });
+
   it('that get no sandbox are quoted with their event, while they wait', () => {
     const event = {
       ...about('web'),
