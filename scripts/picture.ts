@@ -83,7 +83,7 @@ async function story(terminal: Terminal): Promise<void> {
   await toggleKubelet(terminal, ' ');
   await terminal.waitFor(/● healthy$/m);
 
-  await press(terminal, 'u', /▸ \[ \] v/);
+  await press(terminal, 'u', /▸ \[ \] Talos v/);
   await press(terminal, '\r3', /✔ ready/, /20 passed/);
   show('Press u to upgrade: the whole cluster is checked first', 3);
   await press(terminal, '4', /R start run/);
@@ -127,8 +127,8 @@ async function deploy(terminal: Terminal): Promise<void> {
 const scenes = [
   { play: story, rows: 30, args: '--demo --fault upgrade-rolls-back:intel' },
   { play: logs, rows: 22, args: '--demo' },
-  { play: doctor, rows: 20, args: '--demo --fault clock-off:intel --fault disk-full:ryzen' },
-  { play: deploy, rows: 22, args: 'deploy --demo=bare 192.168.1.101-103' },
+  { play: doctor, rows: 16, args: '--demo --fault clock-off:intel --fault disk-full:ryzen' },
+  { play: deploy, rows: 20, args: 'deploy --demo=bare 192.168.1.101-103' },
 ];
 
 const wanted = process.argv.slice(2);
