@@ -8,7 +8,7 @@ export interface EtcdWords {
   readonly gravity: 'fine' | 'warning' | 'grave' | 'not known';
 }
 
-/** E.g. "3 of 3 members healthy, tolerates 1". */
+/** E.g. "3 of 3 members healthy, can lose 1". */
 export function etcdWords(etcd: EtcdSummary): EtcdWords {
   const { members, quorum, healthyVoters, alarms, learners } = etcd;
   if (etcd.notAllowed) return { text: 'not allowed to read its status', gravity: 'not known' };
@@ -27,7 +27,7 @@ export function etcdWords(etcd: EtcdSummary): EtcdWords {
   const healthy = `${healthyVoters} of ${voters} member${voters === 1 ? '' : 's'} healthy${besides}`;
   // A learner is waiting to be promoted, or is stuck.
   const isFine = members.every(({ healthy: well, learner }) => well && !learner) && alarms?.length === 0;
-  return { text: `${healthy}, tolerates ${quorum.tolerates}`, gravity: isFine ? 'fine' : 'warning' };
+  return { text: `${healthy}, can lose ${quorum.tolerates}`, gravity: isFine ? 'fine' : 'warning' };
 }
 
 /** Without a leader no member is healthy, so those that run are counted. */

@@ -105,7 +105,7 @@ describe('the members of etcd', () => {
     const shown = views([...homelabNodes.slice(0, 2), silentNode('m1mac')], two);
     expect(shown[2]).toMatchObject({ standing: 'unhealthy', reason: 'is no longer an etcd member' });
     expect(words([...homelabNodes.slice(0, 2), silentNode('m1mac')], two).text).toBe(
-      '2 of 2 members healthy, tolerates 0',
+      '2 of 2 members healthy, can lose 0',
     );
     expect(views(homelabNodes, two)[2]).toMatchObject({
       standing: 'not known',
@@ -195,11 +195,11 @@ describe('how etcd stands, in words', () => {
   const unheard = (name: 'intel' | 'm1mac') =>
     homelabNode(name, { machineStatus: loading }, { contact: failingContact(2) });
   it.each([
-    ['well', words(homelabNodes), '3 of 3 members healthy, tolerates 1', 'fine'],
+    ['well', words(homelabNodes), '3 of 3 members healthy, can lose 1', 'fine'],
     [
       'one lost',
       words([...homelabNodes.slice(0, 2), silentNode('m1mac')]),
-      '2 of 3 members healthy, tolerates 0',
+      '2 of 3 members healthy, can lose 0',
       'warning',
     ],
     [
@@ -217,13 +217,13 @@ describe('how etcd stands, in words', () => {
     [
       'a learner',
       words([...homelabNodes.slice(0, 2), member('m1mac', { learner: true })], learner),
-      '2 of 2 members healthy + 1 learner, tolerates 0',
+      '2 of 2 members healthy + 1 learner, can lose 0',
       'warning',
     ],
     [
       'an alarm',
       words([...homelabNodes.slice(0, 2), member('m1mac', { alarms })]),
-      '3 of 3 members healthy, tolerates 1',
+      '3 of 3 members healthy, can lose 1',
       'warning',
     ],
     [

@@ -19,7 +19,7 @@ async function open(options: LabOptions = {}): Promise<{ readonly lab: Lab; read
   const terminal = lab.view(size);
   await whenHealthy(terminal);
   terminal.write('e');
-  await terminal.waitFor('etcd · homelab · ✔ 3 of 3 members healthy, tolerates 1');
+  await terminal.waitFor('etcd · homelab · ✔ 3 of 3 members healthy, can lose 1');
   return { lab, terminal };
 }
 
@@ -100,7 +100,7 @@ describe.concurrent('etcd', () => {
     // Asked of another than the dead one.
     expect(callsOf(lab, 'remove-member')[0]).not.toContain('192.168.1.103');
     terminal.write('\r');
-    await terminal.waitFor('etcd · homelab · ✔ 2 of 2 members healthy, tolerates 0');
+    await terminal.waitFor('etcd · homelab · ✔ 2 of 2 members healthy, can lose 0');
     await terminal.waitFor(/m1mac .*✖ no longer an etcd member/);
     await leave(terminal);
   });
@@ -111,7 +111,7 @@ describe.concurrent('talos-tui etcd', () => {
     const lab = openLab();
     const { exitCode, stdout, stderr } = await lab.run('etcd');
     expect([exitCode, stderr]).toEqual([0, '']);
-    expect(stdout).toMatch(/^etcd of homelab: 3 of 3 members healthy, tolerates 1$/m);
+    expect(stdout).toMatch(/^etcd of homelab: 3 of 3 members healthy, can lose 1$/m);
     expect(stdout).toMatch(/^ryzen +192\.168\.1\.101 +leader +✔ healthy +59 MB +21 MB 36 % +64 %/m);
     lab.fault('etcd-alarm:intel');
     const alarms = await lab.run('etcd', 'alarms');

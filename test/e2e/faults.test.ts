@@ -49,7 +49,7 @@ describe.concurrent('a node that reboots', () => {
     await terminal.waitFor(healthyRow('192.168.1.102'));
     await terminal.waitFor(/intel .* <10 min$/m);
     expect(terminal.text()).not.toContain('no route to host');
-    await terminal.waitFor(/etcd 3\/3, tolerates 1 +● healthy$/m);
+    await terminal.waitFor(/etcd 3\/3, can lose 1 +● healthy$/m);
     // Talos keeps logs in memory: nothing joins what was before the reboot and what is now.
     await terminal.waitFor(/── intel rebooted/);
     await whenLogShown(terminal, 'intel · kubelet log · following');
@@ -75,12 +75,12 @@ describe.concurrent('a node that is away from the start', () => {
       await terminal.waitFor(new RegExp(`${node} .*✖ not responding`));
       // It is selected, and its card has the error.
       await terminal.waitFor(new RegExp(`^ ▸ .*${node} [^]*^ ✖ .*${error}`, 'm'));
-      await terminal.waitFor(/etcd 2\/3, tolerates 0 +✖ 1 unhealthy *$/m);
+      await terminal.waitFor(/etcd 2\/3, can lose 0 +✖ 1 unhealthy *$/m);
       await terminal.waitFor(/▲ etcd member \S+ is not responding/);
       for (const address of others) expect(terminal.text()).toMatch(healthyRow(address));
       lab.practice.clearFaults();
       await whenHealthy(terminal);
-      await terminal.waitFor(/etcd 3\/3, tolerates 1 +● healthy *$/m);
+      await terminal.waitFor(/etcd 3\/3, can lose 1 +● healthy *$/m);
       expect(terminal.text()).not.toContain(error);
       await quit(terminal);
     },

@@ -32,7 +32,7 @@ describe.concurrent('--once', () => {
     const { exitCode, stdout, stderr } = await runProgram(replaying('v1.9.5/healthy'), ['--once']);
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
     expect(withoutUptime(stdout)).toMatchInlineSnapshot(`
-      "homelab · 3 nodes · Talos v1.9.3 · Kubernetes v1.32.3 · via 127.0.0.1 · etcd 3/3, tolerates 1 · ● healthy
+      "homelab · 3 nodes · Talos v1.9.3 · Kubernetes v1.32.3 · via 127.0.0.1 · etcd 3/3, can lose 1 · ● healthy
 
       NODE   ADDRESS        ROLE           HEALTH     STAGE    TALOS   KUBERNETES  IMAGE     SERVICES  ETCD    K8S    CPU SINCE BOOT   MEM
       ryzen  192.168.1.101  control plane  ● healthy  running  v1.9.3  v1.32.3     b8e8fbbe     11/11  leader  Ready             6 %  34 %
@@ -51,7 +51,7 @@ describe.concurrent('--once', () => {
     const { exitCode, stdout, stderr } = await runProgram(replaying('v1.13.3/degraded'), ['--once']);
     expect({ exitCode, stderr }).toEqual({ exitCode: 1, stderr: '' });
     expect(withoutUptime(stdout)).toMatchInlineSnapshot(`
-      "homelab · 3 nodes · Talos v1.13.1 · Kubernetes v1.34.1 · via 127.0.0.1 · etcd 2/2 + 1 learner, tolerates 0, alarm NOSPACE · ▲ 1 degraded
+      "homelab · 3 nodes · Talos v1.13.1 · Kubernetes v1.34.1 · via 127.0.0.1 · etcd 2/2 + 1 learner, can lose 0, alarm NOSPACE · ▲ 1 degraded
 
       NODE   ADDRESS        ROLE           HEALTH            STAGE    TALOS    KUBERNETES  IMAGE     SERVICES  ETCD            K8S              CPU SINCE BOOT   MEM
       ryzen  192.168.1.101  control plane  ▲ kubelet failed  running  v1.13.1  v1.34.1     b8e8fbbe     10/11  leader          Ready                       6 %  34 %

@@ -182,7 +182,7 @@ it.concurrent('resets of two marked nodes leave etcd, survive kill -9, and wipe 
   await sees('wipes the whole system disk; cannot be undone');
   key('R');
   await run.asked('intel');
-  await sees(/Its etcd member leaves the cluster\. 2 members stay; etcd\s+tolerates\s+0/);
+  await sees(/Its etcd member leaves the cluster\. 2 members stay; etcd\s+can\s+lose\s+0/);
   const prepared = lab.journal()?.entries.find(({ event }) => event.type === 'prepared')?.event;
   expect(existsSync((prepared?.type === 'prepared' && prepared.snapshot?.path) || '')).toBe(true);
   const resetIntel = lab.talosctl.hold('reset');
@@ -249,7 +249,7 @@ it.concurrent('only EPHEMERAL is wiped: the node comes back as a member of etcd'
   await begin(run, 'intel');
   await sees(/✔ intel .*verified: version, boot id, .*services, etcd in sync, Ready/);
   await sees('complete: 1 of 1 node reset');
-  await sees('etcd 3/3, tolerates 1');
+  await sees('etcd 3/3, can lose 1');
   expect(
     lab.talosctl.calls().filter((call) => call.includes('--system-labels-to-wipe EPHEMERAL')),
   ).toHaveLength(1);
@@ -421,7 +421,7 @@ it.concurrent.each(older)(
     await openPage(run, second, 'W', 'Reset', isReady);
     await begin(run, second);
     await sees(new RegExp(`✔ ${second} .*reset, now offline`));
-    await sees('etcd 2/2, tolerates 0');
+    await sees('etcd 2/2, can lose 0');
     expect([started(lab, 'reboot'), started(lab, 'reset')].map(({ length }) => length)).toEqual([1, 1]);
     expect(await run.quit()).toEqual(left);
   },

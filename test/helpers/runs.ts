@@ -32,7 +32,7 @@ export function askedFor(address: string): Asked {
       node: address,
     },
     does: [],
-    meanwhile: ['etcd 2/3, tolerates 0', '2 of 3 control planes'],
+    meanwhile: ['etcd 2/3, can lose 0', '2 of 3 control planes'],
     warnings: ['the certificate expires in 27 days'],
   };
 }

@@ -87,7 +87,7 @@ function upgraded(node: NodeRecord, index: number): NodePlan {
       '300s',
     ]),
     place: index === 2 ? 'etcd leader, last of the control planes' : null,
-    meanwhile: ['etcd 2/3, tolerates 0', '2 of 3 control planes'],
+    meanwhile: ['etcd 2/3, can lose 0', '2 of 3 control planes'],
     confirmation: roleOfNode(node) === 'worker' ? 'y' : 'name',
   };
 }

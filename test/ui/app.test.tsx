@@ -190,9 +190,9 @@ describe('what concerns the cluster', () => {
 
   it('follows the store', async () => {
     const { lastFrame, show, waitFor } = await renderApp(healthy);
-    expect(lastFrame()).toContain('etcd 3/3, tolerates 1');
+    expect(lastFrame()).toContain('etcd 3/3, can lose 1');
     show(degraded);
-    await waitFor('etcd 2/3, tolerates 0');
+    await waitFor('etcd 2/3, can lose 0');
   });
 });
 

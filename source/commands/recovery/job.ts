@@ -33,7 +33,7 @@ function wrapping(voice: Prompter): RecoveryVoice {
   return { ...voice, say: (lines) => voice.say(lines.flatMap(wrapped)) };
 }
 
-const leftWords = 'What was done until now stays. To continue, run the same command again.';
+const leftWords = 'Completed steps are not undone. To continue, run the same command again.';
 const practiceWords = 'The practice cluster is discarded on exit.';
 
 /**

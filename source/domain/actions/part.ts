@@ -110,10 +110,10 @@ export function conditionsText(members: readonly MemberCondition[]): string {
   return members.map(({ name, reason }) => `${name} ${reason ?? 'is not healthy'}`).join('; ');
 }
 
-/** E.g. "2 of 3 members, tolerates 0". */
+/** E.g. "2 of 3 members, can lose 0". */
 export function quorumText(healthy: number, voters: number): string {
   const { held, tolerates } = quorumOf(voters, healthy);
-  return `${healthy} of ${voters} member${voters === 1 ? '' : 's'}, ${held ? `tolerates ${tolerates}` : 'no quorum'}`;
+  return `${healthy} of ${voters} member${voters === 1 ? '' : 's'}, ${held ? `can lose ${tolerates}` : 'no quorum'}`;
 }
 
 /** The etcd member on this node, with the status it reports. */

@@ -53,7 +53,7 @@ function quorumFindings(etcd: EtcdSummary): readonly HealthFinding[] {
 }
 
 function quorumWords({ quorum, healthyVoters }: EtcdSummary): string {
-  return quorum ? `${healthyVoters} healthy, ${quorum.needed} needed: tolerates ${quorum.tolerates}` : '';
+  return quorum ? `${healthyVoters} healthy, ${quorum.needed} needed: can lose ${quorum.tolerates}` : '';
 }
 
 /** Why nothing is known of the members: an error is worse than members that nobody asked. */

@@ -120,7 +120,7 @@ function memberWords({ etcd }: PlanInput, task: Reset, { loss, endsCluster }: Go
   }
   const { rest } = etcdAgainst(etcd, loss);
   const left = rest
-    ? ` ${rest.voters} ${rest.voters === 1 ? 'member stays' : 'members stay'}; etcd tolerates ${rest.tolerates} more down.`
+    ? ` ${rest.voters} ${rest.voters === 1 ? 'member stays' : 'members stay'}; etcd can lose ${rest.tolerates} more.`
     : '';
   return [`Its etcd member leaves the cluster.${left}`];
 }

@@ -16,10 +16,10 @@ export interface GoingDown {
   readonly memberId: string | null;
 }
 
-/** E.g. "etcd 2/3, tolerates 0". */
+/** E.g. "etcd 2/3, can lose 0". */
 function etcdText(healthy: number, voters: number): string {
   const { held, tolerates } = quorumOf(voters, healthy);
-  return `etcd ${healthy}/${voters}, ${held ? `tolerates ${tolerates}` : 'no quorum'}`;
+  return `etcd ${healthy}/${voters}, ${held ? `can lose ${tolerates}` : 'no quorum'}`;
 }
 
 const votersOf = (members: readonly MemberCondition[]) => members.filter(({ learner }) => !learner);
@@ -74,7 +74,7 @@ function podsMeanwhile(
 }
 
 /**
- * What stays available while the node is down, one sentence each, e.g. "etcd 2/3, tolerates 0".
+ * What stays available while the node is down, one sentence each, e.g. "etcd 2/3, can lose 0".
  *
  * @param kubernetes - null if the Kubernetes API has not responded
  */

@@ -155,7 +155,7 @@ export interface NodePlan {
    */
   readonly place: string | null;
   /**
-   * What stays available while it is down, one sentence each, e.g. "etcd 2/3, tolerates 0". Empty if it is not
+   * What stays available while it is down, one sentence each, e.g. "etcd 2/3, can lose 0". Empty if it is not
    * upgraded.
    */
   readonly meanwhile: readonly string[];

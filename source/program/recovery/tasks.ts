@@ -41,7 +41,7 @@ export async function doRecovery(request: RecoveryRequest, tools: TaskTools): Pr
   const engine = wholeEngine(tools);
   const warnings = await readForRecovery(engine, found, request.task);
   const actions = openActions(engine, found, whyBusy);
-  const work = { engine, found, guide, actions, warnings, left: 'What was done until now stays.' };
+  const work = { engine, found, guide, actions, warnings, left: 'Completed steps are not undone.' };
   if (request.task === 'replace') {
     const node = engine.store.getState().nodes.byId[request.address];
     await guide.announce(`checking that ${request.name} is dead`);

@@ -147,7 +147,7 @@ function versionPart(
   ];
 }
 
-/** "etcd 3/3, tolerates 1": healthy voters, all voters, and how many more can be lost. */
+/** "etcd 3/3, can lose 1": healthy voters, all voters, and how many more can be lost. */
 function etcdPart(etcd: EtcdSummary): HeaderPart[] {
   if (etcd.notAllowed) return part('etcd', 'right', 'etcd: not allowed');
   if (etcd.isPending) return part('etcd', 'right', etcd.memberCount === null ? null : 'etcd: loading');
@@ -157,7 +157,7 @@ function etcdPart(etcd: EtcdSummary): HeaderPart[] {
   const voters = etcd.members.filter((member) => !member.learner).length;
   const learners = etcd.learners ? ` + ${counted(etcd.learners, 'learner')}` : '';
   const alarms = etcd.alarms?.length ? `, alarm ${etcd.alarms[0]?.alarm}` : '';
-  const held = tooFewRead(etcd) === null ? `tolerates ${etcd.quorum.tolerates}` : 'others not readable';
+  const held = tooFewRead(etcd) === null ? `can lose ${etcd.quorum.tolerates}` : 'others not readable';
   const quorum = etcd.quorum.held ? held : 'no quorum';
   const short = `etcd ${etcd.healthyVoters}/${voters}${etcd.quorum.held ? '' : ', no quorum'}`;
   return part('etcd', 'right', `etcd ${etcd.healthyVoters}/${voters}${learners}, ${quorum}${alarms}`, short);

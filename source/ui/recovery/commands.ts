@@ -73,7 +73,7 @@ export function openDraft(screen: Screen, task: RecoveryDraft['task']): void {
 export function stopRecovery(screen: Screen): void {
   const isHalfDone = sessionOf(screen)?.isHalfDone;
   screen.everyday.recovery.stop(
-    isHalfDone ? 'What was done until now stays.' : 'This attempt changed nothing.',
+    isHalfDone ? 'Completed steps are not undone.' : 'This attempt changed nothing.',
   );
 }
 

@@ -17,7 +17,7 @@ function goingDown(plan: Plan, { commands }: PlannedStep): readonly NodePlan[] {
   );
 }
 
-/** E.g. "while intel is down: etcd 2/3, tolerates 0; 2 of 3 control planes". */
+/** E.g. "while intel is down: etcd 2/3, can lose 0; 2 of 3 control planes". */
 function meanwhileTexts(plan: Plan, step: PlannedStep): readonly string[] {
   return goingDown(plan, step)
     .filter(({ meanwhile }) => meanwhile.length > 0)

@@ -71,7 +71,7 @@ export function openAnew(screen: Screen): void {
 export function openAsked(screen: Screen, asked: () => Promise<Choices>): void {
   if (hasTarget(upgradeViewOf(screen).choices.target)) changeUpgrade(screen, { page: 'nodes' });
   openWizard(screen);
-  const reason = 'still looking for the nodes of the command line';
+  const reason = 'still looking for the nodes from the command line';
   changeUpgrade(screen, { unknownNodes: { verdict: 'reading', reason } });
   asked().then(
     ({ leftOut, canary }) => {

@@ -21,7 +21,7 @@ describe('one snapshot', () => {
     expect(tableOutput(degraded, readAt)).toMatchInlineSnapshot(`
       {
         "exitCode": 1,
-        "text": "homelab · 3 nodes · Talos v1.13.1 · Kubernetes v1.34.1 · via 192.168.1.101 · etcd 3/3, tolerates 1 · ▲ 1 degraded
+        "text": "homelab · 3 nodes · Talos v1.13.1 · Kubernetes v1.34.1 · via 192.168.1.101 · etcd 3/3, can lose 1 · ▲ 1 degraded
 
       NODE   ADDRESS        ROLE           HEALTH                     STAGE    TALOS    KUBERNETES  IMAGE        SERVICES  ETCD    K8S                 CPU SINCE BOOT   MEM   UP
       ryzen  192.168.1.101  control plane  ● healthy                  running  v1.13.1  v1.34.1     b8e8fbbe          4/4  leader  Ready                         10 %  25 %  2 d

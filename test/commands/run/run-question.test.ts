@@ -21,14 +21,14 @@ describe('the question of a run', () => {
     run.send({ type: 'prepared', problems: [], snapshot: null, ticket: run.state().ticket });
     const found = {
       ...foundAt('10.0.0.3'),
-      meanwhile: ['etcd 2/3, tolerates 0'],
+      meanwhile: ['etcd 2/3, can lose 0'],
       warnings: ['certificate expires in 27 days'],
     };
     run.send({ type: 'checked', blocked: [], found, ticket: run.state().ticket, address: '10.0.0.3' });
     const view = ours(run.state());
     expect(lines(view)).toEqual([
       'Warning: certificate expires in 27 days',
-      'While m1mac is down: etcd 2/3, tolerates 0',
+      'While m1mac is down: etcd 2/3, can lose 0',
       'Will run: talosctl upgrade -n 10.0.0.3',
       'To confirm a control plane, type its name. Only m1mac will be upgraded.',
       'Type m1mac to upgrade it, or "skip", "pause" or "abort".',

@@ -112,7 +112,7 @@ describe('health', () => {
         "               → Fix this error, then restart the service in the services tab.",
         "               → talos-tui logs ryzen -s kubelet",
         "✔ passed       etcd members are healthy: 3 members",
-        "✔ passed       etcd quorum: 3 healthy, 2 needed: tolerates 1",
+        "✔ passed       etcd quorum: 3 healthy, 2 needed: can lose 1",
         "✔ passed       etcd leader: ryzen",
         "✔ passed       etcd alarms: none",
         "✔ passed       Talos version: v1.13.1",

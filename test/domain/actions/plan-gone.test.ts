@@ -26,7 +26,7 @@ describe('remove a member', () => {
       warnings: ['etcd cannot lose another member after that'],
       word: 'm1mac',
     });
-    expect(step.does).toContain('etcd will have 2 of 2 members, tolerates 0.');
+    expect(step.does).toContain('etcd will have 2 of 2 members, can lose 0.');
   });
 
   it('not one that lives', () => {

@@ -70,7 +70,7 @@ describe('a reboot', () => {
       },
     ]);
     expect(plan.nodes[0]?.command?.endpoint).not.toBe('10.0.0.2');
-    expect(plan.nodes[0]?.meanwhile).toContain('etcd 2/3, tolerates 0');
+    expect(plan.nodes[0]?.meanwhile).toContain('etcd 2/3, can lose 0');
     expect(check(plan, 'quorum')).toMatchObject({ status: 'passed' });
   });
 
@@ -347,7 +347,7 @@ describe('a reset', () => {
     const [node] = planOf(reset, ['10.0.0.2']).nodes;
     expect(node?.does).toEqual([
       'Its pods are evicted (cordon and drain).',
-      'Its etcd member leaves the cluster. 2 members stay; etcd tolerates 0 more down.',
+      'Its etcd member leaves the cluster. 2 members stay; etcd can lose 0 more.',
       'The whole system disk is wiped, including Talos.',
       'User disks are kept, because none is named.',
       'The machine powers off.',
@@ -603,7 +603,7 @@ it('says that pods have to move only where the node is drained', () => {
   });
   const meanwhileOf = (task: PowerTask) =>
     planOf(task, ['10.0.0.2'], { nodes, cluster: { kubernetes } }).nodes[0]?.meanwhile;
-  const rest = ['etcd 2/3, tolerates 0', '2 of 3 control planes'];
+  const rest = ['etcd 2/3, can lose 0', '2 of 3 control planes'];
   expect(meanwhileOf(drained)).toEqual([...rest, '3 pods to evict, 2 nodes can take them']);
   expect(meanwhileOf(reboot)).toEqual(rest);
 });

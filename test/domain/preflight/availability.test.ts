@@ -58,8 +58,8 @@ describe('meanwhile', () => {
   it.each([
     [1, ['etcd 0/1, no quorum', 'no control plane is up: the Kubernetes API is down']],
     [2, ['etcd 1/2, no quorum', '1 of 2 control planes']],
-    [3, ['etcd 2/3, tolerates 0', '2 of 3 control planes']],
-    [5, ['etcd 4/5, tolerates 1', '4 of 5 control planes']],
+    [3, ['etcd 2/3, can lose 0', '2 of 3 control planes']],
+    [5, ['etcd 4/5, can lose 1', '4 of 5 control planes']],
   ])('of %i control planes without one', (count, expected) => {
     expect(meanwhile(etcdOf(voters(count)), m1, clusterOf(count, 0), null)).toEqual(expected);
   });
@@ -70,7 +70,7 @@ describe('meanwhile', () => {
 
   it('a learner takes no vote with it', () => {
     const etcd = etcdOf(['learner', ...voters(3)]);
-    expect(meanwhile(etcd, m1, clusterOf(4, 0), null)[0]).toBe('etcd 3/3, tolerates 1');
+    expect(meanwhile(etcd, m1, clusterOf(4, 0), null)[0]).toBe('etcd 3/3, can lose 1');
   });
 
   it('nodes that do not answer are not up', () => {
@@ -90,7 +90,7 @@ describe('meanwhile', () => {
 
   it('says nothing of a role that is not known', () => {
     const down = { role: null, memberId: 'm1', address: 'm1' };
-    expect(meanwhile(etcdOf(voters(3)), down, clusterOf(3, 0), null)).toEqual(['etcd 2/3, tolerates 0']);
+    expect(meanwhile(etcdOf(voters(3)), down, clusterOf(3, 0), null)).toEqual(['etcd 2/3, can lose 0']);
   });
 
   describe('the pods', () => {

@@ -108,7 +108,7 @@ it('tells what happens to the node apart from what stays up meanwhile', () => {
   const scene = { task: reset, addresses: ['10.0.0.2'], began: { nodes: controlPlanes(3) }, name: 'cp-2' };
   const { found } = recheckOf(scene);
   expect(found?.does).toContain('This cannot be undone.');
-  expect(found?.meanwhile).toEqual(['etcd 2/3, tolerates 0', '2 of 3 control planes']);
+  expect(found?.meanwhile).toEqual(['etcd 2/3, can lose 0', '2 of 3 control planes']);
 });
 
 describe('all nodes are to be shut down', () => {

@@ -52,7 +52,7 @@ describe('a plan with everything fine', () => {
   });
 
   it('tells what stays up', () => {
-    expect(plan.nodes[0]?.meanwhile).toContain('etcd 2/3, tolerates 0');
+    expect(plan.nodes[0]?.meanwhile).toContain('etcd 2/3, can lose 0');
   });
 
   it('has every command, in order, through another control plane', () => {

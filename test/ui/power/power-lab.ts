@@ -71,7 +71,7 @@ const does: Readonly<Record<PowerRequest['task']['kind'], readonly string[]>> = 
   apply: ['machine.sysctls: 1 → 2'],
   rollback: ['It boots the Talos that was there before its last upgrade.'],
   reset: [
-    'Its etcd member leaves the cluster. 2 members stay; etcd tolerates 0 more down.',
+    'Its etcd member leaves the cluster. 2 members stay; etcd can lose 0 more.',
     'The whole system disk is wiped, including Talos.',
     'This cannot be undone.',
   ],
@@ -93,8 +93,7 @@ function nodeOf(request: PowerRequest, node: NodeRecord, isLast: boolean): Power
     },
     place: isLast ? 'etcd leader, last of the control planes' : null,
     does: does[request.task.kind],
-    meanwhile:
-      role === 'worker' ? ['pods run elsewhere'] : ['etcd 2/3, tolerates 0', '2 of 3 control planes'],
+    meanwhile: role === 'worker' ? ['pods run elsewhere'] : ['etcd 2/3, can lose 0', '2 of 3 control planes'],
     confirmation: role === 'worker' ? 'y' : 'name',
   };
 }

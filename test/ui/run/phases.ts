@@ -166,7 +166,7 @@ function toReset(run: Drive): void {
       node: '192.168.1.103',
     },
     does: [
-      'Its etcd member leaves the cluster. 2 members stay; etcd tolerates 0 more down.',
+      'Its etcd member leaves the cluster. 2 members stay; etcd can lose 0 more.',
       'This cannot be undone.',
     ],
     warnings: ['m1mac leaves etcd; 2 members stay, and etcd cannot lose another'],

@@ -219,10 +219,10 @@ describe('the way through', () => {
     expect(app.screen.view.getState().upgrade.choices.leftOut).toEqual([]);
     // A run that began now would have all nodes, and so would the commands.
     await app.press('4R');
-    expect(footer(app)).toContain('R: still looking for the nodes of the command line');
+    expect(footer(app)).toContain('R: still looking for the nodes from the command line');
     expect(stepsLine(app)).toContain('reading');
     await app.press('3P');
-    expect(footer(app)).toContain('P: still looking for the nodes of the command line');
+    expect(footer(app)).toContain('P: still looking for the nodes from the command line');
     typed.resolve({ ...choices, leftOut: ['192.168.1.102'], canary: '192.168.1.103' });
     await typed.promise;
     await app.press('4R');
@@ -395,7 +395,7 @@ describe('the nodes', () => {
     expect(frame).toContain(image.slice(0, 90));
     expect(frame).toContain('amd-ucode 20251125: kept');
     expect(frame).toContain('talosctl -e 192.168.1.101 -n 192.168.1.102 upgrade --image');
-    expect(frame).toContain('etcd 2/3, tolerates 0');
+    expect(frame).toContain('etcd 2/3, can lose 0');
   });
 
   it('show all details on a page of its own where there is no room', async () => {
@@ -589,7 +589,7 @@ describe('the commands', () => {
     const places = order.map((text) => frame.indexOf(text));
     expect(places).toEqual(places.toSorted((a, b) => a - b));
     expect(places).not.toContain(-1);
-    expect(frame).toContain('while intel is down: etcd 2/3, tolerates 0; 2 of 3 control planes');
+    expect(frame).toContain('while intel is down: etcd 2/3, can lose 0; 2 of 3 control planes');
   });
 
   it('scroll', async () => {
@@ -618,7 +618,7 @@ describe('the commands', () => {
     expect(commands).toHaveLength(7);
     for (const command of commands)
       expect(command).toMatch(/^talosctl -e 192\.168\.1\.101 -n 192\.168\.1\.10\d /);
-    expect(lines).toContain('# while intel is down: etcd 2/3, tolerates 0; 2 of 3 control planes');
+    expect(lines).toContain('# while intel is down: etcd 2/3, can lose 0; 2 of 3 control planes');
     expect(footer(app)).toContain('copied');
   });
 
