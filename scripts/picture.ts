@@ -93,7 +93,7 @@ async function story(terminal: Terminal): Promise<void> {
   await press(terminal, 'intel', /Type intel .*: intel/);
   show(question, 1.5);
 
-  await press(terminal, '\r', /usually/);
+  await press(terminal, '\r', /✔ pull/);
   await press(terminal, 'l', /talosctl says/);
   const screens = await timeLapse(terminal, /ROLLED BACK/, 16);
   for (const rows of screens) show('The node installs, drains and reboots (time lapse)', 0.35, rows);
