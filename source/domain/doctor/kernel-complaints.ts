@@ -154,6 +154,18 @@ export const kernelComplaints: readonly KernelComplaint[] = [
   },
   {
     name: 'kernel',
+    key: 'warning',
+    // Processes with a low ID probe the hardware, which makes some healthy machines warn.
+    words: /^WARNING: CPU: \d+ PID: \d{4,} at |^verifier bug: /,
+    times: 1,
+    minutes: 60,
+    atBoot: true,
+    isAlone: true,
+    text: () => 'a process ran into a kernel bug',
+    next: `The call trace in the kernel log names the process. ${newerKernel}`,
+  },
+  {
+    name: 'kernel',
     key: 'nfs',
     words: /^nfs: server (\S+) not responding/,
     times: 3,

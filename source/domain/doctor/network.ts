@@ -1,6 +1,7 @@
 import { hostOf } from '../address.ts';
 import { errorOf, lastValue } from '../loaded.ts';
 import { hostnameOf, isSilent, type NodeRecord, roleOfNode } from '../node.ts';
+import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { isLinkUp, isVirtualLink, type Link } from '../tabs/network.ts';
 import { counted, listed } from '../words.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
@@ -131,28 +132,38 @@ export const nameServersCheck = ({ node, exam }: Patient): DoctorCheck =>
     fine: (servers) => `${counted(servers.filter(({ isHealthy }) => isHealthy).length, 'server')} healthy`,
   });
 
-/** A peer that has just been added is "unknown" at first. */
-const isLost = ({ state, handshakeAt }: KubeSpanPeer): boolean =>
-  state === 'down' || (state === 'unknown' && handshakeAt !== null);
+/** A peer is "unknown" until its first handshake, which is due soon after both machines have booted. */
+function isLost(
+  { name, state, handshakeAt }: KubeSpanPeer,
+  { node, now }: Patient,
+  others: readonly NodeRecord[],
+): boolean {
+  if (state !== 'unknown') return state === 'down';
+  if (handshakeAt !== null) return true;
+  const other = others.find((one) => hostnameOf(one) === name);
+  return other !== undefined && [node, other].every((one) => now - (bootedAt(one) ?? now) > 2 * freshBoot);
+}
 
 /** @param others - all nodes, to tell a broken tunnel from a machine that is off */
-export const kubeSpanCheck = ({ node, exam }: Patient, others: readonly NodeRecord[]): DoctorCheck =>
-  checkOf(node, {
+export const kubeSpanCheck = (patient: Patient, others: readonly NodeRecord[]): DoctorCheck =>
+  checkOf(patient.node, {
     name: 'KubeSpan',
     command: 'get kubespanpeerstatuses',
-    loaded: exam('kubeSpanPeers'),
+    loaded: patient.exam('kubeSpanPeers'),
     findings: (peers) =>
-      peers.filter(isLost).map(({ name, state, handshakeAt }) => ({
-        name: 'kubespan',
-        key: `kubespan:${name}`,
-        gravity: 'warning',
-        text: `KubeSpan has no connection to ${name}`,
-        next: 'Open UDP port 51820 between them. If only large packets are lost, set a smaller MTU.',
-        opens,
-        since: handshakeAt,
-        concerns: others.filter((other) => hostnameOf(other) === name).map(({ address }) => address),
-        evidence: [{ label: 'state', text: state }],
-      })),
+      peers
+        .filter((peer) => isLost(peer, patient, others))
+        .map(({ name, state, handshakeAt }) => ({
+          name: 'kubespan',
+          key: `kubespan:${name}`,
+          gravity: 'warning',
+          text: `KubeSpan has no connection to ${name}`,
+          next: 'Open UDP port 51820 between them. If only large packets are lost, set a smaller MTU.',
+          opens,
+          since: handshakeAt,
+          concerns: others.filter((other) => hostnameOf(other) === name).map(({ address }) => address),
+          evidence: [{ label: 'state', text: state }],
+        })),
     fine: (peers) => (peers.length === 0 ? 'not in use' : `${counted(peers.length, 'peer')} up`),
   });
 

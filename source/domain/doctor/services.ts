@@ -1,6 +1,7 @@
 import { countServices, hasServiceFailed, isDown, lastEventOf, serviceReason } from '../health.ts';
 import { lastValue } from '../loaded.ts';
 import type { Service } from '../node.ts';
+import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { whyTalosDoesNot } from '../service-verbs.ts';
 import { saidBefore, talosMessagesOf } from './complaint-log.ts';
 import {
@@ -184,12 +185,31 @@ function orderlyFinding({ id }: Service, { times, since }: Recurrence, machine: 
   };
 }
 
+/** An extension that only has one job finishes during the boot. One that finishes later was stopped, and stays so. */
+function stoppedFindings({ id, state, changedAt }: Service, { node, now }: Machine): readonly Found[] {
+  const isRunning = lastValue(node.facts.machineStatus)?.stage === 'running';
+  if (!isExtension(id) || state !== 'Finished' || changedAt === null || !isRunning) return [];
+  if (changedAt - (bootedAt(node) ?? changedAt) < freshBoot || now - changedAt < 60_000) return [];
+  return [
+    {
+      name: 'extension',
+      key: `service:${id}`,
+      gravity: 'warning',
+      isAlone: true,
+      text: `${id} has stopped, and Talos does not start it again`,
+      next: 'If you did not stop it on purpose, start it in the services tab.',
+      opens: { log: id },
+      since: changedAt,
+    },
+  ];
+}
+
 function serviceFindings(service: Service, machine: Machine): readonly Found[] {
   const loop = restartLoopOf(service, machine);
   if (loop || isExit(service)) return [exitFinding(service, loop)];
   const orderly = orderlyLoopOf(service, machine);
   if (orderly) return [orderlyFinding(service, orderly, machine)];
-  return isDown(service) ? [downFinding(service, machine)] : [];
+  return isDown(service) ? [downFinding(service, machine)] : stoppedFindings(service, machine);
 }
 
 export const examineServices = (machine: Machine): DoctorCheck =>

@@ -5,6 +5,7 @@ import type { PodWarning } from './kubernetes.ts';
 import type { Patient } from './patient.ts';
 import { aboutPod, exitedPods, isBetweenCrashes, longRunMs, type PodFailure } from './pod-failure.ts';
 import { componentOf } from './static-pods.ts';
+import { hideLogSecrets } from './witness-line.ts';
 
 /** The CNI and kube-proxy: without them, no other pod on the node works. */
 const network = /flannel|cilium|calico|canal|kube-proxy|kube-router|kube-ovn|weave|antrea|multus/;
@@ -32,20 +33,30 @@ interface Failing {
   readonly pod: PodFailure;
   readonly hasCrashed: boolean;
   readonly since: number | null;
+  /** Kubernetes' last warning about it, which says why it cannot be created. */
+  readonly event?: string | undefined;
 }
 
 /** One exit after a long run is no loop: operators exit whenever their API server restarts. */
 export const keepsExiting = ({ restarts, lastExit }: PodFailure): boolean =>
   (restarts ?? 0) >= 3 && (lastExit?.ranMs ?? 0) < longRunMs;
 
-function failingOf({ pod, at, reason }: PodWarning, now: number): readonly Failing[] {
+function failingOf(
+  { pod, at, reason, namespace, object }: PodWarning,
+  all: readonly PodWarning[],
+  now: number,
+): readonly Failing[] {
   // Images that cannot be pulled are reported by namespace.
   if (!pod || /Image|PodInitializing/.test(reason)) return [];
   const { lastExit, running, isReady } = pod;
   const isLate = !isReady && at !== null && now - at >= podStartMs;
   const isLoop = keepsExiting(pod);
   const hasCrashed = isBetweenCrashes(pod, now) || (lastExit !== undefined && !running && (isLoop || isLate));
-  return hasCrashed || isLate ? [{ pod, hasCrashed, since: isReady ? null : at }] : [];
+  if (!hasCrashed && !isLate) return [];
+  const isAbout = (one: PodWarning): boolean =>
+    one.lastAt != null && one.object === object && one.namespace === namespace;
+  const event = reason === 'ContainerCreating' ? all.findLast(isAbout)?.message : undefined;
+  return [{ pod, hasCrashed, since: isReady ? null : at, event }];
 }
 
 function findingsOfNode({ node, exam }: Patient, reported: readonly Failing[]): readonly DoctorFinding[] {
@@ -55,8 +66,9 @@ function findingsOfNode({ node, exam }: Patient, reported: readonly Failing[]): 
   const failing = [...reported, ...exited].filter(({ pod }) => isSystemPod(pod.id));
   return [...Map.groupBy(failing, ({ pod }) => workloadOf(pod.id))].flatMap(([workload, same]) =>
     same.slice(0, 1).map(
-      ({ pod, hasCrashed, since }): DoctorFinding => ({
+      ({ pod, hasCrashed, since, event }): DoctorFinding => ({
         ...aboutPod(pod, containers, hasCrashed),
+        ...(event && { evidence: [{ label: 'event', text: hideLogSecrets(event) }] }),
         name: isNetworkWorkload(workload) ? 'network-pod' : 'system-pod',
         key: `pod:${workload}`,
         node: node.address,
@@ -74,10 +86,13 @@ export function systemPodChecks(
   warnings: Loaded<readonly PodWarning[]>,
   patients: readonly Patient[],
 ): readonly DoctorCheck[] {
-  const byNode = Map.groupBy(lastValue(warnings) ?? [], ({ pod }) => pod?.node);
+  const all = lastValue(warnings) ?? [];
+  const byNode = Map.groupBy(all, ({ pod }) => pod?.node);
   return patients.flatMap((patient) => {
     const { node, now } = patient;
-    const reported = (byNode.get(kubernetesNameOf(node) ?? '') ?? []).flatMap((one) => failingOf(one, now));
+    const reported = (byNode.get(kubernetesNameOf(node) ?? '') ?? []).flatMap((one) =>
+      failingOf(one, all, now),
+    );
     const findings = findingsOfNode(patient, reported);
     if (findings.length === 0 || node.contact.state !== 'answering') return [];
     return [

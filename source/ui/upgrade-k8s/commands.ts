@@ -1,4 +1,5 @@
 import { imageTrial } from '../../domain/apply/change.ts';
+import { talosTuiLine } from '../../domain/command-line.ts';
 import { type KubernetesUpgrade, kubernetesTarget } from '../../domain/upgrade-k8s/images.ts';
 import { nextKubernetesUpgrade } from '../../domain/upgrade-k8s/offers.ts';
 import { selectNodes } from '../../state/selectors.ts';
@@ -15,7 +16,7 @@ export function whyNoKubernetes(screen: Screen): string | null {
   const nodes = selectNodes(screen.cluster().nodes);
   const isLimited = nodes.every(({ sources }) => sources.includes('configuration'));
   return isLimited
-    ? 'the view is limited to some nodes; run talos-tui upgrade-k8s instead'
+    ? `the view is limited to some nodes; run: ${talosTuiLine('upgrade-k8s')}`
     : whyNotOpen(screen, 'apply');
 }
 

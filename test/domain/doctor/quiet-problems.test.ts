@@ -146,6 +146,23 @@ it('an overlay network must fit into KubeSpan', () => {
   expect([withMtu(1450), withMtu(1370)]).toEqual([['mtu'], []]);
 });
 
+it('a kernel warning is a problem for an hour, unless it came from probing the hardware', () => {
+  const warned = (pid: number, at: number) => {
+    const text = `WARNING: CPU: 1 PID: ${pid} at kernel/bpf/verifier.c:2731 reg_bounds_sanity_check+0x19d/0x210`;
+    return causesOf({ read: { ryzen: { kernelLog: [`kern: warning: [${iso(at)}]: ${text}`] } } }).length;
+  };
+  expect([warned(75231, 20), warned(75231, 90), warned(1, 20)]).toEqual([1, 0, 0]);
+});
+
+it('an extension service that was stopped is a problem, unlike one that finished at the boot', () => {
+  const finished = (changedAt: number) => {
+    const service = { id: 'ext-frr', state: 'Finished', health: '?', message: '', changedAt } as const;
+    const cluster = clusterOf([homelabNode('ryzen', { services: [service] }), ...homelabNodes.slice(1)]);
+    return causesOf({ cluster }).map(({ key }) => key);
+  };
+  expect([finished(ago(10)), finished(0)]).toEqual([['service:ext-frr'], []]);
+});
+
 describe('pods', () => {
   const about = (name: string) => ({ namespace: 'apps', object: `Pod/${name}`, reason: '', message: '' });
   const pod = (name: string, own: object, at = ago(20)): PodWarning => ({
