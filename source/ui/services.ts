@@ -49,10 +49,10 @@ const healthWords = { OK: ', healthy', Fail: ', unhealthy', '?': '' } as const;
 /** From this width on, services that are up also show their last event. In columns. */
 const roomForEvents = 44;
 
-/** "● running, healthy", "✖ failed · exit code 1": glyph, state and last event. */
+/** "● running, healthy", "▲ failed · exit code 1": glyph, state and last event. */
 export function stateText(service: Service, columns: number): string {
   const standing = serviceStanding(service);
-  const glyph = hasServiceFailed(service) ? '✖' : glyphs[standing];
+  const glyph = glyphs[standing];
   const health = service.state === 'Running' ? healthWords[service.health] : '';
   const event = standing === 'down' || columns >= roomForEvents ? lastEventOf(service) : '';
   return `${glyph} ${serviceStateWord(service)}${health}${event === '' ? '' : ` · ${event}`}`;

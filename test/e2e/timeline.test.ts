@@ -19,6 +19,8 @@ it.concurrent('tells the night on the first screen, and leads to the last lines 
   expect(terminal.text()).not.toContain('out of memory');
   terminal.write('\r');
   await terminal.waitFor(/intel · earlier-boot log/);
+  terminal.write('q');
+  await terminal.waitFor(/↵ log before the reboot/);
 });
 
 it.concurrent('prints the events of one node since a time', async () => {

@@ -32,7 +32,7 @@ it.each([
   ['at once if the server is not busy', 400, '0', 1],
 ])('the refusal is reported %s', async (_, code, retryAfter, count) => {
   const { kubeconfig, requests } = await busyServer(100, code, retryAfter);
-  expect((await failureOf(listNodes(kubeconfig, limits))).message).toContain(`answered ${code}`);
+  expect((await failureOf(listNodes(kubeconfig, limits))).message).toContain(`returned ${code}`);
   expect(requests).toHaveLength(count);
 });
 

@@ -47,7 +47,7 @@ const surveys: Record<SurveyFact, 0> = {
 };
 
 /** Any text is a valid answer to these, or they return null for "unknown". */
-const freeText: readonly PartName[] = ['resource', 'kernelProtectionFile', 'processParents'];
+const freeText: readonly PartName[] = ['resource', 'kernelProtectionFile', 'sensorFile', 'processParents'];
 
 const each = <Name extends string>(all: Record<Name, unknown>, read: (name: Name) => Read) =>
   (Object.keys(all) as Name[]).map((name) => [name, read(name)] as const);

@@ -147,7 +147,7 @@ describe('the services', () => {
       .flatMap((line) => /^ [ ▸] (\w+) {2,}([●▲✖○] (?:run|fail|fin).*?) *$/.exec(line)?.slice(1) ?? [])
       .map((text) => text.replaceAll(/ +/g, ' '));
     expect(rows).toEqual([
-      ...['kubelet', '✖ failed · exit code 1 <1 min'],
+      ...['kubelet', '▲ failed · exit code 1 <1 min'],
       ...['apid', '● running 2 d'],
       ...['containerd', '● running, healthy 2 d'],
       ...['etcd', '● running, healthy 1 d'],

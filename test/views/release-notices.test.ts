@@ -27,7 +27,7 @@ describe('the header', () => {
     expect(talosIn(behind, 80)).toBe('Talos v1.13.1 ↑ v1.13.9');
     expect(talosIn(withdrawn, 80)).toBe('Talos v1.13.1 withdrawn');
     expect(talosIn(withdrawn, 120)).toBe('Talos v1.13.1 withdrawn ↑ v1.13.9');
-    expect(talosIn(withdrawn, 80, true)).toBe('Talos ↑');
+    expect(talosIn(withdrawn, 80, true)).toBe('Talos v1.13.1');
   });
 
   it('still shows a withdrawal if only "behind" is muted', () => {

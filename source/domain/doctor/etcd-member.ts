@@ -11,6 +11,7 @@ import { alarmTrouble, learnerTrouble, type MemberTrouble, memberIllness } from 
 import { foreignData } from './etcd-data.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
 import type { Patient } from './patient.ts';
+import { adviceForWait } from './service-waits.ts';
 
 const opens = { tab: 'etcd' } as const;
 
@@ -65,7 +66,12 @@ export function bootstrapCheck(patients: readonly Patient[]): DoctorCheck {
 }
 
 /** Why a control plane without data does not get in. Its etcd has never run, so it has no log. */
-function joinAdvice({ node, member, etcd }: Patient): Pick<DoctorFinding, 'next'> & Partial<DoctorFinding> {
+function joinAdvice(patient: Patient): Pick<DoctorFinding, 'next'> & Partial<DoctorFinding> {
+  const { node, member, etcd } = patient;
+  const service = serviceOf(patient);
+  if (service?.state === 'Waiting' && service.message.includes('etcd spec')) {
+    return { text: 'its etcd cannot start: it is waiting for its address', ...adviceForWait(service, []) };
+  }
   const all = etcd.list === 'read' ? (etcd.members ?? []) : [];
   const old = all.find(({ id, learner, problem }) => id === member?.id && !learner && problem === 'silent');
   const teller = all.find(({ healthy }) => healthy)?.address;

@@ -58,6 +58,17 @@ export const kernelComplaints: readonly KernelComplaint[] = [
     next: 'Check its cable and the switch port. If they are fine, turn off Energy-Efficient Ethernet on the port.',
   },
   {
+    name: 'disk',
+    key: 'reset',
+    // Each iSCSI volume says this once when it is attached, under a new address.
+    words: /^sd (\S+): Power-on or device reset/,
+    times: 3,
+    minutes: 60,
+    isAlone: true,
+    text: (address) => `the disk at SCSI address ${address} keeps resetting`,
+    next: 'Back up its data, and check its cable and power. Replace the disk if it continues.',
+  },
+  {
     name: 'hardware',
     key: 'uncorrected',
     words:
@@ -235,7 +246,7 @@ const noise = [
   // A corrected PCIe error, in all its lines.
   /AER: |PCIe Bus Error|error status\/mask|: +\[ ?\d+\] [A-Z]\w+|\{\d+\}\[Hardware Error\]/,
   // The kernel has dealt with it, and nothing was lost.
-  /completion polled|Possible SYN flooding|callbacks suppressed|Power-on or device reset/,
+  /completion polled|Possible SYN flooding|callbacks suppressed/,
   // Stack traces and memory reports, which follow a message of their own.
   /\+0x[\da-f]+\/0x|^ ?(?:R[A-Z\d]{2}|Code|CPU|Hardware name|Call Trace|Tainted): ?|<\/?(?:TASK|IRQ)>|oom-killer|hung_task_timeout_secs/,
 ];

@@ -4,6 +4,7 @@ import { hostnameOf, isSilent, type NodeRecord, roleOfNode } from '../node.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { isLinkUp, isVirtualLink, type Link } from '../tabs/network.ts';
 import { counted, listed } from '../words.ts';
+import { quoteTalos, talosMessagesOf } from './complaint-log.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
 import { checkOf, toOurClock } from './finding.ts';
 import { linkWentDown } from './kernel-complaints.ts';
@@ -184,6 +185,10 @@ export function virtualAddressCheck(patients: readonly Patient[]): DoctorCheck {
     ({ address }) => !own.has(hostOf(address)),
   );
   const shared = [...new Set(wanted.map(({ address }) => address))];
+  // The control plane that wins the election logs why it cannot take the address.
+  const failure = (missing.length > 0 ? asked : [])
+    .flatMap(talosMessagesOf)
+    .findLast(({ text }) => text === 'campaign failure');
   const isUnknown =
     asked.length === 0 || error !== null || (missing.length > 0 && asked.length < controlPlanes.length);
   return {
@@ -204,6 +209,7 @@ export function virtualAddressCheck(patients: readonly Patient[]): DoctorCheck {
             next: `It needs etcd with a quorum, and the link ${link}. Never use it as an endpoint of talosctl.`,
             opens,
             concerns: controlPlanes.map(({ node }) => node.address),
+            ...(failure && { evidence: [{ label: 'Talos log', text: quoteTalos(failure) }] }),
           })),
   };
 }

@@ -51,7 +51,8 @@ function seek(screen: Screen, source: LogSource, at: number, looks = 0): void {
 }
 
 /**
- * Opens a log of a node on the whole page: at a moment, or at the last lines before the boot that began then.
+ * Opens a log of a node on the whole page: at a moment, or at the last lines before the boot that began then. Leaving it
+ * returns to the timeline.
  *
  * @param log - `id` is "kernel", "events" or a service
  */
@@ -59,7 +60,11 @@ export function openLogAt(screen: Screen, address: string, log: LogMoment & { re
   const { id, at, isBeforeBoot } = log;
   const source = sourceAt(screen, address, id, { at, isBeforeBoot });
   closeAllPages(screen);
-  screen.view.setState({ pane: 'log', selected: address });
+  screen.view.setState(({ node }) => ({
+    pane: 'log',
+    selected: address,
+    node: { ...node, behindLog: 'timeline' },
+  }));
   followAgain(screen);
   // A filter from before could hide the lines that matter.
   changeLog(screen, { picked: [source], isFull: true, filter: '', level: 0 });

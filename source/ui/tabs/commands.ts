@@ -113,11 +113,14 @@ export function leaveLog(screen: Screen): void {
   changeNodeScreen(screen, { behindLog: null });
 }
 
-/** The same, and returns to that tab at its old position. */
+/** The same, and returns to that tab or page at its old position. */
 export function backFromLog(screen: Screen): void {
   const { behindLog } = screen.view.getState().node;
   leaveLog(screen);
   if (behindLog === null) return;
   screen.view.setState({ pane: 'table' });
-  showTab(screen, behindLog);
+  if (behindLog === 'timeline') {
+    followAgain(screen);
+    openPage(screen, behindLog, pageView(screen, behindLog));
+  } else showTab(screen, behindLog);
 }

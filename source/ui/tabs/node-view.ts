@@ -14,8 +14,8 @@ export interface NodeScreenView {
   /** The last visible tab; the next node opens on it. */
   readonly tab: TabName;
   readonly choices: TabChoices;
-  /** The tab to return to from a full-screen log. */
-  readonly behindLog: TabName | null;
+  /** The tab or page to return to from a full-screen log. */
+  readonly behindLog: TabName | 'timeline' | null;
 }
 
 export const initialNodeScreen: NodeScreenView = {

@@ -19,7 +19,7 @@ const columns: readonly SheetColumn[] = [
   { title: 'LAST EVENT', grows: true, dropOrder: 2 },
 ];
 
-const healthWords = { OK: '✔ healthy', Fail: '✖ unhealthy', '?': '– not checked' } as const;
+const healthWords = { OK: '✔ healthy', Fail: '▲ unhealthy', '?': '– not checked' } as const;
 
 /** Finished, or not needed on this node. */
 const isOver = ({ state }: Service): boolean => state === 'Finished' || state === 'Skipped';
@@ -31,7 +31,7 @@ function toneOf(service: Service): SheetTone {
 }
 
 function stateText(service: Service): string {
-  const glyph = isOver(service) ? '○' : hasServiceFailed(service) ? '✖' : isDown(service) ? '▲' : '●';
+  const glyph = isOver(service) ? '○' : isDown(service) ? '▲' : '●';
   return `${glyph} ${service.state}`;
 }
 

@@ -163,6 +163,15 @@ it('an extension service that was stopped is a problem, unlike one that finished
   expect([finished(ago(10)), finished(0)]).toEqual([['service:ext-frr'], []]);
 });
 
+it('a disk that keeps resetting is a problem, unlike volumes that are attached', () => {
+  const reset = (...hosts: number[]) => {
+    const line = (host: number, at: number) =>
+      `kern: warning: [${iso(30 - at * 9)}]: sd ${host}:0:0:0: Power-on or device reset occurred`;
+    return causesOf({ read: { ryzen: { kernelLog: hosts.map(line) } } }).map(({ name }) => name);
+  };
+  expect([reset(0, 0, 0), reset(4, 5, 6)]).toEqual([['disk'], []]);
+});
+
 describe('pods', () => {
   const about = (name: string) => ({ namespace: 'apps', object: `Pod/${name}`, reason: '', message: '' });
   const pod = (name: string, own: object, at = ago(20)): PodWarning => ({

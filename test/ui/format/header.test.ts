@@ -55,7 +55,7 @@ describe('the header', () => {
   it('gives a long name what room is left', () => {
     const name = 'a-cluster-with-quite-a-long-name-of-its-own';
     const state = clusterOf(homelabNodes, { clusterName: ok(name), context: name });
-    expect(textOf(state, 60)).toBe('a-cluster-with-quite-a… | etcd 3/3, can lose 1 | ● healthy');
+    expect(textOf(state, 60)).toBe('a-cluster-with-quite-a-… | etcd 3/3, can lose 1 | ● healthy');
     expect(textOf(state, 200)).toContain(`${name} | 3 nodes`);
   });
 

@@ -89,7 +89,7 @@ describe('the texts of a service', () => {
     ['Running', 'OK', 'fine', '● running, healthy'],
     ['Running', '?', '', '● running'],
     ['Running', 'Fail', 'dial failed', '▲ running, unhealthy · dial failed'],
-    ['Failed', '?', 'exit code 1', '✖ failed · exit code 1'],
+    ['Failed', '?', 'exit code 1', '▲ failed · exit code 1'],
     ['Waiting', '?', 'Waiting for etcd', '▲ waiting · Waiting for etcd'],
     ['Finished', '?', 'Service finished', '○ finished'],
   ] as const)('%s %s', (state, health, message, text) => {
