@@ -38,7 +38,7 @@ it.concurrent('what differs is applied from its page: one node with a reboot, on
   });
   const run = drive(lab, lab.open([]));
   const { sees, key } = run;
-  await sees(/intel .* 3 differ[\s\S]* m1mac .* 2 differ/);
+  await sees('2 nodes differ from the folder');
   key('c');
   await sees('fs.file-max');
   key('/file-max');

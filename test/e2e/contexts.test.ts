@@ -73,7 +73,7 @@ it('a certificate that expires soon is renewed in the talosconfig', async () => 
   terminal.write('N');
   await terminal.waitFor('Type shop to renew the certificate');
   terminal.write('shop');
-  await terminal.waitFor('to renew it shop');
+  await terminal.waitFor('to renew the certificate: shop');
   terminal.write('\r');
   await terminal.waitFor(/✔ Renewed in .*talosconfig/);
   await terminal.waitFor('364 days');

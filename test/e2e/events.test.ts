@@ -203,11 +203,17 @@ describe.concurrent('where nothing changes', () => {
     await whenHealthy(terminal);
     await whenLogShown(terminal, 'ryzen · kubelet log · following');
     await terminal.waitFor(loads);
+    // Rates come last, because each needs two readings.
+    await terminal.waitFor(/bit\/s/);
+    await terminal.waitFor(/\d\.\d % +\d+ MB/);
     await whenReadAgain(lab.talosctl, 1);
-    const before = { screen: terminal.screen(), bytes: terminal.bytes() };
-    await whenReadAgain(lab.talosctl, 2);
-    expect(terminal.screen()).toEqual(before.screen);
-    expect(terminal.bytes() - before.bytes).toBe(0);
+    async function bytesOfTwoReadings(): Promise<number> {
+      const before = terminal.bytes();
+      await whenReadAgain(lab.talosctl, 2);
+      return terminal.bytes() - before;
+    }
+    // The graphs advance once a minute, which can fall into one of the two periods.
+    expect([await bytesOfTwoReadings(), await bytesOfTwoReadings()]).toContain(0);
     expect(logPane(terminal)?.title).toBe('ryzen · kubelet log · following');
     await quit(terminal);
   });

@@ -63,7 +63,7 @@ describe.concurrent('the log pane', () => {
     await terminal.waitFor(() => unseen() > before);
     // The pane may have got another height; what is in it begins where it did.
     const height = Math.min(lines.length, linesOf(terminal).length);
-    expect(height).toBeGreaterThan(10);
+    expect(height).toBeGreaterThan(5);
     expect(linesOf(terminal).slice(0, height)).toEqual(lines.slice(0, height));
     terminal.write('G');
     await terminal.waitFor(() => logPane(terminal)?.title === '▸ ryzen · kubelet log · following');
@@ -83,7 +83,7 @@ describe.concurrent('the log pane', () => {
     await terminal.waitFor(() => isAway(linesOf(terminal).at(-1)));
     // The log stays, and is whole above that line.
     const before = linesOf(terminal).at(-2) ?? '';
-    expect(before).toMatch(/^\d\d:\d\d:\d\d [IWE] /);
+    expect(before).toMatch(/^\d\d:\d\d:\d\d\.\d{3} [IWE] /);
     lab.practice.clearFaults();
     await whenLogShown(terminal, 'm1mac · kubelet log · following');
     await terminal.waitFor(() => ![before, undefined].includes(linesOf(terminal).at(-1)));

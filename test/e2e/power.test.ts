@@ -301,6 +301,10 @@ it.concurrent('a quorum is broken only by who types so; a reboot that never goes
   const run = await openTable({ faults: ['node-down:m1mac', 'reboot-fails:intel'] });
   const { lab, sees, key } = run;
   await sees(/▲ etcd member m1mac is not responding/);
+  // The node with the problem was selected automatically.
+  await sees(/^ ▸ m1mac /m);
+  key('g');
+  await sees(/^ ▸ ryzen /m);
   await openPage(run, 'intel', 'R', 'Reboot', /✖ 2 blocked/);
   // What is ended in the midst of a drain would be left cordoned.
   await choose(run, 'drain first', 'no');

@@ -55,7 +55,7 @@ const secondsEach = 900;
 /** Where the cluster lives, each works on by a few thousandths of a processor, and its memory breathes. */
 function rowOf(id: string, at: number, { now }: World, { bootedAt, life }: NodeState): readonly string[] {
   const minutes = life ? Math.max(0, now - bootedAt) / 60_000 : 0;
-  const seconds = secondsEach * (at + 1) + minutes * 0.6 * ((at % 4) + 1);
+  const seconds = secondsEach * (at + 1) + minutes * 0.5 * ((at % 7) + 1);
   const bytes = bytesEach * (at + 1) * (1 + 0.03 * Math.sin(minutes / 3 + at) * (life ? 1 : 0));
   return [id, (bytes / 1_000_000).toFixed(2), String(Math.round(seconds * 1e9))];
 }
