@@ -320,7 +320,7 @@ it.concurrent('a quorum is broken only by who types so; a reboot that never goes
     await sees(new RegExp(`^ ▸ .*blocked +${check} `, 'm'));
     key('o');
     for (const typed of [wrong, word]) {
-      await sees(new RegExp(`^ Type ${word} to override it: *(✖ .*)?$`, 'm'));
+      await sees(new RegExp(`^ Type ${word} to override it: *(✖ .*|Esc cancels)$`, 'm'));
       key(typed);
       await sees(new RegExp(`to override it: ${typed}`));
       key('\r');
