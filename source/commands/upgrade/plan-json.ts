@@ -53,9 +53,12 @@ function planObject({ plan, isAnswered }: PlanOutcome, heading: Heading, release
     path: { steps: path.steps, problems: path.problems.map(findingObject) },
     step,
     nodes: nodes.map((node) => nodeObject(node, identity)),
-    checks: checks.map(({ findings, awaits: _, ...check }) => ({
+    checks: checks.map(({ findings, notes = [], awaits: _, ...check }) => ({
       ...check,
-      findings: findings.map(findingObject),
+      findings: [
+        ...findings.map(findingObject),
+        ...notes.map((note) => ({ ...findingObject(note), status: 'passed' })),
+      ],
     })),
     steps: steps.map(({ title, commands }) => ({
       title,

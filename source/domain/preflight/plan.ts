@@ -222,6 +222,8 @@ export interface Check {
   readonly summary: string;
   /** Only while its status is `reading`: what is being read, e.g. "the version of intel". */
   readonly awaits?: string;
+  /** What the run takes care of itself. It is no warning, but the JSON lists it among the findings. */
+  readonly notes?: readonly Finding[];
   readonly findings: readonly Finding[];
 }
 

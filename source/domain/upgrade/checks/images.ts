@@ -153,7 +153,10 @@ export const imagePulledCheck: CheckRule = (input, draft) => {
     .filter(({ node, value }) => !value.includes(node.image?.image ?? ''))
     .map(({ node }) => node);
   const all = targets.length === 1 ? 'this node' : allOf(targets.length, 'node');
-  return conclude(
+  const notes = forAll(missing, (names) =>
+    finding('warning', `not pulled yet on ${names}`, 'nothing to do: the run pulls it'),
+  );
+  const check = conclude(
     {
       id: 'image-pulled',
       title: 'Image pull',
@@ -173,4 +176,5 @@ export const imagePulledCheck: CheckRule = (input, draft) => {
     },
     input,
   );
+  return notes.length === 0 ? check : { ...check, notes };
 };
