@@ -25,7 +25,7 @@ const dataIntervalMs = 100;
 const floodIntervalMs = 500;
 
 /** The same for the log pane while no key has been pressed for `restMs`. A busy log would cost a frame every second, all day. */
-const restingIntervalMs = 5000;
+const restingIntervalMs = 10_000;
 const restMs = 60_000;
 
 /** Retry interval for a resize while suspended. A stopped process does not notice the time. */

@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { copyFileSync, existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import process from 'node:process';
@@ -145,11 +145,12 @@ function snapshotOfFleet({ talosctl }: Ground, { environment }: Home): Figure {
   let count = 0;
   const times = [1, 2, 3].map(() => {
     const startedAt = performance.now();
-    const text = execFileSync(process.execPath, [programFile, ...cluster, '--json'], {
+    // The exit code is 1 if a node is unhealthy.
+    const { stdout } = spawnSync(process.execPath, [programFile, ...cluster, '--json'], {
       env: { ...process.env, ...environment },
       maxBuffer: 2 ** 26,
     });
-    count = JSON.parse(String(text)).nodes.length;
+    count = JSON.parse(String(stdout)).nodes.length;
     return (performance.now() - startedAt) / 1000;
   });
   return figure(`talos-tui: snapshot of ${count} nodes`, percentile(times, 0.5), 's', 'goal for 500: 5 s');
