@@ -31,7 +31,8 @@ export function graphTop(values: Values): number {
 export function meterBar(percent: number, width: number): { filled: string; rest: string } {
   const [least, most] = [percent > 0 ? 1 : 0, percent >= 95 ? width : width - 1];
   const cells = Math.max(0, Math.min(most, Math.max(least, Math.round((percent * width) / 100))));
-  return { filled: '█'.repeat(cells), rest: '░'.repeat(width - cells) };
+  // Full blocks would merge with the rows above and below. The Linux console has both characters.
+  return { filled: '■'.repeat(cells), rest: '·'.repeat(width - cells) };
 }
 
 const rateUnits = ['bit/s', 'kbit/s', 'Mbit/s', 'Gbit/s'];

@@ -25,7 +25,7 @@ describe('graphs', () => {
 
 it('fills a bar completely only if little is left', () => {
   const bars = [0, 1, 48, 94, 95].map((percent) => Object.values(meterBar(percent, 6)).join(''));
-  expect(bars).toEqual(['░░░░░░', '█░░░░░', '███░░░', '█████░', '██████']);
+  expect(bars).toEqual(['······', '■·····', '■■■···', '■■■■■·', '■■■■■■']);
 });
 
 it('writes rates with at most three digits', () => {
