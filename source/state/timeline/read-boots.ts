@@ -1,3 +1,4 @@
+import { isFrom } from '../../domain/minors.ts';
 import { parseBoots } from '../../domain/timeline/boots.ts';
 import type { PastBoot } from '../../domain/timeline/types.ts';
 import type { Channel } from '../channel.ts';
@@ -17,7 +18,7 @@ export async function readBoots(
   address: string,
   { talosVersion, signal, since }: BootsOptions,
 ): Promise<{ readonly boots: readonly PastBoot[] } | KeptLogProblem> {
-  if (Number(/^v?1\.(\d+)\./.exec(talosVersion ?? '')?.[1]) < 12) {
+  if (isFrom('1.12', talosVersion) === false) {
     return { kind: 'old-talos', problem: 'Talos before 1.12 keeps no kernel log of earlier boots' };
   }
   const kept = await readKeptLog(follow, address, { signal, since });
