@@ -27,9 +27,12 @@ import type { DeploySource } from '../../ui/deploy/deploy-view.ts';
 import { folderOptions } from '../drift/drift.ts';
 import { type ClusterSetup, missingProgram } from '../find.ts';
 import type { WantedDeployment } from '../program-options.ts';
+import { downloader } from '../releases/download.ts';
 import { openReleases } from '../releases/releases.ts';
 import { whenFitting } from './check-joining.ts';
 import { prepareFolder, prepareTalosconfig } from './prepare-folder.ts';
+
+const factoryLimitMs = 15_000;
 
 /** How machines without a configuration are reached: directly, because no other node can forward a request to them. */
 interface Reach {
@@ -205,7 +208,12 @@ export async function openDeployment(
       joins = choices.cluster.joins;
       // A practice cluster installs nothing that would have to be downloaded.
       if (!prepared && !isPractice) {
-        await registerImages(factoryUrl, choices.cluster.talos, machineImages(choices, machines));
+        const download = downloader(process.env, factoryLimitMs);
+        await registerImages(
+          { url: factoryUrl, download },
+          choices.cluster.talos,
+          machineImages(choices, machines),
+        );
       }
       const options = {
         found,

@@ -28,11 +28,17 @@ function agentFor(url: URL, environment: NodeJS.ProcessEnv, signal: AbortSignal)
   return agent;
 }
 
-function get(url: URL, environment: NodeJS.ProcessEnv, signal: AbortSignal): Promise<http.IncomingMessage> {
+function send(
+  url: URL,
+  environment: NodeJS.ProcessEnv,
+  signal: AbortSignal,
+  body?: string,
+): Promise<http.IncomingMessage> {
   return new Promise((resolve, reject) => {
     const agent = agentFor(url, environment, signal);
-    const options = { agent, signal, headers: { 'user-agent': 'talos-tui' } };
-    (url.protocol === 'http:' ? http : https).get(url, options, resolve).on('error', reject);
+    const method = body === undefined ? 'GET' : 'POST';
+    const options = { agent, signal, method, headers: { 'user-agent': 'talos-tui' } };
+    (url.protocol === 'http:' ? http : https).request(url, options, resolve).on('error', reject).end(body);
   });
 }
 
@@ -62,24 +68,24 @@ function whyNot(error: unknown): string {
 }
 
 /**
- * Gets small public files, through the proxy that kubectl would use.
+ * Gets small public files and posts schematics, through the proxy that kubectl would use.
  *
  * @param timeLimitMs - for one file, with its redirects
  */
 export function downloader(environment: NodeJS.ProcessEnv, timeLimitMs = 10_000): Download {
-  async function follow(url: URL, redirects: number, signal: AbortSignal): Promise<string> {
-    const response = await get(url, environment, signal);
+  async function follow(url: URL, redirects: number, signal: AbortSignal, body?: string): Promise<string> {
+    const response = await send(url, environment, signal, body);
     const { statusCode = 0, headers } = response;
-    if (statusCode === 200) return textOf(response);
+    if (statusCode === 200 || statusCode === 201) return textOf(response);
     response.destroy();
     if (redirects === 0 || !redirectCodes.includes(statusCode) || headers.location === undefined)
       throw new Unusable(`HTTP status ${statusCode}`);
     return follow(redirected(url, headers.location), redirects - 1, signal);
   }
-  return async (url, redirects) => {
+  return async (url, redirects, body) => {
     const signal = AbortSignal.timeout(timeLimitMs);
     try {
-      return { text: await follow(new URL(url), redirects, signal) };
+      return { text: await follow(new URL(url), body === undefined ? redirects : 0, signal, body) };
     } catch (error) {
       return { problem: signal.aborted ? `timed out after ${timeLimitMs / 1000} s` : whyNot(error) };
     }

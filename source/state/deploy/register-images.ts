@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { BareMachine } from '../../domain/deploy/machine.ts';
 import { AppError } from '../../text/errors.ts';
-import { askFactory, jsonOf } from '../image-factory.ts';
+import { askFactory, type ImageFactory } from '../releases/read-lists.ts';
 
 /** An image that a machine downloads from an Image Factory. */
 export interface FactoryImage {
@@ -13,58 +13,43 @@ export interface FactoryImage {
   readonly text: string | null;
 }
 
-const timeoutMs = 15_000;
 const list = z.array(z.object({ name: z.string() }));
 
 /**
  * The extensions that an Image Factory does not have for this Talos version: misspelt, or not built yet. It accepts
  * them in a schematic, but the machine then cannot download its installer.
  *
- * @param factory - its address, as in "https://factory.talos.dev"
  * @param talos - as in "v1.13.13"
  * @returns none if the factory does not tell
  */
 export async function missingExtensions(
-  factory: string,
+  factory: ImageFactory,
   talos: string,
   wanted: readonly string[],
 ): Promise<readonly string[]> {
   if (wanted.length === 0) return [];
-  try {
-    const response = await askFactory(factory, `/version/${talos}/extensions/official`, timeoutMs);
-    const official = new Set(list.parse(await jsonOf(response)).map(({ name }) => name));
-    return [...new Set(wanted)].filter((name) => !official.has(name));
-  } catch {
-    return [];
-  }
+  const answer = await askFactory(factory, `version/${talos}/extensions/official`);
+  const official = list.safeParse('value' in answer ? answer.value : null).data;
+  return official ? [...new Set(wanted)].filter((name) => !official.some((one) => one.name === name)) : [];
 }
 
 /**
  * Registers a schematic at an Image Factory, which makes images only of registered ones.
  *
- * @param factory - its address, as in "https://factory.talos.dev"
  * @param id - the expected ID of the schematic
  * @throws AppError if the factory cannot be reached, or returns another ID
  */
-export async function registerSchematic(factory: string, text: string, id: string): Promise<void> {
-  const host = new URL(factory).host;
+export async function registerSchematic(factory: ImageFactory, text: string, id: string): Promise<void> {
+  const host = new URL(factory.url).host;
   const refused = (why: string): AppError =>
     new AppError(
       'other',
       `${host} did not accept the schematic of an image: ${why}`,
       'Without it, the machines cannot download their installer. Check the network, and try again.',
     );
-  let answer: unknown;
-  try {
-    const response = await askFactory(factory, '/schematics', timeoutMs, { method: 'POST', body: text });
-    if (response.status !== 200 && response.status !== 201) throw refused(`HTTP status ${response.status}`);
-    answer = await jsonOf(response);
-  } catch (error) {
-    if (error instanceof AppError) throw error;
-    const { code } = ((error as Error).cause ?? {}) as { readonly code?: unknown };
-    throw refused(typeof code === 'string' ? code : 'no valid response');
-  }
-  if ((answer as { readonly id?: unknown } | null)?.id !== id) throw refused('it returned another ID');
+  const answer = await askFactory(factory, 'schematics', text);
+  if ('problem' in answer) throw refused(answer.problem);
+  if ((answer.value as { readonly id?: unknown } | null)?.id !== id) throw refused('it returned another ID');
 }
 
 /** Only its own factory can sign or make such an image. */
@@ -98,16 +83,15 @@ const addedWords = (images: readonly FactoryImage[]): string =>
 /**
  * Registers the schematics that the factory may not know yet: it makes images only of registered ones.
  *
- * @param factory - its address, as in "https://factory.talos.dev"
  * @param talos - the version to install
  * @throws AppError if the factory cannot be reached, or cannot make one of the images
  */
 export async function registerImages(
-  factory: string,
+  factory: ImageFactory,
   talos: string,
   images: readonly FactoryImage[],
 ): Promise<void> {
-  const { host } = new URL(factory);
+  const { host } = new URL(factory.url);
   refuseOther(images, host);
   const missing = await missingExtensions(
     factory,

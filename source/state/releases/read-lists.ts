@@ -6,14 +6,34 @@ interface Problem {
   readonly problem: string;
 }
 
-/** One GET. It never throws. @param redirects - how many it may follow */
-export type Download = (url: string, redirects: number) => Promise<{ readonly text: string } | Problem>;
+/**
+ * One request. It never throws.
+ *
+ * @param redirects - how many it may follow
+ * @param body - makes it a POST, which follows no redirect
+ */
+export type Download = (
+  url: string,
+  redirects: number,
+  body?: string,
+) => Promise<{ readonly text: string } | Problem>;
 
 const at = (base: string, path: string): string => `${base.replace(/\/+$/, '')}/${path}`;
 
-async function readJsonAt(download: Download, url: string): Promise<{ readonly value: unknown } | Problem> {
-  // Only the factory that was configured is asked.
-  const answer = await download(url, 0);
+/** An Image Factory, and how it is reached. */
+export interface ImageFactory {
+  /** E.g. "https://factory.talos.dev". */
+  readonly url: string;
+  readonly download: Download;
+}
+
+/** Only the factory that was configured is asked, so no redirect is followed. */
+export async function askFactory(
+  { url, download }: ImageFactory,
+  path: string,
+  body?: string,
+): Promise<{ readonly value: unknown } | Problem> {
+  const answer = await download(at(url, path), 0, body);
   if ('problem' in answer) return answer;
   try {
     return { value: JSON.parse(answer.text) };
@@ -29,11 +49,11 @@ interface TalosList {
   readonly withdrawn: readonly string[] | null;
 }
 
-/** @param factory - the address of an Image Factory, e.g. "https://factory.talos.dev" */
-export async function readTalosList(download: Download, factory: string): Promise<TalosList | Problem> {
+/** @param url - the address of an Image Factory */
+export async function readTalosList(download: Download, url: string): Promise<TalosList | Problem> {
   const [good, broken] = await Promise.all([
-    readJsonAt(download, at(factory, 'versions')),
-    readJsonAt(download, at(factory, 'versions?broken=true')),
+    askFactory({ url, download }, 'versions'),
+    askFactory({ url, download }, 'versions?broken=true'),
   ]);
   if ('problem' in good) return good;
   const offered = stableVersionsIn(good.value);

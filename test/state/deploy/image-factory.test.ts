@@ -3,6 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterEach, expect, it } from 'vitest';
+import { downloader } from '../../../source/program/releases/download.ts';
 import {
   missingExtensions,
   registerImages,
@@ -14,6 +15,8 @@ const servers: ReturnType<typeof createServer>[] = [];
 afterEach(() => {
   for (const server of servers.splice(0)) server.close();
 });
+
+const at = (url: string, environment = {}) => ({ url, download: downloader(environment) });
 
 async function factory(status: number, answer: string) {
   const asked: string[] = [];
@@ -28,17 +31,18 @@ async function factory(status: number, answer: string) {
 
 it('tells an Image Factory the extensions', async () => {
   const { url, asked } = await factory(201, '{"id":"abc"}');
-  await registerSchematic(`${url}/`, 'customization: {}\n', 'abc');
+  await registerSchematic(at(`${url}/`), 'customization: {}\n', 'abc');
   expect(asked).toEqual(['POST /schematics customization: {}\n']);
 });
 
 it.each([
   [500, '', 'HTTP status 500'],
+  [307, '', 'HTTP status 307'],
   [201, '{"id":"other"}', 'another ID'],
-  [201, '<html>', 'no valid response'],
+  [201, '<html>', 'not valid JSON'],
 ])('says why it did not work: %i %j', async (status, answer, why) => {
   const { url } = await factory(status, answer);
-  await expect(registerSchematic(url, '', 'abc')).rejects.toThrow(why);
+  await expect(registerSchematic(at(url), '', 'abc')).rejects.toThrow(why);
 });
 
 it.each([
@@ -47,7 +51,7 @@ it.each([
 ])('finds the extensions that the factory does not have: %s', async (answer, missing) => {
   const { url, asked } = await factory(200, answer);
   const wanted = ['siderolabs/i915', 'siderolabs/i916'];
-  expect(await missingExtensions(url, 'v1.13.13', wanted)).toEqual(missing);
+  expect(await missingExtensions(at(url), 'v1.13.13', wanted)).toEqual(missing);
   expect(asked).toEqual(['GET /version/v1.13.13/extensions/official ']);
 });
 
@@ -63,16 +67,16 @@ it('registers only images that the factory does not know', async () => {
   const { url, asked } = await factory(201, '{"id":"abc"}');
   const { host } = new URL(url);
   const known = imageFor({ schematic: 'abc', factory: host });
-  await registerImages(url, 'v1.13.13', [known]);
+  await registerImages(at(url), 'v1.13.13', [known]);
   expect(asked).toEqual([]);
-  await registerImages(url, 'v1.13.13', [imageFor({ schematic: 'abc', factory: 'other' })]);
+  await registerImages(at(url), 'v1.13.13', [imageFor({ schematic: 'abc', factory: 'other' })]);
   expect(asked).toEqual(['POST /schematics customization: {}\n']);
 });
 
 it('refuses an image that only another factory can sign', async () => {
   const { url, asked } = await factory(200, '');
   const signed = imageFor({ schematic: 'abc', factory: 'factory.lan', isSigned: true });
-  await expect(registerImages(url, 'v1.13.13', [signed])).rejects.toMatchObject({
+  await expect(registerImages(at(url), 'v1.13.13', [signed])).rejects.toMatchObject({
     message: expect.stringContaining('ryzen was booted from an image of factory.lan'),
     hint: expect.stringContaining('upgrade.imageFactory'),
   });
@@ -82,7 +86,7 @@ it('refuses an image that only another factory can sign', async () => {
 it('says which extensions to leave out if the factory does not accept them', async () => {
   const { url } = await factory(500, '');
   const image = imageFor({ extensions: ['siderolabs/a'] }, ['siderolabs/a', 'siderolabs/i915']);
-  await expect(registerImages(url, 'v1.13.13', [image])).rejects.toMatchObject({
+  await expect(registerImages(at(url), 'v1.13.13', [image])).rejects.toMatchObject({
     hint: expect.stringContaining('remove what the images do not have yet: i915 (ryzen).'),
   });
 });
@@ -91,5 +95,19 @@ it('says that nothing listens there', async () => {
   const { url } = await factory(200, '');
   const closed = servers.map((server) => once(server.close(), 'close'));
   await Promise.all(closed);
-  await expect(registerSchematic(url, '', 'abc')).rejects.toThrow('ECONNREFUSED');
+  await expect(registerSchematic(at(url), '', 'abc')).rejects.toThrow('ECONNREFUSED');
+});
+
+it('asks the factory through HTTPS_PROXY', async () => {
+  const { url } = await factory(200, '');
+  const wanted: unknown[] = [];
+  servers[0]?.on('connect', (request, socket) => {
+    wanted.push(request.url);
+    socket.end('HTTP/1.1 403 No\r\n\r\n');
+  });
+  const proxied = at('https://factory.invalid', { HTTPS_PROXY: url });
+  await expect(registerImages(proxied, 'v1.13.13', [imageFor({}, ['siderolabs/i915'])])).rejects.toThrow(
+    `the proxy at ${new URL(url).host} returned 403`,
+  );
+  expect(wanted).toEqual(['factory.invalid:443', 'factory.invalid:443']);
 });
