@@ -11,14 +11,15 @@ function keyRow({ keys, name, description }: Binding): string {
   return `- ${labels}${name ? ` [${name}]` : ''}: ${description}`;
 }
 
-/** The keys of each place. An action that several places have on the same key is listed under the first. */
+/** The keys of each place. An action that several places have on the same key is listed under the first, and again under `deploy`, which is a screen of its own. */
 export function keyReference(): string {
   const listed = new Set<string>();
   const order = new Set([...complete, 'pages', ...groups]);
   const sections = [...order].flatMap((group) => {
     const own = bindings.filter((binding) => {
       if (!binding.name && !complete.includes(group)) return false;
-      const id = `${binding.name ?? group} ${binding.keys[0]}`;
+      const screen = group.startsWith('deploy:') ? 'deploy' : 'cluster';
+      const id = `${screen} ${binding.name ?? group} ${binding.keys[0]}`;
       if (listed.has(id) || !groupsOf(binding).some((one) => one === group)) return false;
       listed.add(id);
       return true;
