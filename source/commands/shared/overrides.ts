@@ -27,6 +27,7 @@ export async function confirmOverrides(
       typed: { word, prompt: `Type ${word} to override it` },
       options: [option('quit')],
       other: null,
+      isByLabel: true,
     });
     if (answer.kind !== 'typed') return false;
   }

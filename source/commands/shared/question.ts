@@ -36,13 +36,25 @@ function numberOf({ typed }: Question, index: number): string {
   return typed !== null && /^\d+$/.test(typed.word) ? `#${number}` : number;
 }
 
-/** A node may be called "skip": then the options are numbered. */
-const hasLabels = ({ isByLabel, typed, options }: Question): boolean =>
-  isByLabel === true && options.length > 0 && options.every(({ label }) => label !== typed?.word);
+/** A node may be called "skip" or "2", or like another node: then the options are numbered. */
+function hasLabels({ isByLabel, typed, options }: Question): boolean {
+  const labels = new Set(
+    options.map(({ label }) => label).filter((label) => label !== typed?.word && !/^\d+$/.test(label)),
+  );
+  return isByLabel === true && options.length > 0 && labels.size === options.length;
+}
 
-function labelPrompt({ typed, options }: Question): string {
-  const labels = options.map(({ label }) => `"${label}"`);
-  const choices = [labels.slice(0, -1).join(', '), labels.at(-1)].filter(Boolean).join(' or ');
+const isListed = ({ options }: Question): boolean => options.some(({ words }) => words !== null);
+
+/** The prompt does not repeat a longer list. */
+const repeatedAtMost = 10;
+
+function labelPrompt(question: Question): string {
+  const { typed, options, other } = question;
+  const isLong = isListed(question) && options.length > repeatedAtMost;
+  const labels = isLong ? ['one of the choices above'] : options.map(({ label }) => `"${label}"`);
+  const named = [labels.slice(0, -1).join(', '), labels.at(-1)].filter(Boolean).join(' or ');
+  const choices = other === null ? named : `${named}, or ${other}`;
   return typed === null ? `Type ${choices}.` : `${typed.prompt}, or ${choices}.`;
 }
 
@@ -50,13 +62,12 @@ function labelPrompt({ typed, options }: Question): string {
 export function promptOf(question: Question): string {
   if (hasLabels(question)) return labelPrompt(question);
   const { typed, options, other } = question;
-  const isListed = options.some(({ words }) => words !== null);
   const numbers = options.map((_, index) => numberOf(question, index));
   const named = options.map(({ label }, index) => `${numbers[index]} ${label}`).join(', ');
   const range = options.length === 1 ? 'number 1' : `a number from ${numbers[0]} to ${numbers.at(-1)}`;
   const parts = [
     ...(typed === null ? [] : [typed.prompt]),
-    ...(options.length === 0 ? [] : [isListed ? range : `a number: ${named}`]),
+    ...(options.length === 0 ? [] : [isListed(question) ? range : `a number: ${named}`]),
     ...(other === null ? [] : [other]),
   ].join(', or ');
   return `${typed === null ? 'Type ' : ''}${parts}.`;
@@ -65,12 +76,12 @@ export function promptOf(question: Question): string {
 /** Everything that is printed to ask. */
 export function questionLines(question: Question): readonly string[] {
   const { text, options } = question;
-  const isListed = options.some(({ words }) => words !== null);
+  const isByLabel = hasLabels(question);
   const list = options.map(({ label, words }, index) => {
-    const head = hasLabels(question) ? label : `${numberOf(question, index)} ${label}`;
+    const head = isByLabel ? label : `${numberOf(question, index)} ${label}`;
     return words === null ? head : `${head}: ${words}`;
   });
-  return [...text, ...(isListed ? list : []), promptOf(question)];
+  return [...text, ...(isListed(question) ? list : []), promptOf(question)];
 }
 
 /** Whether a number means what it meant in the question that the user has seen. */
@@ -84,8 +95,9 @@ export function isAsShown(question: Question, shown: Question | null, answer: Ty
 export function answerTo(question: Question, line: string): TypedAnswer | null {
   if (question.typed !== null && line === question.typed.word) return { kind: 'typed' };
   const text = line.trim();
+  const isByLabel = hasLabels(question);
   const index = question.options.findIndex(
-    ({ label }, at) => numberOf(question, at) === text || (hasLabels(question) && label === text),
+    ({ label }, at) => numberOf(question, at) === text || (isByLabel && label === text),
   );
   if (index >= 0) return { kind: 'option', index };
   return question.other === null || text === '' ? null : { kind: 'other', text };

@@ -24,7 +24,7 @@ const options = {
   'dry-run': { type: 'boolean', help: 'only print the plan and its commands' },
   plain: {
     type: 'boolean',
-    help: 'use plain text and numbered prompts, for screen readers and serial consoles',
+    help: 'use plain text and typed answers, for screen readers and serial consoles',
   },
 } as const;
 

@@ -66,3 +66,16 @@ it('takes an option by its label, and still by its number', () => {
   // A node with the name of an option.
   expect(promptOf({ ...question, typed: { ...typed, word: 'skip' } })).toContain('1 skip');
 });
+
+it.each([[['intel', '1']], [['intel', 'intel']]])('numbers the nodes %j', (names) => {
+  const question = ask({ options: names.map((name) => option(name)), isByLabel: true });
+  expect([promptOf(question), answerTo(question, '1')]).toEqual([
+    `Type a number: 1 intel, 2 ${names[1]}.`,
+    { kind: 'option', index: 0 },
+  ]);
+});
+
+it('does not repeat a long list in the prompt', () => {
+  const options = Array.from({ length: 500 }, (_, at) => option(`worker-${at}`, 'is upgraded'));
+  expect(promptOf(ask({ options, isByLabel: true }))).toBe('Type one of the choices above.');
+});

@@ -62,5 +62,5 @@ it('while the question stands: quorum lost, paused, skipped, left, seen by other
   expect(await third.quit()).toEqual(quitWell);
 
   // Without the screen, the plan waits for the first answers, too.
-  await drive(lab, lab.open([...args, '--plain'])).sees('Type a number: 1 continue,');
+  await drive(lab, lab.open([...args, '--plain'])).sees('Type "continue",');
 });

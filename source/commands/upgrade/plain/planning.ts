@@ -27,16 +27,15 @@ export interface Planning {
   readonly refresh: () => void;
 }
 
-/** A question with numbers alone. @returns the index of what was chosen. */
+/** A question with options alone. Their order must stay, because their numbers work too. @returns the index of what was chosen. */
 export async function pick(
   { dialogue }: Planning,
   key: string,
   text: readonly string[],
   options: readonly QuestionOption[],
 ): Promise<number> {
-  const question: Question = { key, text, typed: null, options, other: null };
+  const question: Question = { key, text, typed: null, options, other: null, isByLabel: true };
   const answer = await dialogue.ask(question);
-  // Without a word or another text, an answer is a number.
   return answer.kind === 'option' ? answer.index : -1;
 }
 
@@ -72,6 +71,7 @@ export async function askForTarget(planning: Planning, choices: Choices): Promis
       typed: null,
       options: [...options, option('quit', 'change nothing')],
       other: 'a version, e.g. v1.13.9, or an installer image',
+      isByLabel: true,
     });
     if (answer.kind === 'option') {
       const chosen = suggested[answer.index];
@@ -112,17 +112,16 @@ function planLines(plan: Plan): readonly string[] {
   ];
 }
 
+export const back = option('back', 'change nothing');
+
 async function pickNode(
   planning: Planning,
   key: string,
   text: string,
   nodes: readonly NodePlan[],
-  last: string,
+  last: QuestionOption,
 ): Promise<NodePlan | null> {
-  const options = [
-    ...nodes.map(({ name, part }) => option(name, parts[part])),
-    option(last, 'change nothing'),
-  ];
+  const options = [...nodes.map(({ name, part }) => option(name, parts[part])), last];
   return nodes[await pick(planning, key, [text], options)] ?? null;
 }
 
@@ -134,7 +133,7 @@ async function leaveOut(planning: Planning, plan: Plan, choices: Choices): Promi
     'exclude',
     'Which node do you want to exclude or include?',
     nodes,
-    'none',
+    back,
   );
   if (!node) return choices;
   const others = choices.leftOut.filter((address) => address !== node.address);
@@ -147,7 +146,7 @@ async function leaveOut(planning: Planning, plan: Plan, choices: Choices): Promi
 
 async function moveNode(planning: Planning, plan: Plan, choices: Choices): Promise<Choices> {
   const going = upgraded(plan);
-  const node = await pickNode(planning, 'move', 'Which node?', going, 'none');
+  const node = await pickNode(planning, 'move', 'Which node?', going, back);
   if (!node) return choices;
   const others = going.filter((one) => one !== node);
   const places = [
@@ -160,12 +159,7 @@ async function moveNode(planning: Planning, plan: Plan, choices: Choices): Promi
 }
 
 async function reorder(planning: Planning, plan: Plan, choices: Choices): Promise<Choices> {
-  const orders = [
-    option('control planes first'),
-    option('workers first'),
-    option('move a node'),
-    option('back'),
-  ];
+  const orders = [option('control planes first'), option('workers first'), option('move'), option('back')];
   const chosen = await pick(planning, 'order', ['Which order?'], orders);
   if (chosen === 0) return { ...choices, order: 'controlplanes-first', sequence: [] };
   if (chosen === 1) return { ...choices, order: 'workers-first', sequence: [] };
@@ -178,22 +172,21 @@ async function chooseCanary(planning: Planning, plan: Plan, choices: Choices): P
     'canary',
     'Which node should be the canary and go first?',
     upgraded(plan),
-    'no canary',
+    option('none', 'no canary'),
   );
   return { ...choices, canary: node?.address ?? null };
 }
 
-const options = ['continue', 'exclude or include a node', 'change the order', 'canary', 'quit'].map((label) =>
-  option(label),
-);
+const options = ['continue', 'exclude', 'reorder', 'canary', 'quit'].map((label) => option(label));
 
 /** Asks for the order of the nodes until the user continues. null: quit. */
 export async function chooseNodes(planning: Planning, given: Choices): Promise<Choices | null> {
   let choices = given;
   for (;;) {
     const plan = planning.upgrade.plan(choices);
-    const chosen = await pick(planning, 'nodes', planLines(plan), options);
-    const changes = [null, leaveOut, reorder, chooseCanary][chosen];
+    const include = choices.leftOut.length > 0 ? [option('include')] : [];
+    const chosen = await pick(planning, 'nodes', planLines(plan), [...options, ...include]);
+    const changes = [null, leaveOut, reorder, chooseCanary, null, leaveOut][chosen];
     if (chosen === 4) return null;
     if (!changes) return choices;
     choices = await changes(planning, plan, choices);

@@ -2,7 +2,7 @@ import { openBlockers } from '../../../domain/preflight/finding.ts';
 import type { Check, Choices, Finding, Plan } from '../../../domain/preflight/plan.ts';
 import { planVerdict } from '../../../ui/upgrade/plan-lines.ts';
 import { option } from '../../shared/question.ts';
-import { type Planning, pick } from './planning.ts';
+import { back, type Planning, pick } from './planning.ts';
 
 function findingLines(
   { address, concerns, reason, remedy, isOverridden, status }: Finding,
@@ -125,6 +125,7 @@ async function override(planning: Planning, choices: Choices, one: Overridable):
     typed: { word: one.word, prompt: `Type ${one.word} to override it` },
     options: [option('back')],
     other: null,
+    isByLabel: true,
   });
   if (answer.kind !== 'typed') return choices;
   return {
@@ -139,24 +140,15 @@ async function overrideOne(planning: Planning, choices: Choices): Promise<Choice
     await planning.dialogue.say(['none of the findings can be overridden']);
     return choices;
   }
-  const options = open.map(({ check, word, finding }) => option(`${check.title}, ${word}`, finding.reason));
+  const options = open.map(({ check, word, finding }) => option(`${check.title} on ${word}`, finding.reason));
   const [only] = open.length === 1 ? open : [];
   const one =
     only ??
-    open[
-      await pick(
-        planning,
-        'override',
-        ['Which one do you want to override?'],
-        [...options, option('none', 'back')],
-      )
-    ];
+    open[await pick(planning, 'override', ['Which one do you want to override?'], [...options, back])];
   return one ? override(planning, choices, one) : choices;
 }
 
-const options = ['continue', 'refresh', 'override', 'quit', 'back to the nodes'].map((label) =>
-  option(label),
-);
+const options = ['continue', 'refresh', 'override', 'quit', 'back'].map((label) => option(label));
 
 /** What the preflight leads to. */
 type Preflight =

@@ -33,7 +33,7 @@ async function upgradeFound(found: ClusterSetup, typed: WantedUpgrade, shutdown:
 }
 
 /**
- * The wizard as lines and numbered questions, for any terminal: no colours, no cursor movement.
+ * The wizard as lines and questions, for any terminal: no colours, no cursor movement.
  *
  * @throws AppError `configuration` for wrong usage, and without a talosconfig.
  */

@@ -29,7 +29,7 @@ function commandLines({ steps, nodes }: Plan, shown: UpgradeSource['shown']): re
 const text: readonly string[] = [
   'Starting saves an etcd snapshot and pulls the images. No node goes down before you confirm it.',
 ];
-const options = ['start the run', 'back to the preflight', 'quit'].map((label) => option(label));
+const options = ['start', 'back', 'quit'].map((label) => option(label));
 
 /** The commands, until the run starts. */
 async function startRun(planning: Planning, choices: Choices): Promise<'begun' | 'preflight' | 'quit'> {

@@ -72,9 +72,8 @@ function start(options: Options = {}) {
   return { list, answer, ...terminal, run, planned, refresh, ended, failed, find, last };
 }
 
-const nodesPrompt =
-  'Type a number: 1 continue, 2 exclude or include a node, 3 change the order, 4 canary, 5 quit.';
-const preflightPrompt = 'Type a number: 1 continue, 2 refresh, 3 override, 4 quit, 5 back to the nodes.';
+const nodesPrompt = 'Type "continue", "exclude", "reorder", "canary" or "quit".';
+const preflightPrompt = 'Type "continue", "refresh", "override", "quit" or "back".';
 
 describe('the plan in lines', () => {
   it('leads from the connection to the run', async () => {
@@ -106,7 +105,7 @@ describe('the plan in lines', () => {
   it('asks for the target where none is given, and takes one that is typed', async () => {
     const { type, lines, last } = start({ choices: { ...given, target: { version: null, image: null } } });
     await vi.advanceTimersByTimeAsync(aMoment);
-    expect(lines()).toContain('1 v1.13.9: latest patch of 1.13, 1 step');
+    expect(lines()).toContain('v1.13.9: latest patch of 1.13, 1 step');
     await type('nonsense');
     expect(lines().some((line) => line.includes('is not a Talos version'))).toBe(true);
     await type('1.13.3');
@@ -117,7 +116,7 @@ describe('the plan in lines', () => {
   it('leaves a node out, takes it in again, and changes the order', async () => {
     const { type, lines, last } = start();
     await type('2');
-    expect(lines().at(-1)).toBe('Type a number from 1 to 4.');
+    expect(lines().at(-1)).toBe('Type "ryzen", "intel", "m1mac" or "back".');
     await type('2');
     expect(last()?.leftOut).toEqual(['192.168.1.102']);
     expect(lines()).toContain('not upgraded: intel 192.168.1.102, control plane, v1.13.1: excluded');
@@ -138,6 +137,20 @@ describe('the plan in lines', () => {
     expect(canary).toBeNull();
     expect(sequence).toHaveLength(3);
     expect(lines().at(-1)).toBe(nodesPrompt);
+  });
+
+  it('takes a word for every choice', async () => {
+    const { type, last, run } = start({ choices: { ...given, target: { version: null, image: null } } });
+    for (const word of ['v1.13.9', 'exclude', 'intel', 'exclude', 'ryzen', 'include', 'intel'])
+      await type(word);
+    for (const word of ['reorder', 'move', 'intel', 'after m1mac', 'canary', 'back', 'none'])
+      await type(word);
+    expect(last()).toMatchObject({
+      leftOut: ['192.168.1.101'],
+      sequence: ['192.168.1.103', '192.168.1.102'],
+    });
+    for (const word of ['continue', 'back', 'continue', 'continue', 'start']) await type(word);
+    expect(run.asked).toEqual(['open', 'begin']);
   });
 
   it('tells each check once it is known, and asks when all are', async () => {
@@ -192,7 +205,7 @@ describe('the plan in lines', () => {
     find(checksWith(check('images', [problem])));
     await type('1');
     await type('3');
-    expect(lines().at(-1)).toBe('Type m1mac to override it, or a number: 1 back.');
+    expect(lines().at(-1)).toBe('Type m1mac to override it, or "back".');
     await type('');
     await type('y');
     expect(last()?.overrides).toEqual([]);
