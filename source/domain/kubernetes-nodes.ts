@@ -12,6 +12,10 @@ export interface KubernetesMachine {
   readonly addresses: readonly string[];
   /** Since when it is Ready, or is not, in ms since the epoch; null or missing if not reported. */
   readonly changedAt?: number | null;
+  /** It has the label that keeps load balancers away. */
+  readonly isExcludedFromBalancers?: true;
+  /** Where Flannel on other nodes sends the packets for its pods. */
+  readonly flannelAddress?: string;
   /** Conditions such as DiskPressure that hold now; missing if there are none. */
   readonly problems?: readonly {
     readonly type: string;

@@ -59,11 +59,16 @@ const containers = list(
   }),
 );
 
+const programs = list(z.object({ image: z.string().nullish(), args: list(z.string()) }));
+
+const honoursExclusion = ({ image, args }: z.infer<typeof programs>[number]): boolean =>
+  /metallb.speaker/.test(image ?? '') && !args.some((one) => /^--?ignore-exclude-lb(?:=true)?$/.test(one));
+
 /** Containers that wait, are not ready or have restarted. Events say why a pod waits only in the first hour. */
-const podSchema = z
+export const podWarningsSchema = z
   .object({
     metadata: z.object({ namespace: word, name: word, deletionTimestamp: moment }),
-    spec: z.object({ nodeName: word, runtimeClassName: word }).nullish(),
+    spec: z.object({ nodeName: word, runtimeClassName: word, containers: programs }).nullish(),
     status: z
       .object({ conditions, initContainerStatuses: containers, containerStatuses: containers })
       .nullish(),
@@ -88,7 +93,7 @@ const podSchema = z
       const since = momentOf(unplaced.lastTransitionTime);
       return [{ ...about, message: unplaced.message ?? '', at: since, held: { state: 'Pending', node } }];
     }
-    return [...initContainerStatuses, ...containerStatuses].flatMap((one) => {
+    const failing = [...initContainerStatuses, ...containerStatuses].flatMap((one) => {
       const { state, ready: isReady, restartCount: restarts, name: container } = one;
       const isDone = state?.terminated?.exitCode === 0 && initContainerStatuses.includes(one);
       if (isDone || (isReady && restarts === 0)) return [];
@@ -104,6 +109,9 @@ const podSchema = z
       };
       return [{ ...about, reason, message: `${reason}: ${message}`, at, pod }];
     });
+    return spec?.containers.some(honoursExclusion)
+      ? [...failing, { ...about, message: '', at: null, honoursExclusion: true }]
+      : failing;
   });
 
 /**
@@ -131,7 +139,7 @@ export function listWarnings(
         'status.phase=Pending',
         `${isSmall ? '' : 'metadata.namespace=kube-system,'}status.phase=Running`,
       ].map((fieldSelector) =>
-        readList(api, { path: '/api/v1/pods', resource: 'pods', fieldSelector, item: podSchema }),
+        readList(api, { path: '/api/v1/pods', resource: 'pods', fieldSelector, item: podWarningsSchema }),
       ),
     ]);
     return [...events, ...pods.flat(2)];

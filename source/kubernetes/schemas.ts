@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { isAddress } from '../domain/address.ts';
 import { momentOf } from '../domain/age.ts';
+import { exclusionLabel } from '../domain/doctor/pod-traffic.ts';
 import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
 import type { DisruptionBudget, LabelSelector, Pod, Toleration } from '../domain/preflight/disruptions.ts';
 import type { KubernetesReport } from '../domain/preflight/survey.ts';
@@ -86,10 +87,11 @@ const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
 /** The same item, for what it says of the machine. */
 export const machineSchema = z
   .object({
-    metadata: z.object({ name: word, labels: record }),
+    metadata: z.object({ name: word, labels: record, annotations: record }),
     status: z.object({ conditions, addresses: internalAddresses }).nullish(),
   })
-  .transform(({ metadata: { name, labels }, status }): KubernetesMachine => {
+  .transform(({ metadata: { name, labels, annotations }, status }): KubernetesMachine => {
+    const flannelAddress = annotations['flannel.alpha.coreos.com/public-ip'];
     const changedAt = readyChangedAt(status?.conditions ?? []);
     const problems = (status?.conditions ?? [])
       .filter((one) => one.status === 'True' && badCondition.test(one.type))
@@ -105,6 +107,8 @@ export const machineSchema = z
       addresses: status?.addresses ?? [],
       ...(changedAt === null ? {} : { changedAt }),
       ...(problems.length > 0 && { problems }),
+      ...(Object.hasOwn(labels, exclusionLabel) && { isExcludedFromBalancers: true }),
+      ...(flannelAddress && { flannelAddress: sanitizeLine(flannelAddress) }),
     };
   });
 

@@ -241,6 +241,7 @@ function scope(input: Input): readonly Detail[] {
       ? []
       : [{ label: 'starting', text: `${listed(diagnosis.starting)}: waiting a few minutes is normal` }]),
     ...diagnosis.recovering.map((text) => ({ label: 'recovering', text })),
+    ...diagnosis.applications.map((text) => ({ label: 'application', text })),
     ...(muted.length === 0 ? [] : [{ label: 'muted', text: muted.join(', ') }]),
   ];
 }
@@ -260,12 +261,18 @@ function verdict(input: Input): ViewVerdict {
   const groups = groupsOf(input);
   if (groups.length === 0) {
     if (!isComplete(input)) return { text: 'looking …', gravity: 'not known' };
-    const { starting, unreadStorage } = examined(input);
+    const { starting, unreadStorage, applications } = examined(input);
     if (unreadStorage.length > 0)
       return { text: `cannot read ${listed(unreadStorage)}; no other problem found`, gravity: 'not known' };
     const { length } = starting;
     return length === 0
-      ? { text: 'nothing is wrong', gravity: 'fine' }
+      ? {
+          text:
+            applications.length === 0
+              ? 'nothing is wrong'
+              : 'the cluster is healthy, but an application fails',
+          gravity: 'fine',
+        }
       : {
           text: `too early to assess ${counted(length, 'node')}; nothing else is wrong`,
           gravity: 'not known',
@@ -369,6 +376,7 @@ export const doctorReport: Report<DoctorState> = {
     muted: mutedCounts(input),
     starting: examined(input).starting,
     recovering: examined(input).recovering,
+    applications: examined(input).applications,
     releases: selectReleaseNotices(input.cluster),
     checks: lookedAt(examined(input)),
   }),

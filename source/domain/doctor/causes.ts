@@ -191,6 +191,9 @@ const lasting: readonly FindingName[] = [
   'pod-security',
   'driver',
   'mtu',
+  'dhcp',
+  'flannel',
+  'load-balancer',
 ];
 
 /** 0 is the most urgent. */

@@ -19,6 +19,8 @@ export interface TalosMessage {
   readonly text: string;
   /** The field `error`; empty if it has none. */
   readonly error: string;
+  /** The field `link`, if it has one. */
+  readonly link?: string;
 }
 
 /** In a container, the time is repeated after the tag. */
@@ -28,11 +30,17 @@ const ofRuntime = /^\d{4}-\S+\s+(DEBUG|INFO|WARN|ERROR)\s+(.*)/;
 const untagged = /^(?:user: +\w+: \[\S+\]:|\s)(.*)/;
 
 /** Not parsed as JSON, because the kernel cuts long lines. */
-function fieldsOf(words: string): Pick<TalosMessage, 'controller' | 'text' | 'error'> {
+function fieldsOf(words: string): Pick<TalosMessage, 'controller' | 'text' | 'error' | 'link'> {
   const controller = /"controller": ?"([\w.]+)/.exec(words)?.[1] ?? null;
   if (controller === null && !words.includes('{"component":')) return { controller, text: words, error: '' };
   const error = /"error": ?"((?:[^"\\]|\\.)*)/.exec(words)?.[1] ?? '';
-  return { controller, text: words.split(/\s\{"/, 1)[0] ?? '', error: unescaped(error) };
+  const link = /"link": ?"([^"]+)"/.exec(words)?.[1];
+  return {
+    controller,
+    text: words.split(/\s\{"/, 1)[0] ?? '',
+    error: unescaped(error),
+    ...(link && { link }),
+  };
 }
 
 const sameEntryMs = 1000;

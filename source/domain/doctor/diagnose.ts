@@ -33,13 +33,14 @@ import { clockChecks, contactCheck, examineStage, memoryCheck, outOfMemoryCheck 
 import { kubeSpanCheck, linksCheck, nameServersCheck, virtualAddressCheck } from './network.ts';
 import { conditionFindings, lostNodeFindings, rebootFindings } from './node-objects.ts';
 import type { Patient } from './patient.ts';
+import { flannelFindings, loadBalancerFindings } from './pod-traffic.ts';
 import { joined, sameProblems } from './same-problem.ts';
 import { examineServices } from './services.ts';
 import { withoutStarts } from './starting.ts';
 import { staticPodsCheck } from './static-pods.ts';
 import { stopsCheck } from './stops.ts';
 import { diskHealthChecks, fileSystemsCheck, volumesCheck } from './storage.ts';
-import { eventFindings, stuckPodFindings } from './stuck-pods.ts';
+import { eventFindings, failingApplications, stuckPodFindings } from './stuck-pods.ts';
 import { systemPodChecks } from './system-pods.ts';
 import { unexplainedIn } from './unexplained.ts';
 import { withWitnesses } from './witness.ts';
@@ -125,6 +126,8 @@ function checksOfObjects({
     withMore(nodeObjectsCheck(machines, patients), [
       ...patients.flatMap(conditionFindings),
       ...lostNodeFindings(objects, patients, now),
+      ...loadBalancerFindings(objects, events),
+      ...flannelFindings(patients),
     ]),
     withMore(podsCheck(warnings, now), [
       ...stuckPodFindings(events, away, now),
@@ -192,6 +195,8 @@ export interface Diagnosis {
   readonly starting: readonly string[];
   /** Missing copies of data that a rebuild or a planned restart explains. */
   readonly recovering: readonly string[];
+  /** Applications that fail on their own, which is no problem of the cluster. */
+  readonly applications: readonly string[];
   /** Storage systems that are installed, but could not be read. */
   readonly unreadStorage: readonly string[];
   readonly checks: readonly DoctorCheck[];
@@ -263,6 +268,7 @@ export function diagnose(cluster: ExaminedCluster, muted: readonly string[]): Di
     recovering: all
       .filter(({ name, gravity }) => name === 'data-degraded' && gravity === 'notice')
       .map(({ text }) => text),
+    applications: failingApplications(lastValue(cluster.warnings) ?? [], cluster.now),
     unreadStorage: (lastValue(cluster.storage) ?? [])
       .filter((system) => 'problem' in system || errorOf(cluster.storage) !== null)
       .map(({ title }) => title),

@@ -4,7 +4,7 @@ import { hostnameOf, isSilent, type NodeRecord, roleOfNode } from '../node.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { isLinkUp, isVirtualLink, type Link } from '../tabs/network.ts';
 import { counted, listed } from '../words.ts';
-import { quoteTalos, talosMessagesOf } from './complaint-log.ts';
+import { quoteTalos, streakOf, talosMessagesOf } from './complaint-log.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
 import { checkOf, toOurClock } from './finding.ts';
 import { linkWentDown } from './kernel-complaints.ts';
@@ -91,6 +91,31 @@ function missingLinks(links: readonly Link[], wanted: readonly WantedLink[]): re
     }));
 }
 
+/** A spare port asks in vain for ever, but a link with an address had a lease, and loses it at the next boot. */
+function leaseFindings(patient: Patient): readonly Found[] {
+  const failures = talosMessagesOf(patient).filter(({ text }) => text.endsWith('request/renew failed'));
+  return [...Map.groupBy(failures, ({ link }) => link)].flatMap(([name, all]): readonly Found[] => {
+    const streak = streakOf(all, patient.now);
+    const own = lastValue(patient.exam('addresses'))?.find(
+      ({ link, family, scope }) => link === name && family === 'inet4' && scope === 'global',
+    );
+    if (!own || !streak || streak.count < 4 || streak.lastsMs < freshBoot) return [];
+    return [
+      {
+        name: 'dhcp',
+        key: `dhcp:${name}`,
+        gravity: 'warning',
+        isAlone: true,
+        text: `DHCP keeps failing on ${name}, which has the address ${own.address}`,
+        next: 'Check the DHCP server before you reboot this machine. If the address is static, turn DHCP off for this link.',
+        opens,
+        since: streak.since,
+        evidence: [{ label: 'Talos log', text: quoteTalos(streak.last) }],
+      },
+    ];
+  });
+}
+
 export const linksCheck = (patient: Patient): DoctorCheck =>
   checkOf(patient.node, {
     name: 'links',
@@ -100,6 +125,7 @@ export const linksCheck = (patient: Patient): DoctorCheck =>
       ...missingLinks(links, lastValue(patient.exam('wantedLinks')) ?? []),
       ...bondFindings(links),
       ...mtuFindings(links),
+      ...leaseFindings(patient),
       ...unmonitoredBonds(links, patient),
     ],
     fine: (links) => `${links.filter((link) => !isVirtualLink(link) && isLinkUp(link)).length} up`,

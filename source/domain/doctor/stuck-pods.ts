@@ -85,6 +85,16 @@ function isOfCluster(pods: readonly StuckPod[], state: State): boolean {
   return workloads >= 3;
 }
 
+const sameFailures = (pods: readonly StuckPod[]) =>
+  Map.groupBy(pods, ({ state, reason }) => `${state}:${reason}`);
+
+/** The pods that no finding covers: "media/web-0 is crashing: exit code 1". */
+export const failingApplications = (warnings: readonly PodWarning[], now: number): readonly string[] =>
+  [...sameFailures(stuckPodsIn(warnings, now)).values()]
+    .filter((same) => same[0] && !isOfCluster(same, same[0].state))
+    .flatMap((same) => same.slice(0, 3))
+    .map(({ id, state, message }) => `${id} is ${state}: ${message}`);
+
 function findingOf(pods: readonly StuckPod[], key: string): readonly DoctorFinding[] {
   const [first] = pods;
   if (!first || !isOfCluster(pods, first.state)) return [];
@@ -125,8 +135,7 @@ export function stuckPodFindings(
   const pods = stuckPodsIn(warnings, now).filter(({ node }) =>
     node === '' ? away.size === 0 : !away.has(node),
   );
-  const groups = Map.groupBy(pods, ({ state, reason }) => `${state}:${reason}`);
-  return [...groups].flatMap(([key, same]) => findingOf(same, key));
+  return [...sameFailures(pods)].flatMap(([key, same]) => findingOf(same, key));
 }
 
 /** The kubelet, or a controller that provides storage, addresses or pods, warns about these. */

@@ -1,0 +1,113 @@
+import { describe, expect, it } from 'vitest';
+import { exclusionLabel } from '../../../source/domain/doctor/pod-traffic.ts';
+import { podWarningsSchema } from '../../../source/kubernetes/list-warnings.ts';
+import { machineSchema } from '../../../source/kubernetes/schemas.ts';
+import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
+import { readLinks } from '../../../source/talosctl/parse/network.ts';
+import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
+import { ok, readAt } from '../../helpers/nodes.ts';
+
+const iso = (minutes: number): string => new Date(readAt - minutes * 60_000).toISOString();
+
+/** What a controller said every half minute, until now. */
+const repeated = (minutes: number, text: string, fields: object): string[] =>
+  Array.from(
+    { length: 2 * minutes },
+    (_, index) => `user: warning: [${iso(minutes - index / 2)}]: [talos] ${text} ${JSON.stringify(fields)}`,
+  );
+
+function diagnosed(wanted: Case) {
+  const { cluster, own } = doctorInput(wanted);
+  return diagnosisOf(cluster, own);
+}
+
+const causesOf = (wanted: Case) => diagnosed(wanted).groups.map(({ cause }) => cause);
+
+/** The three nodes, each with this metadata in its Node object. */
+function withNodes(metadataOf: (name: string, address: string) => object) {
+  const machines = Object.entries(addresses).map(([name, address]) =>
+    machineSchema.parse({
+      metadata: { name, ...metadataOf(name, address) },
+      status: {
+        conditions: [{ type: 'Ready', status: 'True' }],
+        addresses: [{ type: 'InternalIP', address }],
+      },
+    }),
+  );
+  return { ...clusterOf(homelabNodes), kubernetesNodes: ok(machines) };
+}
+
+it('DHCP that keeps failing is a problem on a link that has an address', () => {
+  const failing = (link: string, minutes: number) => {
+    const fields = { controller: 'network.OperatorSpecController', error: 'no offer', link };
+    const own = { address: '192.168.1.101/24', link: 'eth0', family: 'inet4', scope: 'global', flags: [] };
+    const kernelLog = repeated(minutes, 'DHCP request/renew failed', fields);
+    return causesOf({ read: { ryzen: { kernelLog, addresses: [own] } } });
+  };
+  expect(failing('eth0', 20)).toMatchObject([{ key: 'dhcp:eth0' }]);
+  expect([...failing('eth1', 20), ...failing('eth0', 3)]).toEqual([]);
+});
+
+it('MetalLB is useless while every node is excluded, unless it ignores the label', () => {
+  const namesOf = (excluded: string[], image: string, ...args: string[]) => {
+    const cluster = withNodes((name) => ({
+      labels: excluded.includes(name) ? { [exclusionLabel]: '' } : {},
+    }));
+    const pod = { metadata: { namespace: 'lb', name: 'speaker-x' }, spec: { containers: [{ image, args }] } };
+    return causesOf({ cluster, warnings: ok(podWarningsSchema.parse(pod)) }).map(({ name }) => name);
+  };
+  const [all, speaker] = [Object.keys(addresses), 'quay.io/metallb/speaker:v0.15.2'];
+  expect(namesOf(all, speaker, '--port=7472')).toEqual(['load-balancer']);
+  expect(namesOf(all, speaker, '--ignore-exclude-lb')).toEqual([]);
+  expect(namesOf(all.slice(1), speaker)).toEqual([]);
+  expect(namesOf(all, 'nginx')).toEqual([]);
+});
+
+describe('the address of Flannel', () => {
+  function blamed(addressOf: (name: string, address: string) => string, link = 'flannel.1') {
+    const cluster = withNodes((name, address) => ({
+      annotations: { 'flannel.alpha.coreos.com/public-ip': addressOf(name, address) },
+    }));
+    const exam = { links: readLinks([{ metadata: { id: link }, spec: {} }] as never) };
+    return diagnosed({ cluster, read: { ryzen: exam, intel: exam, m1mac: exam } }).groups.flatMap(
+      ({ nodes }) => nodes,
+    );
+  }
+
+  it('is a problem if nodes share it, or one node differs', () => {
+    expect(blamed(() => '10.0.2.15')).toHaveLength(3);
+    expect(blamed((name, address) => (name === 'intel' ? '192.168.1.100' : address))).toEqual(['intel']);
+  });
+
+  it('may be in another network on all nodes, or left over from an earlier CNI', () => {
+    expect(blamed((_, address) => address.replace('192.168', '10.9'))).toEqual([]);
+    expect(blamed(() => '10.0.2.15', 'cilium_host')).toEqual([]);
+  });
+});
+
+it('a virtual IP that nobody has is shown with the reason of the election winner', () => {
+  const fields = { controller: 'network.OperatorSpecController', error: 'error assigning floating IP' };
+  const exam = { addresses: [], sharedAddresses: [{ address: '192.168.1.100', link: 'eth0' }] };
+  const ryzen = { ...exam, kernelLog: repeated(2, 'campaign failure', fields) };
+  expect(causesOf({ read: { ryzen, intel: exam, m1mac: exam } })).toMatchObject([
+    { name: 'virtual-ip', evidence: [{ text: 'campaign failure: error assigning floating IP' }] },
+  ]);
+});
+
+it('a KubeSpan peer that never shook hands is lost, unless it is not one of the nodes', () => {
+  const peer = (name: string) =>
+    causesOf({ read: { ryzen: { kubeSpanPeers: [{ name, state: 'unknown', handshakeAt: null }] } } });
+  expect(peer('intel')).toMatchObject([{ key: 'kubespan:intel' }]);
+  expect(peer('joining')).toEqual([]);
+});
+
+it('one application that crashes is listed, but is no problem of the cluster', () => {
+  const lastExit = { container: '', code: 1, ranMs: 1000 };
+  const pod = { id: 'media/web-0', node: 'ryzen', isReady: false, restarts: 8, lastExit };
+  const warning = { namespace: 'media', object: 'Pod/web-0', reason: '', message: '', at: 0, pod };
+  expect(diagnosed({ warnings: ok([warning]) })).toMatchObject({
+    groups: [],
+    applications: ['media/web-0 is crashing: exit code 1'],
+  });
+});
