@@ -14,9 +14,9 @@ import { joinValues, lastWords } from './witness-words.ts';
 
 const minute = 60_000;
 
-/** Healthy nodes repeat these, or they are about a single application. */
+/** Healthy nodes repeat these, or they are about a single application. A missing CNI config makes the node NotReady. */
 const ordinary =
-  /Accounting not enabled|Nameserver limits|CrashLoopBackOff|ImagePull|ErrImage|PullImage|ExecSync|(?:Start|Create)Container|NotFound|took too long|on client endpoint|context canceled|use of closed network connection|Post-timeout/;
+  /Accounting not enabled|Nameserver limits|CrashLoopBackOff|ImagePull|ErrImage|PullImage|ExecSync|(?:Start|Create)Container|NotFound|took too long|on client endpoint|context canceled|use of closed network connection|Post-timeout|reload cni configuration/;
 
 /** Warnings and errors, by their message. */
 const complaintsIn = oncePerLog((lines: readonly string[]) => {
