@@ -17,10 +17,12 @@ const [first, further] = [3, 7];
 /** The whole command. A flag stays on one line with its value if that fits. */
 export function exactCommandLines(command: string, columns: number): readonly Line[] {
   const rows: string[] = [];
-  for (const part of command.split(/ (?=--)/)) {
+  const parts = command
+    .split(/ (?=--)/)
+    .flatMap((part) => (further + displayWidth(part) < columns ? part : part.split(/ (?=-e \S+ -n \S+$)/)));
+  for (const part of parts) {
     const joined = `${rows.at(-1)} ${part}`;
-    const indent = rows.length > 1 ? further : first;
-    if (rows.length > 0 && indent + displayWidth(joined) < columns) rows[rows.length - 1] = joined;
+    if (rows.length > 0 && further + displayWidth(joined) < columns) rows[rows.length - 1] = joined;
     else rows.push(part);
   }
   return rows
