@@ -229,7 +229,6 @@ function headLines({ choices, problems, skipped }: ChoicesInput, columns: number
           ' ',
           `No changes are needed: press ${userKey('continue', 'c')} to continue.${tolerance}`,
           columns,
-          'dim',
         )
       : hanging(' ✖ ', `${count} a change`, columns, 'blocked')),
     ...(skipped.length === 0
@@ -247,7 +246,7 @@ function content(screen: Screen, columns: number): PageContent {
     head: [...news, ...(input ? headLines(input, columns) : [])],
     rows: choiceLines(rows),
     keys: rows.map(({ key }) => key),
-    title: row?.label ?? '',
+    title: row?.label.trim() ?? '',
     details: row ? choiceDetails(row, columns) : [],
   };
 }

@@ -197,11 +197,13 @@ export function answer(screen: Screen): void {
   else openQuestion(screen);
 }
 
-/** The selected machine of the run. */
+/** The selected machine of the run: until the user selects one, the one that the page is about. */
 export function machineAt(screen: Screen): DeployedMachine | undefined {
   const machines = deployedMachines(stateOf(screen));
   const { cursor } = pageView(screen, 'deploy-run');
-  return machines.find(({ address }) => address === cursor) ?? machines[0];
+  const step = deployOf(screen).source.step();
+  const selected = cursor ?? ('address' in step ? step.address : null);
+  return machines.find(({ address }) => address === selected) ?? machines[0];
 }
 
 export function whyNoExclusion(screen: Screen): string | null {

@@ -1,6 +1,7 @@
 import type { DeployChoices } from '../../domain/deploy/choices.ts';
 import { type DeployFile, isChanged, isNew } from '../../domain/deploy/patches.ts';
 import { userKey } from '../../domain/own-keys.ts';
+import { displayWidth, padEnd } from '../../text/width.ts';
 import { pageView } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
@@ -9,14 +10,18 @@ import { hanging, type Line, lineOf, piece, type Tone } from '../text/lines.ts';
 import { writeDeployFiles } from './commands.ts';
 import { type DeploySource, deployOf, newsLines } from './deploy-view.ts';
 
+/** Only comments are wrapped: in other lines, the indentation has a meaning. */
+const fileLines = (line: string, columns: number): readonly Line[] =>
+  line.startsWith('# ') ? hanging(' # ', line.slice(2), columns, 'dim') : [lineOf(` ${line}`)];
+
 /** The file; if it replaces another one, lines of both texts, with those marked that only one has. */
-function linesOf(file: DeployFile): readonly Line[] {
+function linesOf(file: DeployFile, columns: number): readonly Line[] {
   const { text, before } = file;
   if (!isChanged(file)) {
     return text
       .trimEnd()
       .split('\n')
-      .map((line) => lineOf(` ${line}`));
+      .flatMap((line) => fileLines(line, columns));
   }
   const [now, then] = [text, before ?? ''].map((one) => one.trimEnd().split('\n'));
   const gone = (then ?? []).filter((line) => !now?.includes(line));
@@ -52,21 +57,26 @@ function content(screen: Screen, columns: number): PageContent {
   const files = source.store.getState().files ?? [];
   const { cursor } = pageView(screen, 'deploy-files');
   const file = files.find((one) => one.file === cursor) ?? files[0];
+  const width = Math.max(0, ...files.map((one) => displayWidth(one.file))) + 2;
   const hasSecrets = choices.cluster.joins && source.running?.isInFolder;
-  const secrets = hasSecrets ? '' : ', and secrets.yaml with the secrets of the cluster';
+  const secrets = hasSecrets ? '' : ' and secrets.yaml';
   return {
     head: [
       ...head,
-      ...hanging(' ', `These files are written to ${source.folder}${secrets}.`, columns),
+      ...hanging(
+        ' ',
+        `Press ${userKey('write', 'w')} to write these files${secrets} to ${source.folder}.`,
+        columns,
+      ),
       ...hanging(' ', otherWords(source, choices), columns, 'dim'),
     ],
     rows: files.map((one) => {
       const [words, tone] = standing(one);
-      return [piece(one.file.padEnd(32)), piece(words, tone)];
+      return [piece(padEnd(one.file, width)), piece(words, tone)];
     }),
     keys: files.map((one) => one.file),
     title: file?.file ?? '',
-    details: file ? linesOf(file) : [],
+    details: file ? linesOf(file, columns) : [],
   };
 }
 

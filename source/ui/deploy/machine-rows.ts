@@ -127,12 +127,14 @@ export function machineRows(choice: MachineChoices, input: ChoicesInput): readon
     key: `${address} ${what}`,
     problem: problems.find((one) => one.about === address && one.what === what)?.text ?? null,
     ...rest,
+    label: rest.isHeading ? rest.label : `  ${rest.label}`,
   });
   const { cluster } = choices;
   const others = cluster.joins ? (running?.controlPlanes ?? 0) : 0;
   return [
     row('hostname', {
       label: address,
+      isHeading: true,
       value: hostname,
       help: 'The host name of this machine.',
       typed: { text: hostname, take: (text) => change({ hostname: text }) },

@@ -12,6 +12,7 @@ import {
 import { situationWords } from '../../domain/deploy/next-step.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { isLinkUp, isVirtualLink } from '../../domain/tabs/network.ts';
+import { counted } from '../../domain/words.ts';
 import type { DeployState } from '../../state/deploy/deploy-state.ts';
 import { toWidth } from '../../text/width.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
@@ -24,12 +25,19 @@ const joined = (...words: readonly (string | null | undefined | false)[]): strin
   words.filter(Boolean).join(', ');
 
 /** Memory is sold by powers of two. */
-const memoryText = (bytes: number): string => `${Math.round(bytes / 2 ** 30)} GB of memory`;
+const memoryText = ({ memoryBytes }: BareMachine): string =>
+  memoryBytes === null ? '' : `${Math.round(memoryBytes / 2 ** 30)} GB`;
 
-/** "Dell OptiPlex 7050, Intel Core i5-7500, 16 GB of memory". */
-function machineText({ system, processors, memoryBytes }: BareMachine): string {
-  const maker = [system?.manufacturer, system?.product].filter(Boolean).join(' ');
-  return joined(maker, processors[0]?.product, memoryBytes !== null && memoryText(memoryBytes));
+/** E.g. "Dell OptiPlex 7050". Some products repeat their manufacturer. */
+function makeOf({ system }: BareMachine): string {
+  const [maker, product] = [system?.manufacturer ?? '', system?.product ?? ''];
+  return product.startsWith(maker) ? product : `${maker} ${product}`.trim();
+}
+
+/** E.g. "4 cores, 16 GB, Dell OptiPlex 7050". The figures come first, because a narrow screen cuts the end. */
+function machineText(machine: BareMachine): string {
+  const cores = machine.processors.reduce((sum, one) => sum + (one.cores ?? 0), 0);
+  return joined(cores > 0 && counted(cores, 'core'), memoryText(machine), makeOf(machine));
 }
 
 /** What is in a machine, a line for each part of it. */
@@ -49,10 +57,18 @@ function machineLines(machine: BareMachine, fingerprint: string | null, columns:
         ...otherParts(image.contents ?? ''),
       ),
     ),
-    ...line('machine', joined(machineText(machine), system?.serial)),
-    ...processors.flatMap(({ cores, threads }) =>
-      line('processor', joined(cores !== null && `${cores} cores`, threads !== null && `${threads} threads`)),
+    ...line('machine', joined(makeOf(machine), system?.serial && `serial ${system.serial}`)),
+    ...processors.flatMap(({ product, cores, threads }) =>
+      line(
+        'processor',
+        joined(
+          product,
+          cores !== null && counted(cores, 'core'),
+          threads !== null && counted(threads, 'thread'),
+        ),
+      ),
     ),
+    ...line('memory', memoryText(machine)),
     ...disks.flatMap((disk) =>
       line('disk', joined(diskText(disk), dataOn(disk) ?? 'empty', whyNoSystem(disk))),
     ),

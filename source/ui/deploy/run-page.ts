@@ -1,6 +1,6 @@
 import { hasDisk } from '../../domain/deploy/machine.ts';
 import { type DeployedMachine, type DeployStep, situationWords } from '../../domain/deploy/next-step.ts';
-import { userKey } from '../../domain/own-keys.ts';
+import { keyLabel, userKey } from '../../domain/own-keys.ts';
 import { type DeployState, deployedMachines } from '../../state/deploy/deploy-state.ts';
 import type { MemberLook } from '../../state/deploy/members.ts';
 import type { DeployedRecord, DeployRecord } from '../../state/deploy/record.ts';
@@ -10,8 +10,10 @@ import { fieldByKind, pageView } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
-import { blank, commandLines, hanging, type Line, lineOf, piece, type Tone } from '../text/lines.ts';
-import { deployQuestion, openQuestion } from './commands.ts';
+import { exactCommandLines } from '../text/commands.ts';
+import { blank, hanging, type Line, lineOf, piece, type Tone } from '../text/lines.ts';
+import { resultLines } from '../text/summary.ts';
+import { deployQuestion, machineAt, openQuestion } from './commands.ts';
 import { deployOf, newsLines } from './deploy-view.ts';
 
 /** The cluster of a deployment is not the open one, so its commands always name it. */
@@ -42,7 +44,10 @@ function giveUpContent({ record }: DeployState, columns: number): PageContent {
   const configured = record?.machines.filter(({ configuredAt }) => configuredAt !== null) ?? [];
   const reset = configured.flatMap(({ address }) =>
     record
-      ? commandLines(commandFor(record, address, 'reset', '--graceful=false', '--reboot', ...wipe), columns)
+      ? exactCommandLines(
+          commandFor(record, address, 'reset', '--graceful=false', '--reboot', ...wipe),
+          columns,
+        )
       : [],
   );
   return {
@@ -132,7 +137,8 @@ function stuckLines(
   const isBack = situation === 'returned';
   const machine = machines[address];
   return [
-    ...text(`${hostname} needs attention. ${situation ? situationWords[situation].long : ''}`),
+    ...hanging(' ▲ ', `${hostname} needs attention.`, columns, 'warning'),
+    ...text(situation ? situationWords[situation].long : ''),
     ...(isBack && machine && diskMark !== null && !hasDisk(machine, diskMark)
       ? hanging(' ▲ ', goneWords(hostname), columns, 'warning')
       : []),
@@ -164,11 +170,11 @@ function configureLines(
           ...text(
             'The configuration has the secrets of the cluster. Compare the fingerprint on its console:',
           ),
-          ...text(fingerprint),
+          ...hanging('   ', fingerprint, columns, 'bold'),
         ]
       : []),
     blank,
-    ...commandLines(
+    ...exactCommandLines(
       quoteForShell(['talosctl', 'apply-config', '--insecure', '-n', address, '-f', `${hostname}.yaml`]),
       columns,
     ),
@@ -193,23 +199,30 @@ function bootstrapLines(
     ...told.flatMap((name) => [blank, ...hanging(' ▲ ', second(name), columns, 'warning')]),
     ...(silent.length === 0 ? [] : [blank, ...hanging(' ▲ ', risk, columns, 'warning')]),
     blank,
-    ...commandLines(commandFor(record, address, 'bootstrap'), columns),
+    ...exactCommandLines(commandFor(record, address, 'bootstrap'), columns),
   ];
 }
 
-const endWords = {
-  added: () => 'The new machines are part of the cluster. Press Enter for the live view.',
-  finished: () =>
-    `The cluster is running. Press Enter for the live view; there, ${userKey('kubeconfig', 'K')} writes your kubeconfig.`,
-  empty: () =>
-    `No control plane is left for this cluster. Select a machine and press ${userKey('add', 'a')} to include it again.`,
-} as const;
+function finishedLines({ record }: DeployState, columns: number): readonly Line[] {
+  const isAddition = record?.isAddition === true;
+  const headline = isAddition ? 'The new machines are part of the cluster.' : 'The cluster is running.';
+  const then = isAddition ? '' : `; there, ${userKey('kubeconfig', 'K')} writes your kubeconfig`;
+  const facts = record
+    ? ([
+        ['files', record.folder],
+        ['talosconfig', `${record.talosconfig}, context ${record.name}`],
+      ] as const)
+    : [];
+  const next = [{ key: keyLabel('enter'), does: `open the live view${then}` }];
+  return resultLines({ isComplete: true, headline, left: [], facts, next }, columns);
+}
 
 function stepLines(state: DeployState, step: DeployStep, columns: number): readonly Line[] {
   if (step.kind === 'wait') return waitLines(state, step, columns);
-  if (step.kind === 'finished' || step.kind === 'empty') {
-    const end = step.kind === 'finished' && state.record?.isAddition ? 'added' : step.kind;
-    return hanging(' ', endWords[end](), columns);
+  if (step.kind === 'finished') return finishedLines(state, columns);
+  if (step.kind === 'empty') {
+    const words = `No control plane is left for this cluster. Select a machine and press ${userKey('add', 'a')} to include it again.`;
+    return hanging(' ', words, columns);
   }
   const machine = state.record?.machines.find(({ address }) => address === step.address);
   if (!state.record || !machine) return [];
@@ -237,6 +250,7 @@ function content(screen: Screen, columns: number): PageContent {
       return [piece(toWidth(machine.hostname, 20)), piece(toWidth(role, 15), 'dim'), piece(words, tone)];
     }),
     keys: machines.map(({ address }) => address),
+    initial: machineAt(screen)?.address ?? '',
     title: step.kind === 'finished' ? 'done' : 'next',
     details: [
       ...news,

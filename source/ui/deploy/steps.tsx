@@ -13,11 +13,11 @@ export function DeploySteps({ screen }: { readonly screen: Screen }): ReactEleme
   return (
     <LineText
       line={[
-        ...(isPractice ? [piece(` ${practiceMark} `, 'warning')] : []),
+        ...(isPractice ? [piece(` ${practiceMark} `, 'bold')] : []),
         ...deployPages.map((page, index) => {
           const isOpen = page === open;
           const name = page.replace('deploy-', '');
-          return piece(`  ${isOpen ? '▸' : ' '}${index + 1} ${name}`, isOpen ? 'bold' : 'dim');
+          return piece(`  ${isOpen ? '▸' : ' '}${index + 1} ${name}`, isOpen ? 'accent' : 'dim');
         }),
       ]}
     />

@@ -31,6 +31,8 @@ export interface ChoiceRow<T> {
   readonly help: string;
   /** Why this value cannot stay; null if it can. */
   readonly problem?: string | null;
+  /** The rows below it belong to it. */
+  readonly isHeading?: true;
   /** Whether data is lost with this value. */
   readonly isRisky?: boolean;
   /** Why it cannot be changed now; null if it can. */
@@ -117,8 +119,8 @@ export function submitChoice<T>(
 /** The labels in one column, the values in the next. */
 export function choiceLines<T>(rows: readonly ChoiceRow<T>[]): readonly Line[] {
   const width = Math.max(0, ...rows.map(({ label }) => displayWidth(label)));
-  return rows.map(({ label, value, problem = null, isRisky = false }) => [
-    piece(`${toWidth(label, width)}  `, 'dim'),
+  return rows.map(({ label, value, problem = null, isRisky = false, isHeading }) => [
+    piece(`${toWidth(label, width)}  `, isHeading ? 'bold' : 'dim'),
     piece(value, problem === null ? (isRisky ? 'warning' : 'plain') : 'blocked'),
   ]);
 }

@@ -12,25 +12,28 @@ export interface Summary {
   readonly next: readonly { readonly key: string; readonly does: string }[];
 }
 
+export function nextKeyLines(next: Summary['next'], columns: number): readonly Line[] {
+  const keyWidth = Math.max(0, ...next.map(({ key }) => displayWidth(key)));
+  return next.flatMap(({ key, does }) =>
+    labelled('', does, columns, 'plain', keyWidth).map((line, index) =>
+      index === 0 ? [piece(` ${padEnd(key, keyWidth)} `, 'accent'), ...line.slice(1)] : line,
+    ),
+  );
+}
+
 /** The result, what is left, the next steps with their keys, and a few facts. The most urgent comes first. */
 export function resultLines(
   { isComplete, headline, left, facts, next }: Summary,
   columns: number,
 ): readonly Line[] {
   const status = isComplete ? 'passed' : 'warning';
-  const keyWidth = Math.max(0, ...next.map(({ key }) => displayWidth(key)));
   const labelWidth = Math.max(0, ...facts.map(([label]) => displayWidth(label))) + 1;
-  const keys = next.flatMap(({ key, does }) =>
-    labelled('', does, columns, 'plain', keyWidth).map((line, index) =>
-      index === 0 ? [piece(` ${padEnd(key, keyWidth)} `, 'accent'), ...line.slice(1)] : line,
-    ),
-  );
   const parts = [
     [
       ...hanging(` ${statusGlyphs[status]} `, headline, columns, status),
       ...left.flatMap((text) => hanging(` ${statusGlyphs.warning} `, text, columns, 'warning')),
     ],
-    keys,
+    nextKeyLines(next, columns),
     facts.flatMap(([label, text]) => labelled(label, text, columns, 'plain', labelWidth)),
   ];
   return parts
