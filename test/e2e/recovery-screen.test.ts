@@ -30,7 +30,7 @@ it('a backup from the screen is restored on the screen, once, also if talos-tui 
   await step(first, '\r', 'save to:');
   await step(first, '\x15backups/', 'save to: backups/');
   await step(first, '\r', 'etcd snapshot backups/');
-  await step(first, 'c', 'Saved the etcd snapshot');
+  await step(first, 'c', 'snapshot is saved and verified');
   await step(first, 'q', /NODE +ADDRESS/);
   // The cordon makes what the members have newer than the backup.
   lab.fault('cordoned:m1mac', 'quorum-lost');

@@ -22,6 +22,7 @@ export function plainGuide(voice: RecoveryVoice, onDoing?: (words: string) => vo
   }
 
   return {
+    place: 'shell',
     phase: () => {},
     doing,
     async announce(words) {

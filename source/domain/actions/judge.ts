@@ -184,7 +184,7 @@ function judgeWiped(looked: Looked): Judgement {
   const { state } = service;
   const isSettled = heldMs >= settledMs;
   if (state === 'Preparing' && isSettled && !isOlder(service, looked)) {
-    return so('its etcd data is wiped, and etcd is waiting');
+    return so('the etcd data is wiped, and etcd is waiting');
   }
   if (state === 'Running' && isSettled && isNewer(service, looked)) {
     return never('not wiped: it has restarted, and etcd runs with its old data');
@@ -192,7 +192,10 @@ function judgeWiped(looked: Looked): Judgement {
   if (state === 'Finished' && heldMs >= hangsMs) {
     return never(`not wiped: etcd has stopped, but it has not restarted for ${durationText(heldMs)}`);
   }
-  return notYet(eventText(service));
+  if (state === 'Finished') return notYet('etcd has stopped; waiting for the restart');
+  return notYet(
+    state === 'Preparing' && !isSettled ? 'checking that etcd has no data' : `etcd: ${eventText(service)}`,
+  );
 }
 
 function judgeGone({ now: { answers, service } }: Looked): Judgement {

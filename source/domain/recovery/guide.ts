@@ -11,8 +11,14 @@ export const recoveryPhases = {
 export type RecoveryTask = keyof typeof recoveryPhases;
 export type RecoveryPhase = (typeof recoveryPhases)[RecoveryTask][number];
 
-/** `done` and `failed`: the end of a step. `blocked`: a check has failed. `refused`: the step may not even be checked. */
-export type RecoveryNoteKind = 'info' | 'warning' | 'done' | 'failed' | 'blocked' | 'refused';
+/**
+ * `loss`: what the next change costs, one line each. `done` and `failed`: the end of a step. `blocked`: a check has failed.
+ * `refused`: the step may not even be checked.
+ */
+export type RecoveryNoteKind = 'info' | 'loss' | 'warning' | 'done' | 'failed' | 'blocked' | 'refused';
+
+/** Where the user reads: advice names keys on the screen, and commands in a shell. */
+export type RecoveryPlace = 'screen' | 'shell';
 
 /** A change of the cluster that has passed its checks. */
 export interface RecoveryChange {
@@ -29,6 +35,8 @@ export interface RecoveryResult {
   /** `stopped`: a step was blocked or has failed, and the last notes say why. Otherwise the first line is the verdict. */
   readonly kind: 'complete' | 'incomplete' | 'unreachable' | 'stopped';
   readonly lines: readonly SaidLine[];
+  /** Only a page shows them. */
+  readonly facts?: readonly (readonly [label: string, text: string])[];
 }
 
 /**
@@ -36,6 +44,7 @@ export interface RecoveryResult {
  * left, its promises never settle, so no further step starts.
  */
 export interface RecoveryGuide {
+  readonly place: RecoveryPlace;
   phase(phase: RecoveryPhase): void;
   /** Sets what is in progress, for a user who looks. */
   doing(words: string): void;

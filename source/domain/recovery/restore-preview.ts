@@ -5,6 +5,7 @@ import type { SaidLine } from '../lines.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
 import { isEtcdUsable, nextRestore } from './next-restore.ts';
 import { isApartOn } from './planes.ts';
+import { endLines } from './restore-end.ts';
 import {
   type RestoreMemory,
   type RestoreQuestion,
@@ -15,7 +16,6 @@ import {
 import {
   adviceLines,
   askedLines,
-  endLines,
   failedRestores,
   talosctlOn,
   talosTuiCommand,

@@ -1,22 +1,23 @@
 import { hostOf } from '../address.ts';
 import { timeSince } from '../age.ts';
 import { etcdServiceOf } from '../bootstrap.ts';
-import { kubectlLine, talosctlLine, talosTuiLine } from '../command-line.ts';
+import { talosctlLine, talosTuiLine } from '../command-line.ts';
 import { wipeEtcdCommand } from '../etcd.ts';
 import { corruptionOf, planesOf } from '../etcd-members.ts';
 import { unnamedCorruption } from '../etcd-words.ts';
 import type { SaidLine } from '../lines.ts';
 import { type NodeRecord, nameWithAddress, nodeName, nodeNames } from '../node.ts';
+import type { RecoveryPlace } from './guide.ts';
 import { detailsOf, etcdOn, isApartOn, isRestarting } from './planes.ts';
 import { mayBeReplaced } from './restore-orders.ts';
 import {
-  type RestoreEnd,
   type RestoreQuestion,
   type RestoreRisk,
   type RestoreSight,
   type RestoreStep,
   restoreLimits,
 } from './restore-state.ts';
+import { keyOfTask } from './session.ts';
 import { whyForeign } from './snapshots.ts';
 
 /** Without quorum there is no virtual IP, so each machine is its own endpoint. */
@@ -30,7 +31,7 @@ export const talosTuiCommand = (...words: readonly string[]): SaidLine => ({
 
 type Of<Kind extends RestoreStep['kind']> = Extract<RestoreStep, { readonly kind: Kind }>;
 
-const eventsOf = (planes: readonly NodeRecord[]): readonly string[] =>
+export const eventsOf = (planes: readonly NodeRecord[]): readonly string[] =>
   planes.map((node) => `${nodeName(node)}: ${etcdServiceOf(node)?.message ?? 'etcd is not listed yet'}`);
 
 export function waitWords({ what, planes }: Of<'wait'>): string {
@@ -133,98 +134,12 @@ export const riskConfirmations: Readonly<Record<RestoreRisk, readonly [word: str
   'no checksum': ['unverified', 'continue with this snapshot'],
 };
 
-function obstacleLines({ obstacle, planes }: Of<'blocked'>): readonly SaidLine[] {
-  const names = nodeNames(planes);
-  switch (obstacle) {
-    case 'init':
-      return [
-        `The machine type of ${names} is init. Without data, such a machine starts an empty etcd, and the others join that instead of the snapshot.`,
-        'Change machine.type to controlplane and reboot, then run this again:',
-        ...planes.flatMap((node) => [
-          talosctlOn(node, 'edit', 'machineconfig', '--mode=staged'),
-          talosctlOn(node, 'reboot', '--wait=false'),
-        ]),
-      ];
-    case 'container':
-      return [
-        `Talos runs in a container on ${names}, and a reset only stops that. Delete /var/lib/etcd in the container's volume, then run this again.`,
-      ];
-    case 'healthy':
-      return [
-        `etcd on ${names} passes its health check, so it has quorum, but its status cannot be read. Run this again in a moment.`,
-      ];
-    case 'pull failed':
-      return [
-        ...eventsOf(planes),
-        'etcd cannot start without its image. Repair the registry, mirror or DNS server and reboot, then run this again:',
-        ...planes.map((node) => talosctlOn(node, 'reboot', '--wait=false')),
-      ];
-    case 'hangs':
-      return [`${names} did not restart after the wipe command. Power-cycle it, then run this again.`];
-    case 'unread':
-      return [
-        `The machine type, volumes, services or images of ${names} cannot be read, and the checks need them. Run this again in a moment.`,
-      ];
-  }
-}
-
-function returnedLines(sight: RestoreSight, { planes, missing }: Of<'quorum returned'>): readonly SaidLine[] {
-  const wipes = planes.map((node) => {
-    const ago = timeSince(sight.orders.wipes.get(node.address) ?? null, sight.now);
-    const state = missing.includes(node) ? 'is not an etcd member now' : 'is an etcd member again';
-    return `${nodeName(node)} was wiped ${ago} ago, and ${state}.`;
-  });
-  return [
-    'etcd has quorum again with the data of the other members, so the snapshot was not restored.',
-    ...wipes,
-    'Local volumes on a wiped EPHEMERAL partition are gone. Check your storage.',
-    ...(missing.length === 0
-      ? []
-      : [
-          'A wiped machine rejoins automatically. If that takes more than 5 minutes, remove its old member on the etcd page. To see the members:',
-          talosTuiCommand('etcd'),
-        ]),
-  ];
-}
-
-/** How the restore has ended, and what to do now. */
-export function endLines(sight: RestoreSight, end: RestoreEnd): readonly SaidLine[] {
-  switch (end.kind) {
-    case 'has quorum':
-      return [
-        'etcd has quorum: there is nothing to restore.',
-        `If a control plane is dead, replace it: ${talosTuiLine('replace', 'NODE')}`,
-        `One that was off during a restore cannot join with its old data: ${talosTuiLine('doctor')} says how to wipe it.`,
-      ];
-    case 'quorum returned':
-      return returnedLines(sight, end);
-    case 'unreachable':
-      return [
-        'The state of etcd is unknown, because no control plane responds. Start one of them, then run this again.',
-      ];
-    case 'blocked':
-      return obstacleLines(end);
-    case 'leaderless':
-      return [
-        `etcd on ${nodeNames(end.planes)} was restored, and has no leader now. The others may still have their old data.`,
-        'Start every control plane that has joined it, if one is off. Then run this command again.',
-      ];
-    case 'finished':
-      return [
-        'etcd is restored, and all control planes that respond are members.',
-        'The network plugin and other controllers have not noticed that the database was restored. Restart them:',
-        { command: kubectlLine('-n', 'kube-system', 'rollout', 'restart', 'daemonset,deployment') },
-        'Do the same in the namespaces of your operators, e.g. for storage and certificates.',
-        ...end.planes.flatMap((node) => [
-          `To remove what is left of ${nodeName(node)}:`,
-          talosTuiCommand('replace', nodeName(node)),
-        ]),
-      ];
-  }
-}
-
 /** Why a control plane does not join the restored etcd, and what to do. */
-export function adviceLines(sight: RestoreSight, { plane, problem }: Of<'advise'>): readonly SaidLine[] {
+export function adviceLines(
+  sight: RestoreSight,
+  { plane, problem }: Of<'advise'>,
+  place: RecoveryPlace = 'shell',
+): readonly SaidLine[] {
   const name = nodeName(plane);
   switch (problem) {
     case 'old data': {
@@ -247,7 +162,9 @@ export function adviceLines(sight: RestoreSight, { plane, problem }: Of<'advise'
         ['reports', 'mute', 'crashes'].includes(etcdOn(sight, plane))
           ? talosTuiCommand('logs', name, '-s', 'etcd')
           : talosctlOn(plane, 'dmesg'),
-        'You can leave with Ctrl+C, and continue later with the same command.',
+        place === 'screen'
+          ? `You can leave this page with Esc, and return with ${keyOfTask('restore')}.`
+          : 'You can leave with Ctrl+C, and continue later with the same command.',
       ];
   }
 }

@@ -1,10 +1,12 @@
 import { talosTuiLine } from '../command-line.ts';
 import type { SaidLine } from '../lines.ts';
+import { userKey } from '../own-keys.ts';
 import {
   type RecoveryChange,
   type RecoveryNoteKind,
   type RecoveryPhase,
   type RecoveryResult,
+  type RecoveryTask,
   recoveryPhases,
 } from './guide.ts';
 
@@ -96,6 +98,11 @@ export function endedSession(session: RecoverySession, result: RecoveryResult, n
 }
 
 export const recoveryNouns = { backup: 'backup', restore: 'restore', replace: 'replacement' } as const;
+
+export const keyOfTask = (task: RecoveryTask): string =>
+  ({ backup: userKey('backup', 'b'), restore: userKey('restore', 'V'), replace: userKey('replace', 'P') })[
+    task
+  ];
 
 /** The command that does the same. */
 export function recoveryCommand(request: RecoveryRequest): string {

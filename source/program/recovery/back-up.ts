@@ -1,5 +1,7 @@
 import { hostOf } from '../../domain/address.ts';
 import { certificateText } from '../../domain/age.ts';
+import { bytesText } from '../../domain/bytes.ts';
+import type { RecoveryResult } from '../../domain/recovery/guide.ts';
 import { hasWholeCopy, snapshotSources } from '../../domain/recovery/snapshots.ts';
 import { newTalosconfig } from '../../domain/talosconfig.ts';
 import { counted } from '../../domain/words.ts';
@@ -96,3 +98,28 @@ export const backupSentences = (saved: SavedBackup): readonly string[] => [
   ...snapshotSentences(saved),
   secretsSentence(saved.secrets),
 ];
+
+/** The same for a page. */
+export function backupResult({ snapshot, info, decrypted, deleted, secrets }: SavedBackup): RecoveryResult {
+  const facts: RecoveryResult['facts'] = [
+    ['file', snapshot.path],
+    [
+      'size',
+      `${bytesText(snapshot.bytes)}, ${decrypted ? 'encrypted' : 'not encrypted; only you can read it'}`,
+    ],
+    ['contents', info ? `revision ${info.revision}, ${counted(info.keys, 'key')}` : ''],
+    ['SHA-256', snapshot.sha256],
+    ['deleted', deleted.length === 0 ? '' : counted(deleted.length, 'older snapshot')],
+  ];
+  return {
+    kind: 'complete',
+    lines: [
+      'The etcd snapshot is saved and verified.',
+      ...(areSecretsUsable(secrets) ? [secretsSentence(secrets)] : []),
+    ],
+    facts: facts.filter(([, text]) => text !== ''),
+  };
+}
+
+export const areSecretsUsable = (secrets: SavedBackup['secrets']): boolean =>
+  secrets !== null && secrets.isOfCluster !== false;

@@ -1,4 +1,5 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
+import type { SaidLine } from '../../domain/lines.ts';
 import { type NodeRecord, nodeName, roleOfNode } from '../../domain/node.ts';
 import type { RecoveryResult } from '../../domain/recovery/guide.ts';
 import {
@@ -28,13 +29,14 @@ async function save({ engine, found, guide }: RecoveryWork): Promise<boolean> {
   return 'snapshot' in taken;
 }
 
-const joinLines = (node: NodeRecord): readonly string[] => [
+const joinLines = (node: NodeRecord): readonly SaidLine[] => [
   `Nothing is left of ${nodeName(node)} in etcd and Kubernetes.`,
-  `Now boot the new machine from the Talos image. To add it later, run: ${talosTuiLine('deploy', 'ADDRESS')}`,
-  'It joins with the secrets of this cluster. Never run talosctl bootstrap for it: that would make a second cluster.',
+  'Boot the new machine from the Talos image. This command asks for its address and adds it:',
+  { command: talosTuiLine('deploy') },
   ...(roleOfNode(node) === 'worker'
     ? []
-    : [`It counts for quorum once \`${talosTuiLine('etcd')}\` shows it as a member.`]),
+    : ['Make it a control plane there. It counts for quorum once it is an etcd member.']),
+  'Never run talosctl bootstrap for it: that would make a second cluster.',
   `If ${nodeName(node)} ever starts again, wipe its disk first.`,
 ];
 

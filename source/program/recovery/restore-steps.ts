@@ -122,7 +122,7 @@ async function wipe(tools: RestoreTools, step: WipeStep): Outcome {
   const { work, sight, memory, reader } = tools;
   const { plane, planes, hasLeader } = step;
   const { address } = plane;
-  await work.guide.tell('info', ...wipeReasons(sight, step), ...lossWarnings(sight, memory, planes));
+  await work.guide.tell('loss', ...wipeReasons(sight, step), ...lossWarnings(sight, memory, planes));
   work.guide.doing(`working on the wipe of ${nodeName(plane)}`);
   const unsaved = memory.saved.get(address) === false ? ['nothing of its data was saved'] : [];
   const isApart = isApartOn(sight, plane) === true;
@@ -170,7 +170,7 @@ export async function doRestoreStep(tools: RestoreTools, step: Exclude<RestoreSt
     case 'recover':
       return recover(tools, step);
     case 'advise':
-      await work.guide.tell('info', ...adviceLines(sight, step));
+      await work.guide.tell('info', ...adviceLines(sight, step, work.guide.place));
       return {
         ...memory,
         advised: [...memory.advised, { address: step.plane.address, problem: step.problem }],

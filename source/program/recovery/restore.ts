@@ -2,6 +2,7 @@ import { planesOf } from '../../domain/etcd-members.ts';
 import { nodeNames } from '../../domain/node.ts';
 import type { RecoveryGuide, RecoveryPhase, RecoveryResult } from '../../domain/recovery/guide.ts';
 import { isEtcdUsable, nextRestore, withSight } from '../../domain/recovery/next-restore.ts';
+import { endLines } from '../../domain/recovery/restore-end.ts';
 import {
   isRestoreEnd,
   type RestoreEnd,
@@ -10,7 +11,6 @@ import {
   type RestoreStep,
   startMemory,
 } from '../../domain/recovery/restore-state.ts';
-import { endLines } from '../../domain/recovery/restore-words.ts';
 import { counted } from '../../domain/words.ts';
 import { openRestoreReader } from './restore-reader.ts';
 import { doRestoreStep } from './restore-steps.ts';
@@ -121,5 +121,5 @@ export async function restoreFrom(
   }
   if (isEtcdUsable(sight, memory) && step.kind !== 'leaderless') reader.answers.forget();
   if (step.kind === 'finished') await tidy(work, snapshot);
-  return { kind: resultKindOf(step), lines: endLines(sight, step) };
+  return { kind: resultKindOf(step), lines: endLines(sight, step, guide.place) };
 }

@@ -3,9 +3,10 @@ import type { RecoveryRequest } from '../../domain/recovery/session.ts';
 import { counted } from '../../domain/words.ts';
 import { isSettled, whenSettled } from '../../state/settled.ts';
 import { openActions } from '../actions/actions.ts';
+import { secretsSentence } from '../deploy/cluster-secrets.ts';
 import { type Engine, startEngine } from '../engine.ts';
 import { readDeadlineMs, withAllNodes } from '../whole-cluster.ts';
-import { type BackupWanted, backUp, backupSentences, canSave } from './back-up.ts';
+import { areSecretsUsable, type BackupWanted, backUp, backupResult, canSave } from './back-up.ts';
 import { replaceMachine } from './replace.ts';
 import { checkSnapshot, restoreFrom } from './restore.ts';
 import { type RecoveryWork, readForRecovery, stoppedWith } from './work.ts';
@@ -23,7 +24,9 @@ async function doBackup(wanted: BackupWanted, { engine, found, guide }: TaskTool
   guide.phase('snapshot');
   await guide.announce('saving an etcd snapshot');
   const saved = await backUp(engine, found, wanted, (words) => void guide.tell('warning', words));
-  return saved ? { kind: 'complete', lines: backupSentences(saved) } : stoppedWith('No snapshot was saved.');
+  if (!saved) return stoppedWith('No snapshot was saved.');
+  if (!areSecretsUsable(saved.secrets)) await guide.tell('warning', secretsSentence(saved.secrets));
+  return backupResult(saved);
 }
 
 /** A view of only some nodes would hide control planes, so the whole cluster is then read beside it. */

@@ -40,6 +40,7 @@ export function pageGuide({ change, nextTicket, signal }: PageGuideOptions): Pag
   }
 
   return {
+    place: 'screen',
     phase: (phase) => void show((session) => inPhase(session, phase, Date.now())),
     doing: (words) => void announce(words),
     announce,

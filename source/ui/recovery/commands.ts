@@ -1,6 +1,10 @@
-import { userKey } from '../../domain/own-keys.ts';
 import { guardOfTask, type RecoveryTask } from '../../domain/recovery/guide.ts';
-import { type RecoveryRequest, type RecoverySession, recoveryNouns } from '../../domain/recovery/session.ts';
+import {
+  keyOfTask,
+  type RecoveryRequest,
+  type RecoverySession,
+  recoveryNouns,
+} from '../../domain/recovery/session.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import { readSnapshotName } from '../../domain/snapshot-names.ts';
 import type { RecoveriesState } from '../../state/recovery/recoveries.ts';
@@ -27,11 +31,6 @@ export function openSession(screen: Screen): RecoverySession | null {
   const session = sessionOf(screen);
   return session?.result === null ? session : null;
 }
-
-export const keyOfTask = (task: RecoveryTask): string =>
-  ({ backup: userKey('backup', 'b'), restore: userKey('restore', 'V'), replace: userKey('replace', 'P') })[
-    task
-  ];
 
 export function beginRecovery(screen: Screen, request: RecoveryRequest): void {
   const problem = screen.everyday.recovery.begin(request);

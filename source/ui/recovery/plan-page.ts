@@ -2,6 +2,7 @@ import { userKey } from '../../domain/own-keys.ts';
 import { hasSecretKey } from '../../domain/recovery/secret-key.ts';
 import { recoveryCommand } from '../../domain/recovery/session.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
+import { clipMiddle } from '../../text/width.ts';
 import { clusterTitle } from '../format/header.ts';
 import { type ChoiceRow, choiceDetails, choiceLines, submitChoice } from '../pages/choice-rows.ts';
 import { pageView } from '../pages/commands.ts';
@@ -113,6 +114,9 @@ const plans = {
   },
 } as const;
 
+/** The cursor and the longest label, in columns. */
+const beforeValue = 18;
+
 function content(screen: Screen, columns: number): PageContent {
   const [draft, rows, row] = [draftOf(screen), rowsOf(screen), draftRowAt(screen)];
   if (!draft || !row) return { head: [], rows: [], keys: [], title: '', details: [] };
@@ -124,9 +128,10 @@ function content(screen: Screen, columns: number): PageContent {
   return {
     head: [
       lineOf(` ${title} · ${clusterTitle(screen)}`, 'bold'),
-      ...hanging(' ', `Press ${userKey('continue', 'c')} to start. ${start}`, columns, 'dim'),
+      ...hanging(' ', `Press ${userKey('continue', 'c')} to start. ${start}`, columns),
     ],
-    rows: choiceLines(rows),
+    // A path ends with the name of its file, which must stay visible.
+    rows: choiceLines(rows.map((one) => ({ ...one, value: clipMiddle(one.value, columns - beforeValue) }))),
     keys: rows.map(({ key }) => key),
     title: row.label,
     details: [...choiceDetails(row, columns), blank, ...plannedStepLines(steps, columns).slice(0, -1)],

@@ -1,20 +1,16 @@
 import type { SaidLine } from '../../domain/lines.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import type { RecoveryChange, RecoveryNoteKind, RecoveryResult } from '../../domain/recovery/guide.ts';
-import {
-  type RecoveryNote,
-  type RecoverySession,
-  recoveryNouns,
-  unfinishedSentences,
-} from '../../domain/recovery/session.ts';
+import { type RecoveryNote, type RecoverySession, recoveryNouns } from '../../domain/recovery/session.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { capital } from '../actions/action-view.ts';
 import { exactCommandLines } from '../text/commands.ts';
-import { blank, hanging, type Line, statusGlyphs, type Tone } from '../text/lines.ts';
-import { resultLines } from '../text/summary.ts';
+import { blank, hanging, type Line, piece, statusGlyphs, type Tone, textOf } from '../text/lines.ts';
+import { nextKeyLines, resultLines } from '../text/summary.ts';
 
 const statuses = {
   info: null,
+  loss: 'warning',
   warning: 'warning',
   done: 'passed',
   failed: 'blocked',
@@ -30,6 +26,15 @@ const saidLines = (line: SaidLine, columns: number, before = ' ', tone: Tone = '
 function noteLines({ kind, lines }: RecoveryNote, columns: number): readonly Line[] {
   const status = statuses[kind];
   if (status === null) return lines.flatMap((line) => saidLines(line, columns));
+  // Whole paragraphs in yellow are hard to read.
+  if (kind === 'loss') {
+    const sign = piece(` ${statusGlyphs.warning} `, status);
+    return lines.flatMap((line) =>
+      saidLines(line, columns, '   ').map((row, at) =>
+        at === 0 ? [sign, piece(textOf(row).trimStart())] : row,
+      ),
+    );
+  }
   return lines.flatMap((line, at) =>
     at === 0
       ? saidLines(line, columns, ` ${statusGlyphs[status]} `, status)
@@ -48,20 +53,20 @@ const changeLines = (
   ...saidLines(capital(title), columns, ' ', 'bold'),
   ...does.flatMap((text) => saidLines(text, columns)),
   ...warnings.flatMap((text) => noteLines({ kind: 'warning', lines: [text] }, columns)),
-  ...(command === null ? [] : saidLines({ command }, columns)),
+  ...(command === null ? [] : [blank, ...saidLines({ command }, columns)]),
 ];
 
 function endedLines(
   session: RecoverySession,
-  { kind, lines }: RecoveryResult,
+  { kind, lines, facts = [] }: RecoveryResult,
   columns: number,
 ): readonly Line[] {
-  const { request, notes, answered } = session;
+  const { request, notes, answered, isHalfDone } = session;
   const [first, ...rest] = lines;
   const hasVerdict = kind !== 'stopped' && typeof first === 'string';
-  const headline = hasVerdict ? sanitizeLine(first) : `The ${recoveryNouns[request.task]} has stopped.`;
+  const stopped = `The ${recoveryNouns[request.task]} has stopped${isHalfDone ? ', and is not finished' : ''}.`;
+  const headline = hasVerdict ? sanitizeLine(first) : stopped;
   const isComplete = kind === 'complete';
-  const left = unfinishedSentences(session).map((text) => sanitizeLine(text));
   const next = [
     ...(isComplete
       ? []
@@ -70,14 +75,14 @@ function endedLines(
   ];
   // The reasons of a stop are in the last notes. Elsewhere, only what still needs attention is repeated.
   const shown = notes.slice(answered).filter((note) => kind === 'stopped' || note.kind === 'warning');
-  const summary = { isComplete, headline, left, facts: [], next };
-  const verdict = resultLines({ ...summary, next: [] }, columns);
+  const clean = facts.map(([label, text]) => [label, sanitizeLine(text)] as const);
+  const verdict = resultLines({ isComplete, headline, left: [], facts: clean, next: [] }, columns);
   // The keys come after the text, which says whether they are needed.
-  const keys = resultLines(summary, columns).slice(verdict.length + 1);
+  const keys = nextKeyLines(next, columns);
   return paragraphs([
     verdict,
     shown.flatMap((note) => noteLines(note, columns)),
-    (hasVerdict ? rest : lines).flatMap((line) => saidLines(line, columns)),
+    ...(hasVerdict ? rest : lines).map((line) => saidLines(line, columns)),
     keys,
   ]);
 }

@@ -7,7 +7,7 @@ import { changePage, pageView } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition, PageField } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
-import { hanging, lineOf } from '../text/lines.ts';
+import { blank, hanging, lineOf } from '../text/lines.ts';
 import { progressLines, wheelAt } from '../text/progress.ts';
 import { leaveRecovery, openSession, sessionOf } from './commands.ts';
 import { historyLines, sessionLines } from './session-lines.ts';
@@ -60,10 +60,10 @@ function content(screen: Screen, columns: number): PageContent {
     state: question && one.state === 'running' ? 'waiting' : one.state,
     usualMs: null,
   }));
-  const doing = question || result ? [] : hanging(` ${wheelAt(now)} `, words, columns, 'accent');
+  const doing = question || result ? [] : [...hanging(` ${wheelAt(now)} `, words, columns, 'accent'), blank];
   const shown = {
     ...empty,
-    head: [title, ...progressLines(phases, now, columns, Math.floor(screen.layout().page / 3) - 1)],
+    head: [title, ...progressLines(phases, now, columns, Math.floor(screen.layout().page / 5) - 1)],
     title: stateOf(session),
     details: [...doing, ...sessionLines(session, columns)],
   };

@@ -198,7 +198,7 @@ it('a machine that came back with its old data is wiped again', async () => {
   let hasFailed = false;
   const { said, exitCode } = await lab.restore(file, {
     meanwhile(words) {
-      if (!words.startsWith('Finished') || hasFailed) return;
+      if (!words.startsWith('etcd has stopped') || hasFailed) return;
       hasFailed = true;
       lab.runner.clear('reset-fails', ryzen);
       lab.runner.clear('resetting', ryzen);

@@ -76,7 +76,7 @@ describe('the plan', () => {
     expect(lastFrame()).toContain('type a number from 1 to 9999');
     await type('\u007f', '7', '\r', 'j', '\r', 'age1abc', '\r');
     expectFits(lastFrame(), { columns: 80, rows: 24 });
-    expect(lastFrame()).toMatch(/etcd snapshot \/state\/snapshots\/ --keep 7 --age-recipient\s+age1abc/);
+    expect(lastFrame()).toMatch(/etcd snapshot \/state\/snapshots\/ --keep 7\s+--age-recipient age1abc/);
     await type('c');
     expect(begun).toEqual([{ task: 'backup', path: '/state/snapshots/', keep: 7, recipients: ['age1abc'] }]);
   });
@@ -189,6 +189,6 @@ describe('leaving', () => {
     await finish();
     await elapse(400);
     await type(escapeKey, 'x');
-    expect(lastFrame()).toMatch(/The restore has stopped\.[\s\S]*is not finished/);
+    expect(lastFrame()).toMatch(/The restore has stopped, and is not finished\.[\s\S]*r start again/);
   });
 });

@@ -1,0 +1,120 @@
+import { timeSince } from '../age.ts';
+import { kubectlLine, talosTuiLine } from '../command-line.ts';
+import type { SaidLine } from '../lines.ts';
+import { nodeName, nodeNames } from '../node.ts';
+import { userKey } from '../own-keys.ts';
+import type { RecoveryPlace } from './guide.ts';
+import type { RestoreEnd, RestoreSight } from './restore-state.ts';
+import { eventsOf, talosctlOn, talosTuiCommand } from './restore-words.ts';
+import { keyOfTask } from './session.ts';
+
+type Of<Kind extends RestoreEnd['kind']> = Extract<RestoreEnd, { readonly kind: Kind }>;
+
+const tryAgain = (place: RecoveryPlace): string =>
+  place === 'screen' ? `press ${userKey('retry', 'r')} to start again` : 'run this again';
+
+const replaceByKey = (): string => `select it in the node list and press ${keyOfTask('replace')}`;
+
+function obstacleLines({ obstacle, planes }: Of<'blocked'>, place: RecoveryPlace): readonly SaidLine[] {
+  const again = tryAgain(place);
+  const names = nodeNames(planes);
+  switch (obstacle) {
+    case 'init':
+      return [
+        `The machine type of ${names} is init. Without data, such a machine starts an empty etcd, and the others join that instead of the snapshot.`,
+        `Change machine.type to controlplane and reboot, then ${again}:`,
+        ...planes.flatMap((node) => [
+          talosctlOn(node, 'edit', 'machineconfig', '--mode=staged'),
+          talosctlOn(node, 'reboot', '--wait=false'),
+        ]),
+      ];
+    case 'container':
+      return [
+        `Talos runs in a container on ${names}, and a reset only stops that. Delete /var/lib/etcd in the container's volume, then ${again}.`,
+      ];
+    case 'healthy':
+      return [
+        `etcd on ${names} passes its health check, so it has quorum, but its status cannot be read. Wait a moment, then ${again}.`,
+      ];
+    case 'pull failed':
+      return [
+        ...eventsOf(planes),
+        `etcd cannot start without its image. Repair the registry, mirror or DNS server and reboot, then ${again}:`,
+        ...planes.map((node) => talosctlOn(node, 'reboot', '--wait=false')),
+      ];
+    case 'hangs':
+      return [`${names} did not restart after the wipe command. Power-cycle it, then ${again}.`];
+    case 'unread':
+      return [
+        `The machine type, volumes, services or images of ${names} cannot be read, and the checks need them. Wait a moment, then ${again}.`,
+      ];
+  }
+}
+
+function returnedLines(
+  sight: RestoreSight,
+  { planes, missing }: Of<'quorum returned'>,
+  place: RecoveryPlace,
+): readonly SaidLine[] {
+  const rejoins =
+    'A wiped machine rejoins automatically. If that takes more than 5 minutes, remove its old member on the etcd page';
+  const advice =
+    place === 'screen'
+      ? [`${rejoins} (${userKey('etcd', 'e')} in the node list).`]
+      : [`${rejoins}. To see the members:`, talosTuiCommand('etcd')];
+  const wipes = planes.map((node) => {
+    const ago = timeSince(sight.orders.wipes.get(node.address) ?? null, sight.now);
+    const state = missing.includes(node) ? 'is not an etcd member now' : 'is an etcd member again';
+    return `${nodeName(node)} was wiped ${ago} ago, and ${state}.`;
+  });
+  return [
+    'etcd has quorum again with the data of the other members, so the snapshot was not restored.',
+    ...wipes,
+    'Local volumes on a wiped EPHEMERAL partition are gone. Check your storage.',
+    ...(missing.length === 0 ? [] : advice),
+  ];
+}
+
+/** How the restore has ended, and what to do now. */
+export function endLines(
+  sight: RestoreSight,
+  end: RestoreEnd,
+  place: RecoveryPlace = 'shell',
+): readonly SaidLine[] {
+  const isOnScreen = place === 'screen';
+  switch (end.kind) {
+    case 'has quorum':
+      return [
+        'etcd has quorum: there is nothing to restore.',
+        isOnScreen
+          ? `To replace a dead control plane, ${replaceByKey()}.`
+          : `If a control plane is dead, replace it: ${talosTuiLine('replace', 'NODE')}`,
+        `One that was off during a restore cannot join with its old data: ${isOnScreen ? `the doctor (${userKey('health', 'h')})` : talosTuiLine('doctor')} says how to wipe it.`,
+      ];
+    case 'quorum returned':
+      return returnedLines(sight, end, place);
+    case 'unreachable':
+      return [
+        `The state of etcd is unknown, because no control plane responds. Start one of them, then ${tryAgain(place)}.`,
+      ];
+    case 'blocked':
+      return obstacleLines(end, place);
+    case 'leaderless':
+      return [
+        `etcd on ${nodeNames(end.planes)} was restored, and has no leader now. The others may still have their old data.`,
+        `Start every control plane that has joined it, if one is off. Then ${tryAgain(place)}.`,
+      ];
+    case 'finished':
+      return [
+        'etcd is restored, and all control planes that respond are members.',
+        'The network plugin and other controllers have not noticed that the database was restored. Restart them:',
+        { command: kubectlLine('-n', 'kube-system', 'rollout', 'restart', 'daemonset,deployment') },
+        'Do the same in the namespaces of your operators, e.g. for storage and certificates.',
+        ...end.planes.flatMap((node) =>
+          isOnScreen
+            ? [`To remove what is left of ${nodeName(node)}, ${replaceByKey()}.`]
+            : [`To remove what is left of ${nodeName(node)}:`, talosTuiCommand('replace', nodeName(node))],
+        ),
+      ];
+  }
+}
