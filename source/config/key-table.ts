@@ -80,6 +80,7 @@ sooner | K | plan
 exclude | x | plan
 canary | c | plan
 order | o | plan
+- | space | plan
 pull | P | preflight
 override-blocker | ! | preflight
 undo-blocker | x | preflight

@@ -19,14 +19,17 @@ export function coarseDuration(ms: number): string {
   return ms < hour ? `${Math.floor(ms / minute)} min` : `${Math.floor(ms / hour)} h`;
 }
 
+/** A real API server is away for about 50 s, and each new image must then run for 30 to 120 s. */
+const usualTimes = { reboot: '1 to 5 min', image: '1 to 3 min', setting: 'a few seconds' } as const;
+
 /**
  * How long a node takes from confirmation to verdict.
  *
  * @param durationsMs - of nodes already done in this run
  * @param isReboot - false if nodes usually stay up
  */
-export function usualTime(durationsMs: readonly number[], isReboot = true): string {
-  if (durationsMs.length === 0) return isReboot ? 'usually 1 to 5 min' : 'usually a few seconds';
+export function usualTime(durationsMs: readonly number[], work: keyof typeof usualTimes = 'reboot'): string {
+  if (durationsMs.length === 0) return `usually ${usualTimes[work]}`;
   const [shortest, longest] = [Math.min(...durationsMs), Math.max(...durationsMs)].map(durationText);
   if (durationsMs.length === 1) return `the last node took ${shortest}`;
   return shortest === longest

@@ -18,6 +18,8 @@ import { sheetRowAtCursor as tabRow } from './tabs/tab-state.ts';
 import { plannedNode } from './upgrade/nodes-page.ts';
 import { checkAtCursor } from './upgrade/preflight-page.ts';
 import { targetCursor, targetRows, targetText } from './upgrade/target-page.ts';
+import { chosenKubernetes } from './upgrade-k8s/chosen.ts';
+import { kubernetesNode } from './upgrade-k8s/plan-pages.ts';
 import type { Focus } from './view-state.ts';
 
 /** In these tabs, the first column is what one needs elsewhere, e.g. the name of an image. */
@@ -38,7 +40,8 @@ function ofTarget(screen: Screen): string {
 }
 
 function ofPlan(screen: Screen): string {
-  const node = plannedNode(screen);
+  const kubernetes = chosenKubernetes(screen);
+  const node = kubernetes ? kubernetesNode(screen, kubernetes) : plannedNode(screen);
   return node ? screen.nodeName(node.address) : '';
 }
 

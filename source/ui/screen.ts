@@ -19,6 +19,8 @@ import type { FaultLine, Focus, ViewStore } from './view-state.ts';
 
 /** Faults of the practice cluster. */
 export interface Faults {
+  /** True if the practice cluster was started with a fault. */
+  readonly wereGiven?: boolean;
   /** All faults, and whether each is on for this node (or for the cluster, if it affects the whole cluster). */
   list(address: string): readonly FaultLine[];
   /** Toggles a fault, on this node if it affects a single one. */

@@ -30,8 +30,7 @@ it('Kubernetes is upgraded on the screen, resumes after a kill, and ends with it
   first.key('\r');
   await first.sees(/▸ \[ \] Kubernetes v1\.34\.\d+ +1 step/);
   first.key('\r');
-  await first.sees(/Kubernetes upgrade · .* ready/);
-  await first.start('R start');
+  await first.begin();
   await first.asked('y');
   first.terminal.kill('SIGKILL');
   await first.terminal.waitForExit();

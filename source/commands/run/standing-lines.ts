@@ -1,8 +1,8 @@
 import { durationText, lastSeenWords, usualTime } from '../../domain/duration.ts';
 import type { BlockedEviction } from '../../domain/preflight/survey.ts';
 import { drainWords, lateEvictions } from '../../domain/run/choice-words.ts';
-import { actions, staysAway } from '../../domain/run/kinds.ts';
-import { nodeSteps } from '../../domain/run/node-steps.ts';
+import { staysAway } from '../../domain/run/kinds.ts';
+import { nodeSteps, workOf } from '../../domain/run/node-steps.ts';
 import { trialWords } from '../../domain/run/trial.ts';
 import { taskAt, turnOf } from '../../domain/run/turn.ts';
 import { nodeWords, phaseWords } from '../../domain/run/words.ts';
@@ -103,7 +103,7 @@ export function standingLines(view: RunView, moment: Moment): readonly string[] 
     ...(view.kind === 'theirs' ? [view.words] : []),
     ...(trial === null ? [] : [trial]),
     ...state.plan.nodes.map(({ name }, index) => aboutNode(name, nodeWords(state, index))),
-    ...(isWorking ? [`per node: ${usualTime(durationsOf(run), actions[state.action].takesDown)}`] : []),
+    ...(isWorking ? [`per node: ${usualTime(durationsOf(run), workOf(state))}`] : []),
     ...rowLines(run, moment.at),
     ...activityLines(run, moment.at),
     ...drainLines(run, moment, true),

@@ -2,7 +2,7 @@ import type { KubernetesPart } from '../upgrade-k8s/images.ts';
 import { upgradeIn } from './turn.ts';
 import type { RunTask } from './types.ts';
 
-const partNames: Readonly<Record<KubernetesPart, string>> = {
+export const partNames: Readonly<Record<KubernetesPart, string>> = {
   'kube-apiserver': 'API server',
   'kube-controller-manager': 'controller manager',
   'kube-scheduler': 'scheduler',

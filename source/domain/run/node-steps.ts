@@ -1,5 +1,5 @@
 import { hasRebooted, isCodeZero } from './health.ts';
-import { kinds } from './kinds.ts';
+import { actions, kinds } from './kinds.ts';
 import {
   followedCommandOf,
   type ProgressState,
@@ -8,7 +8,7 @@ import {
   stepNamesOf,
   type ToldProgress,
 } from './progress.ts';
-import { type Turn, turnOf } from './turn.ts';
+import { type Turn, turnOf, upgradeIn } from './turn.ts';
 import type { RunState, Step } from './types.ts';
 
 /** `verify` is our own step, because talosctl's report alone is not enough. */
@@ -243,4 +243,10 @@ export function nodeSteps({ state, step: followed, sightings }: NodeStepsInput):
   const seen = sightings?.address === turn.node.address ? sightings : null;
   const watched = withOwnWatch(toldRows(turn, step, told), { turn, step, told, seen });
   return oneRunning(watched, { isAtWork: turn.own.state === 'working', step });
+}
+
+/** What decides how long the current step usually takes. */
+export function workOf({ action, plan }: RunState): 'reboot' | 'image' | 'setting' {
+  if (actions[action].takesDown) return 'reboot';
+  return upgradeIn(plan.task) === null ? 'setting' : 'image';
 }

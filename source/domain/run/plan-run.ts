@@ -3,13 +3,13 @@ import { identityOf } from '../machine.ts';
 import { minorOf } from '../minors.ts';
 import type { NodeRecord } from '../node.ts';
 import { kubernetesVersionOf } from '../node-facts.ts';
-import { changeOn } from '../power/apply.ts';
-import type { ApplyTask, PowerPlan, PowerRequest } from '../power/types.ts';
+import type { PowerPlan } from '../power/types.ts';
 import type { NodePlan, Plan, PlanInput, TalosStep } from '../preflight/plan.ts';
+import type { Survey } from '../preflight/survey.ts';
 import { type ReleaseTable, releaseOf } from '../releases.ts';
 import {
   goesBack,
-  type KubernetesUpgrade,
+  type KubernetesPart,
   kubernetesParts,
   partsIn,
   withoutVariant,
@@ -102,23 +102,20 @@ function staysBehind({ part, role, from }: NodePlan, step: TalosStep): boolean {
  * An upgrade of Kubernetes: each part on all its nodes, before the next part. On the way back to an older patch the API servers come
  * last, because nothing may be newer than they are. An API server that is down comes before all else, because most steps wait for it.
  */
-function stepsOf(
-  task: ApplyTask & Pick<PowerRequest, 'overrides'> & { readonly upgrade: KubernetesUpgrade },
-  nodes: readonly RunNode[],
-  input: PlanInput,
-): readonly RunNode[] {
-  const differencesOn = ({ address }: RunNode) => {
-    const standing = changeOn(input, address);
-    return standing.kind === 'ready' ? standing.change.differences : [];
+export function kubernetesSteps<Node extends { readonly address: string }>(
+  nodes: readonly Node[],
+  survey: Survey,
+): readonly { readonly node: Node; readonly part: KubernetesPart }[] {
+  const differencesOn = ({ address }: Node) => {
+    const standing = survey.changes?.[address];
+    return standing?.kind === 'ready' ? standing.change.differences : [];
   };
   const isBack = nodes.some((node) => goesBack(differencesOn(node)));
   const steps = (isBack ? kubernetesParts.toReversed() : kubernetesParts).flatMap((part) =>
-    nodes
-      .filter((node) => partsIn(differencesOn(node)).includes(part))
-      .map((node) => ({ ...node, task: { ...task, upgrade: { ...task.upgrade, part } } })),
+    nodes.filter((node) => partsIn(differencesOn(node)).includes(part)).map((node) => ({ node, part })),
   );
   const repairs = steps.filter(
-    (step) => step.task.upgrade.part === 'kube-apiserver' && input.survey.repairs?.includes(step.address),
+    ({ node, part }) => part === 'kube-apiserver' && survey.repairs?.includes(node.address),
   );
   return [...repairs, ...steps.filter((step) => !repairs.includes(step))];
 }
@@ -159,7 +156,13 @@ export function powerRunPlan(plan: PowerPlan, input: PlanInput, options: RunOpti
     clusterId,
     clusterName: input.clusterName,
     choices: input.choices,
-    nodes: task.kind === 'apply' && upgrade ? stepsOf({ ...task, upgrade, overrides }, nodes, input) : nodes,
+    nodes:
+      task.kind === 'apply' && upgrade
+        ? kubernetesSteps(nodes, input.survey).map(({ node, part }) => ({
+            ...node,
+            task: { ...task, upgrade: { ...upgrade, part }, overrides },
+          }))
+        : nodes,
     soak,
     gateCommand,
     gateRetries,

@@ -177,6 +177,7 @@ export function faultsOf(practice: Practice): Faults {
     node: isOfCluster(name) ? null : address,
   });
   return {
+    wereGiven: practice.activeFaults().length > 0,
     list(address) {
       const active = practice.activeFaults();
       return faultNames.map((name) => {

@@ -73,7 +73,7 @@ export function toggleWhole(screen: Screen): void {
 }
 
 /** One step back: from details to the list, from filtered to all rows, otherwise to the page below. */
-function leavePage(screen: Screen): void {
+export function leavePage(screen: Screen): void {
   const name = topPage(screen);
   if (name !== null && pageView(screen, name).isWhole) toggleWhole(screen);
   else if (name !== null && pageView(screen, name).filter !== '') changePage(screen, name, { filter: '' });

@@ -85,7 +85,7 @@ const needsOthers = (before: PowerTask, wanted: PowerTask): boolean =>
   (before.kubernetes !== wanted.kubernetes || (before.removes ?? false) !== (wanted.removes ?? false));
 
 /** An override may no longer apply. */
-function wantTask(screen: Screen, wanted: PowerTask, isDrainChosen = false): void {
+export function wantTask(screen: Screen, wanted: PowerTask, isDrainChosen = false): void {
   const { power } = screen.view.getState();
   if (!power) return;
   if (power.request.overrides.length > 0) screen.tell('the override is undone; the check blocks again');

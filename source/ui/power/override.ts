@@ -36,7 +36,7 @@ export function overrideHint(screen: Screen, check: PowerCheck, finding: Finding
 }
 
 /** Names that override this check, without duplicates. */
-function overrideWords(screen: Screen, check: PowerCheck): readonly string[] {
+export function overrideWords(screen: Screen, check: PowerCheck): readonly string[] {
   return [...new Set(overridableFindings(check).map((one) => overrideWord(screen, check, one)))];
 }
 
@@ -74,8 +74,7 @@ export function askOverride(screen: Screen): ConfirmQuestion | null {
 }
 
 /** Overrides the blockers of the selected check that have the typed word. */
-export function overrideTyped(screen: Screen, { state }: PageField): void {
-  const check = checkAtCursor(screen);
+export function overrideTyped(screen: Screen, { state }: PageField, check = checkAtCursor(screen)): void {
   if (!check) return;
   const found = overridableFindings(check).filter((one) => overrideWord(screen, check, one) === state.text);
   setOverrides(screen, [
@@ -84,18 +83,16 @@ export function overrideTyped(screen: Screen, { state }: PageField): void {
   ]);
 }
 
-const overridesHere = (screen: Screen): readonly PowerOverride[] => {
-  const id = checkAtCursor(screen)?.id;
-  return chosen(screen).filter(({ check }) => check === id);
-};
+const overridesOf = (screen: Screen, here: PowerCheck | undefined): readonly PowerOverride[] =>
+  chosen(screen).filter(({ check }) => check === here?.id);
 
 export function whyNoPowerTakingBack(screen: Screen): string | null {
-  return overridesHere(screen).length > 0 ? null : 'no override to undo in this row';
+  return overridesOf(screen, checkAtCursor(screen)).length > 0 ? null : 'no override to undo in this row';
 }
 
 /** Undoes the override. */
-export function takeBackPowerOverride(screen: Screen): void {
-  const here = overridesHere(screen);
+export function takeBackPowerOverride(screen: Screen, check = checkAtCursor(screen)): void {
+  const here = overridesOf(screen, check);
   setOverrides(
     screen,
     chosen(screen).filter((one) => !here.includes(one)),

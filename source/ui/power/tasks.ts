@@ -21,8 +21,7 @@ const kindTitles: Readonly<Record<PowerKind, string>> = {
   apply: 'Apply',
 };
 
-export const powerTitle = (task: PowerTask): string =>
-  task.kind === 'apply' && task.upgrade ? 'Kubernetes upgrade' : kindTitles[task.kind];
+export const powerTitle = (task: PowerTask): string => kindTitles[task.kind];
 
 export const applyTask: ApplyTask = { kind: 'apply', source: 'folder', trial: 120, kubernetes: false };
 
@@ -114,17 +113,7 @@ function reboot({ mode }: Extract<PowerTask, { readonly kind: 'reboot' }>): Stor
   };
 }
 
-function applyStory({ trial, source, upgrade }: ApplyTask): Story {
-  if (upgrade) {
-    return {
-      short: `upgrades Kubernetes to ${upgrade.to}, one image on one node at a time`,
-      isForGood: true,
-      sentences: [
-        'First all API servers, then the controller managers, the schedulers, and last the kubelets.',
-        'Talos rolls back a new image that is not healthy within 5 minutes. Kubernetes cannot go back to an older minor.',
-      ],
-    };
-  }
+function applyStory({ trial, source }: ApplyTask): Story {
   const what = source === 'folder' ? 'the folder’s configuration' : 'your edited configuration';
   return {
     short: `applies ${what}, on trial for ${trialText(trial)} where that is possible`,

@@ -30,10 +30,10 @@ export function usualPlace(screen: Screen): string | null {
   return second;
 }
 
-/** Shows the faults to choose from. Does nothing on a real cluster. */
+/** Shows the faults to choose from. Does nothing on a real cluster, or if the command line has chosen them. */
 export function openRehearsal(screen: Screen): void {
   const [any = ''] = screen.cluster().nodes.ids;
-  if (!screen.faults) return;
+  if (!screen.faults || screen.faults.wereGiven) return;
   change(screen, { ...initialRehearsal, rows: rehearsalRows(screen.faults.list(any)) });
   screen.view.setState({ dialog: 'rehearsal' });
 }

@@ -187,7 +187,8 @@ export function switchLog(screen: Screen): void {
   const view = screen.upgrade.run.getState();
   const shown = shownRunLog(upgradeViewOf(screen).run, view);
   const isLast = shown === 'kernel' || screen.layout().needs.columns >= leastColumnsForBoth;
-  if (shown === 'none') changeRun(screen, { log: runOf(view)?.step ? 'talosctl' : 'kernel' });
+  const isStarted = ['working', 'failed'].includes(stateOf(screen)?.phase ?? '');
+  if (shown === 'none') changeRun(screen, { log: isStarted ? 'talosctl' : 'kernel' });
   else changeRun(screen, { log: isLast ? 'none' : 'kernel' });
 }
 

@@ -1,7 +1,7 @@
 import { coarseDuration, durationText, lastSeenWords, usualTime } from '../../domain/duration.ts';
 import { actions, staysAway } from '../../domain/run/kinds.ts';
-import { nodeSteps, type StepRow } from '../../domain/run/node-steps.ts';
-import { taskAt } from '../../domain/run/turn.ts';
+import { nodeSteps, type StepRow, workOf } from '../../domain/run/node-steps.ts';
+import { taskAt, upgradeIn } from '../../domain/run/turn.ts';
 import type { NodeState, RunNode, RunState } from '../../domain/run/types.ts';
 import { nodeWords } from '../../domain/run/words.ts';
 import type { RunProgress, TurnTimes } from '../../state/run/run-view.ts';
@@ -60,7 +60,7 @@ function awayWords({ state, sightings, turns }: RunProgress, now: number): strin
     // The text before it already has the usual boot time.
     ...((isAway && sightings && done.length === 0) || (!isBackSoon && done.length === 0)
       ? []
-      : [usualTime(done, actions[state.action].takesDown)]),
+      : [usualTime(done, workOf(state))]),
   ].join(' · ');
 }
 
@@ -107,7 +107,7 @@ const gap = 3;
 const columns: readonly ColumnLayout[] = [
   {},
   { dropOrder: 3, hidesEmpty: true },
-  { dropOrder: 1 },
+  { dropOrder: 1, hidesEmpty: true },
   { dropOrder: 2, hidesEmpty: true },
   { grows: true, least: 30 },
 ];
@@ -139,7 +139,8 @@ export function nodeRows({ run, now, columns: room }: NodeLinesInput): readonly 
     const cells = [
       fitted[machines.findIndex(({ address }) => address === node.address)] ?? node.name,
       node.name === node.address ? '' : node.address,
-      versionsOf(node, own),
+      // These are versions of Talos.
+      upgradeIn(state.plan.task) === null ? versionsOf(node, own) : '',
       timeText(own, turns[index], now),
       nodeWords(state, index),
     ];

@@ -5,10 +5,11 @@ import { nextKubernetesUpgrade } from '../../domain/upgrade-k8s/offers.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { changePage, closePageField, keepField, openPageField } from '../pages/commands.ts';
 import type { FieldDefinition } from '../pages/page.ts';
-import { openPowerFor, whyNotOpen } from '../power/commands.ts';
+import { whyNotOpen } from '../power/commands.ts';
 import type { Screen } from '../screen.ts';
 import { chooseTarget, stepPage } from '../upgrade/commands.ts';
 import { firstKubernetesKey, targetCursor, targetRows } from '../upgrade/target-page.ts';
+import { goToPage } from '../upgrade/upgrade-view.ts';
 import { nodeVersions, stagesOnPath } from './targets.ts';
 
 /** Why Kubernetes cannot be changed from here; null if it can. It is upgraded as a whole. */
@@ -20,7 +21,7 @@ export function whyNoKubernetes(screen: Screen): string | null {
     : whyNotOpen(screen, 'apply');
 }
 
-/** Shows what the upgrade changes on each node, and its checks. It starts there. */
+/** Makes it the wizard's target, and shows its nodes. */
 export function openKubernetes(screen: Screen, upgrade: KubernetesUpgrade): void {
   const task = {
     kind: 'apply',
@@ -29,7 +30,11 @@ export function openKubernetes(screen: Screen, upgrade: KubernetesUpgrade): void
     kubernetes: true,
     removes: false,
   } as const;
-  openPowerFor(screen, { ...task, upgrade }, screen.cluster().nodes.ids);
+  const request = { task: { ...task, upgrade }, addresses: screen.cluster().nodes.ids, overrides: [] };
+  screen.everyday.power.prepare(request);
+  screen.view.setState({ power: { request, isDrainChosen: false } });
+  for (const page of ['plan', 'preflight'] as const) changePage(screen, page, { cursor: null });
+  goToPage(screen, 'nodes');
 }
 
 export const upgradeTowards = (screen: Screen, goal: string): KubernetesUpgrade =>

@@ -1,10 +1,13 @@
 import { userKey } from '../../domain/own-keys.ts';
 import type { KubernetesStep } from '../../domain/preflight/plan.ts';
-import type { Binding } from '../binding.ts';
-import { closePage, openPage } from '../pages/commands.ts';
+import { type Binding, planned } from '../binding.ts';
+import { changeChoice } from '../pages/choice-rows.ts';
+import { closePage, leavePage, openPage } from '../pages/commands.ts';
 import { stepPages } from '../pages/page.ts';
+import { beginPower, refreshPower, wantTask, whyNoPowerBegin } from '../power/commands.ts';
 import { beginUncordon, startPlannedRun, whyNoBegin, whyNoUncordon } from '../run/commands.ts';
 import type { Screen } from '../screen.ts';
+import { chosenKubernetes, forgetKubernetes } from '../upgrade-k8s/chosen.ts';
 import {
   chooseKubernetes,
   openKubernetes,
@@ -13,6 +16,7 @@ import {
   whyNoKubernetes,
 } from '../upgrade-k8s/commands.ts';
 import { manifestsBindings } from '../upgrade-k8s/manifests-page.ts';
+import { optionAtCursor } from '../upgrade-k8s/plan-pages.ts';
 import {
   moveInOrder,
   openOverride,
@@ -28,9 +32,7 @@ import {
 } from './choose.ts';
 import {
   chooseAtCursor,
-  closeUpgrade,
   confirmPull,
-  copyCommands,
   goToFinding,
   openSaveField,
   stepPage,
@@ -42,8 +44,9 @@ import {
   whyNoUpdate,
   whyNoUpgradeChoice,
 } from './commands.ts';
+import { copyCommands } from './commands-page.ts';
 import { checkAtCursor } from './preflight-page.ts';
-import { goToPage, type WizardPage, wizardPages } from './upgrade-view.ts';
+import { goToPage, upgradeViewOf, type WizardPage, wizardPages } from './upgrade-view.ts';
 
 const pageWords: Readonly<Record<WizardPage, string>> = {
   target: 'go to page 1: target',
@@ -60,6 +63,27 @@ function kubernetesFirst(screen: Screen): KubernetesStep | null {
   const [first] = screen.plan().path.steps;
   return first?.kind === 'kubernetes' ? first : null;
 }
+
+function whyNoStart(screen: Screen): string | null {
+  if (chosenKubernetes(screen)) return whyNoPowerBegin(screen);
+  return kubernetesFirst(screen) ? whyNoKubernetes(screen) : whyNoBegin(screen);
+}
+
+/** Starts the run, or plans the Kubernetes upgrade that Talos needs first. */
+function start(screen: Screen): void {
+  const first = kubernetesFirst(screen);
+  if (chosenKubernetes(screen)) {
+    beginPower(screen);
+    if (upgradeViewOf(screen).page === 'run') forgetKubernetes(screen);
+  } else if (first) openKubernetes(screen, upgradeTowards(screen, first.to));
+  else startPlannedRun(screen);
+}
+
+/** For a key that changes which nodes are upgraded, or their order. */
+const ofTalos =
+  (whyNot: (screen: Screen) => string | null) =>
+  (screen: Screen): string | null =>
+    chosenKubernetes(screen) ? 'Kubernetes is upgraded on all nodes, in a fixed order' : whyNot(screen);
 
 /** Keys of the individual pages. */
 const ownBindings: readonly Binding[] = [
@@ -111,7 +135,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['plan'],
     footer: 'later',
     description: 'move the node down, to upgrade it later',
-    unavailable: (screen) => whyNoMove(screen, 1),
+    unavailable: ofTalos((screen) => whyNoMove(screen, 1)),
     run: (screen) => moveInOrder(screen, 1),
   },
   {
@@ -120,7 +144,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['plan'],
     footer: 'sooner',
     description: 'move the node up, to upgrade it sooner',
-    unavailable: (screen) => whyNoMove(screen, -1),
+    unavailable: ofTalos((screen) => whyNoMove(screen, -1)),
     run: (screen) => moveInOrder(screen, -1),
   },
   {
@@ -129,7 +153,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['plan'],
     footer: 'exclude',
     description: 'exclude or include the node',
-    unavailable: whyNotLeftOut,
+    unavailable: ofTalos(whyNotLeftOut),
     run: toggleLeftOut,
   },
   {
@@ -138,7 +162,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['plan'],
     footer: 'canary',
     description: 'toggle the canary, which is upgraded first',
-    unavailable: whyNoCanary,
+    unavailable: ofTalos(whyNoCanary),
     run: toggleCanary,
   },
   {
@@ -147,7 +171,19 @@ const ownBindings: readonly Binding[] = [
     focus: ['plan'],
     footer: 'order',
     description: 'switch between control planes first and workers first',
+    unavailable: ofTalos(() => null),
     run: switchOrder,
+  },
+  {
+    keys: [' '],
+    focus: ['plan'],
+    footer: 'change',
+    description: 'change the selected option of a Kubernetes upgrade',
+    ...planned((screen) => {
+      const option = optionAtCursor(screen);
+      if (!option) return 'nothing to change in this row';
+      return () => changeChoice(screen, 'plan', option, (task) => wantTask(screen, task));
+    }),
   },
   {
     name: 'pull',
@@ -202,6 +238,7 @@ const ownBindings: readonly Binding[] = [
     footer: 'refresh',
     description: 'refresh the checks',
     run: (screen) => {
+      if (chosenKubernetes(screen)) return refreshPower(screen);
       screen.upgrade.refresh();
       screen.refresh();
     },
@@ -211,15 +248,10 @@ const ownBindings: readonly Binding[] = [
     keys: ['R'],
     focus: ['commands'],
     footer: 'start run',
-    description: 'start the run: etcd snapshot and images first, then asks for each node',
-    urgent: (screen) => kubernetesFirst(screen) !== null || whyNoBegin(screen) === null,
-    unavailable: (screen) => (kubernetesFirst(screen) ? whyNoKubernetes(screen) : whyNoBegin(screen)),
-    run(screen) {
-      const step = kubernetesFirst(screen);
-      if (!step) return startPlannedRun(screen);
-      closeUpgrade(screen);
-      openKubernetes(screen, upgradeTowards(screen, step.to));
-    },
+    description: 'start the run; asks before each node',
+    urgent: (screen) => whyNoStart(screen) === null,
+    unavailable: whyNoStart,
+    run: start,
   },
   {
     keys: ['enter'],
@@ -313,7 +345,7 @@ const ways: readonly Binding[] = [
     focus: stepPages,
     footer: 'back',
     description: 'go back to the nodes; keeps your choices',
-    run: closePage,
+    run: leavePage,
   },
 ];
 

@@ -1,8 +1,10 @@
 import { userKey } from '../../domain/own-keys.ts';
 import { changePage, openPageField } from '../pages/commands.ts';
+import { takeBackPowerOverride } from '../power/override.ts';
 import type { Screen } from '../screen.ts';
+import { chosenKubernetes } from '../upgrade-k8s/chosen.ts';
 import { plannedNode } from './nodes-page.ts';
-import { checkAtCursor, overridables } from './preflight-page.ts';
+import { checkAtCursor, selectedOfKubernetes, wordsToOverride } from './preflight-page.ts';
 import { changeChoices, readOnly, upgradeViewOf } from './upgrade-view.ts';
 
 /** The nodes to upgrade, in order. */
@@ -84,8 +86,7 @@ export function switchOrder(screen: Screen): void {
 export function whyNoOverride(screen: Screen): string | null {
   const isReadOnly = readOnly(screen);
   if (isReadOnly !== null) return isReadOnly;
-  const check = checkAtCursor(screen);
-  return check && overridables(screen, check).length > 0 ? null : 'this check cannot be overridden';
+  return wordsToOverride(screen).length > 0 ? null : 'this check cannot be overridden';
 }
 
 export function openOverride(screen: Screen): void {
@@ -97,7 +98,8 @@ export function openOverride(screen: Screen): void {
 
 const overridesHere = (screen: Screen): boolean => {
   const check = checkAtCursor(screen);
-  return upgradeViewOf(screen).choices.overrides.some((one) => one.check === check?.id);
+  const { overrides } = chosenKubernetes(screen)?.request ?? upgradeViewOf(screen).choices;
+  return overrides.some((one) => one.check === check?.id);
 };
 
 export function whyNoTakingBack(screen: Screen): string | null {
@@ -106,6 +108,10 @@ export function whyNoTakingBack(screen: Screen): string | null {
 
 /** Undoes the overrides of the check. */
 export function takeBack(screen: Screen): void {
+  if (chosenKubernetes(screen)) {
+    takeBackPowerOverride(screen, selectedOfKubernetes(screen));
+    return;
+  }
   const id = checkAtCursor(screen)?.id;
   const { overrides } = upgradeViewOf(screen).choices;
   changeChoices(screen, { overrides: overrides.filter(({ check }) => check !== id) });

@@ -3,10 +3,13 @@ import type { NodePlan, Plan, PlannedStep } from '../../domain/preflight/plan.ts
 import { ownProgram } from '../../domain/preflight/planned-commands.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import type { PageContent } from '../pages/page.ts';
+import { whyNoPowerBegin } from '../power/commands.ts';
 import { whyNoBegin } from '../run/commands.ts';
 import type { Screen } from '../screen.ts';
 import { plannedStepLines, type StepText } from '../text/commands.ts';
-import { hanging } from '../text/lines.ts';
+import { hanging, type Tone } from '../text/lines.ts';
+import { chosenKubernetes, wizardPlan } from '../upgrade-k8s/chosen.ts';
+import { kubernetesCommands, kubernetesCommandTexts } from '../upgrade-k8s/plan-pages.ts';
 import { overriddenOf, planVerdict } from './plan-lines.ts';
 import { targetText } from './target-page.ts';
 
@@ -37,27 +40,39 @@ const stepText = (screen: Screen, plan: Plan, step: PlannedStep): StepText => ({
   commands: step.commands.map(screen.upgrade.shown),
 });
 
+/** What the start key does, or why it cannot. */
+function startNote(screen: Screen): { readonly text: string; readonly tone: Tone } {
+  const [start, copy, write] = [userKey('start-run', 'R'), userKey('copy', 'y'), userKey('write', 'w')];
+  const isKubernetes = chosenKubernetes(screen) !== null;
+  if (!isKubernetes && isKubernetesFirst(screen.plan())) {
+    return { text: `${start} plans this Kubernetes upgrade. Talos comes after it.`, tone: 'accent' };
+  }
+  const why = isKubernetes ? whyNoPowerBegin(screen) : whyNoBegin(screen);
+  if (why !== null) {
+    return {
+      text: `Cannot start a run: ${why}. ${copy} copies the commands, ${write} writes them to a file.`,
+      tone: 'dim',
+    };
+  }
+  const order = isKubernetes
+    ? 'etcd snapshot first; then you confirm each component and each kubelet'
+    : 'etcd snapshot and images first; then you confirm each node';
+  return { text: `${start} starts the run: ${order}.`, tone: 'accent' };
+}
+
 export function commandsContent(screen: Screen, columns: number): PageContent {
-  const plan = screen.plan();
-  const { text, tone } = planVerdict(plan);
-  const why = whyNoBegin(screen);
-  const note = isKubernetesFirst(plan)
-    ? `${userKey('start-run', 'R')} shows what it changes and starts it. Then plan again. ${userKey('copy', 'y')} copies the command for a shell.`
-    : why === null
-      ? `${userKey('start-run', 'R')} starts the run: etcd snapshot and images first; then you confirm each node.`
-      : `Cannot start a run: ${why}. ${userKey('copy', 'y')} copies the commands, ${userKey('write', 'w')} writes them to a file.`;
+  const kubernetes = chosenKubernetes(screen);
+  const steps = kubernetes
+    ? kubernetesCommands(screen, kubernetes)
+    : screen.plan().steps.map((step) => stepText(screen, screen.plan(), step));
   return {
-    head: [
-      ...hanging(' ', text, columns, tone),
-      ...hanging(' ', note, columns, why === null || isKubernetesFirst(plan) ? 'accent' : 'dim'),
-    ],
+    head: [planVerdict(wizardPlan(screen)), startNote(screen)].flatMap(({ text, tone }) =>
+      hanging(' ', text, columns, tone),
+    ),
     rows: [],
     keys: [],
-    title: plan.steps.length === 0 ? 'no commands' : 'the commands, in order',
-    details: plannedStepLines(
-      plan.steps.map((step) => stepText(screen, plan, step)),
-      columns,
-    ),
+    title: steps.length === 0 ? 'no commands' : 'the commands, in order',
+    details: plannedStepLines(steps, columns),
   };
 }
 
@@ -66,6 +81,8 @@ export function commandsContent(screen: Screen, columns: number): PageContent {
  * commands are comments too, so that pasting them into a shell does nothing.
  */
 export function commandTexts(screen: Screen): readonly string[] {
+  const kubernetes = chosenKubernetes(screen);
+  if (kubernetes) return kubernetesCommandTexts(kubernetes);
   const plan = screen.plan();
   if (isKubernetesFirst(plan)) {
     return plan.steps.flatMap(({ title, commands }) => [`# ${title}`, ...commands.map(screen.upgrade.shown)]);
@@ -84,4 +101,14 @@ export function commandTexts(screen: Screen): readonly string[] {
       ...step.commands.map((command) => `${prefix}${screen.upgrade.shown(command)}`),
     ]),
   ];
+}
+
+export async function copyCommands(screen: Screen): Promise<void> {
+  screen.tell(
+    await screen.takeAway.copy(
+      commandTexts(screen)
+        .map((text) => `${text}\n`)
+        .join(''),
+    ),
+  );
 }

@@ -5,7 +5,7 @@ import { fileName } from '../format/file-name.ts';
 import { changePage, closePage, openPageField } from '../pages/commands.ts';
 import { isRunThere, isRunUnderWay } from '../run/page-view.ts';
 import type { Screen } from '../screen.ts';
-import { commandTexts } from './commands-page.ts';
+import { chosenKubernetes, forgetKubernetes } from '../upgrade-k8s/chosen.ts';
 import { nextFinding, openPulls, plannedPulls } from './preflight-page.ts';
 import { hasTarget, isReadingVersions, targetCursor, targetRows, targetText } from './target-page.ts';
 import {
@@ -88,14 +88,10 @@ export function openAsked(screen: Screen, asked: () => Promise<Choices>): void {
   );
 }
 
-/** Closes the wizard, and whatever is open on top of it. */
-export function closeUpgrade(screen: Screen): void {
-  while (isWizardOpen(screen.view.getState())) closePage(screen);
-}
-
 /** After the wizard has closed: stops reading and pulling for the plan. */
 export function leaveWizard(screen: Screen): void {
   if (isWizardOpen(screen.view.getState())) return;
+  forgetKubernetes(screen);
   const { pulls } = screen.upgrade.survey.getState();
   const isPulling = Object.values(pulls).some(({ pull }) => pull.state === 'pulling');
   screen.upgrade.stop();
@@ -125,6 +121,7 @@ export function whyNoFinding(screen: Screen): string | null {
 
 /** Sets a new target. Overrides for the old one may no longer apply. */
 export function chooseTarget(screen: Screen, target: UpgradeTarget): void {
+  forgetKubernetes(screen);
   const { choices } = upgradeViewOf(screen);
   const isOther = target.version !== choices.target.version || target.image !== choices.target.image;
   changeChoices(screen, isOther ? { target, overrides: [] } : { target });
@@ -150,6 +147,7 @@ export function chooseAtCursor(screen: Screen, goesOn: boolean): void {
 export function whyNoPull(screen: Screen): string | null {
   const isReadOnly = readOnly(screen);
   if (isReadOnly !== null) return isReadOnly;
+  if (chosenKubernetes(screen)) return 'each node pulls its Kubernetes images during its trial';
   const { unknownNodes } = upgradeViewOf(screen);
   if (unknownNodes !== null) return unknownNodes.reason;
   const plan = screen.plan();
@@ -175,21 +173,12 @@ export function startImagePull(screen: Screen): void {
 }
 
 export function whyNoCommands(screen: Screen): string | null {
-  return screen.plan().steps.length === 0 ? 'no commands' : null;
+  return !chosenKubernetes(screen) && screen.plan().steps.length === 0 ? 'no commands' : null;
 }
 
 export function openSaveField(screen: Screen): void {
   const { target } = upgradeViewOf(screen).choices;
-  const title = `talos-upgrade ${target.version ?? targetText(target)}`;
+  const to = chosenKubernetes(screen)?.upgrade.to;
+  const title = to ? `kubernetes-upgrade ${to}` : `talos-upgrade ${target.version ?? targetText(target)}`;
   openPageField(screen, 'commands', 'save', fileName(title, 'txt', new Date()));
-}
-
-export async function copyCommands(screen: Screen): Promise<void> {
-  screen.tell(
-    await screen.takeAway.copy(
-      commandTexts(screen)
-        .map((text) => `${text}\n`)
-        .join(''),
-    ),
-  );
 }

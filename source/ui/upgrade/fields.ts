@@ -3,9 +3,16 @@ import { closePageField, keepField } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import { saveField } from '../pages/save-field.ts';
+import { overrideTyped } from '../power/override.ts';
 import { chooseTarget, startImagePull, stepPage } from './commands.ts';
 import { commandTexts } from './commands-page.ts';
-import { checkAtCursor, overridables } from './preflight-page.ts';
+import {
+  checkAtCursor,
+  overridables,
+  selectedOfKubernetes,
+  selectedOfTalos,
+  wordsToOverride,
+} from './preflight-page.ts';
 import { readTypedTarget } from './target-page.ts';
 import { changeChoices, upgradeViewOf } from './upgrade-view.ts';
 
@@ -30,13 +37,14 @@ export const targetField: FieldDefinition = {
 /** Overrides the next blocker of a check on the node whose name was typed. Its kind is the id of that check. */
 export const overrideField = confirmField('preflight', {
   ask(screen, { kind }) {
-    const check = checkAtCursor(screen);
-    const word = check?.id === kind ? overridables(screen, check).map(({ name }) => name) : [];
+    const word = checkAtCursor(screen)?.id === kind ? wordsToOverride(screen) : [];
     return word.length === 0 ? null : { word, purpose: 'override it' };
   },
-  confirmed(screen, { state }) {
-    const check = checkAtCursor(screen);
-    const node = check && overridables(screen, check).find(({ name }) => name === state.text);
+  confirmed(screen, field) {
+    const kubernetes = selectedOfKubernetes(screen);
+    if (kubernetes) overrideTyped(screen, field, kubernetes);
+    const check = selectedOfTalos(screen);
+    const node = check && overridables(screen, check).find(({ name }) => name === field.state.text);
     if (!node) return;
     const override = { check: check.id, address: node.address, key: node.finding.key };
     changeChoices(screen, { overrides: [...upgradeViewOf(screen).choices.overrides, override] });

@@ -9,8 +9,10 @@ import type { Screen } from '../screen.ts';
 import { type ColumnLayout, cellText, columnGap, placeColumns } from '../text/columns.ts';
 import { quieted } from '../text/commands.ts';
 import { hanging, type Line, labelled, piece, statusGlyphs } from '../text/lines.ts';
+import { chosenKubernetes } from '../upgrade-k8s/chosen.ts';
+import { kubernetesNodes } from '../upgrade-k8s/plan-pages.ts';
 import { cursorIndex } from '../view-state.ts';
-import { findingLines, findingsAtNode, stepLines, upgradePathText } from './plan-lines.ts';
+import { findingLines, findingsAtNode, standingOf, stepLines, upgradePathText } from './plan-lines.ts';
 
 function schematicText(choice: ImageChoice): string {
   const { schematicBefore } = choice;
@@ -96,18 +98,6 @@ function placeText({ part, place }: NodePlan): string {
   return part === 'left out' ? partWords[part] : (place ?? partWords[part]);
 }
 
-/** E.g. "✖ 1 blocked", "▲ 2 warnings". */
-function standsText(
-  plan: Plan,
-  address: string,
-): { readonly text: string; readonly tone: 'blocked' | 'warning' } {
-  const findings = findingsAtNode(plan, address);
-  const blocked = findings.filter(({ status, isOverridden }) => status === 'blocked' && !isOverridden).length;
-  if (blocked > 0) return { text: `${statusGlyphs.blocked} ${blocked} blocked`, tone: 'blocked' };
-  const text = findings.length > 0 ? `${statusGlyphs.warning} ${counted(findings.length, 'warning')}` : '';
-  return { text, tone: 'warning' };
-}
-
 const widestName = 20;
 const markWidth = 3;
 
@@ -127,7 +117,7 @@ const standsAt = 6;
 function rowsOf(plan: Plan, room: number): readonly Line[] {
   const names = fitNames(plan.nodes, widestName);
   const rows = plan.nodes.map((node, index) => {
-    const stands = standsText(plan, node.address);
+    const stands = standingOf(findingsAtNode(plan, node.address));
     const { image, installer } = imageTexts(node);
     const cells = [
       node.part === 'upgrade' ? String(index + 1) : unknownCell,
@@ -183,6 +173,8 @@ export function plannedNode(screen: Screen): NodePlan | undefined {
 }
 
 export function nodesContent(screen: Screen, columns: number): PageContent {
+  const kubernetes = chosenKubernetes(screen);
+  if (kubernetes) return kubernetesNodes(screen, kubernetes, columns);
   const plan = screen.plan();
   const node = plannedNode(screen);
   const title = node

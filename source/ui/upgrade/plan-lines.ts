@@ -1,3 +1,4 @@
+import type { PowerPlan } from '../../domain/power/types.ts';
 import type {
   CheckStatus,
   Finding,
@@ -37,6 +38,14 @@ export function findingsAtNode({ checks }: Plan, address: string): readonly Find
   const isAbout = (one: Finding): boolean =>
     one.address === address || (one.status === 'blocked' && one.concerns.includes(address));
   return checks.flatMap(({ findings }) => findings.filter(isAbout));
+}
+
+/** What the findings about a node amount to, e.g. "✖ 1 blocked", "▲ 2 warnings"; empty if there are none. */
+export function standingOf(findings: readonly Finding[]): Verdict {
+  const blocked = findings.filter(({ status, isOverridden }) => status === 'blocked' && !isOverridden).length;
+  if (blocked > 0) return { text: `${statusGlyphs.blocked} ${blocked} blocked`, tone: 'blocked' };
+  const text = findings.length > 0 ? `${statusGlyphs.warning} ${counted(findings.length, 'warning')}` : '';
+  return { text, tone: 'warning' };
 }
 
 const whys: Readonly<Record<TalosStep['why'], string>> = {
@@ -98,16 +107,18 @@ interface Verdict {
   readonly tone: Tone;
 }
 
-function countOf({ checks }: Plan, status: CheckStatus): number {
+type AnyPlan = Plan | PowerPlan;
+
+function countOf({ checks }: AnyPlan, status: CheckStatus): number {
   return checks.filter((check) => check.status === status).length;
 }
 
-export function overriddenOf({ checks }: Plan): readonly Finding[] {
+export function overriddenOf({ checks }: AnyPlan): readonly Finding[] {
   return checks.flatMap(({ findings }) => findings.filter(({ isOverridden }) => isOverridden));
 }
 
 /** E.g. "17 passed, 2 warnings, 1 blocked, 1 reading, 1 overridden"; without zero counts. */
-export function countsText(plan: Plan): string {
+export function countsText(plan: AnyPlan): string {
   const warnings = countOf(plan, 'warning');
   const parts = [
     [countOf(plan, 'passed'), 'passed'],
@@ -137,7 +148,8 @@ export function whyNotReady(verdict: Plan['verdict']): string | null {
   return verdict === 'ready' ? null : 'there is nothing to do';
 }
 
-function readyText(plan: Plan): string {
+function readyText(plan: AnyPlan): string {
+  if (!('path' in plan)) return 'ready';
   const { step, nodes } = plan;
   if (isDowngrade(step)) {
     return `ready to downgrade ${counted(nodes.filter(({ part }) => part === 'upgrade').length, 'node')}`;
@@ -147,7 +159,7 @@ function readyText(plan: Plan): string {
 }
 
 /** The result of the plan in a few words. */
-export function verdictInShort(plan: Plan): Verdict {
+export function verdictInShort(plan: AnyPlan): Verdict {
   if (plan.verdict === 'ready') return { text: `${readyGlyph} ${readyText(plan)}`, tone: 'passed' };
   if (plan.verdict === 'nothing to do') return { text: `${readyGlyph} nothing to do`, tone: 'passed' };
   if (plan.verdict === 'reading') return { text: `${statusGlyphs.reading} reading`, tone: 'reading' };
@@ -159,11 +171,11 @@ export function verdictInShort(plan: Plan): Verdict {
 }
 
 /** The result of the plan in a sentence. */
-export function planVerdict(plan: Plan): Verdict {
+export function planVerdict(plan: AnyPlan): Verdict {
   const { text, tone } = verdictInShort(plan);
   if (plan.verdict === 'nothing to do') return { text: `${text}: everything is at the target`, tone };
   if (plan.verdict !== 'blocked') {
-    const left = plan.path.steps.length - 1;
+    const left = 'path' in plan ? plan.path.steps.length - 1 : 0;
     const again = plan.verdict === 'ready' && left > 0 ? `; then plan the next ${counted(left, 'step')}` : '';
     return { text: `${text}: ${countsText(plan)}${again}`, tone };
   }

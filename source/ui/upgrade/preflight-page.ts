@@ -1,3 +1,5 @@
+import { userKey } from '../../domain/own-keys.ts';
+import type { PowerCheck } from '../../domain/power/types.ts';
 import { nextBlockers } from '../../domain/preflight/finding.ts';
 import type { Check, Finding, NodePlan, Plan, PlannedCommand } from '../../domain/preflight/plan.ts';
 import type { Pull, Survey } from '../../domain/preflight/survey.ts';
@@ -5,6 +7,7 @@ import { counted } from '../../domain/words.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
 import { pageView } from '../pages/commands.ts';
 import type { PageContent } from '../pages/page.ts';
+import { overrideWords } from '../power/override.ts';
 import type { Screen } from '../screen.ts';
 import {
   blank,
@@ -16,6 +19,7 @@ import {
   statusGlyphs,
   type Tone,
 } from '../text/lines.ts';
+import { chosenKubernetes, wizardPlan } from '../upgrade-k8s/chosen.ts';
 import { countsText, findingLines } from './plan-lines.ts';
 
 interface PlannedPull {
@@ -125,7 +129,9 @@ const statusWidth = 7;
 const gap = '  ';
 const widestTitle = 32;
 
-function rowsOf({ checks }: Plan): readonly Line[] {
+type AnyCheck = Check | PowerCheck;
+
+function rowsOf(checks: readonly AnyCheck[]): readonly Line[] {
   const width = Math.min(widestTitle, Math.max(0, ...checks.map(({ title }) => displayWidth(title))));
   return checks.map(({ status, title, summary, awaits }) => [
     piece(`${statusGlyphs[status]} ${toWidth(status, statusWidth)}`, status),
@@ -138,16 +144,26 @@ function rowsOf({ checks }: Plan): readonly Line[] {
  * The selected check. Until the cursor is moved, that is the first blocker, otherwise the first warning. undefined if
  * the plan has no checks.
  */
-export function checkAtCursor(screen: Screen): Check | undefined {
-  const { checks } = screen.plan();
+function selected<One extends AnyCheck>(screen: Screen, checks: readonly One[]): One | undefined {
   const check = pageView(screen, 'preflight').cursor;
   const first = (wanted: Check['status']) => checks.find(({ status }) => status === wanted);
   return checks.find(({ id }) => id === check) ?? first('blocked') ?? first('warning') ?? checks[0];
 }
 
+export const checkAtCursor = (screen: Screen): AnyCheck | undefined =>
+  selected<AnyCheck>(screen, wizardPlan(screen).checks);
+
+/** undefined while Kubernetes is planned. */
+export const selectedOfTalos = (screen: Screen): Check | undefined =>
+  chosenKubernetes(screen) ? undefined : selected(screen, screen.plan().checks);
+
+/** undefined while Talos is planned. */
+export const selectedOfKubernetes = (screen: Screen): PowerCheck | undefined =>
+  selected(screen, chosenKubernetes(screen)?.plan.checks ?? []);
+
 /** The next check after the cursor that blocks or warns, wrapping around; undefined if none. */
-export function nextFinding(screen: Screen): Check | undefined {
-  const { checks } = screen.plan();
+export function nextFinding(screen: Screen): AnyCheck | undefined {
+  const checks: readonly AnyCheck[] = wizardPlan(screen).checks;
   const current = checkAtCursor(screen);
   const at = current ? checks.indexOf(current) : -1;
   const others = [...checks.slice(at + 1), ...checks.slice(0, at)];
@@ -175,16 +191,27 @@ export function overridables(screen: Screen, { findings }: Check): readonly Over
   });
 }
 
+/** What the user can type to override a blocker of the selected check. */
+export function wordsToOverride(screen: Screen): readonly string[] {
+  const [talos, kubernetes] = [selectedOfTalos(screen), selectedOfKubernetes(screen)];
+  if (talos) return overridables(screen, talos).map(({ name }) => name);
+  return kubernetes ? overrideWords(screen, kubernetes) : [];
+}
+
 function nameOf(screen: Screen, { address }: Finding): string | null {
   return address === null ? null : screen.nodeName(address);
 }
 
-function detailsOf(screen: Screen, check: Check, columns: number): readonly Line[] {
+function detailsOf(screen: Screen, check: AnyCheck, columns: number): readonly Line[] {
   const { status, summary, findings } = check;
   const next = nextBlockers(findings);
-  const told = findings.flatMap((one) =>
-    findingLines({ ...one, canOverride: next.includes(one) }, nameOf(screen, one), columns),
-  );
+  const words = wordsToOverride(screen);
+  const typed = words.length === 1 ? words[0] : 'the node’s name';
+  const hint = `to override it, press ${userKey('override-blocker', '!')} and type ${typed}`;
+  const told = findings.flatMap((one) => [
+    ...findingLines({ ...one, canOverride: false }, nameOf(screen, one), columns),
+    ...(words.length > 0 && next.includes(one) ? hanging('     ', hint, columns, 'dim') : []),
+  ]);
   const isTold = findings.some(({ reason }) => reason === summary);
   const own = isTold ? [] : hanging(` ${statusGlyphs[status]} `, summary, columns, status);
   const pulls = check.id === 'image-pulled' ? pullLines(screen, columns) : [];
@@ -192,12 +219,12 @@ function detailsOf(screen: Screen, check: Check, columns: number): readonly Line
 }
 
 export function preflightContent(screen: Screen, columns: number): PageContent {
-  const plan = screen.plan();
+  const plan = wizardPlan(screen);
   const check = checkAtCursor(screen);
-  const pulls = pullSummary(plan, screen.upgrade.survey.getState());
+  const pulls = 'path' in plan ? pullSummary(plan, screen.upgrade.survey.getState()) : null;
   return {
     head: [lineOf(` ${countsText(plan)}`, 'bold'), ...(pulls === null ? [] : [lineOf(` ${pulls}`)])],
-    rows: rowsOf(plan),
+    rows: rowsOf(plan.checks),
     keys: plan.checks.map(({ id }) => id),
     ...(check && { initial: check.id }),
     title: check?.title ?? 'no check',

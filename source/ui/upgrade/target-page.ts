@@ -3,9 +3,10 @@ import { parseImage } from '../../domain/image-reference.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { isVersion } from '../../domain/minors.ts';
 import { type NodeRecord, nodeName, triesUntilUnhealthy } from '../../domain/node.ts';
-import type { Plan, UpgradePath } from '../../domain/preflight/plan.ts';
+import type { UpgradePath } from '../../domain/preflight/plan.ts';
 import { releaseOf, releasesText, typedVersion } from '../../domain/releases.ts';
 import { nounFor } from '../../domain/run/kinds.ts';
+import { upgradeIn } from '../../domain/run/turn.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import { type TargetSuggestion, targetsFor, upgradePath } from '../../domain/upgrade/targets.ts';
 import { kubernetesOffers } from '../../domain/upgrade-k8s/offers.ts';
@@ -18,6 +19,7 @@ import type { PageContent } from '../pages/page.ts';
 import { runOf } from '../run/page-view.ts';
 import type { Screen } from '../screen.ts';
 import { hanging, type Line, labelled, lineOf, type Piece, piece, textOf } from '../text/lines.ts';
+import { chosenKubernetes, wizardPlan } from '../upgrade-k8s/chosen.ts';
 import { kubernetesCells, kubernetesPathLines, nodeVersions } from '../upgrade-k8s/targets.ts';
 import { findingLines, pathLines, verdictInShort } from './plan-lines.ts';
 import { type WizardPage, wizardPages } from './upgrade-view.ts';
@@ -147,6 +149,7 @@ const widestCell = 60;
 function listOf(screen: Screen): readonly Line[] {
   const { target: chosen } = screen.view.getState().upgrade.choices;
   const rows = targetRows(screen).map((row) => ({ row, texts: rowTexts(row, screen) }));
+  const upgrade = chosenKubernetes(screen)?.upgrade;
   // Talos and Kubernetes have different columns.
   const tableOf = ({ target, kubernetes }: TargetRow) =>
     kubernetes ? 'kubernetes' : target?.image === null ? 'talos' : null;
@@ -155,7 +158,9 @@ function listOf(screen: Screen): readonly Line[] {
     return Math.min(widestCell, Math.max(0, ...peers.map(({ texts }) => displayWidth(texts[column] ?? ''))));
   };
   return rows.map(({ row, texts }) => {
-    const isChosen = row.target !== null && sameTarget(chosen, row.target);
+    const isChosen = upgrade
+      ? row.kubernetes === (upgrade.way ?? upgrade).to
+      : sameTarget(chosen, row.target);
     const box = isChosen ? '[x]' : row.target || row.kubernetes ? '[ ]' : '   ';
     const cells = tableOf(row)
       ? texts.map((text, column) => toWidth(text, widthOf(row, column)))
@@ -238,8 +243,10 @@ export function targetContent(screen: Screen, columns: number): PageContent {
   };
 }
 
-function verdictPiece(plan: Plan): Piece {
-  const { text, tone } = verdictInShort(plan);
+function verdictPiece(screen: Screen): Piece {
+  const { target } = screen.view.getState().upgrade.choices;
+  if (!hasTarget(target) && !chosenKubernetes(screen)) return piece('no target yet', 'dim');
+  const { text, tone } = verdictInShort(wizardPlan(screen));
   return piece(text, tone);
 }
 
@@ -255,16 +262,16 @@ function pagesOf(page: WizardPage, isNarrow: boolean): readonly Piece[] {
 
 /** The current page and the state of the plan: " ▸1 target   2 nodes …        ✖ 2 blocked". */
 export function stepsLine(screen: Screen, columns: number): Line {
-  const { page, choices } = screen.view.getState().upgrade;
+  const { page } = screen.view.getState().upgrade;
   const run = runOf(screen.upgrade.run.getState());
   const plan = run?.state.plan;
   // The earlier pages are only for upgrades.
-  if (page === 'run' && plan && plan.task.kind !== 'upgrade') {
+  if (page === 'run' && plan && plan.task.kind !== 'upgrade' && upgradeIn(plan.task) === null) {
     return [piece(' '), piece(`▸${nounFor(plan.task.kind, plan)}`, 'bold')];
   }
   // On the run page, the plan's verdict would be about a different upgrade.
   if (page === 'run') return pagesOf(page, false);
-  const verdict = hasTarget(choices.target) ? verdictPiece(screen.plan()) : piece('no target yet', 'warning');
+  const verdict = verdictPiece(screen);
   const roomIn = (steps: Line): number =>
     columns - displayWidth(textOf(steps)) - displayWidth(verdict.text) - 1;
   const whole = pagesOf(page, false);

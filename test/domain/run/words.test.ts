@@ -361,6 +361,10 @@ describe('times', () => {
     expect(usualTime(durations)).toBe(text);
   });
 
+  it('expects minutes for a new Kubernetes image', () => {
+    expect(usualTime([], 'image')).toBe('usually 1 to 3 min');
+  });
+
   it.each([
     [null, 'not seen yet'],
     [100_000, 'last seen <10 s ago'],

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
 import { optionsOf } from '../../../source/ui/power/options.ts';
 import type { Abilities } from '../../../source/ui/power/plan.ts';
-import { applyTask, defaultTasks, powerTitle, storyOf } from '../../../source/ui/power/tasks.ts';
+import { applyTask, defaultTasks, storyOf } from '../../../source/ui/power/tasks.ts';
 
 const able: Abilities = { whyNoDrain: null, whyNoForce: null, hasControlPlane: true };
 
@@ -130,11 +130,4 @@ it('a reset says that talosctl by itself powers off, and claims no number of mem
   const words = storyOf(defaultTasks.reset, able).sentences.join(' ');
   expect(words).toContain('powers off unless you add --reboot');
   expect(words).not.toContain('three members');
-});
-
-it('calls an upgrade of Kubernetes what it is', () => {
-  expect(powerTitle(applyTask)).toBe('Apply');
-  expect(powerTitle({ ...applyTask, source: 'upgrade', upgrade: { to: 'v1.36.3' } })).toBe(
-    'Kubernetes upgrade',
-  );
 });

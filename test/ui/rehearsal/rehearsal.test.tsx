@@ -12,8 +12,9 @@ afterEach(unmountAllFrames);
 const [down, right, left, enter, escapeKey] = ['\u001b[B', '\u001b[C', '\u001b[D', '\r', '\u001b'] as const;
 
 /** As `talos-tui --demo upgrade --to v1.13.9` begins. */
-async function open({ isPractice = true } = {}) {
+async function open({ isPractice = true, hasFault = false } = {}) {
   const practice = createPractice({});
+  if (hasFault) practice.applyFault({ name: 'api-down', node: null });
   onTestFinished(practice.remove);
   const upgrade = fakeUpgrade(
     (chosen) => planFor(homelabNodes, chosen),
@@ -84,6 +85,11 @@ describe('a rehearsal of an upgrade', () => {
     await app.press(key);
     expect(app.lastFrame()).not.toContain(title);
     expect(practice.activeFaults()).toEqual([]);
+  });
+
+  it('asks nothing if the command line names a fault', async () => {
+    const { app } = await open({ hasFault: true });
+    expect(app.lastFrame()).toContain('▸2 nodes');
   });
 
   it('is none with a real cluster', async () => {

@@ -466,6 +466,8 @@ describe('the report', () => {
     await app.press('\u0015report.md\r');
     await app.waitFor('saved report.md');
     expect(app.asked.at(-1)).toContain('save report.md: # Upgrade of homelab');
+    await app.press('q');
+    expect(app.lastFrame()).toContain('read the full report');
     await app.press('n');
     expect(told(run)).toEqual(['dismiss']);
     expect(app.lastFrame()).toContain('▸1 target');

@@ -17,7 +17,7 @@ import {
   finding,
   planFor,
 } from '../../helpers/upgrade.ts';
-import { fakePower } from '../power/power-lab.ts';
+import { fakePower, powerCheck } from '../power/power-lab.ts';
 
 afterEach(unmountAllFrames);
 
@@ -95,14 +95,16 @@ it('where Kubernetes comes first, its command is copied as it is typed, and R op
   const options = { columns: 80, rows: 24, upgrade, everyday, takeAway: { copy } };
   const app = await renderApp(clusterOf(homelabNodes), options);
   await app.press('u4');
-  expect(app.lastFrame()).toMatch(/R shows what it changes[\s\S]* talos-tui upgrade-k8s --to 1\.35\.8/);
+  expect(app.lastFrame()).toMatch(
+    /R plans this Kubernetes upgrade[\s\S]* talos-tui upgrade-k8s --to 1\.35\.8/,
+  );
   await app.press('y');
   expect(copy).toHaveBeenCalledWith(
     '# Kubernetes v1.34.1 → v1.35.8, before Talos\ntalos-tui upgrade-k8s --to 1.35.8\n',
   );
   await app.press('R');
   expect(app.screen.view.getState()).toMatchObject({
-    pages: ['power'],
+    pages: ['plan'],
     power: {
       request: {
         task: { kind: 'apply', source: 'upgrade', upgrade: { to: 'v1.35.8' } },
@@ -649,18 +651,49 @@ describe('the commands', () => {
 });
 
 describe('the Kubernetes versions', () => {
-  it('open their plan with Enter, and Escape returns to them', async () => {
-    const everyday = { power: fakePower(homelabNodes) };
+  it('are planned, checked and started on the pages of the wizard', async () => {
+    const blocker = { ...finding('blocked', 'an old flag'), address: intel, canOverride: true };
+    const power = fakePower(homelabNodes, ({ overrides }) => ({
+      checks: [powerCheck('configuration', [{ ...blocker, isOverridden: overrides.length > 0 }])],
+    }));
     const upgrade = fakeUpgrade((chosen) => planFor(homelabNodes, chosen));
-    const app = await renderApp(clusterOf(homelabNodes), { columns: 80, rows: 24, upgrade, everyday });
+    const app = await renderApp(clusterOf(homelabNodes), {
+      columns: 80,
+      rows: 24,
+      upgrade,
+      everyday: { power },
+    });
     await app.press('uKj');
     expect(app.lastFrame()).toMatch(/▸ \[ \] Kubernetes v1\.35\.\d+ +1 step +new minor/);
     await app.press('\r');
     const task = { upgrade: { to: expect.stringMatching(/^v1\.35/), drain: false } };
     expect(app.screen.view.getState().power).toMatchObject({ request: { task } });
-    expect(app.lastFrame()).toMatch(/drain first +no/);
-    await app.press(escapeKey);
-    expect(stepsLine(app)).toContain('▸1 target');
+    expect(stepsLine(app)).toMatch(/▸2 nodes .* 1 blocked/);
+    await app.press('g x');
+    expect(app.lastFrame()).toMatch(/drain first +yes[\s\S]*upgraded on all nodes/);
+    await app.press('4R');
+    expect(power.begun).toEqual([]);
+    await app.press('3!');
+    await app.press('intel');
+    await app.press('\r');
+    expect(stepsLine(app)).toMatch(/▸3 preflight .* ready/);
+    await app.press('\rR');
+    expect(power.begun).toMatchObject([
+      { task: { upgrade: { drain: true } }, overrides: [{ check: 'configuration', address: intel }] },
+    ]);
+    expect(stepsLine(app)).toContain('▸5 run');
+  });
+
+  it('give way to a Talos target, and to the target page once the wizard was closed', async () => {
+    const everyday = { power: fakePower(homelabNodes) };
+    const upgrade = fakeUpgrade((chosen) => planFor(homelabNodes, chosen));
+    const app = await renderApp(clusterOf(homelabNodes), { columns: 80, rows: 24, upgrade, everyday });
+    await app.press('uKj\r4qu');
+    expect(app.lastFrame()).toMatch(/▸1 target[\s\S]*▸ \[ \] Kubernetes v1\.35/);
+    await app.press('\r1');
+    expect(app.lastFrame()).toContain('[x] Kubernetes v1.35');
+    await app.press('g\r');
+    expect(app.lastFrame()).toMatch(/this step +Talos/);
   });
 
   it('open nothing in a read-only context, and refuse what is no version', async () => {
