@@ -77,7 +77,7 @@ async function story(terminal: Terminal): Promise<void> {
   show('A node fails', 3.5);
   still(terminal, 'nodes.svg', 'The live view: three nodes, with a failed kubelet on intel');
 
-  await press(terminal, 'h', /✖ intel: kubelet failed/, /unable to load bootstrap/, diagnosed);
+  await press(terminal, 'h', /▲ intel: kubelet failed/, /unable to load bootstrap/, diagnosed);
   show('Press h: the doctor names the cause, and says what to do', 5);
   await press(terminal, escapeKey, /HEALTH/);
   await toggleKubelet(terminal, ' ');

@@ -25,9 +25,10 @@ import {
 } from '../state/selectors.ts';
 import { selectUnavailable } from '../state/storage/storage-watch.ts';
 import { exitCodes } from '../text/errors.ts';
+import { gravestSign, signOf } from './finding-signs.ts';
 import { releaseLines, upgradeKeyText } from './releases.ts';
 import type { Detail, Section, SheetColumn, SheetRow } from './sheet.ts';
-import { findingDetails, findingTones, gravityGlyphs } from './tabs/diagnostics-tab.ts';
+import { findingDetails } from './tabs/diagnostics-tab.ts';
 import type { Report, View, ViewInput, ViewVerdict } from './view.ts';
 
 type Input = ViewInput<DoctorState>;
@@ -124,11 +125,11 @@ const columns: readonly SheetColumn[] = [
 
 function sheetRow(row: DoctorRow, input: Input, details: typeof detailsOf): SheetRow {
   const { key, finding, isCause } = row;
-  const mark = isCause ? gravityGlyphs[finding.gravity] : '  ↳';
+  const { glyph, tone } = isCause ? signOf(finding) : ({ glyph: '  ↳', tone: 'dim' } as const);
   return {
     key,
-    cells: [`${mark} ${sentence(row)}`, sinceText(finding, input.now)],
-    tone: isCause ? findingTones[finding.gravity] : 'dim',
+    cells: [`${glyph} ${sentence(row)}`, sinceText(finding, input.now)],
+    tone,
     ...(isCause ? {} : { depth: 1 }),
     opens: finding.opens,
     details: () => details(row, input),
@@ -279,7 +280,7 @@ function verdict(input: Input): ViewVerdict {
         };
   }
   const findings = rowsOf(input).map(({ finding }) => finding);
-  const isGrave = findings.some(({ gravity }) => gravity === 'bad');
+  const isGrave = gravestSign(findings).tone === 'bad';
   const text = `${counted(groups.length, 'problem')}${outageOf(findings)}`;
   return { text, gravity: isGrave ? 'grave' : 'warning' };
 }

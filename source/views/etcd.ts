@@ -49,7 +49,7 @@ function stateText(view: MemberView, clock: number): string {
 function inUseText(status: EtcdStatus): string {
   if (status.inUseBytes === null) return unknown;
   const idle = fragmentationOf(status);
-  return `${bytesText(status.inUseBytes)}${idle === null ? '' : ` ${percentText(1 - idle)}`}`;
+  return `${bytesText(status.inUseBytes)}${idle === null ? '' : ` (${percentText(1 - idle)})`}`;
 }
 
 const columns: readonly SheetColumn[] = [

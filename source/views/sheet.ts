@@ -11,7 +11,7 @@ export interface SheetColumn {
   readonly dropOrder?: number;
   /** Takes the remaining width and is cut if there is too little; at most one per section. */
   readonly grows?: true;
-  /** In terminal columns: other columns are dropped before the growing one gets narrower than this. Default: 16. */
+  /** Minimum width in terminal columns. For a growing column, others are dropped to keep it; its default is 16. */
   readonly least?: number;
   /** Maximum width in terminal columns. */
   readonly most?: number;
@@ -19,6 +19,8 @@ export interface SheetColumn {
   readonly isName?: true;
   /** Only this column has the tone of the row, not the whole row. */
   readonly hasTone?: true;
+  /** It names the value beside it, so it is dim. */
+  readonly isLabel?: true;
 }
 
 /** A detail line about the selected row. */
@@ -54,6 +56,8 @@ export interface SheetRow {
   /** One per column; sanitised, one line each. */
   readonly cells: readonly string[];
   readonly tone?: SheetTone;
+  /** The heading of its details. Default: its first cell. */
+  readonly title?: string;
   /** True for values from before its node went silent: they are dim. */
   readonly isOld?: true;
   /** Indentation below its parent row: a filter keeps the parents of a match. Default: 0. */

@@ -1,4 +1,5 @@
 import { bytesText } from '../domain/bytes.ts';
+import { durationText } from '../domain/duration.ts';
 import type { Failure } from '../domain/failure.ts';
 import { isOfTheView } from '../domain/health.ts';
 import { errorOf, type Loaded, lastValue } from '../domain/loaded.ts';
@@ -124,8 +125,21 @@ export interface TonedText {
 
 export const unknown = '–';
 
+/** What a process or container uses of the processor. @param share - in percent of one core */
+export function cpuUseText(share: number | null | undefined, seconds: number | undefined): string {
+  const now = share == null ? [] : [`${share.toFixed(1)} % of one core`];
+  const total = seconds === undefined ? [] : [`${durationText(seconds * 1000)} of CPU time since it started`];
+  return [...now, ...total].join(' · ') || unknown;
+}
+
+/** Wide enough for "100.0 %", so that a table does not move when its first figures arrive. */
+export const cpuColumn: SheetColumn = { title: 'CPU', align: 'right', least: 7 };
+
+/** Has the same width in every section, so that their values line up. */
+export const labelColumn: SheetColumn = { title: '', least: 10, isLabel: true };
+
 /** A label and its value. */
-export const pairs: readonly SheetColumn[] = [{ title: '' }, { title: '', grows: true }];
+export const pairs: readonly SheetColumn[] = [labelColumn, { title: '', grows: true, hasTone: true }];
 
 /** @param more - additional details below the selected row */
 export function factRow(

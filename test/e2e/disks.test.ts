@@ -11,7 +11,7 @@ it('a disk that fills up is named, and leads to what fills it; the images are be
   terminal.write('\r');
   await terminal.waitFor('▸1 overview');
   terminal.write('3');
-  await terminal.waitFor('✖ /var is nearly full: 100 % used, 310 MB of 998 GB free');
+  await terminal.waitFor('✖ /var is full: 100 % used, 310 MB of 998 GB free');
   await terminal.waitFor(/└─ nvme0n1p4 +998 GB +✖ 100 % +xfs +EPHEMERAL +\/var/);
   terminal.write('\r');
   await terminal.waitFor('▸9 files');

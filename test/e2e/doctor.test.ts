@@ -57,7 +57,7 @@ it('the page does not restart a service that crashes, and leads to its log', asy
   const terminal = lab.view({ columns: 100, rows: 30 });
   await terminal.waitFor(/1 degraded/);
   terminal.write('h');
-  await terminal.waitFor(/▸ ✖ intel: kubelet (failed|is in a restart loop)/);
+  await terminal.waitFor(/▸ ▲ intel: kubelet (failed|is in a restart loop)/);
   terminal.write('f');
   await terminal.waitFor(/only you can do this/);
   terminal.write('\r');

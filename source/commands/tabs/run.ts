@@ -4,6 +4,7 @@ import type { ProgramOptions } from '../../program/program-options.ts';
 import { openPodReports } from '../../program/tabs/pod-reports.ts';
 import { pause } from '../../state/pause.ts';
 import { readTabs } from '../../state/tabs/read-tabs.ts';
+import { apartMs } from '../../state/tabs/tab-reader.ts';
 import { partKey, type TabsState } from '../../state/tabs/tab-store.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { tabs } from '../../views/tabs/tabs.ts';
@@ -12,9 +13,6 @@ import { withCluster } from '../shared/print.ts';
 import { readNodes } from '../shared/read-cluster.ts';
 import type { TabCommand } from './command.ts';
 import { partsOfSection, type ToldNode, tabJson, tabText } from './output.ts';
-
-/** Rates need two readings, this far apart in ms. */
-const apartMs = 2000;
 
 function wantedParts(
   nodes: readonly NodeRecord[],

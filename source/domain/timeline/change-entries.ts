@@ -56,7 +56,7 @@ function killDrafts({ machine, notes }: MachineNotes): readonly EntryDraft[] {
           nodes: entryNodes(machine),
           text,
           details: [
-            ...(process !== null && process !== victim ? [`Process: ${process}`] : []),
+            ...(process !== null && process !== victim ? [`The killed process was ${process}.`] : []),
             ...(isUnnamed ? [`The pod's name is unknown; its UID is ${podUid}.`] : []),
           ],
           log: { id: 'kernel', at, isBeforeBoot: false },

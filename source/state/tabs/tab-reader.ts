@@ -114,12 +114,17 @@ const callsAtOnce = 4;
 /** The interval for silent nodes. In ms. */
 const failedMs = 30_000;
 
+/** Rates need two readings, at least this far apart in ms. */
+export const apartMs = 2000;
+
 /** A part of the open tab. */
 export interface WantedTab {
   readonly address: string;
   readonly parts: readonly WantedPart[];
   /** The pause before it is read again, in ms; null: only on request. */
   readonly everyMs: number | null;
+  /** True if it shows rates: then its second reading comes early. */
+  readonly hasRates?: boolean;
   /** True if it is forgotten when the tab closes, because it contains secrets. */
   readonly forgets: boolean;
 }
@@ -140,6 +145,9 @@ interface TabReaderOptions {
   readonly channel: Pick<Channel, 'askAll' | 'follow'>;
   readonly now: () => number;
 }
+
+const earlyMs = ({ hasRates }: WantedTab, isFirst: boolean): number | null =>
+  hasRates && isFirst ? apartMs : null;
 
 const isCancelled = (result: PartResult): boolean => 'error' in result && result.error.kind === 'cancelled';
 
@@ -208,7 +216,7 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
     for (let isFirst = true; !signal.aborted; isFirst = false) {
       const isAnswering = await readAll(wanted, isAgain && isFirst, signal);
       if (everyMs === null || signal.aborted) return;
-      await pause(isAnswering ? everyMs : Math.max(everyMs, failedMs), signal);
+      await pause(isAnswering ? (earlyMs(wanted, isFirst) ?? everyMs) : Math.max(everyMs, failedMs), signal);
     }
   }
 

@@ -9,16 +9,9 @@ import { pageView } from '../pages/commands.ts';
 import { type ConfirmQuestion, confirmField, confirmHint } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
-import {
-  blank,
-  commandLines,
-  hanging,
-  type Line,
-  lineOf,
-  piece,
-  statusGlyphs,
-  type Tone,
-} from '../text/lines.ts';
+import { exactCommandLines } from '../text/commands.ts';
+import { keyLines } from '../text/key-lines.ts';
+import { blank, hanging, type Line, lineOf, piece, statusGlyphs, type Tone } from '../text/lines.ts';
 import { wheelAt } from '../text/progress.ts';
 import {
   type ActionStanding,
@@ -47,7 +40,7 @@ const items = (texts: readonly string[], sign: string, columns: number, tone: To
   texts.flatMap((text) => hanging(` ${sign} `, text, columns, tone));
 
 const doesLines = ({ at, columns }: DetailsInput): readonly Line[] =>
-  items(at.step.does, '·', columns, 'plain');
+  items(at.step.does, '•', columns, 'plain');
 
 const warningLines = ({ at, columns }: DetailsInput): readonly Line[] =>
   items(at.step.warnings, statusGlyphs.warning, columns, 'warning');
@@ -63,7 +56,7 @@ function exactly({ screen, at, columns }: DetailsInput, before: string): readonl
   const text = command ? screen.upgrade.shown(command) : instead;
   if (text === null) return [lineOf(' no command, because no endpoint reaches this node', 'dim')];
   const how = command ? ':' : ' through the Kubernetes API; same as:';
-  return [lineOf(` ${before}${how}`, 'dim'), ...commandLines(text, columns)];
+  return [lineOf(` ${before}${how}`, 'dim'), ...exactCommandLines(text, columns)];
 }
 
 /** The choices after a step was refused or failed. */
@@ -72,13 +65,13 @@ function choiceLines({ screen, columns }: DetailsInput): readonly Line[] {
   return [
     blank,
     lineOf(' What you can do:', 'bold'),
-    ...hanging(` ${userKey('retry', 'r')} `, 'retry; checks and asks again', columns),
-    ...hanging(` ${userKey('skip', 's')} `, 'skip this one', columns),
+    ...keyLines(userKey('retry', 'r'), 'retry; checks and asks again', columns),
+    ...keyLines(userKey('skip', 's'), 'skip this one', columns),
     ...(logOfStep(screen) === null
       ? []
-      : hanging(
-          ` ${userKey('service-log', 'l')} `,
-          `open the log; to return, press Escape, then ${userKey('actions', 'a')}`,
+      : keyLines(
+          userKey('service-log', 'l'),
+          `open the log; to return, press Esc, then ${userKey('actions', 'a')}`,
           columns,
         )),
   ];
@@ -91,7 +84,7 @@ function refusedLines(input: DetailsInput): readonly Line[] {
   const isTold = own === null || at.step.blocked.includes(own) || own === at.step.blocked.join('; ');
   return [
     ...items(at.step.blocked, statusGlyphs.blocked, columns, 'blocked'),
-    ...(isTold ? [] : ownWords(input, '·', 'plain')),
+    ...(isTold ? [] : ownWords(input, '•', 'plain')),
     ...choiceLines(input),
   ];
 }
@@ -114,7 +107,7 @@ const lines: Readonly<Record<ActionStanding, (input: DetailsInput) => readonly L
     ...warningLines(input),
     ...exactly(input, 'Will run'),
     ...doesLines(input),
-    ...ownWords(input, '·', 'plain'),
+    ...ownWords(input, '•', 'plain'),
   ],
   working: (input) => [...ownWords(input, '…', 'plain'), ...doesLines(input), ...exactly(input, 'Running')],
   watching: (input) => [...ownWords(input, '…', 'plain'), ...doesLines(input), ...exactly(input, 'Ran')],
@@ -128,7 +121,7 @@ const lines: Readonly<Record<ActionStanding, (input: DetailsInput) => readonly L
   refused: refusedLines,
   skipped: (input) => [
     lineOf(' – skipped, nothing changed'),
-    ...ownWords(input, '·', 'plain'),
+    ...ownWords(input, '•', 'plain'),
     ...exactly(input, 'Would have run'),
   ],
 };
@@ -188,12 +181,12 @@ function nextLine(screen: Screen, state: ActionState, columns: number): readonly
   const standing = actionStanding(turn);
   if (screen.cluster().readOnly) return [lineOf(' this context is read-only', 'warning')];
   if (standing === 'refused' || standing === 'failed') {
-    const ways = `${userKey('retry', 'r')} retries, ${userKey('skip', 's')} skips, Escape cancels the rest`;
-    return hanging(' ▸ ', `${turn.step.name}: ${ways}`, columns, 'bold');
+    const ways = `${userKey('retry', 'r')} retries, ${userKey('skip', 's')} skips, Esc cancels the rest`;
+    return hanging(' ', `${turn.step.name}: ${ways}`, columns, 'bold');
   }
   if (standing !== 'confirming') {
     const words = isUnderWay(state) ? 'goes back; the action continues' : 'cancels; nothing has started yet';
-    return [lineOf(` Escape ${words}.`, 'dim')];
+    return [lineOf(` Esc ${words}.`, 'dim')];
   }
   const { question, isHeld } = screen.view.getState().action;
   const asked = askedBy(state);
@@ -201,7 +194,7 @@ function nextLine(screen: Screen, state: ActionState, columns: number): readonly
   const hint = confirmHint(asked, pageView(screen, 'action').field !== null, [
     `${userKey('skip', 's')} skip`,
   ]);
-  return hanging(' ▸ ', `${turn.step.name}: ${hint}`, columns, 'bold');
+  return hanging(' ', `${turn.step.name}: ${hint}`, columns, 'bold');
 }
 
 function content(screen: Screen, columns: number): PageContent {

@@ -120,7 +120,10 @@ function outcomeWords(state: ActionState): string {
 export function requestWords(state: ActionState): string {
   const all = stepsOf(state);
   const turn = stepAtTurn(state);
-  if (turn) return `${turn.index + 1} of ${all.length} · ${standingWords[actionStanding(turn)]}`;
+  if (turn) {
+    const place = all.length > 1 ? `${turn.index + 1} of ${all.length} · ` : '';
+    return `${place}${standingWords[actionStanding(turn)]}`;
+  }
   const isDone = all.length > 0 && all.every(({ progress }) => progress.state === 'done');
   return isDone ? 'done' : outcomeWords(state);
 }

@@ -96,16 +96,30 @@ export const catalogue: readonly CatalogueEntry[] = [
   entry(
     'h',
     'cluster',
-    'health',
+    'doctor',
     ['talosctl health'],
-    'Lists every check, and where to look if one fails. The Talos checks do not wait for Kubernetes, and a cordoned node does not hang them.',
+    'Lists each problem with its cause and its remedy. It does not wait for Kubernetes, and a cordoned node does not hang it.',
   ),
   entry(
     'c',
     'cluster',
-    'configuration',
+    'drift',
     ['talosctl get machineconfig -o yaml'],
     'Compares all nodes with your folder, ignoring formatting; secrets stay hidden.',
+  ),
+  entry(
+    'K',
+    'cluster',
+    'kubeconfig',
+    ['talosctl kubeconfig [PATH]'],
+    'Asks before it overwrites anything. Only you can read the file (0600). You choose the context name, and see what was written.',
+  ),
+  entry(
+    'u',
+    'cluster',
+    'upgrade',
+    ['talosctl upgrade --image IMAGE'],
+    'Plans the whole cluster, then upgrades one node at a time. Checks before each node; you type its name to confirm. talosctl takes all given nodes down at once.',
   ),
   entry(
     'A',
@@ -122,13 +136,6 @@ export const catalogue: readonly CatalogueEntry[] = [
     'Hides secrets from the editor. Checks what you have written before the node gets it; if there is a mistake, the editor opens again at its line. Then it is applied like the folder’s configuration: on trial first, or with a reboot that you confirm.',
   ),
   entry(
-    'K',
-    'cluster',
-    'kubeconfig',
-    ['talosctl kubeconfig [PATH]'],
-    'Asks before it overwrites anything. Only you can read the file (0600). You choose the context name, and see what was written.',
-  ),
-  entry(
     'B',
     'node',
     'support bundle',
@@ -141,13 +148,6 @@ export const catalogue: readonly CatalogueEntry[] = [
     'logs',
     ['talosctl logs ID -f', 'talosctl dmesg -f', 'talosctl events'],
     'Merges the logs of several nodes and services, with search and filter. No line is lost or repeated when a log stream is interrupted.',
-  ),
-  entry(
-    'u',
-    'cluster',
-    'upgrade',
-    ['talosctl upgrade --image IMAGE'],
-    'Plans the whole cluster, then upgrades one node at a time. Checks before each node; you type its name to confirm. talosctl takes all given nodes down at once.',
   ),
   entry(
     'R',
@@ -231,7 +231,11 @@ function actionsOf(screen: Screen): readonly Action[] {
 function actionAtCursor(screen: Screen): Action | undefined {
   const { cursor } = pageView(screen, 'actions');
   const actions = actionsOf(screen);
-  return actions.find((action) => idOf(action) === cursor) ?? actions[0];
+  return (
+    actions.find((action) => idOf(action) === cursor) ??
+    actions.find(({ whyNot }) => whyNot === null) ??
+    actions[0]
+  );
 }
 
 export const whyNotAtCursor = (screen: Screen): string | null => {
@@ -295,7 +299,7 @@ function rowsOf(screen: Screen, actions: readonly Action[]): readonly Line[] {
     const [first = '', ...others] = entry.commands(screen);
     const command = others.length === 0 ? first : `${first}, …`;
     return [
-      piece(`${toWidth(keyLabel(key), keyWidth)}  `, whyNot === null ? 'bold' : 'dim'),
+      piece(`${toWidth(keyLabel(key), keyWidth)}  `, whyNot === null ? 'accent' : 'dim'),
       piece(`${toWidth(entry.group, groupWidth)}  `, 'dim'),
       piece(`${toWidth(titles[index] ?? '', titleWidth)}  `, whyNot === null ? 'plain' : 'dim'),
       piece(whyNot === null ? command : `– ${whyNot}`, 'dim'),
@@ -305,7 +309,7 @@ function rowsOf(screen: Screen, actions: readonly Action[]): readonly Line[] {
 
 function detailsOf(screen: Screen, { entry, binding, whyNot }: Action, columns: number): readonly Line[] {
   return [
-    ...(whyNot === null ? [] : hanging(' ✖ ', `not now: ${whyNot}`, columns, 'warning')),
+    ...(whyNot === null ? [] : hanging(' – ', `not now: ${whyNot}`, columns, 'warning')),
     ...hanging(' ', `${capital(binding.description)}.`, columns),
     ...entry
       .commands(screen)
@@ -322,6 +326,7 @@ function content(screen: Screen, columns: number): PageContent {
     head: [lineOf(` ${title}`, 'bold')],
     rows: rowsOf(screen, actions),
     keys: actions.map(idOf),
+    ...(action && { initial: idOf(action) }),
     title: action ? action.entry.title(screen) : '',
     details: action ? detailsOf(screen, action, columns) : [],
   };

@@ -112,9 +112,7 @@ export const showActionLog = planned((screen) => {
     screen.view.setState(({ pages }) => ({ pages: pages.filter((name) => name !== 'action') }));
     showServiceLog(screen, log.address, log.service);
     if (state)
-      screen.tell(
-        `${state.plan.title} is still open; to return, press Escape, then ${userKey('actions', 'a')}`,
-      );
+      screen.tell(`${state.plan.title} is still open; to return, press Esc, then ${userKey('actions', 'a')}`);
   };
 });
 

@@ -10,7 +10,8 @@ import { openPage, openPageField } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
-import { blank, commandLines, hanging, type Line, lineOf, statusGlyphs } from '../text/lines.ts';
+import { exactCommandLines } from '../text/commands.ts';
+import { blank, hanging, type Line, lineOf, statusGlyphs } from '../text/lines.ts';
 import type { Focus } from '../view-state.ts';
 
 /** Whether the key of the certificate works; the header shows the date everywhere. */
@@ -87,11 +88,11 @@ function validityLine(screen: Screen): Line {
   const day = new Date(notAfter).toISOString().slice(0, 10);
   return isExpired(screen)
     ? lineOf(` expired on ${day}: no node responds to it`, 'blocked')
-    : lineOf(` valid until ${day}: ${validityText(notAfter, clock)}`);
+    : lineOf(` valid until ${day} (${validityText(notAfter, clock)})`);
 }
 
 const shownLines = (screen: Screen, columns: number): readonly Line[] =>
-  commandsShown(screen).flatMap((command) => commandLines(sanitizeLine(command), columns));
+  commandsShown(screen).flatMap((command) => exactCommandLines(sanitizeLine(command), columns));
 
 /** The way out after it has expired: it cannot renew itself then. */
 const expiredLines = (screen: Screen, columns: number): readonly Line[] => [
@@ -103,18 +104,15 @@ const expiredLines = (screen: Screen, columns: number): readonly Line[] => [
 function questionLines(screen: Screen, columns: number): readonly Line[] {
   const { certificate } = screen.everyday;
   const why = whyNoRenewal(screen);
+  const commands = shownLines(screen, columns);
   return [
-    ...shownLines(screen, columns),
-    ...hanging(
-      ' ',
-      `A control plane creates a certificate with the same roles, valid for a year. ${newFile} is a private temporary file.`,
-      columns,
-    ),
-    ...hanging(
-      ' ',
-      `The certificate goes into ${sanitizeLine(certificate.file)}. Its other contexts stay as they are, and the old file is kept next to it as .bak-…`,
-      columns,
-    ),
+    ...(commands.length === 0 ? [] : [lineOf(' Will run:', 'dim'), ...commands]),
+    ...[
+      'A control plane creates a certificate with the same roles, valid for a year.',
+      `${newFile} is a private temporary file.`,
+      `The certificate goes into ${sanitizeLine(certificate.file)}.`,
+      'Its other contexts stay as they are, and a backup is kept next to it.',
+    ].flatMap((text) => hanging(' • ', text, columns)),
     ...(why === null ? [] : [blank, ...hanging(` ${statusGlyphs.blocked} `, why, columns, 'blocked')]),
   ];
 }

@@ -114,7 +114,7 @@ function content(screen: Screen, columns: number): PageContent {
       ? standing(files, written !== null)
       : ([`${statusGlyphs.blocked} not written`, 'blocked'] as const);
   return {
-    head: [lineOf(` kubeconfig · ${clusterTitle(screen)}`, 'bold'), [piece(` ${sanitizeLine(words)}`, tone)]],
+    head: [lineOf(` Kubeconfig · ${clusterTitle(screen)}`, 'bold'), [piece(` ${sanitizeLine(words)}`, tone)]],
     rows: choiceLines(settings),
     keys: settings.map(({ key }) => key),
     title: settingAtCursor(screen)?.label ?? '',

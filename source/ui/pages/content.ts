@@ -40,7 +40,9 @@ export function movePage(screen: Screen, steps: number): void {
     changePage(screen, name, { top: within(pageView(screen, name).top + steps, overflow) });
     return;
   }
-  changePage(screen, name, { cursor: keys[within(cursor + steps, keys.length - 1)] ?? null });
+  // A blank line only separates rows, so the cursor passes over it.
+  const to = cursor + steps + (rows[cursor + steps]?.length === 0 ? Math.sign(steps) : 0);
+  changePage(screen, name, { cursor: keys[within(to, keys.length - 1)] ?? null });
 }
 
 /** Number of lines for a page key on the top page. */

@@ -21,7 +21,8 @@ import {
 import { openPage, pageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
-import { commandLines, hanging, type Line, lineOf, piece, statusGlyphs, type Tone } from '../text/lines.ts';
+import { exactCommandLines } from '../text/commands.ts';
+import { hanging, type Line, lineOf, piece, statusGlyphs, type Tone } from '../text/lines.ts';
 
 const widestName = 30;
 
@@ -105,7 +106,7 @@ function leave(screen: Screen): void {
 
 /** The state of a node as text, with its style. */
 function standing(part: SupportPart | undefined): readonly [string, string, Tone] {
-  if (!part) return [' ', 'not collected yet', 'dim'];
+  if (!part) return ['·', 'not collected yet', 'dim'];
   const { collected, state, progress } = part;
   if (state === 'waiting') return ['·', 'waiting', 'dim'];
   if (state === 'collecting') return [statusGlyphs.reading, progress ?? 'collecting', 'reading'];
@@ -185,7 +186,7 @@ function nodeLines(screen: Screen, address: string, columns: number): readonly L
   return [
     ...(part ? resultLines(part, columns) : []),
     ...(isOpen && plan ? hanging(' to ', sanitizeLine(plan.file), columns) : []),
-    ...(plan ? commandLines(screen.upgrade.shown(plan.command), columns) : []),
+    ...(plan ? exactCommandLines(screen.upgrade.shown(plan.command), columns) : []),
   ];
 }
 

@@ -8,7 +8,8 @@ import {
   type SheetTone,
 } from '../../views/sheet.ts';
 import { cellText, columnGap, type PlacedColumn, placeColumns } from '../text/columns.ts';
-import { commandLines, hanging, type Line, labelled, labelWidth, piece, type Tone } from '../text/lines.ts';
+import { exactCommandLines } from '../text/commands.ts';
+import { hanging, type Line, labelled, labelWidth, piece, type Tone } from '../text/lines.ts';
 
 export const tones: Readonly<Record<SheetTone, Tone>> = {
   plain: 'plain',
@@ -26,6 +27,12 @@ const textsOf = (cells: readonly string[], placed: readonly PlacedColumn[]): rea
       : `${cellText(cells, column)}${' '.repeat(columnGap)}`,
   );
 
+/** The space for the cursor before a row. */
+export const rowIndent = piece('   ');
+
+/** The width of a table: between the cursor and a blank at the right edge. */
+export const tableWidth = (columns: number): number => columns - rowIndent.text.length - 1;
+
 /** A section as lines that fit the width. */
 export interface SectionLines {
   readonly titles: Line;
@@ -34,30 +41,36 @@ export interface SectionLines {
 
 interface Made {
   readonly room: number;
+  readonly others: readonly Section[];
   readonly lines: SectionLines;
 }
 
 /** A directory may have 20,000 entries, so measure them once per change instead of on every key. */
 const made = new WeakMap<Section, Made>();
 
-export function sectionLines(section: Section, room: number): SectionLines {
+const alone: readonly Section[] = [];
+
+/** @param others - the sections of its sheet: those with the same columns line up */
+export function sectionLines(section: Section, room: number, others = alone): SectionLines {
   const before = made.get(section);
-  if (before?.room === room) return before.lines;
-  const lines = makeLines(section, room);
-  made.set(section, { room, lines });
+  if (before?.room === room && before.others === others) return before.lines;
+  const alike = others.filter((other) => other !== section && other.columns === section.columns);
+  const lines = makeLines(section, room, alike);
+  made.set(section, { room, others, lines });
   return lines;
 }
 
-function makeLines(section: Section, room: number): SectionLines {
+function makeLines(section: Section, room: number, alike: readonly Section[]): SectionLines {
   const titles = section.columns.map(({ title }) => title);
-  const placed = placeColumns(section.columns, [titles, ...section.rows.map(({ cells }) => cells)], room);
+  const measured = [section, ...alike].flatMap(({ rows }) => rows.map(({ cells }) => cells));
+  const placed = placeColumns(section.columns, [titles, ...measured], room);
   const hasTones = section.columns.some(({ hasTone }) => hasTone);
   const lineOfRow = ({ cells, tone = 'plain', isOld }: SheetRow): Line => {
     const texts = textsOf(cells, placed);
     if (!hasTones) return [piece(texts.join(''), tones[tone])];
     return texts.map((text, index) => {
-      const isToned = section.columns[placed[index]?.at ?? 0]?.hasTone;
-      return piece(text, isToned ? tones[tone] : isOld ? 'dim' : 'plain');
+      const { hasTone, isLabel } = section.columns[placed[index]?.at ?? 0] ?? {};
+      return piece(text, hasTone ? tones[tone] : isOld || isLabel ? 'dim' : 'plain');
     });
   };
   return {
@@ -77,7 +90,7 @@ export function detailLines(
   most: number = Number.POSITIVE_INFINITY,
 ): readonly Line[] {
   const { label, text, kind, tone = 'plain' } = detail;
-  if (kind === 'command') return commandLines(text, columns);
+  if (kind === 'command') return exactCommandLines(text, columns);
   if (label === null) {
     // Further lines begin below the text, not below its mark.
     const [mark = ''] = /^ *[✔▲✖…→+-] /.exec(text) ?? [];

@@ -14,27 +14,22 @@ const labelOf = (tab: TabName): string => [keyOfTab(tab), tabTitles[tab]].filter
 const gap = 2;
 const widthOf = (tab: TabName): number => displayWidth(labelOf(tab)) + gap;
 
-/** The tabs that fit, starting as early as possible and including the open one. */
+/** The first of these tabs that fit; at least one. */
+function leading(tabs: readonly TabName[], room: number): readonly TabName[] {
+  let width = 0;
+  return tabs.filter((tab, at) => {
+    width += widthOf(tab);
+    return at === 0 || width <= room;
+  });
+}
+
+/** The bar stays in place for as long as it shows the open tab and the next one. */
 function fitting(open: TabName, room: number): readonly TabName[] {
   const at = tabNames.indexOf(open);
-  let from = at;
-  let width = widthOf(open);
-  let to = at + 1;
-  for (let isMoving = true; isMoving; ) {
-    isMoving = false;
-    const [before, after] = [tabNames[from - 1], tabNames[to]];
-    if (before !== undefined && width + widthOf(before) <= room) {
-      width += widthOf(before);
-      from--;
-      isMoving = true;
-    }
-    if (after !== undefined && width + widthOf(after) <= room) {
-      width += widthOf(after);
-      to++;
-      isMoving = true;
-    }
-  }
-  return tabNames.slice(from, to);
+  const upTo = (last: number) => leading(tabNames.slice(0, last + 1).toReversed(), room).toReversed();
+  const shown = upTo(at + 1);
+  if (shown[0] === tabNames[0]) return leading(tabNames, room);
+  return shown.includes(open) ? shown : upTo(at);
 }
 
 /** "ryzen   1 overview  ▸2 services   3 disks ›": marks the open tab and shows if there are more. */

@@ -13,11 +13,11 @@ import { fieldByKind, filterField, pageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { snapshotField } from '../recovery/snapshot.ts';
 import type { Screen } from '../screen.ts';
-import { commandLines, hanging, type Line, lineOf, piece, statusGlyphs } from '../text/lines.ts';
+import { blank, commandLines, hanging, type Line, lineOf, piece, statusGlyphs } from '../text/lines.ts';
 import { hideSecretsAgain } from './commands.ts';
 import { pathField } from './files-bindings.ts';
 import { pageOfTab, type TabPage } from './node-view.ts';
-import { allDetailLines, detailLines, sectionLines } from './sheet-lines.ts';
+import { allDetailLines, detailLines, rowIndent, sectionLines, tableWidth } from './sheet-lines.ts';
 import { tabBar } from './tab-bar.ts';
 import { followedText, headingMark, sheetOf, shownNode, tabCommands } from './tab-state.ts';
 
@@ -99,7 +99,8 @@ function staleLines(sections: readonly Section[], readings: Readings, columns: n
   });
 }
 
-const markWidth = 3;
+/** From this many lines on, a page has room for a blank line between its sections. */
+const roomy = 30;
 
 interface Row {
   readonly key: string;
@@ -115,10 +116,12 @@ function rowsOf(screen: Screen, tab: TabName, { sections }: Sheet, columns: numb
   const { readings } = screen.everyday.tabs.getState();
   const isFiltered = pageView(screen, pageOfTab(tab)).filter !== '';
   const isOne = sections.length === 1;
-  return sections.flatMap((section): readonly Row[] => {
-    const { titles, rows } = sectionLines(section, columns - markWidth);
+  const isRoomy = screen.layout().page >= roomy;
+  return sections.flatMap((section, index): readonly Row[] => {
+    const { titles, rows } = sectionLines(section, tableWidth(columns), sections);
+    const parents = section.rows.filter(({ depth = 0 }) => depth === 0);
     const hasTitles = section.columns.some(({ title }) => title !== '');
-    const count = hasTitles && isCounted(section, readings, isFiltered) ? ` · ${section.rows.length}` : '';
+    const count = hasTitles && isCounted(section, readings, isFiltered) ? ` · ${parents.length}` : '';
     const heading = section.title ? `${section.title}${count}` : '';
     const said = (what: string, line: Line): Row => ({
       key: headingKey(section, what),
@@ -127,6 +130,7 @@ function rowsOf(screen: Screen, tab: TabName, { sections }: Sheet, columns: numb
       section,
     });
     return [
+      ...(index > 0 && isRoomy ? [said('gap', blank)] : []),
       ...(isOne ? [] : [said('title', lineOf(heading, 'bold'))]),
       ...(isOne || !hasTitles || rows.length === 0 ? [] : [said('columns', titles)]),
       ...section.rows.map((row, at): Row => ({ key: row.key, line: rows[at] ?? [], row, section })),
@@ -154,13 +158,13 @@ function headOf(screen: Screen, tab: TabName, sheet: Sheet, columns: number): re
   const [section] = sheet.sections;
   const isOne = sheet.sections.length === 1 && section !== undefined && section.rows.length > 0;
   const filterText = filter === '' ? '' : ` · / ${filter}`;
-  const left = columns - displayWidth(` ${sheet.summary}${filterText}`);
+  const left = columns - 1 - displayWidth(` ${sheet.summary}${filterText}`);
   return [
     [piece(` ${sheet.summary}`), piece(filterText, 'bold'), piece(commandText(screen, tab, left), 'dim')],
     ...sheet.notes.flatMap((note) => detailLines(note, columns)),
     ...staleLines(sheet.sections, readings, columns),
     ...(isOne && section.columns.some(({ title }) => title !== '')
-      ? [[piece(' '.repeat(markWidth)), ...sectionLines(section, columns - markWidth).titles]]
+      ? [[rowIndent, ...sectionLines(section, tableWidth(columns), sheet.sections).titles]]
       : []),
   ];
 }
@@ -205,7 +209,7 @@ function contentOf(screen: Screen, tab: TabName, columns: number): PageContent {
     rows: rows.map(({ line }) => line),
     keys: rows.map(({ key }) => key),
     ...(initial ? { initial: initial.key } : {}),
-    title: rowTitle(at?.row ?? null),
+    title: at?.row?.title ?? rowTitle(at?.row ?? null),
     details:
       told.length === 0
         ? [...whyEmpty(screen, tab, at, columns), ...commandDetails(screen, tab, columns)]

@@ -7,7 +7,7 @@ export const columnGap = 2;
 const leastGrowing = 16;
 
 /** What decides where a column stands. */
-export interface ColumnLayout extends Omit<SheetColumn, 'title' | 'hasTone'> {
+export interface ColumnLayout extends Omit<SheetColumn, 'title' | 'hasTone' | 'isLabel'> {
   /** It takes no room if all its cells are empty. */
   readonly hidesEmpty?: true;
 }
@@ -23,13 +23,13 @@ export interface PlacedColumn {
 
 /** The width a column needs to show everything. */
 function naturalWidth(
-  { most = Number.POSITIVE_INFINITY }: ColumnLayout,
+  { grows, least = 0, most = Number.POSITIVE_INFINITY }: ColumnLayout,
   rows: readonly Row[],
   at: number,
 ): number {
   return Math.min(
     most,
-    rows.reduce((so, cells) => Math.max(so, displayWidth(cells[at] ?? '')), 0),
+    rows.reduce((so, cells) => Math.max(so, displayWidth(cells[at] ?? '')), grows ? 0 : least),
   );
 }
 

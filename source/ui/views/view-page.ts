@@ -1,4 +1,5 @@
 import { userKey } from '../../domain/own-keys.ts';
+import { displayWidth } from '../../text/width.ts';
 import type { Detail } from '../../views/sheet.ts';
 import type { ViewVerdict } from '../../views/view.ts';
 import { type ViewName, viewOf } from '../../views/views.ts';
@@ -6,12 +7,12 @@ import { clusterTitle } from '../format/header.ts';
 import { filterField, pageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
-import { detailLines, sectionLines } from '../tabs/sheet-lines.ts';
-import { blank, commandLines, hanging, type Line, piece, type Tone } from '../text/lines.ts';
+import { detailLines, rowIndent, sectionLines, tableWidth } from '../tabs/sheet-lines.ts';
+import { exactCommandLines } from '../text/commands.ts';
+import { keyLines } from '../text/key-lines.ts';
+import { blank, hanging, type Line, piece, type Tone } from '../text/lines.ts';
 import { outlookOf } from './commands.ts';
 import { readingsOf, tableOf, viewInputOf, viewRowAtCursor } from './shown.ts';
-
-const markWidth = 3;
 
 const gravities = {
   fine: { glyph: '✔', tone: 'passed' },
@@ -62,11 +63,11 @@ function actionLines(screen: Screen, name: ViewName, columns: number): readonly 
     if (reason !== null) return hanging(` ${key} `, `${words}: not now, ${reason}`, columns, 'dim');
     const [step, ...others] = plan?.steps ?? [];
     if (others.length > 0) {
-      return hanging(` ${key} `, `${words}: ${others.length + 1} steps; you confirm each`, columns);
+      return keyLines(key, `${words}: ${others.length + 1} steps; you confirm each`, columns);
     }
     return [
-      ...hanging(` ${key} `, [words, step?.does[0]].filter(Boolean).join(': '), columns),
-      ...(step?.command ? commandLines(screen.upgrade.shown(step.command), columns) : []),
+      ...keyLines(key, [words, step?.does[0]].filter(Boolean).join(': '), columns),
+      ...(step?.command ? exactCommandLines(screen.upgrade.shown(step.command), columns) : []),
     ];
   });
 }
@@ -95,18 +96,22 @@ function contentOf(screen: Screen, name: ViewName, extras: Extras, columns: numb
     return { head, rows: [], keys: [], title: '', details };
   }
   const table = tableOf(screen, name);
-  const { titles, rows } = sectionLines(table, columns - markWidth);
+  const { titles, rows } = sectionLines(table, tableWidth(columns));
   const key = view.keyOf(row);
   const told = table.rows.find((one) => one.key === key)?.details?.() ?? [];
   const most = pageView(screen, name).isWhole ? Number.POSITIVE_INFINITY : mostLines;
+  const title = view.titleOf(row);
+  // The row and the rule both cut a long title.
+  const isCut = displayWidth(title) > columns - 4 && told.every(({ text }) => !text.includes(title));
   return {
-    head: [...head, [piece(' '.repeat(markWidth)), ...titles]],
+    head: [...head, [rowIndent, ...titles]],
     rows,
     keys: table.rows.map((one) => one.key),
     initial: key,
-    title: view.titleOf(row),
+    title,
     details: [
       ...progress,
+      ...(isCut ? hanging(' ', title, columns) : []),
       ...told.flatMap((detail) => detailLines(detail, columns, undefined, most)),
       ...(extras.outlook?.(screen, columns) ?? []),
       ...(view.actions.length === 0 ? [] : [blank, ...actionLines(screen, name, columns)]),

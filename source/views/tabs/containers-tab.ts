@@ -23,23 +23,25 @@ import {
 import { counted } from '../../domain/words.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import type { Section, SheetColumn, SheetRow } from '../sheet.ts';
-import { twoOf, unknown } from '../words.ts';
+import { cpuColumn, cpuUseText, twoOf, unknown } from '../words.ts';
 import type { TabDefinition } from './tab.ts';
 import { want, wantedKey } from './wanted.ts';
 
 const containerColumns = (first: string, more: readonly SheetColumn[] = []): readonly SheetColumn[] => [
-  { title: first, most: 48, isName: true },
+  { title: first, grows: true, least: 44, most: 64, isName: true },
   { title: 'STATUS' },
-  { title: 'CPU', align: 'right' },
+  cpuColumn,
   { title: 'MEMORY', align: 'right' },
   ...more,
   { title: 'PID', align: 'right', dropOrder: 3 },
-  { title: 'IMAGE', grows: true, dropOrder: 4 },
 ];
+
+/** Only a wide screen has room for it. The details always show it. */
+const imageColumn: SheetColumn = { title: 'IMAGE', most: 72, dropOrder: 4 };
 
 const reportColumns: readonly SheetColumn[] = [
   { title: 'LIMIT', align: 'right', dropOrder: 2 },
-  { title: 'RESTARTS', dropOrder: 1 },
+  { title: 'RESTARTS', align: 'right' },
 ];
 
 interface Uses {
@@ -76,7 +78,10 @@ const figuresOf = (id: string, { byId, shares }: Uses): Figures => ({
 
 /** @param problem - why it does not work, although it is listed as running */
 function rowOf(container: Container, kind: 'pod' | 'talos', use: Figures, problem?: string | null): SheetRow {
-  const { id, name, isInPod, status, pid, image, namespace } = container;
+  const { id, name, isInPod, status, pid, namespace } = container;
+  // A pod's own image is only the placeholder that holds its namespaces.
+  const isPod = kind === 'pod' && !isInPod;
+  const image = isPod ? '' : container.image;
   const share = use.cpuPercent == null ? unknown : `${use.cpuPercent.toFixed(1)} %`;
   const memory = use.memoryBytes === undefined ? unknown : bytesText(use.memoryBytes);
   const isWell = isRunning(container) && !problem;
@@ -87,15 +92,13 @@ function rowOf(container: Container, kind: 'pod' | 'talos', use: Figures, proble
     words: name,
     depth: isInPod ? 1 : 0,
     // An exited container is normal if another one has replaced it.
-    ...(isWell ? {} : { tone: isInPod ? ('dim' as const) : ('warning' as const) }),
+    ...(isWell ? isPod && { tone: 'bold' } : { tone: isInPod ? 'dim' : 'warning' }),
     details: () => [
-      { label: 'ID', text: name },
-      { label: 'image', text: image || unknown },
-      { label: 'status', text: `${word} (${status}), containerd namespace ${namespace}` },
-      {
-        label: 'uses',
-        text: `CPU ${share} of one core now, ${use.cpuSeconds?.toFixed(0) ?? unknown} s since it started · memory ${memory}`,
-      },
+      { label: isPod ? 'pod' : 'container', text: name },
+      ...(image === '' ? [] : [{ label: 'image', text: image }]),
+      { label: 'status', text: `${word} (${status} in containerd’s namespace ${namespace})` },
+      { label: 'CPU', text: cpuUseText(use.cpuPercent, use.cpuSeconds) },
+      { label: 'memory', text: memory },
     ],
   };
 }
@@ -106,28 +109,25 @@ function withReport(row: SheetRow, containers: readonly ContainerReport[], messa
   const limit = memoryLimitBytes === null ? unknown : bytesText(memoryLimitBytes);
   const wasKilled = lastEnd === 'OOMKilled';
   const isKnown = containers.length > 0;
-  const cpu = cpuLimitCores === null ? 'none' : counted(cpuLimitCores, 'core');
-  const last = lastEnd === null ? '' : `, last because of ${lastEnd}`;
+  const limits = [
+    ...(cpuLimitCores === null ? [] : [`CPU ${counted(cpuLimitCores, 'core')}`]),
+    ...(memoryLimitBytes === null ? [] : [`memory ${limit}`]),
+  ];
+  const last = lastEnd === null ? '' : `; last exit: ${lastEnd}`;
   return {
     ...row,
     cells: row.cells.toSpliced(
       4,
       0,
       limit,
-      isKnown ? `${restarts}${wasKilled ? ' ▲ OOMKilled' : ''}` : unknown,
+      isKnown ? `${wasKilled ? '▲ OOMKilled ' : ''}${restarts}` : unknown,
     ),
-    ...(wasKilled && row.tone === undefined && { tone: 'warning' }),
+    ...(wasKilled && row.tone !== 'dim' && { tone: 'warning' }),
     details: () => [
       ...(message === '' ? [] : [{ label: 'waiting', text: message, tone: 'warning' as const }]),
+      ...(restarts > 0 || lastEnd !== null ? [{ label: 'restarts', text: `${restarts}${last}` }] : []),
       ...(row.details?.() ?? []),
-      ...(isKnown
-        ? [
-            {
-              label: 'limits',
-              text: `CPU ${cpu} · memory ${memoryLimitBytes === null ? 'none' : limit} · ${counted(restarts, 'restart')}${last}`,
-            },
-          ]
-        : []),
+      ...(isKnown ? [{ label: 'limits', text: limits.join(' · ') || 'none' }] : []),
     ],
   };
 }
@@ -162,7 +162,7 @@ function staticPodRow({ id, phase, isReady, unmet, restarts }: StaticPod): Sheet
     details: () => [
       { label: 'pod', text: id },
       { label: 'phase', text: phase ?? 'unknown' },
-      ...(unmet.length === 0 ? [] : unmet.map((text) => ({ label: null, text, tone: 'warning' as const }))),
+      ...unmet.map((text, at) => ({ label: at === 0 ? 'not ready' : '', text, tone: 'warning' as const })),
     ],
   };
 }
@@ -188,7 +188,7 @@ function summaryOf(pods: readonly NodePod[] | null, own: readonly Container[] | 
   const pending = (pods ?? []).filter(({ rows }) => rows.length === 0).length;
   const words = [
     pods && `${counted(pods.length, 'pod')}, ${counted(inPods.length, 'container')}`,
-    own && `${own.length} Talos containers`,
+    own && counted(own.length, 'Talos container'),
     notRunning > 0 && `${notRunning} not running`,
     pending > 0 && `${pending} never started`,
     sort !== 'name' && `by ${sort === 'cpu' ? 'CPU' : sort}`,
@@ -215,13 +215,14 @@ export const containersTab: TabDefinition = {
     const { podReports = loading } = cluster;
     const reports = (lastValue(podReports) ?? []).filter((one) => one.node === kubernetesNameOf(node));
     const hasReports = lastValue(podReports) !== null;
+    const hasImages = own.some(({ image }) => image !== '');
     const { sort } = choices.containers;
     const all = toldPods ? nodePods(pods, podUses([...uses.byId.values()], uses.shares), reports, sort) : [];
     const sections: readonly Section[] = [
       {
         key: 'pods',
-        title: 'Kubernetes',
-        columns: containerColumns('POD', hasReports ? reportColumns : []),
+        title: 'Pods',
+        columns: [...containerColumns('POD', hasReports ? reportColumns : []), imageColumn],
         rows: all.flatMap((pod) => podRows(pod, uses, hasReports)),
         from: [wantedKey('pods'), wantedKey('podStats')],
         none: 'no pods run here',
@@ -236,8 +237,8 @@ export const containersTab: TabDefinition = {
       },
       {
         key: 'talos',
-        title: 'Talos',
-        columns: containerColumns('CONTAINER'),
+        title: 'Talos containers',
+        columns: [...containerColumns('CONTAINER'), { ...imageColumn, title: hasImages ? 'IMAGE' : '' }],
         rows: own.map((one) => rowOf(one, 'talos', figuresOf(one.id, ownUses))),
         from: [wantedKey('talosContainers'), wantedKey('talosStats')],
         none: 'no Talos containers',

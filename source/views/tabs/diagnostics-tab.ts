@@ -5,7 +5,8 @@ import { byGravity, commandsOf, findingsOf, readerOf } from '../../domain/doctor
 import { isSilent } from '../../domain/node.ts';
 import { counted } from '../../domain/words.ts';
 import { selectEtcd, selectMembers } from '../../state/selectors.ts';
-import type { Detail, Opens, SheetRow, SheetTone } from '../sheet.ts';
+import { gravestSign, signOf } from '../finding-signs.ts';
+import type { Detail, Opens, SheetRow } from '../sheet.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
 import { want, wantedKey } from './wanted.ts';
 
@@ -34,12 +35,6 @@ function problemsOf(checks: readonly DoctorCheck[]): readonly DoctorFinding[] {
   return all.filter(({ key }) => !keys.has(saidBetter[key] ?? '')).toSorted(byGravity);
 }
 
-export const gravityGlyphs = { bad: '✖', warning: '▲', notice: '–' } as const;
-export const findingTones = { bad: 'bad', warning: 'warning', notice: 'plain' } as const satisfies Record<
-  string,
-  SheetTone
->;
-
 /** E.g. "log of kubelet", "disks". */
 function opensText(opens: Opens): string {
   if ('tab' in opens) return opens.tab;
@@ -67,16 +62,14 @@ export const findingDetails = (
 ];
 
 function findingRow(found: DoctorFinding, now: number): SheetRow {
-  const { key, gravity, text, opens, command } = found;
+  const { key, text, opens, command } = found;
+  const { glyph, tone } = signOf(found);
   return {
     key: `problem:${key}`,
-    cells: [`${gravityGlyphs[gravity]} ${text}`, opensText(opens), `talosctl ${command}`],
-    tone: findingTones[gravity],
+    cells: [`${glyph} ${text}`, opensText(opens), `talosctl ${command}`],
+    tone,
     opens,
-    details: () => [
-      { label: null, text: `${gravityGlyphs[gravity]} ${text}`, tone: findingTones[gravity] },
-      ...findingDetails(found, now),
-    ],
+    details: () => [{ label: null, text: `${glyph} ${text}`, tone }, ...findingDetails(found, now)],
   };
 }
 
@@ -86,7 +79,7 @@ type CheckResult = Omit<Detail, 'label'> & { readonly glyph: string };
 function resultOf({ state, fine, error, findings }: DoctorCheck, input: TabInput): CheckResult {
   const wrong = findings.filter(({ gravity }) => gravity !== 'notice').length;
   const age = fine === null || error === null ? '' : `, last known state: ${error.message}`;
-  if (wrong > 0) return { glyph: '▲', text: `${counted(wrong, 'problem')}${age}`, tone: 'warning' };
+  if (wrong > 0) return { ...gravestSign(findings), text: `${counted(wrong, 'problem')}${age}` };
   if (fine !== null)
     return state === 'not read' && error === null
       ? { glyph: '–', text: fine, tone: 'dim' }
@@ -148,7 +141,7 @@ export const diagnosticsTab: TabDefinition = {
           key: 'problems',
           title: 'Problems',
           columns: [
-            { title: 'PROBLEM', most: 100 },
+            { title: 'PROBLEM', grows: true, least: 50 },
             { title: '↵ OPENS', dropOrder: 1 },
             { title: 'READ FROM', dropOrder: 2 },
           ],

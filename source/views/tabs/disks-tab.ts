@@ -108,11 +108,12 @@ function summaryOf({ disks, fileSystems }: Told): string {
 const namedAtMost = 3;
 
 function fillingNote(fileSystem: FileSystem): readonly Detail[] {
-  const { fullness, places } = fileSystem;
+  const { fullness, places, usedPercent } = fileSystem;
   if (fullness === null) return [];
   const { glyph, words, tone } = marksOfFullness[fullness];
   const room = `${percentText(fileSystem)} used, ${roomText(fileSystem)}`;
-  return [{ label: null, text: `${glyph} ${places[0]} ${words}: ${room}`, tone }];
+  const state = Math.round(usedPercent ?? 0) < 100 ? words : 'is full';
+  return [{ label: null, text: `${glyph} ${places[0]} ${state}: ${room}`, tone }];
 }
 
 function failingNote({ id, health }: DiskView): Detail {

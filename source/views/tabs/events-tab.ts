@@ -20,11 +20,12 @@ function rowOf(event: MachineEvent, now: number): SheetRow {
   const weight = eventWeight(event);
   return {
     key: id,
+    title: `${eventKind(event)} ${subject}`,
     cells: [momentText(at, now), eventKind(event), subject, glyphs[weight] + message],
     tone: weight,
     words: kind,
     details: () => [
-      { label: subject, text: message, tone: weight },
+      { label: 'message', text: message, tone: weight },
       { label: 'event', text: `${kind} ${id}, sent ${momentText(at, now)} (node clock)` },
     ],
   };

@@ -65,7 +65,7 @@ function movedDetails({ counters, rate }: Moved): readonly Detail[] {
   if (!counters) return [];
   const side = (label: string, { bytes, packets, errors, drops }: DeviceCounters['sent'], now: string) => ({
     label,
-    text: `${now}; ${bytesText(bytes)} in ${packets} packets since it came up, ${errors} errors, ${drops} dropped`,
+    text: `${now}; ${bytesText(bytes)} in ${packets.toLocaleString('en')} packets since it came up, ${errors} errors, ${drops} dropped`,
   });
   const now = (bytes: number | null | undefined): string =>
     rate === undefined ? 'rate known after the next refresh' : `${rateText(bytes)} now`;

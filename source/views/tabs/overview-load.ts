@@ -16,7 +16,7 @@ import { selectMeters } from '../../state/meters/select-meters.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import { blockColumn } from '../../text/blocks.ts';
 import type { Section, SheetRow, SheetTone } from '../sheet.ts';
-import { factRow, pairs, type TonedText, toldOf, whyNot } from '../words.ts';
+import { factRow, labelColumn, pairs, type TonedText, toldOf, whyNot } from '../words.ts';
 import type { TabInput } from './tab.ts';
 import { wantedKey } from './wanted.ts';
 
@@ -116,8 +116,8 @@ export function loadSection(input: TabInput): Section {
     key: 'load',
     title: 'Load',
     columns: [
-      { title: '' },
-      { title: '', most: 60 },
+      labelColumn,
+      { title: '', most: 60, hasTone: true },
       { title: '', dropOrder: 1 },
       { title: '', grows: true },
     ],

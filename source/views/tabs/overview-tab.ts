@@ -255,10 +255,10 @@ function linksSection({ read, node }: TabInput): Section {
     key: 'links',
     title: 'Links',
     columns: [
-      { title: 'LINK' },
+      { title: 'LINK', least: 10 },
       { title: 'STATE' },
-      { title: 'RECEIVES', align: 'right', dropOrder: 2 },
-      { title: 'SENDS', align: 'right', dropOrder: 1 },
+      { title: 'RECEIVES', align: 'right', least: 8, dropOrder: 2 },
+      { title: 'SENDS', align: 'right', least: 8, dropOrder: 1 },
       { title: 'ADDRESSES', grows: true },
     ],
     rows: own.map((link) =>

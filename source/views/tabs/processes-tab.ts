@@ -11,7 +11,7 @@ import {
 import { counted } from '../../domain/words.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import type { Detail, SheetColumn, SheetRow } from '../sheet.ts';
-import { twoOf, unknown } from '../words.ts';
+import { cpuColumn, cpuUseText, twoOf, unknown } from '../words.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
 import { want, wantedKey } from './wanted.ts';
 
@@ -19,7 +19,7 @@ const columnsOf = (hasLabels: boolean): readonly SheetColumn[] => [
   { title: 'PID', align: 'right' },
   { title: 'STATE', dropOrder: 3 },
   { title: 'THREADS', align: 'right', dropOrder: 4 },
-  { title: 'CPU', align: 'right' },
+  cpuColumn,
   { title: 'CPU-TIME', align: 'right', dropOrder: 2 },
   { title: 'MEM', align: 'right', dropOrder: 1 },
   { title: 'RESMEM', align: 'right' },
@@ -69,10 +69,7 @@ function detailsOf(process: Process, rest: Rest): readonly Detail[] {
     { label: 'command', text: command },
     { label: 'PID', text: `${pid} · ${counted(threads, 'thread')}` },
     { label: 'state', text: word === undefined ? state : `${state}: ${word}` },
-    {
-      label: 'CPU',
-      text: `${shareText(pid, rest)} of one core now, ${cpuSeconds.toFixed(2)} s since it started`,
-    },
+    { label: 'CPU', text: cpuUseText(rest.shares.get(pid), cpuSeconds) },
     {
       label: 'memory',
       text: `${bytesOf(residentBytes)} resident (${memoryShare(process, rest)} of the node), ${bytesOf(virtualBytes)} virtual`,
@@ -87,6 +84,7 @@ function rowOf({ process, depth }: Placed, rest: Rest): SheetRow {
   const tone = state === 'D' || state === 'Z' ? 'warning' : null;
   return {
     key: String(pid),
+    title: `process ${pid}`,
     cells: [
       String(pid),
       state === 'D' || state === 'Z' ? `▲ ${state}` : state,

@@ -17,7 +17,7 @@ import { type WantedPart, want, wantedKey } from './wanted.ts';
 
 export const lineColumns: readonly SheetColumn[] = [
   { title: 'ITEM' },
-  { title: 'STATE', grows: true, least: 60 },
+  { title: 'STATE', grows: true, least: 60, hasTone: true },
   { title: 'READ FROM', dropOrder: 1 },
 ];
 
@@ -55,7 +55,7 @@ export function lineRow(
 }
 
 export const means = (text: string): Detail => ({ label: 'means', text });
-export const todo = (text: string): Detail => ({ label: 'to do', text });
+export const todo = (text: string): Detail => ({ label: 'what to do', text });
 
 export const good = (text: string): TonedText => ({ text: `✔ ${text}`, tone: 'good' });
 export const warningText = (text: string): TonedText => ({ text: `▲ ${text}`, tone: 'warning' });

@@ -16,6 +16,7 @@ import {
   mountResource,
   type SecurityLine,
   securityStateOf,
+  todo,
   volumeResource,
   volumesOf,
   volumesSection,
@@ -53,7 +54,7 @@ function releaseLine(notice: ReleaseNotice): SecurityLine {
     what: product,
     told: isDue(notice) ? { text: `▲ ${state}`, tone: 'warning' } : { text: `– ${state}` },
     from: product === 'Talos' ? 'version' : null,
-    details: isDue(notice) ? [{ label: 'to do', text: next }] : [],
+    details: isDue(notice) ? [todo(next)] : [],
   };
 }
 
@@ -61,7 +62,7 @@ function releasesSections({ cluster, node }: TabInput): readonly Section[] {
   const rows = nodeReleaseNotices(cluster, node).map((one) => lineRow(releaseLine(one), node));
   return rows.length === 0
     ? []
-    : [{ key: 'releases', title: 'releases', columns: lineColumns, rows, from: [], none: '' }];
+    : [{ key: 'releases', title: 'Releases', columns: lineColumns, rows, from: [], none: '' }];
 }
 
 /** Problems come first. */

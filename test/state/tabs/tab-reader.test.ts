@@ -92,6 +92,16 @@ describe('what a tab shows', () => {
     reader.stop();
   });
 
+  it('is read a second time within seconds if it has rates, which need two readings', async () => {
+    const { reader, calls } = lab(() => ({ value: [] }));
+    reader.want({ ...processes(ryzen, 15_000), hasRates: true });
+    await pass(2000);
+    expect(calls).toHaveLength(2);
+    await pass(14_999);
+    expect(calls).toHaveLength(2);
+    reader.stop();
+  });
+
   it('is not read when it is not shown, nor twice when it is wanted again', async () => {
     const { reader, calls, value } = lab(() => ({ value: ['one'] }));
     reader.want(processes());

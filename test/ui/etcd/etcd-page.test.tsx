@@ -259,7 +259,7 @@ describe('what else there is', () => {
     const app = await openPage(etcdStates.alarm);
     await app.press('jy');
     expect(app.asked.at(-1)).toBe(
-      `copy ${memberId('intel')}  intel  ${intel}  member  ▲ alarm NOSPACE  59 MB  21 MB 36 %  64 %  0  7  3.6.5`,
+      `copy ${memberId('intel')}  intel  ${intel}  member  ▲ alarm NOSPACE  59 MB  21 MB (36 %)  64 %  0  7  3.6.5`,
     );
   });
 

@@ -168,7 +168,7 @@ describe('the page', () => {
     const frame = await open(lab);
     await frame.press('q');
     expect(lab.asked.at(-1)).toBe('close');
-    expect(shown(frame)).not.toContain('kubeconfig ·');
+    expect(shown(frame)).not.toContain('Kubeconfig ·');
   });
 
   it('is not for a reader: the key says why', async () => {

@@ -36,7 +36,7 @@ describe('Enter opens', () => {
     await app.press('\r');
     expect(app.lastFrame()).toContain('kubelet log');
     await app.press('\u001b');
-    expect(app.lastFrame()).toMatch(/▸ ✖ kubelet failed/);
+    expect(app.lastFrame()).toMatch(/▸ ▲ kubelet failed/);
   });
 
   it('the tab that tells more', async () => {

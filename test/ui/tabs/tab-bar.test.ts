@@ -14,10 +14,14 @@ describe('the bar of tabs', () => {
     );
   });
 
-  it('shows those around the open one, and that there are more', () => {
+  it('shows the open one and the next, and that there are more', () => {
     expect(bar('overview', 60)).toBe(' ryzen   ▸1 overview  2 services  3 disks  4 processes ›');
     expect(bar('files', 60)).toBe(' ryzen ‹  7 network  8 config ▸9 files  0 images ›');
     expect(bar('security', 60)).toBe(' ryzen ‹  diagnostics  resources  events ▸security');
+  });
+
+  it('stays in place while the next tab is in sight', () => {
+    expect(bar('network', 120).replace('▸', ' ')).toBe(bar('overview', 120).replace('▸', ' '));
   });
 
   it('has the open one always, and is never wider than the screen', () => {

@@ -66,7 +66,7 @@ describe('the pods of a node', () => {
   it('show limits, restarts, memory kills, and those that never started', () => {
     expect(podsOf({ state: { ...clusterOf([homelabNode('ryzen')]), podReports } })).toEqual([
       'a/new | ▲ ContainerCreating | – | – | 134 MB | 0',
-      'a/db | ready | – | 105 MB | 134 MB | 4 ▲ OOMKilled',
+      'a/db | ready | – | 105 MB | 134 MB | ▲ OOMKilled 4',
       'a/web | ready | – | 268 MB | – | –',
     ]);
   });

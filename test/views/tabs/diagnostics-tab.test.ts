@@ -128,7 +128,7 @@ describe('a problem', () => {
 
   it('of a service is said once, with its last event', () => {
     const node = homelabNode('ryzen', failedKubelet);
-    expect(problemsOf(fine, node)).toEqual(['✖ kubelet failed: exit code 1 | kubelet log']);
+    expect(problemsOf(fine, node)).toEqual(['▲ kubelet failed: exit code 1 | kubelet log']);
     expect(detailsOf(fine, 'problem:service:kubelet', node)).toContain('last event: exit code 1');
   });
 
@@ -179,7 +179,7 @@ describe('a problem', () => {
       [wantedKey('timeCheck')]: told({ server: 'a.server', aheadMs: -61_000 }),
     };
     expect(problemsOf(readings, node)).toEqual([
-      '✖ etcd alarm NOSPACE | etcd',
+      '▲ etcd alarm NOSPACE | etcd',
       '✖ memory is nearly full: 31 GiB of 32 GiB | processes',
       '✖ /var is nearly full: 97 % used, 3.0 GB of 100 GB free | disks',
       '▲ its etcd member is a learner, without a vote | etcd',

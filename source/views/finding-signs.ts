@@ -1,0 +1,31 @@
+import type { DoctorFinding, FindingName } from '../domain/doctor/finding.ts';
+
+const signs = {
+  bad: { glyph: '✖', tone: 'bad' },
+  warning: { glyph: '▲', tone: 'warning' },
+  notice: { glyph: '–', tone: 'plain' },
+} as const;
+
+type Sign = (typeof signs)[keyof typeof signs];
+type Signed = Pick<DoctorFinding, 'name' | 'key' | 'gravity'>;
+
+/** Besides services, the states that the live view shows as degraded (docs/dev/health.md). */
+const degrading: readonly FindingName[] = [
+  'clock',
+  'etcd-alarm',
+  'etcd-join',
+  'etcd-member',
+  'maintenance',
+  'static-pods',
+  'stuck',
+];
+
+/** A state has the same sign here as in the live view, however high the doctor ranks it. */
+export function signOf({ name, key, gravity }: Signed): Sign {
+  const isDegrading = key.startsWith('service:') || degrading.includes(name);
+  return signs[gravity === 'bad' && isDegrading ? 'warning' : gravity];
+}
+
+/** The sign for several problems together. */
+export const gravestSign = (problems: readonly Signed[]): Sign =>
+  problems.some((one) => signOf(one) === signs.bad) ? signs.bad : signs.warning;
