@@ -92,7 +92,7 @@ const causes: Partial<Record<FindingName, readonly FindingName[]>> = {
   'etcd-data': [...brokenDisk, 'disk-full'],
   'etcd-peers': ['etcd-split', 'etcd-data', 'network-card', 'clock', 'link', 'kubespan'],
   'etcd-slow': [...brokenMachine, 'disk-full', 'memory'],
-  'etcd-join': [...basics, ...etcdFaults, 'image-pull', 'bootstrap', 'etcd-quorum'],
+  'etcd-join': [...basics, ...etcdFaults, 'image-pull', 'bootstrap', 'etcd-quorum', 'etcd-join'],
   'etcd-member': [
     ...basics,
     ...etcdFaults,

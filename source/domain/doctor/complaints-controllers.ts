@@ -16,9 +16,9 @@ const opens = { log: 'controller-runtime' } as const;
 /** For lines without a level. */
 export const soundsBad = /\b(?:error|fail(?:ed|ure)|cannot|unable|invalid|panicked|no suitable)\b/i;
 
-/** Diagnostics and volumes are read as resources, and have their own findings. */
+/** Diagnostics, memory kills and volumes are read as resources, and have their own findings. */
 const isReadElsewhere = ({ controller, text }: TalosMessage): boolean =>
-  controller?.includes('Diagnostics') === true || text === 'volume status';
+  /Diagnostics|OOMController/.test(controller ?? '') || text === 'volume status';
 
 const isComplaint = (one: TalosMessage): boolean =>
   one.controller !== null &&
@@ -59,17 +59,21 @@ function isWaiting({ facts }: NodeRecord): boolean {
   return lastValue(facts.machineStatus)?.stage === 'booting' && !isBusy;
 }
 
+const waitsForNetwork = ({ facts }: NodeRecord): boolean =>
+  lastValue(facts.machineStatus)?.unmetConditions.some(({ name }) => name === 'network') === true;
+
 const isFresh = ({ node, now }: Patient): boolean => now - (bootedAt(node) ?? 0) < freshBoot;
 
 /** A longer error is only quoted as evidence. */
 const longestInHeadline = 100;
 
 function controllerFinding(last: TalosMessage, since: number, does: string, node: NodeRecord): Found {
-  const explains = isEssential(last) || (isWaiting(node) && !isTolerated(last));
   const quote = quoteTalos(last);
   const isShort = quote.length <= longestInHeadline;
   // Without its link, address or route, a machine reaches neither its name servers nor its time servers.
   const isOfLink = /^network\.(?:Link|Address|Route)Spec/.test(last.controller ?? '');
+  const isAwaited = isWaiting(node) || (isOfLink && waitsForNetwork(node));
+  const explains = isEssential(last) || (isAwaited && !isTolerated(last));
   return {
     name: isOfLink && explains ? 'link' : 'controller',
     key: `controller:${last.controller}`,

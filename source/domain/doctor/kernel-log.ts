@@ -84,11 +84,12 @@ export function quoteKernel(
   messages: readonly KernelMessage[],
   { node }: Pick<Patient, 'node'>,
   first: readonly KernelMessage[] = [],
-): Required<Pick<KernelFinding, 'since' | 'evidence' | 'opens'>> {
+): Required<Pick<KernelFinding, 'since' | 'evidence' | 'opens' | 'witness'>> {
   const patterns = Map.groupBy(new Set([...first, ...messages]), kernelPatternOf);
   return {
     since: toOurClock(node, messages[0]?.at),
     opens: { log: 'kernel' },
+    witness: [],
     evidence: [...patterns.values()].slice(0, mostQuotes).map((same) => ({
       label: 'kernel',
       text: `${same.at(-1)?.text}${same.length > 1 ? ` (${same.length} times)` : ''}`,

@@ -1,11 +1,12 @@
 import { lastValue } from '../loaded.ts';
 import { containerParts, isUsableName } from '../logs/source.ts';
+import { roleOfNode } from '../node.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { isRunning } from '../tabs/containers.ts';
 import type { DoctorFinding } from './finding.ts';
 import { oncePerLog } from './kernel-log.ts';
 import type { Patient } from './patient.ts';
-import { kindOfMessage, recurrenceOf } from './recurring.ts';
+import { kindOfMessage, type Recurrence, recurrenceOf } from './recurring.ts';
 import { componentOf } from './static-pods.ts';
 import { isNetworkWorkload, isSystemPod, workloadOf } from './system-pods.ts';
 import type { LogToRead } from './witness.ts';
@@ -79,24 +80,41 @@ export function logsOfRunning(patients: readonly Patient[]): readonly LogToRead[
     .map(({ log: { part, name, addresses } }) => ({ part, name, addresses }));
 }
 
+/** What Go says while an API server restarts. */
+const ofApiServer = /:(?:6443|7445|443)\b/;
+
+/** Only the end of a log is read, and a fast storm fills it within seconds. */
+function isStorm(
+  said: readonly string[],
+  { times, lastsMs }: Recurrence,
+  read: number,
+  isPod: boolean,
+): boolean {
+  if (said.length >= 0.8 * Math.max(read, 200) || (times.length >= 10 && lastsMs >= 3 * minute)) return true;
+  if (!isPod || ofApiServer.test(said.at(-1) ?? '')) return false;
+  return said.length >= 100 || (said.length >= 25 && times.length >= 10 && lastsMs >= 45_000);
+}
+
+/** @param from - by our clock; earlier errors do not count */
 function stormIn(
   { id, part, name }: Running,
   lines: readonly string[],
   { node, now }: Patient,
+  from: number,
 ): readonly DoctorFinding[] {
   const itsNow = now + node.clockDifferenceMs;
   const storms = complaintsIn(lines).flatMap((same): readonly DoctorFinding[] => {
     // etcd logs nearly everything that goes wrong as a warning.
-    const errors = same.filter(({ level }) => id === 'etcd' || level > 3);
+    const errors = same.filter(
+      ({ level, time }) => (id === 'etcd' || level > 3) && time - node.clockDifferenceMs > from,
+    );
     const times = errors.map(({ time }) => time);
     // The housekeeping of a healthy kubelet complains every five minutes.
     const series = recurrenceOf(times, itsNow, 3 * minute);
     const pods = new Set(errors.flatMap(({ pod }) => pod ?? []));
     if (!series || pods.size === 1 || pods.size === 2) return [];
-    // A fast storm fills all the lines that were read within seconds.
-    const isStorm = series.times.length >= 10 && series.lastsMs >= 3 * minute;
-    if (!isStorm && errors.length < 0.8 * Math.max(lines.length, 200)) return [];
     const said = errors.map(({ line }) => line);
+    if (!isStorm(said, series, lines.length, part === 'containerLog')) return [];
     return lastWords(said, { now: itsNow })
       .slice(0, 1)
       .map((quote) => ({
@@ -131,6 +149,9 @@ export function logStorms(
   const failing = new Set(found.map(({ node, key }) => `${node} ${key}`));
   // The kubelet and the runtime repeat what keeps pods from starting.
   const heard = found.some(({ name }) => name === 'pods') ? services.slice(-1) : services;
+  // Everybody complains while a control plane reboots.
+  const boots = patients.flatMap(({ node }) => (roleOfNode(node) === 'controlplane' && bootedAt(node)) || []);
+  const from = Math.max(0, ...boots) + freshBoot;
   return patients.filter(isSettled).flatMap((patient) => {
     const { address } = patient.node;
     const logs = [...heard, ...runningOn(patient)].filter(
@@ -140,7 +161,7 @@ export function logStorms(
     );
     const storms = logs.flatMap((one) => {
       const log = one.id === 'etcd' ? patient.exam('etcdLog') : patient.exam(one.part, one.name);
-      return stormIn(one, lastValue(log) ?? [], patient);
+      return stormIn(one, lastValue(log) ?? [], patient, from);
     });
     return storms.filter(({ key }, index) => storms.findIndex((one) => one.key === key) === index);
   });

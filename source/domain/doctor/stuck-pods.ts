@@ -92,7 +92,7 @@ const sameFailures = (pods: readonly StuckPod[]) =>
 export const failingApplications = (warnings: readonly PodWarning[], now: number): readonly string[] =>
   [...sameFailures(stuckPodsIn(warnings, now)).values()]
     .filter((same) => same[0] && !isOfCluster(same, same[0].state))
-    .flatMap((same) => same.slice(0, 3))
+    .flatMap((same) => same.filter(({ id }) => !isSystemPod(id)).slice(0, 3))
     .map(({ id, state, message }) => `${id} is ${state}: ${message}`);
 
 function findingOf(pods: readonly StuckPod[], key: string): readonly DoctorFinding[] {

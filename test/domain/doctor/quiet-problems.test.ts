@@ -85,6 +85,17 @@ describe('a system pod that runs', () => {
     ]);
     expect([...causesOf(logged(every(0.5, 4))), ...causesOf(logged(every(0.5, 20, 9)))]).toEqual([]);
   });
+
+  it('may complain while a control plane reboots', () => {
+    const machineStatus = { stage: 'running', ready: true, unmetConditions: [], bootMarker: iso(4) };
+    const cluster = clusterOf([...homelabNodes.slice(0, 2), homelabNode('m1mac', { machineStatus })]);
+    expect(causesOf({ ...logged(every(0.5, 20)), cluster })).toEqual([]);
+  });
+
+  it('is a problem after a minute if its errors come fast', () => {
+    expect(causesOf(logged(every(0.03, 30, 0)))).toMatchObject([{ key: 'log-errors:coredns' }]);
+    expect(causesOf(logged(every(0.01, 30, 0)))).toEqual([]);
+  });
 });
 
 describe('a driver that gave up during the boot', () => {
@@ -116,6 +127,15 @@ it('static pods that Talos withdrew are shown with the exit before it', () => {
     since: ago(20),
     evidence: [{ text: expect.stringContaining('hangup') }, { text: 'removed static pod' }],
   });
+});
+
+it('a route that cannot be added explains why a machine waits for its network', () => {
+  const unmetConditions = [{ name: 'network', reason: 'waiting on: connectivity' }];
+  const machineStatus = { stage: 'running', ready: false, unmetConditions, bootMarker: iso(900) };
+  const cluster = clusterOf([homelabNode('ryzen', { machineStatus }), ...homelabNodes.slice(1)]);
+  const failed = 'controller failed {"controller": "network.RouteSpecController", "error": "no gateway"}';
+  const kernelLog = every(1, 8).map((at) => talos(at, failed));
+  expect(causesOf({ cluster, read: { ryzen: { kernelLog } } })).toMatchObject([{ name: 'link' }]);
 });
 
 it('a warning event is a problem while Kubernetes keeps repeating it', () => {
