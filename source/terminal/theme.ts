@@ -107,19 +107,32 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** The selected row has this background, which is only a name as well: blue, used for nothing else. */
 const bar = '44';
+/** Red and yellow, for a selected row with a problem: each with the colour of its text. */
+const problemBars: Replacements = { 41: colourNames.red, 43: colourNames.yellow };
 /** Magenta, for the part of that row that keeps its colours even if the bar cannot. */
 const tint = '45';
 
 /** By parameter of SGR; others stay as they are. An empty one is left out. */
 type Replacements = Readonly<Record<string, string>>;
 
-/** @param start - what the selected row looks like before its own colours */
-function themeFrom(usual: Replacements, selected: Replacements, start: string): Theme {
+/**
+ * @param start - what the selected row looks like before its own colours
+ * @param problems - what a row with a problem gets in place of its background; by default the same as other rows
+ */
+function themeFrom(
+  usual: Replacements,
+  selected: Replacements,
+  start: string,
+  problems: Replacements = {},
+): Theme {
   const known = new Map<Style, Style>();
   const replaced = (style: Style): Style => {
     const parameters = style.split(';');
-    const isSelected = parameters.includes(bar);
-    const all = parameters.map((one) => (isSelected ? selected : usual)[one] ?? (one === tint ? '' : one));
+    const isSelected = parameters.some((one) => one === bar || one in problemBars);
+    const all = parameters.map((one) => {
+      if (one in problemBars) return problems[one] ?? selected[bar];
+      return (isSelected ? selected : usual)[one] ?? (one === tint ? '' : one);
+    });
     return withSgr('', [isSelected ? start : '', ...all].filter((one) => one !== '').join(';'));
   };
   return (style) => {
@@ -143,16 +156,14 @@ const noColours: Replacements = Object.fromEntries(Object.values(colourNames).ma
 /** Colours would be blocks in an inverse row. A match of a search is underlined instead. */
 const inInverse: Replacements = { ...noColours, [bar]: '', 7: '4' };
 
-/** A problem is worth such a block. */
-const withProblems: Replacements = {
-  ...inInverse,
-  [colourNames.red]: colourNames.red,
-  [colourNames.yellow]: colourNames.yellow,
-};
-
 /** The sixteen colours that users can choose in their terminal. */
-const ownColours = themeFrom({}, withProblems, '7');
-const ownStrongColours = themeFrom({ [colourNames.faint]: '', [colourNames.gray]: '' }, withProblems, '7');
+const ownColours = themeFrom({}, inInverse, '7', problemBars);
+const ownStrongColours = themeFrom(
+  { [colourNames.faint]: '', [colourNames.gray]: '' },
+  inInverse,
+  '7',
+  problemBars,
+);
 
 const withoutColours = themeFrom(noColours, inInverse, '7');
 

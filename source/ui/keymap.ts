@@ -31,7 +31,7 @@ import { nodeBindings } from './tabs/bindings.ts';
 import { tabPages } from './tabs/node-view.ts';
 import { upgradeBindings } from './upgrade/bindings.ts';
 import { openAnew } from './upgrade/commands.ts';
-import type { Focus } from './view-state.ts';
+import { type Focus, focusOf } from './view-state.ts';
 import { viewBindings } from './views/bindings.ts';
 
 const panes: readonly Focus[] = ['table', 'services', 'log'];
@@ -278,6 +278,17 @@ const ownBindings: readonly Binding[] = [
     run: (screen) => screen.view.setState({ dialog: 'none' }),
   },
   {
+    name: 'palette',
+    keys: [':', 'ctrl+p'],
+    focus: everywhere.filter((focus) => !['palette', 'faults', 'rehearsal', 'node-files'].includes(focus)),
+    footer: null,
+    // In a narrow footer, it would take the place of Enter.
+    footerNow: (screen) =>
+      focusOf(screen.view.getState()) === 'table' && screen.layout().side > 0 ? 'find' : null,
+    description: 'find any action or page',
+    run: openPalette,
+  },
+  {
     name: 'help',
     keys: ['?'],
     focus: everywhere.filter((focus) => focus !== 'faults' && focus !== 'rehearsal'),
@@ -291,14 +302,6 @@ const ownBindings: readonly Binding[] = [
         helpSearch: '',
         helpField: null,
       })),
-  },
-  {
-    name: 'palette',
-    keys: [':', 'ctrl+p'],
-    focus: everywhere.filter((focus) => !['palette', 'faults', 'rehearsal', 'node-files'].includes(focus)),
-    footer: null,
-    description: 'find any action or page',
-    run: openPalette,
   },
   {
     // No name, because `:` goes to a path there.

@@ -2,8 +2,9 @@ import { countServices, hasServiceFailed, lastEventOf, serviceStateWord } from '
 import { errorOf, isNotAllowed } from '../domain/loaded.ts';
 import type { NodeRecord, Service } from '../domain/node.ts';
 import { memoize } from '../state/selectors.ts';
+import { toWidth } from '../text/width.ts';
 import { clockTime } from '../views/words.ts';
-import type { Tone } from './text/lines.ts';
+import { type Line, lineOf, piece } from './text/lines.ts';
 
 /** `over`: finished, or not needed on this node. */
 type Standing = 'up' | 'down' | 'over';
@@ -36,12 +37,6 @@ export function serviceIndex(ordered: readonly Service[], chosen: string | null)
   );
 }
 
-/** Red if it has failed, yellow if it is not up for another reason. */
-export function serviceTone(service: Service): Tone {
-  if (serviceStanding(service) !== 'down') return 'plain';
-  return hasServiceFailed(service) ? 'blocked' : 'warning';
-}
-
 const glyphs = { up: '●', down: '▲', over: '○' } as const;
 
 const healthWords = { OK: ', healthy', Fail: ', unhealthy', '?': '' } as const;
@@ -49,13 +44,21 @@ const healthWords = { OK: ', healthy', Fail: ', unhealthy', '?': '' } as const;
 /** From this width on, services that are up also show their last event. In columns. */
 const roomForEvents = 44;
 
-/** "● running, healthy", "▲ failed · exit code 1": glyph, state and last event. */
-export function stateText(service: Service, columns: number): string {
+/** "● running, healthy", "▲ failed · exit code 1": glyph, state and last event, in exactly this many columns. */
+export function stateLine(service: Service, columns: number): Line {
   const standing = serviceStanding(service);
-  const glyph = glyphs[standing];
   const health = service.state === 'Running' ? healthWords[service.health] : '';
-  const event = standing === 'down' || columns >= roomForEvents ? lastEventOf(service) : '';
-  return `${glyph} ${serviceStateWord(service)}${health}${event === '' ? '' : ` · ${event}`}`;
+  const state = `${glyphs[standing]} ${serviceStateWord(service)}${health}`;
+  // After a passed health check, the event only repeats that.
+  const isNews = standing === 'down' || (columns >= roomForEvents && service.health !== 'OK');
+  const event = isNews ? lastEventOf(service) : '';
+  const text = toWidth(event === '' ? state : `${state} · ${event}`, columns);
+  if (standing === 'down') return lineOf(text, hasServiceFailed(service) ? 'blocked' : 'warning');
+  return [
+    piece(text.slice(0, 1), standing === 'up' ? 'passed' : 'dim'),
+    piece(text.slice(1, state.length)),
+    piece(text.slice(state.length), 'dim'),
+  ];
 }
 
 /** The note above the list: not loaded yet, not allowed, or outdated and since when. */

@@ -15,6 +15,12 @@ const accent = 'cyan';
 /** The background of the selected row, and of nothing else. */
 export const selectedRow = 'blue';
 
+/** The same for a row with a problem. A theme with an inverse bar gives the whole bar that colour. */
+export const selectedProblems: Readonly<Partial<Record<Tone, string>>> = {
+  warning: 'yellow',
+  blocked: 'red',
+};
+
 /** The background of the part of a selected row whose colours matter. A theme with an inverse bar leaves it out. */
 export const selectedTint = 'magenta';
 

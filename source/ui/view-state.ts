@@ -2,6 +2,7 @@ import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { LogSource } from '../domain/logs/source.ts';
 import type { SupportWanted } from './data-sources.ts';
 import { type DeployView, initialDeploy } from './deploy/deploy-view.ts';
+import { usualShare } from './format/layout.ts';
 import type { TextFieldState } from './input/text-field.ts';
 import { initialKubeconfig, type KubeconfigView } from './kubeconfig/commands.ts';
 import { initialLogView, type LogView } from './logs/log-view.ts';
@@ -106,7 +107,7 @@ export const initialView: ViewState = {
   filterField: null,
   sort: listedOrder,
   pane: 'table',
-  tableShare: 55,
+  tableShare: usualShare,
   service: null,
   shownLog: null,
   log: initialLogView,

@@ -9,16 +9,19 @@ import type { Detail, SheetRow, SheetTone } from './sheet.ts';
 import type { View } from './view.ts';
 import { unknown } from './words.ts';
 
+const mostReasons = 5;
+
 /** The live view knows its own cluster best. */
 function checkOf(cluster: ClusterState, { isCurrent, check }: ContextEntry): ContextCheck {
   if (!isCurrent) return check;
   const { health, reasons } = selectClusterVerdict(cluster);
-  const summary = reasons[0] ?? health;
+  const more = reasons.length > mostReasons ? [`and ${reasons.length - mostReasons} more`] : [];
+  const summary = [...reasons.slice(0, mostReasons), ...more].join('; ') || health;
   return { kind: 'checked', health, summary, versions: selectTalosVersions(cluster.nodes) };
 }
 
 const looks = {
-  healthy: ['●', 'plain'],
+  healthy: ['●', 'good'],
   degraded: ['▲', 'warning'],
   unhealthy: ['✖', 'bad'],
   unknown: ['○', 'plain'],
@@ -91,7 +94,7 @@ function rowOf(cluster: ClusterState, entry: ContextEntry, hasMarks: boolean): S
 
 /** All clusters of the talosconfig, by name, as talosctl lists them. */
 export const contextsView: View<ContextEntry, ContextsState> = {
-  title: 'Contexts',
+  title: 'contexts',
   isOfAll: true,
   key: 'C',
   keyName: 'contexts',
@@ -118,7 +121,7 @@ export const contextsView: View<ContextEntry, ContextsState> = {
       key: 'contexts',
       columns: [
         { title: '  CONTEXT', most: 26 },
-        { title: 'HEALTH' },
+        { title: 'HEALTH', hasTone: true },
         { title: 'TALOS', dropOrder: 2 },
         ...(hasMarks ? [{ title: 'MARK' }] : []),
         { title: 'CERTIFICATE', dropOrder: 1 },

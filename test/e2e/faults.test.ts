@@ -41,7 +41,9 @@ describe.concurrent('a node that reboots', () => {
     reboot.goesAway();
     await terminal.waitFor(/intel .*✖ not responding /);
     terminal.write('\x1b');
-    await terminal.waitFor(/^ ✖ dial tcp 192\.168\.1\.102:50000: connect: no route to host · since /m);
+    await terminal.waitFor(
+      /^ ✖ dial tcp 192\.168\.1\.102:50000: connect: no route to host(?: ·|.*\n +) since /m,
+    );
     await terminal.waitFor(/ ✖ 1 unhealthy$/m);
     await terminal.waitFor(/ ✖ no response from 192\.168\.1\.102; trying again$/m);
     reboot.isBack();
@@ -97,7 +99,7 @@ describe.concurrent('a node that goes down while it is watched', () => {
     lab.practice.applyFault({ name: 'node-down', node: 'm1mac' });
     await terminal.waitFor(/m1mac +192\.168\.1\.103 +control plane +✖ not responding .*v1\.13\.1 .* 11\/11 /);
     await terminal.waitFor(
-      /^ ✖ dial tcp 192\.168\.1\.103:50000: connect: no route to host · since \d\d:\d\d/m,
+      /^ ✖ dial tcp 192\.168\.1\.103:50000: connect: no route to host(?: ·|.*\n +) since \d\d:\d\d/m,
     );
     lab.practice.clearFaults();
     await terminal.waitFor(healthyRow('192.168.1.103'));
@@ -217,7 +219,7 @@ describe.concurrent('--demo', () => {
     terminal.write('j');
     await terminal.waitFor(() => selectedNode(terminal) === 'intel');
     terminal.write('F');
-    await terminal.waitFor(/^─ practice: faults of intel ─/m);
+    await terminal.waitFor(/^ practice: faults of intel/m);
     await terminal.waitFor(/^ ▸ \[ \] node-down /m);
     // Down to it, and on.
     terminal.write('jjjjjj\r');

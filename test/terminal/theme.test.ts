@@ -153,8 +153,8 @@ describe('a theme', () => {
   ] as const)('keeps the colours of the terminal if %s', (_, name, background, environment) => {
     const theme = themeOf(name, background, environment);
     expect(['1;31', '2', '44', '32;44', '7;44'].map(theme)).toEqual(['1;31', '2', '7', '7', '4;7']);
-    // A problem keeps its colour in the selected row.
-    expect(['33;44', '31;45'].map(theme)).toEqual(['7;33', '31']);
+    // The whole bar of a row with a problem has its colour.
+    expect(['43', '2;43', '33;41', '31;45'].map(theme)).toEqual(['7;33', '7;33', '7;31', '31']);
   });
 
   it('has no faint text with high contrast, whatever the terminal', () => {

@@ -5,7 +5,7 @@ import { noticeOf } from '../../source/ui/components/notice.tsx';
 import { headerTexts } from '../../source/ui/format/header.ts';
 import { tableContent } from '../../source/ui/format/table-content.ts';
 import { listedOrder } from '../../source/ui/rows.ts';
-import { stateText } from '../../source/ui/services.ts';
+import { stateLine } from '../../source/ui/services.ts';
 import { noDrift } from '../helpers/everyday.ts';
 import { standardPoll, startLab } from '../helpers/feed-lab.ts';
 
@@ -22,7 +22,7 @@ it('says the same for ten minutes in which nothing changes, though everything is
       header: headerTexts(state),
       notice: noticeOf(state, [], null),
       cells,
-      services: services.map((one) => [stateText(one, 80), timeSince(one.changedAt, state.clock)]),
+      services: services.map((one) => [stateLine(one, 80), timeSince(one.changedAt, state.clock)]),
     });
   };
   await vi.advanceTimersByTimeAsync(2 * 60_000);

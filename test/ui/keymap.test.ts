@@ -108,6 +108,15 @@ it('the footer has what fits, the way out first', () => {
   expect(footerText('table', 17, () => ({ canAct: true, isUrgent: false }))).toBe(' ? help   q quit');
 });
 
+it('the footer has every key that is only offered now and then', () => {
+  const offered = footerText('table', 200, ({ footer, name }) => ({
+    canAct: true,
+    isUrgent: false,
+    footer: footer ?? name,
+  }));
+  expect(offered).toMatch(/h health.*t timeline|t timeline.*h health/);
+});
+
 it('texts name keys by actions that have them', () => {
   const named = readdirSync('source', { recursive: true, encoding: 'utf8' })
     .filter((name) => /\.tsx?$/.test(name))

@@ -20,6 +20,20 @@ export function clockText(time: number | null, mode: TimeMode, now: number): str
   return (mode === 'relative' ? agoText(now - time) : momentText(time, mode, now)).padStart(width);
 }
 
+const weekdays = ['Su', 'Mo', 'Tu', 'We', 'Th', 'Fr', 'Sa'];
+const sixDays = 6 * 24 * 60 * 60_000;
+
+/** The same in at most 8 columns: `04:58:06`, in the last days `Mo 04:58`, before that `11-22`. */
+export function shortClockText(time: number | null, mode: TimeMode, now: number): string {
+  if (time === null) return '';
+  if (mode === 'relative') return agoText(now - time);
+  const shown = dateTimeText(time, mode);
+  const date = shown.slice(0, 10);
+  if (date === dateTimeText(now, mode).slice(0, 10)) return shown.slice(11, 19);
+  if (time > now || now - time >= sixDays) return date.slice(5);
+  return `${weekdays[new Date(date).getUTCDay()]} ${shown.slice(11, 16)}`;
+}
+
 function momentText(time: number, mode: 'local' | 'utc', now: number): string {
   const shown = dateTimeText(time, mode);
   return shown.slice(0, 10) === dateTimeText(now, mode).slice(0, 10)

@@ -16,8 +16,8 @@ import { type Focus, focusOf } from '../view-state.ts';
 import { Pieces } from './lines.tsx';
 import { TextField } from './text-field.tsx';
 
-/** Help, the way out and the other panes get space first, in this order. */
-const first = [['help'], ['quit', 'back', 'q'], ['tab']];
+/** Help, the way out, the other panes and the list of all actions get space first, in this order. */
+const first = [['help'], ['quit', 'back', 'q'], ['tab'], ['palette']];
 const gap = '   ';
 
 interface Item {
@@ -56,7 +56,7 @@ function itemsOf(
     if ((footer === null && !footerNow) || !owners.includes(focus) || said.has(footer)) return [];
     const { canAct, isUrgent, footer: now = footer } = standing(binding);
     if (!canAct || now === null || said.has(now)) return [];
-    said.add(footer).add(now);
+    said.add(footer ?? now).add(now);
     const [key = ''] = keys;
     return { label: keyLabel(key), word: now, key, rank: rankOf(binding, isUrgent), isUrgent };
   });

@@ -1,28 +1,30 @@
 import { Box, Text } from 'ink';
 import type { ReactElement, ReactNode } from 'react';
 import { clip, displayWidth } from '../../text/width.ts';
-import type { Line } from '../text/lines.ts';
-import { selectedRow, toneLooks } from '../theme.ts';
+import type { Line, Tone } from '../text/lines.ts';
+import { selectedProblems, selectedRow, toneLooks } from '../theme.ts';
 
 interface Props {
   readonly isSelected: boolean;
+  /** That of the row's worst problem. */
+  readonly tone?: Tone | undefined;
   readonly children: ReactNode;
 }
 
 /** A bar over the whole width behind the selected row, which can have several lines. */
-export function Bar({ isSelected, children }: Props): ReactNode {
+export function Bar({ isSelected, tone = 'plain', children }: Props): ReactNode {
   if (!isSelected) return children;
   return (
-    <Box flexDirection="column" backgroundColor={selectedRow}>
+    <Box flexDirection="column" backgroundColor={selectedProblems[tone] ?? selectedRow}>
       {children}
     </Box>
   );
 }
 
 /** One line of a list. */
-export function ListRow({ isSelected, children }: Props): ReactElement {
+export function ListRow({ isSelected, tone, children }: Props): ReactElement {
   return (
-    <Bar isSelected={isSelected}>
+    <Bar isSelected={isSelected} tone={tone}>
       <Text wrap="truncate" bold={isSelected}>
         {children}
       </Text>
@@ -64,6 +66,9 @@ export function Pieces({ line }: { readonly line: Line }): ReactNode {
   ));
 }
 
+const worstTone = (line: Line): Tone | undefined =>
+  (['blocked', 'warning'] as const).find((worst) => line.some(({ tone }) => tone === worst));
+
 /** One line, cut if it is too wide. */
 export function LineText({
   line,
@@ -73,7 +78,7 @@ export function LineText({
   readonly isSelected?: boolean;
 }): ReactElement {
   return (
-    <ListRow isSelected={isSelected}>
+    <ListRow isSelected={isSelected} tone={worstTone(line)}>
       {line.length === 0 ? ' ' : null}
       <Pieces line={line} />
     </ListRow>

@@ -6,56 +6,27 @@ import { nodeName, type Service } from '../../domain/node.ts';
 import { clip, displayWidth, toWidth } from '../../text/width.ts';
 import { windowAround } from '../format/layout.ts';
 import { MouseRows } from '../mouse/areas.tsx';
-import { orderServices, serviceIndex, servicesNotice, serviceTone, stateText } from '../services.ts';
+import { orderServices, serviceIndex, servicesNotice, stateLine } from '../services.ts';
 import { useCluster, useSelectedNode, useView } from '../stores.tsx';
-import type { Tone } from '../text/lines.ts';
-import { toneLooks } from '../theme.ts';
+import { type Line, piece } from '../text/lines.ts';
 import { chosenService } from '../view-state.ts';
-import { ListRow, Rule } from './lines.tsx';
+import { LineText, Rule } from './lines.tsx';
 
 const markWidth = 3;
 const gap = '  ';
 const widestName = 20;
 
-interface RowProps {
-  readonly name: string;
-  readonly state: string;
-  readonly age: string;
-  readonly tone: Tone;
-  readonly selected: boolean;
-  readonly marked: boolean;
-}
-
-/** One service. Only re-renders if its texts change. */
-const Row = memo(function Row({ name, state, age, tone, selected, marked }: RowProps): ReactElement {
-  return (
-    <ListRow isSelected={selected}>
-      {`${marked ? '*' : ' '}${selected ? '▸ ' : '  '}`}
-      {name}
-      {gap}
-      <Text {...toneLooks[tone]}>{state}</Text>
-      {gap}
-      <Text dimColor>{age}</Text>
-    </ListRow>
-  );
-});
-
-/** The texts of all rows, aligned in columns. */
-function rowsOf(
-  services: readonly Service[],
-  columns: number,
-  clock: number,
-): Omit<RowProps, 'selected' | 'marked'>[] {
+/** The lines of all services, aligned in columns. */
+function rowsOf(services: readonly Service[], columns: number, clock: number): readonly Line[] {
   const ages = services.map(({ changedAt }) => timeSince(changedAt, clock));
   const nameWidth = Math.min(widestName, Math.max(0, ...services.map(({ id }) => displayWidth(id))));
   const ageWidth = Math.max(0, ...ages.map(displayWidth));
   const stateWidth = Math.max(1, columns - markWidth - nameWidth - ageWidth - 2 * gap.length - 1);
-  return services.map((service, index) => ({
-    name: toWidth(service.id, nameWidth),
-    state: toWidth(stateText(service, stateWidth), stateWidth),
-    age: toWidth(ages[index] ?? '', ageWidth, 'right'),
-    tone: serviceTone(service),
-  }));
+  return services.map((service, index) => [
+    piece(`${toWidth(service.id, nameWidth)}${gap}`),
+    ...stateLine(service, stateWidth),
+    piece(`${gap}${toWidth(ages[index] ?? '', ageWidth, 'right')}`, 'dim'),
+  ]);
 }
 
 /** E.g. " · 2 marked · on 3 nodes". */
@@ -103,14 +74,12 @@ export const ServicesPane = memo(function ServicesPane({ columns, rows, focused 
       <MouseRows pane="services" visible={{ heights, top, end, cursor }}>
         {rowsOf(services, columns, clock)
           .slice(top, end)
-          .map((row, offset) => (
-            <Row
-              key={services[top + offset]?.id ?? ''}
-              {...row}
-              selected={focused && top + offset === cursor}
-              marked={marked.includes(services[top + offset]?.id ?? '')}
-            />
-          ))}
+          .map((line, offset) => {
+            const id = services[top + offset]?.id ?? '';
+            const isSelected = focused && top + offset === cursor;
+            const marks = piece(`${marked.includes(id) ? '*' : ' '}${isSelected ? '▸ ' : '  '}`);
+            return <LineText key={id} line={[marks, ...line]} isSelected={isSelected} />;
+          })}
       </MouseRows>
     </Box>
   );

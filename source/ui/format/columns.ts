@@ -128,6 +128,17 @@ function grown(widths: Widths, step: Widths): Widths {
   return { ...widths, ...Object.fromEntries(larger) };
 }
 
+/** The widest that a graph gets from columns that nothing else needs. */
+const widestGraph = 40;
+
+/** Shares the free columns between the two graphs, if there are any. */
+function withWiderGraphs(widths: Widths, room: number): Widths {
+  const { cpu = 0 } = widths;
+  if (cpu <= figureWidth) return widths;
+  const width = Math.min(widestGraph + 1 + figureWidth, cpu + Math.floor((room - widthOf(widths)) / 2));
+  return grown(widths, { cpu: width, memory: width });
+}
+
 /** The columns that fit, and their widths. Name and health are always there. */
 export function placeNodeColumns(shape: TableShape): readonly NodeColumn[] {
   const room = shape.columns - markWidth - 1;
@@ -141,5 +152,5 @@ export function placeNodeColumns(shape: TableShape): readonly NodeColumn[] {
     if (widthOf(grown(widths, step)) > room) break;
     widths = grown(widths, step);
   }
-  return inOrder(widths);
+  return inOrder(withWiderGraphs(widths, room));
 }

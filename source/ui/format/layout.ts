@@ -42,6 +42,8 @@ const leastColumnsForSide = 110;
 const sideShare = 0.42;
 /** A title, and a line each for facts, figures, graphs and services. */
 const smallCard = 5;
+/** A title, a line for the facts or the problem, and one for the services. */
+const smallestCard = 3;
 /** A large card needs this many lines together with the log, and this many columns. */
 const leastForLargeCard = { lines: 20, columns: 100 };
 const largestCard = 16;
@@ -53,12 +55,19 @@ const leastPanes = 4;
 const noticeFrom = 8;
 const mostNotice = 3;
 
+export const usualShare = 55;
+const shareStep = 10;
+const shares = { least: 10, most: 90 };
+
 /** The heading, the rows or a line that says that there are none, and the line for the notice. */
 const tableLines = (nodes: number): number => Math.max(1, nodes) + 2;
 
 /** The card's part of the lines below the table. */
 function cardHeight(lines: number, { columns, pane }: LayoutNeeds): number {
-  if (lines < smallCard + leastPanes) return pane === 'services' ? lines : 0;
+  if (lines < smallCard + leastPanes) {
+    if (pane === 'services') return lines;
+    return lines < smallestCard + leastPanes ? 0 : smallestCard;
+  }
   const isLarge = lines >= leastForLargeCard.lines && columns >= leastForLargeCard.columns;
   const card = isLarge ? Math.min(largestCard, Math.round(lines / 2)) : smallCard;
   return pane === 'services' ? Math.max(card, Math.min(unfoldedServices, lines - leastPanes)) : card;
@@ -69,6 +78,13 @@ function mostTableLines(page: number, tableShare: number): number {
   return Math.min(page - leastPanes, Math.max(leastTable, Math.round((page * tableShare) / 100)));
 }
 
+/** Unless the user has set its share, the table takes one step more if all nodes fit then. */
+function tableHeight(lines: number, { nodes, tableShare }: LayoutNeeds): number {
+  const whole = tableLines(nodes);
+  const isWithinReach = tableShare === usualShare && whole <= mostTableLines(lines, usualShare + shareStep);
+  return isWithinReach ? whole : Math.min(whole, mostTableLines(lines, tableShare));
+}
+
 /**
  * Divides the screen. Header and footer take one line each. The table takes what it needs up to its share, and card
  * and log get the rest. If only one of them fits, it is the one with the focus.
@@ -76,7 +92,7 @@ function mostTableLines(page: number, tableShare: number): number {
  * The health of the cluster changes nothing here, except for an error that needs more than its one line.
  */
 export function layoutScreen(needs: LayoutNeeds): Layout {
-  const { columns, rows, noticeLines, nodes, tableShare, pane } = needs;
+  const { columns, rows, noticeLines, nodes, pane } = needs;
   const notice = Math.min(noticeLines, rows >= leastRowsForPanes ? mostNotice : rows >= noticeFrom ? 1 : 0);
   const page = Math.max(1, rows - 2 - notice);
   const nothing = { notice, page, table: 0, card: 0, side: 0, log: 0 };
@@ -88,14 +104,11 @@ export function layoutScreen(needs: LayoutNeeds): Layout {
     const card = lines - tableLines(nodes) < 3 ? 0 : lines - tableLines(nodes);
     return { ...nothing, table: lines - card, card };
   }
-  const table = Math.min(tableLines(nodes), mostTableLines(lines, tableShare)) + Math.max(0, notice - 1);
+  const table = tableHeight(lines, needs) + Math.max(0, notice - 1);
   const card = cardHeight(lines - table, needs);
   const side = card > 0 && columns >= leastColumnsForSide ? Math.round(columns * sideShare) : 0;
   return { notice, page, table, card, side, log: lines - table - card };
 }
-
-const shareStep = 10;
-const shares = { least: 10, most: 90 };
 
 /** The next larger or smaller share. If the table needs less than its share, start from what it needs. */
 export function nextShare({ page, notice, table, needs }: MeasuredLayout, direction: 1 | -1): number {

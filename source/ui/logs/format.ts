@@ -3,7 +3,7 @@ import { type LogLine, readLine } from '../../domain/logs/line.ts';
 import type { LinePlace } from '../../domain/logs/order.ts';
 import type { LogMark } from '../../domain/logs/ring.ts';
 import { sourceKey } from '../../domain/logs/source.ts';
-import { clockText } from '../../domain/logs/times.ts';
+import { clockText, shortClockText } from '../../domain/logs/times.ts';
 import { clip, displayWidth, graphemes, padEnd, toWidth } from '../../text/width.ts';
 import { type Body, bodyOf, wrappedHeight } from './line-rows.ts';
 import type { LogView } from './log-view.ts';
@@ -91,17 +91,8 @@ export interface LineHead {
 
 function timeText(time: number | null, { view, clock, timeWidth }: LogFormat): string {
   if (timeWidth === 0) return '';
-  const text = clockText(time, view.times, clock);
-  const short = view.times === 'relative' || timeWidth === timeWidths.long ? text : withoutMilliseconds(text);
-  return `${toWidth(short.trim(), timeWidth, 'right')} `;
-}
-
-/** "04:58:06.551" becomes "04:58:06"; on another day " 11-22 04:58" becomes "11-22 04". */
-function withoutMilliseconds(text: string): string {
-  return text
-    .replace(/\.\d+$/, '')
-    .trim()
-    .slice(0, timeWidths.short);
+  const text = (timeWidth === timeWidths.long ? clockText : shortClockText)(time, view.times, clock);
+  return `${toWidth(text.trim(), timeWidth, 'right')} `;
 }
 
 /** Long names are cut in the middle, because they often differ at the end. */

@@ -4,8 +4,10 @@ import type { LinePlace } from '../../domain/logs/order.ts';
 import { dateTimeText } from '../../domain/logs/times.ts';
 import { toWidth, wrapWords } from '../../text/width.ts';
 import { Dialog } from '../components/dialog.tsx';
+import { LineText } from '../components/lines.tsx';
 import type { Screen } from '../screen.ts';
 import { useView } from '../stores.tsx';
+import { blank, type Line, lineOf, piece } from '../text/lines.ts';
 import { logLineAt, markText } from './format.ts';
 
 const labelWidth = 10;
@@ -15,16 +17,23 @@ function fullTime(time: number): string {
   return `${dateTimeText(time, 'local')} here, ${new Date(time).toISOString()}`;
 }
 
-function labelled(label: string, text: string, columns: number): readonly string[] {
-  return wrapWords(text, columns - labelWidth - 3).map(
-    (line, index) => ` ${toWidth(index === 0 ? label : '', labelWidth)} ${line}`,
-  );
+function labelled(label: string, text: string, columns: number): readonly Line[] {
+  return wrapWords(text, columns - labelWidth - 3).map((line, index) => [
+    piece(` ${toWidth(index === 0 ? label : '', labelWidth)} `, 'dim'),
+    piece(line),
+  ]);
 }
 
-const block = (heading: string, text: string, columns: number): readonly string[] =>
-  text === '' ? [] : ['', ` ${heading}`, ...wrapWords(text, columns - 4).map((line) => `   ${line}`)];
+const block = (heading: string, text: string, columns: number): readonly Line[] =>
+  text === ''
+    ? []
+    : [
+        blank,
+        lineOf(` ${heading}`, 'dim'),
+        ...wrapWords(text, columns - 4).map((line) => lineOf(`   ${line}`)),
+      ];
 
-function linesOf(place: LinePlace, nodeName: string, columns: number): readonly string[] {
+function linesOf(place: LinePlace, nodeName: string, columns: number): readonly Line[] {
   const { source } = place.ring;
   const head = [
     ...labelled('node', `${nodeName} (${source.address})`, columns),
@@ -46,7 +55,7 @@ function linesOf(place: LinePlace, nodeName: string, columns: number): readonly 
 }
 
 /** The full selected line, as lines that fit the terminal; empty without a cursor. */
-export function logLineLines(screen: Screen, columns: number): readonly string[] {
+export function logLineLines(screen: Screen, columns: number): readonly Line[] {
   const { pause } = screen.view.getState().log;
   if (!pause) return [];
   return linesOf(pause.cursor, screen.nodeName(pause.cursor.ring.source.address), columns);
@@ -60,7 +69,9 @@ export interface LogLineProps {
 
 export function LogLinePage({ screen, columns, rows }: LogLineProps): ReactElement {
   const top = useView((view) => view.dialogTop);
-  return (
-    <Dialog title="log line" columns={columns} rows={rows} lines={logLineLines(screen, columns)} top={top} />
-  );
+  const lines = logLineLines(screen, columns).map((line, index) => (
+    // biome-ignore lint/suspicious/noArrayIndexKey: lines of one text have no other identity.
+    <LineText key={index} line={line} />
+  ));
+  return <Dialog title="log line" columns={columns} rows={rows} lines={lines} top={top} />;
 }

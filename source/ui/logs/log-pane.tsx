@@ -3,17 +3,19 @@ import { memo, type ReactElement, useMemo } from 'react';
 import type { LinePlace } from '../../domain/logs/order.ts';
 import { selectNodeNames } from '../../state/selectors.ts';
 import { clip } from '../../text/width.ts';
-import { Rule } from '../components/lines.tsx';
+import { stepOfSilence } from '../../views/words.ts';
+import { PaneLines, Rule } from '../components/lines.tsx';
 import type { PaneProps } from '../components/services-pane.tsx';
 import { notchOfText, useMouseArea } from '../mouse/areas.tsx';
-import { useCluster, useLog, useReader, useView } from '../stores.tsx';
+import { useCluster, useLog, useReader, useSelectedNode, useView } from '../stores.tsx';
+import { hanging, lineOf } from '../text/lines.ts';
 import { goTo } from './commands.ts';
 import type { LogFormat } from './format.ts';
 import { createDrawer, LogRow } from './log-row.tsx';
 import { type LogView, samePlace } from './log-view.ts';
 import { isBetween, rangeEnds } from './range.ts';
 import type { LogPage } from './reader.ts';
-import { emptyText, logTitle, silenceText, troubleText } from './title.ts';
+import { emptyText, logTitle, noLogText, silenceText, troubleText } from './title.ts';
 import { logFormat, windowSize } from './window.ts';
 
 interface LinesProps {
@@ -65,6 +67,14 @@ function Lines({ page, format, view, focused }: LinesProps): ReactElement {
   );
 }
 
+/** A component of its own, so that a log with lines is not drawn again when its node changes. */
+function NoLog({ columns, rows }: Omit<PaneProps, 'focused'>): ReactElement {
+  const node = useSelectedNode();
+  const texts = [noLogText(node), node && stepOfSilence(node)].filter((text) => typeof text === 'string');
+  const lines = texts.flatMap((text) => hanging('', text, columns - 2, 'dim'));
+  return <PaneLines lines={lines.slice(0, rows)} columns={columns} />;
+}
+
 /** Minimum number of rows for the title and for the error line. */
 const least = { withTitle: 2, withTrouble: 3 };
 
@@ -94,11 +104,13 @@ export const LogPane = memo(function LogPane({ columns, rows, focused, joint }: 
           joint={joint}
         />
       )}
-      {page.places.length === 0 ? (
-        <Text
-          dimColor
-          wrap="truncate"
-        >{` ${clip(emptyText(log, reader.passed(view), reader.hidesRequests(view)), columns - 2)}`}</Text>
+      {log.sources.length === 0 ? (
+        <NoLog columns={columns} rows={Math.max(1, rows - 1)} />
+      ) : page.places.length === 0 ? (
+        <PaneLines
+          lines={[lineOf(emptyText(log, reader.passed(view), reader.hidesRequests(view)), 'dim')]}
+          columns={columns}
+        />
       ) : (
         <Lines page={page} format={format} view={view} focused={focused} />
       )}

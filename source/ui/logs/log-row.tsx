@@ -6,6 +6,7 @@ import type { LogMark, LogRing } from '../../domain/logs/ring.ts';
 import { sourceKey } from '../../domain/logs/source.ts';
 import { clip, displayWidth } from '../../text/width.ts';
 import { ListRow } from '../components/lines.tsx';
+import type { Tone } from '../text/lines.ts';
 import { levelColours } from '../theme.ts';
 import { headOf, type LineHead, type LogFormat, logLineAt, markText, mostWrapped } from './format.ts';
 import { bodyOf, cutRow, type LogPiece, type PieceRow, wrapRows } from './line-rows.ts';
@@ -111,6 +112,8 @@ function signOf({ isCursor, isChosen, isMarked }: LineSigns, drawn: Drawn): stri
   return 'mark' in drawn || !drawn.isHit ? ' ' : '*';
 }
 
+const levelTones: Readonly<Partial<Record<Level, Tone>>> = { 3: 'warning', 4: 'blocked', 5: 'blocked' };
+
 function colour(name: string | null): { color?: string } {
   return name === null ? {} : { color: name };
 }
@@ -158,7 +161,7 @@ export const LogRow = memo(function LogRow({
   }
   const pieces = drawn.rows[row] ?? [];
   return (
-    <ListRow isSelected={signs.isCursor && focused}>
+    <ListRow isSelected={signs.isCursor && focused} tone={levelTones[drawn.level]}>
       {sign}
       <Head drawn={drawn} isFirst={row === 0} />
       {pieces.map((piece, index) => (

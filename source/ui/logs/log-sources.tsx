@@ -1,13 +1,14 @@
 import { Box, Text } from 'ink';
 import { type ReactElement, useRef } from 'react';
 import { sourceKey } from '../../domain/logs/source.ts';
-import { clip } from '../../text/width.ts';
-import { ListRow, Rule } from '../components/lines.tsx';
+import { clipMiddle, displayWidth } from '../../text/width.ts';
+import { LineText, Rule } from '../components/lines.tsx';
 import { TextField } from '../components/text-field.tsx';
 import { windowAround } from '../format/layout.ts';
 import { MouseRows } from '../mouse/areas.tsx';
 import type { Screen } from '../screen.ts';
 import { useCluster, useView } from '../stores.tsx';
+import { type Line, piece } from '../text/lines.ts';
 import { chosenPart, type LogChoice } from './picker.ts';
 
 export interface LogSourcesProps {
@@ -17,6 +18,8 @@ export interface LogSourcesProps {
   readonly colours: boolean;
 }
 
+const leastName = 24;
+
 const boxes = { all: '[x]', some: '[~]', none: '[ ]' } as const;
 
 function boxOf(one: LogChoice, chosen: ReadonlySet<string>): string {
@@ -24,9 +27,11 @@ function boxOf(one: LogChoice, chosen: ReadonlySet<string>): string {
   return boxes[chosenPart(one, chosen)];
 }
 
-/** E.g. "everything · ryzen (14 logs)". */
-function labelOf({ label, sources }: LogChoice): string {
-  return sources.length > 1 ? `${label} (${sources.length} logs)` : label;
+/** E.g. "all logs · ryzen (14 logs)". A long name is cut in the middle, so that its node stays visible. */
+function labelOf({ name, place, sources }: LogChoice, columns: number): Line {
+  const count = sources.length > 1 ? ` (${sources.length} logs)` : '';
+  const rest = place === '' ? '' : ` · ${place}${count}`;
+  return [piece(clipMiddle(name, Math.max(leastName, columns - displayWidth(rest)))), piece(rest, 'dim')];
 }
 
 /** The parts that fit on a page with this many lines. The field and one line of the list come first. */
@@ -64,12 +69,14 @@ export function LogSources({ screen, columns, rows, colours }: LogSourcesProps):
         ) : null}
         {choices.slice(top, end).map((one, index) => {
           const isCursor = top + index === picker.cursor;
-          const text = `${isCursor ? ' ▸ ' : '   '}${boxOf(one, chosen)} ${labelOf(one)}`;
+          const box = `${isCursor ? ' ▸ ' : '   '}${boxOf(one, chosen)} `;
+          const line = [
+            piece(box, chosenPart(one, chosen) === 'none' ? 'dim' : 'accent'),
+            ...labelOf(one, columns - box.length - 1),
+          ];
           return (
             // biome-ignore lint/suspicious/noArrayIndexKey: by place, as in the log: a text changes, no row moves.
-            <ListRow key={index} isSelected={isCursor}>
-              {clip(text, columns)}
-            </ListRow>
+            <LineText key={index} line={line} isSelected={isCursor} />
           );
         })}
       </MouseRows>

@@ -38,15 +38,19 @@ export const initialPicker: Picker = { query: textField(''), cursor: 0, chosen: 
 
 /** One line of the page. */
 export interface LogChoice {
-  readonly label: string;
+  /** Which logs, e.g. "kubelet". */
+  readonly name: string;
+  /** Whose, e.g. "ryzen" or "all nodes"; empty if that depends on the cursor. */
+  readonly place: string;
   /** The logs it selects. Empty: the log of the selected service, whichever that is. */
   readonly sources: readonly LogSource[];
   /** The node whose containers must be read before any can be chosen. */
   readonly containersOf: string | null;
 }
 
-const choice = (label: string, sources: readonly LogSource[]): LogChoice => ({
-  label,
+const choice = (name: string, place: string, sources: readonly LogSource[]): LogChoice => ({
+  name,
+  place,
   sources,
   containersOf: null,
 });
@@ -66,16 +70,18 @@ function acrossNodes(nodes: readonly NodeRecord[]): readonly LogChoice[] {
     .map(([name, sources]) => {
       const whose = sources.length === nodes.length ? 'all nodes' : `${sources.length} nodes`;
       const isEtcd = name === 'etcd' && sources.length === controlPlanes;
-      return choice(`${name} · ${isEtcd ? 'all control planes' : whose}`, sources);
+      return choice(name, isEtcd ? 'all control planes' : whose, sources);
     });
   return [
     ...services,
     choice(
-      'kernel · all nodes',
+      'kernel',
+      'all nodes',
       nodes.map(({ address }) => kernelLog(address)),
     ),
     choice(
-      'events · all nodes',
+      'events',
+      'all nodes',
       nodes.map(({ address }) => eventLog(address)),
     ),
   ];
@@ -85,7 +91,7 @@ function containerChoices(node: NodeRecord, containers: Containers | undefined):
   const { address } = node;
   const name = nodeName(node);
   const waiting = (words: string): readonly LogChoice[] => [
-    { label: `Kubernetes containers · ${name}${words}`, sources: [], containersOf: address },
+    { name: 'Kubernetes containers', place: `${name}${words}`, sources: [], containersOf: address },
   ];
   switch (containers?.state) {
     case undefined:
@@ -97,7 +103,7 @@ function containerChoices(node: NodeRecord, containers: Containers | undefined):
     case 'read':
       if (containers.found.length === 0) return waiting(': none');
       return containers.found.map(({ id, isRunning }) =>
-        choice(`container ${id} · ${name}${isRunning ? '' : ', not running'}`, [containerLog(address, id)]),
+        choice(`container ${id}`, `${name}${isRunning ? '' : ', not running'}`, [containerLog(address, id)]),
       );
   }
 }
@@ -111,7 +117,7 @@ function containersByName(containers: Picker['containers']): readonly LogChoice[
   );
   return [...Map.groupBy(running, ({ name }) => containerParts(name).container ?? name)]
     .filter(([, sources]) => sources.length > 1)
-    .map(([name, sources]) => choice(`container ${name} · all running`, sources));
+    .map(([name, sources]) => choice(`container ${name}`, 'all running', sources));
 }
 
 function ofNode(node: NodeRecord, containers: Containers | undefined): readonly LogChoice[] {
@@ -120,13 +126,13 @@ function ofNode(node: NodeRecord, containers: Containers | undefined): readonly 
   const own = [...servicesOf(node), kernelLog(address), eventLog(address)];
   const more = logsWithoutService.map((log) => serviceLog(address, log));
   return [
-    choice(`all logs · ${name}`, [...own, ...more]),
-    ...[...own, ...more].map((source) => choice(`${source.name} · ${name}`, [source])),
+    choice('all logs', name, [...own, ...more]),
+    ...[...own, ...more].map((source) => choice(source.name, name, [source])),
     ...containerChoices(node, containers),
   ];
 }
 
-export const underCursor = choice('the service under the cursor', []);
+export const underCursor = choice('the service under the cursor', '', []);
 
 /** All choices: first those across nodes, then node by node, starting with the selected one. */
 export function logChoicesOf(
@@ -144,7 +150,7 @@ export function logChoicesOf(
   ];
 }
 
-const searchText = memoize(({ label }: LogChoice): string => label.toLowerCase());
+const searchText = memoize(({ name, place }: LogChoice): string => `${name} · ${place}`.toLowerCase());
 
 /** Choices that contain every typed word. */
 export function matching(choices: readonly LogChoice[], query: string): readonly LogChoice[] {

@@ -34,7 +34,7 @@ function setContainers(screen: Screen, address: string, containers: Containers):
   const under = screen.choices()[cursor];
   changePicker(screen, { containers: { ...known, [address]: containers } });
   if (!under || under.containersOf === address) return;
-  const now = screen.choices().findIndex(({ label }) => label === under.label);
+  const now = screen.choices().findIndex(({ name, place }) => name === under.name && place === under.place);
   if (now >= 0) changePicker(screen, { cursor: now });
 }
 

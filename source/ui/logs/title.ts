@@ -1,7 +1,8 @@
 import type { Nodes } from '../../domain/inventory.ts';
+import { errorOf } from '../../domain/loaded.ts';
 import { type Level, levelNames } from '../../domain/logs/level.ts';
 import { sourceKey } from '../../domain/logs/source.ts';
-import { nodeName, triesUntilUnhealthy } from '../../domain/node.ts';
+import { isSilent, type NodeRecord, nodeName, triesUntilUnhealthy } from '../../domain/node.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import type { FollowedLog, LogState } from '../../state/logs/log-tail.ts';
 import { clip, displayWidth } from '../../text/width.ts';
@@ -152,8 +153,17 @@ export function troubleText(sources: readonly FollowedLog[], nodeNames: NodeName
 /** Shows every line as it was written. */
 const rawKey = (): string => userKey('raw', 'o');
 
+/** Why the pane follows no log while this node is selected. */
+export function noLogText(node: NodeRecord | undefined): string {
+  if (!node) return 'No node is selected.';
+  const name = nodeName(node);
+  const others = `${userKey('logs', 'L')} lists other logs.`;
+  if (isSilent(node)) return `${name} is not responding, so it has no log to show. ${others}`;
+  if (errorOf(node.facts.services)) return `The services of ${name} could not be read. ${others}`;
+  return `Waiting for the services of ${name} …`;
+}
+
 export function emptyText({ sources }: LogState, passed: SearchHit | null, hidesRequests: boolean): string {
-  if (sources.length === 0) return 'No services found yet.';
   if (sources.some(({ error }) => error !== null)) return '';
   if (sources.some(({ status }) => status === 'starting')) return 'Waiting for the first line …';
   if (!passed) return hidesRequests ? `Only API requests; ${rawKey()} shows them.` : 'The log is empty.';

@@ -59,9 +59,12 @@ function labelOf(name: string, value: string, note: string, width: number): Line
   ];
 }
 
+const graphWidth = ({ columns }: CardInput): number => Math.floor((columns - gap) / 2);
+
 /** CPU and memory side by side, below their figures. */
-function graphLines({ node, meters, columns }: CardInput, height: number): readonly Line[] {
-  const width = Math.floor((columns - gap) / 2);
+function graphLines(input: CardInput, height: number): readonly Line[] {
+  const { node, meters } = input;
+  const width = graphWidth(input);
   const [cpu, memory] = [
     graphOf(meters, node.address, 'cpu', width),
     graphOf(meters, node.address, 'memory', width),
@@ -89,37 +92,43 @@ function graphLines({ node, meters, columns }: CardInput, height: number): reado
   ];
 }
 
-/** Network rates, /var and the temperature: those that are known and fit. */
-function gaugesLine({ node, meters, columns }: CardInput): Line {
+interface Gauge {
+  readonly name: string;
+  readonly value: string;
+  readonly tone: Tone;
+}
+
+/** Network rates, /var and the temperature: those that are known. */
+function gaugesOf({ node, meters }: CardInput): readonly Gauge[] {
   const { traffic, disk, temperature } = metersOf(meters, node.address);
-  const gauge = (name: string, value: string, tone: Tone = 'plain'): Line => [
-    piece(`${name} `, 'dim'),
-    piece(value, tone),
-  ];
+  const gauge = (name: string, value: string, trouble?: keyof typeof gaugeTones | null): Gauge => ({
+    name,
+    value,
+    tone: trouble ? gaugeTones[trouble] : 'plain',
+  });
   const size = disk?.totalBytes ? ` of ${bytesText(disk.totalBytes)}` : '';
-  const gauges = [
+  return [
     traffic &&
       gauge(
         traffic.link,
         `↓ ${bitRateText(traffic.receivedBitsPerSecond)}  ↑ ${bitRateText(traffic.sentBitsPerSecond)}`,
       ),
-    disk &&
-      gauge(
-        '/var',
-        `${percent(disk.usedPercent)}${size}`,
-        disk.fullness ? gaugeTones[disk.fullness] : 'plain',
-      ),
-    temperature &&
-      gauge(
-        'temp',
-        `${Math.round(temperature.celsius)}°C`,
-        temperature.heat ? gaugeTones[temperature.heat] : 'plain',
-      ),
-  ];
-  const known = gauges.filter((one) => one !== null);
+    disk && gauge('/var', `${percent(disk.usedPercent)}${size}`, disk.fullness),
+    temperature && gauge('temp', `${Math.round(temperature.celsius)}°C`, temperature.heat),
+  ].filter((one) => one !== null);
+}
+
+/** As many of them as fit on one line. */
+function gaugesLine(input: CardInput): Line {
+  const gauges = gaugesOf(input);
   const first = (count: number): Line =>
-    known.slice(0, count).flatMap((one, at) => (at === 0 ? one : [piece(' '.repeat(gap)), ...one]));
-  return [3, 2, 1].map(first).find((line) => displayWidth(textOf(line)) <= columns) ?? blank;
+    gauges
+      .slice(0, count)
+      .flatMap(({ name, value, tone }, at) => [
+        piece(`${' '.repeat(at === 0 ? 0 : gap)}${name} `, 'dim'),
+        piece(value, tone),
+      ]);
+  return [3, 2, 1].map(first).find((line) => displayWidth(textOf(line)) <= input.columns) ?? blank;
 }
 
 /** A card of this many lines, with its title, lists the busiest pods. */
@@ -141,6 +150,33 @@ function podLines({ node, meters, columns }: CardInput): readonly Line[] {
   return [lineOf(`${toWidth('busiest pods', width)}${figures('CPU', 'MEMORY')}`, 'dim'), ...rows];
 }
 
+/** From this width on, half of the card has room for the names of pods. */
+const leastSideBySide = 100;
+const gaugeNameWidth = 10;
+
+/** What stands below the graphs. In a wide card, the pods are below the first graph and the gauges below the second. */
+function belowGraphs(input: CardInput, hasPods: boolean): readonly Line[] {
+  if (!hasPods) return [gaugesLine(input), blank];
+  if (input.columns < leastSideBySide) return [gaugesLine(input), blank, ...podLines(input)];
+  const width = graphWidth(input);
+  const gauges = gaugesOf(input);
+  const beside = podLines({ ...input, columns: width }).map((line, at) => {
+    const gauge = gauges[at - 1];
+    if (!gauge) return line;
+    const before = ' '.repeat(width + gap - displayWidth(textOf(line)));
+    const name = toWidth(gauge.name, Math.max(gaugeNameWidth, ...gauges.map((one) => one.name.length + 1)));
+    return [...line, piece(`${before}${name}`, 'dim'), piece(gauge.value, gauge.tone)];
+  });
+  return [blank, ...beside];
+}
+
+/** A text that needs two lines breaks between its parts, if one line holds the first of them. */
+function wrapParts(text: string, columns: number): readonly string[] {
+  const [head = '', ...rest] = text.split(' · ');
+  const isBetter = rest.length > 0 && displayWidth(text) > columns && displayWidth(head) <= columns;
+  return isBetter ? [head, ...wrapWords(rest.join(' · '), columns)] : wrapWords(text, columns);
+}
+
 /** Why the node is not healthy, in at most `rows` lines. Each service that is not up has its own. */
 function problemLines({ node, planned, columns }: CardInput, rows: number): readonly Line[] {
   if (planned?.address === node.address) return [lineOf(`${plannedGlyph} ${planned.words}`, 'accent')];
@@ -152,7 +188,7 @@ function problemLines({ node, planned, columns }: CardInput, rows: number): read
   const health = verdict.health === 'healthy' ? 'unknown' : verdict.health;
   const lineFor = (text: string, at = 0): Line =>
     lineOf(`${at === 0 ? glyphs[health] : ' '} ${text}`, healthTones[health]);
-  const whole = reasons.flatMap((reason) => wrapWords(reason, columns - 2).map(lineFor));
+  const whole = reasons.flatMap((reason) => wrapParts(reason, columns - 2).map(lineFor));
   if (whole.length <= rows || reasons.length === 1) return whole.slice(0, rows);
   const cut = reasons.map((reason) => lineFor(reason));
   if (cut.length <= rows || rows === 1) return cut.slice(0, rows);
@@ -182,7 +218,7 @@ export function cardLines(input: CardInput): readonly Line[] {
   const isRoomy = rows - problems.length >= leastRoomy;
   const above = isRoomy ? [factsLine(input), blank] : [factsLine(input)];
   const hasPods = rows + 1 - problems.length >= leastWithPods && !isSilent(input.node);
-  const below = isRoomy ? [gaugesLine(input), blank, ...(hasPods ? podLines(input) : [])] : [];
+  const below = isRoomy ? belowGraphs(input, hasPods) : [];
   const height = rows - above.length - 1 - below.length - bottom.length;
   const top = height < 1 ? above : [...above, ...graphLines(input, height), ...below];
   const room = Math.max(0, rows - bottom.length);

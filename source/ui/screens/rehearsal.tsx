@@ -4,11 +4,13 @@ import { nodeName } from '../../domain/node.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
 import { Dialog } from '../components/dialog.tsx';
 import { ListRow } from '../components/lines.tsx';
+import { ListPage } from '../components/list-page.tsx';
 import { dialogRoom, windowAround } from '../format/layout.ts';
 import { usualPlace } from '../rehearsal/bindings.ts';
 import { faultPlace, type RehearsalRow, type RehearsalView } from '../rehearsal/rehearsal-view.ts';
 import type { Screen } from '../screen.ts';
 import { useCluster, useSurvey, useView } from '../stores.tsx';
+import { blank, hanging, type Line, piece } from '../text/lines.ts';
 import type { FaultLine } from '../view-state.ts';
 
 interface FaultsProps {
@@ -22,26 +24,26 @@ export function RehearsalFaults({ columns, rows }: FaultsProps): ReactElement {
   const cursor = useView((view) => view.faultIndex);
   const address = useView((view) => view.faultsOf);
   const node = useCluster((state) => state.nodes.byId[address]);
-  const { top } = windowAround(
-    faults.map(() => 1),
-    cursor,
-    0,
-    dialogRoom(rows),
-  );
   const width = Math.max(0, ...faults.map(({ name }) => displayWidth(name)));
-  const line = ({ name, description, active }: FaultLine, index: number): ReactElement => (
-    <ListRow key={name} isSelected={index === cursor}>
-      {index === cursor ? ' ▸ ' : '   '}
-      <Text
-        {...(active ? { color: 'yellow' } : {})}
-      >{`${active ? '[x]' : '[ ]'} ${toWidth(name, width)}`}</Text>
-      {`  ${description}`}
-    </ListRow>
-  );
-  const title = `practice: faults of ${node ? nodeName(node) : address}`;
-  return (
-    <Dialog title={title} columns={columns} rows={rows} lines={faults.map(line)} top={top} cursor={cursor} />
-  );
+  const rowOf = ({ name, description, active }: FaultLine): Line => [
+    piece(`${active ? '[x]' : '[ ]'} ${toWidth(name, width)}`, active ? 'warning' : 'plain'),
+    piece(`  ${description}`, 'dim'),
+  ];
+  // Always two lines, so that the list keeps its height.
+  const [start = blank, rest = blank] = hanging(' ', faults[cursor]?.description ?? '', columns);
+  const active = faults.filter((fault) => fault.active).length;
+  const first = [
+    piece(` practice: faults of ${node ? nodeName(node) : address}`, 'bold'),
+    piece(active === 0 ? '' : ` · ${active} active`, 'warning'),
+  ];
+  const content = {
+    head: [],
+    rows: faults.map(rowOf),
+    cursor,
+    title: faults[cursor]?.name ?? '',
+    details: [start, rest],
+  };
+  return <ListPage content={content} first={first} scrolled={0} columns={columns} rows={rows} />;
 }
 
 interface RehearsalProps {

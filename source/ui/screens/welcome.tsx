@@ -5,8 +5,10 @@ import type { InkTerminal } from '../../terminal/ink-terminal.ts';
 import { unmountInk } from '../../terminal/restore.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { displayWidth, toWidth, wrapWords } from '../../text/width.ts';
+import { Lines, LineText } from '../components/lines.tsx';
 import { splitInput } from '../input/keys.ts';
 import { inkOptions } from '../start.tsx';
+import { blank, type Line, piece } from '../text/lines.ts';
 
 // ink-table is CommonJS: the default import is its module.exports, whichever bundler is used.
 const Table = inkTable.default;
@@ -126,6 +128,23 @@ function LookedFor({ missing, columns }: Pick<WelcomeProps, 'missing'> & { reado
   ));
 }
 
+/** The keys, right below the text. If the terminal is too short, the text is cut, not these. */
+function choiceLines({ isWithoutCluster }: MissingWords): readonly Line[] {
+  const choice = (key: string, text: string, note = ''): Line => [
+    piece(` ${key}`, 'accent'),
+    piece(` ${text}`),
+    piece(note, 'dim'),
+  ];
+  return [
+    blank,
+    choice('p', 'practice cluster', ': try everything on simulated nodes'),
+    ...(isWithoutCluster
+      ? [choice('d', 'deploy a cluster', ' on machines that have booted the Talos ISO')]
+      : []),
+    choice('q', 'quit'),
+  ];
+}
+
 /** Shown instead of the nodes if there is no cluster to read: what is missing, and how to try the program anyway. */
 export function Welcome({ missing, onChoice }: WelcomeProps): ReactElement {
   const { columns, rows } = useWindowSize();
@@ -138,20 +157,27 @@ export function Welcome({ missing, onChoice }: WelcomeProps): ReactElement {
   });
   usePaste(() => {});
   return (
-    <Box flexDirection="column" width="100%" height={rows} overflow="hidden" justifyContent="space-between">
-      <Box flexDirection="column">
-        <Text bold> talos-tui</Text>
-        <Text> </Text>
-        <Paragraph text={missing.message} columns={columns} />
-        <Text> </Text>
-        <LookedFor missing={missing} columns={columns} />
-        <Text> </Text>
-        {missing.hint === null ? null : <Paragraph text={missing.hint} columns={columns} />}
+    <Box flexDirection="column" width="100%" height={rows} overflow="hidden">
+      <Box flexDirection="column" overflow="hidden">
+        <Box flexDirection="column" flexShrink={0}>
+          <LineText
+            line={[piece(' talos-tui', 'accent'), piece(' · watch and maintain Talos clusters', 'dim')]}
+          />
+          <Text> </Text>
+          <Paragraph text={missing.message} columns={columns} />
+          <Text> </Text>
+          <LookedFor missing={missing} columns={columns} />
+          {missing.hint === null ? null : (
+            <>
+              <Text> </Text>
+              <Paragraph text={missing.hint} columns={columns} />
+            </>
+          )}
+        </Box>
       </Box>
-      <Text dimColor wrap="truncate">
-        {missing.isWithoutCluster ? ' d deploy a cluster  ' : ''}
-        {' p practice cluster (simulated nodes)   q quit'}
-      </Text>
+      <Box flexDirection="column" flexShrink={0}>
+        <Lines lines={choiceLines(missing)} />
+      </Box>
     </Box>
   );
 }

@@ -3,6 +3,7 @@ import { counted } from '../../domain/words.ts';
 import { displayWidth, toWidth, wrapWords } from '../../text/width.ts';
 import {
   dayAndMinute,
+  dayOrMinute,
   entryGlyph,
   entrySubject,
   entryText,
@@ -15,9 +16,13 @@ const tones = { bad: 'blocked', warning: 'warning', calm: 'passed' } as const;
 const ranks = { bad: 0, warning: 1, calm: 2 } as const;
 const longestSubject = 16;
 
+/** A narrower pane has no room for the minute of what happened more than a day ago. */
+const leastForMinutes = 60;
+
 /** The lines of each entry, with the columns aligned. A text gets at most two lines. */
 function blocksOf(entries: readonly TimelineEntry[], now: number, columns: number): readonly Line[][] {
-  const timeOf = (entry: TimelineEntry): string => entryTime(entry, (at) => dayAndMinute(at, now));
+  const format = columns < leastForMinutes ? dayOrMinute : dayAndMinute;
+  const timeOf = (entry: TimelineEntry): string => entryTime(entry, (at) => format(at, now));
   const widest = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
   const timeWidth = widest(entries.map(timeOf));
   const subjectWidth = Math.min(longestSubject, widest(entries.map(entrySubject)));

@@ -54,7 +54,7 @@ const sheetRow = (entry: TimelineEntry, now: number): SheetRow => ({
   details: () => [
     { label: 'what', text: entryText(entry) },
     { label: 'when', text: whenText(entry) },
-    ...explanations(entry),
+    ...explanations(entry).map(({ text }, at) => ({ label: at === 0 ? 'details' : '', text })),
   ],
 });
 

@@ -16,6 +16,12 @@ export function dayAndMinute(at: number, now: number): string {
   return now - at < 6 * day ? `${weekdays[new Date(at).getDay()]} ${text.slice(11)}` : text.slice(5);
 }
 
+/** "04:58" in the last 24 hours, "Mon" in the last days, "11-23" before that. */
+export function dayOrMinute(at: number, now: number): string {
+  const text = dayAndMinute(at, now);
+  return now - at < day ? text.slice(-5) : text.replace(/ .*/, '');
+}
+
 /** Starts with "by" if it may have happened much earlier, while nobody watched. */
 export const entryTime = ({ at, notBefore = at }: TimelineEntry, format: (at: number) => string): string =>
   `${at - notBefore > 10 * minute ? 'by ' : ''}${format(at)}`;

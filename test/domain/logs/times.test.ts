@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { clockText, readTime } from '../../../source/domain/logs/times.ts';
+import { clockText, readTime, shortClockText } from '../../../source/domain/logs/times.ts';
 
 const now = Date.parse('2026-11-23T05:00:00.250Z');
 const minute = 60_000;
@@ -9,6 +9,15 @@ const day = 24 * hour;
 /** By the clock of the machine, whatever its zone is. */
 const local = (year: number, month: number, date: number, hours = 0, minutes = 0, seconds = 0) =>
   new Date(year, month - 1, date, hours, minutes, seconds).getTime();
+
+it('shortClockText tells the day and the minute of the last days in 8 columns', () => {
+  const at = (day: number): number => Date.UTC(2026, 10, day, 4, 58, 6);
+  expect([23, 22, 2].map((day) => shortClockText(at(day), 'utc', at(23)))).toEqual([
+    '04:58:06',
+    'Su 04:58',
+    '11-02',
+  ]);
+});
 
 describe('clockText', () => {
   it('shows milliseconds, and of another day its date', () => {

@@ -22,7 +22,7 @@ describe('columns', () => {
   });
 
   it('have graphs in a small cluster, and more facts instead in a large one', () => {
-    expect([3, 12, 50].map((nodes) => cpuWidth({ nodes }))).toEqual([13, 13, 4]);
+    expect([3, 12, 50].map((nodes) => cpuWidth({ nodes }))).toEqual([13, 17, 4]);
     expect(titles({ nodes: 50 })).toContain('ADDRESS');
   });
 

@@ -2,7 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { timeSince } from '../../../source/domain/age.ts';
 import { type LayoutNeeds, layoutScreen } from '../../../source/ui/format/layout.ts';
-import { stateText } from '../../../source/ui/services.ts';
+import { stateLine } from '../../../source/ui/services.ts';
+import { textOf } from '../../../source/ui/text/lines.ts';
 import { panes } from '../../../source/ui/view-state.ts';
 
 const needs: LayoutNeeds = {
@@ -45,6 +46,7 @@ describe('the layout', () => {
     [120, 40, 3, { table: 5, card: 16, side: 50, log: 17 }],
     [120, 40, 12, { table: 14, card: 12, side: 50, log: 12 }],
     [120, 40, 50, { table: 21, card: 5, side: 50, log: 12 }],
+    [80, 24, 12, { table: 14, card: 3, side: 0, log: 5 }],
     [80, 24, 3, { table: 5, card: 5, side: 0, log: 12 }],
     [80, 24, 500, { table: 12, card: 5, side: 0, log: 5 }],
     [60, 15, 3, { table: 5, card: 8, side: 0, log: 0 }],
@@ -93,11 +95,14 @@ describe('the texts of a service', () => {
     ['Waiting', '?', 'Waiting for etcd', '▲ waiting · Waiting for etcd'],
     ['Finished', '?', 'Service finished', '○ finished'],
   ] as const)('%s %s', (state, health, message, text) => {
-    expect(stateText({ id: 'kubelet', state, health, message, changedAt: null }, 30)).toBe(text);
+    expect(textOf(stateLine({ id: 'kubelet', state, health, message, changedAt: null }, 40)).trimEnd()).toBe(
+      text,
+    );
   });
 
-  it('say what happened last also of those that are up, where there is room', () => {
+  it('say what happened last if there is room, unless it is the health check that passed', () => {
     const up = { id: 'kubelet', state: 'Running', health: 'OK', message: 'fine', changedAt: null } as const;
-    expect(stateText(up, 44)).toBe('● running, healthy · fine');
+    expect(textOf(stateLine(up, 44)).trimEnd()).toBe('● running, healthy');
+    expect(textOf(stateLine({ ...up, health: '?' }, 44)).trimEnd()).toBe('● running · fine');
   });
 });

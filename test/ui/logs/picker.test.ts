@@ -13,13 +13,14 @@ import {
 import { homelabNodes } from '../../helpers/cluster.ts';
 import { homelabNode, makeNode } from '../../helpers/nodes.ts';
 
-const labels = (choices: readonly LogChoice[]): readonly string[] => choices.map(({ label }) => label);
+const labelOf = ({ name, place }: LogChoice): string => [name, place].filter(Boolean).join(' · ');
+const labels = (choices: readonly LogChoice[]): readonly string[] => choices.map(labelOf);
 const choices = (
   nodes: readonly NodeRecord[],
   { selected = null, containers = {} }: { selected?: string | null; containers?: Picker['containers'] } = {},
 ) => logChoicesOf(nodes, selected, containers);
 const named = (all: readonly LogChoice[], label: string): LogChoice => {
-  const found = all.find((one) => one.label === label);
+  const found = all.find((one) => labelOf(one) === label);
   if (!found) throw new Error(`no ${label} in ${labels(all).join(', ')}`);
   return found;
 };

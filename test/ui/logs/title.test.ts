@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import type { Loaded } from '../../../source/domain/loaded.ts';
 import { serviceLog } from '../../../source/domain/logs/source.ts';
 import type { FollowedLog } from '../../../source/state/logs/log-tail.ts';
 import { displayWidth } from '../../../source/text/width.ts';
 import type { LogView } from '../../../source/ui/logs/log-view.ts';
-import { emptyText, logTitle, troubleText } from '../../../source/ui/logs/title.ts';
+import { emptyText, logTitle, noLogText, troubleText } from '../../../source/ui/logs/title.ts';
+import { denied, homelabNode, silentMember } from '../../helpers/nodes.ts';
 import { etcd, kubelet, numbered, readerLab, rowsOf } from './lab.ts';
 
 const names = (address: string): string => (address === '192.168.1.101' ? 'ryzen' : address);
@@ -105,9 +107,22 @@ describe('what stands against the logs', () => {
   });
 });
 
+it('says why there is no log to follow', () => {
+  const withServices = (services: Loaded<never>) => homelabNode('intel', { services });
+  expect(
+    [undefined, silentMember('intel', 60_000), withServices(denied), withServices({ status: 'loading' })].map(
+      noLogText,
+    ),
+  ).toEqual([
+    'No node is selected.',
+    'intel is not responding, so it has no log to show. L lists other logs.',
+    'The services of intel could not be read. L lists other logs.',
+    'Waiting for the services of intel …',
+  ]);
+});
+
 describe('an empty log', () => {
   it.each([
-    [[], null, 'No services found yet.'],
     [[followed(kubelet, 'starting')], null, 'Waiting for the first line …'],
     [[followed(kubelet, 'waiting', 'gone')], null, ''],
     [[followed()], null, 'The log is empty.'],

@@ -21,7 +21,7 @@ const frameAt = async (columns: number): Promise<string> => {
 
 it('shows where it was looked for as a table', async () => {
   expect(await frameAt(80)).toMatchInlineSnapshot(`
-    " talos-tui
+    " talos-tui · watch and maintain Talos clusters
 
      No talosconfig was found.
 
@@ -29,16 +29,16 @@ it('shows where it was looked for as a table', async () => {
      TALOSCONFIG                 not set
      /home/日本語/.talos/config  no such file
 
+     p practice cluster: try everything on simulated nodes
+     q quit
 
-
-
-     p practice cluster (simulated nodes)   q quit"
+    "
   `);
 });
 
 it('cuts no path where the table has no room', async () => {
   expect(await frameAt(34)).toMatchInlineSnapshot(`
-    " talos-tui
+    " talos-tui · watch and maintain T…
 
      No talosconfig was found.
 
@@ -46,9 +46,9 @@ it('cuts no path where the table has no room', async () => {
      - /home/日本語/.talos/config: no
      such file
 
+     p practice cluster: try everythi…
+     q quit
 
-
-
-     p practice cluster (simulated no…"
+    "
   `);
 });

@@ -34,7 +34,7 @@ it('separates what is new from what is older, and marks a time that is not exact
     'by 03:00 ✖ intel  stopped',
     '',
     'earlier',
-    'Mon 02:00 ● intel  upgraded',
+    'Mon ● intel  upgraded',
   ]);
 });
 
