@@ -315,12 +315,12 @@ backup | b | actions | yields
 restore | V | actions | yields
 health | h | actions
 compare | c | actions
+kubeconfig | K | actions
+upgrade | u | actions
 apply | A | actions
 edit | E | actions
-kubeconfig | K | actions
 support | B | actions
 logs | L | actions
-upgrade | u | actions
 reboot | R | actions
 shutdown | X | actions
 rollback | Z | actions
