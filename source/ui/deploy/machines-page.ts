@@ -47,6 +47,9 @@ function machineLines(machine: BareMachine, fingerprint: string | null, columns:
   const line = (label: string, text: string): readonly Line[] =>
     text === '' ? [] : labelled(label, text, columns);
   return [
+    ...(fingerprint === null
+      ? []
+      : line('fingerprint', `${fingerprint} (compare it with the console of the machine)`)),
     ...line(
       'booted from',
       joined(
@@ -89,9 +92,6 @@ function machineLines(machine: BareMachine, fingerprint: string | null, columns:
     ...cards
       .filter(({ kind }) => /display|vga|3d|network/i.test(kind))
       .flatMap(({ vendor, product }) => line('card', [vendor, product].join(' '))),
-    ...(fingerprint === null
-      ? []
-      : line('fingerprint', `${fingerprint} (compare it with the console of the machine)`)),
   ];
 }
 

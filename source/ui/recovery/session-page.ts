@@ -60,10 +60,12 @@ function content(screen: Screen, columns: number): PageContent {
     state: question && one.state === 'running' ? 'waiting' : one.state,
     usualMs: null,
   }));
+  // A small screen needs its rows for the warnings and the command.
+  const hasBars = phases.length < Math.floor(screen.layout().page / 5);
   const doing = question || result ? [] : [...hanging(` ${wheelAt(now)} `, words, columns, 'accent'), blank];
   const shown = {
     ...empty,
-    head: [title, ...progressLines(phases, now, columns, Math.floor(screen.layout().page / 5) - 1)],
+    head: [title, ...progressLines(phases, now, columns, hasBars ? phases.length : 0)],
     title: stateOf(session),
     details: [...doing, ...sessionLines(session, columns)],
   };
