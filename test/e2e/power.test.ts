@@ -53,7 +53,7 @@ async function moveTo({ terminal, sees, key }: RunDriver, wanted: RegExp, by = '
 async function openPage(run: RunDriver, name: string, page: string, title: string, verdict: RegExp) {
   await moveTo(run, new RegExp(`^ ▸ ${name} `));
   run.key(page);
-  await run.sees(new RegExp(`^ ${title} · \\w+ · 1 node · ${verdict.source}`, 'm'));
+  await run.sees(new RegExp(`^ ${title} ${name} · \\w+ · ${verdict.source}`, 'm'));
 }
 
 const isReady = /✔ ready/;
@@ -327,7 +327,7 @@ it.concurrent('a quorum is broken only by who types so; a reboot that never goes
       await sees((shown) => !shown.text().includes(`to override it: ${typed}`));
     }
   }
-  await sees(/Reboot · homelab · 1 node · ✔ ready, 2 overridden/);
+  await sees(/Reboot \S+ · homelab · ✔ ready, 2 overridden/);
   await begin(run, 'intel');
   await sees('intel is being rebooted');
   // The node has begun: it is on its way, and stays so.

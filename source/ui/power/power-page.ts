@@ -138,22 +138,28 @@ function nextText(screen: Screen, { plan, request }: PowerNow): string {
   const why = whyNoPowerBegin(screen);
   const isApply = request.task.kind === 'apply';
   if (why === null) {
-    return `${userKey('start-run', 'R')} starts the run; you confirm each node before it ${isApply ? 'changes' : 'goes down'}`;
+    const which = plan.nodes.length === 1 ? 'the' : 'each';
+    return `${userKey('start-run', 'R')} starts the run; you confirm ${which} node before it ${isApply ? 'changes' : 'goes down'}`;
   }
   const target = targetOfUpgrade(screen);
   if (plan.nodes.length === 0 && target) {
     return `${userKey('upgrade', 'u')} opens the upgrade${target.image === null ? '' : ` to ${target.image}`}`;
   }
-  return plan.verdict === 'blocked'
-    ? `${userKey('next-finding', 'n')}: next blocker; ${userKey('override', 'o')}: override, where allowed`
+  // Its row may be below the edge of the screen.
+  const blocker = plan.checks.find(({ status }) => status === 'blocked');
+  return plan.verdict === 'blocked' && blocker
+    ? `blocked by the check "${blocker.title}"; ${userKey('next-finding', 'n')} shows why, ${userKey('override', 'o')} overrides if allowed`
     : why;
 }
 
 function headOf(screen: Screen, now: PowerNow): readonly Line[] {
   const { task, addresses } = now.request;
-  const words = [powerTitle(task), clusterTitle(screen), counted(addresses.length, 'node')].join(' · ');
+  const [only] = addresses.length === 1 && task.kind !== 'apply' ? addresses : [];
+  const words = only
+    ? `${powerTitle(task)} ${screen.nodeName(only)} · ${clusterTitle(screen)}`
+    : [powerTitle(task), clusterTitle(screen), counted(addresses.length, 'node')].join(' · ');
   const { text, tone } = verdictOf(now);
-  return [[piece(` ${words} · `, 'bold'), piece(text, tone)], [piece(` ${nextText(screen, now)}`, 'dim')]];
+  return [[piece(` ${words} · `, 'bold'), piece(text, tone)], [piece(` ${nextText(screen, now)}`)]];
 }
 
 function content(screen: Screen, columns: number): PageContent {

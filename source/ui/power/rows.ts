@@ -55,7 +55,9 @@ function standing(plan: PowerPlan, address: string): Line {
 const inOneLine = (does: readonly string[]): string =>
   does.map((one, at) => (at === does.length - 1 || one.endsWith('.') ? one : `${one};`)).join(' ');
 
-function nodeRows({ plan }: PowerNow, columns: number): readonly PowerRow[] {
+function nodeRows({ plan, request }: PowerNow, columns: number): readonly PowerRow[] {
+  // Other tasks do much the same to every node, and the first row says what.
+  const isApply = request.task.kind === 'apply';
   const { nodes } = plan;
   const names = fitNames(nodes, widest.name);
   const width = widthOf(names);
@@ -71,7 +73,7 @@ function nodeRows({ plan }: PowerNow, columns: number): readonly PowerRow[] {
       line: [
         piece(`${order}${gap}${toWidth(names[index] ?? '', width)}${gap}${role}`),
         ...standing(plan, node.address),
-        piece(inOneLine(node.does) || (node.place ?? ''), 'dim'),
+        piece((isApply && inOneLine(node.does)) || (node.place ?? ''), 'dim'),
       ],
     };
   });

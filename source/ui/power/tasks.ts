@@ -108,7 +108,7 @@ function reboot({ mode }: Extract<PowerTask, { readonly kind: 'reboot' }>): Stor
       isForced
         ? 'The node stops immediately and reboots into the same Talos.'
         : 'The node stops its pods and services, then reboots into the same Talos. Nothing is wiped.',
-      'You confirm the next node once this one is back and healthy, and etcd is complete again.',
+      'With several nodes, each waits until the one before it and etcd are healthy.',
     ],
   };
 }

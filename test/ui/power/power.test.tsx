@@ -89,7 +89,7 @@ describe('opening', () => {
     ],
   ])('%s opens it: %s', async (key, title, task) => {
     const opened = await open(key);
-    expect(opened.app.lastFrame()).toContain(` ${title} · homelab · 1 node · ✔ ready`);
+    expect(opened.app.lastFrame()).toContain(` ${title} ryzen · homelab · ✔ ready`);
     expect(opened.power.planned).toEqual([{ task, addresses: [ryzen], overrides: [] }]);
     expect(opened.upgrade.asked).toEqual(['start']);
     expect(opened.run.asked).toEqual(['open']);
