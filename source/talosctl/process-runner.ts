@@ -10,7 +10,7 @@ import {
   watchOver,
 } from './child.ts';
 import { buildArguments, type Identity, type Program, type Target } from './commands.ts';
-import { collectingSeldom } from './early-child.ts';
+import { forShortCall, forStream } from './early-child.ts';
 import { guardGroup } from './guard.ts';
 import { openPrivateFile, openPrivateInput } from './private-file.ts';
 import {
@@ -125,7 +125,7 @@ export function createProcessRunner(program: Program, identity: Identity): Runne
       if (call.onOutput) child.stdout?.setEncoding('utf8').on('data', call.onOutput);
       else stdout = collectText(child.stdout, outputLimit.stdout, overflow);
     };
-    const ended = await own(call, call.timeoutMs, listen, { environment: collectingSeldom, descriptors });
+    const ended = await own(call, call.timeoutMs, listen, { environment: forShortCall, descriptors });
     return { ...(ended ?? notStarted), stdout: stdout(), stderr: stderr() };
   }
 
@@ -159,7 +159,7 @@ export function createProcessRunner(program: Program, identity: Identity): Runne
 
   async function follow(call: StreamCall): Promise<StreamEnd> {
     let stderr = '';
-    const ended = await own(call, Number.POSITIVE_INFINITY, (child) => {
+    const listen = (child: Child): void => {
       // Each piece is dealt with before the next is read: nothing piles up here, talosctl waits for us.
       child.stdout?.on('data', (piece: Buffer) => {
         if (!call.signal.aborted) call.onBytes(piece);
@@ -168,7 +168,8 @@ export function createProcessRunner(program: Program, identity: Identity): Runne
         stderr = (stderr + piece).slice(-streamErrorLimit);
         if (!call.signal.aborted) call.onErrors?.(piece);
       });
-    });
+    };
+    const ended = await own(call, Number.POSITIVE_INFINITY, listen, { environment: forStream });
     return ended ? { ...ended, stderr } : notStarted;
   }
 

@@ -61,14 +61,14 @@ describe('a child', () => {
     expect(answer).toMatchObject({ stderr: 'warning\n', exitCode: 3, failure: null });
   });
 
-  it('collects garbage seldom if it ends soon, as collecting takes a fifth of the time of talosctl', async () => {
-    const script = 'process.stdout.write(String(process.env.GOGC))';
-    const own = process.env.GOGC;
-    expect((await runnerOf(script).run(call)).stdout).toBe(own ?? '400');
+  it('runs on one thread, and collects garbage seldom if it ends soon', async () => {
+    const script = 'process.stdout.write([process.env.GOGC, process.env.GOMAXPROCS].join())';
+    const { GOGC: own, GOMAXPROCS: threads = '1' } = process.env;
+    expect((await runnerOf(script).run(call)).stdout).toBe([own ?? '400', threads].join());
     const said: string[] = [];
     const onBytes = (piece: Buffer) => void said.push(piece.toString());
     await runnerOf(script).follow({ ...call, signal: new AbortController().signal, onBytes });
-    expect(said.join('')).toBe(String(own));
+    expect(said.join('')).toBe([own, threads].join());
   });
 
   it('may be heard while it talks: that is no part of the answer, however long it is', async () => {

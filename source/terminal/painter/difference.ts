@@ -191,10 +191,13 @@ function writeWhole(pen: Pen, row: number, line: PaintedLine): void {
 function writeChanges(pen: Pen, row: number, before: PaintedLine, after: PaintedLine): void {
   /** The first column behind what was written last. */
   let behind = 0;
-  for (const [column, cell] of after.cells.entries()) {
+  let hasWritten = false;
+  for (let column = 0; column < after.cells.length; column++) {
+    const cell = after.cells[column] ?? plainBlank;
     const shown = before.cells[column] ?? plainBlank;
     if (cell.glyph === '' || (cell.glyph === shown.glyph && cell.style === shown.style)) continue;
-    pen.moveOver(row, column, after.cells.slice(behind, column));
+    if (!hasWritten || column > behind) pen.moveOver(row, column, after.cells.slice(behind, column));
+    hasWritten = true;
     const width = widthAt(after, column);
     pen.write(cell, width);
     behind = column + width;

@@ -1,3 +1,6 @@
+import { type Style, sgrBetween, withSgr } from './line.ts';
+import { type PlacedText, plainRow } from './plain-row.ts';
+
 /** What Ink collects for a frame before it makes text of it (`Output` in its build/output.js), as far as it matters here. */
 export interface InkOutput {
   readonly width: number;
@@ -32,22 +35,14 @@ interface Clip {
 
 export type InkOutputClass = new (size: Pick<InkOutput, 'width' | 'height'>) => InkOutput;
 
-/** One line of a text, as it stands in its row. */
-interface Piece {
-  readonly x: number;
-  readonly line: string;
-  readonly transformers: Write['transformers'];
-  readonly clip: Clip;
-}
-
 interface Row {
   /** Equal for rows that look alike. */
   key: string;
-  readonly pieces: Piece[];
+  readonly pieces: PlacedText[];
 }
 
 /** Some screens' worth: a log that scrolls, or a page that one comes back to. */
-const mostRows = 1000;
+const mostRows = 300;
 
 const { NEGATIVE_INFINITY: least, POSITIVE_INFINITY: most } = Number;
 const everywhere: Clip = { x1: least, x2: most, y1: least, y2: most };
@@ -62,70 +57,71 @@ function within(outer: Clip, { x1 = least, x2 = most, y1 = least, y2 = most }: P
   };
 }
 
+const sgr = /\x1b\[([\d;]*)m/g;
+
+/** The lines of a text; each begins in the style in which the one before it ended. */
+function linesOf(text: string): readonly string[] {
+  if (!text.includes('\n')) return [text];
+  let style: Style = '';
+  return text.split('\n').map((line) => {
+    const begun = sgrBetween('', style) + line;
+    for (const [, parameters = ''] of line.matchAll(sgr)) style = withSgr(style, parameters);
+    return begun;
+  });
+}
+
 /** Puts the lines of a text into their rows, if they can be seen. */
-function addTo(
-  rows: readonly Row[],
-  { x, y, transformers }: Write,
-  lines: readonly string[],
-  clip: Clip,
-): void {
+function addTo(rows: readonly Row[], { x, y, text, transformers }: Write, clip: Clip): void {
   if (clip.x1 >= clip.x2) return;
-  for (const [index, line] of lines.entries()) {
+  for (const [index, line] of linesOf(text).entries()) {
     const row = rows[y + index];
     if (!row || line === '' || y + index < clip.y1 || y + index >= clip.y2) continue;
-    const transformed = transformers.map((transform) => (text: string) => transform(text, index));
-    const styled = transformed.reduce((text, transform) => transform(text), line);
-    row.key += `${x} ${clip.x1} ${clip.x2} ${line}\n${styled}\n`;
-    row.pieces.push({ x, line, transformers: transformed, clip });
+    const styled = transformers.reduce((before, transform) => transform(before, index), line);
+    row.key += `${x} ${clip.x1} ${clip.x2} ${styled}\n`;
+    row.pieces.push({ x, styled, clip });
   }
 }
 
-function rowsOf(
-  { operations, height }: InkOutput,
-  linesOf: (text: string) => readonly string[],
-): readonly Row[] {
+function rowsOf({ operations, height }: InkOutput): readonly Row[] {
   const rows = Array.from({ length: height }, (): Row => ({ key: '', pieces: [] }));
   const clips = [everywhere];
   for (const operation of operations) {
     const clip = clips.at(-1) ?? everywhere;
     if (operation.type === 'clip') clips.push(within(clip, operation.clip));
     else if (operation.type === 'unclip') clips.pop();
-    else addTo(rows, operation, linesOf(operation.text), clip);
+    else addTo(rows, operation, clip);
   }
   return rows;
 }
 
-function writeInto(output: InkOutput, y: number, { x, line, transformers, clip }: Piece): void {
-  output.clip({ x1: clip.x1, x2: clip.x2 });
-  output.write(x, y, line, { transformers });
-  output.unclip();
-}
-
 /**
- * Ink makes each frame anew, cell by cell: that is most of what the program does while a log goes on. With this it only
- * makes the rows that it has not made before.
- *
- * @param linesOf - the lines of a text, each with its styles
+ * Ink makes each frame anew, cell by cell: that is most of what the program does while a log goes on. With this only
+ * new rows are made, and Ink makes only those with wide or combined characters.
  */
-export function keepRows(Output: InkOutputClass, linesOf: (text: string) => readonly string[]): void {
+export function keepRows(Output: InkOutputClass): void {
   const makeAll = Output.prototype.get as InkOutput['get'];
   const made = new Map<string, string>();
   let madeFor = 0;
 
-  /** Has Ink make these rows, and keeps them. */
-  const make = (rows: readonly Row[], width: number): void => {
-    const output = new Output({ width, height: rows.length });
-    for (const [y, { pieces }] of rows.entries()) for (const piece of pieces) writeInto(output, y, piece);
-    const texts = makeAll.call(output).output.split('\n');
-    for (const [y, { key }] of rows.entries()) made.set(key, texts[y] ?? '');
-  };
+  function byInk(pieces: readonly PlacedText[], width: number): string {
+    const output = new Output({ width, height: 1 });
+    for (const { x, styled, clip } of pieces) {
+      output.clip({ x1: clip.x1, x2: clip.x2 });
+      output.write(x, 0, styled, { transformers: [] });
+      output.unclip();
+    }
+    return makeAll.call(output).output;
+  }
 
   Output.prototype.get = function get(this: InkOutput) {
-    const rows = rowsOf(this, linesOf);
-    if (madeFor !== this.width || made.size > mostRows) made.clear();
-    madeFor = this.width;
-    const missing = new Map(rows.filter(({ key }) => !made.has(key)).map((row) => [row.key, row]));
-    if (missing.size > 0) make([...missing.values()], this.width);
-    return { output: rows.map(({ key }) => made.get(key) ?? '').join('\n'), height: rows.length };
+    const { width } = this;
+    if (madeFor !== width || made.size > mostRows) made.clear();
+    madeFor = width;
+    const texts = rowsOf(this).map(({ key, pieces }) => {
+      const text = made.get(key) ?? plainRow(pieces, width) ?? byInk(pieces, width);
+      made.set(key, text);
+      return text;
+    });
+    return { output: texts.join('\n'), height: texts.length };
   };
 }

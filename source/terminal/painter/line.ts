@@ -1,3 +1,4 @@
+import { isPlain } from '../../text/plain.ts';
 import { displayWidth, graphemes } from '../../text/width.ts';
 import type { Theme } from '../theme.ts';
 
@@ -149,6 +150,23 @@ export function isUncertain(glyph: string, width: number): boolean {
   return glyph.length > 1 || (width > 1 && !surelyWide.test(glyph));
 }
 
+/** By style and character. Rows share them, or each frame would leave thousands to be collected. */
+const plainCells = new Map<Style, Map<number, Cell>>();
+
+function addPlainCells(cells: Cell[], text: string, style: Style, columns: number): void {
+  const known = plainCells.get(style) ?? new Map<number, Cell>();
+  plainCells.set(style, known);
+  for (let at = 0; at < text.length && cells.length < columns; at++) {
+    let cell = known.get(text.charCodeAt(at));
+    if (!cell) {
+      const glyph = text.charAt(at);
+      cell = { glyph, style: glyph === ' ' ? styleOfBlank(style) : style };
+      known.set(text.charCodeAt(at), cell);
+    }
+    cells.push(cell);
+  }
+}
+
 /** Adds the characters to the row. @returns whether all of them are sure to be as wide as here */
 function addCells(cells: Cell[], text: string, style: Style, columns: number): boolean {
   let isSure = true;
@@ -171,6 +189,7 @@ export function readPaintedLine(text: string, columns: number, theme: Theme = as
   // Every second part is what a sequence has between `CSI` and `m`.
   for (const [index, part] of text.split(sgr).entries()) {
     if (index % 2 === 1) style = withSgr(style, part);
+    else if (isPlain(part)) addPlainCells(cells, part, theme(style), columns);
     else isSure = addCells(cells, part, theme(style), columns) && isSure;
   }
   while (isPlainBlank(cells.at(-1))) cells.pop();

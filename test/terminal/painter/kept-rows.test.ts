@@ -1,7 +1,9 @@
+import { Chalk } from 'chalk';
 import { array, constantFrom, integer, oneof, property, record, assert as that, tuple } from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import Output from '../../../node_modules/ink/build/output.js';
 import { type InkOutput, type InkOutputClass, keepRows } from '../../../source/terminal/painter/kept-rows.ts';
+import { readPaintedLine } from '../../../source/terminal/painter/line.ts';
 
 const Plain = Output as unknown as InkOutputClass;
 class Kept extends (Output as unknown as InkOutputClass) {}
@@ -15,18 +17,22 @@ Object.defineProperty(Kept.prototype, 'get', {
     return makeAll.call(this);
   },
 });
-keepRows(Kept, (text) => text.split('\n'));
+keepRows(Kept);
 
 const size = { width: 12, height: 5 };
-const red = (line: string): string => `\u001b[31m${line}\u001b[39m`;
+const chalk = new Chalk({ level: 1 });
+const red = (line: string): string => chalk.red(line);
+const bold = (line: string): string => chalk.bold(line);
 const numbered = (line: string, index: number): string => (index % 2 === 0 ? line : red(line));
 
 type Draw = (output: InkOutput) => void;
 
+/** The cells of the frame, as the painter reads them. */
 function drawn(Class: InkOutputClass, draw: Draw, wanted = size) {
   const output = new Class(wanted);
   draw(output);
-  return output.get();
+  const { output: text, height } = output.get();
+  return { height, rows: text.split('\n').map((row) => readPaintedLine(row, 100).cells) };
 }
 
 const lines: Draw = (output) => {
@@ -46,9 +52,12 @@ describe('a frame with kept rows', () => {
       'é👨‍👩‍👧',
       '   ',
       red('red'),
+      `a${bold(`b${red('⣿ ›')}`)}d`,
+      '\u001b[2mtwo\nlines\u001b[22m',
+      '\u001b[7m  \u001b[27m',
       'long enough to go on',
     );
-    const transformers = constantFrom([], [red], [numbered], [red, numbered]);
+    const transformers = constantFrom([], [red], [numbered], [red, numbered], [bold]);
     const bound = integer({ min: -2, max: 14 });
     const write = tuple(integer({ min: -3, max: 13 }), integer({ min: -1, max: 5 }), text, transformers);
     // As Ink's boxes clip: in one direction, or in both.
@@ -79,12 +88,13 @@ describe('a frame with kept rows', () => {
     );
   });
 
-  it('makes only the rows that are new', () => {
+  it('leaves to Ink only new rows with wide characters', () => {
     drawn(Kept, lines);
     made = 0;
     const other: Draw = (output) => {
       lines(output);
-      output.write(0, 4, 'new', { transformers: [] });
+      output.write(0, 0, 'new', { transformers: [] });
+      output.write(0, 4, '新', { transformers: [] });
     };
     expect(drawn(Kept, other)).toEqual(drawn(Plain, other));
     expect(made).toBe(1);
