@@ -118,7 +118,16 @@ const causes: Partial<Record<FindingName, readonly FindingName[]>> = {
   'api-down': [...etcd, 'static-pods', 'virtual-ip', 'service', ...machineIsAway, 'unknown'],
   'network-pod': [...basics, ...etcd, 'static-pods', 'api-down'],
   cni: ['address-overlap', 'controller', 'image-pull', ...etcd, 'static-pods', 'api-down', 'network-pod'],
-  'system-pod': [...basics, ...etcd, 'static-pods', 'api-down', 'network-pod', 'cni', 'kubernetes'],
+  'system-pod': [
+    ...basics,
+    ...etcd,
+    'static-pods',
+    'api-down',
+    'network-pod',
+    'cni',
+    'kubernetes',
+    'pod-security',
+  ],
   kubernetes: [
     ...machineIsAway,
     ...basics,

@@ -126,6 +126,8 @@ export interface DoctorFinding {
   readonly node: string | null;
   /** Addresses of other nodes whose problems may cause it. */
   readonly concerns?: readonly string[];
+  /** Of the pods that it is about. */
+  readonly namespace?: string;
   /** `notice`: done on purpose. */
   readonly gravity: 'bad' | 'warning' | 'notice';
   /** Without the name of the node: "its clock is 2 h behind". */

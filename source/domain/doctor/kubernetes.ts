@@ -306,6 +306,7 @@ export function podsCheck(warnings: Loaded<readonly PodWarning[]>, now: number):
         ...common,
         key: `${common.name}:${namespace}`,
         node: null,
+        namespace,
         gravity: 'warning',
         text: text(namespace),
         ...(command && isName.test(namespace) && { run: command(namespace) }),

@@ -63,7 +63,7 @@ const isSettled = ({ node, now }: Patient): boolean =>
 /** Each log costs a process. */
 const mostLogs = 18;
 
-/** The logs in which to look for storms: one of each workload, and then its others while there is room. */
+/** The logs in which to look for storms: every API server, one of each other workload, and then its others while there is room. */
 export function logsOfRunning(patients: readonly Patient[]): readonly LogToRead[] {
   const all = patients
     .filter(isSettled)
@@ -74,7 +74,7 @@ export function logsOfRunning(patients: readonly Patient[]): readonly LogToRead[
       .map((one) => ({ ...one, addresses: same.slice(0, mostLogs).map(({ address }) => address) })),
   );
   return [...Map.groupBy(logs, ({ id }) => id).values()]
-    .flatMap((same) => same.map((log, turn) => ({ log, turn })))
+    .flatMap((same) => same.map((log, turn) => ({ log, turn: log.id === 'kube-apiserver' ? 0 : turn })))
     .toSorted((a, b) => a.turn - b.turn)
     .slice(0, mostLogs)
     .map(({ log: { part, name, addresses } }) => ({ part, name, addresses }));
@@ -92,7 +92,7 @@ function isStorm(
 ): boolean {
   if (said.length >= 0.8 * Math.max(read, 200) || (times.length >= 10 && lastsMs >= 3 * minute)) return true;
   if (!isPod || ofApiServer.test(said.at(-1) ?? '')) return false;
-  return said.length >= 100 || (said.length >= 25 && times.length >= 10 && lastsMs >= 45_000);
+  return said.length >= 100 || (said.length >= 25 && times.length >= 10 && lastsMs >= 30_000);
 }
 
 /** @param from - by our clock; earlier errors do not count */

@@ -4,12 +4,13 @@ import { hostnameOf, isSilent, type NodeRecord, roleOfNode } from '../node.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { isLinkUp, isVirtualLink, type Link } from '../tabs/network.ts';
 import { counted, listed } from '../words.ts';
-import { quoteTalos, streakOf, talosMessagesOf } from './complaint-log.ts';
+import { quoteTalos, talosMessagesOf } from './complaint-log.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
 import { checkOf, toOurClock } from './finding.ts';
 import { linkWentDown } from './kernel-complaints.ts';
 import { kernelMessagesOf, quoteKernel } from './kernel-log.ts';
 import type { KubeSpanPeer, NameServer, Patient, WantedLink } from './patient.ts';
+import { recurrenceOf } from './recurring.ts';
 
 type Found = Omit<DoctorFinding, 'node'>;
 
@@ -95,11 +96,18 @@ function missingLinks(links: readonly Link[], wanted: readonly WantedLink[]): re
 function leaseFindings(patient: Patient): readonly Found[] {
   const failures = talosMessagesOf(patient).filter(({ text }) => text.endsWith('request/renew failed'));
   return [...Map.groupBy(failures, ({ link }) => link)].flatMap(([name, all]): readonly Found[] => {
-    const streak = streakOf(all, patient.now);
+    const [series, last] = [
+      recurrenceOf(
+        all.map(({ at }) => at),
+        patient.now,
+        30 * 60_000,
+      ),
+      all.at(-1),
+    ];
     const own = lastValue(patient.exam('addresses'))?.find(
       ({ link, family, scope }) => link === name && family === 'inet4' && scope === 'global',
     );
-    if (!own || !streak || streak.count < 4 || streak.lastsMs < freshBoot) return [];
+    if (!own || !last || !series || series.times.length < 4 || series.lastsMs < freshBoot) return [];
     return [
       {
         name: 'dhcp',
@@ -109,8 +117,8 @@ function leaseFindings(patient: Patient): readonly Found[] {
         text: `DHCP keeps failing on ${name}, which has the address ${own.address}`,
         next: 'Check the DHCP server before you reboot this machine. If the address is static, turn DHCP off for this link.',
         opens,
-        since: streak.since,
-        evidence: [{ label: 'Talos log', text: quoteTalos(streak.last) }],
+        since: series.since,
+        evidence: [{ label: 'Talos log', text: quoteTalos(last) }],
       },
     ];
   });

@@ -73,6 +73,8 @@ function isOfItsTime(cause: DoctorFinding, effect: DoctorFinding): boolean {
   return !dated.includes(cause.name) || lead > -hour;
 }
 
-/** Whether this very finding can have caused the other, by its kind and by its time. */
+/** Whether this very finding can have caused the other, by its kind, its time and its place. */
 export const canCause = (cause: DoctorFinding, effect: DoctorFinding): boolean =>
-  isOfItsKind(cause, effect) && isOfItsTime(cause, effect);
+  isOfItsKind(cause, effect) &&
+  isOfItsTime(cause, effect) &&
+  (cause.name !== 'pod-security' || cause.namespace === effect.namespace);

@@ -72,6 +72,7 @@ function findingsOfNode({ node, exam }: Patient, reported: readonly Failing[]): 
         name: isNetworkWorkload(workload) ? 'network-pod' : 'system-pod',
         key: `pod:${workload}`,
         node: node.address,
+        namespace: pod.id.replace(/\/.*/, ''),
         gravity: 'warning',
         text: `${workload} ${hasCrashed ? 'keeps crashing' : 'is not ready'}`,
         since,

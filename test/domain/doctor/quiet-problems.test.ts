@@ -234,6 +234,18 @@ describe('pods', () => {
     expect(textsOf(held('web'), held('db'))).toEqual([`2 pods are stuck in ${state}`]);
   });
 
+  it('of the system follow from Pod Security in their own namespace', () => {
+    const refused = (namespace: string) => ({
+      ...about('x'),
+      namespace,
+      message: 'violates PodSecurity',
+      at: 0,
+    });
+    const waits = pod('deployer', { id: 'longhorn-system/deployer', running: { container: '', since: 0 } });
+    expect(textsOf(refused('longhorn-system'), waits)).toHaveLength(1);
+    expect(textsOf(refused('apps'), waits)).toHaveLength(2);
+  });
+
   it('that never started are explained by their status', () => {
     const terminated = { exitCode: 128, reason: 'StartError', message: 'unable to apply caps' };
     const own = {
