@@ -112,7 +112,7 @@ function planLines(plan: Plan): readonly string[] {
   ];
 }
 
-export const back = option('back', 'change nothing');
+export const backOption = option('back', 'change nothing');
 
 async function pickNode(
   planning: Planning,
@@ -133,7 +133,7 @@ async function leaveOut(planning: Planning, plan: Plan, choices: Choices): Promi
     'exclude',
     'Which node do you want to exclude or include?',
     nodes,
-    back,
+    backOption,
   );
   if (!node) return choices;
   const others = choices.leftOut.filter((address) => address !== node.address);
@@ -146,7 +146,7 @@ async function leaveOut(planning: Planning, plan: Plan, choices: Choices): Promi
 
 async function moveNode(planning: Planning, plan: Plan, choices: Choices): Promise<Choices> {
   const going = upgraded(plan);
-  const node = await pickNode(planning, 'move', 'Which node?', going, back);
+  const node = await pickNode(planning, 'move', 'Which node?', going, backOption);
   if (!node) return choices;
   const others = going.filter((one) => one !== node);
   const places = [

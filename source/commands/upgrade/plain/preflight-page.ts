@@ -2,7 +2,7 @@ import { openBlockers } from '../../../domain/preflight/finding.ts';
 import type { Check, Choices, Finding, Plan } from '../../../domain/preflight/plan.ts';
 import { planVerdict } from '../../../ui/upgrade/plan-lines.ts';
 import { option } from '../../shared/question.ts';
-import { back, type Planning, pick } from './planning.ts';
+import { backOption, type Planning, pick } from './planning.ts';
 
 function findingLines(
   { address, concerns, reason, remedy, isOverridden, status }: Finding,
@@ -144,7 +144,7 @@ async function overrideOne(planning: Planning, choices: Choices): Promise<Choice
   const [only] = open.length === 1 ? open : [];
   const one =
     only ??
-    open[await pick(planning, 'override', ['Which one do you want to override?'], [...options, back])];
+    open[await pick(planning, 'override', ['Which one do you want to override?'], [...options, backOption])];
   return one ? override(planning, choices, one) : choices;
 }
 
