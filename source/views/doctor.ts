@@ -232,7 +232,7 @@ function scope(input: Input): readonly Detail[] {
   const nodes = counted(selectNodes(input.cluster.nodes).length, 'node');
   const done = looked.filter(({ read }) => read > 0).map(({ name }) => name);
   return [
-    { label: 'checked', text: `${nodes}: ${done.join(', ')}` },
+    { label: 'checked', text: `${nodes}: ${done.join(', ')}`, tone: 'dim' },
     ...(open.length === 0 ? [] : [{ label: 'reading', text: counted(open.length, 'more check') }]),
     ...unreadDetails(
       looked.filter(({ notRead }) => notRead > 0),
@@ -304,7 +304,7 @@ export const doctorView: View<DoctorRow, DoctorState> = {
   remarks: (input) =>
     groupsOf(input).length === 0 ? [] : [...scope(input).slice(1), ...dueDetails(input, true)],
   none: 'nothing is wrong',
-  waiting: (input) => [...scope(input), ...dueDetails(input, false)],
+  waiting: (input) => [...dueDetails(input, false), ...scope(input)],
   actions: [],
 };
 

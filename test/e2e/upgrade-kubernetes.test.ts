@@ -86,7 +86,7 @@ it.concurrent('the manifests are updated once it was seen what goes, and the nam
   const typed = [asked, 'homelab'] as const;
   const keep = [/"keep them"/, 'keep them', asked] as const;
   await answerPlainly(failing, ...keep);
-  await answerPlainly(failing, ...typed, /Install its newest patch/);
+  await answerPlainly(failing, ...typed, /Install its latest patch/);
   expect(calls()).toEqual([
     expect.stringContaining('--dry-run'),
     expect.stringContaining('--manifests-no-prune'),

@@ -294,7 +294,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
   [/: not found$/, 'Check that this version exists; its images may be published hours after its release'],
   [/unsupported upgrade path/, 'This talosctl is too old for this version. Install a newer one'],
-  [/for unexpected object/, 'This is a bug in early releases of talosctl 1.13. Install its newest patch'],
+  [/for unexpected object/, 'This is a bug in early releases of talosctl 1.13. Install its latest patch'],
   [
     /conflict with "/,
     'Somebody else has changed these fields in Kubernetes. Undo that change, or remove the object from the manifests',

@@ -155,7 +155,7 @@ function sourceWarnings(versions: readonly (string | null)[], target: string): r
   return [
     ...(unknown > 0 ? [warning(partly, null)] : []),
     ...(newer.length > 0 && !isDowngrade
-      ? [warning(beyond, 'choose the newest running version, or a newer one')]
+      ? [warning(beyond, 'choose the latest running version, or a newer one')]
       : []),
   ];
 }

@@ -131,7 +131,7 @@ function onServices(keys: readonly Key[], verb: ServiceVerb): Binding {
     focus: ['services'],
     footer: verb,
     isOfRow: true,
-    description: `${verb} this service, or all marked ones, on this node, or all marked ones; asks before each`,
+    description: `${verb} the selected or marked services on the selected or marked nodes; asks before each`,
     unavailable: (screen) => whyNoService(screen, verb),
     run: (screen) => beginService(screen, verb),
   };

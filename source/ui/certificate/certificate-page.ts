@@ -88,7 +88,10 @@ function validityLine(screen: Screen): Line {
   const day = new Date(notAfter).toISOString().slice(0, 10);
   return isExpired(screen)
     ? lineOf(` expired on ${day}: no node responds to it`, 'blocked')
-    : lineOf(` valid until ${day} (${validityText(notAfter, clock)})`);
+    : lineOf(
+        ` valid until ${day} (${validityText(notAfter, clock)})`,
+        certificateText(notAfter, clock) === null ? 'plain' : 'warning',
+      );
 }
 
 const shownLines = (screen: Screen, columns: number): readonly Line[] =>

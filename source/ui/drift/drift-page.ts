@@ -21,7 +21,8 @@ import {
 import { confirmField } from '../pages/confirm-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
-import { commandLines, type Line, labelled } from '../text/lines.ts';
+import { exactCommandLines } from '../text/commands.ts';
+import { type Line, labelled } from '../text/lines.ts';
 import { viewRowAtCursor } from '../views/shown.ts';
 import { viewPage } from '../views/view-page.ts';
 import { patchAtCursor } from './commands.ts';
@@ -153,7 +154,11 @@ function questionDetails(screen: Screen): readonly Detail[] | null {
   if (kind === 'conversion') {
     // Files stand out from what moves in them.
     const tones = { warning: 'warning', heading: 'bold', detail: 'plain' } as const;
-    return (state.conversion ?? []).map((line) => ({ label: null, text: line.text, tone: tones[line.kind] }));
+    return (state.conversion ?? []).map((line) => ({
+      label: null,
+      text: line.kind === 'warning' ? line.text.replace(/^! /, '▲ ') : line.text,
+      tone: tones[line.kind],
+    }));
   }
   return kind !== undefined && kind === programOf(screen) ? programDetails(state.folder) : null;
 }
@@ -161,14 +166,14 @@ function questionDetails(screen: Screen): readonly Detail[] | null {
 function howToFix({ difference }: Extract<DriftRow['finding'], { kind: 'difference' }>): string {
   const apply = userKey('apply', 'A');
   if (behindOf(difference) === 'folder')
-    return `${userKey('write-versions', 'v')} writes the newer version into the folder; it shows the line first`;
+    return `press ${userKey('write-versions', 'v')} to write the newer version into the folder; you see the line first`;
   if (isOfUpgrade(difference))
-    return `${apply}, then ${userKey('upgrade', 'u')}: opens the upgrade to the image that the folder names`;
+    return `press ${apply}, then ${userKey('upgrade', 'u')}, to upgrade to the image that the folder names`;
   if (difference.folder === undefined && changesKubernetes(difference))
-    return `add the image to the folder; ${apply} never removes it, because that would change the Kubernetes version`;
+    return `add the image to the folder; applying never removes it, because that would change the Kubernetes version`;
   return difference.folder === undefined
-    ? `${apply} keeps what only the node has; \`talos-tui apply --remove\` removes it`
-    : `${apply} applies the folder’s configuration; it shows the changes first`;
+    ? `applying keeps what only the node has; \`talos-tui apply --remove\` removes it`
+    : `press ${apply} to apply the folder’s configuration; you see the changes first`;
 }
 
 /** How to fix a difference: the keys, and the patch or why there is none. */
@@ -182,10 +187,10 @@ function outlook(screen: Screen, columns: number): readonly Line[] {
     ...correct,
     ...labelled(
       'or',
-      `${userKey('copy', 'y')} copies a patch that gives the node what the folder has; save it as FILE and run${patch.each}:`,
+      `press ${userKey('copy', 'y')} to copy a patch that gives the node what the folder has; save it as FILE and run${patch.each}:`,
       columns,
     ),
-    ...commandLines(patch.command, columns),
+    ...exactCommandLines(patch.command, columns),
   ];
 }
 

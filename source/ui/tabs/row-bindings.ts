@@ -1,13 +1,13 @@
 import { containerLog, serviceLog } from '../../domain/logs/source.ts';
 import type { ServiceVerb } from '../../domain/service-verbs.ts';
-import type { Opens } from '../../views/sheet.ts';
+import type { Opens, SheetRow } from '../../views/sheet.ts';
 import { beginService, whyNoService } from '../actions/commands.ts';
 import { type Binding, planned } from '../binding.ts';
 import { changePage } from '../pages/commands.ts';
 import type { Screen } from '../screen.ts';
 import { chooseInTab, showTab, showTabLog } from './commands.ts';
 import { chooseFiles, showFolder } from './files-bindings.ts';
-import { sheetRowAtCursor } from './tab-state.ts';
+import { sheetOf, sheetRowAtCursor } from './tab-state.ts';
 
 const serviceOf = (screen: Screen): string | null => sheetRowAtCursor(screen, 'services')?.key ?? null;
 
@@ -78,9 +78,17 @@ export const disksBindings: readonly Binding[] = [
   },
 ];
 
+/** The selected row; for a pod, its first container that is running, or else its first one. */
+function containerAtCursor(screen: Screen): SheetRow | null {
+  const row = sheetRowAtCursor(screen, 'containers');
+  const rows = sheetOf(screen, 'containers')?.sections.flatMap((section) => section.rows) ?? [];
+  const own = rows.filter(({ key, depth }) => depth === 1 && key.startsWith(`${row?.key}:`));
+  return own.find(({ tone }) => tone !== 'dim') ?? own[0] ?? row;
+}
+
 /** The log for the selected row: of a Kubernetes container or a Talos service. */
 function logAtCursor(screen: Screen) {
-  const row = sheetRowAtCursor(screen, 'containers');
+  const row = containerAtCursor(screen);
   const [kind, ...rest] = row?.key.split(':') ?? [];
   const id = rest.join(':');
   if (kind === 'talos') return serviceLog(addressOf(screen), id);
@@ -93,10 +101,10 @@ export const containersBindings: readonly Binding[] = [
     keys: ['enter', 'L'],
     focus: ['node-containers'],
     footer: 'log',
-    description: 'open the selected container’s log',
+    description: 'open the log of the selected pod or container',
     ...planned((screen) => {
       const source = logAtCursor(screen);
-      return source ? () => showTabLog(screen, source) : 'only containers have logs; move down to one';
+      return source ? () => showTabLog(screen, source) : 'this row has no container, so it has no log';
     }),
   },
 ];

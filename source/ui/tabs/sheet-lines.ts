@@ -92,8 +92,8 @@ export function detailLines(
   const { label, text, kind, tone = 'plain' } = detail;
   if (kind === 'command') return exactCommandLines(text, columns);
   if (label === null) {
-    // Further lines begin below the text, not below its mark.
-    const [mark = ''] = /^ *[✔▲✖…→+-] /.exec(text) ?? [];
+    // Further lines begin below the text, not below its mark or its indentation.
+    const [mark = ''] = /^ *([✔▲✖…→+-] )?/.exec(text) ?? [];
     return hanging(` ${mark}`, text.slice(mark.length), columns, tones[tone]);
   }
   const rest = (lines: number): string => `… ${lines} lines: ${userKey('details', 'd')}`;

@@ -13,7 +13,7 @@ import { fieldByKind, filterField, pageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { snapshotField } from '../recovery/snapshot.ts';
 import type { Screen } from '../screen.ts';
-import { blank, commandLines, hanging, type Line, lineOf, piece, statusGlyphs } from '../text/lines.ts';
+import { blank, hanging, type Line, labelled, lineOf, piece, statusGlyphs } from '../text/lines.ts';
 import { hideSecretsAgain } from './commands.ts';
 import { pathField } from './files-bindings.ts';
 import { pageOfTab, type TabPage } from './node-view.ts';
@@ -182,8 +182,8 @@ function whyEmpty(screen: Screen, tab: TabName, at: Row | undefined, columns: nu
 
 /** For a row without details, shows its commands. */
 function commandDetails(screen: Screen, tab: TabName, columns: number): readonly Line[] {
-  return tabCommands(screen, tab).flatMap((command) =>
-    commandLines(`talosctl ${quoteForShell(command)}`, columns),
+  return tabCommands(screen, tab).flatMap((command, at) =>
+    labelled(at === 0 ? 'read from' : '', `talosctl ${quoteForShell(command)}`, columns),
   );
 }
 

@@ -45,22 +45,27 @@ function titleLines(screen: Screen, name: ViewName, columns: number): readonly L
     return hanging(' ', [...title, text, ...end].filter(Boolean).join(' · '), columns, 'bold');
   }
   const { glyph, tone } = gravities[gravity];
-  return [[piece(` ${[...title, ...end].join(' · ')} · `, 'bold'), piece(`${glyph} ${text}`, tone)]];
+  const heading = ` ${[...title, ...end].join(' · ')}`;
+  return displayWidth(`${heading} · ${glyph} ${text}`) < columns
+    ? [[piece(`${heading} · `, 'bold'), piece(`${glyph} ${text}`, tone)]]
+    : [[piece(heading, 'bold')], ...hanging(` ${glyph} `, text, columns, tone)];
 }
 
-/** What each key would do to the selected row. A reason that blocks all of them is shown once. */
+/** What each key would do to the selected row. Blocked keys come last, with each reason shown once. */
 function actionLines(screen: Screen, name: ViewName, columns: number): readonly Line[] {
   const outlooks = viewOf(name).actions.map((action) => ({
     key: userKey(action.name, action.key),
     words: action.description,
     ...outlookOf(screen, name, action),
   }));
-  const [why, ...otherReasons] = new Set(outlooks.map((outlook) => outlook.why));
-  if (why && otherReasons.length === 0) {
-    return hanging(` ${outlooks.map(({ key }) => key).join(' ')} `, `not now: ${why}`, columns, 'dim');
-  }
-  return outlooks.flatMap(({ key, words, plan, why: reason }) => {
-    if (reason !== null) return hanging(` ${key} `, `${words}: not now, ${reason}`, columns, 'dim');
+  const { open = [], blocked = [] } = Object.groupBy(outlooks, ({ why }) =>
+    why === null ? 'open' : 'blocked',
+  );
+  const reasons = [...Map.groupBy(blocked, ({ why }) => why)].flatMap(([why, same]) => {
+    const text = same.length === 1 ? `${same[0]?.words}: not now, ${why}` : `not now: ${why}`;
+    return hanging(` ${same.map(({ key }) => key).join(' ')} `, text, columns, 'dim');
+  });
+  const plans = open.flatMap(({ key, words, plan }) => {
     const [step, ...others] = plan?.steps ?? [];
     if (others.length > 0) {
       return keyLines(key, `${words}: ${others.length + 1} steps; you confirm each`, columns);
@@ -70,6 +75,7 @@ function actionLines(screen: Screen, name: ViewName, columns: number): readonly 
       ...(step?.command ? exactCommandLines(screen.upgrade.shown(step.command), columns) : []),
     ];
   });
+  return [...plans, ...reasons];
 }
 
 /** The text of a page without rows. */

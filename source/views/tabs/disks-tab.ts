@@ -25,7 +25,7 @@ import type { TabDefinition, TabInput } from './tab.ts';
 import { type WantedPart, want, wantedKey } from './wanted.ts';
 
 const mountColumns: readonly SheetColumn[] = [
-  { title: 'MOUNTED ON', grows: true },
+  { title: 'MOUNTED ON', grows: true, most: 44, isName: true },
   { title: 'USED', align: 'right' },
   { title: 'SIZE', align: 'right' },
   { title: 'AVAILABLE', align: 'right' },

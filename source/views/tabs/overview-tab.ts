@@ -139,7 +139,7 @@ function announcedRows({ announced, facts }: NodeRecord): readonly SheetRow[] {
   const { hostname, addresses } = announced;
   const words = [hostname, ...addresses].filter((word) => word !== null);
   if (lastValue(facts.version) !== null || words.length === 0) return [];
-  return [factRow('announced as', { text: words.join(', ') })];
+  return [factRow('announced', { text: words.join(', ') })];
 }
 
 /** Everything known about the node from the live view. */

@@ -141,7 +141,7 @@ const failures = [
   ['manifests-immutable', /"kube-proxy" is invalid: .*: field is immutable\. .* Delete the object/],
   ['manifests-dns-address', /may not change once set\. .*serviceSubnets.* do not delete the Service/],
   ['manifests-old-talosctl', /unsupported upgrade path 1\.34->1\.34 .*\. .* Install a newer one/],
-  ['manifests-unexpected', /unexpected object ClusterRole.*\. .* Install its newest patch/],
+  ['manifests-unexpected', /unexpected object ClusterRole.*\. .* Install its latest patch/],
 ] as const;
 
 it.each(failures)('%s names the cause and the way out', async (name, words) => {

@@ -27,9 +27,11 @@ it('say of each part why it is not there', async () => {
   expect(app.lastFrame()).toMatch(/▲ stale, as of .*: stats: no response/);
 });
 
-it('lead to the log of a container, and back', async () => {
+it('lead to the log of a pod or a container, and back', async () => {
   const app = await renderTab('containers', readings);
-  expect(app.lastFrame()).not.toContain('↵ log');
+  await app.press('\r');
+  expect(app.logs.at(-1)).toBe('192.168.1.101 default/web-6d4cf56db6-00000:web:202d70e72101');
+  await app.press('q');
   await app.press('j');
   await app.press('\r');
   expect(app.logs.at(-1)).toBe('192.168.1.101 default/web-6d4cf56db6-00000:web:202d70e72101');
