@@ -5,7 +5,7 @@ import { processesOf } from '../domain/tabs/container-status.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { type Limits, withApi } from './api.ts';
 import { readList } from './read-kubernetes.ts';
-import { conditions, list, readyChangedAt } from './schemas.ts';
+import { conditions, list, owners, readyChangedAt } from './schemas.ts';
 
 const word = z
   .string()
@@ -67,16 +67,18 @@ const honoursExclusion = ({ image, args }: z.infer<typeof programs>[number]): bo
 /** Containers that wait, are not ready or have restarted. Events say why a pod waits only in the first hour. */
 export const podWarningsSchema = z
   .object({
-    metadata: z.object({ namespace: word, name: word, deletionTimestamp: moment }),
+    metadata: z.object({ namespace: word, name: word, deletionTimestamp: moment, ownerReferences: owners }),
     spec: z.object({ nodeName: word, runtimeClassName: word, containers: programs }).nullish(),
     status: z
       .object({ conditions, initContainerStatuses: containers, containerStatuses: containers })
       .nullish(),
   })
-  .transform(({ metadata: { namespace, name, deletionTimestamp }, spec, status }): readonly PodWarning[] => {
+  .transform(({ metadata, spec, status }): readonly PodWarning[] => {
+    const { namespace, name, deletionTimestamp, ownerReferences } = metadata;
+    const isDaemon = ownerReferences.some(({ kind }) => kind === 'DaemonSet');
     const { initContainerStatuses = [], containerStatuses = [] } = status ?? {};
     const at = readyChangedAt(status?.conditions ?? []);
-    const about = { namespace, object: `Pod/${name}`, reason: '' };
+    const about = { namespace, object: `Pod/${name}`, reason: '', ...(isDaemon && { isDaemon }) };
     const node = spec?.nodeName ?? '';
     if (deletionTimestamp !== null) {
       return [

@@ -112,7 +112,7 @@ export const machineSchema = z
     };
   });
 
-const owners = list(z.object({ kind: word, controller: z.boolean().nullish() }));
+export const owners = list(z.object({ kind: word, controller: z.boolean().nullish() }));
 
 /** The kubelet marks the picture of a static pod with it (`kubetypes.ConfigMirrorAnnotationKey`). */
 const mirror = 'kubernetes.io/config.mirror';

@@ -239,6 +239,8 @@ export interface PodWarning {
   readonly lastAt?: number | null;
   /** The whole pod waits for a node, or for its end. */
   readonly held?: { readonly state: 'Pending' | 'Terminating'; readonly node: string };
+  /** Its pod belongs to a DaemonSet. */
+  readonly isDaemon?: true;
   /** Set only for a MetalLB speaker that skips the nodes which are excluded from load balancers. */
   readonly honoursExclusion?: true;
   /** The container that it is about, and the name of its node; missing for an event. */

@@ -2,7 +2,7 @@ import { containerParts, isUsableName } from '../logs/source.ts';
 import { type Container, isRunning, type StaticPod } from '../tabs/containers.ts';
 import { counted } from '../words.ts';
 import type { DoctorFinding, Witness } from './finding.ts';
-import { hideLogSecrets } from './witness-line.ts';
+import { cleanMessage } from './witness-line.ts';
 
 /** What is known of a pod that fails: from the kubelet, the Kubernetes API or the list of containers. */
 export interface PodFailure extends Pick<StaticPod, 'id' | 'restarts' | 'running' | 'lastExit' | 'waiting'> {
@@ -110,8 +110,8 @@ export function aboutPod(
 ): Required<Pick<DoctorFinding, 'next' | 'opens' | 'witness' | 'evidence'>> {
   const startError = hasCrashed ? pod.lastExit?.startError : undefined;
   const evidence = [
-    { label: 'cannot start', text: hideLogSecrets(startError ?? '') },
-    { label: 'waiting', text: hideLogSecrets(pod.waiting ?? '') },
+    { label: 'cannot start', text: cleanMessage(startError ?? '') },
+    { label: 'waiting', text: cleanMessage(pod.waiting ?? '') },
     { label: 'last exit', text: exitText(pod) },
   ];
   // An exit long ago says nothing about a container that has been running since.

@@ -4,6 +4,7 @@ import { type FileSystem, fileSystemsOf } from '../file-systems.ts';
 import { errorOf, lastValue } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
 import { isContainer } from '../node-facts.ts';
+import { isOnTheWay } from '../on-the-way.ts';
 import { counted } from '../words.ts';
 import { checkOf, type DoctorCheck, type DoctorFinding, toOurClock } from './finding.ts';
 import { diskEvidence, diskFinder, diskTitle, systemVolumes } from './kernel-devices.ts';
@@ -95,6 +96,10 @@ function volumeFinding({ name, phase, error, changedAt }: VolumeStatus, node: No
 const isNeverThere = (node: NodeRecord, { name }: VolumeStatus): boolean =>
   name === 'META' && isContainer(node);
 
+/** Talos closes every volume before a reboot. */
+const isClosedOnPurpose = ({ facts }: NodeRecord, { phase, error }: VolumeStatus): boolean =>
+  phase === 'closed' && error === null && isOnTheWay(lastValue(facts.machineStatus)?.stage ?? '');
+
 export const volumesCheck = ({ node, exam }: Patient): DoctorCheck =>
   checkOf(node, {
     name: 'volumes',
@@ -102,7 +107,7 @@ export const volumesCheck = ({ node, exam }: Patient): DoctorCheck =>
     loaded: exam('volumes'),
     findings: (volumes) =>
       volumes
-        .filter((one) => isTroubled(one) && !isNeverThere(node, one))
+        .filter((one) => isTroubled(one) && !isNeverThere(node, one) && !isClosedOnPurpose(node, one))
         .map((one) => volumeFinding(one, node)),
     fine: (volumes) => `${counted(volumes.length, 'volume')} ready`,
   });

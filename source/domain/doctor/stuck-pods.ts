@@ -4,7 +4,7 @@ import type { DoctorFinding } from './finding.ts';
 import type { PodWarning } from './kubernetes.ts';
 import { isBetweenCrashes } from './pod-failure.ts';
 import { isSystemPod, keepsExiting, podStartMs, workloadOf } from './system-pods.ts';
-import { hideLogSecrets } from './witness-line.ts';
+import { cleanMessage } from './witness-line.ts';
 
 type State = 'crashing' | 'stuck starting' | 'stuck in Pending' | 'stuck in Terminating';
 
@@ -22,6 +22,9 @@ interface StuckPod {
 
 /** 128 and the number of SIGILL: the CPU lacks an instruction. */
 const illegalInstruction = 132;
+
+/** The scheduler finds no huge pages, or no device of a plugin, such as nvidia.com/gpu. */
+const lacksDevice = /Insufficient (?:hugepages|[\w.-]+\/)/;
 
 const idOf = ({ namespace, object }: PodWarning): string => object.replace('Pod', namespace);
 
@@ -56,8 +59,13 @@ function stuckPodsIn(warnings: readonly PodWarning[], now: number): readonly Stu
     const exit = pod?.lastExit && (pod.lastExit.startError ?? `exit code ${pod.lastExit.code}`);
     const told = state === 'crashing' ? undefined : event;
     const runtime = pod?.runtimeClass ? ` (runtime class ${pod.runtimeClass})` : '';
-    const message = hideLogSecrets(`${told?.message ?? exit ?? pod?.waiting ?? own.message}${runtime}`);
-    const isOfMachine = runtime !== '' || pod?.lastExit?.code === illegalInstruction;
+    const message = cleanMessage(`${told?.message ?? exit ?? pod?.waiting ?? own.message}${runtime}`);
+    const isOfMachine =
+      runtime !== '' ||
+      pod?.lastExit?.code === illegalInstruction ||
+      lacksDevice.test(message) ||
+      // System pods that have a node have their own findings.
+      (own.isDaemon === true && !isSystemPod(id));
     return [
       {
         id,
@@ -166,7 +174,7 @@ export function eventFindings(warnings: readonly PodWarning[], now: number): rea
     since: Math.min(...same.map(({ at }) => at ?? now)),
     evidence: same.slice(0, 3).map(({ object, message }) => ({
       label: 'event',
-      text: `${object}: ${hideLogSecrets(message)}`,
+      text: `${object}: ${cleanMessage(message)}`,
     })),
   }));
 }

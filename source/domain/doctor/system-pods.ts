@@ -5,7 +5,7 @@ import type { PodWarning } from './kubernetes.ts';
 import type { Patient } from './patient.ts';
 import { aboutPod, exitedPods, isBetweenCrashes, longRunMs, type PodFailure } from './pod-failure.ts';
 import { componentOf } from './static-pods.ts';
-import { hideLogSecrets } from './witness-line.ts';
+import { cleanMessage } from './witness-line.ts';
 
 /** The CNI and kube-proxy: without them, no other pod on the node works. */
 const network = /flannel|cilium|calico|canal|kube-proxy|kube-router|kube-ovn|weave|antrea|multus/;
@@ -14,7 +14,8 @@ export const isNetworkWorkload = (workload: string): boolean =>
   network.test(workload) && !workload.includes('operator');
 
 /** The namespaces in which storage, load balancers and device plugins usually run. */
-const platform = /-system$|rook|ceph|longhorn|openebs|piraeus|\bcsi\b|metallb|gpu-operator|nvidia|tigera/;
+const platform =
+  /-system$|rook|ceph|longhorn|openebs|mayastor|piraeus|linstor|\bcsi\b|metallb|gpu-operator|nvidia|tigera/;
 
 /** The logs of the user's own pods may hold secrets, and are not read. */
 export const isSystemPod = (id: string): boolean => {
@@ -68,7 +69,7 @@ function findingsOfNode({ node, exam }: Patient, reported: readonly Failing[]): 
     same.slice(0, 1).map(
       ({ pod, hasCrashed, since, event }): DoctorFinding => ({
         ...aboutPod(pod, containers, hasCrashed),
-        ...(event && { evidence: [{ label: 'event', text: hideLogSecrets(event) }] }),
+        ...(event && { evidence: [{ label: 'event', text: cleanMessage(event) }] }),
         name: isNetworkWorkload(workload) ? 'network-pod' : 'system-pod',
         key: `pod:${workload}`,
         node: node.address,

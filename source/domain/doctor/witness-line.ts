@@ -28,6 +28,13 @@ const secrets: readonly RegExp[] = [
 export const hideLogSecrets = (text: string): string =>
   secrets.reduce((rest, secret) => rest.replace(secret, `$1${hidden}`), text);
 
+/** A whole message without secrets, on one line, and with container IDs as short as Talos shows them. */
+export const cleanMessage = (text: string): string =>
+  hideLogSecrets(text)
+    .replace(/(?<!sha256:)\b([\da-f]{12})[\da-f]{52}\b/g, '$1')
+    .replace(/\s+/g, ' ')
+    .trim();
+
 const field = /(?:^| )([\w.@/-]{1,60})=((?:"(?:[^"\\]|\\.)*"|[^\s"])+)/g;
 const errorKeys = ['err', 'error', 'reason'];
 /** They tell where in the program a line was written, not what happened. */
@@ -79,7 +86,7 @@ export function quoteOf({ message, rest }: Pick<LogLine, 'message' | 'rest'>): s
     .slice(0, mostFields)
     .map(({ key, value }) => (value.includes(' ') ? `${key}="${value}"` : `${key}=${value}`));
   const whole = others.length === 0 ? words : `${words} (${others.join(', ')})`;
-  return shortened(hideLogSecrets(whole).replace(/\s+/g, ' ').trim());
+  return shortened(cleanMessage(whole));
 }
 
 /** A line of any log as people read it: no time, level, caller, stack, JSON or secret. */

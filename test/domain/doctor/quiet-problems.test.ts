@@ -138,6 +138,17 @@ it('a route that cannot be added explains why a machine waits for its network', 
   expect(causesOf({ cluster, read: { ryzen: { kernelLog } } })).toMatchObject([{ name: 'link' }]);
 });
 
+it('a closed volume is a problem, except on the way to a reboot', () => {
+  const keysAt = (stage: string) => {
+    const machineStatus = { stage, ready: true, unmetConditions: [], bootMarker: iso(900) };
+    const cluster = clusterOf([homelabNode('ryzen', { machineStatus }), ...homelabNodes.slice(1)]);
+    const volumes = [{ name: 'u-data', phase: 'closed', error: null }] as never;
+    return causesOf({ cluster, read: { ryzen: { volumes } } }).map(({ key }) => key);
+  };
+  expect(keysAt('running')).toContain('volume:u-data');
+  expect(keysAt('rebooting')).not.toContain('volume:u-data');
+});
+
 it('a warning event is a problem while Kubernetes keeps repeating it', () => {
   const event = { namespace: 'a', object: 'PersistentVolumeClaim/db', reason: 'ProvisioningFailed' };
   const warned = (first: number, last: number) =>
@@ -211,6 +222,15 @@ describe('pods', () => {
 
   it('that crash in the runtime of an extension are a problem on their own', () => {
     expect(textsOf(pod('web', { ...crashes, runtimeClass: 'kata' }))).toEqual(['1 pod on ryzen is crashing']);
+  });
+
+  it('of a DaemonSet, or that find no device, are a problem on their own', () => {
+    expect(textsOf({ ...pod('agent', crashes), isDaemon: true })).toEqual(['1 pod on ryzen is crashing']);
+    const lacks = (what: string) => {
+      const message = `0/3 nodes are available: 3 Insufficient ${what}.`;
+      return textsOf({ ...about('web'), message, at: ago(20), held: { state: 'Pending', node: '' } }).length;
+    };
+    expect(['hugepages-2Mi', 'nvidia.com/gpu', 'memory'].map(lacks)).toEqual([1, 1, 0]);
   });
 
   it('that get no sandbox are quoted with their event, while they wait', () => {
