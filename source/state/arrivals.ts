@@ -1,4 +1,5 @@
 import pLimit from 'p-limit';
+import { lastValue } from '../domain/loaded.ts';
 import { type FactName, hostnameOf, type NodeRecord, roleOfNode } from '../domain/node.ts';
 import type { FactReader } from './fact-reader.ts';
 import type { ListReader } from './lists.ts';
@@ -105,6 +106,16 @@ function noteAnnounced(
   facts.note('machineType', new Map(workers.map(([address]) => [address, 'worker'])));
   facts.note('etcdMemberId', new Map(workers.map(([address]) => [address, null])));
   facts.note('identity', new Map(workers));
+  // A member is listed with its domain, if it has one; only the node can tell where its own name ends.
+  const members = (lastValue(store.getState().members) ?? []).filter(
+    ({ hostname }) => !hostname.includes('.'),
+  );
+  const names = new Map(members.map(({ nodeId, hostname }) => [nodeId, hostname]));
+  const named = workers.flatMap(([address, nodeId]) => {
+    const name = names.get(nodeId);
+    return name ? [[address, name] as const] : [];
+  });
+  facts.note('hostname', new Map(named));
 }
 
 interface ArrivedReaderOptions {

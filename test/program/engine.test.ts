@@ -84,10 +84,13 @@ it('asks the workers of a large cluster less for a snapshot, and knows the same 
   ];
   const known = ({ read }: typeof brief) =>
     read.map(({ facts }) =>
-      [facts.machineType, facts.identity, facts.etcdMemberId].map((one) => lastValue<unknown>(one)),
+      [facts.machineType, facts.identity, facts.etcdMemberId, facts.hostname].map((one) =>
+        lastValue<unknown>(one),
+      ),
     );
-  const asked = ({ calls }: typeof brief) =>
-    calls.filter(({ text }) => text.includes('identity')).flatMap(({ text }) => text.split(',')).length;
+  const asked = ({ calls }: typeof brief, type: string) =>
+    calls.filter(({ text }) => text.includes(type)).flatMap(({ text }) => text.split(',')).length;
   expect(known(brief)).toEqual(known(whole));
-  expect([asked(brief), asked(whole)]).toEqual([3, 110]);
+  expect([asked(brief, 'identity'), asked(whole, 'identity')]).toEqual([3, 110]);
+  expect(asked(brief, 'hostname')).toBeLessThan(asked(whole, 'hostname') - 100);
 });
