@@ -1,6 +1,7 @@
 import { Box, Text } from 'ink';
 import type { ReactElement } from 'react';
 import { keyLabel } from '../../domain/own-keys.ts';
+import { selectClusterVerdict } from '../../state/selectors.ts';
 import { clip, displayWidth } from '../../text/width.ts';
 import type { Binding } from '../binding.ts';
 import { type OpenField, openFieldOf } from '../handle-key.ts';
@@ -10,7 +11,7 @@ import { textAt, useMouseArea } from '../mouse/areas.tsx';
 import { useEveryday } from '../pages/page-view.tsx';
 import { useRun } from '../run/use-run.ts';
 import type { Screen } from '../screen.ts';
-import { useSurvey, useView } from '../stores.tsx';
+import { useCluster, useSurvey, useView } from '../stores.tsx';
 import { type Line, piece } from '../text/lines.ts';
 import { type Focus, focusOf } from '../view-state.ts';
 import { Pieces } from './lines.tsx';
@@ -162,6 +163,8 @@ export function Footer({ screen, columns, colours }: FooterProps): ReactElement 
   const note = useView((view) => view.note);
   // Available keys and field notes depend on the whole view.
   useView((view) => view);
+  // The doctor is offered while something is wrong.
+  useCluster((state) => selectClusterVerdict(state).health);
   useSurvey(screen);
   useRun(screen.upgrade.run);
   useEveryday(screen.everyday);

@@ -91,8 +91,10 @@ describe('when something breaks', () => {
     const app = await renderApp(homelab());
     app.show(homelab(failed('intel', 'etcd')));
     await app.waitFor('─ intel · etcd log');
+    expect(app.lastFrame()).toContain('h doctor');
     app.show(homelab());
     await app.waitFor(/^ ▸ intel +● healthy/m);
+    expect(app.lastFrame()).not.toContain('h doctor');
     expect(app.logs).toEqual(['192.168.1.101 kubelet', '192.168.1.102 etcd']);
   });
 
