@@ -92,9 +92,9 @@ async function openSurvivor(): Promise<Survivor> {
     user = drive(lab, terminal);
     if (says === null) return;
     // Where it has ended meanwhile, the report tells all of it.
-    await user.sees(/While you were away:|─ report/);
+    await user.sees(/While you were away:|─ summary/);
     const shown = terminal.text();
-    if (!shown.includes('─ report')) expect(shown).toMatch(says);
+    if (!shown.includes('─ summary')) expect(shown).toMatch(says);
   }
 
   /** Uncordoning takes no time, but that talosctl waits for Kubernetes to call the node Ready. */

@@ -9,6 +9,7 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { someOf } from '../../text/width.ts';
 import { pageView } from '../pages/commands.ts';
 import type { Screen } from '../screen.ts';
+import { cellText, columnGap, placeColumns } from '../text/columns.ts';
 import { blank, hanging, type Line, lineOf } from '../text/lines.ts';
 import { resultLines, type Summary } from '../text/summary.ts';
 import { whyNoDismiss, whyNoUncordon } from './commands.ts';
@@ -64,17 +65,27 @@ function factsOf(ended: RunReport, path: string): Summary['facts'] {
   return facts.flatMap(([label, text]) => (text ? [[label, sanitizeLine(text)] as const] : []));
 }
 
+const unmarked = (line: string): string => line.replace(/\\(.)|`([^`]*)`/g, '$1$2');
+
+const cellsOf = (line: string): readonly string[] => line.slice(2, -2).split(' | ').map(unmarked);
+
 /** The Markdown of our own report, without its markup. */
 function reportLines(report: string, columns: number): readonly Line[] {
   let isCode = false;
-  return report.split('\n').flatMap((line) => {
+  const lines = report.split('\n');
+  const table = lines.filter((line) => line.startsWith('| ')).map(cellsOf);
+  const placed = placeColumns(table[0]?.map(() => ({})) ?? [], table, columns - 2);
+  return lines.flatMap((line) => {
     if (line.startsWith('```')) isCode = !isCode;
     if (line.startsWith('```') || line.startsWith('| ---')) return [];
     if (line === '') return [blank];
     if (isCode) return hanging(`   ${/^ */.exec(line)?.[0]}`, line.trimStart(), columns);
-    const text = line.replace(/\\(.)|`([^`]*)`/g, '$1$2');
+    const text = unmarked(line);
     if (line.startsWith('#')) return hanging(' ', text.replace(/^#+ /, ''), columns, 'bold');
-    if (line.startsWith('| ')) return hanging(' ', text.slice(2, -2).replaceAll(' | ', ' · '), columns);
+    if (line.startsWith('| '))
+      return [
+        lineOf(` ${placed.map((column) => cellText(cellsOf(line), column)).join(' '.repeat(columnGap))}`),
+      ];
     return line.startsWith('- ') ? hanging(' · ', text.slice(2), columns) : hanging(' ', text, columns);
   });
 }

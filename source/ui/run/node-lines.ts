@@ -2,9 +2,10 @@ import { coarseDuration, durationText, lastSeenWords, usualTime } from '../../do
 import { actions, staysAway } from '../../domain/run/kinds.ts';
 import { nodeSteps, type StepRow, workOf } from '../../domain/run/node-steps.ts';
 import { taskAt, upgradeIn } from '../../domain/run/turn.ts';
-import type { NodeState, RunNode, RunState } from '../../domain/run/types.ts';
+import type { NodeState, RunNode } from '../../domain/run/types.ts';
 import { nodeWords } from '../../domain/run/words.ts';
 import type { RunProgress, TurnTimes } from '../../state/run/run-view.ts';
+import { displayWidth, padEnd } from '../../text/width.ts';
 import { fitNames } from '../format/cells.ts';
 import { type ColumnLayout, cellText, type PlacedColumn, placeColumns } from '../text/columns.ts';
 import { hanging, type Line, lineOf, piece, type Tone } from '../text/lines.ts';
@@ -35,8 +36,27 @@ const usualSeconds: Readonly<Record<StepRow['name'], number>> = {
   verify: 60,
 };
 
+/** A real API server is away for about 50 s, and must then serve for 30 s. */
+const usualImageMs = 90_000;
+
 /** Without talosctl's own words, which are in its log. The usual times are those of a node that reboots. */
-function phaseOf(row: StepRow, state: RunState): ProgressPhase {
+function phaseOf(row: StepRow, { state, turns }: RunProgress): ProgressPhase {
+  // Without a reboot, the check is all there is to wait for.
+  if (
+    row.name === 'verify' &&
+    row.state === 'waiting' &&
+    state.phase === 'working' &&
+    workOf(state) !== 'reboot'
+  ) {
+    const startedAt = turns[state.at]?.startedAt ?? null;
+    return {
+      ...row,
+      words: null,
+      state: 'running',
+      startedAt,
+      usualMs: workOf(state) === 'image' ? usualImageMs : null,
+    };
+  }
   const isForGood = row.name === 'down' && staysAway(taskAt(state.plan, state.at));
   const isTimed = actions[state.action].takesDown && !isForGood;
   return { ...row, words: null, usualMs: isTimed ? usualSeconds[row.name] * 1000 : null };
@@ -57,8 +77,8 @@ function awayWords({ state, sightings, turns }: RunProgress, now: number): strin
     ...(isAway && sightings
       ? [lastSeenWords(sightings.answeredAt, now, isBackSoon && done.length === 0)]
       : []),
-    // The text before it already has the usual boot time.
-    ...((isAway && sightings && done.length === 0) || (!isBackSoon && done.length === 0)
+    // The text before it, or the bar of a new image, already has the usual time.
+    ...(done.length === 0 && ((isAway && sightings) || !isBackSoon || workOf(state) === 'image')
       ? []
       : [usualTime(done, workOf(state))]),
   ].join(' · ');
@@ -72,14 +92,15 @@ export function workLines({ run, now, columns }: NodeLinesInput, room: number): 
   const { state, step, sightings } = run;
   if (state.phase !== 'working' && state.phase !== 'failed') return [];
   const rows = nodeSteps({ state, step, sightings });
-  const phases = rows.map((row) => phaseOf(row, state));
+  const phases = rows.map((row) => phaseOf(row, run));
   // Nothing moves any more, and the page needs its lines for the reason.
   if (state.phase === 'failed') return progressLines(phases, now, columns, 0);
   // What the verdict is still waiting for. Nothing else on the page shows it.
   const missing = rows.find(({ name, state: how }) => name === 'verify' && how !== 'done')?.words ?? null;
+  const away = awayWords(run, now);
   const notes = [
     ...(missing === null ? [] : hanging('   ', `not yet: ${missing}`, columns, 'warning')),
-    ...hanging('   ', awayWords(run, now), columns, 'dim'),
+    ...(away === '' ? [] : hanging('   ', away, columns, 'dim')),
   ];
   return [...progressLines(phases, now, columns, room - notes.length), ...notes];
 }
@@ -101,6 +122,10 @@ const tones: Readonly<Record<NodeState['state'], Tone>> = {
 };
 
 const widestName = 24;
+/** Fits "12 min". */
+const leastTime = 6;
+/** On narrower screens the address would come and go with the length of the words after it. */
+const leastForAddress = 100;
 /** Between the columns of the nodes. */
 const gap = 3;
 /** The name, its address, versions, the time it took, and what it does. */
@@ -108,7 +133,7 @@ const columns: readonly ColumnLayout[] = [
   {},
   { dropOrder: 3, hidesEmpty: true },
   { dropOrder: 1, hidesEmpty: true },
-  { dropOrder: 2, hidesEmpty: true },
+  { dropOrder: 2 },
   { grows: true, least: 30 },
 ];
 
@@ -118,13 +143,19 @@ function timeText(own: NodeState, times: TurnTimes | undefined, now: number): st
   return own.state === 'working' ? coarseDuration(now - times.startedAt) : '';
 }
 
-const versionsOf = ({ fromVersion, toVersion }: RunNode, own: NodeState): string =>
-  own.starts === 0 ||
-  fromVersion === toVersion ||
-  own.condition === 'rolled back' ||
-  own.condition === 'untouched'
-    ? fromVersion
-    : `${fromVersion} → ${toVersion}`;
+/** Always as wide as both versions, so that no column moves when the node starts. */
+function versionsOf({ fromVersion, toVersion }: RunNode, own: NodeState): string {
+  if (fromVersion === toVersion) return fromVersion;
+  const both = `${fromVersion} → ${toVersion}`;
+  const isOld = own.starts === 0 || own.condition === 'rolled back' || own.condition === 'untouched';
+  return isOld ? padEnd(fromVersion, displayWidth(both)) : both;
+}
+
+/** A list that is too wide ends after its last whole item. */
+function wholeItems(text: string, width: number): string {
+  const end = text.lastIndexOf(', ', width - ', …'.length);
+  return displayWidth(text) <= width || end < 0 ? text : `${text.slice(0, end)}, …`;
+}
 
 /** One line per node, in run order, with the current node highlighted. */
 export function nodeRows({ run, now, columns: room }: NodeLinesInput): readonly Line[] {
@@ -138,10 +169,10 @@ export function nodeRows({ run, now, columns: room }: NodeLinesInput): readonly 
     const isTurn = index === state.at && state.phase !== 'ended' && own.state === 'waiting';
     const cells = [
       fitted[machines.findIndex(({ address }) => address === node.address)] ?? node.name,
-      node.name === node.address ? '' : node.address,
+      node.name === node.address || room < leastForAddress ? '' : node.address,
       // These are versions of Talos.
       upgradeIn(state.plan.task) === null ? versionsOf(node, own) : '',
-      timeText(own, turns[index], now),
+      padEnd(timeText(own, turns[index], now), leastTime),
       nodeWords(state, index),
     ];
     return { cells, glyph: isTurn ? '▸' : glyphs[own.state], tone: isTurn ? 'bold' : tones[own.state] };
@@ -160,7 +191,9 @@ export function nodeRows({ run, now, columns: room }: NodeLinesInput): readonly 
         .join(''),
       tone === 'bold' ? 'plain' : 'dim',
     ),
-    piece(cells.at(-1) ?? '', tone === 'passed' ? 'plain' : tone),
+    tone === 'passed'
+      ? piece(wholeItems(cells.at(-1) ?? '', placed.at(-1)?.width ?? room))
+      : piece(cells.at(-1) ?? '', tone),
   ]);
 }
 

@@ -21,6 +21,7 @@ import { clockTime } from '../../views/words.ts';
 import type { Screen } from '../screen.ts';
 import { exactCommandLines } from '../text/commands.ts';
 import { blank, hanging, type Line, lineOf, type Piece, statusGlyphs } from '../text/lines.ts';
+import { nextKeyLines } from '../text/summary.ts';
 import { whyNoChange } from './commands.ts';
 import { endedRunLines } from './end-lines.ts';
 import { choiceKeys, choiceName } from './page-view.ts';
@@ -45,10 +46,11 @@ function choiceLines({ screen, run, columns }: BodyInput): readonly Line[] {
   if (whyNoChange(screen) !== null) return [];
   const { state, step } = run;
   const told = step?.ticket === state.step?.ticket ? (step?.told ?? null) : null;
-  return choicesOf(state).flatMap((choice) => {
+  const choices = choicesOf(state).map((choice) => {
     const { label, does } = choiceWords(choice, state, told);
-    return hanging(` ${userKey(choiceName(choice), choiceKeys[choice])} `, `${label}: ${does}`, columns);
+    return { key: userKey(choiceName(choice), choiceKeys[choice]), does: `${label}: ${does}` };
   });
+  return nextKeyLines(choices, columns);
 }
 
 /** Bytes in readable form: "18.2 MiB". */
@@ -67,8 +69,11 @@ function snapshotLines({ run, columns }: Input): readonly Line[] {
   const { snapshot } = run.state;
   if (!snapshot) return [];
   const { path, bytes, sha256 } = snapshot;
-  const text = `etcd snapshot: ${path} (${sizeText(bytes)}, sha256 ${sha256.slice(0, 12)}…)`;
-  return hanging(` ${statusGlyphs.passed} `, text, columns, 'passed');
+  const text = `etcd snapshot: ${sizeText(bytes)}, sha256 ${sha256.slice(0, 12)}…`;
+  return [
+    ...hanging(` ${statusGlyphs.passed} `, text, columns, 'passed'),
+    ...hanging('   ', path, columns, 'dim'),
+  ];
 }
 
 /** Progress of pulling each node's image. */
@@ -205,7 +210,7 @@ function paused(input: BodyInput): readonly Line[] {
   const choices = choiceLines(input);
   return [
     ...items(run.state.reasons, columns, '▲', 'warning'),
-    ...(choices.length === 0 ? [] : hanging(` ${userKey('pause', 'p')} `, goesOn, columns)),
+    ...(choices.length === 0 ? [] : nextKeyLines([{ key: userKey('pause', 'p'), does: goesOn }], columns)),
     ...choices,
     ...checkLines(
       run.checks.filter(({ status }) => status === 'blocked'),

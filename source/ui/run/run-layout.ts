@@ -48,7 +48,7 @@ const titles: Readonly<Record<Phase, (name: string, action: Action, state: RunSt
   between: (name) => `before ${name}`,
   paused: () => 'paused',
   failed: (name, _, state) => `${name} ${turnOf(state)?.own.starts === 0 ? 'was not started' : 'has failed'}`,
-  ended: () => 'report',
+  ended: () => 'summary',
 };
 
 function newsLines({ screen, run, columns }: BodyInput): readonly Line[] {
@@ -64,11 +64,12 @@ function trialLines({ run, now, columns }: BodyInput): readonly Line[] {
 }
 
 function runBody(input: BodyInput): Body {
-  const { run, columns } = input;
+  const { screen, run, columns } = input;
   const { state, trouble } = run;
+  const isReport = state.phase === 'ended' && pageView(screen, 'report').isWhole;
   const name = turnOf(state)?.node.name ?? '';
   return {
-    title: titles[state.phase](name, state.action, state),
+    title: isReport ? 'report' : titles[state.phase](name, state.action, state),
     lines: [
       ...(trouble === null
         ? []

@@ -29,7 +29,10 @@ import { nodeVersions } from './targets.ts';
 const stepsOf = (screen: Screen, { plan }: KubernetesNow) =>
   kubernetesSteps(plan.nodes, screen.upgrade.survey.getState());
 
-const optionsIn = ({ request, abilities }: KubernetesNow) => optionsOf(request.task, abilities);
+const optionsIn = ({ request, abilities, plan }: KubernetesNow) =>
+  optionsOf(request.task, abilities).filter(
+    ({ key }) => key !== 'workers' || plan.nodes.some(({ role }) => role === 'worker'),
+  );
 
 /** The selected option of the plan; undefined if a node is selected. */
 export function optionAtCursor(screen: Screen): PowerOption | undefined {

@@ -48,6 +48,9 @@ function startNote(screen: Screen): { readonly text: string; readonly tone: Tone
     return { text: `${start} plans this Kubernetes upgrade. Talos comes after it.`, tone: 'accent' };
   }
   const why = isKubernetes ? whyNoPowerBegin(screen) : whyNoBegin(screen);
+  if (why !== null && wizardPlan(screen).checks.some(({ status }) => status === 'blocked')) {
+    return { text: `Cannot start a run: ${why}. Press 3 to see the blockers.`, tone: 'plain' };
+  }
   if (why !== null) {
     return {
       text: `Cannot start a run: ${why}. ${copy} copies the commands, ${write} writes them to a file.`,

@@ -15,8 +15,7 @@ import { cursorIndex } from '../view-state.ts';
 import { findingLines, findingsAtNode, standingOf, stepLines, upgradePathText } from './plan-lines.ts';
 
 function schematicText(choice: ImageChoice): string {
-  const { schematicBefore } = choice;
-  return schematicChange(choice) ?? (schematicBefore === null ? 'none' : `${schematicBefore}, unchanged`);
+  return schematicChange(choice) ?? (choice.schematicBefore === null ? 'none' : 'unchanged');
 }
 
 /** True while data for the image choice is still being read. */
@@ -35,7 +34,7 @@ function imageLines(choice: ImageChoice, columns: number): readonly Line[] {
       choice.image ?? howText(choice),
       columns,
       choice.image === null ? 'blocked' : 'plain',
-    ),
+    ).map(quieted),
     ...(choice.image === null ? [] : labelled('', howText(choice), columns, 'dim')),
     ...labelled('schematic', schematicText(choice), columns, isOther ? 'warning' : 'plain'),
     ...labelled('extensions', extensionsText(choice), columns, isWorse ? 'warning' : 'plain'),
@@ -60,7 +59,6 @@ function nodeDetails(screen: Screen, node: NodePlan, columns: number): readonly 
     ...findings.flatMap((one) => findingLines(one, null, columns)),
     ...refusalLines(node, told, columns),
     ...(node.image ? imageLines(node.image, columns) : []),
-    ...(node.command ? labelled('command', screen.upgrade.shown(node.command), columns).map(quieted) : []),
     ...node.meanwhile.flatMap((sentence, index) =>
       labelled(index === 0 ? 'while down' : '', sentence, columns),
     ),
@@ -161,7 +159,7 @@ function headOf(screen: Screen, plan: Plan, columns: number): readonly Line[] {
   return [
     ...labelled('path', upgradePathText(plan.path, plan.step), columns),
     ...stepLines(plan.path, plan.step, columns),
-    ...labelled('order', words.join(' · '), columns),
+    ...labelled('order', plan.nodes.length === 1 ? 'the only node' : words.join(' · '), columns),
   ];
 }
 

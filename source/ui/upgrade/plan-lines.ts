@@ -44,8 +44,8 @@ export function findingsAtNode({ checks }: Plan, address: string): readonly Find
 export function standingOf(findings: readonly Finding[]): Verdict {
   const blocked = findings.filter(({ status, isOverridden }) => status === 'blocked' && !isOverridden).length;
   if (blocked > 0) return { text: `${statusGlyphs.blocked} ${blocked} blocked`, tone: 'blocked' };
-  const text = findings.length > 0 ? `${statusGlyphs.warning} ${counted(findings.length, 'warning')}` : '';
-  return { text, tone: 'warning' };
+  if (findings.length === 0) return { text: '', tone: 'plain' };
+  return { text: `${statusGlyphs.warning} ${counted(findings.length, 'warning')}`, tone: 'warning' };
 }
 
 const whys: Readonly<Record<TalosStep['why'], string>> = {

@@ -9,16 +9,8 @@ import { pageView } from '../pages/commands.ts';
 import type { PageContent } from '../pages/page.ts';
 import { overrideWords } from '../power/override.ts';
 import type { Screen } from '../screen.ts';
-import {
-  blank,
-  commandLines,
-  hanging,
-  type Line,
-  lineOf,
-  piece,
-  statusGlyphs,
-  type Tone,
-} from '../text/lines.ts';
+import { plannedStepLines } from '../text/commands.ts';
+import { blank, hanging, type Line, lineOf, piece, statusGlyphs, type Tone } from '../text/lines.ts';
 import { chosenKubernetes, wizardPlan } from '../upgrade-k8s/chosen.ts';
 import { countsText, findingLines } from './plan-lines.ts';
 
@@ -118,8 +110,12 @@ export function pullContent(screen: Screen, columns: number): PageContent {
         columns,
       ),
       blank,
-      ...pulls.flatMap(({ command }) =>
-        commandLines(screen.upgrade.shown(asRunFromHere(screen, command)), columns),
+      ...plannedStepLines(
+        pulls.map(({ node, command }) => ({
+          title: node.name,
+          commands: [screen.upgrade.shown(asRunFromHere(screen, command))],
+        })),
+        columns,
       ),
     ],
   };

@@ -137,35 +137,39 @@ function rowTexts({ target, suggestion, kubernetes }: TargetRow, screen: Screen)
   return [
     target.image ?? `Talos ${target.version}`,
     wayText(pathTo(screen, target)),
+    suggestion?.note ?? 'given',
     release?.etcd ? `etcd ${release.etcd}` : '',
     range ? `Kubernetes ${range.oldest} to ${range.newest}` : '',
-    suggestion?.note ?? 'given',
   ];
 }
 
 const gap = '   ';
 const widestCell = 60;
+/** The cells after these are left out if they do not fit. */
+const keptCells = 3;
+/** The cursor and the box. */
+const marksWidth = 7;
 
-function listOf(screen: Screen): readonly Line[] {
+function listOf(screen: Screen, columns: number): readonly Line[] {
   const { target: chosen } = screen.view.getState().upgrade.choices;
   const rows = targetRows(screen).map((row) => ({ row, texts: rowTexts(row, screen) }));
   const upgrade = chosenKubernetes(screen)?.upgrade;
-  // Talos and Kubernetes have different columns.
-  const tableOf = ({ target, kubernetes }: TargetRow) =>
-    kubernetes ? 'kubernetes' : target?.image === null ? 'talos' : null;
-  const widthOf = (row: TargetRow, column: number): number => {
-    const peers = rows.filter((one) => tableOf(one.row) === tableOf(row));
-    return Math.min(widestCell, Math.max(0, ...peers.map(({ texts }) => displayWidth(texts[column] ?? ''))));
-  };
+  const isVersionRow = ({ target, kubernetes }: TargetRow) => Boolean(kubernetes) || target?.image === null;
+  const versions = rows.filter(({ row }) => isVersionRow(row));
+  const widthOf = (column: number): number =>
+    Math.min(widestCell, Math.max(0, ...versions.map(({ texts }) => displayWidth(texts[column] ?? ''))));
   return rows.map(({ row, texts }) => {
     const isChosen = upgrade
       ? row.kubernetes === (upgrade.way ?? upgrade).to
       : sameTarget(chosen, row.target);
     const box = isChosen ? '[x]' : row.target || row.kubernetes ? '[ ]' : '   ';
-    const cells = tableOf(row)
-      ? texts.map((text, column) => toWidth(text, widthOf(row, column)))
+    const cells = isVersionRow(row)
+      ? texts.map((text, column) => toWidth(text, widthOf(column)))
       : texts.filter((text) => text !== '');
-    return lineOf(`${box} ${cells.join(gap)}`.trimEnd());
+    const fitting = cells.filter(
+      (_, at) => at < keptCells || displayWidth(cells.slice(0, at + 1).join(gap)) <= columns - marksWidth,
+    );
+    return lineOf(`${box} ${fitting.join(gap)}`.trimEnd());
   });
 }
 
@@ -193,7 +197,6 @@ function headOf(screen: Screen, columns: number): readonly Line[] {
   const known = releasesText(screen.upgrade.releases, screen.cluster().clock);
   const isLooking = screen.upgrade.run.getState().kind === 'looking';
   return [
-    ...(isLooking ? [lineOf(' … looking for an unfinished run to resume', 'dim')] : []),
     ...labelled(
       'running now',
       runningText(nodes, ({ facts }) => lastValue(facts.version)?.talosVersion ?? null, 'Talos'),
@@ -204,7 +207,12 @@ function headOf(screen: Screen, columns: number): readonly Line[] {
       runningText(nodes, ({ facts }) => lastValue(facts.kubernetesVersion), 'Kubernetes'),
       columns,
     ),
-    ...labelled('to', `↵ picks one and continues; ${known}`, columns, 'dim'),
+    ...labelled(
+      'to',
+      isLooking ? '… looking for an unfinished run to resume' : `↵ picks one and continues; ${known}`,
+      columns,
+      'dim',
+    ),
   ];
 }
 
@@ -235,7 +243,7 @@ export function targetContent(screen: Screen, columns: number): PageContent {
   const row = rows[targetCursor(screen)];
   return {
     head: headOf(screen, columns),
-    rows: listOf(screen),
+    rows: listOf(screen, columns),
     keys: rows.map(rowKey),
     ...(row && { initial: rowKey(row) }),
     title: row?.target || row?.kubernetes ? `path to ${rowKey(row)}` : 'another target',

@@ -396,7 +396,6 @@ describe('the nodes', () => {
     expect(frame).toContain('intel · 192.168.1.102');
     expect(frame).toContain(image.slice(0, 90));
     expect(frame).toContain('amd-ucode 20251125: kept');
-    expect(frame).toContain('talosctl -e 192.168.1.101 -n 192.168.1.102 upgrade --image');
     expect(frame).toContain('etcd 2/3, can lose 0');
   });
 
@@ -466,7 +465,7 @@ describe('the preflight', () => {
     const { app, upgrade } = await open('3P');
     expect(app.lastFrame()).toContain('pull the image on 3 nodes?');
     for (const node of [ryzen, intel, m1mac]) {
-      expect(app.lastFrame()).toContain(`talosctl -e 192.168.1.101 -n ${node} image pull --namespace system`);
+      expect(app.lastFrame()).toContain(`talosctl -e 192.168.1.101 -n ${node} image pull`);
     }
     await app.press('\r');
     expect(app.lastFrame()).not.toContain('pull the image');
