@@ -12,6 +12,7 @@ import {
   type TimeStatus,
   timeCheckText,
 } from '../../domain/tabs/overview.ts';
+import { counted } from '../../domain/words.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import { blockColumn } from '../../text/blocks.ts';
@@ -22,9 +23,9 @@ import { wantedKey } from './wanted.ts';
 
 const percentText = (value: number): string => `${Math.round(value)} %`;
 
-/** At most an hour in 20 columns. */
+/** At most an hour in 15 columns. */
 const lastHour = ({ cluster, node }: TabInput, name: 'cpu' | 'memory'): Graph =>
-  graphOf(selectMeters(cluster), node.address, name, 20, 60);
+  graphOf(selectMeters(cluster), node.address, name, 15, 60);
 
 /** The graph from its first value on, and e.g. "4 % to 31 % in 57 min"; both are empty until it has two values. */
 function pastOf({ values, minutes }: Graph): { line: string; span: string } {
@@ -95,15 +96,16 @@ function loadRow({ read, node }: TabInput): SheetRow {
   const threads = processors.reduce((sum, one) => sum + (one.threads ?? one.cores ?? 0), 0);
   const isTold = lastValue(loaded) !== null;
   const { text, tone } = toldOf(loaded, node, (value) => ({ text: averages(value) }));
-  const span = `1, 5, 15 min${threads === 0 ? '' : `; ${threads} threads`}`;
+  const span = '1, 5, 15 min';
+  const capacity = threads === 0 ? '' : `on ${counted(threads, 'thread')}`;
   return {
     key: 'load:average',
-    cells: isTold ? ['load', text, '', span] : ['load', text, '', ''],
+    cells: isTold ? ['load', text, span, capacity] : ['load', text, '', ''],
     ...(tone === undefined ? {} : { tone }),
     details: () => [
       {
         label: 'load',
-        text: isTold ? `${text} over ${span}` : text,
+        text: isTold ? `${text} over ${span} ${capacity}`.trim() : text,
         ...(tone === undefined ? {} : { tone }),
       },
     ],

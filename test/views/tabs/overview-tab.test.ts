@@ -155,7 +155,7 @@ describe('the load in the overview', () => {
       [wantedKey('processors')]: told([one, { ...one, socket: 'CPU-1' }]),
     };
     const text = textOf(readings);
-    expect(text).toContain('load | 1.50 · 2.00 · 0.25 |  | 1, 5, 15 min; 16 threads');
+    expect(text).toContain('load | 1.50 · 2.00 · 0.25 | 1, 5, 15 min | on 16 threads');
     expect(text).toContain('processor | 2 × a processor · 4 cores · 8 threads · up to 3.6 GHz');
     expect(detailsOf(readings, 'processor')).toContain('in: CPU-0, CPU-1');
   });
