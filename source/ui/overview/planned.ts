@@ -1,6 +1,5 @@
 import { useSyncExternalStore } from 'react';
 import { actions } from '../../domain/run/kinds.ts';
-import { taskAt } from '../../domain/run/turn.ts';
 import type { Action } from '../../domain/run/types.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { RunView } from '../../state/run/run-view.ts';
@@ -31,11 +30,10 @@ const doings: Readonly<Partial<Record<Action, string>>> = {
 export const plannedOutageOf = memoizeSteady((view: RunView): PlannedOutage | null => {
   const state = runOf(view)?.state;
   if (state?.phase !== 'working') return null;
-  const { plan, at } = state;
+  const { plan, at, action } = state;
   const node = plan.nodes[at];
-  const { kind } = taskAt(plan, at);
-  if (!node || !actions[kind].takesDown) return null;
-  const doing = doings[kind] ?? 'rebooting';
+  if (!node || !actions[action].takesDown) return null;
+  const doing = doings[action] ?? 'rebooting';
   const count = plan.nodes.length > 1 ? `, ${at + 1} of ${plan.nodes.length}` : '';
   return { address: node.address, doing, words: `${doing} ${node.name}${count}` };
 });

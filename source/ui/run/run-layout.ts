@@ -60,7 +60,7 @@ function newsLines({ screen, run, columns }: BodyInput): readonly Line[] {
 function trialLines({ run, now, columns }: BodyInput): readonly Line[] {
   const { trialEndsAt, state } = run;
   if (trialEndsAt === null) return [];
-  return hanging(' ⧗ ', trialWords(state, trialEndsAt - now), columns, 'warning');
+  return hanging(' ▲ ', trialWords(state, trialEndsAt - now), columns, 'warning');
 }
 
 function runBody(input: BodyInput): Body {

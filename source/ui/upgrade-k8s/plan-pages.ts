@@ -90,7 +90,9 @@ function nodeDetails(screen: Screen, now: KubernetesNow, node: PowerNode, column
 }
 
 function headOf(screen: Screen, { upgrade }: KubernetesNow, columns: number) {
-  const running = new Set(nodeVersions(screen).kubernetes.map((one) => withoutVariant(one ?? 'unknown')));
+  const running = new Set(
+    nodeVersions(screen).kubernetes.flatMap((one) => (one === null ? [] : withoutVariant(one))),
+  );
   const goal = upgrade.way ? `, on the way to ${upgrade.way.to}` : '';
   return [
     ...labelled('this step', `Kubernetes ${[...running].join(', ')} → ${upgrade.to}${goal}`, columns, 'bold'),

@@ -26,7 +26,9 @@ export function kubernetesCells(screen: Screen, goal: string): readonly [string,
   const stages = stagesOnPath(screen, goal);
   const talos = stages.findLast(({ kind }) => kind === 'talos');
   const steps = stages.at(-1)?.to === goal ? counted(stages.length, 'step') : 'no path';
-  const isPatch = nodeVersions(screen).kubernetes.every((one) => minorOf(one ?? '') === minorOf(goal));
+  const isPatch = nodeVersions(screen).kubernetes.every(
+    (one) => one === null || minorOf(one) === minorOf(goal),
+  );
   const note = talos
     ? `needs Talos ${minorOf(talos.to)}`
     : isPatch

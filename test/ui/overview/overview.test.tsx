@@ -3,6 +3,8 @@ import { lastValue } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
+import { plannedOutageOf } from '../../../source/ui/overview/planned.ts';
+import { applyTask } from '../../../source/ui/power/tasks.ts';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode } from '../../helpers/nodes.ts';
@@ -74,6 +76,14 @@ describe('a node that a run has taken down', () => {
     expect(frame).toMatch(/ ◆ upgrading intel, 2 of 3 *$/m);
     expect(frame).toMatch(/intel +◆ upgrading /);
     expect(frame).not.toMatch(/unhealthy|is not responding/);
+  });
+
+  it('includes the reboot that a staged configuration needs', () => {
+    const view = runViews.working as Extract<RunView, { kind: 'ours' }>;
+    const { state } = view.run;
+    const plan = { ...state.plan, task: { ...applyTask, overrides: [] } };
+    const run = { ...view.run, state: { ...state, plan, action: 'reboot' as const } };
+    expect(plannedOutageOf({ ...view, run })?.words).toBe('rebooting intel, 2 of 3');
   });
 
   it('does not hide a problem of another node', async () => {
