@@ -63,7 +63,9 @@ describe('the folders of the architecture page', () => {
 
   it('start processes only where the page says so', () => {
     const starting = new Set(
-      files.filter((file) => importsOf(file).some((name) => /child_process|node-pty/.test(name))).map(topOf),
+      files
+        .filter((file) => importsOf(file).some((name) => /child_process|execa|node-pty/.test(name)))
+        .map(topOf),
     );
     expect([...starting].sort()).toEqual(['export', 'jump', 'run-step', 'talosctl']);
   });

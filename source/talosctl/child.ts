@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import type { Readable } from 'node:stream';
+import { execa } from 'execa';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { spawnChild, takeEarly } from './early-child.ts';
+import { asSent, privately, takeEarly } from './early-child.ts';
 import { guardGroup } from './guard.ts';
 import { type Answer, cancelled, type Ending, failureOfEnding, outputLimit } from './runner.ts';
 
@@ -34,9 +35,29 @@ export interface ChildOptions {
   readonly descriptors?: readonly number[];
 }
 
-/** Starts a program, unless the same command was started early. */
+/**
+ * Starts a program without a shell. It leads a process group of its own: a wrapper script ends with all that it has
+ * started.
+ */
 export function startChild(file: string, args: readonly string[], options: ChildOptions): Child {
-  return takeEarly(file, args) ?? spawnChild(file, args, options);
+  const early = takeEarly(file, args);
+  if (early) return early;
+  const { environment, folder, descriptors = [] } = options;
+  const child = privately(() =>
+    execa(file, args, {
+      detached: true,
+      cleanup: false,
+      reject: false,
+      // Whoever starts it reads its output.
+      buffer: false,
+      // execa takes any descriptor of ours; its types name the first few only.
+      stdio: ['ignore', 'pipe', 'pipe', ...(descriptors as readonly 3[])],
+      env: { ...asSent, ...environment },
+      ...(folder === undefined ? {} : { cwd: folder }),
+    }),
+  );
+  const ended = child.then(({ exitCode = null, signal = null, code = null }) => ({ exitCode, signal, code }));
+  return { pid: child.pid, stdout: child.stdout, stderr: child.stderr, ended };
 }
 
 /**

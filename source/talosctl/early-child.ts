@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import type { Child, ChildOptions, Outcome } from './child.ts';
+import type { Child, Outcome } from './child.ts';
 import { guardGroup } from './guard.ts';
 
 interface Early {
@@ -38,43 +38,22 @@ export const forShortCall = { ...forStream, GOGC: process.env.GOGC ?? '400' };
 export const asSent = { TALOSCTL_RAW_OUTPUT: 'true' } as const;
 
 /**
- * Starts a program without a shell. It leads a process group of its own: a wrapper script ends with all that it has
- * started.
- */
-export function spawnChild(file: string, args: readonly string[], options: ChildOptions): Child {
-  const { environment, folder, descriptors = [] } = options;
-  const failed = ({ code }: NodeJS.ErrnoException): Outcome => ({
-    exitCode: null,
-    signal: null,
-    code: code ?? null,
-  });
-  try {
-    const child = privately(() =>
-      spawn(file, args, {
-        detached: true,
-        stdio: ['ignore', 'pipe', 'pipe', ...descriptors],
-        env: { ...process.env, ...asSent, ...environment },
-        cwd: folder,
-      }),
-    );
-    const ended = new Promise<Outcome>((resolve) => {
-      child.on('error', (error) => resolve(failed(error)));
-      child.once('close', (exitCode, signal) => resolve({ exitCode, signal, code: null }));
-    });
-    return { pid: child.pid, stdout: child.stdout ?? null, stderr: child.stderr ?? null, ended };
-  } catch (error) {
-    // Node throws some reasons instead of reporting them, such as ENOTDIR and E2BIG.
-    return { pid: undefined, stdout: null, stderr: null, ended: Promise.resolve(failed(error as Error)) };
-  }
-}
-
-/**
- * Starts a talosctl that only reads, before the rest of the program is loaded. Whoever starts the same command first
- * gets this child instead (child.ts).
+ * Starts a talosctl that only reads, before execa and the rest of the program are loaded. Whoever starts the same
+ * command first gets this child instead (child.ts).
  */
 export function startEarly(file: string, args: readonly string[]): void {
-  const child = spawnChild(file, args, { environment: forShortCall });
-  early = { command: commandOf(file, args), child, forget: guardGroup(child.pid) };
+  const env = { ...process.env, ...asSent, ...forShortCall };
+  const child = privately(() =>
+    spawn(file, args, { detached: true, stdio: ['ignore', 'pipe', 'pipe'], env }),
+  );
+  const ended = new Promise<Outcome>((resolve) => {
+    child.once('error', ({ code }: NodeJS.ErrnoException) =>
+      resolve({ exitCode: null, signal: null, code: code ?? null }),
+    );
+    child.once('close', (exitCode, signal) => resolve({ exitCode, signal, code: null }));
+  });
+  const { pid, stdout, stderr } = child;
+  early = { command: commandOf(file, args), child: { pid, stdout, stderr, ended }, forget: guardGroup(pid) };
 }
 
 /** The early child, if this is its command; once. */
