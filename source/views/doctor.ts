@@ -271,7 +271,7 @@ function verdict(input: Input): ViewVerdict {
           text:
             applications.length === 0
               ? 'nothing is wrong'
-              : 'the cluster is healthy, but an application fails',
+              : `${counted(applications.length, 'application')} failing; nothing else is wrong`,
           gravity: 'fine',
         }
       : {

@@ -81,6 +81,15 @@ export const kernelComplaints: readonly KernelComplaint[] = [
   },
   {
     name: 'hardware',
+    key: 'iommu',
+    words: /^DMAR: .*Request device \[(\S+)\]|(?:(\S+): )?AMD-Vi: .*IO_PAGE_FAULT/,
+    times: 3,
+    minutes: 30,
+    text: (device) => `the IOMMU keeps blocking ${device === '' ? 'a device' : `the device ${device}`}`,
+    next: 'The device then fails although it is intact. Update the BIOS, or try the kernel argument iommu=pt, then intel_iommu=off or amd_iommu=off.',
+  },
+  {
+    name: 'hardware',
     key: 'machine-check',
     words: /^mce: \[Hardware Error\]|^EDAC .* CE /,
     times: 3,

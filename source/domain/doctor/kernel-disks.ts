@@ -105,7 +105,7 @@ const advice = {
   lost: 'Check its cable, power supply and SMART data, or the storage of the hypervisor. Then reboot the node to mount the file system again.',
   dead: 'Power-cycle the machine: a reboot may not reset the disk. Then check its cable, cooling and firmware, and replace it if it fails again.',
   errors:
-    'Back up its data. Then check its cable, power supply and SMART data, or the storage of the hypervisor. Replace the disk if the errors continue.',
+    'Back up its data. Then check its cable, power supply and controller, or the storage of the hypervisor. Replace the disk only if its SMART data or another machine confirms the errors.',
   stopped:
     'Reboot the node to mount the file system again. If it stops again, check the disk and the memory.',
   corrupt:

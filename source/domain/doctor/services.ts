@@ -10,6 +10,7 @@ import {
   type DoctorFinding,
   type FindingName,
   type FindingPlace,
+  type Witness,
 } from './finding.ts';
 import type { Patient } from './patient.ts';
 import type { Recurrence } from './recurring.ts';
@@ -78,6 +79,12 @@ function exitOf(message: string): string {
 /** The last line of a panic is only the bottom of its stack. */
 const withoutStack = (line: string | null): string | null => (/\.go:\d+ \+0x/.test(line ?? '') ? null : line);
 
+/** A container that could not be created wrote nothing, so its log is from an earlier run. */
+const lastRunOf = (name: string, exit: string, wasKilled: boolean): readonly Witness[] =>
+  exit.includes('failed to create task')
+    ? []
+    : [{ kind: 'service', name, hasExited: true, ...(wasKilled && { wasKilled }) }];
+
 /** Talos restarts it every few seconds, so another restart is no cure. */
 function exitFinding(service: Service, loop: RestartLoop | null): Found {
   const { id, changedAt } = service;
@@ -97,7 +104,7 @@ function exitFinding(service: Service, loop: RestartLoop | null): Found {
     text: loop ? `${id} is in a restart loop${code ? `: ${code}` : ''}` : `${id} failed: ${exit}`,
     next: known?.next ?? `Talos restarts it automatically. Check its log for why it exits, and ${settings}.`,
     opens: { log: id },
-    witness: [{ kind: 'service', name: id, hasExited: true, ...(wasKilled && { wasKilled }) }],
+    witness: lastRunOf(id, exit, wasKilled),
     since: loop?.since ?? changedAt,
     evidence: [
       ...(lastLog === null ? [] : [{ label: 'last line', text: lastLog }]),

@@ -3,6 +3,7 @@ import { counted } from '../words.ts';
 import type { DoctorFinding } from './finding.ts';
 import type { PodWarning } from './kubernetes.ts';
 import { isBetweenCrashes } from './pod-failure.ts';
+import { componentOf } from './static-pods.ts';
 import { isSystemPod, keepsExiting, podStartMs, workloadOf } from './system-pods.ts';
 import { cleanMessage } from './witness-line.ts';
 
@@ -100,7 +101,7 @@ const sameFailures = (pods: readonly StuckPod[]) =>
 export const failingApplications = (warnings: readonly PodWarning[], now: number): readonly string[] =>
   [...sameFailures(stuckPodsIn(warnings, now)).values()]
     .filter((same) => same[0] && !isOfCluster(same, same[0].state))
-    .flatMap((same) => same.filter(({ id }) => !isSystemPod(id)).slice(0, 3))
+    .flatMap((same) => same.filter(({ id }) => !isSystemPod(id) && !componentOf(id)).slice(0, 3))
     .map(({ id, state, message }) => `${id} is ${state}: ${message}`);
 
 function findingOf(pods: readonly StuckPod[], key: string): readonly DoctorFinding[] {

@@ -203,6 +203,18 @@ it('a disk that keeps resetting is a problem, unlike volumes that are attached',
   expect([reset(0, 0, 0), reset(4, 5, 6)]).toEqual([['disk'], []]);
 });
 
+it.each([
+  ['DMAR: [DMA Write NO_PASID] Request device [00:1f.2] fault addr 0xffe3d000', '00:1f.2'],
+  ['ahci 0000:e6:00.0: AMD-Vi: Event logged [IO_PAGE_FAULT domain=0x0055]', '0000:e6:00.0'],
+])('IOMMU faults are a problem if they repeat: %s', (text, device) => {
+  const faults = (count: number) =>
+    causesOf({
+      read: { ryzen: { kernelLog: every(2, count).map((at) => `kern: err: [${iso(at)}]: ${text}`) } },
+    });
+  expect(faults(4)).toMatchObject([{ name: 'hardware', text: expect.stringContaining(device) }]);
+  expect(faults(1)).toEqual([]);
+});
+
 describe('pods', () => {
   const about = (name: string) => ({ namespace: 'apps', object: `Pod/${name}`, reason: '', message: '' });
   const pod = (name: string, own: object, at = ago(20)): PodWarning => ({
