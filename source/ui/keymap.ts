@@ -331,7 +331,7 @@ const ownBindings: readonly Binding[] = [
     keys: ['ctrl+z'],
     focus: [...alsoTyping, 'quit'],
     footer: null,
-    description: 'suspend; `fg` resumes',
+    description: 'suspend; fg in the shell resumes',
     run: (screen) => screen.suspend(),
   },
   {

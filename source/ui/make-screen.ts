@@ -238,7 +238,7 @@ function createNoticeReader(
     const all = expiring === null ? warnings : [expiring, ...warnings];
     const away = onlyNodeAwayWords(upgrade.run.getState(), state);
     const { sort, filter } = view.getState();
-    const isWorstFirst = sort.column === 'health' && !sort.reversed && filter === '';
+    const isWorstFirst = focus !== 'table' || (sort.column === 'health' && !sort.reversed && filter === '');
     const isPlanned = isAsPlanned(state, plannedOutageOf(upgrade.run.getState()));
     return noticeOf(withShortRemedy(state, focus), all, unfinished(state), away, isWorstFirst, isPlanned);
   };

@@ -1,4 +1,4 @@
-import { countServices, hasServiceFailed, lastEventOf, serviceStateWord } from '../domain/health.ts';
+import { countServices, lastEventOf, serviceStateWord } from '../domain/health.ts';
 import { errorOf, isNotAllowed } from '../domain/loaded.ts';
 import type { NodeRecord, Service } from '../domain/node.ts';
 import { memoize } from '../state/selectors.ts';
@@ -53,7 +53,7 @@ export function stateLine(service: Service, columns: number): Line {
   const isNews = standing === 'down' || (columns >= roomForEvents && service.health !== 'OK');
   const event = isNews ? lastEventOf(service) : '';
   const text = toWidth(event === '' ? state : `${state} · ${event}`, columns);
-  if (standing === 'down') return lineOf(text, hasServiceFailed(service) ? 'blocked' : 'warning');
+  if (standing === 'down') return lineOf(text, 'warning');
   return [
     piece(text.slice(0, 1), standing === 'up' ? 'passed' : 'dim'),
     piece(text.slice(1, state.length)),

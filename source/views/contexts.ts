@@ -1,6 +1,6 @@
 import { certificateText, validityText } from '../domain/age.ts';
 import type { ContextCheck, ContextEntry } from '../domain/contexts/types.ts';
-import { counted } from '../domain/words.ts';
+import { listed } from '../domain/words.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { ContextsState } from '../state/contexts/context-list.ts';
 import { selectClusterVerdict, selectTalosVersions } from '../state/selectors.ts';
@@ -10,6 +10,7 @@ import type { View } from './view.ts';
 import { unknown } from './words.ts';
 
 const mostReasons = 5;
+const mostNodes = 20;
 
 /** The live view knows its own cluster best. */
 function checkOf(cluster: ClusterState, { isCurrent, check }: ContextEntry): ContextCheck {
@@ -67,7 +68,10 @@ function detailsOf(entry: ContextEntry, check: ContextCheck, now: number): reado
     { label: 'Talos', text: versions || 'unknown' },
     certificateDetail(entry, now),
     { label: 'endpoints', text: sanitizeLine(endpoints.join(', ')) || 'none' },
-    { label: 'nodes', text: sanitizeLine(nodes.join(', ')) || 'as discovered' },
+    {
+      label: 'nodes',
+      text: sanitizeLine(nodes.length > mostNodes ? listed(nodes) : nodes.join(', ')) || 'as discovered',
+    },
   ];
 }
 
@@ -94,7 +98,7 @@ function rowOf(cluster: ClusterState, entry: ContextEntry, hasMarks: boolean): S
 
 /** All clusters of the talosconfig, by name, as talosctl lists them. */
 export const contextsView: View<ContextEntry, ContextsState> = {
-  title: 'contexts',
+  title: 'Contexts',
   isOfAll: true,
   key: 'C',
   keyName: 'contexts',
@@ -109,7 +113,7 @@ export const contextsView: View<ContextEntry, ContextsState> = {
   none: 'no context selected',
   waiting: () => [],
   verdict: ({ own: { entries } }) => ({
-    text: entries === null ? 'reading the talosconfig' : counted(entries.length, 'context'),
+    text: entries === null ? 'reading the talosconfig' : `${entries.length} in the talosconfig`,
     gravity: 'plain',
   }),
   remarks: ({ own: { failure } }) =>

@@ -287,7 +287,7 @@ function verdict(input: Input): ViewVerdict {
 
 /** What is wrong with the cluster, why, and what to do. */
 export const doctorView: View<DoctorRow, DoctorState> = {
-  title: 'doctor',
+  title: 'Doctor',
   key: 'h',
   keyName: 'health',
   description: 'run the doctor: what is wrong, and how to fix it',

@@ -27,7 +27,7 @@ import { unknown } from './words.ts';
 
 /** Glyph, colour and word all say the same, so each works without the others. */
 const standings: Readonly<Record<MemberStanding, readonly [glyph: string, tone: SheetTone]>> = {
-  healthy: ['✔', 'good'],
+  healthy: ['●', 'good'],
   unhealthy: ['✖', 'bad'],
   'not known': ['?', 'warning'],
   'not allowed': ['–', 'dim'],

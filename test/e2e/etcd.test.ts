@@ -49,7 +49,7 @@ describe.concurrent('etcd', () => {
     await terminal.waitFor(/✔ etcd on intel +done/);
     expect(callsOf(lab, 'defrag')).toHaveLength(1);
     terminal.write('\r');
-    await terminal.waitFor(/▸ intel .*✔ healthy +2\d MB/);
+    await terminal.waitFor(/▸ intel .*● healthy +2\d MB/);
     await leave(terminal);
   });
 
@@ -112,7 +112,7 @@ describe.concurrent('talos-tui etcd', () => {
     const { exitCode, stdout, stderr } = await lab.run('etcd');
     expect([exitCode, stderr]).toEqual([0, '']);
     expect(stdout).toMatch(/^etcd of homelab: 3 of 3 members healthy, can lose 1$/m);
-    expect(stdout).toMatch(/^ryzen +192\.168\.1\.101 +leader +✔ healthy +59 MB +21 MB \(36 %\) +64 %/m);
+    expect(stdout).toMatch(/^ryzen +192\.168\.1\.101 +leader +● healthy +59 MB +21 MB \(36 %\) +64 %/m);
     lab.fault('etcd-alarm:intel');
     const alarms = await lab.run('etcd', 'alarms');
     expect([alarms.exitCode, alarms.stderr]).toEqual([1, '']);

@@ -219,7 +219,7 @@ describe.concurrent('--demo', () => {
     terminal.write('j');
     await terminal.waitFor(() => selectedNode(terminal) === 'intel');
     terminal.write('F');
-    await terminal.waitFor(/^ practice: faults of intel/m);
+    await terminal.waitFor(/^ Practice faults of intel/m);
     await terminal.waitFor(/^ ▸ \[ \] node-down /m);
     // Down to it, and on.
     terminal.write('jjjjjj\r');

@@ -25,7 +25,7 @@ describe('the faults of the practice cluster', () => {
     openNode(app.screen, intel.address);
     await app.press('F');
     await app.press('\r');
-    expect(app.lastFrame()).toContain('practice: faults of intel');
+    expect(app.lastFrame()).toContain('Practice faults of intel');
     expect(toggled).toEqual([intel.address]);
   });
 
@@ -37,7 +37,7 @@ describe('the faults of the practice cluster', () => {
     app.show(clusterOf([ryzen, homelabNode('intel', { services: [failed] })]));
     expect(app.screen.shownIds()).toEqual([ryzen.address]);
     await app.press('\r');
-    expect(app.lastFrame()).toContain('practice: faults of intel');
+    expect(app.lastFrame()).toContain('Practice faults of intel');
     expect(toggled).toEqual([intel.address, intel.address]);
   });
 });

@@ -25,10 +25,10 @@ describe('a practice cluster', () => {
   it.each([
     ['a', 'Actions'],
     ['e', 'etcd'],
-    ['R', 'Reboot'],
-    ['X', 'Shut down'],
-    ['Z', 'Roll back'],
-    ['W', 'Reset'],
+    ['R', 'Reboot ryzen'],
+    ['X', 'Shut down ryzen'],
+    ['Z', 'Roll back ryzen'],
+    ['W', 'Reset ryzen'],
   ])('is marked in the title of the page that %s opens', async (key, title) => {
     const everyday = { power: fakePower(homelabNodes) };
     const { press, lastFrame } = await renderApp(homelab, { columns: 80, rows: 24, faults, everyday });

@@ -19,7 +19,7 @@ it('footer, help, actions and palette show the user’s keys, and only these act
   expect(app.lastFrame()).toMatch(/^ {2}o +sort nodes/m);
   await app.press('\u001b');
   await app.press('a');
-  expect(app.lastFrame()).toMatch(/^ {3}Ctrl\+E +cluster +health/m);
+  expect(app.lastFrame()).toMatch(/^ {3}Ctrl\+E +cluster +doctor/m);
   expect(app.lastFrame()).toMatch(/^ {3}b +node +reboot/m);
   await app.press('\u0005');
   expect(focusOf(app.screen.view.getState())).toBe('doctor');

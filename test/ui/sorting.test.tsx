@@ -82,6 +82,9 @@ describe('sorting', () => {
     if (!worker) expect.unreachable();
     const app = await renderApp(clusterOf([...others, { ...worker, contact: failingContact(2) }]));
     expect(app.lastFrame()).toContain('press s to sort by health');
+    await app.press('?');
+    expect(app.lastFrame()).not.toContain('to sort by health');
+    await app.press('q');
     await app.press('s');
     expect(app.lastFrame()).not.toContain('to sort by health');
     await app.press('/not responding\r');

@@ -4,7 +4,7 @@ import { userKey } from '../../domain/own-keys.ts';
 import type { LayoutContent } from '../format/layout.ts';
 import { shareOf, windowAround } from '../format/layout.ts';
 import { notchOfRows, notchOfText, rowAt, textAt, useMouseArea } from '../mouse/areas.tsx';
-import type { Line } from '../text/lines.ts';
+import { blank, type Line } from '../text/lines.ts';
 import { Lines, LineText, Rule } from './lines.tsx';
 
 const marks = { cursor: ' ▸ ', other: '   ' } as const;
@@ -44,7 +44,8 @@ export function ListPage({ content, first, scrolled, columns, rows }: ListPagePr
     : to < content.details.length
       ? `${userKey('details', 'd')}: the rest`
       : '';
-  const above = [...(first ? [first] : []), ...content.head.slice(0, share.head)];
+  const gap = share.hasGaps ? [blank] : [];
+  const above = [...(first ? [first] : []), ...gap, ...content.head.slice(0, share.head)];
   const visible = { heights, top, end, cursor: content.cursor };
   const area = useMouseArea({
     pane: null,
@@ -58,7 +59,7 @@ export function ListPage({ content, first, scrolled, columns, rows }: ListPagePr
     <Box ref={area} flexDirection="column" height={rows} overflow="hidden">
       <Lines lines={above} />
       {isText ? null : (
-        <Box flexDirection="column" height={share.rows} overflow="hidden">
+        <Box flexDirection="column" height={share.rows + gap.length} overflow="hidden">
           {content.rows.slice(top, end).map((line, offset) => {
             const isCursor = top + offset === content.cursor;
             const mark = isCursor ? marks.cursor : marks.other;

@@ -28,7 +28,7 @@ function unwellNode({ nodes }: ClusterState, isWorstFirst: boolean): string | nu
   const [first, ...others] = unwell;
   if (!first) return null;
   const more = others.length > 0 ? `, and ${others.length} more` : '';
-  return `▲ ${nodeName(first)}: ${selectVerdict(first).reasons[0] ?? 'unhealthy'}${more} → press ${userKey('sort', 's')} to sort by health`;
+  return `▲ ${nodeName(first)} is unhealthy${more} → press ${userKey('sort', 's')} to sort by health`;
 }
 
 function unavailableData(state: ClusterState): string | null {
@@ -59,7 +59,7 @@ function tipOf(state: ClusterState): string | null {
  *
  * @param unfinished - the text about an unfinished run; null if there is none
  * @param away - the text while our own run has taken down the only control plane; otherwise null
- * @param isWorstFirst - the nodes are sorted by health already
+ * @param isWorstFirst - the nodes are sorted by health already, or the key that sorts them is out of reach
  * @param isPlanned - a run has taken a node down, and nothing else is wrong
  */
 export function noticeOf(

@@ -221,7 +221,16 @@ export interface LayoutContent {
   readonly details: readonly Line[];
 }
 
+/** A page this tall has a blank line above its head, and one below its list. */
+const leastForGaps = 32;
+
 /** Divides this many lines between its parts. */
-export function shareOf({ head, rows, details }: LayoutContent, lines: number): Share {
-  return divide(Math.max(1, lines), { head: head.length, rows: rows.length, details: details.length });
+export function shareOf(
+  { head, rows, details }: LayoutContent,
+  lines: number,
+): Share & { readonly hasGaps: boolean } {
+  const hasGaps = lines >= leastForGaps;
+  const gaps = hasGaps ? 1 + Math.min(1, rows.length) : 0;
+  const wish = { head: head.length, rows: rows.length, details: details.length };
+  return { ...divide(Math.max(1, lines - gaps), wish), hasGaps };
 }

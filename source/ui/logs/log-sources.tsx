@@ -29,7 +29,9 @@ function boxOf(one: LogChoice, chosen: ReadonlySet<string>): string {
 
 /** E.g. "all logs · ryzen (14 logs)". A long name is cut in the middle, so that its node stays visible. */
 function labelOf({ name, place, sources }: LogChoice, columns: number): Line {
-  const count = sources.length > 1 ? ` (${sources.length} logs)` : '';
+  // "12 nodes" needs no "12 logs".
+  const count =
+    sources.length > 1 && Number.parseInt(place, 10) !== sources.length ? ` (${sources.length} logs)` : '';
   const rest = place === '' ? '' : ` · ${place}${count}`;
   return [piece(clipMiddle(name, Math.max(leastName, columns - displayWidth(rest)))), piece(rest, 'dim')];
 }

@@ -33,7 +33,7 @@ export function RehearsalFaults({ columns, rows }: FaultsProps): ReactElement {
   const [start = blank, rest = blank] = hanging(' ', faults[cursor]?.description ?? '', columns);
   const active = faults.filter((fault) => fault.active).length;
   const first = [
-    piece(` practice: faults of ${node ? nodeName(node) : address}`, 'bold'),
+    piece(` Practice faults of ${node ? nodeName(node) : address}`, 'bold'),
     piece(active === 0 ? '' : ` · ${active} active`, 'warning'),
   ];
   const content = {

@@ -35,7 +35,7 @@ function opener(name: ViewName): Binding {
     keys: [key],
     focus: isOfAll ? panes : ['table'],
     footer: null,
-    footerNow: (screen) => (offered[name]?.(screen) || isUrgent(screen) ? title : null),
+    footerNow: (screen) => (offered[name]?.(screen) || isUrgent(screen) ? title.toLowerCase() : null),
     ...(yields && { yields }),
     urgent: isUrgent,
     description,

@@ -63,7 +63,7 @@ function actionLines(screen: Screen, name: ViewName, columns: number): readonly 
   );
   const reasons = [...Map.groupBy(blocked, ({ why }) => why)].flatMap(([why, same]) => {
     const text = same.length === 1 ? `${same[0]?.words}: not now, ${why}` : `not now: ${why}`;
-    return hanging(` ${same.map(({ key }) => key).join(' ')} `, text, columns, 'dim');
+    return hanging(` ${same.map(({ key }) => key).join(', ')} `, text, columns, 'dim');
   });
   const plans = open.flatMap(({ key, words, plan }) => {
     const [step, ...others] = plan?.steps ?? [];

@@ -1,6 +1,6 @@
 import { timeSince } from '../../domain/age.ts';
 import type { Failure } from '../../domain/failure.ts';
-import { countServices, hasServiceFailed, isDown } from '../../domain/health.ts';
+import { countServices, isDown } from '../../domain/health.ts';
 import { errorOf, isNotAllowed, lastValue } from '../../domain/loaded.ts';
 import { type NodeRecord, nodeName, type Service } from '../../domain/node.ts';
 import { counted } from '../../domain/words.ts';
@@ -26,8 +26,7 @@ const isOver = ({ state }: Service): boolean => state === 'Finished' || state ==
 
 function toneOf(service: Service): SheetTone {
   if (isOver(service)) return 'dim';
-  if (!isDown(service)) return 'plain';
-  return hasServiceFailed(service) ? 'bad' : 'warning';
+  return isDown(service) ? 'warning' : 'plain';
 }
 
 function stateText(service: Service): string {

@@ -83,7 +83,7 @@ const nothing = 'no events recorded';
 
 /** What happened in the cluster, newest first. */
 export const timelineView: View<TimelineEntry, Timeline> = {
-  title: 'timeline',
+  title: 'Timeline',
   key: 't',
   keyName: 'timeline',
   yields: true,

@@ -57,7 +57,7 @@ describe('a rehearsal of an upgrade', () => {
     expect(practice.activeFaults()).toEqual([]);
     await app.press(enter);
     expect(app.lastFrame()).not.toContain(title);
-    expect(app.lastFrame()).toMatch(/upgrade/i);
+    expect(app.lastFrame()).toContain('▸2 nodes');
     const places = [first, second].map((name) => ({ name, node: rehearsal.places[name ?? ''] }));
     expect(practice.activeFaults()).toEqual(places);
     expect(places[0]?.node).not.toBe(places[1]?.node);

@@ -403,7 +403,7 @@ describe('the run', () => {
     };
     const { app } = await open(runViews.confirming, 'F', { faults });
     expect(listed).toEqual([intel]);
-    expect(app.lastFrame()).toContain('practice: faults of intel');
+    expect(app.lastFrame()).toContain('Practice faults of intel');
   });
 
   it('tells what became of a node, and ends when that is chosen', async () => {
