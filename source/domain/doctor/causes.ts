@@ -198,7 +198,6 @@ const lasting: readonly FindingName[] = [
   'kubelet-certificate',
   'two-nodes',
   'pod-security',
-  'driver',
   'mtu',
   'dhcp',
   'flannel',

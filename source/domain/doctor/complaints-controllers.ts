@@ -127,6 +127,23 @@ function slowFindings(messages: readonly TalosMessage[], { node, now }: Patient)
   });
 }
 
+/** Two controllers that undo each other's work log no error, only the same success without end. */
+function loopFindings(messages: readonly TalosMessage[], patient: Patient): readonly Found[] {
+  const recent = messages.filter(
+    (one) =>
+      one.controller !== null && one.level !== 1 && !isWarning(one) && patient.now - one.at < 3 * minute,
+  );
+  return [...Map.groupBy(isFresh(patient) ? [] : recent, ({ text }) => text).values()].flatMap((same) => {
+    const [first] = same;
+    if (!first || same.length < 200) return [];
+    return {
+      ...controllerFinding(first, first.at, 'is in a loop', patient.node),
+      next: 'Look for a setting that is made twice, for example in the machine config and by DHCP or a kernel argument.',
+      isAlone: true,
+    };
+  });
+}
+
 /** An API server that restarts is back sooner. */
 const apiAwayMs = 4 * minute;
 
@@ -174,7 +191,7 @@ function apiFindings(messages: readonly TalosMessage[], patient: Patient): reado
 
 /** Controllers of Talos that fail again and again, whichever they are. */
 export function controllerFindings(messages: readonly TalosMessage[], patient: Patient): readonly Found[] {
-  const own = [...ownFindings(messages, patient), ...slowFindings(messages, patient)];
+  const own = [ownFindings, slowFindings, loopFindings].flatMap((find) => find(messages, patient));
   const once = own.filter(({ key }, index) => own.findIndex((one) => one.key === key) === index);
   return [...once, ...apiFindings(messages, patient)];
 }

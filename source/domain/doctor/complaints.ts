@@ -176,7 +176,7 @@ function explainerOf({ name, key, since }: DoctorFinding, now: number) {
   }
   if (name === 'etcd-join') {
     return (one: TalosMessage) =>
-      one.at >= (since ?? now - hour) &&
+      one.at >= (since ?? now - hour) - minute &&
       /^(?:retrying error|failed promoting member)/.test(one.text) &&
       imageIn(one) === undefined;
   }

@@ -73,7 +73,7 @@ function joinAdvice(patient: Patient): Pick<DoctorFinding, 'next'> & Partial<Doc
     return { text: 'its etcd cannot start: it is waiting for its address', ...adviceForWait(service, []) };
   }
   const all = etcd.list === 'read' ? (etcd.members ?? []) : [];
-  const old = all.find(({ id, learner, problem }) => id === member?.id && !learner && problem === 'silent');
+  const old = all.find(({ id, learner, problem }) => id === member?.id && (learner || problem === 'silent'));
   const teller = all.find(({ healthy }) => healthy)?.address;
   if (old && teller && etcd.quorum?.held) {
     return {

@@ -137,7 +137,8 @@ function firmwareFindings(messages: readonly KernelMessage[], patient: Patient):
 
 /** The driver and the address of a PCI device. */
 const ofDevice = /^([\w-]+):? (\w{4}:\w\w:\w\w\.\d): /;
-const gaveUp = /[Ff]atal error|probe (?:with driver \S+ )?failed/;
+/** `dev_err_probe` prints "error -ENODEV: " before the reason. */
+const gaveUp = /[Ff]atal error|probe (?:with driver \S+ )?failed|: error -E[A-Z]+: /;
 /** These drivers fail on many healthy machines, which need none of them. */
 const dispensable =
   /^(?:snd_|iwl|mei|i801|piix4|ccp|shpchp|pcieport|intel|proc_thermal|lpc_|skx_|serial|nouveau)/;

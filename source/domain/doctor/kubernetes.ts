@@ -16,7 +16,7 @@ import {
 } from './finding.ts';
 import { notReadySince, type Patient } from './patient.ts';
 import type { PodFailure } from './pod-failure.ts';
-import { cleanLine } from './witness-line.ts';
+import { cleanLine, cleanMessage } from './witness-line.ts';
 
 type Found = Omit<DoctorFinding, 'node'>;
 
@@ -314,7 +314,9 @@ export function podsCheck(warnings: Loaded<readonly PodWarning[]>, now: number):
         ...(command && isName.test(namespace) && { run: command(namespace) }),
         opens: { tab: 'containers' },
         since: events.map(({ at }) => at).sort(earliest)[0] ?? null,
-        evidence: events.slice(0, 3).map(({ object, message }) => ({ label: object, text: message })),
+        evidence: events
+          .slice(0, 3)
+          .map(({ object, message }) => ({ label: 'event', text: `${object}: ${cleanMessage(message)}` })),
       }),
     );
   });

@@ -120,7 +120,7 @@ function findingOf(pods: readonly StuckPod[], key: string): readonly DoctorFindi
       text: `${counted(pods.length, 'pod')}${place} ${pods.length === 1 ? 'is' : 'are'} ${state}${reason && `: ${reason}`}`,
       next:
         state === 'crashing'
-          ? 'Check their logs for what they have in common, such as DNS, storage or the node.'
+          ? `Check ${pods.length === 1 ? 'its log for what it needs' : 'their logs for what they have in common'}, such as DNS, storage or a device.`
           : 'Fix the error that Kubernetes reports. It then retries automatically.',
       ...(/^[a-z\d][a-z\d./-]+$/.test(id) && { run: kubectlLine('describe', 'pod', '-n', namespace, name) }),
       isAlone: true,

@@ -11,9 +11,9 @@ const parts = { service: 'serviceLog', container: 'containerLog' } as const;
 function witnessesOf({ witness, opens, key }: DoctorFinding, { node }: Asked): readonly Witness[] {
   if (witness) return witness;
   const services = lastValue(node.facts.services) ?? [];
-  // A service that never ran has no log. machined says why it could not start it.
+  // A service that never ran has no log. machined says why it could not start it, as the event of a failed one does.
   const starter = services
-    .filter(({ id }) => key === `service:${id}`)
+    .filter(({ id, state }) => key === `service:${id}` && state !== 'Failed')
     .map(({ id }): Witness => ({ kind: 'service', name: 'machined', about: id }));
   if (!('log' in opens)) return starter;
   const hasExited = services.some(({ id, state }) => id === opens.log && state !== 'Running');

@@ -47,6 +47,14 @@ describe('the logs of a node that looks healthy', () => {
     expect(warned(every(30, 6, 200))).toEqual([]);
   });
 
+  it('show a controller that repeats its work without end', () => {
+    const created = (at: number) => talos(at, 'created route {"controller": "network.RouteSpecController"}');
+    const logged = (count: number) =>
+      causesOf({ read: { ryzen: { kernelLog: every(0.001, count).map(created) } } });
+    expect(logged(300)).toMatchObject([{ text: expect.stringContaining('created route') }]);
+    expect(logged(50)).toEqual([]);
+  });
+
   it('show a storm of errors, but not an ordinary or a past one', () => {
     const logged = (msg: string, last: number) => {
       const etcdLog = every(0.5, 20, last).map((at) => JSON.stringify({ level: 'error', ts: iso(at), msg }));
@@ -114,6 +122,11 @@ describe('a driver that gave up during the boot', () => {
       { name: 'driver', evidence: [{ text: expect.stringContaining('a.bin') }, {}] },
     ]);
     expect(booted('iwlwifi')).toEqual([]);
+  });
+
+  it('is named if it does not know the device', () => {
+    const kernelLog = [`kern: err: [${iso(900)}]: r8169 0000:06:00.0: error -ENODEV: unknown chip XID 688`];
+    expect(causesOf({ read: { ryzen: { kernelLog } } })).toMatchObject([{ key: 'driver:r8169' }]);
   });
 });
 
