@@ -65,8 +65,9 @@ export function App({ screen, colours, onSuspender }: AppProps): ReactElement {
   const { suspendTerminal } = useApp();
   // Announce an unfinished run until the user has seen it.
   useRunWords(screen.upgrade.run, ({ kind }) => kind);
-  // The notice only names the key where it works.
+  // The notice only names the key where it works, and while it helps.
   useView(focusOf);
+  useView((view) => view.sort);
   const notice = useCluster((state) => screen.notice(state));
   const lines = noticeLines(notice, columns);
   const layout = useLayout(columns, rows, lines.length);
