@@ -121,6 +121,7 @@ function content(screen: Screen, columns: number): PageContent {
   const [draft, rows, row] = [draftOf(screen), rowsOf(screen), draftRowAt(screen)];
   if (!draft || !row) return { head: [], rows: [], keys: [], title: '', details: [] };
   const { title, start, notes } = plans[draft.task];
+  const next = draft.path ? `${userKey('continue', 'c')} to start` : '↵ to choose a snapshot';
   const steps = [
     { title: 'The plan', notes, commands: [] },
     { title: 'Equivalent command', commands: [sanitizeLine(recoveryCommand(draft))] },
@@ -128,7 +129,7 @@ function content(screen: Screen, columns: number): PageContent {
   return {
     head: [
       lineOf(` ${title} · ${clusterTitle(screen)}`, 'bold'),
-      ...hanging(' ', `Press ${userKey('continue', 'c')} to start. ${start}`, columns),
+      ...hanging(' ', `Press ${next}. ${start}`, columns),
     ],
     // A path ends with the name of its file, which must stay visible.
     rows: choiceLines(rows.map((one) => ({ ...one, value: clipMiddle(one.value, columns - beforeValue) }))),

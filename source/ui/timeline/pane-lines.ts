@@ -19,15 +19,19 @@ const longestSubject = 16;
 /** A narrower pane has no room for the minute of what happened more than a day ago. */
 const leastForMinutes = 60;
 
+/** Two names that do not fit would show only one. */
+const shortSubject = (entry: TimelineEntry): string =>
+  entry.nodes.length === 2 && displayWidth(entrySubject(entry)) > longestSubject ? '2 nodes' : entrySubject(entry);
+
 /** The lines of each entry, with the columns aligned. A text gets at most two lines. */
 function blocksOf(entries: readonly TimelineEntry[], now: number, columns: number): readonly Line[][] {
   const format = columns < leastForMinutes ? dayOrMinute : dayAndMinute;
   const timeOf = (entry: TimelineEntry): string => entryTime(entry, (at) => format(at, now));
   const widest = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
   const timeWidth = widest(entries.map(timeOf));
-  const subjectWidth = Math.min(longestSubject, widest(entries.map(entrySubject)));
+  const subjectWidth = Math.min(longestSubject, widest(entries.map(shortSubject)));
   return entries.map((entry) => {
-    const subject = entry.nodes.length === 0 ? '' : `${toWidth(entrySubject(entry), subjectWidth)}  `;
+    const subject = entry.nodes.length === 0 ? '' : `${toWidth(shortSubject(entry), subjectWidth)}  `;
     const indent = timeWidth + 3 + displayWidth(subject);
     const [first = '', ...rest] = wrapWords(entryText(entry), Math.max(10, columns - indent));
     const isGap = entry.kind === 'unwatched';
