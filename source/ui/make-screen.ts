@@ -23,7 +23,7 @@ import { createProblemFollower } from './overview/follow-problems.ts';
 import { isAsPlanned, plannedOutageOf } from './overview/planned.ts';
 import { openPage } from './pages/commands.ts';
 import { pages } from './pages/registry.ts';
-import { followRecovery } from './recovery/commands.ts';
+import { followRecovery, restoringWords } from './recovery/commands.ts';
 import { openRehearsal } from './rehearsal/bindings.ts';
 import { addressesOf, shownNodes } from './rows.ts';
 import { openAskedConfirm as openRunConfirm } from './run/commands.ts';
@@ -228,7 +228,7 @@ const choicesIn = ({ nodes }: ClusterState, selected: string | null, { container
 
 /** Returns the most important thing to say above the nodes. */
 function createNoticeReader(
-  { warnings, upgrade }: ScreenOptions,
+  { warnings, upgrade, everyday }: ScreenOptions,
   view: Screen['view'],
   unfinished: ReturnType<typeof createUnfinished>,
 ): LayoutSources['notice'] {
@@ -236,7 +236,9 @@ function createNoticeReader(
     const focus = focusOf(view.getState());
     const expiring = expiryNotice(state, focus);
     const all = expiring === null ? warnings : [expiring, ...warnings];
-    const away = onlyNodeAwayWords(upgrade.run.getState(), state);
+    const away =
+      onlyNodeAwayWords(upgrade.run.getState(), state) ??
+      restoringWords(everyday.recovery.getState().session);
     const { sort, filter } = view.getState();
     const isWorstFirst = focus !== 'table' || (sort.column === 'health' && !sort.reversed && filter === '');
     const isPlanned = isAsPlanned(state, plannedOutageOf(upgrade.run.getState()));

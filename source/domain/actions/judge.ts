@@ -179,8 +179,8 @@ const hangsMs = 5 * 60_000;
 function judgeWiped(looked: Looked): Judgement {
   const { now, heldMs } = looked;
   const { answers, service } = now;
-  if (!answers) return notYet('it is restarting');
-  if (service === null) return notYet('it is starting');
+  if (!answers) return notYet('the node is restarting');
+  if (service === null) return notYet('the node is starting');
   const { state } = service;
   const isSettled = heldMs >= settledMs;
   if (state === 'Preparing' && isSettled && !isOlder(service, looked)) {

@@ -47,7 +47,7 @@ const says: Readonly<Record<Condition, Say>> = {
     'LEFT CORDONED: Kubernetes schedules no new pods on it.',
     'It was not cordoned before; everything else is as planned.',
   ],
-  'on its way': (_node, { action }) => [`IN PROGRESS: the ${action} is not finished yet.`],
+  'on its way': (_node, { action }) => [`IN PROGRESS: the ${actions[action].noun} is not finished yet.`],
   'does not answer': () => [
     'NOT RESPONDING.',
     'What runs on it is unknown. It may still be booting; if not, check its console.',

@@ -1,4 +1,5 @@
 import { isDowngrade } from '../upgrade/path.ts';
+import { counted } from '../words.ts';
 import { applyKind, keepWords } from './kinds/apply.ts';
 import { rebootKind, resetKind, rollbackKind, shutdownKind } from './kinds/power.ts';
 import { upgradeKind } from './kinds/upgrade.ts';
@@ -123,36 +124,38 @@ export function participleFor(action: Action, plan: Pick<RunPlan, 'step' | 'task
 export const stepName = (task: RunTask, plan: Pick<RunPlan, 'step' | 'task'>): string =>
   (task.kind === 'apply' && task.upgrade?.part) || nounFor(task.kind, plan);
 
-type Task = Pick<RunPlan, 'task' | 'step' | 'clusterName'>;
+type Task = Pick<RunPlan, 'task' | 'step' | 'clusterName' | 'nodes'>;
 
-/** What a run does, and from which version to which. */
-function subjectOf({ task, step }: Pick<Task, 'task' | 'step'>) {
+/** What a run does, and to what. Only an upgrade names the cluster alone: "Reset homelab" would read as all its nodes. */
+function subjectOf({ task, step, clusterName, nodes }: Task) {
   const noun = nounFor(task.kind, { task, step });
-  if (task.kind === 'apply' && task.upgrade) {
-    return { noun, way: `to ${task.upgrade.to}`, to: task.upgrade.to };
-  }
-  return { noun, way: step && `${step.from} → ${step.to}`, to: step?.to ?? null };
+  if (task.kind === 'upgrade') return { noun, target: clusterName };
+  if (task.kind === 'apply' && task.upgrade) return { noun, target: `${clusterName} to ${task.upgrade.to}` };
+  const names = [...new Map(nodes.map(({ address, name }) => [address, name])).values()];
+  return {
+    noun,
+    target: `${names.length === 1 ? names[0] : counted(names.length, 'node')} in ${clusterName}`,
+  };
 }
 
 const capital = (noun: string): string => `${noun.charAt(0).toUpperCase()}${noun.slice(1)}`;
 
-/** E.g. "Upgrade homelab v1.13.1 → v1.13.3", or "Reboot homelab". */
-export function taskHeading(task: Task): string {
-  const { noun, way } = subjectOf(task);
-  return `${capital(noun)} ${task.clusterName}${way === null ? '' : ` ${way}`}`;
-}
-
-/** E.g. "Upgrade of homelab: v1.13.1 → v1.13.3", or "Reboot of homelab". */
+/** E.g. "Upgrade of homelab: v1.13.1 → v1.13.3", or "Reboot of intel in homelab". */
 export function taskTitle(task: Task): string {
-  const { noun, way } = subjectOf(task);
-  return `${capital(noun)} of ${task.clusterName}${way === null ? '' : `: ${way}`}`;
+  const { noun, target } = subjectOf(task);
+  return `${capital(noun)} of ${target}${task.step ? `: ${task.step.from} → ${task.step.to}` : ''}`;
 }
 
-/** E.g. "an upgrade of homelab to v1.13.3", or "a reboot of homelab". */
+/** The title, shortened for an upgrade of Talos: "Upgrade homelab v1.13.1 → v1.13.3". */
+export function taskHeading(task: Task): string {
+  const { noun, target } = subjectOf(task);
+  return task.step ? `${capital(noun)} ${target} ${task.step.from} → ${task.step.to}` : taskTitle(task);
+}
+
+/** E.g. "an upgrade of homelab to v1.13.3", or "a reboot of 2 nodes in homelab". */
 export function taskInWords(task: Task): string {
-  const { noun, to } = subjectOf(task);
-  const article = noun === 'upgrade' ? 'an' : 'a';
-  return `${article} ${noun} of ${task.clusterName}${to === null ? '' : ` to ${to}`}`;
+  const { noun, target } = subjectOf(task);
+  return `${noun === 'upgrade' ? 'an' : 'a'} ${noun} of ${target}${task.step ? ` to ${task.step.to}` : ''}`;
 }
 
 /** What a run is counted in: in steps if a node has several, or if they differ. */

@@ -1,5 +1,6 @@
 import { durationText } from '../duration.ts';
 import { counted } from '../words.ts';
+import { conditionLabel } from './condition-words.ts';
 import { actions, unitOf } from './kinds.ts';
 import type { ReportCommand, ReportNode, RunReport } from './report.ts';
 
@@ -95,24 +96,24 @@ function head(report: RunReport): readonly string[] {
 const nameOf = ({ name, task, part }: ReportNode, nodes: readonly ReportNode[]): string =>
   text(part || unitOf(nodes) === 'step' ? `${name}, ${part ?? actions[task].noun}` : name);
 
+const tableRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
+
 function table(nodes: readonly ReportNode[]): readonly string[] {
+  // The versions are those of Talos, which an upgrade of Kubernetes does not change.
+  const hasVersions = nodes.some(({ part }) => !part);
   const row = (node: ReportNode): string => {
     const took = node.seconds === null ? '–' : durationText(node.seconds * 1000);
-    const cells = [
+    const condition = conditionLabel(node.condition);
+    return tableRow([
       nameOf(node, nodes),
       text(node.address),
-      text(node.versionBefore),
-      text(node.versionAfter ?? 'unknown'),
+      ...(hasVersions ? [text(node.versionBefore), text(node.versionAfter ?? 'unknown')] : []),
       took,
-      node.state === 'skipped' ? `skipped, ${node.condition}` : node.condition,
-    ];
-    return `| ${cells.join(' | ')} |`;
+      node.state === 'skipped' ? `skipped, ${condition}` : condition,
+    ]);
   };
-  return [
-    '| Node | Address | Before | After | Time | Condition |',
-    '| --- | --- | --- | --- | --- | --- |',
-    ...nodes.map(row),
-  ];
+  const titles = ['Node', 'Address', ...(hasVersions ? ['Before', 'After'] : []), 'Time', 'Condition'];
+  return [tableRow(titles), tableRow(titles.map(() => '---')), ...nodes.map(row)];
 }
 
 function endWords({ end, exitCode, endedAt }: ReportCommand): string {
@@ -152,6 +153,8 @@ function versionsText({ versionBefore, versionPlanned }: ReportNode): string {
 }
 
 function nodeLines(node: ReportNode, _: number, nodes: readonly ReportNode[]): readonly string[] {
+  // Its row in the table says it all.
+  if (node.commands.length === 0 && node.reasons.length === 0) return [];
   const turn = [
     ...(node.startedAt === null ? [] : [`started ${time(node.startedAt)}`]),
     ...(node.endedAt === null ? [] : [`ended ${time(node.endedAt)}`]),
@@ -161,8 +164,8 @@ function nodeLines(node: ReportNode, _: number, nodes: readonly ReportNode[]): r
     `### ${nameOf(node, nodes)}`,
     '',
     ...bullets([
-      `${versionsText(node)}; after it: ${text(node.versionAfter ?? 'unknown')}`,
-      `Condition: ${node.condition}`,
+      ...(node.part ? [] : [`${versionsText(node)}; after it: ${text(node.versionAfter ?? 'unknown')}`]),
+      `Condition: ${conditionLabel(node.condition)}`,
       ...node.reasons.map(text),
       ...(node.image === null ? [] : [`Image: ${code(node.image)}`]),
       ...(turn.length > 0 ? [`Turn: ${turn.join(', ')}`] : []),

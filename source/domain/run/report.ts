@@ -280,7 +280,10 @@ export function wayBackOf({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): re
  * Manual steps for nodes that were touched. For others they would be wrong, e.g. removing the etcd member of a live
  * node.
  */
-function afterwardsOf({ plan, nodes }: RunState): readonly string[] {
+function afterwardsOf(state: RunState): readonly string[] {
+  const { plan, nodes } = state;
+  // The manifests are only due once all nodes have the new Kubernetes.
+  if (upgradeIn(plan.task) && !isComplete(state)) return [];
   const touched = plan.nodes.flatMap(({ address }, index) => {
     const own = nodes[index];
     return own && own.starts > 0 && own.condition !== 'untouched' ? [address] : [];

@@ -45,7 +45,8 @@ function endedWords(state: RunState): string {
 
 function failureWords({ task, own }: Turn, { plan }: RunState): string {
   if (own.condition === kinds[task.kind].wanted) return `is ${participleFor(task.kind, plan)} now`;
-  return own.starts === 0 ? 'was not started' : 'failed';
+  if (own.starts === 0) return 'was not started';
+  return own.condition === 'on its way' ? 'is not finished' : 'failed';
 }
 
 /** The state of the run in one line. Names the node if that is not obvious. */

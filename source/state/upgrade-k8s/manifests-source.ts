@@ -59,6 +59,8 @@ export function createManifestsSource(
       const resolve = respond;
       if (resolve === null) return;
       respond = null;
+      // The preview says what would happen, which misleads once the update has begun.
+      if (isAgreed && store.getState().question?.key === 'update manifests') store.setState({ lines: [] });
       store.setState({ question: null, work: work('checking the control planes') });
       resolve(isAgreed);
     },

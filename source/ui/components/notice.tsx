@@ -58,7 +58,7 @@ function tipOf(state: ClusterState): string | null {
  * The most important notice about the cluster rather than a single node: errors, then startup warnings, then tips.
  *
  * @param unfinished - the text about an unfinished run; null if there is none
- * @param away - the text while our own run has taken down the only control plane; otherwise null
+ * @param away - the text while our own run has taken down the only control plane, or our restore etcd; otherwise null
  * @param isWorstFirst - the nodes are sorted by health already, or the key that sorts them is out of reach
  * @param isPlanned - a run has taken a node down, and nothing else is wrong
  */

@@ -32,6 +32,13 @@ export function openSession(screen: Screen): RecoverySession | null {
   return session?.result === null ? session : null;
 }
 
+/** The notice while our own restore has taken etcd down: then it is normal that etcd cannot be read. Otherwise null. */
+export function restoringWords(session: RecoverySession | null): string | null {
+  const phase = session?.phases.find(({ state }) => state === 'running')?.phase;
+  const isRestoring = session?.isHalfDone && (phase === 'wipe' || phase === 'restore');
+  return isRestoring ? 'etcd is being restored: Kubernetes is down until etcd runs again' : null;
+}
+
 export function beginRecovery(screen: Screen, request: RecoveryRequest): void {
   const problem = screen.everyday.recovery.begin(request);
   if (problem !== null) {

@@ -5,7 +5,16 @@ import { type RecoveryNote, type RecoverySession, recoveryNouns } from '../../do
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { capital } from '../actions/action-view.ts';
 import { exactCommandLines } from '../text/commands.ts';
-import { blank, hanging, type Line, piece, statusGlyphs, type Tone, textOf } from '../text/lines.ts';
+import {
+  blank,
+  hanging,
+  type Line,
+  paragraphs,
+  piece,
+  statusGlyphs,
+  type Tone,
+  textOf,
+} from '../text/lines.ts';
 import { nextKeyLines, resultLines } from '../text/summary.ts';
 
 const statuses = {
@@ -41,9 +50,6 @@ function noteLines({ kind, lines }: RecoveryNote, columns: number): readonly Lin
       : saidLines(line, columns, '   '),
   );
 }
-
-const paragraphs = (parts: readonly (readonly Line[])[]): readonly Line[] =>
-  parts.filter((part) => part.length > 0).flatMap((part, at) => (at === 0 ? part : [blank, ...part]));
 
 /** The command comes last, right above the field that confirms it. */
 const changeLines = (

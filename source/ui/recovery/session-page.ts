@@ -18,7 +18,7 @@ const phaseNames: Readonly<Record<RecoveryPhase, string>> = {
   save: 'save current data',
   wipe: 'wipe etcd',
   restore: 'restore',
-  join: 'members join',
+  join: 'nodes rejoin',
   'remove member': 'remove etcd member',
   'delete node': 'delete Node object',
 };

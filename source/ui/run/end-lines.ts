@@ -37,7 +37,7 @@ function nextSteps(screen: Screen, { state, report }: RunProgress): Summary['nex
       'update the manifests of kube-proxy, CoreDNS and the network',
     ],
     [canPlan && isOnPath, userKey('new-plan', 'n'), 'plan the next step of the upgrade path'],
-    [canPlan && isUnfinished, userKey('new-plan', 'n'), 'plan the upgrade of the remaining nodes'],
+    [canPlan && isUnfinished, userKey('new-plan', 'n'), 'plan the rest of the upgrade'],
     [
       folder !== null,
       userKey('compare', 'c'),
@@ -102,10 +102,13 @@ export function endedRunLines({ screen, run, columns }: EndInput): readonly Line
   if (report !== null && pageView(screen, 'report').isWhole) return reportLines(report, columns);
   // The report lists the way back with what is left, but it needs no attention.
   const waysBack = wayBackOf(state);
+  // The manifests and the folder have keys of their own here.
+  const onKeys = upgradeIn(state.plan.task) ? state.plan.afterwards.map(({ words }) => words) : [];
+  const unlisted = [...waysBack, ...onKeys];
   const summary = {
     isComplete: isComplete(state),
     headline: phaseWords(state),
-    left: (ended?.left ?? alsoLeft).filter((text) => !waysBack.includes(text)).map(sanitizeLine),
+    left: (ended?.left ?? alsoLeft).filter((text) => !unlisted.includes(text)).map(sanitizeLine),
     facts: [
       ...(ended ? factsOf(ended, journal.replace(/jsonl$/, 'md')) : []),
       ...waysBack.map((text) => ['to undo', text] as const),

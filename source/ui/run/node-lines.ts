@@ -80,7 +80,9 @@ function awayWords({ state, sightings, turns }: RunProgress, now: number): strin
     // The text before it, or the bar of a new image, already has the usual time.
     ...(done.length === 0 && ((isAway && sightings) || !isBackSoon || workOf(state) === 'image')
       ? []
-      : [usualTime(done, workOf(state))]),
+      : [
+          `${done.length === 0 && workOf(state) === 'reboot' ? 'in all, ' : ''}${usualTime(done, workOf(state))}`,
+        ]),
   ].join(' · ');
 }
 

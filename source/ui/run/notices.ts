@@ -4,7 +4,7 @@ import { nodeName, roleOfNode } from '../../domain/node.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { actions, nounFor, staysAway, stepName, taskTitle, unitOf } from '../../domain/run/kinds.ts';
 import { leftRunningOf } from '../../domain/run/left-running.ts';
-import { isComplete, taskAt } from '../../domain/run/turn.ts';
+import { isComplete, taskAt, turnOf } from '../../domain/run/turn.ts';
 import type { Phase, RunState } from '../../domain/run/types.ts';
 import { nodeWords, phaseWords } from '../../domain/run/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
@@ -37,7 +37,9 @@ export function headerWords(view: RunView): string | null {
     return `${noun} ended: ${isCutShort ? `${unitOf(state.plan.nodes)}s skipped` : (state.outcome ?? '')}`;
   }
   const name = nodeAtTurn(view)?.name ?? '';
-  return `${noun} ${Math.min(state.at + 1, state.plan.nodes.length)}/${state.plan.nodes.length}: ${name} · ${words[state.phase]}`;
+  const isUnfinished = state.phase === 'failed' && turnOf(state)?.own.condition === 'on its way';
+  const standing = isUnfinished ? 'not finished; choose what to do next' : words[state.phase];
+  return `${noun} ${Math.min(state.at + 1, state.plan.nodes.length)}/${state.plan.nodes.length}: ${name} · ${standing}`;
 }
 
 /**

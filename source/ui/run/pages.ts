@@ -5,10 +5,10 @@ import { runLayout } from './run-layout.ts';
 
 const page: PageDefinition = {
   content(screen, columns) {
-    const { above, body } = runLayout(screen, columns, screen.layout().page - 1, screen.now());
+    const { above, body } = runLayout(screen, columns, screen.layout().page, screen.now());
     return { head: above, rows: [], keys: [], title: body.title, details: body.lines };
   },
-  detailRows: (screen, columns, rows) => runLayout(screen, columns, rows - 1, screen.now()).bodyRows,
+  detailRows: (screen, columns, rows) => runLayout(screen, columns, rows, screen.now()).bodyRows,
   onClose: leaveWizard,
 };
 

@@ -1,3 +1,4 @@
+import { bytesText } from '../../domain/bytes.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { choicesOf } from '../../domain/run/choices.ts';
@@ -16,11 +17,11 @@ import {
 import { obstacleSummary } from '../../domain/storage/obstacles.ts';
 import { counted } from '../../domain/words.ts';
 import type { FollowedStep, RunProgress } from '../../state/run/run-view.ts';
-import { displayWidth, padEnd } from '../../text/width.ts';
+import { displayWidth, padEnd, someOf } from '../../text/width.ts';
 import { clockTime } from '../../views/words.ts';
 import type { Screen } from '../screen.ts';
 import { exactCommandLines } from '../text/commands.ts';
-import { blank, hanging, type Line, lineOf, type Piece, statusGlyphs } from '../text/lines.ts';
+import { blank, hanging, type Line, lineOf, type Piece, paragraphs, statusGlyphs } from '../text/lines.ts';
 import { nextKeyLines } from '../text/summary.ts';
 import { whyNoChange } from './commands.ts';
 import { endedRunLines } from './end-lines.ts';
@@ -53,11 +54,6 @@ function choiceLines({ screen, run, columns }: BodyInput): readonly Line[] {
   return nextKeyLines(choices, columns);
 }
 
-/** Bytes in readable form: "18.2 MiB". */
-function sizeText(bytes: number): string {
-  return bytes < 1024 * 1024 ? `${Math.ceil(bytes / 1024)} KiB` : `${(bytes / 1024 / 1024).toFixed(1)} MiB`;
-}
-
 interface Input {
   readonly screen: Screen;
   readonly run: RunProgress;
@@ -69,26 +65,29 @@ function snapshotLines({ run, columns }: Input): readonly Line[] {
   const { snapshot } = run.state;
   if (!snapshot) return [];
   const { path, bytes, sha256 } = snapshot;
-  const text = `etcd snapshot: ${sizeText(bytes)}, sha256 ${sha256.slice(0, 12)}…`;
+  const text = `etcd snapshot: ${bytesText(bytes)}, sha256 ${sha256.slice(0, 12)}…`;
   return [
     ...hanging(` ${statusGlyphs.passed} `, text, columns, 'passed'),
     ...hanging('   ', path, columns, 'dim'),
   ];
 }
 
-/** Progress of pulling each node's image. */
+/** The nodes that pull their image, or could not. The line above them counts the others. */
 function pullLines({ screen, run, columns }: Input): readonly Line[] {
   const { pulls } = screen.upgrade.survey.getState();
-  return run.state.plan.nodes.flatMap(({ address, name, image }) => {
+  const begun = run.state.plan.nodes.flatMap(({ address, name, image }) => {
     const known = pulls[address];
-    if (known?.image !== image) return [];
-    const { pull } = known;
-    if (pull.state === 'pulled')
-      return hanging(` ${statusGlyphs.passed} `, `${name}: image pulled`, columns, 'passed');
-    if (pull.state === 'pulling')
-      return hanging(` ${statusGlyphs.reading} `, `${name}: pulling the image`, columns, 'reading');
-    return hanging(` ${statusGlyphs.blocked} `, `${name}: pull failed: ${pull.message}`, columns, 'blocked');
+    return known?.image === image ? { name, ...known.pull } : [];
   });
+  const pulling = begun.filter(({ state }) => state === 'pulling').map(({ name }) => name);
+  const failed = begun.flatMap((one) =>
+    one.state === 'failed' ? `${one.name}: pull failed: ${one.message}` : [],
+  );
+  const busy = pulling.length === 0 ? [] : [`pulling the image on ${someOf(pulling, 3)}`];
+  return [
+    ...items(busy, columns, statusGlyphs.reading, 'reading'),
+    ...items(failed, columns, statusGlyphs.blocked, 'blocked'),
+  ];
 }
 
 /** Titles of checks in columns. */
@@ -135,6 +134,9 @@ function activityLines({ run, columns }: BodyInput): readonly Line[] {
   return hanging(' … ', `${activity.words}${until}`, columns);
 }
 
+/** From this height on, the parts of a question have blank lines between them. */
+const leastForGaps = 34;
+
 function confirming(input: BodyInput): readonly Line[] {
   const { screen, run, columns } = input;
   const { asked, plan, at } = run.state;
@@ -145,16 +147,21 @@ function confirming(input: BodyInput): readonly Line[] {
   // Warnings are already listed as findings, so do not repeat them as checks.
   const checks = run.checks.filter(({ status }) => status !== 'warning');
   const isFirst = run.state.nodes.every(({ starts }) => starts === 0);
-  return [
+  const effects = [
     ...items(asked.warnings, columns, statusGlyphs.warning, 'warning'),
     ...items(asked.does, columns, '·', 'plain'),
     ...while_.flatMap((text) => hanging(' ', text, columns)),
-    lineOf(` Will run on ${name}:`, 'dim'),
-    ...exactCommandLines(screen.upgrade.shown(asked.command), columns),
-    ...checkLines(checks, columns),
-    ...(isFirst ? snapshotLines(input) : []),
-    ...hanging(' ', words.why, columns, 'dim'),
   ];
+  const parts = [
+    effects,
+    [
+      lineOf(` Will run on ${name}:`, 'dim'),
+      ...exactCommandLines(screen.upgrade.shown(asked.command), columns),
+    ],
+    [...checkLines(checks, columns), ...(isFirst ? snapshotLines(input) : [])],
+    hanging(' ', words.why, columns, 'dim'),
+  ];
+  return screen.layout().page >= leastForGaps ? paragraphs(parts) : parts.flat();
 }
 
 /** Errors reported by talosctl, with known remedies. */

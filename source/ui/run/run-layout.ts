@@ -15,6 +15,7 @@ import { pageView } from '../pages/commands.ts';
 import { confirmHint } from '../pages/confirm-field.ts';
 import type { Screen } from '../screen.ts';
 import { blank, hanging, type Line, lineOf } from '../text/lines.ts';
+import { stepsLine } from '../upgrade/target-page.ts';
 import { type NodeLinesInput, nodeRows, windowOfNodes, workLines } from './node-lines.ts';
 import {
   choiceKeys,
@@ -47,7 +48,11 @@ const titles: Readonly<Record<Phase, (name: string, action: Action, state: RunSt
   working: (name) => `${name} in progress`,
   between: (name) => `before ${name}`,
   paused: () => 'paused',
-  failed: (name, _, state) => `${name} ${turnOf(state)?.own.starts === 0 ? 'was not started' : 'has failed'}`,
+  failed(name, _, state) {
+    const own = turnOf(state)?.own;
+    if (own?.starts === 0) return `${name} was not started`;
+    return `${name} ${own?.condition === 'on its way' ? 'is not finished' : 'has failed'}`;
+  },
   ended: () => 'summary',
 };
 
@@ -63,13 +68,15 @@ function trialLines({ run, now, columns }: BodyInput): readonly Line[] {
   return hanging(' ▲ ', trialWords(state, trialEndsAt - now), columns, 'warning');
 }
 
+const isReportOpen = (screen: Screen, { state }: RunProgress): boolean =>
+  state.phase === 'ended' && pageView(screen, 'report').isWhole;
+
 function runBody(input: BodyInput): Body {
   const { screen, run, columns } = input;
   const { state, trouble } = run;
-  const isReport = state.phase === 'ended' && pageView(screen, 'report').isWhole;
   const name = turnOf(state)?.node.name ?? '';
   return {
-    title: isReport ? 'report' : titles[state.phase](name, state.action, state),
+    title: isReportOpen(screen, run) ? 'report' : titles[state.phase](name, state.action, state),
     lines: [
       ...(trouble === null
         ? []
@@ -145,7 +152,7 @@ interface RunLayout {
 function headParts({ state, startedAt }: RunProgress, now: number): readonly string[] {
   const { plan, at, phase } = state;
   const place =
-    phase === 'ended'
+    phase === 'ended' || plan.nodes.length === 1
       ? []
       : [`${unitOf(plan.nodes)} ${Math.min(at + 1, plan.nodes.length)} of ${plan.nodes.length}`];
   const age = phase === 'ended' || now - startedAt < 60_000 ? '' : `, ${coarseDuration(now - startedAt)}`;
@@ -191,7 +198,9 @@ const isLogWanted = (phase: Phase, log: RunLogName): boolean =>
  * The nodes, with the phases of the one in progress below its row.
  * @param below - lines that the rest of the page needs
  */
-function nodesWithWork(input: NodeLinesInput, rows: number, below: number): readonly Line[] {
+function nodesWithWork(screen: Screen, input: NodeLinesInput, rows: number, below: number): readonly Line[] {
+  // The report has its own table of them.
+  if (isReportOpen(screen, input.run)) return [];
   const all = nodeRows(input);
   const { at } = input.run.state;
   const work = workLines(input, rows - 1 - Math.min(all.length, leastNodes) - below);
@@ -201,7 +210,8 @@ function nodesWithWork(input: NodeLinesInput, rows: number, below: number): read
 }
 
 /** Divides the page: first the question, then the nodes and the text, then the log. */
-export function runLayout(screen: Screen, columns: number, rows: number, now: number): RunLayout {
+export function runLayout(screen: Screen, columns: number, pageRows: number, now: number): RunLayout {
+  const rows = pageRows - Math.min(1, stepsLine(screen, columns).length);
   const view = screen.upgrade.run.getState();
   const run = runOf(view);
   const page = screen.view.getState().upgrade.run;
@@ -223,7 +233,7 @@ export function runLayout(screen: Screen, columns: number, rows: number, now: nu
   const above = [
     lineOf(` ${fitParts([...mark, ...headParts(run, now)], columns - 2)}`, 'bold'),
     ...theirs,
-    ...nodesWithWork(input, rows, below),
+    ...nodesWithWork(screen, input, rows, below),
   ].slice(0, Math.max(1, rows - 2 - (question ? 1 : 0)));
   const room = Math.max(0, rows - above.length - (hasBody ? 1 : 0) - (question ? 1 : 0));
   const hasLog = wantsLog && room - length >= leastLog;

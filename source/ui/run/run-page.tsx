@@ -111,11 +111,11 @@ export function RunPage({ screen, columns, rows }: RunPageProps): ReactElement {
   const run = runOf(view);
   const now = useNow(screen, run?.state.phase === 'working' || (run?.trialEndsAt ?? null) !== null);
   const shownLog = useView((state) => shownRunLog(state.upgrade.run, view));
-  const layout = runLayout(screen, columns, rows - 1, now);
+  const steps = stepsLine(screen, columns);
+  const layout = runLayout(screen, columns, rows, now);
   const { above, body, top, bodyRows, logRows, question } = layout;
   const node = nodeAtTurn(view);
   const isOfStep = run?.step?.ticket === run?.state.step?.ticket;
-  const steps = stepsLine(screen, columns);
   const area = useMouseArea({
     pane: null,
     spotAt: (line, column) => (line === 0 ? textAt(steps, column) : null),
@@ -123,7 +123,7 @@ export function RunPage({ screen, columns, rows }: RunPageProps): ReactElement {
   });
   return (
     <Box ref={area} flexDirection="column" height={rows} overflow="hidden">
-      <LineText line={steps} />
+      {steps.length === 0 ? null : <LineText line={steps} />}
       <Lines lines={above} />
       {body.lines.length === 0 ? null : (
         <Rule title={titleOf(body.title, top, bodyRows, body.lines.length)} columns={columns} />

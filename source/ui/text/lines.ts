@@ -90,3 +90,7 @@ export function labelled(
 export function textOf(line: Line): string {
   return line.map(({ text }) => text).join('');
 }
+
+/** The parts that are not empty, with a blank line between them. */
+export const paragraphs = (parts: readonly (readonly Line[])[]): readonly Line[] =>
+  parts.filter((part) => part.length > 0).flatMap((part, at) => (at === 0 ? part : [blank, ...part]));

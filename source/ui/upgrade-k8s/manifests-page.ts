@@ -5,14 +5,15 @@ import type { ManifestsEnd, ManifestsQuestion } from '../../domain/upgrade-k8s/m
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { type Binding, planned } from '../binding.ts';
 import { clusterTitle } from '../format/header.ts';
-import { changePage, openPage, openPageField } from '../pages/commands.ts';
+import { changePage, openPage, openPageField, pageView } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { openSession } from '../recovery/commands.ts';
 import type { Screen } from '../screen.ts';
 import { exactCommandLines } from '../text/commands.ts';
-import { blank, hanging, type Line, lineOf, statusGlyphs } from '../text/lines.ts';
+import { blank, hanging, type Line, lineOf, piece, statusGlyphs } from '../text/lines.ts';
 import { resultLines } from '../text/summary.ts';
+import { wizardPages } from '../upgrade/upgrade-view.ts';
 import { whyNoKubernetes } from './commands.ts';
 
 const progressOf = (screen: Screen) => screen.everyday.manifests.getState();
@@ -29,12 +30,19 @@ const headlines: Readonly<Record<ManifestsEnd, string>> = {
 function questionLines({ text, command }: ManifestsQuestion, columns: number): readonly Line[] {
   return [
     ...text.flatMap((one) => hanging(' ', sanitizeLine(one), columns)),
-    ...(command === null ? [] : exactCommandLines(command, columns)),
+    ...(command === null ? [] : [blank, ...exactCommandLines(command, columns)]),
     blank,
   ];
 }
 
-function answerLines({ word, purpose, decline }: ManifestsQuestion, columns: number): readonly Line[] {
+/** @param isTyping - the confirmation field is open, so `n` would be a letter */
+function answerLines(
+  { key, word, purpose }: ManifestsQuestion,
+  isTyping: boolean,
+  columns: number,
+): readonly Line[] {
+  if (isTyping) return hanging(' ', `Type ${word} below to ${purpose}. Esc cancels.`, columns, 'accent');
+  const decline = key === 'delete objects' ? 'delete nothing' : 'leave the manifests as they are';
   const agree = word === null ? `Press Enter to ${purpose}` : `Press Enter, then type ${word} to ${purpose}`;
   return hanging(' ', `${agree}. Press ${userKey('decline', 'n')} to ${decline}.`, columns, 'accent');
 }
@@ -42,7 +50,7 @@ function answerLines({ word, purpose, decline }: ManifestsQuestion, columns: num
 /** What is asked, in progress, or the result. */
 function standingLines(screen: Screen, columns: number): readonly Line[] {
   const { question, work, end } = progressOf(screen);
-  if (question) return answerLines(question, columns);
+  if (question) return answerLines(question, pageView(screen, 'manifests').field !== null, columns);
   if (work) {
     const took = durationText(Math.max(0, screen.now() - work.since));
     return hanging(` ${statusGlyphs.reading} `, `${work.words} · ${took}`, columns, 'reading');
@@ -74,6 +82,10 @@ function answer(screen: Screen, isAgreed: boolean): void {
 
 /** The last part of a Kubernetes upgrade: a preview of the manifests, what to delete, and their update. */
 export const manifestsPage: PageDefinition = {
+  first: () => [
+    ...wizardPages.map((name, index) => piece(`  ${index + 1} ${name} `, 'dim')),
+    piece(` ▸${wizardPages.length + 1} manifests`, 'accent'),
+  ],
   content,
   isTicking: (screen) => progressOf(screen).work !== null,
   field: confirmField('manifests', {

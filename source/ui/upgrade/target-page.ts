@@ -5,7 +5,6 @@ import { isVersion } from '../../domain/minors.ts';
 import { type NodeRecord, nodeName, triesUntilUnhealthy } from '../../domain/node.ts';
 import type { UpgradePath } from '../../domain/preflight/plan.ts';
 import { releaseOf, releasesText, typedVersion } from '../../domain/releases.ts';
-import { nounFor } from '../../domain/run/kinds.ts';
 import { upgradeIn } from '../../domain/run/turn.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import { type TargetSuggestion, targetsFor, upgradePath } from '../../domain/upgrade/targets.ts';
@@ -263,7 +262,7 @@ function pagesOf(page: WizardPage, isNarrow: boolean): readonly Piece[] {
   return wizardPages.flatMap((name, index): readonly Piece[] => [
     piece(index === 0 ? ' ' : '  '),
     name === page
-      ? piece(`▸${index + 1} ${name}`, 'bold')
+      ? piece(`▸${index + 1} ${name}`, 'accent')
       : piece(isNarrow ? ` ${index + 1}` : ` ${index + 1} ${name}`, 'dim', String(index + 1)),
   ]);
 }
@@ -274,9 +273,7 @@ export function stepsLine(screen: Screen, columns: number): Line {
   const run = runOf(screen.upgrade.run.getState());
   const plan = run?.state.plan;
   // The earlier pages are only for upgrades.
-  if (page === 'run' && plan && plan.task.kind !== 'upgrade' && upgradeIn(plan.task) === null) {
-    return [piece(' '), piece(`▸${nounFor(plan.task.kind, plan)}`, 'bold')];
-  }
+  if (page === 'run' && plan && plan.task.kind !== 'upgrade' && upgradeIn(plan.task) === null) return [];
   // On the run page, the plan's verdict would be about a different upgrade.
   if (page === 'run') return pagesOf(page, false);
   const verdict = verdictPiece(screen);

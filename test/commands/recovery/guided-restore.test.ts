@@ -241,7 +241,7 @@ it('reports the wipe if the old etcd comes back afterwards', async () => {
   for (const node of [intel, m1mac]) lab.runner.fault(on('node-down', node));
   const { said } = await lab.restore(file, {
     meanwhile(words) {
-      if (words === 'it is restarting') lab.runner.clear('node-down', null);
+      if (words === 'the node is restarting') lab.runner.clear('node-down', null);
     },
   });
   expect(said.at(-1)).toMatch(/the snapshot was not restored\.\nryzen was wiped/);

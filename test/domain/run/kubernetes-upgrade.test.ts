@@ -2,9 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { nextLines } from '../../../source/commands/run/next-lines.ts';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
 import { choicesOf, coveredAnswer } from '../../../source/domain/run/choices.ts';
-import { nextOf } from '../../../source/domain/run/report.ts';
+import { nextOf, reportOf } from '../../../source/domain/run/report.ts';
+import { reportMarkdown } from '../../../source/domain/run/report-text.ts';
 import type { RunTask } from '../../../source/domain/run/types.ts';
-import { confirmWords } from '../../../source/domain/run/words.ts';
+import { confirmWords, phaseWords } from '../../../source/domain/run/words.ts';
 import type { KubernetesPart } from '../../../source/domain/upgrade-k8s/images.ts';
 import { ours, startedAt } from '../../commands/upgrade/plain/plain-lab.ts';
 import { applyPlan, beforeApply, has, replacement } from './apply-lab.ts';
@@ -197,4 +198,35 @@ it('a step that is done tells its part and its time, not the version of Talos', 
   const turns = [{ startedAt, endedAt: startedAt + 57_000 }];
   const [line] = nextLines(before, ours(run.state(), { turns }), startedAt);
   expect(line).toMatch(/^\S+: kube-apiserver: verified: .*; took 57 s$/);
+});
+
+describe('a step that the user has stopped waiting for', () => {
+  function stopped(): Recorder {
+    const run = applied('kube-apiserver');
+    run.see({ ...onTrial, lacks: missing });
+    run.choose('stop waiting');
+    return run;
+  }
+
+  it('is not finished, and has not failed', () => {
+    expect(phaseWords(stopped().state())).toBe(`${names[0]} is not finished; choose what to do next`);
+  });
+
+  it('is reported without versions of Talos, and without advice about the manifests', () => {
+    const run = stopped();
+    run.choose('abort');
+    const state = run.state();
+    const plan = {
+      ...state.plan,
+      task: { ...task('kube-apiserver'), overrides: [] },
+      afterwards: [{ address: null, words: 'Update the manifests.' }],
+    };
+    const times = { startedAt: 0, endedAt: 0, entries: run.entries() };
+    const markdown = reportMarkdown(
+      reportOf({ state: { ...state, plan }, journal: 'j', ...times, installImages: {}, alsoLeft: [] }),
+    );
+    expect(markdown).toContain('| Node | Address | Time | Condition |');
+    expect(markdown).not.toMatch(/v1\.13|manifests/);
+    expect(markdown.match(/^### /gm)).toHaveLength(1);
+  });
 });

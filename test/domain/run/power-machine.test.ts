@@ -191,7 +191,7 @@ describe('a reset', () => {
     });
     expect(report).toMatchObject({ task: 'reset', from: null, to: null });
     expect(report.left).toContain('the Node object stays');
-    expect(reportMarkdown(report)).toContain('# Reset of homelab, ended early');
+    expect(reportMarkdown(report)).toContain('# Reset of 3 nodes in homelab, ended early');
     expect(reportMarkdown(report)).not.toContain('Image:');
   });
 

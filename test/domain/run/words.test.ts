@@ -376,6 +376,15 @@ describe('times', () => {
   });
 });
 
+it('a run that is not an upgrade names its node, or counts them', () => {
+  const task = { kind: 'shutdown', force: false, overrides: [] } as const;
+  const plan = runPlan({ task, step: null });
+  expect(taskHeading({ ...plan, nodes: plan.nodes.slice(0, 1) })).toBe(
+    `Shutdown of ${plan.nodes[0]?.name} in homelab`,
+  );
+  expect(taskHeading({ ...plan, nodes: plan.nodes.slice(0, 2) })).toBe('Shutdown of 2 nodes in homelab');
+});
+
 it('a run that goes back to an older version is a downgrade', () => {
   const plan = runPlan();
   const back = plan.step && { ...plan.step, from: 'v1.13.9', to: 'v1.13.3' };

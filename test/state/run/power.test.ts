@@ -67,7 +67,7 @@ it('is refused where the session is read-only, or another run is under way', () 
   expect(lab.open(true).begin(powerPlan(reboot))).toContain('read only');
   const runner = lab.open();
   expect(runner.begin(powerPlan(reboot))).toBeNull();
-  expect(runner.begin(powerPlan(reset))).toBe('a reboot of homelab is already in progress');
+  expect(runner.begin(powerPlan(reset))).toBe('a reboot of 3 nodes in homelab is already in progress');
   expect(lab.open().begin(powerPlan(reset))).not.toBeNull();
 });
 
@@ -293,7 +293,7 @@ it('reports what was done, in its own words', async () => {
   await until(runner, 'confirming');
   runner.choose('abort');
   await pass(5000);
-  expect(runOf(runner).report).toContain('# Reboot of homelab, ended early');
+  expect(runOf(runner).report).toContain('# Reboot of 3 nodes in homelab, ended early');
   expect(runOf(runner).report).toContain('1 of 3 nodes rebooted and verified');
   expect(lab.hands.calls).not.toContain('installImages');
 });

@@ -132,11 +132,12 @@ describe('a change', () => {
   });
 
   it('drops keys that were typed ahead, and answers for an earlier question', async () => {
-    const { start, type, finish, done, elapse, recovery, lastFrame } = await open();
+    const { start, type, finish, done, elapse, recovery, lastFrame, screen } = await open();
     await start();
     const ticket = recovery.getState().session?.question?.ticket ?? 0;
     await type('ryzen', '\r');
     await finish();
+    expect(screen.notice(screen.cluster())).toContain('▲ etcd is being restored');
     recovery.answer(ticket, 'ryzen');
     await type('\r', 'ryzen', '\r');
     expect(done).toEqual(['first']);
