@@ -122,7 +122,7 @@ function slowFindings(messages: readonly TalosMessage[], { node, now }: Patient)
   return [...kinds.values()].flatMap((same) => {
     const times = same.map(({ at }) => at);
     const [series, last] = [recurrenceOf(times, now, 90 * minute), same.at(-1)];
-    if (!last || !series || series.times.length < 5 || series.lastsMs < 10 * minute) return [];
+    if (!last || !series || series.times.length < 5 || series.lastsMs < 5 * minute) return [];
     return { ...controllerFinding(last, series.since, 'keeps warning', node), isAlone: true };
   });
 }

@@ -176,7 +176,7 @@ export const kernelComplaints: readonly KernelComplaint[] = [
     name: 'kernel',
     key: 'warning',
     // Processes with a low ID probe the hardware, which makes some healthy machines warn.
-    words: /^WARNING: CPU: \d+ PID: \d{4,} at |^verifier bug: /,
+    words: /^WARNING: CPU: \d+ PID: \d{4,} at |^verifier bug: |^UBSAN: /,
     times: 1,
     minutes: 60,
     atBoot: true,

@@ -314,9 +314,9 @@ export function podsCheck(warnings: Loaded<readonly PodWarning[]>, now: number):
         ...(command && isName.test(namespace) && { run: command(namespace) }),
         opens: { tab: 'containers' },
         since: events.map(({ at }) => at).sort(earliest)[0] ?? null,
-        evidence: events
+        evidence: [...new Set(events.map(({ object, message }) => `${object}: ${message}`))]
           .slice(0, 3)
-          .map(({ object, message }) => ({ label: 'event', text: `${object}: ${cleanMessage(message)}` })),
+          .map((text) => ({ label: 'event', text: cleanMessage(text) })),
       }),
     );
   });

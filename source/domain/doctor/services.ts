@@ -92,7 +92,7 @@ function exitFinding(service: Service, loop: RestartLoop | null): Found {
   const exit = exitOf(message);
   const known = reasons.find(({ words }) => words.test(message));
   // Other errors may have a process ID in them, and would look like a new problem each time.
-  const code = /^(?:exit (?:code|status) \d+|signal: \w+)/.exec(exit)?.[0];
+  const code = /^(?:exit (?:code|status) \d+|signal: [a-z]+(?: [a-z]+)?)/.exec(exit)?.[0];
   const wasKilled = /\b(?:137|killed)$/.test(code ?? '');
   const lastLog = withoutStack(lastLogOf(message, wasKilled));
   const settings = isExtension(id) ? 'its ExtensionServiceConfig' : 'recent changes to the machine config';

@@ -27,6 +27,9 @@ const illegalInstruction = 132;
 /** The scheduler finds no huge pages, or no device of a plugin, such as nvidia.com/gpu. */
 const lacksDevice = /Insufficient (?:hugepages|[\w.-]+\/)/;
 
+/** The runtime cannot start a container for many reasons, but only this one lies with its image. */
+const lacksProgram = /\bexec: /;
+
 const idOf = ({ namespace, object }: PodWarning): string => object.replace('Pod', namespace);
 
 function stateOf({ pod, held, reason, at }: PodWarning, now: number): State | null {
@@ -39,6 +42,14 @@ function stateOf({ pod, held, reason, at }: PodWarning, now: number): State | nu
   if (held) return `stuck in ${held.state}`;
   return pod && !pod.lastExit && pod.waiting && reason !== 'PodInitializing' ? 'stuck starting' : null;
 }
+
+const needsMachine = ({ pod, isDaemon }: PodWarning, message: string): boolean =>
+  pod?.runtimeClass !== undefined ||
+  pod?.lastExit?.code === illegalInstruction ||
+  (pod?.lastExit?.startError !== undefined && !lacksProgram.test(message)) ||
+  lacksDevice.test(message) ||
+  // System pods have their own findings.
+  (isDaemon === true && !isSystemPod(pod?.id ?? ''));
 
 function stuckPodsIn(warnings: readonly PodWarning[], now: number): readonly StuckPod[] {
   const byPod = Map.groupBy(
@@ -61,12 +72,6 @@ function stuckPodsIn(warnings: readonly PodWarning[], now: number): readonly Stu
     const told = state === 'crashing' ? undefined : event;
     const runtime = pod?.runtimeClass ? ` (runtime class ${pod.runtimeClass})` : '';
     const message = cleanMessage(`${told?.message ?? exit ?? pod?.waiting ?? own.message}${runtime}`);
-    const isOfMachine =
-      runtime !== '' ||
-      pod?.lastExit?.code === illegalInstruction ||
-      lacksDevice.test(message) ||
-      // System pods that have a node have their own findings.
-      (own.isDaemon === true && !isSystemPod(id));
     return [
       {
         id,
@@ -75,7 +80,7 @@ function stuckPodsIn(warnings: readonly PodWarning[], now: number): readonly Stu
         since: at,
         reason: told?.reason ?? '',
         message,
-        isOfMachine,
+        isOfMachine: needsMachine(own, message),
       },
     ];
   });

@@ -249,6 +249,13 @@ describe('pods', () => {
     expect(textsOf(pod('web', { ...crashes, runtimeClass: 'kata' }))).toEqual(['1 pod on ryzen is crashing']);
   });
 
+  it('that the runtime cannot start are a problem on their own, unless their program is missing', () => {
+    const refused = (startError: string) =>
+      textsOf(pod('web', { restarts: 8, lastExit: { ...crashes.lastExit, startError } }));
+    expect(refused('error running createContainer hook #0')).toHaveLength(1);
+    expect(refused('exec: "serve": executable file not found in $PATH')).toEqual([]);
+  });
+
   it('of a DaemonSet, or that find no device, are a problem on their own', () => {
     expect(textsOf({ ...pod('agent', crashes), isDaemon: true })).toEqual(['1 pod on ryzen is crashing']);
     const lacks = (what: string) => {
