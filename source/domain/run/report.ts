@@ -66,6 +66,15 @@ function staleImage({ name, address, command }: RunNode, planned: string, named:
   };
 }
 
+/** The nodes that the run has given a new image. Of several upgrades of a node, the last one counts. */
+export function upgradedNodes({ plan, nodes }: RunState): readonly RunNode[] {
+  const steps = plan.nodes.filter((node, index) => {
+    const own = nodes[index];
+    return own !== undefined && hasNewImage(own, node);
+  });
+  return [...new Map(steps.map((node) => [node.address, node])).values()];
+}
+
 /**
  * Nodes with an outdated installer image in their configuration. An upgrade does not change it, so reinstalling the
  * node, or generating configuration from files, would use the old image. A configuration without an image is fine.
@@ -73,15 +82,10 @@ function staleImage({ name, address, command }: RunNode, planned: string, named:
  * @param images - the current images by address; nodes that were not read are missing
  */
 function staleImages(
-  { plan, nodes }: RunState,
+  state: RunState,
   images: Readonly<Record<string, InstallImage | null>>,
 ): { readonly stale: readonly StaleImage[]; readonly notRead: readonly string[] } {
-  const steps = plan.nodes.filter((node, index) => {
-    const own = nodes[index];
-    return own !== undefined && hasNewImage(own, node);
-  });
-  // Of several upgrades of a node, the last one counts.
-  const upgraded = [...new Map(steps.map((node) => [node.address, node])).values()];
+  const upgraded = upgradedNodes(state);
   return {
     stale: upgraded.flatMap((node) => {
       const named = images[node.address] ?? null;

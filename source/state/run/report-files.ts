@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { type CordonedNode, cordonsLeft, isInOwnDrain, otherCordons } from '../../domain/run/left-running.ts';
-import { nextOf, type RunReport, reportOf } from '../../domain/run/report.ts';
+import { nextOf, type RunReport, reportOf, upgradedNodes } from '../../domain/run/report.ts';
 import { reportMarkdown } from '../../domain/run/report-text.ts';
 import { isComplete } from '../../domain/run/turn.ts';
 import { writeText } from '../../run-step/durable.ts';
@@ -45,7 +45,9 @@ export async function reportRun(live: Live, hands: Hands, signal: AbortSignal): 
   const { plan } = track.state;
   noteCordons(live);
   const isUpgrade = plan.nodes.some(({ image }) => image !== null);
-  const installImages = isUpgrade ? await hands.installImages(plan, signal) : {};
+  const installImages = isUpgrade
+    ? await hands.installImages({ ...plan, nodes: upgradedNodes(track.state) }, signal)
+    : {};
   const cordoned = await hands.listCordons(signal);
   const isPathDone = isUpgrade && isComplete(track.state) && nextOf(track.state) === null;
   const manifests = isPathDone ? await hands.manifestsLeft(signal) : [];
