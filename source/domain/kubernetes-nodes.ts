@@ -14,6 +14,8 @@ export interface KubernetesMachine {
   readonly changedAt?: number | null;
   /** It has the label that keeps load balancers away. */
   readonly isExcludedFromBalancers?: true;
+  /** Since when it has waited for a cloud controller; missing if it does not. */
+  readonly uninitializedSince?: number;
   /** Where Flannel on other nodes sends the packets for its pods. */
   readonly flannelAddress?: string;
   /** Conditions such as DiskPressure that hold now; missing if there are none. */

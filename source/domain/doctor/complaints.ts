@@ -87,6 +87,9 @@ const imageIn = ({ text }: TalosMessage): string | undefined =>
 const isImageOf = (id: string, image: string | undefined): boolean =>
   image !== undefined && (id === 'kubelet' ? !/etcd|installer/.test(image) : image.includes(id));
 
+const pullAdvice =
+  'Check that the tag exists, and that the machine reaches the registry: name servers, mirror, credentials.';
+
 /** Talos retries for 20 minutes, while the service only says that it is preparing. It logs each distinct error once. */
 function pullFindings(messages: Messages, patient: Patient): readonly Found[] {
   const { node, now } = patient;
@@ -108,13 +111,35 @@ function pullFindings(messages: Messages, patient: Patient): readonly Found[] {
         key: `image:${id}`,
         gravity: 'bad',
         text: `${id} cannot start: its image ${cleanError(imageIn(last) ?? '')} cannot be pulled`,
-        next: 'Check that the tag exists, and that the machine reaches the registry: name servers, mirror, credentials.',
+        next: pullAdvice,
         ...placeOf(patient),
         since: changedAt,
         evidence: [{ label: 'Talos log', text: cleanError(last.text.replace(/^level=\w+ msg=/, '')) }],
       },
     ];
   });
+}
+
+/** A successful upgrade ends with a reboot, which clears the log. */
+function installerFindings(messages: Messages, patient: Patient): readonly Found[] {
+  const last = messages.findLast(
+    (one) => /installer/.test(imageIn(one) ?? '') && !one.text.startsWith('level='),
+  );
+  const isRunning = lastValue(patient.node.facts.machineStatus)?.stage === 'running';
+  if (!last || !isRunning || patient.now - last.at > 20 * minute) return [];
+  return [
+    {
+      name: 'image-pull',
+      key: 'image:installer',
+      gravity: 'warning',
+      text: 'the installer image of an upgrade could not be pulled',
+      next: pullAdvice,
+      isAlone: true,
+      ...placeOf(patient),
+      since: last.at,
+      evidence: quotesOf(last),
+    },
+  ];
 }
 
 /** Any other error that Talos keeps repeating. Services and pulls have their own findings. */
@@ -162,6 +187,7 @@ export function complaintsCheck(patient: Patient): DoctorCheck {
     ...restoreFindings(patient),
     ...taskFindings(ofMachined, patient),
     ...pullFindings(ofMachined, patient),
+    ...installerFindings(ofMachined, patient),
     ...controllerFindings(all, patient),
     ...retryFindings(ofMachined, patient),
   ];

@@ -31,7 +31,7 @@ import {
 import { logStorms } from './log-storm.ts';
 import { clockChecks, contactCheck, examineStage, memoryCheck, outOfMemoryCheck } from './machine.ts';
 import { kubeSpanCheck, linksCheck, nameServersCheck, virtualAddressCheck } from './network.ts';
-import { conditionFindings, lostNodeFindings, rebootFindings } from './node-objects.ts';
+import { cloudFindings, conditionFindings, lostNodeFindings, rebootFindings } from './node-objects.ts';
 import type { Patient } from './patient.ts';
 import { flannelFindings, loadBalancerFindings } from './pod-traffic.ts';
 import { joined, sameProblems } from './same-problem.ts';
@@ -125,6 +125,7 @@ function checksOfObjects({
   return [
     withMore(nodeObjectsCheck(machines, patients), [
       ...patients.flatMap(conditionFindings),
+      ...patients.flatMap(cloudFindings),
       ...lostNodeFindings(objects, patients, now),
       ...loadBalancerFindings(objects, events),
       ...flannelFindings(patients),

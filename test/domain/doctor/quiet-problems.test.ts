@@ -55,6 +55,14 @@ describe('the logs of a node that looks healthy', () => {
     expect(logged(50)).toEqual([]);
   });
 
+  it('show an installer that could not be pulled, for a while', () => {
+    const failed =
+      'retrying error: failed to pull image "example.com/installer:v1.13.4": TLS handshake timeout';
+    const logged = (at: number) => causesOf({ read: { ryzen: { kernelLog: [talos(at, failed)] } } });
+    expect(logged(5)).toMatchObject([{ key: 'image:installer', evidence: [{ text: failed }] }]);
+    expect(logged(40)).toEqual([]);
+  });
+
   it('show a storm of errors, but not an ordinary or a past one', () => {
     const logged = (msg: string, last: number) => {
       const etcdLog = every(0.5, 20, last).map((at) => JSON.stringify({ level: 'error', ts: iso(at), msg }));
@@ -340,6 +348,19 @@ describe('Node objects', () => {
     expect(namesOf(machineSchema.parse({ metadata: { name: 'ryzen' }, status }))).toEqual([
       'node-condition:DiskPressure',
     ]);
+  });
+
+  it('show a node that no cloud controller initializes', () => {
+    const spec = { taints: [{ key: 'node.cloudprovider.kubernetes.io/uninitialized' }] };
+    const status = {
+      conditions: [{ type: 'Ready', status: 'True' }],
+      addresses: [{ type: 'InternalIP', address: addresses.ryzen }],
+    };
+    const created = (minutes: number) =>
+      namesOf(
+        machineSchema.parse({ metadata: { name: 'ryzen', creationTimestamp: iso(minutes) }, spec, status }),
+      );
+    expect([created(30), created(2)]).toEqual([['node-condition:uninitialized'], []]);
   });
 
   it('show a machine that discovery has forgotten', () => {
