@@ -25,13 +25,14 @@ const failedTask = /^task (\w+) \(\d+\/\d+\): failed: (.*)/;
 /** Talos waits before it reboots, so that the config can be fixed. */
 const pausedTask = /(\w+) failed, rebooting in \d+ minutes.*?error:(.*)/;
 const failedInstaller = /^(installation|upgrade) failed: exit_code=[1-9]/;
+const failedSequence = /^fatal sequencer error in "(\w+)" sequence: (.*)/;
 const newSequence = /^\w+ sequence: \d+ phase|^starting (?:upgrade|installation)/;
 
 /** The failure of the last thing that Talos set out to do: a boot, an installation, an upgrade, a reset. */
 function taskFindings(messages: Messages, patient: Patient): readonly Found[] {
   const own = messages.slice(messages.findLastIndex(({ text }) => newSequence.test(text)) + 1);
   const matchOf = ({ text }: TalosMessage) =>
-    failedTask.exec(text) ?? pausedTask.exec(text) ?? failedInstaller.exec(text);
+    failedTask.exec(text) ?? pausedTask.exec(text) ?? failedInstaller.exec(text) ?? failedSequence.exec(text);
   // One failure cancels the other tasks, and so does a reboot.
   const failure = own.find((one) => matchOf(one) && !one.text.endsWith('context canceled'));
   const [, task, error] = (failure && matchOf(failure)) ?? [];

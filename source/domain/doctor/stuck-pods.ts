@@ -24,8 +24,8 @@ interface StuckPod {
 /** 128 and the number of SIGILL: the CPU lacks an instruction. */
 const illegalInstruction = 132;
 
-/** The scheduler finds no huge pages, or no device of a plugin, such as nvidia.com/gpu. */
-const lacksDevice = /Insufficient (?:hugepages|[\w.-]+\/)/;
+/** The scheduler finds no huge pages, no storage, or no device of a plugin, such as nvidia.com/gpu. */
+const lacksDevice = /Insufficient (?:hugepages|[\w.-]+\/)|did not have enough free storage/;
 
 /** The runtime cannot start a container for many reasons, but only this one lies with its image. */
 const lacksProgram = /\bexec: /;
@@ -154,7 +154,7 @@ export function stuckPodFindings(
 
 /** The kubelet, or a controller that provides storage, addresses or pods, warns about these. */
 const platformObjects =
-  /^(?:Node|PersistentVolume(?:Claim)?|Service(?:Account)?|DaemonSet|ReplicaSet|StatefulSet)\//;
+  /^(?:Node|PersistentVolume(?:Claim)?|Service(?:Account)?|DaemonSet|ReplicaSet|StatefulSet|VirtualMachineInstance)\//;
 /** These have their own findings, or healthy clusters repeat them. */
 const ordinaryEvents =
   /Rebooted|InvalidDiskCapacity|DNSConfigForming|FailedToUpdateEndpoint|PodSecurity|webhook/;

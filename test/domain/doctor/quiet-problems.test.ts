@@ -63,6 +63,16 @@ describe('the logs of a node that looks healthy', () => {
     expect(logged(40)).toEqual([]);
   });
 
+  it('show a sequence that failed although its task gave no reason', () => {
+    const kernelLog = [
+      'task stopAllPods (1/1): failed',
+      'fatal sequencer error in "upgrade" sequence: task not found',
+    ].map((text) => talos(1, text));
+    expect(causesOf({ read: { ryzen: { kernelLog } } })).toMatchObject([
+      { key: 'task:upgrade', text: expect.stringContaining('task not found') },
+    ]);
+  });
+
   it('show a storm of errors, but not an ordinary or a past one', () => {
     const logged = (msg: string, last: number) => {
       const etcdLog = every(0.5, 20, last).map((at) => JSON.stringify({ level: 'error', ts: iso(at), msg }));
