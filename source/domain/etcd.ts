@@ -7,6 +7,7 @@ import {
   type EtcdAlarm,
   type EtcdStatus,
   hostnameOf,
+  isSilent,
   type NodeRecord,
   roleOfNode,
   triesUntilUnhealthy,
@@ -207,6 +208,10 @@ function knownMembers(
   return members.size > 0 ? [...members.values()] : null;
 }
 
+/** A member behind a lost jump host may be as healthy as ever. */
+const lostJumpHost = (node: NodeRecord | undefined): Failure | null =>
+  node && isSilent(node) && node.contact.error?.kind === 'jump-host' ? node.contact.error : null;
+
 /** Everything known about etcd from the nodes' own statuses and the member list. */
 export function summarizeEtcd(
   nodes: readonly NodeRecord[],
@@ -234,6 +239,8 @@ export function summarizeEtcd(
   const isPartial = members?.some((member) => !nodeOf.has(member.id)) ?? true;
   // If not a single member reports, we lost the view. Whether etcd lost its quorum is unknown.
   if (!members || notAllowed || unknown.isPending || isPartial || statuses.length === 0) return unknown;
+  const cutOff = members.map(({ id }) => lostJumpHost(nodeOf.get(id))).find(Boolean);
+  if (cutOff) return { ...unknown, error: cutOff };
 
   const highest = furthest(statuses);
   const conditions = members.map((member): MemberCondition => {

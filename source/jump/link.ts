@@ -23,6 +23,8 @@ export interface SshLink extends Pick<StoreApi<LinkState>, 'getState' | 'subscri
   open(isAsking: boolean): Promise<LinkState>;
   /** Resolves once connected; with the failure if it needs the user, with null after the signal. */
   whenUp(signal: AbortSignal): Promise<'up' | Failure | null>;
+  /** Asks now whether the connection still stands, and resolves once its state says so. */
+  check(signal: AbortSignal): Promise<void>;
   /** Retries now instead of waiting. */
   retry(): void;
   /** Writes this talosconfig into the directory there, now and after each reconnect. */
@@ -62,6 +64,19 @@ function waitForUp(
   });
 }
 
+function nextState({ subscribe }: StoreApi<LinkState>, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const end = (): void => {
+      unsubscribe();
+      signal.removeEventListener('abort', end);
+      resolve();
+    };
+    const unsubscribe = subscribe(end);
+    signal.addEventListener('abort', end);
+    if (signal.aborted) end();
+  });
+}
+
 /** @param runsThere - commands must run there; otherwise forwarding is enough, until a talosconfig is sent */
 export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
   const store = createStore<LinkState>()(() => ({ kind: 'connecting' }));
@@ -76,6 +91,8 @@ export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
   let wasUp = false;
   /** Nothing can run there, so the connection is kept without a command. */
   let isBare = false;
+  /** Asks the jump host for a sign of life; null while that question is open. */
+  let look: (() => void) | null = null;
 
   function later(ms: number, run: () => void): void {
     clearTimeout(timer);
@@ -87,8 +104,7 @@ export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
     master = null;
     if (closing.signal.aborted) return;
     const { isWorthAnotherTry, ...failure } = sshFailure(wire.host.destination, said, wasUp, cause);
-    const pause = pauses[Math.min(tries, pauses.length - 1)] ?? 1;
-    tries += 1;
+    const pause = pauses[Math.min(tries++, pauses.length - 1)] ?? 1;
     if (isWorthAnotherTry) countDown(failure, pause);
     else set({ kind: 'lost', failure, retryInSeconds: null });
   }
@@ -109,12 +125,14 @@ export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
         const roundTripMs = asked === null || !isTimed ? null : Math.round(performance.now() - asked);
         tries = 0;
         wasUp = true;
-        set({ kind: 'up', roundTripMs });
-        later(roundTripMs === null && isTimed ? 0 : lookMs, () => {
+        look = () => {
+          look = null;
           asked = performance.now();
           started.ask();
           later(answerMs, started.kill);
-        });
+        };
+        later(roundTripMs === null && isTimed ? 0 : lookMs, look);
+        set({ kind: 'up', roundTripMs });
       },
       onEnd(said, cause) {
         const mayBeBare = !runsThere && talosconfig === null;
@@ -137,17 +155,19 @@ export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
     subscribe,
     wire,
     folder,
-    open(isAsking) {
+    async open(isAsking) {
       connect(isAsking);
-      return new Promise((resolve) => {
-        const unsubscribe = subscribe((state) => {
-          if (state.kind === 'connecting') return;
-          unsubscribe();
-          resolve(state);
-        });
-      });
+      while (getState().kind === 'connecting' && !closing.signal.aborted)
+        await nextState(store, closing.signal);
+      return getState();
     },
     whenUp: (wanted) => waitForUp(store, AbortSignal.any([wanted, closing.signal])),
+    async check(wanted) {
+      if (getState().kind !== 'up') return;
+      const known = nextState(store, AbortSignal.any([wanted, closing.signal]));
+      look?.();
+      await known;
+    },
     retry() {
       if (getState().kind === 'lost' && !closing.signal.aborted) connect(false);
     },

@@ -107,9 +107,11 @@ export function heldByLink(inner: Runner, link: SshLink, apart: Runner | null): 
     const answer = await limit(() => inner.run(call));
     const isLost = answer.exitCode === sshFailed || (answer.exitCode !== 0 && link.getState().kind !== 'up');
     if (!isLost || answer.failure) return answer;
-    if (!isMutating(call.command) && call.onOutput === undefined && tries < mostTries)
-      return ask(call, tries + 1);
-    return { ...answer, exitCode: null, failure: lost };
+    if (isMutating(call.command) || call.onOutput !== undefined || tries >= mostTries)
+      return { ...answer, exitCode: null, failure: lost };
+    // Else all tries may fail before the link has noticed that it is lost.
+    await link.check(signal);
+    return ask(call, tries + 1);
   }
 
   return {

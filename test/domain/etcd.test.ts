@@ -86,6 +86,22 @@ describe('etcd as a whole', () => {
     expect(etcd.error?.kind).toBe('no-route');
   });
 
+  it('is not known while the jump host to some members is lost', () => {
+    const contact = {
+      ...failingContact(2),
+      error: { kind: 'jump-host', message: 'lost', hint: null },
+    } as const;
+    const nodes = [
+      homelabNode('ryzen'),
+      homelabNode('intel', {}, { contact }),
+      homelabNode('m1mac', {}, { contact }),
+    ];
+    expect(summarizeEtcd(nodes, ok(homelabMembers))).toMatchObject({
+      quorum: null,
+      error: { kind: 'jump-host' },
+    });
+  });
+
   it('is not known where members are not among the nodes that are asked', () => {
     const etcd = summarizeEtcd([homelabNode('intel')], ok(homelabMembers));
     expect(etcd).toMatchObject({ memberCount: 3, members: null, quorum: null, error: null });

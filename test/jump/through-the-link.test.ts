@@ -49,3 +49,18 @@ it('more streams than one connection takes have others; a login that is refused 
   void start('seven');
   await expect.poll(() => shared.followed.at(-1)).toBe('logs seven -f');
 });
+
+it('a read that ssh lost is only repeated once the link has been checked', async () => {
+  const steps: string[] = [];
+  const run: Runner['run'] = async () => {
+    steps.push('run');
+    return { ...refused, stdout: '', exitCode: steps.includes('checked') ? 0 : 255 };
+  };
+  const check = async () => {
+    await new Promise(setImmediate);
+    steps.push('checked');
+  };
+  const held = heldByLink({ ...openRunner(null).runner, run }, { ...link, check }, null);
+  const answer = await held.run({ command: ['version'], endpoint: 'a', nodes: ['a'], timeoutMs: 1000 });
+  expect([answer.exitCode, steps]).toEqual([0, ['run', 'checked', 'run']]);
+});
