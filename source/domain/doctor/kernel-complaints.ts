@@ -186,6 +186,16 @@ export const kernelComplaints: readonly KernelComplaint[] = [
   },
   {
     name: 'kernel',
+    key: 'lockdown',
+    words: /^Lockdown: (\S+): /,
+    times: 3,
+    minutes: 10,
+    isAlone: true,
+    text: (program) => `the kernel's lockdown keeps blocking ${program}`,
+    next: 'Do without what the message names, or choose an image with a weaker lockdown setting.',
+  },
+  {
+    name: 'kernel',
     key: 'nfs',
     words: /^nfs: server (\S+) not responding/,
     times: 3,

@@ -154,7 +154,7 @@ export function stuckPodFindings(
 
 /** The kubelet, or a controller that provides storage, addresses or pods, warns about these. */
 const platformObjects =
-  /^(?:Node|PersistentVolume(?:Claim)?|Service(?:Account)?|DaemonSet|ReplicaSet|StatefulSet|VirtualMachineInstance)\//;
+  /^(?:Node|PersistentVolume(?:Claim)?|Service(?:Account)?|DaemonSet|ReplicaSet|StatefulSet|VirtualMachineInstance|CephCluster)\//;
 /** These have their own findings, or healthy clusters repeat them. */
 const ordinaryEvents =
   /Rebooted|InvalidDiskCapacity|DNSConfigForming|FailedToUpdateEndpoint|PodSecurity|webhook/;

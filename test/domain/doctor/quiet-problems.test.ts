@@ -246,6 +246,14 @@ it.each([
   expect(faults(1)).toEqual([]);
 });
 
+it('a program that the lockdown blocks is a problem if it keeps trying', () => {
+  const line = (at: number) =>
+    `kern: notice: [${iso(at)}]: Lockdown: tracer: use of bpf to read kernel RAM is restricted`;
+  const keysOf = (count: number) =>
+    causesOf({ read: { ryzen: { kernelLog: every(2, count).map(line) } } }).map(({ key }) => key);
+  expect([keysOf(3), keysOf(1)]).toEqual([['kernel:lockdown:tracer'], []]);
+});
+
 describe('pods', () => {
   const about = (name: string) => ({ namespace: 'apps', object: `Pod/${name}`, reason: '', message: '' });
   const pod = (name: string, own: object, at = ago(20)): PodWarning => ({
