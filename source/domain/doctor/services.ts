@@ -16,7 +16,7 @@ import type { Patient } from './patient.ts';
 import type { Recurrence } from './recurring.ts';
 import { isExit, orderlyLoopOf, type RestartLoop, restartLoopOf } from './service-loop.ts';
 import { adviceForWait } from './service-waits.ts';
-import { cleanLine, hideLogSecrets } from './witness-line.ts';
+import { hideLogSecrets } from './witness-line.ts';
 import { lastWords } from './witness-words.ts';
 
 type Found = Omit<DoctorFinding, 'node'>;
@@ -62,12 +62,15 @@ export const placeOfService = ({
 
 const isExtension = (id: string): boolean => id.startsWith('ext-');
 
-/** Newer versions of Talos add the last line of the log to an exit, quoted by Go. */
+/** Newer versions of Talos add the last lines of the log to an exit, quoted by Go. */
 function lastLogOf(message: string, wasKilled: boolean): string | null {
   const [, quoted] = / \(last log "(.*)/.exec(message) ?? [];
-  const line = quoted?.replace(/"\)$/, '').replace(/\\(["\\])/g, '$1');
-  const saysWhy = line && lastWords([line], { now: 0, hasExited: true, wasKilled }).length > 0;
-  return saysWhy ? cleanLine(line) : null;
+  const lines = (quoted ?? '')
+    .replace(/"\)$/, '')
+    .replace(/\\(["\\n])/g, (_, sign: string) => (sign === 'n' ? '\n' : sign))
+    .split('\n')
+    .filter(Boolean);
+  return lastWords(lines, { now: 0, hasExited: true, wasKilled })[0] ?? null;
 }
 
 /** E.g. "exit code 1", or why the process could not be started. */

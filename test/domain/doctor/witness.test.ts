@@ -58,6 +58,17 @@ describe('a service', () => {
     expect(first?.evidence?.some(({ text }) => text.includes(line))).toBe(isQuoted);
   });
 
+  it('whose event has several lines of its log is quoted with the fatal one, not as JSON', () => {
+    const lines = [
+      { ts: 1, msg: 'Updated state', v: 0 },
+      { ts: 2, msg: 'Failed to start', err: 'no rootfs' },
+    ];
+    const last = JSON.stringify(lines.map((one) => JSON.stringify(one)).join('\n'));
+    const message = `Error running Containerd(kubelet), going to restart forever: task "kubelet" failed: exit code 1 (last log ${last})`;
+    const { first } = examine(withKubelet('Waiting', message), {});
+    expect(first?.evidence?.[0]).toEqual({ label: 'last line', text: 'Failed to start: no rootfs' });
+  });
+
   it('that never ran is explained by machined', () => {
     const machined = ['error: kubelet has no volume', 'error: something else'];
     const { first } = examine(withKubelet('Preparing', 'Running pre state'), { machined });
