@@ -33,8 +33,6 @@ const ofBoot: readonly FindingName[] = [
   'system-pod',
   'kubelet-certificate',
   'dns',
-  'network-pod',
-  'system-pod',
   'api-access',
   'node-condition',
   'unknown',
@@ -100,6 +98,17 @@ function isReconfigured(patient: Patient, own: readonly DoctorFinding[], changes
   return isWithin(at, restartsMs, now) && restarted.length > 0 && restarted.every(isOfChange);
 }
 
+/** The stage may have been read just before our own command, which still runs, took the machine down. */
+const isBeingRestarted = ({ node, now }: Patient, changes: readonly PastChange[]): boolean =>
+  changes.some(
+    ({ node: of, restarts, endedAt, at }) =>
+      of === node.address &&
+      restarts &&
+      endedAt === null &&
+      isWithin(at, goesDownMs, now) &&
+      at > (bootedAt(node) ?? 0),
+  );
+
 function transitionOf(
   patient: Patient,
   own: readonly DoctorFinding[],
@@ -114,13 +123,15 @@ function transitionOf(
     return !isMissed && stage !== 'shutting down' && isAwayToRestart(patient, changes) ? 'away' : null;
   }
   if (isWithin(bootedAt(node), freshBoot, now)) return 'booting';
-  if (stage === 'rebooting' || stage === 'upgrading') {
-    // The time of the stage is renewed whenever a condition changes, so the services count, too.
-    const hangs = ({ name, since }: DoctorFinding): boolean =>
-      name === 'stuck' || (name === 'service' && now - (since ?? now) > goesDownMs);
-    const isOrderly = !own.some(hangs);
-    return isOrderly && isWithin(toOurClock(node, changedAt), goesDownMs, now) ? 'going down' : null;
-  }
+  // The time of the stage is renewed whenever a condition changes, so the services count, too.
+  const hangs = ({ name, since }: DoctorFinding): boolean =>
+    name === 'stuck' || (name === 'service' && now - (since ?? now) > goesDownMs);
+  const isEnding = stage === 'rebooting' || stage === 'upgrading';
+  const isInTime = isEnding
+    ? isWithin(toOurClock(node, changedAt), goesDownMs, now)
+    : isBeingRestarted(patient, changes);
+  if (isInTime && !own.some(hangs)) return 'going down';
+  if (isEnding) return null;
   const joins = (one: DoctorFinding): boolean =>
     one.name === 'etcd-join' && one.since != null && !isFailure(one) && joinsInTime(one, now);
   if (own.some(joins)) return 'joining';

@@ -21,7 +21,9 @@ const leastForMinutes = 60;
 
 /** Two names that do not fit would show only one. */
 const shortSubject = (entry: TimelineEntry): string =>
-  entry.nodes.length === 2 && displayWidth(entrySubject(entry)) > longestSubject ? '2 nodes' : entrySubject(entry);
+  entry.nodes.length === 2 && displayWidth(entrySubject(entry)) > longestSubject
+    ? '2 nodes'
+    : entrySubject(entry);
 
 /** The lines of each entry, with the columns aligned. A text gets at most two lines. */
 function blocksOf(entries: readonly TimelineEntry[], now: number, columns: number): readonly Line[][] {

@@ -132,3 +132,22 @@ describe('a machine that says nothing', () => {
     expect(since(at + minute, [pastChange(at, addresses.m1mac, 'reboot')])?.text).toMatch(/^not resp/);
   });
 });
+
+it('a static pod may stop while our own reboot runs, but not after that has failed or taken too long', () => {
+  const stopped = {
+    id: 'kube-system/kube-scheduler-m1mac',
+    phase: 'Running',
+    isReady: false,
+    unmet: [],
+    restarts: 0,
+    images: [],
+  };
+  const after = (minutes: number, end?: { outcome: string }) =>
+    told({
+      read: { m1mac: { staticPods: [stopped] } },
+      changes: [pastChange(readAt - minutes * minute, addresses.m1mac, 'reboot', end)],
+    });
+  expect([after(1), after(1, { outcome: 'exit code 1' }), after(20)].map(({ length }) => length)).toEqual([
+    0, 1, 1,
+  ]);
+});

@@ -106,10 +106,10 @@ const machine: fc.Arbitrary<Machine> = fc.record({
   wasRebooted: fc.constantFrom(false, false, true),
 });
 
-/** Whether no start can explain its fault. Two faults may cancel each other, and if all members lag, none does. */
+/** Whether no start or planned restart can explain its fault. Two faults may cancel each other, and if all members lag, none does. */
 function isBroken({ has: [fault, second], bootedMs, wasRebooted }: Machine): boolean {
   if (fault === undefined || second !== undefined || fault === 'lags') return false;
-  return fault === 'off' ? !wasRebooted : bootedMs !== minute || fault.endsWith('crashes');
+  return fault === 'off' ? !wasRebooted : (bootedMs !== minute && !wasRebooted) || fault.endsWith('crashes');
 }
 
 it('is never calmer than the live view, whatever fails', () => {
