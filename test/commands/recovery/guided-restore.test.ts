@@ -173,8 +173,9 @@ it('the snapshot of another cluster is questioned before anything is wiped', asy
   const { lab } = await lost();
   const file = path.join(lab.folder, 'other.db');
   writeFileSync(file, snapshotOf({ at: 0, revision: 5, cordoned: [], deleted: [], hostnames: ['work-1'] }));
-  const { said } = await lab.restore(file, { killedAfter: 3 });
-  expect(said).toEqual([
+  const { said } = await lab.restore(file, { killedAt: /^Type / });
+  // Simulated time passes while the real disk is read, so a sign of life may come first.
+  expect(said.filter((line) => !line.startsWith('still reading'))).toEqual([
     expect.stringContaining('Nothing is changed before you type a name'),
     expect.stringContaining('has no node of this cluster, but work-1: it is probably from another cluster'),
     'Type other to continue with this snapshot',
