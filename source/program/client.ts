@@ -26,13 +26,16 @@ export function openClient(
 ): OpenClient {
   const runner = auditedRunner(certificateRunner(way.open(talosctlPath), notAfter), note);
   const others = new Set<Runner>();
+  let version: string | undefined;
   return {
-    client: createClient(runner),
+    client: createClient(runner, () => version),
     async readProgramVersion(path, signal) {
       const its = way.open(path);
       others.add(its);
       try {
-        return await readProgramVersion(its, signal);
+        const told = await readProgramVersion(its, signal);
+        if (path === talosctlPath && 'version' in told) version = told.version;
+        return told;
       } finally {
         others.delete(its);
         await its.stop();

@@ -11,8 +11,8 @@ import { createServerAsker } from '../state/health/ask-servers.ts';
 import { createLogStore, createLogTail, type LogStore, type LogTail } from '../state/logs/log-tail.ts';
 import { controlPlaneTellers } from '../state/preflight/cluster-sources.ts';
 import { createKubernetesNodes, type KubernetesNodes } from '../state/preflight/kubernetes-nodes.ts';
-import { kubeconfigNow, type SurveyReader } from '../state/preflight/survey.ts';
-import type { SurveyStore } from '../state/preflight/survey-store.ts';
+import { keepingKubeconfig, kubeconfigNow, type SurveyReader } from '../state/preflight/survey.ts';
+import type { Result, SurveyStore } from '../state/preflight/survey-store.ts';
 import { applyReplaced, onRenewal } from '../state/replaced.ts';
 import { isSettled, whenSettled } from '../state/settled.ts';
 import { limitSilence } from '../state/silence-limit.ts';
@@ -57,6 +57,8 @@ export interface Engine {
   /** What a plan of an upgrade needs beyond that; read only between its `start` and `stop`. */
   readonly survey: SurveyReader;
   readonly surveyStore: SurveyStore;
+  /** The admin kubeconfig. Without `keepUp`, talosctl is only asked for it until it has given one. */
+  readonly readKubeconfig: (signal: AbortSignal) => Promise<Result<string>>;
   /** The nodes that only Kubernetes lists. */
   readonly kubernetesNodes: KubernetesNodes;
   readonly apiServers: ApiServerWatch;
@@ -201,11 +203,13 @@ export function startEngine(options: EngineOptions): Engine {
   const silence = keepUp ? null : limitSilence(store, longestStarvedMs);
   const { log, archive, logTail } = openLogs(settings, store, feed);
   const { survey, surveyStore } = openSurvey({ ...options, opened, cluster: store, channel: feed });
+  const kubeconfigs = keepUp ? survey : keepingKubeconfig(survey);
+  const readKubeconfig = (signal: AbortSignal) => kubeconfigNow(kubeconfigs, store, signal);
   const storage = openStorage(store, way);
   const kubernetesNodes = createKubernetesNodes({
     cluster: store,
     feed,
-    survey,
+    survey: kubeconfigs,
     async listMachines(kubeconfig, limits) {
       const machines = await (await reader()).listMachines(kubeconfig, dialled(way, limits));
       if (options.showsHealth) void storage.read(kubeconfig, limits.timeoutMs);
@@ -222,7 +226,7 @@ export function startEngine(options: EngineOptions): Engine {
     askServers: createServerAsker({
       client,
       askAll: feed.askAll,
-      readKubeconfig: (signal) => kubeconfigNow(survey, store, signal),
+      readKubeconfig,
       askReadyz: readyzThrough(way),
       timeoutMs: keepUp ? readyzMs.usual : readyzMs.snapshot,
     }),
@@ -240,6 +244,7 @@ export function startEngine(options: EngineOptions): Engine {
     logTail,
     survey,
     surveyStore,
+    readKubeconfig,
     kubernetesNodes,
     apiServers,
     storage,

@@ -140,8 +140,9 @@ function refusal(error: unknown): Answer {
   return { stdout: '', stderr: '', exitCode: null, durationMs: 0, failure: error.toFailure() };
 }
 
-export function createClient(given: Runner): Client {
-  const runner = namingKubernetes(given);
+/** @param programVersion - that of talosctl, if it is known */
+export function createClient(given: Runner, programVersion?: () => string | undefined): Client {
+  const runner = namingKubernetes(given, programVersion);
 
   async function read<T>(reader: Reader<T>, asked: readonly string[], via: Via): Promise<Reading<T>> {
     const answer = await runner.run({ command: reader.command, nodes: asked, ...via }).catch(refusal);

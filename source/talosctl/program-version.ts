@@ -36,12 +36,19 @@ export async function readProgramVersion(
 /** All before it know `-k` only; some of its alphas as well. */
 const firstWithNamespace = 'v1.15.0-beta.0';
 
-/** Lets commands name the containers of Kubernetes as this talosctl wants it. Its version is read once, before the first of them. */
-export function namingKubernetes(runner: Runner): Runner {
+/**
+ * Lets commands name the containers of Kubernetes as this talosctl wants it. Its version is read once, before the first of them.
+ *
+ * @param known - its version, if somebody has read it by then
+ */
+export function namingKubernetes(runner: Runner, known?: () => string | undefined): Runner {
   let isNew: Promise<boolean> | null = null;
 
   async function look(): Promise<boolean> {
-    const told = await readProgramVersion(runner, new AbortController().signal).catch(() => null);
+    const version = known?.();
+    const told = version
+      ? { version }
+      : await readProgramVersion(runner, new AbortController().signal).catch(() => null);
     if (told !== null && 'version' in told) return compareVersions(told.version, firstWithNamespace) >= 0;
     // It may tell the next time; a build of one's own never does. Both forms work in 1.15.
     isNew = null;

@@ -5,7 +5,6 @@ import { wayBackOf } from '../../domain/run/report.ts';
 import { upgradeIn } from '../../domain/run/turn.ts';
 import { createDoctor, type Doctor } from '../../state/doctor/doctor.ts';
 import { controlPlaneTellers } from '../../state/preflight/cluster-sources.ts';
-import { kubeconfigNow } from '../../state/preflight/survey.ts';
 import { endedRuns } from '../../state/run/find-run.ts';
 import { whenSettled } from '../../state/settled.ts';
 import { runProgram } from '../../talosctl/child.ts';
@@ -31,14 +30,14 @@ export function openDoctor(
   timeline = openTimeline(engine, found),
 ): Doctor {
   const { program, way, settings, stateFolder } = found;
-  const { store: cluster, client, feed, survey, surveyStore, storage, beforeStop } = engine;
+  const { store: cluster, client, feed, surveyStore, storage, beforeStop } = engine;
   const maintenance = createMaintenanceClient(program, runProgram);
 
   /** Also reads the storage systems, with the same kubeconfig. */
   async function readWarnings(signal: AbortSignal, isSmall: boolean): Promise<readonly PodWarning[]> {
     // Just after the start it is not known yet who can give it.
     await whenSettled(cluster, kubernetesMs, (state) => controlPlaneTellers(state) !== null);
-    const kubeconfig = await kubeconfigNow(survey, cluster, signal);
+    const kubeconfig = await engine.readKubeconfig(signal);
     if ('error' in kubeconfig) {
       const error = new AppError(kubeconfig.error.kind, kubeconfig.error.message);
       if (!signal.aborted) storage.fail(error.toFailure());
@@ -81,6 +80,7 @@ export function openDoctor(
     readChanges: () => readHistory(found, cluster.getState()),
     readWayBack,
     readStops: timeline.readStops,
+    checkApiServers: engine.apiServers.read,
     toFailure(error) {
       if (error instanceof AppError) return error.toFailure();
       throw error;
@@ -89,12 +89,5 @@ export function openDoctor(
     now: Date.now,
   });
   beforeStop(async () => doctor.stop());
-  return {
-    ...doctor,
-    async read(signal) {
-      // Only the live view keeps this current.
-      await engine.apiServers.read();
-      await doctor.read(signal);
-    },
-  };
+  return doctor;
 }

@@ -1,31 +1,24 @@
 import pLimit from 'p-limit';
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import { withOtherEndpoint } from '../../domain/doctor/compare.ts';
 import { findingsOf } from '../../domain/doctor/finding.ts';
-import { namesDisks } from '../../domain/doctor/kernel-disks.ts';
 import { isOfKubernetes, type PodWarning, type WayBack } from '../../domain/doctor/kubernetes.ts';
-import type { ExamPart, Patient } from '../../domain/doctor/patient.ts';
-import { historiesToRead } from '../../domain/doctor/service-loop.ts';
-import type { LogToRead } from '../../domain/doctor/witness.ts';
 import type { Failure } from '../../domain/failure.ts';
-import { signsOf } from '../../domain/health.ts';
 import type { PastChange } from '../../domain/history.ts';
-import { type Loaded, lastValue, loading, withError, withValue } from '../../domain/loaded.ts';
+import { type Loaded, loading, withError, withValue } from '../../domain/loaded.ts';
 import type { WithoutCredentials } from '../../domain/machine.ts';
-import { isSilent, type NodeRecord, roleOfNode } from '../../domain/node.ts';
-import { isContainer } from '../../domain/node-facts.ts';
+import { isSilent } from '../../domain/node.ts';
 import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
 import type { Client } from '../../talosctl/client.ts';
-import type { PartName } from '../../talosctl/tabs/parts.ts';
 import type { Channel } from '../channel.ts';
 import { pause } from '../pause.ts';
-import { memoize, selectNodes } from '../selectors.ts';
+import { selectNodes } from '../selectors.ts';
 import { isSettled, whenSettled } from '../settled.ts';
 import type { ClusterStore } from '../store.ts';
 import { readTabs } from '../tabs/read-tabs.ts';
-import { noReadings, readingOf, type TabsState } from '../tabs/tab-store.ts';
+import { noReadings, type TabsState } from '../tabs/tab-store.ts';
 import { readWitnesses, withoutOldLogs } from './read-witnesses.ts';
 import { diagnosisOf, logsWanted, patientsOf } from './select-diagnosis.ts';
+import { fewNodes, firstPass, secondPass, type Wanted, wantedLog } from './wanted-parts.ts';
 
 /** What was read for the doctor, beyond the live view. */
 export interface DoctorState {
@@ -73,6 +66,8 @@ export interface DoctorOptions {
   readonly readWayBack: (signal: AbortSignal) => Promise<WayBack | null>;
   /** From the timeline. */
   readonly readStops?: (signal: AbortSignal) => Promise<DoctorState['stops']>;
+  /** Updates the live view's API servers from the first pass. Only `read` needs it: a live view keeps them current itself. */
+  readonly checkApiServers?: (firstPass: Promise<DoctorState['nodes']>) => Promise<void>;
   readonly toFailure: (error: unknown) => Failure;
   readonly muted: readonly string[];
   readonly now: () => number;
@@ -90,110 +85,6 @@ const partsAtOnce = 4;
 /** Asking a silent machine takes seconds; a whole rack that is off has one cause. */
 const mostStrangers = 8;
 
-const isControlPlane = (node: NodeRecord): boolean => roleOfNode(node) === 'controlplane';
-const isNotReady = ({ facts }: NodeRecord): boolean => lastValue(facts.kubernetes)?.ready === false;
-
-/** Each machine lists all others: beyond this many nodes, the control planes say enough. */
-const fewNodes = 30;
-
-interface Known {
-  readonly all: readonly NodeRecord[];
-  /** What the doctor has read of the node by now. */
-  readonly read: TabsState;
-}
-
-type IsAsked = (node: NodeRecord, known: Known) => boolean;
-
-/** Each kernel log is read whole, and if many nodes have a problem, it is usually the same one. */
-const firstWithSigns = memoize(
-  (all: readonly NodeRecord[]) =>
-    new Set(
-      all
-        .filter((node) => !isSilent(node) && (isNotReady(node) || signsOf(node).length > 0))
-        .slice(0, fewNodes),
-    ),
-);
-
-const needsKernelLog: IsAsked = (node, { all, read }) =>
-  all.length <= fewNodes ||
-  isControlPlane(node) ||
-  firstWithSigns(all).has(node) ||
-  // An old log would keep showing a problem that is gone.
-  readingOf(read, 'kernelLog').loaded.status !== 'loading';
-
-/** A container has no kernel log of its own, so only machined says why its boot does not end. */
-const needsBootLog: IsAsked = (node, { read }) =>
-  isContainer(node) &&
-  (lastValue(node.facts.machineStatus)?.stage === 'booting' ||
-    readingOf(read, 'serviceLog', ['machined']).loaded.status !== 'loading');
-
-const hasDiskComplaint: IsAsked = (_, { read }) =>
-  namesDisks(lastValue(readingOf(read, 'kernelLog').loaded) ?? []) ||
-  (lastValue(readingOf(read, 'diskHealth').loaded) ?? []).some(({ isHealthy }) => !isHealthy);
-
-/** In a large cluster, a node that is not Ready is compared with the control planes. */
-const isCompared: IsAsked = (node, { all }) =>
-  all.length <= fewNodes || isControlPlane(node) || isNotReady(node);
-
-/** What is read, of which nodes (of all, if it does not say), and its argument. */
-type Wanted = readonly [part: ExamPart & PartName, isAsked?: IsAsked, word?: string | undefined];
-
-/** The most telling first. */
-const wanted: readonly Wanted[] = [
-  ['diagnostics'],
-  ['kernelLog', needsKernelLog],
-  ['serviceLog', (node, known) => isContainer(node) && needsKernelLog(node, known), 'controller-runtime'],
-  ['serviceLog', needsBootLog, 'machined'],
-  ['timeStatus'],
-  ['mounts'],
-  ['volumes'],
-  ['staticPods', isControlPlane],
-  ['pods', (node, { all }) => all.length <= fewNodes || isControlPlane(node)],
-  ['kubeletLog', isNotReady],
-  ['wantedLinks'],
-  ['links'],
-  ['sharedAddresses', isControlPlane],
-  ['addresses', isCompared],
-  ['clusterEndpoint', isCompared],
-  ['clusterId', isCompared],
-  ['nameServers'],
-  ['kubeSpanPeers', (node, { all }) => all.length <= fewNodes || isControlPlane(node)],
-  ['memoryActions'],
-  ['etcdLog', isControlPlane],
-  ['diskHealth'],
-  ['serviceLog', (_, { all }) => all.length <= fewNodes, 'kubelet'],
-  ['serviceLog', (_, { all }) => all.length <= fewNodes, 'cri'],
-  // Each machine has to ask its time server for it, so only those are asked that say they have a wrong time.
-  ['timeCheck', (_, { read }) => lastValue(readingOf(read, 'timeStatus').loaded)?.synced === false],
-];
-
-/** The second pass for comparisons. Most settings are only evidence, so they are not read while nothing is wrong. */
-function wantedToCompare(patients: readonly Patient[], isAnyIll: boolean): readonly Wanted[] {
-  const odd = withOtherEndpoint(patients);
-  const settings = isAnyIll ? (['clusterSubnets', 'resolvers', 'timeServers'] as const) : [];
-  return [
-    ['serviceLog', ({ address }) => odd.has(address), 'controller-runtime'],
-    ...settings.map((part): Wanted => [part, isCompared]),
-  ];
-}
-
-/** The second pass, only of nodes that have a problem. */
-const wantedOfIll: readonly Wanted[] = [
-  ['configurationAt'],
-  // The kernel log lacks the levels, and the first errors of each controller.
-  ['serviceLog', (node, known) => !isContainer(node) && needsKernelLog(node, known), 'controller-runtime'],
-  ['disks', hasDiskComplaint],
-  ['systemDisk', hasDiskComplaint],
-];
-
-/** Adds the events of the services that may be in a restart loop. */
-const firstPass = ({ cluster, now }: DoctorOptions): readonly Wanted[] => [
-  ...wanted,
-  ...historiesToRead(selectNodes(cluster.getState().nodes), now()).map(
-    ({ id, addresses }): Wanted => ['serviceHistory', ({ address }) => addresses.includes(address), id],
-  ),
-];
-
 export const nothingExamined: DoctorState = {
   nodes: new Map(),
   warnings: loading,
@@ -205,12 +96,6 @@ export const nothingExamined: DoctorState = {
   reading: null,
   readAt: null,
 };
-
-const wantedLog = ({ part, name, addresses }: LogToRead): Wanted => [
-  part,
-  ({ address }) => addresses.includes(address),
-  name,
-];
 
 function withReadings(before: DoctorState['nodes'], told: DoctorState['nodes']): DoctorState['nodes'] {
   const merged = [...told].map(([address, { readings }]) => {
@@ -225,8 +110,20 @@ async function readStops(options: DoctorOptions, store: DoctorStore, signal: Abo
   if (stops && !signal.aborted) store.setState({ stops });
 }
 
+async function lookAtSilent(
+  { cluster, look }: DoctorOptions,
+  store: DoctorStore,
+  signal: AbortSignal,
+): Promise<void> {
+  const silent = selectNodes(cluster.getState().nodes).filter(isSilent).slice(0, mostStrangers);
+  const told = await Promise.all(
+    silent.map(async ({ address }) => [address, await look(address, signal)] as const),
+  );
+  if (!signal.aborted) store.setState({ strangers: Object.fromEntries(told) });
+}
+
 export function createDoctor(options: DoctorOptions): Doctor {
-  const { cluster, client, askAll, look, readWarnings, toFailure, muted, now } = options;
+  const { cluster, client, askAll, readWarnings, toFailure, muted, now } = options;
   const store = createStore<DoctorState>()(() => ({ ...nothingExamined, muted }));
   let running: AbortController | null = null;
 
@@ -256,15 +153,7 @@ export function createDoctor(options: DoctorOptions): Doctor {
     const ill = new Set(
       groups.flatMap(({ addresses, follows }) => [addresses, ...follows.map((one) => one.addresses)]).flat(),
     );
-    const ofIll = wantedOfIll.map(
-      ([part, isAsked = () => true, word]): Wanted => [
-        part,
-        (node, known) => ill.has(node.address) && isAsked(node, known),
-        word,
-      ],
-    );
-    const compared = wantedToCompare(patientsOf(cluster.getState(), store.getState()), ill.size > 0);
-    await readParts([...ofIll, ...compared], signal);
+    await readParts(secondPass(patientsOf(cluster.getState(), store.getState()), ill), signal);
     if (signal.aborted || !findingsOf(checks).some(isOfKubernetes)) return;
     store.setState({ wayBack: await options.readWayBack(signal) });
   }
@@ -275,14 +164,6 @@ export function createDoctor(options: DoctorOptions): Doctor {
       (logs) => readParts(logs.map(wantedLog), signal),
     );
     if (!signal.aborted) store.setState({ nodes: withoutOldLogs(store.getState().nodes, keys) });
-  }
-
-  async function lookAtSilent(signal: AbortSignal): Promise<void> {
-    const silent = selectNodes(cluster.getState().nodes).filter(isSilent).slice(0, mostStrangers);
-    const told = await Promise.all(
-      silent.map(async ({ address }) => [address, await look(address, signal)] as const),
-    );
-    if (!signal.aborted) store.setState({ strangers: Object.fromEntries(told) });
   }
 
   async function askKubernetes(signal: AbortSignal): Promise<void> {
@@ -297,14 +178,27 @@ export function createDoctor(options: DoctorOptions): Doctor {
     }
   }
 
-  async function read(signal: AbortSignal): Promise<void> {
+  async function read(signal: AbortSignal, check?: DoctorOptions['checkApiServers']): Promise<void> {
     store.setState({ changes: options.readChanges() });
     // The page may open before every machine has said a word.
     await whenSettled(cluster, firstWordMs, ({ nodes }) =>
       selectNodes(nodes).every((node) => node.contact.state === 'answering' || isSilent(node)),
     );
-    await Promise.all([readParts(firstPass(options), signal), lookAtSilent(signal), askKubernetes(signal)]);
-    await Promise.all([readChangesOfIll(signal), readLogs(signal), readStops(options, store, signal)]);
+    const first = readParts(firstPass(selectNodes(cluster.getState().nodes), now()), signal).then(
+      () => store.getState().nodes,
+    );
+    const known = Promise.all([
+      first,
+      check?.(first),
+      lookAtSilent(options, store, signal),
+      askKubernetes(signal),
+    ]);
+    // It needs the boot times, which the live view may still be reading.
+    const booted = isSettled(cluster.getState()) ? Promise.resolve() : known;
+    await Promise.all([
+      known.then(() => Promise.all([readChangesOfIll(signal), readLogs(signal)])),
+      booted.then(() => readStops(options, store, signal)),
+    ]);
     if (signal.aborted) return;
     // A machine that has neither answered nor failed by now may have any trouble.
     const isWhole = isSettled(cluster.getState());
@@ -326,7 +220,7 @@ export function createDoctor(options: DoctorOptions): Doctor {
 
   return {
     store,
-    read,
+    read: (signal) => read(signal, options.checkApiServers),
     stop,
     start() {
       stop();

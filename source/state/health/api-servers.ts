@@ -11,12 +11,16 @@ import { selectNodes } from '../selectors.ts';
 import { whenSettled } from '../settled.ts';
 import { type ClusterStore, update } from '../store.ts';
 import { readTabs } from '../tabs/read-tabs.ts';
-import { noReadings, readingOf } from '../tabs/tab-store.ts';
+import { noReadings, readingOf, type TabsState } from '../tabs/tab-store.ts';
 import type { AskServers } from './ask-servers.ts';
+
+/** The parts `pods` and `staticPods` of the control planes, by address. */
+type Pods = Promise<ReadonlyMap<string, TabsState>>;
 
 /** Notes on each control plane what is wrong with its API server. */
 export interface ApiServerWatch {
-  read(): Promise<void>;
+  /** @param pods - if the caller reads them anyway */
+  read(pods?: Pods): Promise<void>;
   /**
    * Reads after the first complete refresh, then rarely, and when something suggests a change.
    *
@@ -112,11 +116,11 @@ export function watchApiServers({
     return askServers(addresses, isRoutine, signal);
   }
 
-  async function read(isShown: boolean): Promise<void> {
+  async function read(isShown: boolean, given?: Pods): Promise<void> {
     const nodes = controlPlanes(cluster.getState());
     if (nodes.length === 0) return;
     const [told, responses] = await Promise.all([
-      readTabs(nodes, wanted, { client, askAll, signal, now: Date.now }),
+      given ?? readTabs(nodes, wanted, { client, askAll, signal, now: Date.now }),
       responsesOf(nodes, isShown),
     ]);
     if (signal.aborted) return;
@@ -153,7 +157,7 @@ export function watchApiServers({
   }
 
   return {
-    read: () => read(true),
+    read: (pods) => read(true, pods),
     keepUp(isShown) {
       if (isShown) update(cluster, (now) => ({ ...now, isCheckingApi: true }));
       void whenSettled(cluster, firstReadingMs).then(() => {

@@ -225,9 +225,24 @@ export async function whenSurveyed(reader: SurveyReader, deadlineMs: number): Pr
   return isComplete;
 }
 
+export type KubeconfigSource = Pick<SurveyReader, 'readKubeconfig' | 'programVersion'>;
+
+/** Reuses the first kubeconfig that it gets, for a command that reads the cluster once. */
+export function keepingKubeconfig({ readKubeconfig, programVersion }: KubeconfigSource): KubeconfigSource {
+  let kept: Result<string> | undefined;
+  return {
+    programVersion,
+    async readKubeconfig(tellers, signal) {
+      const result = kept ?? (await readKubeconfig(tellers, signal));
+      if ('value' in result) kept = result;
+      return result;
+    },
+  };
+}
+
 /** The admin kubeconfig, from a control plane that runs now. */
 export async function kubeconfigNow(
-  survey: Pick<SurveyReader, 'readKubeconfig' | 'programVersion'>,
+  survey: KubeconfigSource,
   cluster: ClusterStore,
   signal: AbortSignal,
 ): Promise<Result<string>> {

@@ -1,0 +1,134 @@
+import { withOtherEndpoint } from '../../domain/doctor/compare.ts';
+import { namesDisks } from '../../domain/doctor/kernel-disks.ts';
+import type { ExamPart, Patient } from '../../domain/doctor/patient.ts';
+import { historiesToRead } from '../../domain/doctor/service-loop.ts';
+import type { LogToRead } from '../../domain/doctor/witness.ts';
+import { signsOf } from '../../domain/health.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { isSilent, type NodeRecord, roleOfNode } from '../../domain/node.ts';
+import { isContainer } from '../../domain/node-facts.ts';
+import type { PartName } from '../../talosctl/tabs/parts.ts';
+import { memoize } from '../selectors.ts';
+import { readingOf, type TabsState } from '../tabs/tab-store.ts';
+
+const isControlPlane = (node: NodeRecord): boolean => roleOfNode(node) === 'controlplane';
+const isNotReady = ({ facts }: NodeRecord): boolean => lastValue(facts.kubernetes)?.ready === false;
+
+/** Each machine lists all others: beyond this many nodes, the control planes say enough. */
+export const fewNodes = 30;
+
+interface Known {
+  readonly all: readonly NodeRecord[];
+  /** What the doctor has read of the node by now. */
+  readonly read: TabsState;
+}
+
+type IsAsked = (node: NodeRecord, known: Known) => boolean;
+
+/** Each kernel log is read whole, and if many nodes have a problem, it is usually the same one. */
+const firstWithSigns = memoize(
+  (all: readonly NodeRecord[]) =>
+    new Set(
+      all
+        .filter((node) => !isSilent(node) && (isNotReady(node) || signsOf(node).length > 0))
+        .slice(0, fewNodes),
+    ),
+);
+
+const needsKernelLog: IsAsked = (node, { all, read }) =>
+  all.length <= fewNodes ||
+  isControlPlane(node) ||
+  firstWithSigns(all).has(node) ||
+  // An old log would keep showing a problem that is gone.
+  readingOf(read, 'kernelLog').loaded.status !== 'loading';
+
+/** A container has no kernel log of its own, so only machined says why its boot does not end. */
+const needsBootLog: IsAsked = (node, { read }) =>
+  isContainer(node) &&
+  (lastValue(node.facts.machineStatus)?.stage === 'booting' ||
+    readingOf(read, 'serviceLog', ['machined']).loaded.status !== 'loading');
+
+const hasDiskComplaint: IsAsked = (_, { read }) =>
+  namesDisks(lastValue(readingOf(read, 'kernelLog').loaded) ?? []) ||
+  (lastValue(readingOf(read, 'diskHealth').loaded) ?? []).some(({ isHealthy }) => !isHealthy);
+
+/** In a large cluster, a node that is not Ready is compared with the control planes. */
+const isCompared: IsAsked = (node, { all }) =>
+  all.length <= fewNodes || isControlPlane(node) || isNotReady(node);
+
+/** What is read, of which nodes (of all, if it does not say), and its argument. */
+export type Wanted = readonly [part: ExamPart & PartName, isAsked?: IsAsked, word?: string | undefined];
+
+/** The most telling first. */
+const wanted: readonly Wanted[] = [
+  ['diagnostics'],
+  ['kernelLog', needsKernelLog],
+  ['serviceLog', (node, known) => isContainer(node) && needsKernelLog(node, known), 'controller-runtime'],
+  ['serviceLog', needsBootLog, 'machined'],
+  ['timeStatus'],
+  ['mounts'],
+  ['volumes'],
+  ['staticPods', isControlPlane],
+  ['pods', (node, { all }) => all.length <= fewNodes || isControlPlane(node)],
+  ['kubeletLog', isNotReady],
+  ['wantedLinks'],
+  ['links'],
+  ['sharedAddresses', isControlPlane],
+  ['addresses', isCompared],
+  ['clusterEndpoint', isCompared],
+  ['clusterId', isCompared],
+  ['nameServers'],
+  ['kubeSpanPeers', (node, { all }) => all.length <= fewNodes || isControlPlane(node)],
+  ['memoryActions'],
+  ['etcdLog', isControlPlane],
+  ['diskHealth'],
+  ['serviceLog', (_, { all }) => all.length <= fewNodes, 'kubelet'],
+  ['serviceLog', (_, { all }) => all.length <= fewNodes, 'cri'],
+  // Each machine has to ask its time server for it, so only those are asked that say they have a wrong time.
+  ['timeCheck', (_, { read }) => lastValue(readingOf(read, 'timeStatus').loaded)?.synced === false],
+];
+
+/** The second pass for comparisons. Most settings are only evidence, so they are not read while nothing is wrong. */
+function wantedToCompare(patients: readonly Patient[], isAnyIll: boolean): readonly Wanted[] {
+  const odd = withOtherEndpoint(patients);
+  const settings = isAnyIll ? (['clusterSubnets', 'resolvers', 'timeServers'] as const) : [];
+  return [
+    ['serviceLog', ({ address }) => odd.has(address), 'controller-runtime'],
+    ...settings.map((part): Wanted => [part, isCompared]),
+  ];
+}
+
+/** The second pass, only of nodes that have a problem. */
+const wantedOfIll: readonly Wanted[] = [
+  ['configurationAt'],
+  // The kernel log lacks the levels, and the first errors of each controller.
+  ['serviceLog', (node, known) => !isContainer(node) && needsKernelLog(node, known), 'controller-runtime'],
+  ['disks', hasDiskComplaint],
+  ['systemDisk', hasDiskComplaint],
+];
+
+/** What the doctor reads first, including the events of the services that may be in a restart loop. */
+export const firstPass = (nodes: readonly NodeRecord[], now: number): readonly Wanted[] => [
+  ...wanted,
+  ...historiesToRead(nodes, now).map(
+    ({ id, addresses }): Wanted => ['serviceHistory', ({ address }) => addresses.includes(address), id],
+  ),
+];
+
+/** @param ill - the addresses of the nodes that have a problem after the first pass */
+export const secondPass = (patients: readonly Patient[], ill: ReadonlySet<string>): readonly Wanted[] => [
+  ...wantedOfIll.map(
+    ([part, isAsked = () => true, word]): Wanted => [
+      part,
+      (node, known) => ill.has(node.address) && isAsked(node, known),
+      word,
+    ],
+  ),
+  ...wantedToCompare(patients, ill.size > 0),
+];
+
+export const wantedLog = ({ part, name, addresses }: LogToRead): Wanted => [
+  part,
+  ({ address }) => addresses.includes(address),
+  name,
+];
