@@ -193,4 +193,11 @@ describe('Node objects', () => {
     expect(rebooted(4)).toMatchObject([{ name: 'reboots', gravity: 'warning' }]);
     expect(rebooted(2)).toEqual([]);
   });
+
+  it('show clean reboots after the problem that somebody may have tried to fix with them', () => {
+    const event = { namespace: '', object: 'Node/ryzen', reason: 'Rebooted' };
+    const warnings = ok(every(6, 4).map((at) => ({ ...event, message: `${at}`, at: ago(at) })));
+    const read = { intel: { timeStatus: { synced: false, syncDisabled: false } } };
+    expect(causesOf({ warnings, read }).map(({ name }) => name)).toEqual(['clock', 'reboots']);
+  });
 });

@@ -60,3 +60,18 @@ it.each([
   );
   expect(asked).toHaveLength(wanted);
 });
+
+it("reads machined's log of a container only while it boots", async () => {
+  const version = { talosVersion: 'v1.13.1', architecture: 'amd64', platform: 'container' };
+  const machineStatus = { stage: 'booting', ready: false, unmetConditions: [], bootMarker: null };
+  const nodes = [
+    homelabNode('ryzen', { version, machineStatus }),
+    homelabNode('intel', { version }),
+    homelabNode('m1mac', { machineStatus }),
+  ];
+  const read = await readOnce(clusterOf(nodes, { members: ok([]) }));
+  const asked = [...read.nodes.values()].filter(
+    (one) => readingOf(one, 'serviceLog', ['machined']).loaded.status !== 'loading',
+  );
+  expect(asked.map(({ address }) => address)).toEqual([nodes[0]?.address]);
+});
