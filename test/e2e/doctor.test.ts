@@ -68,6 +68,14 @@ it('the page does not restart a service that crashes, and leads to its log', asy
   await quit(terminal);
 });
 
+it('the command asks talosctl for nothing twice', async () => {
+  const lab = await openRunPractice({});
+  expect((await lab.run('doctor')).exitCode).toBe(0);
+  const calls = lab.talosctl.calls();
+  expect(calls.filter((call) => /^(?:kubeconfig|containers|version --client) ?/.test(call))).toHaveLength(3);
+  expect(calls).toEqual([...new Set(calls)]);
+});
+
 interface Told {
   readonly name: string;
   readonly names: readonly string[];

@@ -63,8 +63,12 @@ const isSettled = ({ node, now }: Patient): boolean =>
 /** Each log costs a process. */
 const mostLogs = 18;
 
+/** One of these says little about the others: only one controller manager leads, and DNS depends on the node's network. */
+const unlike = ['kube-apiserver', 'kube-controller-manager', 'coredns'];
+
 /**
- * The logs in which to look for storms: every API server, one of each other workload, and then its others while there is room.
+ * The logs in which to look for storms: every API server and one of each other workload. While there is room, also the other
+ * controller managers and DNS servers, and all on nodes with a problem.
  *
  * @param ill - the addresses of the nodes with a problem, which are read first
  */
@@ -81,6 +85,7 @@ export function logsOfRunning(patients: readonly Patient[], ill: readonly string
   );
   return [...Map.groupBy(logs, ({ id }) => id).values()]
     .flatMap((same) => same.map((log, turn) => ({ log, turn: log.id === 'kube-apiserver' ? 0 : turn })))
+    .filter(({ log, turn }) => turn === 0 || unlike.includes(log.id) || ill.includes(log.address))
     .toSorted((a, b) => a.turn - b.turn)
     .slice(0, mostLogs)
     .map(({ log: { part, name, addresses } }) => ({ part, name, addresses }));

@@ -12,6 +12,8 @@ import type { Patient } from './patient.ts';
 const minute = 60_000;
 const hour = 60 * minute;
 const days = 7;
+/** Older stops are not reported. */
+export const stopsCountMs = days * 24 * hour;
 /** One or two may be a power cut, or somebody who pulled a plug, so they are only shown for an hour. */
 const leastStops = 3;
 
@@ -29,7 +31,7 @@ const single = {
  * @param boots - those that followed such a stop, oldest first
  */
 export function stopsCheck({ node, now }: Patient, boots: readonly KnownBoot[] = []): readonly DoctorCheck[] {
-  const recent = boots.filter(({ at }) => now - at < days * 24 * hour);
+  const recent = boots.filter(({ at }) => now - at < stopsCountMs);
   const [first, last] = [recent[0], recent.at(-1)];
   const isRare = recent.length < leastStops;
   if (!first || !last || (isRare && now - last.at >= hour)) return [];

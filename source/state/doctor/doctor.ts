@@ -2,6 +2,7 @@ import pLimit from 'p-limit';
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import { findingsOf } from '../../domain/doctor/finding.ts';
 import { isOfKubernetes, type PodWarning, type WayBack } from '../../domain/doctor/kubernetes.ts';
+import { stopsCountMs } from '../../domain/doctor/stops.ts';
 import type { Failure } from '../../domain/failure.ts';
 import type { PastChange } from '../../domain/history.ts';
 import { type Loaded, loading, withError, withValue } from '../../domain/loaded.ts';
@@ -65,7 +66,7 @@ export interface DoctorOptions {
   /** From the journals of this program. */
   readonly readWayBack: (signal: AbortSignal) => Promise<WayBack | null>;
   /** From the timeline. */
-  readonly readStops?: (signal: AbortSignal) => Promise<DoctorState['stops']>;
+  readonly readStops?: (since: number, signal: AbortSignal) => Promise<DoctorState['stops']>;
   /** Updates the live view's API servers from the first pass. Only `read` needs it: a live view keeps them current itself. */
   readonly checkApiServers?: (firstPass: Promise<DoctorState['nodes']>) => Promise<void>;
   readonly toFailure: (error: unknown) => Failure;
@@ -106,7 +107,7 @@ function withReadings(before: DoctorState['nodes'], told: DoctorState['nodes']):
 }
 
 async function readStops(options: DoctorOptions, store: DoctorStore, signal: AbortSignal): Promise<void> {
-  const stops = await options.readStops?.(signal);
+  const stops = await options.readStops?.(options.now() - stopsCountMs, signal);
   if (stops && !signal.aborted) store.setState({ stops });
 }
 

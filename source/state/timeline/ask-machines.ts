@@ -34,8 +34,8 @@ export interface AskOptions extends Omit<ReadTabsOptions, 'signal'> {
 export interface Asker {
   /** Whether the log file of one of these nodes should be read now. */
   isLogDue(nodes: readonly NodeRecord[]): boolean;
-  /** Reads the log files that are due. */
-  readLogs(nodes: readonly NodeRecord[], signal: AbortSignal): Promise<void>;
+  /** Reads the log files that are due. @param bootedSince - skips machines that have run for longer */
+  readLogs(nodes: readonly NodeRecord[], signal: AbortSignal, bootedSince?: number): Promise<void>;
   /** Reads what happened in the current boot. @param only - addresses; null: all */
   readRecent(
     nodes: readonly NodeRecord[],
@@ -213,8 +213,9 @@ export function createAsker(book: Notebook, options: AskOptions, since: number):
 
   return {
     isLogDue: (nodes) => dueLogs(nodes).length > 0,
-    async readLogs(nodes, signal) {
-      await pLimit(2).map(dueLogs(nodes), (one) => readLog(one, signal));
+    async readLogs(nodes, signal, bootedSince = -Infinity) {
+      const due = dueLogs(nodes).filter(({ boot }) => boot.at >= bootedSince);
+      await pLimit(2).map(due, (one) => readLog(one, signal));
     },
     async readRecent(nodes, only, allowed, signal) {
       const asked = askable(nodes).filter(({ node }) => only?.has(node.address) ?? true);

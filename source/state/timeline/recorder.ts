@@ -41,8 +41,8 @@ export interface Recorder {
   again(): void;
   /** Looks once, for a command. */
   read(signal: AbortSignal): Promise<Timeline>;
-  /** For the doctor: see `unexpectedBoots`. Reads the log files that are due. */
-  readStops(signal: AbortSignal): Promise<ReadonlyMap<string, readonly KnownBoot[]>>;
+  /** For the doctor: see `unexpectedBoots`. Reads the log files that are due, of machines that booted since then. */
+  readStops(since: number, signal: AbortSignal): Promise<ReadonlyMap<string, readonly KnownBoot[]>>;
   stop(): void;
 }
 
@@ -133,7 +133,7 @@ function openRecord(options: RecorderOptions, store: StoreApi<Timeline>) {
     look,
     publish,
     isLogDue: () => asker.isLogDue(nodes()),
-    readLogs: (signal: AbortSignal) => inTurn(() => asker.readLogs(nodes(), signal)),
+    readLogs: (signal: AbortSignal, since?: number) => inTurn(() => asker.readLogs(nodes(), signal, since)),
     readRecent: (some: ReadonlySet<string> | null, signal: AbortSignal) =>
       asker.readRecent(nodes(), some, cluster.getState(), signal),
   };
@@ -226,9 +226,9 @@ export function createRecorder(options: RecorderOptions): Recorder {
     return opened;
   };
 
-  async function readLogs(signal: AbortSignal): Promise<void> {
+  async function readLogs(signal: AbortSignal, bootedSince?: number): Promise<void> {
     record().look(live !== undefined);
-    await record().readLogs(signal);
+    await record().readLogs(signal, bootedSince);
   }
 
   return {
@@ -243,8 +243,8 @@ export function createRecorder(options: RecorderOptions): Recorder {
       await record().readRecent(null, signal);
       return record().publish(false, false);
     },
-    async readStops(signal) {
-      await readLogs(signal);
+    async readStops(since, signal) {
+      await readLogs(signal, since);
       // The program may be ending, and its files may already be gone.
       if (!signal.aborted) record().book.save();
       live?.publish();

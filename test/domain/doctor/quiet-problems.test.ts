@@ -173,6 +173,24 @@ describe('a system pod that runs', () => {
     expect(logs.map(({ name }) => name)).toEqual([other, dns]);
   });
 
+  it('has one log of a DaemonSet read, and those on nodes with a problem', () => {
+    const proxy = (name: string) => `kube-system/kube-proxy-${name}:kube-proxy:4e5f`;
+    const manager = (node: string) =>
+      `kube-system/kube-controller-manager-${node}:kube-controller-manager:6a7b`;
+    const on = (node: string, name: string) => ({ pods: [running(proxy(name)), running(manager(node))] });
+    const read = { ryzen: on('ryzen', '45m8m'), intel: on('intel', 'n76rn'), m1mac: on('m1mac', 'ntm6f') };
+    const logsOf = (some: typeof read) => {
+      const { cluster, own: known } = doctorInput({ read: some });
+      return logsWanted(cluster, known, 0).flatMap(({ part, name }) => (part === 'containerLog' ? name : []));
+    };
+    const managers = ['ryzen', 'intel', 'm1mac'].map(manager);
+    expect(logsOf(read).toSorted()).toEqual([...managers, proxy('45m8m')].toSorted());
+
+    const timeStatus = { synced: false, syncDisabled: false };
+    const ill = { ...read, intel: { ...read.intel, timeStatus }, m1mac: { ...read.m1mac, timeStatus } };
+    expect(logsOf(ill).toSorted()).toEqual([...managers, proxy('n76rn'), proxy('ntm6f')].toSorted());
+  });
+
   it('of the control plane is not blamed for repeating why pods are stuck', () => {
     const scheduler = 'kube-system/kube-scheduler-ryzen:kube-scheduler:6a7b';
     const read = {
@@ -389,4 +407,14 @@ it('a program that the lockdown blocks is a problem if it keeps trying', () => {
   const keysOf = (count: number) =>
     causesOf({ read: { ryzen: { kernelLog: every(2, count).map(line) } } }).map(({ key }) => key);
   expect([keysOf(3), keysOf(1)]).toEqual([['kernel:lockdown:tracer'], []]);
+});
+
+it('a kubelet without a serving certificate leads to its certificate request', () => {
+  const error =
+    'error refreshing pod status: error fetching pod status: Get \\"https://127.0.0.1:10250/pods/?timeout=30s\\": remote error: tls: internal error';
+  const failed = `controller failed {"controller": "k8s.KubeletStaticPodController", "error": "${error}"}`;
+  const kernelLog = every(0.5, 20).map((at) => talos(at, failed));
+  expect(causesOf({ read: { ryzen: { kernelLog } } }).map(({ next }) => next)).toEqual([
+    expect.stringContaining('get csr'),
+  ]);
 });

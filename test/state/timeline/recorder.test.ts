@@ -170,8 +170,18 @@ describe('log files', () => {
     await first.read(signal);
     expect((await second.read(signal)).lastLookedAt).toBeNull();
     const third = open(withIntel(rebootedAt(readAt - minute), nodes));
-    await Promise.all([third.read(signal), third.readStops(signal)]);
+    await Promise.all([third.read(signal), third.readStops(0, signal)]);
     expect([first.logs().length, second.logs(), third.logs()]).toEqual([atFirst, [], ['log 192.168.1.102']]);
+  });
+
+  it('are read for the doctor only of machines that booted in the time that it asks about', async () => {
+    const program = open(withIntel(rebootedAt(readAt - 2 * minute)));
+    await program.readStops(readAt - minute, signal);
+    expect(program.logs()).toEqual([]);
+    await program.readStops(readAt - 3 * minute, signal);
+    expect(program.logs()).toEqual(['log 192.168.1.102']);
+    await program.read(signal);
+    expect(program.logs()).toHaveLength(3);
   });
 
   it('are not read before Talos has written the new boot to them', async () => {
