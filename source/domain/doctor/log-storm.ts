@@ -60,6 +60,8 @@ function runningOn({ node, exam }: Patient): readonly Running[] {
 const isSettled = ({ node, now }: Patient): boolean =>
   node.contact.state === 'answering' && now - (bootedAt(node) ?? 0) > freshBoot;
 
+const stormKey = (id: string): string => `log-errors:${id}`;
+
 /** Each log costs a process. */
 const mostLogs = 18;
 
@@ -68,11 +70,17 @@ const unlike = ['kube-apiserver', 'kube-controller-manager', 'coredns'];
 
 /**
  * The logs in which to look for storms: every API server and one of each other workload. While there is room, also the other
- * controller managers and DNS servers, and all on nodes with a problem.
+ * controller managers and DNS servers, the others of a workload that has a storm, and all on nodes with a problem.
  *
- * @param ill - the addresses of the nodes with a problem, which are read first
+ * @param found - the logs of their nodes are read first
  */
-export function logsOfRunning(patients: readonly Patient[], ill: readonly string[]): readonly LogToRead[] {
+export function logsOfRunning(
+  patients: readonly Patient[],
+  found: readonly DoctorFinding[],
+): readonly LogToRead[] {
+  const ill = found.flatMap(({ node }) => node ?? []);
+  const isWanted = ({ id, address }: Running & { readonly address: string }): boolean =>
+    unlike.includes(id) || ill.includes(address) || found.some(({ key }) => key === stormKey(id));
   const rank = ({ node }: Patient): number => (ill.includes(node.address) ? 0 : 1);
   const all = patients
     .filter(isSettled)
@@ -85,7 +93,7 @@ export function logsOfRunning(patients: readonly Patient[], ill: readonly string
   );
   return [...Map.groupBy(logs, ({ id }) => id).values()]
     .flatMap((same) => same.map((log, turn) => ({ log, turn: log.id === 'kube-apiserver' ? 0 : turn })))
-    .filter(({ log, turn }) => turn === 0 || unlike.includes(log.id) || ill.includes(log.address))
+    .filter(({ log, turn }) => turn === 0 || isWanted(log))
     .toSorted((a, b) => a.turn - b.turn)
     .slice(0, mostLogs)
     .map(({ log: { part, name, addresses } }) => ({ part, name, addresses }));
@@ -140,7 +148,7 @@ function stormIn(
       .map((quote) => ({
         // Other pods fail if the network's do, so those are listed under it.
         ...(isNetworkWorkload(id) ? { name: 'network-pod' } : { name: 'log-errors', isAlone: true }),
-        key: `log-errors:${id}`,
+        key: stormKey(id),
         node: node.address,
         gravity: 'warning',
         text: `${id} is running, but keeps logging the same error`,

@@ -70,7 +70,9 @@ export function logsWanted(cluster: ClusterState, read: DoctorState, round: numb
   );
   const patients = patientsOf(cluster, read);
   // In an outage everything complains, and the time is better spent on its witnesses.
-  const looksWell = round === 0 && !shown.some(({ gravity }) => gravity === 'bad');
-  const ill = shown.flatMap(({ node }) => node ?? []);
-  return [...logsToRead(shown, patients, round), ...(looksWell ? logsOfRunning(patients, ill) : [])];
+  const looksWell = !shown.some(({ gravity }) => gravity === 'bad');
+  // The second round shows whether a storm is on other nodes, too.
+  const found = [...shown, ...groups.map(({ cause }) => cause)];
+  const running = looksWell && round < 2 ? logsOfRunning(patients, found) : [];
+  return [...logsToRead(shown, patients, round), ...running];
 }

@@ -191,6 +191,15 @@ describe('a system pod that runs', () => {
     expect(logsOf(ill).toSorted()).toEqual([...managers, proxy('n76rn'), proxy('ntm6f')].toSorted());
   });
 
+  it('that keeps logging an error has the logs of its other replicas read', () => {
+    const [first, other] = ['45m8m', 'n76rn'].map(
+      (name) => `kube-system/kube-proxy-${name}:kube-proxy:4e5f`,
+    ) as [string, string];
+    const ryzen = { pods: [running(first)], [`containerLog ${first}`]: every(0.5, 20).map(timeout) };
+    const { cluster, own: known } = doctorInput({ read: { ryzen, intel: { pods: [running(other)] } } });
+    expect(logsWanted(cluster, known, 1).map(({ name }) => name)).toEqual([first, other]);
+  });
+
   it('of the control plane is not blamed for repeating why pods are stuck', () => {
     const scheduler = 'kube-system/kube-scheduler-ryzen:kube-scheduler:6a7b';
     const read = {
