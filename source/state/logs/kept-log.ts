@@ -3,7 +3,8 @@ import { classify } from '../../talosctl/failures.ts';
 import type { Channel } from '../channel.ts';
 import { takeFile } from '../take-file.ts';
 
-const path = '/var/log/kernel.log';
+export const keptLog = { directory: '/var/log', name: 'kernel.log' } as const;
+const path = `${keptLog.directory}/${keptLog.name}`;
 
 /** Why the earlier boots are unknown. Only `failed` is worth another try. */
 export interface KeptLogProblem {
@@ -11,6 +12,11 @@ export interface KeptLogProblem {
   /** Without the node's name. */
   readonly problem: string;
 }
+
+export const noKeptLog: KeptLogProblem = {
+  kind: 'no-file',
+  problem: `${path} does not exist; Talos 1.12 and newer keep earlier boots there`,
+};
 
 type Kept = { readonly text: string } | KeptLogProblem;
 
@@ -28,12 +34,7 @@ async function readOne(
   if (kind === 'permission') {
     return { kind: 'role', problem: 'reading the kernel log of earlier boots requires the role os:admin' };
   }
-  if (end.failure === null && end.stderr.includes(`${file}: no such file or directory`)) {
-    return {
-      kind: 'no-file',
-      problem: `${path} does not exist; Talos 1.12 and newer keep earlier boots there`,
-    };
-  }
+  if (end.failure === null && end.stderr.includes(`${file}: no such file or directory`)) return noKeptLog;
   return { kind: 'failed', problem: `${file} could not be read: ${message}` };
 }
 

@@ -1,5 +1,6 @@
 import pLimit from 'p-limit';
 import { errorOf, lastValue } from '../../domain/loaded.ts';
+import { isFrom } from '../../domain/minors.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
 import { isContainer } from '../../domain/node-facts.ts';
 import { type Allowed, whyNotAllowed } from '../../domain/roles.ts';
@@ -18,6 +19,7 @@ import {
 import type { MemoryKill } from '../../domain/timeline/types.ts';
 import { listed } from '../../domain/words.ts';
 import type { PartName } from '../../talosctl/tabs/parts.ts';
+import { keptLog, noKeptLog } from '../logs/kept-log.ts';
 import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
 import { noReadings, readingOf } from '../tabs/tab-store.ts';
 import type { Notebook } from './notebook.ts';
@@ -86,6 +88,18 @@ async function noteKills(one: AskedMachine, kills: readonly MemoryKill[], round:
     : [];
   const directories = pods?.value?.entries.map(({ name }) => name) ?? [];
   round.book.add(fresh.map((kill) => ({ ...kill, pod: podNameIn(directories, kill.podUid) })));
+}
+
+/** Those that have no kept log. One listing tells it of all, where reading takes two calls for each. */
+async function withoutKeptLog(
+  asked: readonly AskedMachine[],
+  round: Round,
+): Promise<readonly AskedMachine[]> {
+  const keeping = asked.filter(({ boot }) => isFrom('1.12', boot.version) !== false);
+  if (keeping.length < 2) return [];
+  return (await read(keeping, 'list', [keptLog.directory], round)).flatMap(({ one, value }) =>
+    value && !value.mayLack && !value.entries.some(({ name }) => name.startsWith(keptLog.name)) ? one : [],
+  );
 }
 
 async function readDmesg(asked: readonly AskedMachine[], round: Round): Promise<void> {
@@ -186,15 +200,12 @@ export function createAsker(book: Notebook, options: AskOptions, since: number):
       );
     });
 
-  async function readLog(one: AskedMachine, signal: AbortSignal): Promise<void> {
+  async function readLog(one: AskedMachine, isMissing: boolean, signal: AbortSignal): Promise<void> {
     const { address } = one.node;
     if (signal.aborted) return;
     const before = notesOf(one.notes, 'log').at(-1)?.at;
-    const result = await options.readBoots(address, {
-      talosVersion: one.boot.version,
-      signal,
-      ...(before && { since: before }),
-    });
+    const wanted = { talosVersion: one.boot.version, signal, ...(before && { since: before }) };
+    const result = isMissing ? noKeptLog : await options.readBoots(address, wanted);
     if (signal.aborted) return;
     if ('problem' in result) {
       const count = result.kind === 'failed' ? (tries.get(tryKey(one))?.count ?? 0) + 1 : mostTries;
@@ -215,7 +226,8 @@ export function createAsker(book: Notebook, options: AskOptions, since: number):
     isLogDue: (nodes) => dueLogs(nodes).length > 0,
     async readLogs(nodes, signal, bootedSince = -Infinity) {
       const due = dueLogs(nodes).filter(({ boot }) => boot.at >= bootedSince);
-      await pLimit(2).map(due, (one) => readLog(one, signal));
+      const missing = await withoutKeptLog(due, roundOf(signal));
+      await pLimit(2).map(due, (one) => readLog(one, missing.includes(one), signal));
     },
     async readRecent(nodes, only, allowed, signal) {
       const asked = askable(nodes).filter(({ node }) => only?.has(node.address) ?? true);

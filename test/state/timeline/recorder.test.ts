@@ -184,6 +184,18 @@ describe('log files', () => {
     expect(program.logs()).toHaveLength(3);
   });
 
+  it.each([
+    [['pods'], false, 0],
+    [['pods'], true, 3],
+    [['kernel.log.1', 'pods'], false, 3],
+  ])('are only skipped if a whole listing lacks them: %j, partial: %s', async (names, mayLack, count) => {
+    const list = { entries: names.map((name) => ({ name })), mayLack };
+    const program = open(homelabNodes, {}, { list });
+    const { missing } = await program.read(signal);
+    expect(program.logs()).toHaveLength(count);
+    expect(missing.some((line) => line.includes('kernel.log does not exist'))).toBe(count === 0);
+  });
+
   it('are not read before Talos has written the new boot to them', async () => {
     const program = live(homelabNodes);
     await program.watch(1);
