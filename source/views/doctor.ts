@@ -12,17 +12,10 @@ import {
 import { isAwaited } from '../domain/doctor/unexplained.ts';
 import { isDue, releaseMarks } from '../domain/releases/notices.ts';
 import { counted, listed } from '../domain/words.ts';
-import type { ClusterState } from '../state/cluster.ts';
 import type { DoctorState } from '../state/doctor/doctor.ts';
 import { diagnosisOf } from '../state/doctor/select-diagnosis.ts';
 import { selectReleaseNotices } from '../state/release-notices.ts';
-import {
-  memoize,
-  selectClusterVerdict,
-  selectEtcd,
-  selectNodeNames,
-  selectNodes,
-} from '../state/selectors.ts';
+import { selectClusterVerdict, selectEtcd, selectNodeNames, selectNodes } from '../state/selectors.ts';
 import { selectUnavailable } from '../state/storage/storage-watch.ts';
 import { exitCodes } from '../text/errors.ts';
 import { gravestSign, signOf } from './finding-signs.ts';
@@ -44,12 +37,7 @@ export interface DoctorRow {
   readonly isCause: boolean;
 }
 
-/** The page asks for it several times. */
-const diagnosisFor = memoize((cluster: ClusterState) =>
-  memoize((own: DoctorState) => diagnosisOf(cluster, own)),
-);
-
-const examined = ({ cluster, own }: Input): Diagnosis => diagnosisFor(cluster)(own);
+const examined = ({ cluster, own }: Input): Diagnosis => diagnosisOf(cluster, own);
 
 /** Those about the wanted nodes, and about the whole cluster. */
 function groupsOf(input: Input): readonly FindingGroup[] {

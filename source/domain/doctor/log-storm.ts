@@ -65,12 +65,12 @@ const stormKey = (id: string): string => `log-errors:${id}`;
 /** Each log costs a process. */
 const mostLogs = 18;
 
-/** One of these says little about the others: only one controller manager leads, and DNS depends on the node's network. */
-const unlike = ['kube-apiserver', 'kube-controller-manager', 'coredns'];
+/** One of these says little about the others: each API server has its own clients, and only one controller manager leads. */
+const unlike = ['kube-apiserver', 'kube-controller-manager'];
 
 /**
  * The logs in which to look for storms: every API server and one of each other workload. While there is room, also the other
- * controller managers and DNS servers, the others of a workload that has a storm, and all on nodes with a problem.
+ * controller managers, the others of a workload that has a storm, and all on nodes with a problem.
  *
  * @param found - the logs of their nodes are read first
  */

@@ -7,7 +7,7 @@ import { type LogToRead, logsToRead } from '../../domain/doctor/witness.ts';
 import { placeChanges } from '../../domain/history.ts';
 import { type Loaded, lastValue, loading } from '../../domain/loaded.ts';
 import type { ClusterState } from '../cluster.ts';
-import { selectEtcd, selectMembers, selectNodes } from '../selectors.ts';
+import { memoize, selectEtcd, selectMembers, selectNodes } from '../selectors.ts';
 import { noReadings, readingOf } from '../tabs/tab-store.ts';
 import type { DoctorState } from './doctor.ts';
 
@@ -38,7 +38,7 @@ export function patientsOf(cluster: ClusterState, { nodes, strangers }: DoctorSt
   });
 }
 
-export function diagnosisOf(cluster: ClusterState, read: DoctorState): Diagnosis {
+function diagnoseAnew(cluster: ClusterState, read: DoctorState): Diagnosis {
   return diagnose(
     {
       now: cluster.clock,
@@ -57,6 +57,12 @@ export function diagnosisOf(cluster: ClusterState, read: DoctorState): Diagnosis
     read.muted,
   );
 }
+
+const byState = memoize((cluster: ClusterState) =>
+  memoize((read: DoctorState) => diagnoseAnew(cluster, read)),
+);
+
+export const diagnosisOf = (cluster: ClusterState, read: DoctorState): Diagnosis => byState(cluster)(read);
 
 /** The logs that may explain what is shown, those of causes first, and those that may show what nothing else does. */
 export function logsWanted(cluster: ClusterState, read: DoctorState, round: number): readonly LogToRead[] {

@@ -170,7 +170,7 @@ describe('a system pod that runs', () => {
     const read = { ryzen: { pods: [running(dns)] }, m1mac: { pods: [running(other)], timeStatus } };
     const { cluster, own: known } = doctorInput({ read });
     const logs = logsWanted(cluster, known, 0).filter(({ part }) => part === 'containerLog');
-    expect(logs.map(({ name }) => name)).toEqual([other, dns]);
+    expect(logs.map(({ name }) => name)).toEqual([other]);
   });
 
   it('has one log of a DaemonSet read, and those on nodes with a problem', () => {
