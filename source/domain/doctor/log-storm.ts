@@ -65,12 +65,16 @@ const stormKey = (id: string): string => `log-errors:${id}`;
 /** Each log costs a process. */
 const mostLogs = 18;
 
-/** One of these says little about the others: each API server has its own clients, and only one controller manager leads. */
-const unlike = ['kube-apiserver', 'kube-controller-manager'];
+/** Of a controller with leader election, only the leader works. */
+const isStandby = oncePerLog(
+  (lines: readonly string[]) =>
+    lines.some((line) => /attempting to acquire leader lease/i.test(line)) &&
+    !lines.some((line) => /successfully acquired lease/i.test(line)),
+);
 
 /**
  * The logs in which to look for storms: every API server and one of each other workload. While there is room, also the other
- * controller managers, the others of a workload that has a storm, and all on nodes with a problem.
+ * replicas if that one has a storm or is a standby, and all on nodes with a problem.
  *
  * @param found - the logs of their nodes are read first
  */
@@ -79,17 +83,20 @@ export function logsOfRunning(
   found: readonly DoctorFinding[],
 ): readonly LogToRead[] {
   const ill = found.flatMap(({ node }) => node ?? []);
-  const isWanted = ({ id, address }: Running & { readonly address: string }): boolean =>
-    unlike.includes(id) || ill.includes(address) || found.some(({ key }) => key === stormKey(id));
   const rank = ({ node }: Patient): number => (ill.includes(node.address) ? 0 : 1);
   const all = patients
     .filter(isSettled)
     .toSorted((a, b) => rank(a) - rank(b))
-    .flatMap((patient) => runningOn(patient).map((one) => ({ ...one, address: patient.node.address })));
+    .flatMap((patient) => runningOn(patient).map((one) => ({ ...one, patient })));
+  const isWanted = ({ id, patient }: (typeof all)[number]): boolean =>
+    ill.includes(patient.node.address) ||
+    found.some(({ key }) => key === stormKey(id)) ||
+    all.some((one) => one.id === id && isStandby(lastValue(one.patient.exam(one.part, one.name)) ?? []));
   const logs = [...Map.groupBy(all, ({ name }) => name).values()].flatMap((same) =>
-    same
-      .slice(0, 1)
-      .map((one) => ({ ...one, addresses: same.slice(0, mostLogs).map(({ address }) => address) })),
+    same.slice(0, 1).map((one) => ({
+      ...one,
+      addresses: same.slice(0, mostLogs).map(({ patient }) => patient.node.address),
+    })),
   );
   return [...Map.groupBy(logs, ({ id }) => id).values()]
     .flatMap((same) => same.map((log, turn) => ({ log, turn: log.id === 'kube-apiserver' ? 0 : turn })))

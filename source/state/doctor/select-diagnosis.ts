@@ -77,7 +77,7 @@ export function logsWanted(cluster: ClusterState, read: DoctorState, round: numb
   const patients = patientsOf(cluster, read);
   // In an outage everything complains, and the time is better spent on its witnesses.
   const looksWell = !shown.some(({ gravity }) => gravity === 'bad');
-  // The second round shows whether a storm is on other nodes, too.
+  // The first logs show which other replicas are needed in the second round.
   const found = [...shown, ...groups.map(({ cause }) => cause)];
   const running = looksWell && round < 2 ? logsOfRunning(patients, found) : [];
   return [...logsToRead(shown, patients, round), ...running];

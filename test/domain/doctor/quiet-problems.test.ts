@@ -159,6 +159,13 @@ describe('a system pod that runs', () => {
     read: { ryzen: { pods: [running(own), running(dns)], [`containerLog ${dns}`]: times.map(timeout) } },
   });
 
+  const podLogs = (wanted: Case, round: number) => {
+    const { cluster, own: known } = doctorInput(wanted);
+    return logsWanted(cluster, known, round).flatMap(({ part, name }) =>
+      part === 'containerLog' ? name : [],
+    );
+  };
+
   it('has its log read, unlike an application', () => {
     const { cluster, own: read } = doctorInput(logged([]));
     expect(logsWanted(cluster, read, 0).map(({ name }) => name)).toEqual([dns]);
@@ -168,27 +175,31 @@ describe('a system pod that runs', () => {
     const other = 'kube-system/coredns-97b497d9-x7k2p:coredns:4e5f';
     const timeStatus = { synced: false, syncDisabled: false };
     const read = { ryzen: { pods: [running(dns)] }, m1mac: { pods: [running(other)], timeStatus } };
-    const { cluster, own: known } = doctorInput({ read });
-    const logs = logsWanted(cluster, known, 0).filter(({ part }) => part === 'containerLog');
-    expect(logs.map(({ name }) => name)).toEqual([other]);
+    expect(podLogs({ read }, 0)).toEqual([other]);
   });
 
-  it('has one log of a DaemonSet read, and those on nodes with a problem', () => {
+  it('has one replica read, and those on nodes with a problem', () => {
     const proxy = (name: string) => `kube-system/kube-proxy-${name}:kube-proxy:4e5f`;
-    const manager = (node: string) =>
-      `kube-system/kube-controller-manager-${node}:kube-controller-manager:6a7b`;
-    const on = (node: string, name: string) => ({ pods: [running(proxy(name)), running(manager(node))] });
-    const read = { ryzen: on('ryzen', '45m8m'), intel: on('intel', 'n76rn'), m1mac: on('m1mac', 'ntm6f') };
-    const logsOf = (some: typeof read) => {
-      const { cluster, own: known } = doctorInput({ read: some });
-      return logsWanted(cluster, known, 0).flatMap(({ part, name }) => (part === 'containerLog' ? name : []));
-    };
-    const managers = ['ryzen', 'intel', 'm1mac'].map(manager);
-    expect(logsOf(read).toSorted()).toEqual([...managers, proxy('45m8m')].toSorted());
+    const on = (name: string) => ({ pods: [running(proxy(name))] });
+    const read = { ryzen: on('45m8m'), intel: on('n76rn'), m1mac: on('ntm6f') };
+    expect(podLogs({ read }, 0)).toEqual([proxy('45m8m')]);
 
     const timeStatus = { synced: false, syncDisabled: false };
     const ill = { ...read, intel: { ...read.intel, timeStatus }, m1mac: { ...read.m1mac, timeStatus } };
-    expect(logsOf(ill).toSorted()).toEqual([...managers, proxy('n76rn'), proxy('ntm6f')].toSorted());
+    expect(podLogs({ read: ill }, 0)).toEqual([proxy('n76rn'), proxy('ntm6f')]);
+  });
+
+  it('that waits to become the leader has its other replicas read', () => {
+    const scheduler = (node: string) => `kube-system/kube-scheduler-${node}:kube-scheduler:6a7b`;
+    const said = `${iso(90)} stderr F I1226 19:12:21.197943       1 leaderelection.go:257]`;
+    const waits = `${said} attempting to acquire leader lease kube-system/kube-scheduler...`;
+    const leads = `${said} successfully acquired lease kube-system/kube-scheduler`;
+    const wantedAfter = (...lines: string[]) => {
+      const ryzen = { pods: [running(scheduler('ryzen'))], [`containerLog ${scheduler('ryzen')}`]: lines };
+      return podLogs({ read: { ryzen, intel: { pods: [running(scheduler('intel'))] } } }, 1);
+    };
+    expect(wantedAfter(waits)).toEqual(['ryzen', 'intel'].map(scheduler));
+    expect(wantedAfter(waits, leads)).toEqual([scheduler('ryzen')]);
   });
 
   it('that keeps logging an error has the logs of its other replicas read', () => {
@@ -196,8 +207,7 @@ describe('a system pod that runs', () => {
       (name) => `kube-system/kube-proxy-${name}:kube-proxy:4e5f`,
     ) as [string, string];
     const ryzen = { pods: [running(first)], [`containerLog ${first}`]: every(0.5, 20).map(timeout) };
-    const { cluster, own: known } = doctorInput({ read: { ryzen, intel: { pods: [running(other)] } } });
-    expect(logsWanted(cluster, known, 1).map(({ name }) => name)).toEqual([first, other]);
+    expect(podLogs({ read: { ryzen, intel: { pods: [running(other)] } } }, 1)).toEqual([first, other]);
   });
 
   it('of the control plane is not blamed for repeating why pods are stuck', () => {
