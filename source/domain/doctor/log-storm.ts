@@ -88,10 +88,13 @@ export function logsOfRunning(
     .filter(isSettled)
     .toSorted((a, b) => rank(a) - rank(b))
     .flatMap((patient) => runningOn(patient).map((one) => ({ ...one, patient })));
+  const keys = new Set(found.map(({ key }) => key));
+  const standbys = all.filter(({ patient, part, name }) =>
+    isStandby(lastValue(patient.exam(part, name)) ?? []),
+  );
+  const elected = new Set(standbys.map(({ id }) => id));
   const isWanted = ({ id, patient }: (typeof all)[number]): boolean =>
-    ill.includes(patient.node.address) ||
-    found.some(({ key }) => key === stormKey(id)) ||
-    all.some((one) => one.id === id && isStandby(lastValue(one.patient.exam(one.part, one.name)) ?? []));
+    ill.includes(patient.node.address) || keys.has(stormKey(id)) || elected.has(id);
   const logs = [...Map.groupBy(all, ({ name }) => name).values()].flatMap((same) =>
     same.slice(0, 1).map((one) => ({
       ...one,
