@@ -8,7 +8,7 @@ import { selectNodes } from '../selectors.ts';
 import { whenSettled } from '../settled.ts';
 import type { ClusterStore } from '../store.ts';
 import { whyNobody } from './cluster-sources.ts';
-import { type KubeconfigSource, kubeconfigNow } from './survey.ts';
+import { type KubeconfigGetter, kubeconfigNow } from './survey.ts';
 
 /** Adds the nodes that Kubernetes knows and Talos discovery does not list. */
 export interface KubernetesNodes {
@@ -22,7 +22,7 @@ export interface KubernetesNodes {
 export interface KubernetesNodesOptions {
   readonly cluster: ClusterStore;
   readonly feed: Pick<Feed, 'noteKubernetes'>;
-  readonly survey: KubeconfigSource;
+  readonly survey: KubeconfigGetter;
   /** @throws AppError when the API cannot be asked, without a secret in it. */
   readonly listMachines: (
     kubeconfig: string,

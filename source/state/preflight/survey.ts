@@ -225,10 +225,10 @@ export async function whenSurveyed(reader: SurveyReader, deadlineMs: number): Pr
   return isComplete;
 }
 
-export type KubeconfigSource = Pick<SurveyReader, 'readKubeconfig' | 'programVersion'>;
+export type KubeconfigGetter = Pick<SurveyReader, 'readKubeconfig' | 'programVersion'>;
 
 /** Reuses the first kubeconfig that it gets, for a command that reads the cluster once. */
-export function keepingKubeconfig({ readKubeconfig, programVersion }: KubeconfigSource): KubeconfigSource {
+export function keepingKubeconfig({ readKubeconfig, programVersion }: KubeconfigGetter): KubeconfigGetter {
   let kept: Result<string> | undefined;
   return {
     programVersion,
@@ -242,7 +242,7 @@ export function keepingKubeconfig({ readKubeconfig, programVersion }: Kubeconfig
 
 /** The admin kubeconfig, from a control plane that runs now. */
 export async function kubeconfigNow(
-  survey: KubeconfigSource,
+  survey: KubeconfigGetter,
   cluster: ClusterStore,
   signal: AbortSignal,
 ): Promise<Result<string>> {
