@@ -11,7 +11,7 @@ import { createServerAsker } from '../state/health/ask-servers.ts';
 import { createLogStore, createLogTail, type LogStore, type LogTail } from '../state/logs/log-tail.ts';
 import { controlPlaneTellers } from '../state/preflight/cluster-sources.ts';
 import { createKubernetesNodes, type KubernetesNodes } from '../state/preflight/kubernetes-nodes.ts';
-import { keepingKubeconfig, kubeconfigNow, type SurveyReader } from '../state/preflight/survey.ts';
+import { kubeconfigNow, type SurveyReader } from '../state/preflight/survey.ts';
 import type { Result, SurveyStore } from '../state/preflight/survey-store.ts';
 import { applyReplaced, onRenewal } from '../state/replaced.ts';
 import { isSettled, whenSettled } from '../state/settled.ts';
@@ -155,6 +155,20 @@ const openStorage = (store: ClusterStore, way: Transport): StorageWatch =>
     (await reader()).readStorage(kubeconfig, dialled(way, limits)),
   );
 
+/** @param isKept - the first one is reused, for a command that reads the cluster once */
+function openKubeconfigs(
+  survey: SurveyReader,
+  store: ClusterStore,
+  isKept: boolean,
+): Engine['readKubeconfig'] {
+  let kept: Result<string> | undefined;
+  return async (signal) => {
+    const result = kept ?? (await kubeconfigNow(survey, store, signal));
+    if (isKept && 'value' in result) kept = result;
+    return result;
+  };
+}
+
 /** An API server that has lost etcd takes 2 s to say so. A snapshot also waits this long behind a firewall. In ms. */
 const readyzMs = { usual: 8000, snapshot: 3000 };
 
@@ -203,13 +217,12 @@ export function startEngine(options: EngineOptions): Engine {
   const silence = keepUp ? null : limitSilence(store, longestStarvedMs);
   const { log, archive, logTail } = openLogs(settings, store, feed);
   const { survey, surveyStore } = openSurvey({ ...options, opened, cluster: store, channel: feed });
-  const kubeconfigs = keepUp ? survey : keepingKubeconfig(survey);
-  const readKubeconfig = (signal: AbortSignal) => kubeconfigNow(kubeconfigs, store, signal);
+  const readKubeconfig = openKubeconfigs(survey, store, !keepUp);
   const storage = openStorage(store, way);
   const kubernetesNodes = createKubernetesNodes({
     cluster: store,
     feed,
-    survey: kubeconfigs,
+    readKubeconfig,
     async listMachines(kubeconfig, limits) {
       const machines = await (await reader()).listMachines(kubeconfig, dialled(way, limits));
       if (options.showsHealth) void storage.read(kubeconfig, limits.timeoutMs);

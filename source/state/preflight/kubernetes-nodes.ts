@@ -8,7 +8,7 @@ import { selectNodes } from '../selectors.ts';
 import { whenSettled } from '../settled.ts';
 import type { ClusterStore } from '../store.ts';
 import { whyNobody } from './cluster-sources.ts';
-import { type KubeconfigGetter, kubeconfigNow } from './survey.ts';
+import type { Result } from './survey-store.ts';
 
 /** Adds the nodes that Kubernetes knows and Talos discovery does not list. */
 export interface KubernetesNodes {
@@ -22,7 +22,7 @@ export interface KubernetesNodes {
 export interface KubernetesNodesOptions {
   readonly cluster: ClusterStore;
   readonly feed: Pick<Feed, 'noteKubernetes'>;
-  readonly survey: KubeconfigGetter;
+  readonly readKubeconfig: (signal: AbortSignal) => Promise<Result<string>>;
   /** @throws AppError when the API cannot be asked, without a secret in it. */
   readonly listMachines: (
     kubeconfig: string,
@@ -58,7 +58,7 @@ function hasLost({ nodes }: ClusterState): boolean {
 }
 
 export function createKubernetesNodes(options: KubernetesNodesOptions): KubernetesNodes {
-  const { cluster, feed, survey, listMachines, fixedNodes, isSnapshot = false } = options;
+  const { cluster, feed, readKubeconfig, listMachines, fixedNodes, isSnapshot = false } = options;
   const stopped = new AbortController();
   let timer: NodeJS.Timeout | undefined;
   let unsubscribe = (): void => {};
@@ -66,7 +66,7 @@ export function createKubernetesNodes(options: KubernetesNodesOptions): Kubernet
   let isLost = false;
 
   async function machines(signal: AbortSignal, limitMs: number): Promise<readonly KubernetesMachine[]> {
-    const kubeconfig = await kubeconfigNow(survey, cluster, signal);
+    const kubeconfig = await readKubeconfig(signal);
     if ('error' in kubeconfig) throw new AppError(kubeconfig.error.kind, kubeconfig.error.message);
     return listMachines(kubeconfig.value, { signal, timeoutMs: limitMs });
   }

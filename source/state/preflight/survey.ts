@@ -225,24 +225,9 @@ export async function whenSurveyed(reader: SurveyReader, deadlineMs: number): Pr
   return isComplete;
 }
 
-export type KubeconfigGetter = Pick<SurveyReader, 'readKubeconfig' | 'programVersion'>;
-
-/** Reuses the first kubeconfig that it gets, for a command that reads the cluster once. */
-export function keepingKubeconfig({ readKubeconfig, programVersion }: KubeconfigGetter): KubeconfigGetter {
-  let kept: Result<string> | undefined;
-  return {
-    programVersion,
-    async readKubeconfig(tellers, signal) {
-      const result = kept ?? (await readKubeconfig(tellers, signal));
-      if ('value' in result) kept = result;
-      return result;
-    },
-  };
-}
-
 /** The admin kubeconfig, from a control plane that runs now. */
 export async function kubeconfigNow(
-  survey: KubeconfigGetter,
+  survey: Pick<SurveyReader, 'readKubeconfig' | 'programVersion'>,
   cluster: ClusterStore,
   signal: AbortSignal,
 ): Promise<Result<string>> {

@@ -44,7 +44,7 @@ function start(list: () => readonly KubernetesMachine[], roles = ['os:admin']): 
   kubernetesNodes = createKubernetesNodes({
     cluster: lab.store,
     feed: lab.feed,
-    survey: { programVersion: async () => 'v1.14.0', readKubeconfig: async () => ({ value: 'kubeconfig' }) },
+    readKubeconfig: async () => ({ value: 'kubeconfig' }),
     async listMachines(kubeconfig) {
       expect(kubeconfig).toBe('kubeconfig');
       asked += 1;
