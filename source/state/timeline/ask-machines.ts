@@ -1,6 +1,5 @@
 import pLimit from 'p-limit';
 import { errorOf, lastValue } from '../../domain/loaded.ts';
-import { isFrom } from '../../domain/minors.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
 import { isContainer } from '../../domain/node-facts.ts';
 import { type Allowed, whyNotAllowed } from '../../domain/roles.ts';
@@ -23,7 +22,7 @@ import { keptLog, noKeptLog } from '../logs/kept-log.ts';
 import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
 import { noReadings, readingOf } from '../tabs/tab-store.ts';
 import type { Notebook } from './notebook.ts';
-import type { readBoots } from './read-boots.ts';
+import { mayKeepBoots, type readBoots } from './read-boots.ts';
 
 export interface AskOptions extends Omit<ReadTabsOptions, 'signal'> {
   readonly readBoots: (
@@ -95,7 +94,7 @@ async function withoutKeptLog(
   asked: readonly AskedMachine[],
   round: Round,
 ): Promise<readonly AskedMachine[]> {
-  const keeping = asked.filter(({ boot }) => isFrom('1.12', boot.version) !== false);
+  const keeping = asked.filter(({ boot }) => mayKeepBoots(boot.version));
   if (keeping.length < 2) return [];
   return (await read(keeping, 'list', [keptLog.directory], round)).flatMap(({ one, value }) =>
     value && !value.mayLack && !value.entries.some(({ name }) => name.startsWith(keptLog.name)) ? one : [],

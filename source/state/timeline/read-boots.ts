@@ -12,13 +12,15 @@ interface BootsOptions {
   readonly since?: number;
 }
 
+export const mayKeepBoots = (talosVersion: string | null): boolean => isFrom('1.12', talosVersion) !== false;
+
 /** The boots that a machine remembers, oldest first. The last one is the current one. */
 export async function readBoots(
   follow: Channel['follow'],
   address: string,
   { talosVersion, signal, since }: BootsOptions,
 ): Promise<{ readonly boots: readonly PastBoot[] } | KeptLogProblem> {
-  if (isFrom('1.12', talosVersion) === false) {
+  if (!mayKeepBoots(talosVersion)) {
     return { kind: 'old-talos', problem: 'Talos before 1.12 keeps no kernel log of earlier boots' };
   }
   const kept = await readKeptLog(follow, address, { signal, since });
