@@ -11,6 +11,8 @@ export type { Dial, Limits } from './requests.ts';
 /** A connection to an API server. */
 export interface Api {
   readonly connection: ApiConnection;
+  /** The time of the server's last response by its own clock, in ms since the epoch. Ours if it has sent none. */
+  readonly now: () => number;
   /**
    * One GET.
    *
@@ -86,14 +88,19 @@ function understood(
 
 /** @param signal - ends all requests; an AppError as its reason is what they fail with. */
 function openApi(connection: ApiConnection, { request }: Requests, signal: AbortSignal): Api {
-  const ask: Requests['request'] = (...args) =>
-    request(...args).catch((error: unknown) => {
+  let serverTime: number | null = null;
+  const ask: Requests['request'] = async (...args) => {
+    const answer = await request(...args).catch((error: unknown) => {
       throw signal.aborted ? reasonOf(signal) : connectionFailure(connection, error);
     });
+    serverTime = Date.parse(answer.headers.date ?? '') || serverTime;
+    return answer;
+  };
   const notChanged = (resource: string, { status, text }: ApiAnswer): AppError =>
     changeFailure(connection, resource, status, statusMessage(text));
   return {
     connection,
+    now: () => serverTime ?? Date.now(),
     get: async (path, resource) => understood(connection, resource, await ask('GET', path)),
     async text(path, resource) {
       const { status, text } = await ask('GET', path);

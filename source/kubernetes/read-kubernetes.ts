@@ -112,7 +112,7 @@ export function readKubernetes(kubeconfig: string, limits: Limits): Promise<Kube
       // The API server responds if the lists arrive, so a failure here only makes the storage unknown.
       findSystems(api).catch(undiscovered),
     ]);
-    const core = { nodes: listed, pods: running, budgets: budgeted };
+    const core = { nodes: listed, pods: running, budgets: budgeted, now: api.now() };
     const storage = await readSystems(found, { list: (list) => readList(api, list), core: async () => core });
     return { ...reportDisruptions(core), ...(storage.length > 0 && { storage }) };
   });
@@ -126,7 +126,7 @@ export function readKubernetes(kubeconfig: string, limits: Limits): Promise<Kube
  */
 export function readStorage(kubeconfig: string, limits: Limits): Promise<readonly StorageReading[]> {
   return withApi(kubeconfig, limits, async (api) => {
-    let shared: Promise<Omit<CoreObjects, 'pods'>> | undefined;
+    let shared: Promise<Omit<CoreObjects, 'pods' | 'now'>> | undefined;
     const readShared = async () => {
       const [nodes, budgeted] = await Promise.all([readList(api, nodesList), readList(api, budgets)]);
       return { nodes, budgets: budgeted };
@@ -137,7 +137,7 @@ export function readStorage(kubeconfig: string, limits: Limits): Promise<readonl
         shared ??= readShared();
         const selected = labelSelector === null ? [] : readList(api, { ...podsList, labelSelector });
         const [rest, pods] = await Promise.all([shared, selected]);
-        return { ...rest, pods };
+        return { ...rest, pods, now: api.now() };
       },
     });
   });

@@ -3,7 +3,8 @@ import { isAddress } from '../domain/address.ts';
 import { momentOf } from '../domain/age.ts';
 import { exclusionLabel } from '../domain/doctor/pod-traffic.ts';
 import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
-import type { DisruptionBudget, LabelSelector, Pod, Toleration } from '../domain/preflight/disruptions.ts';
+import type { LabelSelector } from '../domain/label-selector.ts';
+import type { DisruptionBudget, Pod, Toleration } from '../domain/preflight/disruptions.ts';
 import type { KubernetesReport } from '../domain/preflight/survey.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 

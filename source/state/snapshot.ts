@@ -12,6 +12,7 @@ import {
   roleOfNode,
 } from '../domain/node.ts';
 import type { ReleaseNotice } from '../domain/releases/notices.ts';
+import { storageProblem } from '../domain/storage/obstacles.ts';
 import type { Damage } from '../domain/storage/types.ts';
 import type { ClusterState } from './cluster.ts';
 import { selectReleaseNotices } from './release-notices.ts';
@@ -181,21 +182,23 @@ function nodeSnapshot(node: NodeRecord, state: ClusterState, now: number): NodeS
 
 function storageSnapshot({ storage }: ClusterState): ClusterSnapshot['storage'] {
   if (storage?.status !== 'ok') return null;
-  return storage.value.map(({ id, title, ...system }) => ({
-    id,
-    title,
-    problem: 'problem' in system ? system.problem : null,
-    damages:
-      'state' in system
-        ? system.state.damages.map(({ key, subject, gravity, message, remedy }) => ({
-            key,
-            subject,
-            gravity,
-            message,
-            remedy,
-          }))
-        : null,
-  }));
+  return storage.value.map((system) => {
+    const problem = storageProblem(system);
+    const damages = problem === null && 'state' in system ? system.state.damages : null;
+    return {
+      id: system.id,
+      title: system.title,
+      problem,
+      damages:
+        damages?.map(({ key, subject, gravity, message, remedy }) => ({
+          key,
+          subject,
+          gravity,
+          message,
+          remedy,
+        })) ?? null,
+    };
+  });
 }
 
 function clusterSnapshot(state: ClusterState): ClusterSnapshot {

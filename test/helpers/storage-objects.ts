@@ -51,6 +51,18 @@ export const kubeBudget = (id: string, matchLabels: object = {}, disruptionsAllo
 export const longhornObject = (kind: string, name: string, rest: object): ApiObject =>
   apiObject('longhorn.io/v1beta2', kind, `longhorn-system/${name}`, rest);
 
+/** A node as Longhorn sees it, with one disk. By default that is the disk of the node's replicas. */
+export function longhornNode(
+  name: string,
+  { ready = true, diskReady = true, disk = `disk-${name}` } = {},
+): ApiObject {
+  const diskStatus = { default: { diskUUID: disk, conditions: readiness(diskReady) } };
+  return longhornObject('Node', name, {
+    spec: { allowScheduling: true },
+    status: { conditions: readiness(ready), diskStatus },
+  });
+}
+
 /** Longhorn without volumes. */
 export function longhornInstall({
   nodes = threeNodes,
@@ -61,8 +73,7 @@ export function longhornInstall({
     ...nodes.flatMap((node) => {
       const id = `longhorn-system/instance-manager-${node}`;
       const labels = { 'longhorn.io/component': 'instance-manager', 'longhorn.io/node': node };
-      const own = { spec: { allowScheduling: true }, status: { conditions: readiness(true) } };
-      return [longhornObject('Node', node, own), kubePod(id, node, labels), kubeBudget(id, labels)];
+      return [longhornNode(node), kubePod(id, node, labels), kubeBudget(id, labels)];
     }),
   ];
 }
@@ -94,7 +105,7 @@ export function longhornVolume(parts: VolumeParts = {}): ApiObject[] {
   const running = attachedTo === null ? 'stopped' : 'running';
   const replica = (nodeID: string, healthyAt: string, failedAt: string) =>
     longhornObject('Replica', `${volumeName}-r-${nodeID}`, {
-      spec: { volumeName, nodeID, healthyAt, failedAt },
+      spec: { volumeName, nodeID, diskID: `disk-${nodeID}`, healthyAt, failedAt },
       status: { currentState: failedAt === '' ? running : 'stopped' },
     });
   const replicas = [
@@ -149,7 +160,7 @@ export function cephCluster({
   const health = details.length === 0 ? 'HEALTH_OK' : 'HEALTH_WARN';
   const ceph = {
     health,
-    lastChecked: '2026-12-01T10:00:00Z',
+    lastChecked: new Date().toISOString(),
     details: Object.fromEntries(details),
     ...parts.ceph,
   };
@@ -226,6 +237,7 @@ export function storageOf(objects: readonly ApiObject[]): readonly StorageReadin
     nodes: at('/api/v1/nodes').map((one) => nodeSchema.parse(one)),
     pods: at('/api/v1/pods').map((one) => podSchema.parse(one)),
     budgets: at('/apis/policy/v1/poddisruptionbudgets').map((one) => budgetSchema.parse(one)),
+    now: Date.now(),
   };
   return declaredSystems
     .filter(({ group }) => objects.some(({ apiVersion }) => apiVersion.startsWith(`${group}/`)))

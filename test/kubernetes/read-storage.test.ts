@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { storageProblem } from '../../source/domain/storage/obstacles.ts';
 import { readStorage } from '../../source/kubernetes/read-kubernetes.ts';
 import { AppError } from '../../source/text/errors.ts';
 import { type Answer, kubeconfigOf, openApiServer } from '../helpers/api-server.ts';
@@ -90,6 +91,18 @@ describe('reading the storage', () => {
     const over = new AbortController();
     const { storage } = await open(except('/replicas', () => over.abort()));
     expect((await failureOf(storage(over.signal))).kind).toBe('cancelled');
+  });
+
+  it("measures the age of a status by the API server's clock", async () => {
+    const serve = serveObjects(cephCluster({ ceph: { lastChecked: '2020-01-01T10:00:00Z' } }));
+    const problemAt = async (time: string) => {
+      const { storage } = await open((request, response) =>
+        serve(request, response.setHeader('date', `Wed, 01 Jan 2020 ${time} GMT`)),
+      );
+      return (await storage()).map(storageProblem);
+    };
+    expect(await problemAt('10:01:00')).toEqual([null]);
+    expect(await problemAt('11:00:00')).toEqual([expect.stringContaining('too old')]);
   });
 
   it('does without the list of backups', async () => {

@@ -2,6 +2,7 @@ import type { Failure } from '../failure.ts';
 import type { PastChange } from '../history.ts';
 import { errorOf, type Loaded, lastValue } from '../loaded.ts';
 import { isSilent } from '../node.ts';
+import { storageProblem } from '../storage/obstacles.ts';
 import type { Damage, StorageReading } from '../storage/types.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
 import { isAwayToRestart } from './history.ts';
@@ -71,17 +72,19 @@ export function dataChecks(
     .map(({ node }) => node.address);
   const isPlanned = inMaintenance.length > 0 && concerns.length === 0;
   return systems.map((system) => {
-    if ('problem' in system)
-      return checkOfSystem(system.title, { kind: 'other', message: system.problem, hint: null });
+    const message = storageProblem(system);
+    const failure: Failure | null = message === null ? error : { kind: 'other', message, hint: null };
+    if ('problem' in system) return checkOfSystem(system.title, failure);
+    const known = system.state.damages.filter(({ problem }) => problem === undefined);
     const {
       unavailable = [],
       degraded = [],
       expected = [],
       notice = [],
-    } = Object.groupBy(system.state.damages, ({ gravity, isRebuilding }) =>
+    } = Object.groupBy(known, ({ gravity, isRebuilding }) =>
       gravity === 'degraded' && (isPlanned || isRebuilding) ? 'expected' : gravity,
     );
-    return checkOfSystem(system.title, error, [
+    return checkOfSystem(system.title, failure, [
       ...findingsOfKind(system.id, unavailable, { name: 'data-unavailable', gravity: 'bad' }),
       ...findingsOfKind(system.id, degraded, { name: 'data-degraded', gravity: 'warning', concerns }),
       ...findingsOfKind(system.id, expected, { name: 'data-degraded', gravity: 'notice' }),

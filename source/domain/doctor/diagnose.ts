@@ -3,6 +3,7 @@ import type { PastChange } from '../history.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
 import { errorOf, type Loaded, lastValue } from '../loaded.ts';
 import { isSilent, type NodeRecord, nodeName } from '../node.ts';
+import { storageProblem } from '../storage/obstacles.ts';
 import type { StorageReading } from '../storage/types.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
 import { type Access, examineAccess, examineCertificate, issuerIn } from './access.ts';
@@ -270,7 +271,7 @@ export function diagnose(cluster: ExaminedCluster, muted: readonly string[]): Di
       .filter(({ name, gravity }) => name === 'data-degraded' && gravity === 'notice')
       .map(({ text }) => text),
     unreadStorage: (lastValue(cluster.storage) ?? [])
-      .filter((system) => 'problem' in system || errorOf(cluster.storage) !== null)
+      .filter((system) => storageProblem(system) !== null || errorOf(cluster.storage) !== null)
       .map(({ title }) => title),
     checks,
   };

@@ -30,6 +30,12 @@ export function unreadableObstacle(id: string, title: string, problem: string): 
   return { key: `${id} unreadable`, extent: 0, message, remedy: null };
 }
 
+/** Why the state of a system, or of a part of it, is unknown; null if all of it is known. */
+export function storageProblem(reading: StorageReading): string | null {
+  if ('problem' in reading) return reading.problem;
+  return reading.state.damages.flatMap(({ problem }) => problem ?? []).join('; ') || null;
+}
+
 const mostShown = 3;
 
 export function obstacleSummary(obstacles: readonly Obstacle[]): string {
@@ -64,7 +70,7 @@ export function obstaclesIn(readings: readonly StorageReading[], scope: Obstacle
   });
 }
 
-/** By the id of a system: the first `checkedAt` that was read after the last node was back. */
+/** For each status of each system: the first `checkedAt` that was read after the last node was back. */
 export type StatusMarks = ReadonlyMap<string, number>;
 
 /**
@@ -79,10 +85,16 @@ export function outdatedStatuses(
   const obstacles = readings.flatMap((reading) => {
     const { id, title } = reading;
     const checkedAt = 'state' in reading ? reading.state.checkedAt : null;
-    if (checkedAt === null) return [];
-    if (!marks.has(id)) marks.set(id, checkedAt);
-    const message = `waiting for ${title} to refresh its status`;
-    return marks.get(id) === checkedAt ? [{ key: `${id} outdated`, extent: 0, message, remedy: null }] : [];
+    const times = typeof checkedAt === 'number' ? { '': checkedAt } : (checkedAt ?? {});
+    return Object.entries(times).flatMap(([cluster, time]) => {
+      const suffix = cluster && ` ${cluster}`;
+      const status = `${id}${suffix}`;
+      if (!marks.has(status)) marks.set(status, time);
+      const message = `waiting for ${title}${suffix} to refresh its status`;
+      return marks.get(status) === time
+        ? [{ key: `${status} outdated`, extent: 0, message, remedy: null }]
+        : [];
+    });
   });
   return { obstacles, marks };
 }

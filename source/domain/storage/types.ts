@@ -13,7 +13,9 @@ interface Concern {
 export interface Damage extends Concern {
   /** `degraded`: copies are missing. `unavailable`: the data cannot be read. `notice`: it is shown, and never waited for. */
   readonly gravity: 'notice' | 'degraded' | 'unavailable';
-  /** Volumes stall or soon will, even if no copy is missing. */
+  /** Why the state of this data is unknown, e.g. an old status. It counts as degraded, and the rest of the system is still judged. */
+  readonly problem?: string;
+  /** It needs attention even if no copy is missing, e.g. because volumes stall or soon will. */
   readonly isPressing?: true;
   /** Bigger is worse, e.g. the number of missing replicas. It does not change with the progress of a rebuild. */
   readonly extent?: number;
@@ -37,7 +39,7 @@ export interface DataCopy {
   /** Its name in Kubernetes. */
   readonly node: string;
   readonly subject: string;
-  /** The number of good copies on other nodes; null if that is unknown. */
+  /** The number of other nodes with a good copy; null if that is unknown. */
   readonly elsewhere: number | null;
 }
 
@@ -54,8 +56,11 @@ export interface StorageState {
   readonly busy: readonly (Concern & { readonly node: string | null })[];
   /** Nodes that the operator does not count as back yet, so its status is still from before their return. */
   readonly absentNodes: readonly string[];
-  /** When the operator last refreshed its status, by the cluster's clock, in ms since the epoch; null if it is kept current. */
-  readonly checkedAt: number | null;
+  /**
+   * When the operator last refreshed its status, by the cluster's clock, in ms since the epoch; null if it is kept current. A system
+   * with several clusters has a time for each, by its name.
+   */
+  readonly checkedAt: number | Readonly<Record<string, number>> | null;
 }
 
 /** A system that is installed. `problem`: why it cannot be read; its state is then unknown, which blocks. */

@@ -1,4 +1,5 @@
 import { lastValue } from '../../../domain/loaded.ts';
+import { storageProblem } from '../../../domain/storage/obstacles.ts';
 import { type Engine, startEngine } from '../../../program/engine.ts';
 import type { ClusterSetup } from '../../../program/find.ts';
 import type { ProgramOptions } from '../../../program/program-options.ts';
@@ -34,7 +35,8 @@ function isHealthKnown(state: ClusterState): boolean {
 /** Data that has become unavailable, or is no longer. A system that cannot be read proves no recovery. */
 export function dataLines(before: ClusterState | null, now: ClusterState): readonly string[] {
   const [old, current] = [before ? selectUnavailable(before) : [], selectUnavailable(now)];
-  const isRead = now.storage?.status === 'ok' && now.storage.value.every((system) => 'state' in system);
+  const isRead =
+    now.storage?.status === 'ok' && now.storage.value.every((system) => storageProblem(system) === null);
   return [
     ...current.filter(({ key }) => !old.some((one) => one.key === key)).map(({ message }) => message),
     ...old

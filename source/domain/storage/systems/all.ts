@@ -14,6 +14,5 @@ export function judgeSystem(
   core: CoreObjects,
 ): StorageReading {
   const { id, title } = system;
-  const verdict = system.judge(objects, core);
-  return { id, title, ...('problem' in verdict ? verdict : { state: { ...emptyStorageState, ...verdict } }) };
+  return { id, title, state: { ...emptyStorageState, ...system.judge(objects, core) } };
 }

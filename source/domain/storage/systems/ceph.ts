@@ -1,7 +1,7 @@
-import { momentOf } from '../../age.ts';
 import { listed } from '../../words.ts';
-import type { Damage, DataCopy, Hazard, StorageState } from '../types.ts';
-import { type ObjectField, objectNames } from './field.ts';
+import type { DataCopy, Hazard, StorageState } from '../types.ts';
+import { cephDamages, osdId } from './ceph-damages.ts';
+import { type CephCluster, type CephPool, cephLists } from './ceph-objects.ts';
 import {
   type CoreObjects,
   isServing,
@@ -11,104 +11,11 @@ import {
   type StorageSystem,
 } from './system.ts';
 
-function parseCluster(object: ObjectField) {
-  const status = object.at('status.ceph');
-  return {
-    ...objectNames(object),
-    isExternal: object.at('spec.external.enable').flag(),
-    isUnwatched: object.at('spec.healthCheck.daemonHealth.status.disabled').flag(),
-    monitors: object.at('spec.mon.count').number(),
-    health: status.at('health').oneOf(['HEALTH_OK', 'HEALTH_WARN', 'HEALTH_ERR', ''], ''),
-    checkedAt: momentOf(status.at('lastChecked').text()),
-    checks: status
-      .at('details')
-      .entries()
-      .map(([code, check]) => ({
-        code,
-        severity: check.at('severity').text(),
-        message: check.at('message').text(),
-      })),
-  };
-}
-
-/** @param specs - finds the pools in the object's spec */
-const poolsAt = (specs: (spec: ObjectField) => readonly ObjectField[]) => ({
-  parse: (object: ObjectField) =>
-    specs(object.at('spec')).map((pool) => ({
-      ...objectNames(object),
-      /** 0 if it is erasure coded. */
-      size: pool.at('replicated.size').number(),
-      spansHosts: pool.at('failureDomain').text() !== 'osd',
-    })),
-});
-
-/** The fields are those of Rook, pkg/apis/ceph.rook.io/v1. */
-const lists = {
-  cephclusters: { parse: parseCluster },
-  cephblockpools: poolsAt((spec) => [spec]),
-  cephfilesystems: poolsAt((spec) => [spec.at('metadataPool'), ...spec.at('dataPools').items()]),
-  cephobjectstores: poolsAt((spec) => [spec.at('metadataPool'), spec.at('dataPool')]),
-};
-
-type Cluster = ReturnType<typeof parseCluster>;
-type Pool = ReturnType<typeof lists.cephblockpools.parse>[number];
-
-const unavailable = /^(PG_AVAILABILITY|OBJECT_UNFOUND|MDS_ALL_DOWN)$/;
-/** Not every PG_ check: an overdue scrub costs no copy, and can last for days. Without a manager, Ceph's figures are stale. */
-const degraded =
-  /^(PG_(DEGRADED|DAMAGED|RECOVERY_FULL|BACKFILL_FULL)|(OSD|OSD_\w+|MON|MGR)_DOWN|FS_DEGRADED)$/;
-
-const pressing = /SLOW_OP|FULL$|CLOCK_SKEW|TOO_FEW_OSDS/;
-
-function gravityOf(
-  { code, severity }: Cluster['checks'][number],
-  { isExternal }: Cluster,
-): Damage['gravity'] {
-  if (unavailable.test(code)) return 'unavailable';
-  // No node of this cluster holds a copy of an external one's data.
-  return !isExternal && (degraded.test(code) || severity === 'HEALTH_ERR') ? 'degraded' : 'notice';
-}
-
-/** Rook passes on only Ceph's summary, e.g. "2 osds down", "1/3 mons down" or "… objects degraded (33.333%), …". */
-function extentOf({ code, message: output }: Cluster['checks'][number]): number {
-  const figure = code === 'PG_DEGRADED' ? /([\d.]+)%/ : /\d+/;
-  const [whole, part = whole] = figure.exec(output) ?? [];
-  return Math.ceil(Number(part ?? 0));
-}
-
-/** @param isHeld - Rook protects the OSDs of some hosts, which it does until all placement groups are clean */
-function damagesOf(cluster: Cluster, title: string, isHeld: boolean): readonly Damage[] {
-  const { id, health, checks, isExternal } = cluster;
-  const damage = (kind: string, gravity: Damage['gravity'], message: string): Damage => ({
-    key: `ceph/${kind}/${id}`,
-    subject: title,
-    gravity,
-    message,
-    remedy:
-      gravity === 'notice' && !pressing.test(kind) ? null : 'run `ceph health detail` in the Rook toolbox',
-  });
-  const reported = checks.map((check): Damage => {
-    const extent = extentOf(check);
-    const message = `${title} reports ${check.code}: ${check.message}`;
-    return {
-      ...damage(check.code, gravityOf(check, cluster), message),
-      ...(extent > 0 && { extent }),
-      ...(pressing.test(check.code) && { isPressing: true }),
-    };
-  });
-  if (isExternal || reported.some(({ gravity }) => gravity !== 'notice')) return reported;
-  if (checks.length === 0 && health !== 'HEALTH_OK')
-    return [damage(health, 'degraded', `${title} reports ${health}`)];
-  // Ceph calls itself healthy while it still moves data back.
-  const moving = damage(
-    'recovering',
-    'degraded',
-    `${title} is still recovering: Rook lets no other OSD stop yet`,
-  );
-  return isHeld ? [...reported, { ...moving, isRebuilding: true }] : reported;
-}
-
-function monitorHazards(cluster: Cluster, title: string, monitors: readonly StoragePod[]): readonly Hazard[] {
+function monitorHazards(
+  cluster: CephCluster,
+  title: string,
+  monitors: readonly StoragePod[],
+): readonly Hazard[] {
   const total = cluster.monitors || monitors.length;
   const up = monitors.filter(isServing);
   return podsByNode(up).flatMap(([node, own]): Hazard[] => {
@@ -126,8 +33,8 @@ function monitorHazards(cluster: Cluster, title: string, monitors: readonly Stor
 }
 
 function poolHazards(
-  { id }: Cluster,
-  pools: readonly Pool[],
+  { id }: CephCluster,
+  pools: readonly CephPool[],
   osds: readonly StoragePod[],
 ): readonly Hazard[] {
   return podsByNode(osds).flatMap(([node, own]): Hazard[] => {
@@ -142,7 +49,7 @@ function poolHazards(
 }
 
 function copiesOf(
-  pools: readonly Pool[],
+  pools: readonly CephPool[],
   osds: readonly StoragePod[],
   isWhole: boolean,
 ): readonly DataCopy[] {
@@ -151,50 +58,33 @@ function copiesOf(
   const counted = isKnown ? Math.min(...pools.map(({ size }) => size)) - 1 : null;
   const elsewhere = pools.some(({ size }) => size === 1) ? 0 : counted;
   return podsByNode(osds).flatMap(([node, own]) =>
-    own.map(({ labels, name }) => ({
+    own.map((pod) => ({
       node,
-      subject: `Ceph OSD ${labels['ceph-osd-id'] ?? name}`,
+      subject: `Ceph OSD ${osdId(pod)}`,
       elsewhere,
     })),
   );
 }
 
-function whyUnknown({ id, health, checks, checkedAt, isExternal, isUnwatched }: Cluster): string | null {
-  if (isExternal) return null;
-  if (isUnwatched) return `the status check of the CephCluster ${id} is disabled`;
-  if (health === '' || checkedAt === null) return `the CephCluster ${id} has no health status yet`;
-  // Rook's own entry, when `ceph status` fails.
-  const failure = checks.find(({ code }) => code === 'error');
-  return failure ? `Rook cannot get the status of ${id}: ${failure.message}` : null;
-}
-
-function judge(
-  objects: ObjectsOf<typeof lists>,
-  core: CoreObjects,
-): Partial<StorageState> | { problem: string } {
+function judge(objects: ObjectsOf<typeof cephLists>, core: CoreObjects): Partial<StorageState> {
   const clusters = objects.cephclusters;
-  const [problem] = clusters.flatMap((cluster) => whyUnknown(cluster) ?? []);
-  if (problem !== undefined) return { problem };
+  const isOnlyCluster = clusters.length === 1;
   const allPools = [
     ...objects.cephblockpools,
     ...objects.cephfilesystems,
     ...objects.cephobjectstores,
   ].flat();
   const parts = clusters.map((cluster) => {
-    const title = clusters.length === 1 ? 'Ceph' : `Ceph ${cluster.id}`;
+    const title = isOnlyCluster ? 'Ceph' : `Ceph ${cluster.id}`;
     const isOwn = ({ namespace }: { readonly namespace: string }) => namespace === cluster.namespace;
     const daemons = (app: string) =>
       core.pods.filter((pod) => isOwn(pod) && pod.labels.app === app && pod.labels.mon_canary !== 'true');
     const budgets = core.budgets.filter(
       (one) => isOwn(one) && /^rook-ceph-(osd|mon|mgr|mds|rgw)\b/.test(one.name),
     );
-    const damages = damagesOf(
-      cluster,
-      title,
-      budgets.some(({ name }) => name.startsWith('rook-ceph-osd-')),
-    );
     const pools = allPools.filter(isOwn);
     const osds = daemons('rook-ceph-osd');
+    const damages = cephDamages({ cluster, title, isOnlyCluster, osds, budgets }, core.now);
     return {
       damages,
       hazards: [
@@ -209,22 +99,25 @@ function judge(
       budgets: budgets.map(({ namespace, name }) => `${namespace}/${name}`),
     };
   });
-  const checks = clusters.flatMap(({ isExternal, checkedAt }) => (isExternal ? [] : (checkedAt ?? [])));
+  const times = clusters.flatMap(({ id, isExternal, isUnwatched, checkedAt }) =>
+    isExternal || isUnwatched || checkedAt === null ? [] : [[id, checkedAt] as const],
+  );
+  const [first] = times;
   return {
     damages: parts.flatMap(({ damages }) => damages),
     hazards: parts.flatMap(({ hazards }) => hazards),
     copies: parts.flatMap(({ copies }) => copies),
     healingBudgets: parts.flatMap(({ budgets }) => budgets),
-    checkedAt: checks.length === 0 ? null : Math.min(...checks),
+    checkedAt: first && !isOnlyCluster ? Object.fromEntries(times) : (first?.[1] ?? null),
   };
 }
 
-export const ceph: StorageSystem<typeof lists> = {
+export const ceph: StorageSystem<typeof cephLists> = {
   id: 'ceph',
   title: 'Ceph',
   group: 'ceph.rook.io',
   version: 'v1',
-  lists,
+  lists: cephLists,
   foundBy: ['cephclusters'],
   pods: 'app in (rook-ceph-osd,rook-ceph-mon)',
   judge,

@@ -83,8 +83,8 @@ export function objectNames(object: ObjectField) {
 }
 
 /** "True", "False" or "Unknown"; empty if the object has no such condition. */
-export function conditionStatus(object: ObjectField, type: string): string {
-  const all = object.at('status.conditions').items();
+export function conditionStatus(object: ObjectField, type: string, path = 'status.conditions'): string {
+  const all = object.at(path).items();
   const found = all.find((condition) => condition.at('type').text() === type);
   return found?.at('status').text() ?? '';
 }

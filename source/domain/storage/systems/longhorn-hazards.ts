@@ -85,10 +85,15 @@ function unprotected(volume: LonghornVolume, node: string, rules: DrainRules): F
 
 /** Longhorn keeps the budget while any volume is attached to the node, whatever the policy. */
 function staysAttached(volume: LonghornVolume): Finding | null {
-  const { subject, attachedTo, isAttachedManually, isHeldByDaemonSet } = volume;
+  const { subject, attachedTo, isAttachedManually, isHeldByDaemonSet, isStandby } = volume;
   const refusal = `Longhorn will block the drain of ${attachedTo}: ${subject}`;
   if (isAttachedManually) {
     return holds('attached', `${refusal} was attached manually`, 'detach the volume in the Longhorn UI');
+  }
+  // Longhorn's restore controller keeps it attached to the node that owns it, and a cordon does not change the owner.
+  if (isStandby) {
+    const remedy = 'activate or delete the standby volume, or take the node down without a drain';
+    return holds('attached', `${refusal} is a standby volume, which stays attached`, remedy);
   }
   if (!isHeldByDaemonSet) return null;
   return holds(

@@ -20,6 +20,7 @@ function parseVolume(object: ObjectField) {
       .oneOf(['healthy', 'degraded', 'faulted', 'unknown'], 'unknown'),
     attachedTo: object.at('status.currentNodeID').text(),
     isUnschedulable: conditionStatus(object, 'Scheduled') === 'False',
+    isStandby: object.at('status.isStandby').flag(),
     // A standby volume restores for as long as it exists.
     isRestoring: object.at('status.restoreRequired').flag() && !object.at('status.isStandby').flag(),
     isCloning: object.at('status.cloneStatus.state').text() === 'initiated',
@@ -37,6 +38,8 @@ function parseReplica(object: ObjectField) {
   return {
     volume: object.at('spec.volumeName').required().text(),
     node: object.at('spec.nodeID').text(),
+    /** The UUID of its disk. */
+    disk: object.at('spec.diskID').text(),
     isIntact: wasHealthy && !hasFailed && object.at('metadata.deletionTimestamp').text() === '',
     /** A replica that has never been complete holds nothing that Longhorn protects. */
     isUsed: wasHealthy || hasFailed,
@@ -71,6 +74,13 @@ export const longhornLists = {
       name: objectNames(object).name,
       isReady: conditionStatus(object, 'Ready') === 'True',
       takesReplicas: object.at('spec.allowScheduling').flag(),
+      disks: object
+        .at('status.diskStatus')
+        .entries()
+        .map(([, disk]) => ({
+          id: disk.at('diskUUID').text(),
+          isReady: conditionStatus(disk, 'Ready', 'conditions') === 'True',
+        })),
     }),
   },
   engines: {
@@ -105,20 +115,42 @@ export const longhornLists = {
 
 export type LonghornObjects = ObjectsOf<typeof longhornLists>;
 
+type Replica = LonghornObjects['replicas'][number];
+
+/**
+ * What keeps a replica from being read, apart from its own state. Longhorn marks a replica as failed only while its volume is
+ * attached, so that of a detached volume still looks healthy on a wiped or missing disk.
+ */
+function missingPart(
+  { node, disk }: Replica,
+  readyInKubernetes: ReadonlySet<string>,
+  longhornNodes: ReadonlyMap<string, LonghornObjects['nodes'][number]>,
+): 'node' | 'disk' | null {
+  if (!readyInKubernetes.has(node)) return 'node';
+  if (longhornNodes.size === 0) return null;
+  const own = longhornNodes.get(node);
+  if (!own?.isReady) return 'node';
+  if (disk === '' && own.disks.length === 0) return null;
+  return own.disks.some(({ id, isReady }) => isReady && (disk === '' || id === disk)) ? null : 'disk';
+}
+
 /** The volumes, each with what the other objects say about it. */
 export function joinVolumes(objects: LonghornObjects, { nodes }: CoreObjects) {
   const replicasOf = Map.groupBy(objects.replicas, ({ volume }) => volume);
   const enginesOf = Map.groupBy(objects.engines, ({ volume }) => volume);
   const manual = new Set(objects.volumeattachments.filter((one) => one.isManual).map((one) => one.volume));
   const ready = new Set(nodes.filter((node) => node.ready).map(({ name }) => name));
+  const longhornNodes = new Map(objects.nodes.map((node) => [node.name, node]));
   return objects.volumes
     .filter(({ state }) => state !== 'deleting')
     .map((volume) => {
-      const replicas = (replicasOf.get(volume.name) ?? []).filter(({ node }) => node !== '');
+      const replicas = (replicasOf.get(volume.name) ?? [])
+        .filter(({ node }) => node !== '')
+        .map((replica) => ({ ...replica, missing: missingPart(replica, ready, longhornNodes) }));
       // The replicas of a detached volume are stopped. Longhorn takes a while to notice that a node is gone.
       const good = replicas.filter(
-        ({ isIntact, isRunning, node }) =>
-          isIntact && ready.has(node) && (isRunning || volume.state !== 'attached'),
+        ({ isIntact, isRunning, missing }) =>
+          isIntact && missing === null && (isRunning || volume.state !== 'attached'),
       );
       return {
         ...volume,

@@ -35,6 +35,12 @@ function damageOf(volume: LonghornVolume): Damage | null {
   const missing = isSharded || isNew ? 0 : wanted - goodOn.length;
   if (state === 'detached') {
     if (missing <= 0) return null;
+    const intact = replicas.filter(({ isIntact }) => isIntact);
+    if (intact.length > 0 && intact.every((replica) => replica.missing === 'disk')) {
+      const message = `the Longhorn volume ${subject} has no replica on a disk that is ready`;
+      const remedy = 'bring back the disks of its replicas, or restore a backup';
+      return { ...about('no-disk'), gravity: 'unavailable', message, remedy };
+    }
     // Longhorn attaches a volume to rebuild it, so waiting for a detached one would never end.
     const message = `the detached Longhorn volume ${subject} has ${goodOn.length} of ${wanted} good replicas`;
     const remedy = 'attach the volume, or turn on offline replica rebuilding in Longhorn';
@@ -54,7 +60,7 @@ function copiesOf({ subject, replicas, goodOn }: LonghornVolume): readonly DataC
   return [...nodes].map((node) => ({
     node,
     subject,
-    elsewhere: goodOn.filter((one) => one !== node).length,
+    elsewhere: new Set(goodOn.filter((one) => one !== node)).size,
   }));
 }
 

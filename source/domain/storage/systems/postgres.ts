@@ -20,7 +20,8 @@ function damageOf(database: Database): Damage | null {
   const fenced = instances.filter(({ isFenced }) => isFenced).length;
   const missing = wanted - fenced - ready;
   if (missing > 0) {
-    if (ready === 0) return damage('down', 'unavailable', 'has no ready instance');
+    // A database that has never had a primary has no data yet.
+    if (ready === 0 && primary !== '') return damage('down', 'unavailable', 'has no ready instance');
     return {
       ...damage('degraded', 'degraded', `has ${ready} of ${wanted} instances ready`),
       extent: missing,

@@ -1,3 +1,4 @@
+import type { LabelSelector } from '../../label-selector.ts';
 import type { StorageState } from '../types.ts';
 import type { ObjectField } from './field.ts';
 
@@ -28,8 +29,10 @@ export interface CoreObjects {
   readonly budgets: readonly {
     readonly namespace: string;
     readonly name: string;
-    readonly selector: { readonly matchLabels: Readonly<Record<string, string>> } | null;
+    readonly selector: LabelSelector | null;
   }[];
+  /** By the API server's clock, in ms since the epoch. */
+  readonly now: number;
 }
 
 type Lists = Readonly<Record<string, ObjectList<unknown>>>;
@@ -51,7 +54,7 @@ export interface StorageSystem<L extends Lists = Lists> {
   /** A label selector for the pods that the rules need; null if they need none. */
   readonly pods: string | null;
   /** Omitted parts of the state are empty. */
-  judge(objects: ObjectsOf<L>, core: CoreObjects): Partial<StorageState> | { readonly problem: string };
+  judge(objects: ObjectsOf<L>, core: CoreObjects): Partial<StorageState>;
 }
 
 export const emptyStorageState: StorageState = {

@@ -1,4 +1,5 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { outdatedStatuses, storageProblem } from '../../../../source/domain/storage/obstacles.ts';
 import {
   apiObject,
   type CephParts,
@@ -26,7 +27,7 @@ it('a healthy Ceph has no damage or hazard, and says when it was checked', () =>
     hazards: [],
     liftedBudgets: [],
     healingBudgets: ['rook-ceph/rook-ceph-osd', 'rook-ceph/rook-ceph-mon-pdb'],
-    checkedAt: Date.parse('2026-12-01T10:00:00Z'),
+    checkedAt: expect.any(Number),
   });
   expect(state.copies).toContainEqual({ node: 'intel', subject: 'Ceph OSD 1', elsewhere: 2 });
 });
@@ -75,10 +76,13 @@ it('an external Ceph is not waited for', () => {
 
 it.each<[string, CephParts]>([
   ['no health status', { ceph: { health: '' } }],
+  ['has no time', { ceph: { lastChecked: '' } }],
+  ['too old, from 2020-01-02 03:04 UTC', { ceph: { lastChecked: '2020-01-02T03:04:05Z' } }],
   ['is disabled', { spec: { healthCheck: { daemonHealth: { status: { disabled: true } } } } }],
   ['Rook cannot get the status of rook-ceph/rook-ceph: timed out', { checks: { error: 'timed out' } }],
 ])('Ceph is unknown: %s', (words, parts) => {
-  expect(storageOf(cephCluster(parts))).toMatchObject([{ problem: expect.stringContaining(words) }]);
+  expect(storageOf(cephCluster(parts)).map(storageProblem)).toEqual([expect.stringContaining(words)]);
+  expect(stateOf(cephCluster(parts)).damages).toMatchObject([{ key: 'ceph/unknown', gravity: 'degraded' }]);
 });
 
 it('a pool whose copies can all be on one node is a warning', () => {
@@ -96,4 +100,106 @@ it('the loss of the monitor quorum blocks, unless the cluster is built that way'
     'intel quorum blocked down',
   ]);
   expect(hazardsIn(stateOf(cephCluster({ monitors: ['ryzen'] })))).toEqual(['ryzen monitors warning down']);
+});
+
+const minutesAgo = (minutes: number) => new Date(Date.now() - minutes * 60_000).toISOString();
+const stoppedOsd = kubePod(
+  'rook-ceph/rook-ceph-osd-1',
+  'intel',
+  { app: 'rook-ceph-osd', 'ceph-osd-id': '1' },
+  false,
+);
+
+describe('the age of a status', () => {
+  it.each([
+    [4, '', []],
+    [-60, '', []],
+    [6, '', ['unknown degraded']],
+    [20, '10m0s', []],
+    [25, '10m0s', ['unknown degraded']],
+  ])('%i minutes with the interval "%s"', (minutes, interval, damages) => {
+    const spec = { healthCheck: { daemonHealth: { status: { interval } } } };
+    expect(damagesIn(stateOf(cephCluster({ spec, ceph: { lastChecked: minutesAgo(minutes) } })))).toEqual(
+      damages,
+    );
+  });
+
+  it('voids what the status says, but not what the pods say', () => {
+    const old = cephCluster({ checks: { PG_AVAILABILITY: '4 pgs' }, ceph: { lastChecked: minutesAgo(60) } });
+    const state = stateOf(old, stoppedOsd, pool(3));
+    expect(damagesIn(state)).toEqual(['unknown degraded', 'osd degraded']);
+    expect(state.copies.map(({ elsewhere }) => elsewhere)).toEqual([null, null, null]);
+  });
+
+  const second = (lastChecked: string) =>
+    apiObject('ceph.rook.io/v1', 'CephCluster', 'cold/cold', {
+      status: { ceph: { health: 'HEALTH_OK', lastChecked } },
+    });
+
+  it('is judged for each cluster', () => {
+    const { damages } = stateOf(
+      cephCluster({ checks: { PG_AVAILABILITY: '4 pgs' } }),
+      second(minutesAgo(60)),
+    );
+    expect(damages.map(({ key }) => key)).toEqual([
+      'ceph/PG_AVAILABILITY/rook-ceph/rook-ceph',
+      'ceph/unknown/cold/cold',
+    ]);
+  });
+
+  it('must be refreshed by each cluster after a node was down', () => {
+    const first = cephCluster();
+    const { marks } = outdatedStatuses(storageOf([...first, second(minutesAgo(1))]), new Map());
+    const { obstacles } = outdatedStatuses(storageOf([...first, second(minutesAgo(0))]), marks);
+    expect(obstacles.map(({ message }) => message)).toEqual([
+      'waiting for Ceph rook-ceph/rook-ceph to refresh its status',
+    ]);
+  });
+});
+
+describe('an OSD pod that is not ready', () => {
+  it('is damage, although Ceph reports none', () => {
+    expect(stateOf(cephCluster(), stoppedOsd).damages).toMatchObject([
+      { gravity: 'degraded', message: 'Ceph OSD 1 on intel is not ready' },
+    ]);
+  });
+
+  it('is no damage if another pod runs the same OSD', () => {
+    const next = kubePod('rook-ceph/next', 'intel', { app: 'rook-ceph-osd', 'ceph-osd-id': '1' });
+    expect(damagesIn(stateOf(cephCluster(), stoppedOsd, next))).toEqual([]);
+  });
+
+  it('is only a notice once Rook has found the data clean without it', () => {
+    const selector = { matchExpressions: [{ key: 'osd', operator: 'NotIn', values: ['1'] }] };
+    const budget = apiObject('policy/v1', 'PodDisruptionBudget', 'rook-ceph/rook-ceph-osd', {
+      spec: { selector },
+    });
+    expect(damagesIn(stateOf(cephCluster(), stoppedOsd, budget))).toEqual(['osd notice']);
+  });
+});
+
+it.each(['AUTH_INSECURE_SERVICE_KEY_TYPE', 'MGR_MODULE_ERROR', 'DAEMON_OLD_VERSION'])(
+  'the error %s is no degraded data',
+  (code) => {
+    const details = { [code]: { severity: 'HEALTH_ERR', message: 'bad' } };
+    const { damages } = stateOf(cephCluster({ ceph: { health: 'HEALTH_ERR', details } }));
+    expect(damages).toMatchObject([{ gravity: 'notice', isPressing: true }]);
+  },
+);
+
+describe('the budget of a failure domain', () => {
+  const budget = kubeBudget('rook-ceph/rook-ceph-osd-host-gone', { 'topology-location-host': 'gone' });
+  const withoutDefault = (parts: CephParts) =>
+    cephCluster(parts).filter(({ kind }) => kind !== 'PodDisruptionBudget');
+
+  it('is a leftover if it has no OSD, and the default budget is back or Rook manages none', () => {
+    expect(damagesIn(stateOf(cephCluster(), budget))).toEqual([]);
+    const spec = { disruptionManagement: { managePodBudgets: false } };
+    expect(damagesIn(stateOf(withoutDefault({ spec }), budget))).toEqual([]);
+  });
+
+  it('means recovery without the default budget, also next to other damage', () => {
+    const state = stateOf(withoutDefault({ checks: { MGR_DOWN: 'no active mgr' } }), budget);
+    expect(damagesIn(state)).toEqual(['MGR_DOWN degraded', 'recovering degraded']);
+  });
 });

@@ -4,6 +4,7 @@ import {
   kubeBudget,
   kubeNode,
   longhornInstall,
+  longhornNode,
   longhornObject,
   longhornVolume,
   type VolumeParts,
@@ -35,13 +36,13 @@ it('the drain of a single node also lifts the budgets of the CSI sidecars', () =
     {
       namespace: 'lh',
       name: 'manager',
-      selector: { matchLabels: { 'longhorn.io/component': 'instance-manager' } },
+      selector: { matchLabels: { 'longhorn.io/component': 'instance-manager' }, matchExpressions: [] },
     },
     { namespace: 'lh', name: 'csi-attacher', selector: null },
     { namespace: 'other', name: 'csi-attacher', selector: null },
   ];
   const nodes = [{ name: 'ryzen', ready: true, cordoned: false }];
-  expect(longhorn.judge(none, { nodes, pods: [], budgets })).toMatchObject({
+  expect(longhorn.judge(none, { nodes, pods: [], budgets, now: 0 })).toMatchObject({
     liftedBudgets: ['lh/manager', 'lh/csi-attacher'],
   });
 });
@@ -187,4 +188,38 @@ it('each of thousands of volumes has hazards with keys of their own', () => {
     longhornVolume({ name: `${index}`, good: ['ryzen'] }),
   );
   expect(new Set(stateOf(installed, volumes.flat()).hazards.map(({ key }) => key)).size).toBe(6000);
+});
+
+describe('the replica of a detached volume', () => {
+  const detached = longhornVolume({ attachedTo: null });
+
+  it.each([
+    ['its disk is not ready', { diskReady: false }],
+    ['its disk was replaced', { disk: 'new' }],
+    ['Longhorn does not see its node', { ready: false }],
+  ])('is not good if %s', (_, fault) => {
+    const state = stateOf(installed, detached, longhornNode('ryzen', fault), longhornNode('intel', fault));
+    expect(hazardsIn(state)).toEqual(['m1mac last-replica blocked down']);
+    expect(state.copies).toContainEqual({ node: 'm1mac', subject: 'media/photos', elsewhere: 0 });
+  });
+
+  it('is not good if its node was removed from Longhorn', () => {
+    expect(hazardsIn(stateOf(longhornInstall({ nodes: ['m1mac'] }), detached))).toEqual([
+      'm1mac last-replica blocked down',
+    ]);
+  });
+
+  it('leaves the data unavailable if every disk is gone, but not while a node reboots', () => {
+    const single = longhornVolume({ good: ['intel'], attachedTo: null });
+    const noDisk = longhornNode('intel', { diskReady: false });
+    expect(damagesIn(stateOf(installed, single, noDisk))).toEqual(['no-disk unavailable']);
+    expect(damagesIn(stateOf(installed, single, noDisk, kubeNode('intel', { ready: false })))).toEqual([
+      'detached notice',
+    ]);
+  });
+});
+
+it('a standby volume holds the drain of the node that it is attached to', () => {
+  const state = stateOf(installed, longhornVolume({ status: { isStandby: true, restoreRequired: true } }));
+  expect([hazardsIn(state), state.busy]).toEqual([['ryzen attached blocked drain'], []]);
 });

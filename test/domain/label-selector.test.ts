@@ -1,10 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import {
-  type LabelRequirement,
-  type LabelSelector,
-  selects,
-} from '../../../source/domain/preflight/disruptions.ts';
+import { type LabelRequirement, type LabelSelector, selects } from '../../source/domain/label-selector.ts';
 
 const labels = { app: 'web', tier: 'front', empty: '' };
 
