@@ -2,7 +2,7 @@ import { hostOf } from '../domain/address.ts';
 import { talosctlLine } from '../domain/command-line.ts';
 import type { Failure, FailureKind } from '../domain/failure.ts';
 import { talosconfigFromSecrets } from '../domain/talosconfig.ts';
-import { sanitizeLine } from '../text/sanitize.ts';
+import { sanitizeMessage } from '../text/sanitize.ts';
 
 /** A failure as read from talosctl's standard error. */
 export interface ClassifiedFailure extends Failure {
@@ -206,7 +206,7 @@ export function expiredCertificate(notAfter: number): Failure {
 
 /** The useful part of an error, without the prefixes of gRPC and talosctl. */
 export function essence(text: string): string {
-  const line = sanitizeLine(text)
+  const line = sanitizeMessage(text)
     .replace(/^(ERROR|WARNING): /, '')
     // From 1.14 on each node's error is wrapped with its name.
     .replace(/^(error|failed)[a-z ]{0,60} (from|on|for|to) node \S+: /, '')

@@ -7,7 +7,7 @@ import type { Connection } from '../domain/tabs/connections.ts';
 import type { Container, ContainerUse, ImageName } from '../domain/tabs/containers.ts';
 import type { TimeCheck } from '../domain/tabs/overview.ts';
 import type { Process } from '../domain/tabs/processes.ts';
-import { sanitizeLine } from '../text/sanitize.ts';
+import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import {
   type ContainerName,
   readContainer,
@@ -58,7 +58,7 @@ function reason(error: unknown): string {
     const [issue] = error.issues;
     return sanitizeLine(`${issue?.path.join('.') ?? ''}: ${issue?.message ?? 'unexpected'}`);
   }
-  return error instanceof Error ? sanitizeLine(error.message) : 'unexpected response';
+  return error instanceof Error ? sanitizeMessage(error.message) : 'unexpected response';
 }
 
 /** Pieces of an answer by the node they belong to. */

@@ -1,5 +1,5 @@
 import { newTalosconfigCommand } from '../domain/talosconfig.ts';
-import { sanitizeLine } from '../text/sanitize.ts';
+import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import { attribute } from './attribute.ts';
 import { quoteOutput } from './parse/not-understood.ts';
 import { type Parser, wholeText } from './parsers.ts';
@@ -57,7 +57,7 @@ const isBundleWritten = (stderr: string): boolean => stderr.split('\n').some((li
 
 function problemsBelow(lines: readonly string[]): readonly SupportProblem[] {
   const end = lines.findIndex((line) => ending.test(line));
-  const below = end < 0 ? [] : lines.slice(end + 1).map(sanitizeLine);
+  const below = end < 0 ? [] : lines.slice(end + 1).map(sanitizeMessage);
   return below
     .filter((line) => line.trim() !== '' && !ofWorker.test(line))
     .map((message) => ({ source: 'cluster', message }));
@@ -83,7 +83,7 @@ export function readSupportProblems(stderr: string): readonly SupportProblem[] {
   for (const line of lines.slice(start + 1)) {
     if (ending.test(line) || problems.length >= mostProblems) break;
     const cells = line.trim().split(/\s{3,}/);
-    const [source = '', ...rest] = cells.map(sanitizeLine);
+    const [source = '', ...rest] = cells.map(sanitizeMessage);
     const last = problems.at(-1);
     if (source === '' || source === 'SOURCE') continue;
     if (rest.length > 0) problems.push({ source, message: rest.join(' ') });

@@ -1,3 +1,4 @@
+import { hideSecrets } from '../domain/logs/secrets.ts';
 import { displayWidth } from './width.ts';
 
 /**
@@ -62,7 +63,13 @@ export function sanitizeLine(text: string): string {
 }
 
 /**
- * The same for text of several lines: keeps line feeds (CR LF and a lone CR become one) and spaces, and
+ * `sanitizeLine` without secrets. Every message of a node, of Kubernetes or of talosctl enters through it, before it is cut,
+ * so nothing that shows or stores one has to hide anything. Names and IDs do not, because they must stay exact.
+ */
+export const sanitizeMessage = (text: string): string => hideSecrets(sanitizeLine(text));
+
+/**
+ * `sanitizeLine` for text of several lines: keeps line feeds (CR LF and a lone CR become one) and spaces, and
  * expands tabs to columns of eight. Other vertical separators become a space: they must not make up a line.
  * Idempotent.
  */

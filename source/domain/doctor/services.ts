@@ -1,6 +1,5 @@
 import { countServices, hasServiceFailed, isDown, lastEventOf, serviceReason } from '../health.ts';
 import { lastValue } from '../loaded.ts';
-import { hideLogSecrets } from '../logs/secrets.ts';
 import type { Service } from '../node.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { whyTalosDoesNot } from '../service-verbs.ts';
@@ -82,7 +81,7 @@ function lastLogOf(message: string, wasKilled: boolean): string | null {
 /** E.g. "exit code 1", or why the process could not be started. */
 function exitOf(message: string): string {
   if (message.startsWith('Runner ')) return 'exit code 0';
-  return hideLogSecrets(lastEventOf({ message }).replace(/ \(last log ".*/, ''));
+  return lastEventOf({ message }).replace(/ \(last log ".*/, '');
 }
 
 /** The last line of a panic is only the bottom of its stack. */

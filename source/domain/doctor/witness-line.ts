@@ -1,11 +1,10 @@
 import { unescaped } from '../logs/format-fields.ts';
 import { criPrefix } from '../logs/format-system.ts';
 import { type LogLine, readLine } from '../logs/line.ts';
-import { hideLogSecrets } from '../logs/secrets.ts';
 
-/** A whole message without secrets, on one line, and with container IDs as short as Talos shows them. */
+/** A whole message on one line, and with container IDs as short as Talos shows them. */
 export const cleanMessage = (text: string): string =>
-  hideLogSecrets(text)
+  text
     .replace(/(?<!sha256:)\b([\da-f]{12})[\da-f]{52}\b/g, '$1')
     .replace(/\s+/g, ' ')
     .trim();
@@ -64,5 +63,5 @@ export function quoteOf({ message, rest }: Pick<LogLine, 'message' | 'rest'>): s
   return shortened(cleanMessage(whole));
 }
 
-/** A line of any log as people read it: no time, level, caller, stack, JSON or secret. */
+/** A line of any log as people read it: no time, level, caller, stack or JSON. */
 export const cleanLine = (text: string): string => quoteOf(readWitnessLine(text, 0));

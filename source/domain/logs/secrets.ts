@@ -1,26 +1,175 @@
-const hidden = '[hidden]';
-const secretName = String.raw`[\w.-]{0,40}(?:token|secret|passw(?:or)?d|passphrase|credentials?|(?:api|auth|access|private|secret)[_-]?key)`;
-const anyValue = String.raw`(?:\\?"[^"]{1,2000}"|'[^']{1,2000}'|[^\s"',;&)]{1,2000})`;
+/*
+ * Finds secrets in messages, by their shape or by the name before them. Quotes and escapes around a secret stay, so a line of
+ * JSON or logfmt can still be parsed. The time is linear: a repeat is limited, or nothing after it can fail.
+ */
 
-/** The first group of each stays. All repeats are limited, because the text comes from outside. */
-const secrets: readonly RegExp[] = [
-  /()-----BEGIN (?!CERTIFICATE).*/g,
-  /(:\/\/)[^/\s]{1,500}(?=@)/g,
-  /([?&][\w-]{0,60}(?:token|secret|passw|key|auth|credential|sig)[\w-]{0,60}=)[^&\s"]{1,2000}/gi,
-  /(\b(?:Bearer|Basic) )(?![a-z]{1,15}\b)[\w+/=.~-]{8,4000}/g,
-  // Go quotes a URL that ends in /token, and then gives the error.
-  new RegExp(String.raw`(\b${secretName}(?:=|(?!(?<=/token)\\?": [a-z]{1,15} )\\?": ?))${anyValue}`, 'gi'),
-  new RegExp(String.raw`((?:^|\s)--?${secretName} )(?!-)${anyValue}`, 'gi'),
-  new RegExp(`(passw(?:or)?d: )${anyValue}`, 'gi'),
-  // In "invalid token: expired", the plain word is the reason.
-  new RegExp(String.raw`(\b${secretName}: )(?![a-z]{1,15}(?:[\s:,.]|$)|input/output)${anyValue}`, 'gi'),
-  /()\b(?:eyJ|gh[opsu]_|github_pat_|glpat-|tskey-|xox[abp]-|AGE-SECRET-KEY-)[\w.=-]{10,4000}/g,
+const hidden = '[hidden]';
+
+/** A word also starts after an escaped line break, as in a quoted log. */
+const wordStart = String.raw`(?:(?<![\w\\-])|(?<=\\[nrt]))`;
+/** One character of a value without quotes. It ends at an escaped quote, line break or ampersand. */
+const bare = String.raw`(?:[^\s"'\\]|\\(?![\\"'nrt]|u0026))`;
+
+const tokenPrefixes = String.raw`eyJ|LS0tLS1CRUdJTi|gh[oprsu]_|github_pat_|gl(?:pat|rt|dt)-|glsa_|tskey-|xox[abprs]-|AGE-SECRET-KEY-|AIza|ya29\.|hv[sb]\.|dckr_pat_|do[opr]_v1_|[rs]k_(?:live|test)_|(?:sk-|hf_|npm_|SG\.)(?=[\w-]{0,20}[A-Za-z\d]{20})`;
+
+/** Secrets that their shape gives away. The first group of each stays. */
+const shapes: readonly RegExp[] = [
+  /()-----BEGIN (?!CERTIFICATE|PUBLIC)(?:[^"\\]|\\{1,8}[nr])*?(?:-----END [A-Z\d ]{1,40}-----|(?="|\\(?!\\{0,7}[nr])|$))/g,
+  // The user of a URL. Its password may contain a slash or be cut off, but a port and a digest are not passwords.
+  /(:\/\/)[^\s"/:[@]{0,100}:(?!\d{1,5}(?!\w))[^\s"]{1,200}(?=@(?!sha\d{3}:)|…)/g,
+  /(:\/\/)[^\s"/]{1,2000}(?=@(?!sha\d{3}:))/g,
+  // The same without a scheme, as in the address of a database.
+  /(:)(?<=(?:^|[\s"'=(])[\w.-]{1,60}:)[^\s"/:@]{1,200}(?=@(?:tcp\(|[a-z][\w-]{0,60}[.:/](?<!sha\d{3}:)|\d{1,3}\.\d))/g,
+  /( -(?:u|-user) [a-z][\w.@-]{0,60}:)[^\s"'\\]+/g,
+  /((?:[?&]|&amp;|\\u0026)[\w.-]{0,40}?(?:token|secret|passw|key|auth|credential|sig|hmac)[\w-]{0,40}=)[^\s"'&\\]+/gi,
+  /(hooks\.slack\.com\/services\/|discord\.com\/api\/webhooks\/)[\w/-]+/g,
+  /(authorization\\{0,7}["']?[:=] ?\[?\\{0,7}["']?(?:bearer|basic|token|apikey|negotiate) )[\w+/=.~:-]+/gi,
+  /(\b(?:[Bb]earer|BEARER|[Bb]asic) )(?![A-Z]?[a-z-]{1,20}(?![\w+/~-])(?!\.\w))[\w+/=.~-]{8,}/g,
+  /(\b[Cc]ookie: )[\w-]{1,60}=[^\s"\\]*(?:(?<=;) [^\s"\\]+)*/g,
+  new RegExp(String.raw`()${wordStart}(?:(?:${tokenPrefixes})[\w.=+-]{10,}|A[KS]IA[A-Z\d]{16}\b)`, 'g'),
   // A bootstrap token of Kubernetes or Talos.
-  /()(?<![\w.-])[a-z\d]{6}\.(?=[a-z]{0,15}\d)[a-z\d]{16}(?![\w-])/g,
-  // A key in base64. Hashes have no capitals, and paths no padding.
-  /()(?<![\w+/])(?:[A-Za-z\d+/]{40,4000}={1,2}|(?=[a-z\d]{0,40}[A-Z])(?=[A-Za-z]{0,40}\d)[A-Za-z\d]{40,4000})/g,
+  new RegExp(String.raw`()${wordStart}(?<!\.)[a-z\d]{6}\.(?=[a-z]{0,15}\d)[a-z\d]{16}(?![\w-]|\.\w)`, 'g'),
 ];
 
-/** The same text without tokens, keys and passwords. */
-export const hideLogSecrets = (text: string): string =>
-  secrets.reduce((rest, secret) => rest.replace(secret, `$1${hidden}`), text);
+const base64 = new RegExp(String.raw`${wordStart}(?<![+/])[A-Za-z\d+/]{22,}={0,2}`, 'g');
+
+/** Hashes have no capitals, and paths and names consist of longer words than chance makes. */
+function isKeyInBase64(text: string): boolean {
+  if ((text.length < 40 && !text.endsWith('==')) || !/[A-Z]/.test(text)) return false;
+  const words = text.match(/[a-z]+/g) ?? [];
+  if (words.length === 0) return false;
+  if (text.endsWith('=') ? /[\d+/]|==/.test(text) : /^(?:[A-Za-z]*\d){3}[^/]*$/.test(text)) return true;
+  const capitals = text.replace(/[^A-Z]/g, '').length;
+  return capitals > text.length / 6 && words.join('').length < 3 * words.length;
+}
+
+const passwordName = 'pass(?:w(?:or)?d|phrase)|(?<![a-z])(?:pass|psk)|(?<=[_;])pwd';
+const keyName =
+  '(?:api|auth|access|account|private|secret|client|encryption|license|master|setup|shared|signing)[ _-]?key';
+const secretName = `token|secret|credentials?|(?<![a-z])auth|authorization|${keyName}`;
+const quote = String.raw`\\{0,7}["']`;
+
+/** A name and what separates it from its value. A vague name often stands before other things than secrets. */
+const named = new RegExp(
+  `(?<name>(?<password>${passwordName})|${secretName}|(?<vague>key|signature|session))` +
+    String.raw`(?:[_-]?(?:\d|data|value|string|base|hash|id))?` +
+    `(?<separator> ?= ?|%3D|>|(?:${quote})?: {0,8}(?:[|>]-? )?|${quote}, ?(?=${quote})| (?:is )?)` +
+    String.raw`(?:\[(?!hidden\]))?(?<opening>${quote})?`,
+  'gi',
+);
+
+/** Enough of a value to judge it, in characters. */
+const judged = 120;
+const bareValue = new RegExp(String.raw`(?:(?![&;,][\w.-]{1,40}[=:]|</)${bare})*`, 'y');
+const noValue =
+  /^(?:$|\[hidden|[{<]|(?:bearer|basic|token) \[hidden|(?:true|false|null|nil|none|bearer|basic|\*+)$)/i;
+const pathOrObject = /^(?:\/[a-z]+\/[a-z\d_./-]+|[a-z-]+\/[a-z][a-z\d]*[.-][a-z\d.-]+)$/;
+/** The first words of errors, as in "invalid token: expired". */
+const errorWord =
+  /^(?:[a-z]{2,}(?:ed|ing)|not?|too|an?|the|invalid|incorrect|wrong|bad|empty|unknown|unable|can(?:not|'t)?|could|must|error|timeout|forbidden|context|dial|rpc|open|read|get|post|permission|server|eof|x509|asn1|http2|[45]\d\d|i\/o|input\/output|(?:net|crypto)\/\w+)$/i;
+
+/** Whether letters and digits are mixed in a word of at least this length. */
+const isRandom = (text: string, length: number): boolean =>
+  text.split(/[^a-z\d]/i).some((word) => word.length >= length && /\d/.test(word) && /[a-z]/i.test(word));
+
+/** Where a value without quotes ends. Punctuation after it belongs to the sentence. */
+function bareEnd(text: string, from: number): number {
+  bareValue.lastIndex = from;
+  bareValue.test(text);
+  let end = bareValue.lastIndex;
+  while (end > from && ',;:.)]}'.includes(text.charAt(end - 1))) end--;
+  return end;
+}
+
+/** Where a value in quotes ends. Each level of quoting doubles the backslashes before a quote and adds one. */
+function quotedEnd(text: string, from: number, opening: string): number {
+  const own = opening.length - 1;
+  let backslashes = 0;
+  for (let at = from; at < text.length; at++) {
+    if (text[at] === opening.at(-1) && (backslashes <= own || backslashes % (2 * own + 2) === own)) {
+      return at - Math.min(backslashes, own);
+    }
+    backslashes = text[at] === '\\' ? backslashes + 1 : 0;
+  }
+  return text.length;
+}
+
+const valueEnd = (text: string, from: number, opening: string | undefined): number =>
+  opening === undefined ? bareEnd(text, from) : quotedEnd(text, from, opening);
+
+/** A match of `named`, with the text around it. */
+interface NamedValue {
+  readonly name: string;
+  readonly isPassword: boolean;
+  readonly separator: string;
+  readonly isQuoted: boolean;
+  readonly value: string;
+  readonly before: string;
+  /** The value and what follows it. */
+  readonly after: string;
+}
+
+/** After a vague name, only the value of a variable or a random one is a secret. The kernel names public keys in hex. */
+const isSecretAfterVagueName = ({ name, before, separator, value }: NamedValue): boolean =>
+  (name === 'KEY' && before.endsWith('_')) ||
+  (isRandom(value, 14) && (separator !== ' ' || /[^\da-f:]/.test(value)));
+
+/** A colon also stands between the parts of an error. */
+function isSecretAfterColon({ isPassword, isQuoted, value, after }: NamedValue): boolean {
+  if (isQuoted) return true;
+  if (errorWord.test(value)) return false;
+  return isPassword || !/^[A-Z]?[a-z'-]{1,20}(?::| (?![\w-]+[:=]))/.test(after);
+}
+
+/** The next word is the value of a flag, or part of a sentence. There, "secret" stands before the name of an object. */
+function isSecretNextWord({ name, isPassword, separator, isQuoted, value, before }: NamedValue): boolean {
+  if (/(?:^|[\s"'])--?(?:\w[\w-]*)?$/.test(before)) return !value.startsWith('-');
+  if (separator.includes(',') || name.toLowerCase() === 'secret') return false;
+  return isPassword ? isQuoted || isRandom(value, 6) : isRandom(value, 10);
+}
+
+/** Whether what follows this match of `named` is a secret. */
+function namesSecret(text: string, match: RegExpExecArray): boolean {
+  const { name = '', password, vague, separator = '', opening } = match.groups ?? {};
+  const from = match.index + match[0].length;
+  const after = text.slice(from, from + judged);
+  const value = after.slice(0, valueEnd(after, 0, opening));
+  const [isPassword, isQuoted] = [password !== undefined, opening !== undefined];
+  const isClosingQuote = isQuoted && /^[\s,)}\]]/.test(value);
+  if (isClosingQuote || noValue.test(value) || (!isPassword && pathOrObject.test(value))) return false;
+  const before = text.slice(Math.max(0, match.index - judged / 3), match.index);
+  const found = { name, isPassword, separator, isQuoted, value, before, after };
+  if (vague !== undefined) return isSecretAfterVagueName(found);
+  if (/=|%3D/i.test(separator)) return true;
+  if (separator === '>') return before.endsWith('<');
+  return separator.includes(':') ? isSecretAfterColon(found) : isSecretNextWord(found);
+}
+
+function hideNamedValues(text: string): string {
+  let result = '';
+  let done = 0;
+  named.lastIndex = 0;
+  for (let match = named.exec(text); match; match = named.exec(text)) {
+    if (!namesSecret(text, match)) continue;
+    const { separator = '', opening } = match.groups ?? {};
+    // A number in JSON becomes a string.
+    const [added = ''] = opening === undefined ? (/^\\*"(?=:)/.exec(separator) ?? []) : [];
+    result += `${text.slice(done, named.lastIndex)}${added}${hidden}${added}`;
+    done = valueEnd(text, named.lastIndex, opening);
+    named.lastIndex = done;
+  }
+  return result + text.slice(done);
+}
+
+/** Every secret that is found has one of these in or before it. Most lines have none, and cost only this search. */
+const sign = new RegExp(
+  String.raw`[@?&…]|pass|pwd|psk|token|secret|credential|auth|key|signature|session|bearer|basic|cookie|-u(?:ser)? |hooks|-begin|\.[a-z\d]{16}|[a-z\d+/]{20}|\\u0026|${tokenPrefixes}`,
+  'i',
+);
+
+/** The same line without passwords, tokens and keys. It is for messages, because an ID can look like a key. Idempotent. */
+export function hideSecrets(line: string): string {
+  if (!sign.test(line)) return line;
+  const withoutShapes = shapes.reduce((rest, shape) => rest.replace(shape, `$1${hidden}`), line);
+  return hideNamedValues(withoutShapes).replace(base64, (text) => (isKeyInBase64(text) ? hidden : text));
+}

@@ -4,7 +4,7 @@ import * as z from 'zod';
 import { hash } from '../../domain/hash.ts';
 import { lastMomentOf, spellKinds, type TimelineNote, timelineMs } from '../../domain/timeline/notes.ts';
 import { makePrivateFolderSync, writeText } from '../../run-step/durable.ts';
-import { sanitizeLine } from '../../text/sanitize.ts';
+import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import type { ClusterState } from '../cluster.ts';
 
 /**
@@ -18,6 +18,8 @@ const mostFolderBytes = 4_000_000;
 const blockBytes = 4096;
 
 const text = z.string().transform((words) => sanitizeLine(words).slice(0, 500));
+/** Older versions stored messages with their secrets. */
+const message = z.string().transform(sanitizeMessage).pipe(text);
 /** Within what a `Date` can show. */
 const at = z.number().min(0).max(8e15);
 const machine = z.object({ id: text.nullable(), name: text, address: text });
@@ -25,7 +27,7 @@ const pastBoot = z.object({
   startedAt: at.nullable(),
   previousEndedAt: at.nullable(),
   cause: z.enum(['requested', 'upgrade', 'power-button', 'unexpected', 'unknown']),
-  detail: text.nullable(),
+  detail: message.nullable(),
   hardware: text.nullable(),
 });
 
@@ -36,7 +38,7 @@ const noteSchema = z.discriminatedUnion('kind', [
     machine: machine.nullable(),
     what: z.enum(spellKinds),
     subject: text,
-    reason: text,
+    reason: message,
     at,
     until: at,
     sawStart: z.boolean(),
@@ -54,7 +56,7 @@ const noteSchema = z.discriminatedUnion('kind', [
     machine,
     at,
     podUid: text.nullable(),
-    process: text.nullable(),
+    process: message.nullable(),
     pod: text.nullable(),
   }),
 ]);

@@ -5,7 +5,7 @@ import { processesOf } from '../../domain/tabs/container-status.ts';
 import type { Container, ContainerUse, ImageName, StaticPod } from '../../domain/tabs/containers.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { readSize } from './etcd.ts';
-import { type ResourceReader, text } from './resources.ts';
+import { messageText, type ResourceReader, text } from './resources.ts';
 import type { Row } from './table.ts';
 
 /** A container of Kubernetes, as `containers -k` lists it. */
@@ -70,18 +70,18 @@ const condition = z.object({
   type: text,
   status: z.string(),
   reason: text.optional(),
-  message: text.optional(),
+  message: messageText.optional(),
   lastTransitionTime: z.string().nullish(),
 });
 const containerState = z.object({
-  waiting: z.object({ reason: text.optional(), message: text.optional() }).nullish(),
+  waiting: z.object({ reason: text.optional(), message: messageText.optional() }).nullish(),
   running: z.object({ startedAt: z.string().nullish() }).nullish(),
   terminated: z
     .object({
       containerID: text.optional(),
       exitCode: z.number(),
       reason: text.optional(),
-      message: text.optional(),
+      message: messageText.optional(),
       startedAt: z.string().nullish(),
       finishedAt: z.string().nullish(),
     })

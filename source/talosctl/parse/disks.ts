@@ -5,13 +5,14 @@ import type { Mount } from '../../domain/file-systems.ts';
 import type { EphemeralRoom, OwnVolume, Room } from '../../domain/preflight/survey.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { readSize } from './etcd.ts';
-import { type ResourceReader, text } from './resources.ts';
+import { messageText, type ResourceReader, text } from './resources.ts';
 import type { Row } from './table.ts';
 
 const optional = z
   .string()
   .nullish()
   .transform((value) => (value ? sanitizeLine(value) : null));
+const optionalMessage = messageText.nullish().transform((value) => value || null);
 const size = z.number().nonnegative().nullish();
 
 const diskSpec = z.object({
@@ -57,7 +58,7 @@ const healthSpec = z.object({
   device_type: optional,
   dev_type: optional,
   healthy: z.boolean(),
-  message: optional,
+  message: optionalMessage,
   temperature: figure,
   power_on_hours: figure,
   percent_used: figure,
@@ -111,7 +112,7 @@ const volumeSpec = z.object({
   mountLocation: optional,
   size,
   encryptionProvider: optional,
-  errorMessage: optional,
+  errorMessage: optionalMessage,
 });
 
 /** `get volumestatus` (Talos 1.8 and newer). Some have no place of their own: folders, symbolic links. */

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import type { EtcdMember } from '../../domain/etcd.ts';
 import type { EtcdStatus } from '../../domain/node.ts';
-import { sanitizeLine } from '../../text/sanitize.ts';
+import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import type { Row } from './table.ts';
 
 const hexId = /^[0-9a-f]{1,16}$/;
@@ -24,7 +24,7 @@ export function readErrorsCell(cell: string): Pick<EtcdStatus, 'alarms' | 'error
     memberId: normalizeId(BigInt(match[1] ?? '0').toString(16)),
     alarm: match[2] ?? '',
   }));
-  const rest = sanitizeLine(cell.replace(alarmPattern, '')).replace(/^[,; ]+|[,; ]+$/g, '');
+  const rest = sanitizeMessage(cell.replace(alarmPattern, '')).replace(/^[,; ]+|[,; ]+$/g, '');
   return { alarms, errors: rest === '' ? [] : [rest] };
 }
 

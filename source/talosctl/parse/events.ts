@@ -1,5 +1,5 @@
 import { type MachineEvent, withEvents } from '../../domain/tabs/events.ts';
-import { sanitizeLine } from '../../text/sanitize.ts';
+import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import { quoteOutput } from './not-understood.ts';
 import { firstLineOf } from './table.ts';
 
@@ -53,7 +53,7 @@ export function createEventReader(): EventReader {
     begun = null;
     if (!event || !second) return null;
     const [, subject = '', message = ''] = second;
-    return { ...event, subject: sanitizeLine(subject), message: sanitizeLine(firstLineOf(message)) };
+    return { ...event, subject: sanitizeLine(subject), message: sanitizeMessage(firstLineOf(message)) };
   }
 
   return { push: (lines) => lines.map(read).filter((event) => event !== null) };

@@ -1,5 +1,5 @@
 import type { HealthStep } from '../../domain/health/types.ts';
-import { sanitizeLine } from '../../text/sanitize.ts';
+import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import { essence } from '../failures.ts';
 
 /** More steps than any version has. */
@@ -50,13 +50,13 @@ export function createHealthProgress(): HealthProgress {
 
   function read(line: string): void {
     const step = stepLine.exec(line);
-    if (step) tell(sanitizeLine(step[1] ?? ''), sanitizeLine(step[2] ?? '').trim());
+    if (step) tell(sanitizeLine(step[1] ?? ''), sanitizeMessage(step[2] ?? '').trim());
     else if (endLine.test(line)) current = null;
     else if (line.trim() !== '') {
       const text = line.replace(/^\s*\* /, '');
       const named = /^([^\s"]+): (rpc error: .*)$/.exec(text);
       addWord(
-        named ? `${sanitizeLine(named[1] ?? '')}: ${essence(named[2] ?? '')}` : sanitizeLine(text).trim(),
+        named ? `${sanitizeLine(named[1] ?? '')}: ${essence(named[2] ?? '')}` : sanitizeMessage(text).trim(),
       );
     }
   }

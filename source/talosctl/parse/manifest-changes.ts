@@ -1,4 +1,4 @@
-import { sanitizeLine } from '../../text/sanitize.ts';
+import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 
 /** What `talosctl upgrade-k8s` does to the objects of the manifests, e.g. to "Namespace/storage". */
 export interface ManifestChanges {
@@ -56,7 +56,7 @@ export function readManifestChanges(stdout: string): ManifestChanges | null {
     const [, processed] = /^ > processing manifest (\S+)$/.exec(line) ?? [];
     if (processed !== undefined) manifest = processed;
     else if (oldChange.test(line)) found.changed.push(sanitizeLine(manifest));
-    else if (action === undefined) found.unknown.push(sanitizeLine(line));
+    else if (action === undefined) found.unknown.push(sanitizeMessage(line));
     else if (action !== null) found[action].push(sanitizeLine(subject));
   }
   return found;

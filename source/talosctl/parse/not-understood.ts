@@ -1,5 +1,5 @@
 import { isSecretText } from '../../domain/tabs/resources.ts';
-import { sanitizeLine } from '../../text/sanitize.ts';
+import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import { clip } from '../../text/width.ts';
 
 const longest = 100;
@@ -13,5 +13,7 @@ export function quoteOutput(output: string): string {
       .join()
       .slice(0, 10 * longest),
   );
-  return isSecretText(line) ? 'a line that may contain a secret' : `"${clip(line, longest)}"`;
+  return isSecretText(line)
+    ? 'a line that may contain a secret'
+    : `"${clip(sanitizeMessage(line), longest)}"`;
 }

@@ -5,7 +5,7 @@ import { momentOf } from '../../domain/age.ts';
 import type { Member } from '../../domain/inventory.ts';
 import type { CpuSample, Extensions, KubernetesNode, MachineStatus, Role } from '../../domain/node.ts';
 import type { Diagnostic } from '../../domain/tabs/diagnostics.ts';
-import { sanitizeLine } from '../../text/sanitize.ts';
+import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import { normalizeId } from './etcd.ts';
 
 /**
@@ -45,6 +45,9 @@ export type ResourceReader<T> = (resources: readonly Resource[]) => T;
 /** An external text, sanitised. */
 export const text = z.string().transform(sanitizeLine);
 
+/** An external message, sanitised and without secrets. */
+export const messageText = z.string().transform(sanitizeMessage);
+
 /** The one resource of a type that a node has one of. @throws Error without any. */
 export function first(resources: readonly Resource[]): Resource {
   const [resource] = resources;
@@ -57,7 +60,7 @@ const machineStatusSpec = z.object({
   status: z.object({
     ready: z.boolean(),
     unmetConditions: z
-      .array(z.object({ name: text, reason: text }))
+      .array(z.object({ name: text, reason: messageText }))
       .nullish()
       .transform((list) => list ?? []),
   }),
@@ -183,9 +186,9 @@ export const readClusterName: ResourceReader<string> = (resources) =>
 
 /** Not recorded with one in it: pkg/machinery/resources/runtime/diagnostic.go. */
 const spec = z.object({
-  message: text,
+  message: messageText,
   details: z
-    .array(text)
+    .array(messageText)
     .nullish()
     .transform((list) => list ?? []),
 });

@@ -1,5 +1,5 @@
 import type { Service } from '../../domain/node.ts';
-import { sanitizeLine } from '../../text/sanitize.ts';
+import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import { firstLineOf, type Row, readDuration } from './table.ts';
 
 /**
@@ -30,7 +30,7 @@ export function readService(row: Row, now: number): Service | null {
     id,
     state,
     health: unchecked.test(id) ? '?' : health,
-    message: sanitizeLine(row['LAST EVENT'] ?? ''),
+    message: sanitizeMessage(row['LAST EVENT'] ?? ''),
     changedAt: changedAt(row['LAST CHANGE'] ?? '', now),
   };
 }
@@ -85,7 +85,7 @@ export function readServiceEvents(stdout: string, now: number): readonly Service
     return [
       {
         state: sanitizeLine(state),
-        message: sanitizeLine(firstLineOf(message)),
+        message: sanitizeMessage(firstLineOf(message)),
         at: duration === null ? null : Math.round(now - duration),
       },
     ];

@@ -1,4 +1,4 @@
-import { sanitizeLine } from '../../text/sanitize.ts';
+import { sanitizeMessage } from '../../text/sanitize.ts';
 
 /** `name:"services" reason:"etcd not running"`, with `\"` inside. Between the two are one or two spaces. */
 const condition = /name:"[^"]*" {1,2}reason:"((?:[^"\\]|\\.)*)"/g;
@@ -165,13 +165,13 @@ const clientLine = /^[^\s"]{1,255}: (.*)$/;
 
 /** A line without its node, where one message of the installer has several. */
 export function readInstallerLine(line: string): UpgradeLine | null {
-  const text = sanitizeLine(line);
+  const text = sanitizeMessage(line);
   return text === '' || clientLine.test(text) ? null : firstOf(clientRules.slice(-1), text);
 }
 
 /** What this line means; null for one that means nothing: harmless, empty, not understood. */
 export function readUpgradeLine(line: string): UpgradeLine | null {
-  const text = sanitizeLine(line);
+  const text = sanitizeMessage(line);
   const own = firstOf(ownRules, text);
   if (own || /^WARNING: |^Flag --/.test(text)) return own;
   const tracked = trackerLine.exec(text);

@@ -1,5 +1,4 @@
 import { kubectlLine, talosctlLine } from '../../domain/command-line.ts';
-import { hideLogSecrets } from '../../domain/logs/secrets.ts';
 import type { Eviction, ToldProblem, ToldProblemKind } from '../../domain/run/progress.ts';
 import { classify, essence } from '../failures.ts';
 
@@ -127,8 +126,7 @@ export function createUpgradeProblems(): UpgradeProblems {
     all: () =>
       told.map((problem) => ({
         kind: problem.kind,
-        // It goes into the journal, and a failed pull quotes signed URLs.
-        message: messageOf({ ...problem, text: hideLogSecrets(problem.text) }),
+        message: messageOf(problem),
         hint: hintOf(problem),
         isRefusal: !problem.wasBegun && refusals.includes(problem.kind),
       })),

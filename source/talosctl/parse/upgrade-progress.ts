@@ -1,5 +1,5 @@
 import type { FollowedCommand, ToldProgress } from '../../domain/run/progress.ts';
-import { sanitizeLine } from '../../text/sanitize.ts';
+import { sanitizeMessage } from '../../text/sanitize.ts';
 import { clientHandlers, nodeHandlers } from './upgrade-handlers.ts';
 import { readInstallerLine, readUpgradeLine, type UpgradeLine } from './upgrade-lines.ts';
 import { createEvictions, createUpgradeProblems, problemKindOf } from './upgrade-problems.ts';
@@ -124,7 +124,7 @@ export function createUpgradeProgress(command: FollowedCommand, at: number): Upg
 
   function read(line: string, now: number): void {
     // Errors of several parts go on on lines that are indented; nothing else is.
-    if (/^[\t ]/.test(line)) reading.goOn(sanitizeLine(line));
+    if (/^[\t ]/.test(line)) reading.goOn(sanitizeMessage(line));
     else reading.read(line, now);
   }
 

@@ -8,8 +8,8 @@ import type {
   SharedAddress,
   WantedLink,
 } from '../../domain/doctor/patient.ts';
-import { sanitizeLine } from '../../text/sanitize.ts';
-import { type ResourceReader, text } from '../parse/resources.ts';
+import { sanitizeMessage } from '../../text/sanitize.ts';
+import { messageText, type ResourceReader, text } from '../parse/resources.ts';
 import { readServiceEvents } from '../parse/services.ts';
 import { readClusterId } from '../parse/upgrade-resources.ts';
 import { type Parser, sortByNode } from '../parsers.ts';
@@ -29,7 +29,7 @@ export const readKubeSpanPeers: ResourceReader<readonly KubeSpanPeer[]> = (resou
     return { name: label, state, handshakeAt: momentOf(lastHandshakeTime) };
   });
 
-const memoryAction = z.object({ processes: z.array(text).nullish() });
+const memoryAction = z.object({ processes: z.array(messageText).nullish() });
 
 export const readMemoryActions: ResourceReader<readonly MemoryAction[]> = (resources) =>
   resources.map(({ metadata, spec }) => ({
@@ -84,7 +84,7 @@ const readClusterSubnets: ResourceReader<readonly string[]> = (resources) =>
 export const parseLogLines: Parser<readonly string[]> = (stdout, asked, answered) => {
   const pieces = stdout.split('\n').flatMap((line) => {
     const [, node, words] = /^(\S+): (.*)$/.exec(line) ?? [];
-    return words === undefined ? [] : [{ node, value: sanitizeLine(words) }];
+    return words === undefined ? [] : [{ node, value: sanitizeMessage(words) }];
   });
   const { byNode, unnamed, garbage } = sortByNode(pieces, asked);
   const isNoLog = pieces.length === 0 && stdout.trim() !== '';
@@ -109,7 +109,7 @@ const parseServiceHistories: Parser<ServiceHistory> = (stdout, asked, _, now) =>
   const pieces = blocks.map((block) => {
     const [, node] = /^NODE +(\S+)\nID /.exec(block) ?? [];
     const [, health = ''] = /^LAST HEALTH MESSAGE +(.*)/m.exec(block) ?? [];
-    const value = { healthError: sanitizeLine(health), events: readServiceEvents(block, now) };
+    const value = { healthError: sanitizeMessage(health), events: readServiceEvents(block, now) };
     return node === undefined ? null : { node, value };
   });
   const { byNode, unnamed, garbage } = sortByNode(pieces, asked);

@@ -280,3 +280,11 @@ it('does not count watching some nodes as watching the others', async () => {
   expect(await lastLooked({ only: ['10.0.0.3'] })).toBeNull();
   expect(await lastLooked({ only: ['10.0.0.2'] })).toBe(readAt + 2000);
 });
+
+it('hides the secrets in a file of an older version, and keeps the ID of its machine', () => {
+  const machine = { id: 'fU758xBcKiFivRneBY47pMktHwkvh6csagDeGJhwKaca', name: 'intel', address: '10.0.0.2' };
+  const spell = { kind: 'spell', machine, what: 'service', subject: 'ext-a', at: 1, until: 2 } as const;
+  const note = (reason: string): TimelineNote => ({ ...spell, reason, sawStart: true, sawEnd: true });
+  writeNotes(folder, 'old', [note('pull https://bob:hunter@r/v2: 403')]);
+  expect(readNoteFiles(folder, 'own', readAt)[0]?.notes).toEqual([note('pull https://[hidden]@r/v2: 403')]);
+});

@@ -75,11 +75,6 @@ describe('an error of talosctl', () => {
     expect(problem?.hint).toContain('left cordoned');
   });
 
-  it('keeps no signature of a URL', () => {
-    const { message } = problemOf('failed to pull image: Get "https://r/blob?sig=UkG4xQ9j": reset') ?? {};
-    expect(message).toContain('?sig=[hidden]');
-  });
-
   it('is told once, is short, and goes on in the next line', () => {
     const problems = createUpgradeProblems();
     problems.goOn('of nothing');

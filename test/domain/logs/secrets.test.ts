@@ -1,0 +1,140 @@
+import { describe, expect, it } from 'vitest';
+import { hideSecrets } from '../../../source/domain/logs/secrets.ts';
+
+const random = 'q7Zk2LpX9vRt4NwB8yHs3JdF6gMc1VaE';
+
+/** Each secret stands between « and ». */
+const withSecrets = [
+  'pull "https://«bob:hunter2»@registry.example/v2/blob?X-Amz-Signature=«ab12»": 403',
+  'proxy http://«bob:p@ss/w#rd»@proxy.example:3128 refused',
+  'clone https://«hunter»@git.example/a.git',
+  'redis://«:hunter»@cache:6379',
+  'pull https://«bob:hunt»…',
+  'open bob:«hunter»@tcp(db:3306)/app',
+  'Get "https://r/b?sv=2024&sig=«a%2Fb%3D»&se=1": EOF',
+  String.raw`{"error":"Get \"https://r/b?a=1\u0026X-Goog-Credential=«ab/c»\u0026b=2\": EOF"}`,
+  'https://omni.example/?jointoken=«hunter»&grpc_tunnel=true',
+  'redirect=https%3A%2F%2Fr%3Ftoken%3D«hunter»',
+  'post https://hooks.slack.com/services/«T0/B0/hunter»: 404',
+  'TS_AUTHKEY=«hunter» DB_PASS=«hunter» MYSQL_PWD=«hunter» SIGNING_KEY=«hunter»',
+  'AWS_SECRET_ACCESS_KEY=«a/b+c» SECRET_KEY_BASE=«hunter»',
+  'password=«p&ss;w,rd»; user=bob',
+  'Server=db;Password=«hunter»;Port=1',
+  'password = "«two words»", psk=\'«two words»\'',
+  '(token=«hunter»), retrying',
+  'password="«cut off in the mid»',
+  `key=«${random}» signature=«${random}»`,
+  'agent --token «hunter» --verbose -password «hunter»',
+  'args ["--api-key","«hunter»"]',
+  'curl -u bob:«hunter» https://r',
+  String.raw`{"password":"«a\"b»","auth":"«Ym9iOng=»","user":"bob"}`,
+  String.raw`msg="bad {\"clientSecret\": \"«a\\\"b»\"}" level=error`,
+  String.raw`(last log "user: bob\npassword: «hunter»\nport: 1")`,
+  "{'token': '«hunter»'}",
+  'password: «hunter» user: bob',
+  'token: «hunter» user: bob',
+  'secretboxEncryptionSecret: «hunter»',
+  'client-key-data: «hunter»',
+  'privateKey: | «hunter»',
+  '{Username:bob Password:«hunter»}',
+  'map[X-Api-Key:[«hunter»]]',
+  '<password>«hunter»</password>',
+  'login with password "«hunter»" failed',
+  'invalid token «hunter2hunter» for bob',
+  'invalid API key: «hunter22»',
+  'Authorization: Bearer «hunter»',
+  'authorization: token «hunter»',
+  '"Proxy-Authorization":["Basic «Ym9iOng=»"]',
+  'sent bearer «hunter22» and Basic «dXNlcjpwYXNz»',
+  'Cookie: «a=hunter; b=hunter»',
+  'got «eyJhbGciOiJub25lIn0.eyJzdWIiOiJhIn0.c2ln-_x»: expired',
+  String.raw`"got\n«eyJhbGciOiJub25lIn0.eyJzdWIiOiJhIn0.»"`,
+  ...['ghp_', 'glpat-', 'tskey-auth-', 'xoxb-', 'sk-', 'hvs.', 'dckr_pat_'].map(
+    (one) => `a «${one}${random}» b`,
+  ),
+  `as «AKIA${'EXAMPLE2'.repeat(2)}»`,
+  'join with «abcdef.0123456789abcdef» failed',
+  `peer «${random}/b+cdEFGH12=» is down`,
+  `stdout F «${random.slice(1)}/${random.slice(1)}+»`,
+  'parse «-----BEGIN EC PRIVATE KEY----- hunter hunter -----END EC PRIVATE KEY-----»: bad',
+  String.raw`{"pem":"«-----BEGIN PRIVATE KEY-----\nhunter\nhun»","a":1}`,
+];
+
+const ordinary = [
+  'token expired',
+  'invalid bearer token: expired',
+  'invalid token: malformed',
+  '[invalid bearer token, service account token has expired]',
+  'failed to fetch anonymous token: Get "https://ghcr.io/token?scope=repository%3Aa%3Apull": dial tcp 1.2.3.4:443: i/o timeout',
+  'failed to fetch oauth token: unexpected status: 401 Unauthorized',
+  'failed to fetch token: serviceaccounts "a" is forbidden',
+  'get token: x509: certificate signed by unknown authority',
+  'get token: 403 Forbidden',
+  'read token: EOF',
+  'no basic auth credentials: pull access denied',
+  'Post "https://10.96.0.1/api/v1/serviceaccounts/calico/token": dial tcp: i/o timeout',
+  String.raw`err="Post \"https://10.96.0.1/token\": net/http: TLS handshake timeout"`,
+  'open /var/run/secrets/kubernetes.io/serviceaccount/token: input/output error',
+  'open /etc/passwd: no such file or directory',
+  'password authentication failed for user "bob"',
+  'invalid password: too short',
+  'secret "cilium-ca" not found',
+  'secret="kube-system/cilium-ca" key="kube-system/coredns-5d78c9869d-x7k2p"',
+  'key=node-role.kubernetes.io/control-plane bypass=1 PWD=/root',
+  '--enable-bootstrap-token-auth=true --token-file=/a --private-key=/etc/tls/a.key',
+  '{"msg":"enter password:","token":null,"secret":{"name":"a"},"password":""}',
+  'Www-Authenticate: Bearer realm="https://ghcr.io/token"',
+  'Basic authentication failed; authorization: server message: insufficient_scope',
+  'tls: private key does not match public key',
+  'tls: failed to parse private key: asn1: structure error',
+  'invalid signature: crypto/rsa: verification error',
+  `pull registry.example:5000/pause:3.10@sha256:${'0a'.repeat(32)}`,
+  `docker://pause:3.10@sha256:${'0a'.repeat(32)}`,
+  `factory.talos.dev/installer/${'37'.repeat(32)}:v1.13.3`,
+  'https://[fd00::1]:6443/a@b https://registry.example:5000/a@b https://10.0.0.1:6443',
+  'pod sk-learn-worker-5d78c9869d-x7k2p, volume default-token-x7k2p',
+  '/sys/devices/LNXSYSTM/LNXSYBUS/PNP0A08/device/input/input0',
+  '/apis/apiextensions/v1/CustomResourceDefinitions/ValidatingAdmissionPolicy',
+  '-----BEGIN CERTIFICATE----- is missing',
+  'unrecognized feature gate: InPlacePodVerticalScalingAllocatedStatus',
+];
+
+describe('hiding secrets', () => {
+  it.each(withSecrets)('hides %s', (marked) => {
+    const wanted = marked.replace(/«.*?»/g, '[hidden]');
+    expect(hideSecrets(marked.replace(/[«»]/g, ''))).toBe(wanted);
+    expect(hideSecrets(wanted)).toBe(wanted);
+  });
+
+  it.each(ordinary)('keeps %s', (text) => expect(hideSecrets(text)).toBe(text));
+
+  it('keeps JSON valid', () => {
+    expect(JSON.parse(hideSecrets('{"password":1234,"a":1}'))).toEqual({ password: '[hidden]', a: 1 });
+  });
+
+  it('hides a secret of any length', () => {
+    expect(hideSecrets(`token="${'a b'.repeat(9000)}" token=${'a.'.repeat(9000)}a`)).toBe(
+      'token="[hidden]" token=[hidden]',
+    );
+  });
+
+  // If the time grew with the square of the length, each of these would take minutes.
+  it.each([
+    'a',
+    'aB1',
+    'key=',
+    'key="',
+    'token: ',
+    '://',
+    '://a:',
+    'a:',
+    '?key',
+    '\\',
+    '--',
+    'sk-',
+    '-----BEGIN A',
+  ])('is done with 300 kB of %s', (piece) => {
+    const text = piece.repeat(3e5 / piece.length);
+    for (const start of ['', 'token=', 'token="']) expect(hideSecrets(start + text)).not.toBe('');
+  });
+});
