@@ -5,7 +5,7 @@ import type { Failure } from '../domain/failure.ts';
 import { isMutating } from '../talosctl/commands.ts';
 import { fileArgument } from '../talosctl/private-file.ts';
 import type { Answer, Call, Runner, StreamCall } from '../talosctl/runner.ts';
-import { sanitizeLine } from '../text/sanitize.ts';
+import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import { sshFailure } from './failures.ts';
 import type { SshLink } from './link.ts';
 import { fetchLine, fileLines, removeLine, storeLine } from './scripts.ts';
@@ -159,7 +159,7 @@ export function bringingFiles(held: Runner, link: SshLink): Runner {
     const there = nameThere();
     const { exitCode, stderr } = await runThere(link.wire, storeLine(there), { input: fileLines(input) });
     if (exitCode !== 0) {
-      const message = `the configuration could not be sent to the jump host: ${sanitizeLine(stderr.trim())}`;
+      const message = `the configuration could not be sent to the jump host: ${sanitizeMessage(stderr.trim())}`;
       return { ...neverRun, stdout: '', failure: { ...lost, message } };
     }
     try {

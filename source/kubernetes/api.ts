@@ -1,6 +1,6 @@
 import { kubectlLine } from '../domain/command-line.ts';
 import { AppError } from '../text/errors.ts';
-import { sanitizeLine } from '../text/sanitize.ts';
+import { sanitizeMessage } from '../text/sanitize.ts';
 import { answerFailure, apiFailure, changeFailure, connectionFailure, unreadable } from './failures.ts';
 import { type ApiConnection, readKubeconfig } from './kubeconfig.ts';
 import { type ApiAnswer, type Limits, openRequests, type Requests } from './requests.ts';
@@ -70,7 +70,7 @@ function evictionRefusal({ status, text }: ApiAnswer): string | null {
   if (status !== 429 && status !== 500 && !isTerminating && !isAdmissionDenial(text)) return null;
   // Only the cause names the budget.
   const cause = statusCause(text, isTerminating ? 'NamespaceTerminating' : 'DisruptionBudget');
-  return sanitizeLine(cause || statusMessage(text)) || `returned ${status}`;
+  return sanitizeMessage(cause || statusMessage(text)) || `returned ${status}`;
 }
 
 function understood(

@@ -1,7 +1,7 @@
 import { kubectlLine } from '../domain/command-line.ts';
 import type { FailureKind } from '../domain/failure.ts';
 import { AppError } from '../text/errors.ts';
-import { sanitizeLine } from '../text/sanitize.ts';
+import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import type { ApiConnection } from './kubeconfig.ts';
 
 /** The longest part of a server's message that is shown, in characters. */
@@ -13,7 +13,7 @@ const longest = 200;
  */
 function clean({ token }: ApiConnection, text: string): string {
   const line = sanitizeLine(text);
-  return token === null ? line : line.replaceAll(token, '…');
+  return sanitizeMessage(token === null ? line : line.replaceAll(token, '…'));
 }
 
 /** A failure of the API server, with its address; the message contains nothing that was sent. */

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { momentOf } from '../domain/age.ts';
 import type { PodWarning } from '../domain/doctor/kubernetes.ts';
 import { processesOf } from '../domain/tabs/container-status.ts';
-import { sanitizeLine } from '../text/sanitize.ts';
+import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import { type Limits, withApi } from './api.ts';
 import { readList } from './read-kubernetes.ts';
 import { conditions, list, owners, readyChangedAt } from './schemas.ts';
@@ -12,6 +12,11 @@ const word = z
   .nullish()
   .transform((text) => sanitizeLine(text ?? ''));
 
+const messageText = z
+  .string()
+  .nullish()
+  .transform((text) => sanitizeMessage(text ?? ''));
+
 const moment = z.string().nullish().transform(momentOf);
 
 /** One item of `GET /api/v1/events`. New clients only set `eventTime` and the series. */
@@ -20,7 +25,7 @@ const eventSchema = z
     involvedObject: z.object({ kind: word, namespace: word, name: word }),
     type: word,
     reason: word,
-    message: word,
+    message: messageText,
     firstTimestamp: moment,
     lastTimestamp: moment,
     eventTime: moment,
@@ -36,14 +41,14 @@ const eventSchema = z
 
 const containerState = z
   .object({
-    waiting: z.object({ reason: word, message: word }).nullish(),
+    waiting: z.object({ reason: word, message: messageText }).nullish(),
     running: z.object({ startedAt: word }).nullish(),
     terminated: z
       .object({
         containerID: word,
         exitCode: z.number(),
         reason: word,
-        message: word,
+        message: messageText,
         startedAt: word,
         finishedAt: word,
       })

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { PodReport } from '../domain/tabs/pods.ts';
-import { sanitizeLine } from '../text/sanitize.ts';
+import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import { type Limits, withApi } from './api.ts';
 import { podsList, readList } from './read-kubernetes.ts';
 import { list } from './schemas.ts';
@@ -28,7 +28,9 @@ const quantity = z
     return number === undefined ? null : Number(number) * (units[unit ?? ''] ?? 1);
   });
 
-const why = z.object({ reason: word.nullish(), message: word.nullish() }).nullish();
+const why = z
+  .object({ reason: word.nullish(), message: z.string().transform(sanitizeMessage).nullish() })
+  .nullish();
 const state = z.object({ waiting: why, terminated: why }).nullish();
 const statuses = list(z.object({ name: word, restartCount: z.number().default(0), state, lastState: state }));
 const limits = z.object({ cpu: quantity, memory: quantity }).nullish();

@@ -6,7 +6,7 @@ import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
 import type { LabelSelector } from '../domain/label-selector.ts';
 import type { DisruptionBudget, Pod, Toleration } from '../domain/preflight/disruptions.ts';
 import type { KubernetesReport } from '../domain/preflight/survey.ts';
-import { sanitizeLine } from '../text/sanitize.ts';
+import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 
 /** A name or another word that is shown. */
 const word = z.string().transform(sanitizeLine);
@@ -27,7 +27,7 @@ export const conditions = list(
   z.object({
     type: z.string(),
     status: z.string(),
-    message: word.nullish(),
+    message: z.string().transform(sanitizeMessage).nullish(),
     lastTransitionTime: z.string().nullish(),
   }),
 );

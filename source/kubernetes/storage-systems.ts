@@ -6,7 +6,7 @@ import { ObjectField, ShapeError } from '../domain/storage/systems/field.ts';
 import type { CoreObjects, ObjectList, StorageSystem } from '../domain/storage/systems/system.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
 import { AppError } from '../text/errors.ts';
-import { sanitizeLine } from '../text/sanitize.ts';
+import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import type { Api } from './api.ts';
 import { unreadable } from './failures.ts';
 import { list } from './schemas.ts';
@@ -107,7 +107,8 @@ async function readSystem(system: StorageSystem, sources: Sources): Promise<Stor
 
 /** Every text of a reading is sanitised here, so that no declaration can forget one. */
 function sanitized(value: unknown): unknown {
-  if (typeof value === 'string') return sanitizeLine(value);
+  // A name has no space, and must stay exact.
+  if (typeof value === 'string') return value.includes(' ') ? sanitizeMessage(value) : sanitizeLine(value);
   if (Array.isArray(value)) return value.map(sanitized);
   if (!isFields(value)) return value;
   return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, sanitized(part)]));

@@ -1,3 +1,4 @@
+import { hideSecrets } from '../../domain/logs/secrets.ts';
 import { followedCommandOf, type ToldProgress } from '../../domain/run/progress.ts';
 import type { Step } from '../../domain/run/types.ts';
 import type { StepState } from '../../run-step/step-state.ts';
@@ -23,7 +24,9 @@ function createOutputLines(): OutputLines {
   const open = { stdout: '', stderr: '' };
   let lines: readonly string[] = [];
   const add = (more: readonly string[]): void => {
-    const clean = more.slice(-mostLines).map((line) => sanitizeText(line.slice(0, longestLine)).trimEnd());
+    const clean = more
+      .slice(-mostLines)
+      .map((line) => hideSecrets(sanitizeText(line.slice(0, longestLine))).trimEnd());
     lines = [...lines, ...clean.filter((line) => line !== '')].slice(-mostLines);
   };
   return {

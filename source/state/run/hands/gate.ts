@@ -1,7 +1,7 @@
 import type { RunNode, RunPlan } from '../../../domain/run/types.ts';
 import type { GateEnd } from '../../../run-step/run-gate.ts';
 import { whyTold } from '../../../text/file-words.ts';
-import { sanitizeLine } from '../../../text/sanitize.ts';
+import { sanitizeMessage } from '../../../text/sanitize.ts';
 import { pause } from '../../pause.ts';
 import type { HandsOptions, Tell } from '../hands.ts';
 import { notWanted } from './read.ts';
@@ -19,7 +19,7 @@ function lastWords(output: string): string {
       .trimEnd()
       .split(/\r?\n|\r/)
       .at(-1) ?? '';
-  const words = [...sanitizeLine(last)].slice(0, longestWords).join('').trim();
+  const words = [...sanitizeMessage(last)].slice(0, longestWords).join('').trim();
   return words === '' ? '' : `: ${words}`;
 }
 
