@@ -142,7 +142,7 @@ export async function findMachines(names: readonly string[], sources: NameSource
     const members = await ask(sources, client.readMembers);
     machines = members === null ? [] : machinesOf({ members, etcdMembers: null }, settings);
     await note(listed);
-    if (way.link === null) await note(lookUp);
+    if (way.link === null && !way.isPractice) await note(lookUp);
     if (missing().length > 0 && members !== null) {
       const [etcdMembers, kubernetes] = await Promise.all([
         ask(sources, client.readEtcdMembers),

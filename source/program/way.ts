@@ -25,6 +25,8 @@ export interface Transport {
   readonly dial: Dial | null;
   /** The connection to the jump host; null without one. */
   readonly link: SshLink | null;
+  /** A practice cluster's names and addresses mean nothing in the real network. */
+  readonly isPractice?: true;
 }
 
 /** @throws Error without a talosconfig: look for that first. */

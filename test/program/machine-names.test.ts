@@ -69,8 +69,8 @@ function cluster(
     talosconfig: {},
     roles: ['os:reader'],
   } as unknown as Settings;
-  const way = { open: () => runner, link: null, dial: null } as unknown as Transport;
-  return { calls, addressed: () => withAddresses({ settings, way, remembered: {}, ...changes }) };
+  const way = { open: () => runner, link: null, dial: null, ...changes.way } as unknown as Transport;
+  return { calls, addressed: () => withAddresses({ settings, remembered: {}, ...changes, way }) };
 }
 
 const listing = ({ command }: Call): string => (command.includes('members') ? members : '');
@@ -94,6 +94,11 @@ it('asks the next endpoint where one fails, and DNS for names that are no host n
     call.endpoint === '192.0.2.1' ? null : listing(call),
   );
   expect((await addressed()).settings.nodes).toEqual(['192.0.2.4', '192.0.2.9']);
+});
+
+it('does not ask DNS about the names of a practice cluster', async () => {
+  const { addressed } = cluster(['door.example'], listing, { way: { isPractice: true } as Transport });
+  expect((await addressed()).settings.nodes).toEqual(['door.example']);
 });
 
 it('knows a machine that is off from the last time, unless its address is in use', async () => {

@@ -30,6 +30,7 @@ import type { WantedDeployment } from '../program-options.ts';
 import { downloader } from '../releases/download.ts';
 import { openReleases } from '../releases/releases.ts';
 import { whenFitting } from './check-joining.ts';
+import { readFingerprintHere, withApiPort } from './fingerprint.ts';
 import { prepareFolder, prepareTalosconfig } from './prepare-folder.ts';
 
 const factoryLimitMs = 15_000;
@@ -42,20 +43,18 @@ interface Reach {
   close(): void;
 }
 
-const withPort = (address: string): string => `${address.includes(':') ? `[${address}]` : address}:50000`;
-
 /** @throws AppError if the jump host refuses */
 async function reachMachines({ program, practiceFingerprint, openLink, way }: ClusterSetup): Promise<Reach> {
   if (practiceFingerprint) {
     return { program, fingerprint: async (address) => practiceFingerprint(address), close() {} };
   }
-  if (openLink === null) return { program, fingerprint: readFingerprint, close() {} };
+  if (openLink === null) return { program, fingerprint: readFingerprintHere, close() {} };
   const { wire, close } = await openLink();
   const proxy = await openConnectProxy((to) => dialThrough(wire, to));
   return {
     program: { ...program, environment: { ...program.environment, ...proxy.environment } },
     fingerprint: (address, signal) =>
-      readFingerprint(address, signal, async () => dialThrough(wire, withPort(address))),
+      readFingerprint(address, signal, async () => dialThrough(wire, withApiPort(address))),
     close() {
       proxy.close();
       // That of a cluster that runs already is closed with it.

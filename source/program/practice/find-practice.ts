@@ -46,6 +46,9 @@ async function settle(
   };
 }
 
+const practiceWay: typeof wayHere = (settings, program) =>
+  Object.assign(wayHere(settings, program), { isPractice: true as const });
+
 /** A practice cluster, which is there until it is removed. @throws AppError for a mistake in what is wanted */
 export async function findPractice(
   wanted: ProgramOptions,
@@ -67,7 +70,7 @@ export async function findPractice(
     return {
       settings,
       typedNames: new Map(),
-      way: wayHere(settings, program),
+      way: practiceWay(settings, program),
       program,
       openLink: null,
       ownTalosconfig: practice.talosconfigPath,
@@ -84,7 +87,7 @@ export async function findPractice(
       others: {
         async look(other) {
           const its = await settle(wanted, places, world, other);
-          return { settings: its, way: wayHere(its, world.of(other).program) };
+          return { settings: its, way: practiceWay(its, world.of(other).program) };
         },
         open,
       },
