@@ -49,6 +49,8 @@ export function openSandbox(): Sandbox {
       TALOS_TUI_CONFIG: '',
       // Recordings name addresses such as 192.168.1.101, which may be somebody's machine. Only loopback bypasses this closed port.
       HTTPS_PROXY: 'http://127.0.0.1:1',
+      // A node name that the cluster does not know is looked up. With this, glibc asks no name server.
+      RES_OPTIONS: 'attempts:0',
       NODE_COMPILE_CACHE: compileCache,
       // The times on the screen are then the same everywhere.
       TZ: 'UTC',
