@@ -43,7 +43,7 @@ function isKeyInBase64(text: string): boolean {
   return capitals > text.length / 6 && words.join('').length < 3 * words.length;
 }
 
-const passwordName = 'pass(?:w(?:or)?d|phrase)|(?<![a-z])(?:pass|psk)|(?<=[_;])pwd';
+const passwordName = 'pass(?:w(?:or)?d|phrase)|(?<![a-z])(?:pass(?!: \\d\\b)|psk)|(?<=[_;])pwd';
 const keyName =
   '(?:api|auth|access|account|private|secret|client|encryption|license|master|setup|shared|signing)[ _-]?key';
 const secretName = `token|secret|credentials?|(?<![a-z])auth|authorization|${keyName}`;
@@ -52,8 +52,8 @@ const quote = String.raw`\\{0,7}["']`;
 /** A name and what separates it from its value. A vague name often stands before other things than secrets. */
 const named = new RegExp(
   `(?<name>(?<password>${passwordName})|${secretName}|(?<vague>key|signature|session))` +
-    String.raw`(?:[_-]?(?:\d|data|value|string|base|hash|id))?` +
-    `(?<separator> ?= ?|%3D|>|(?:${quote})?: {0,8}(?:[|>]-? )?|${quote}, ?(?=${quote})| (?:is )?)` +
+    String.raw`(?:[_-]?(?:\d|data|value|string|base|hash|id)|_(?!file|path|dir|name|ref|url|type|ttl|expir)[a-z\d]{1,12}(?==))?` +
+    `(?<separator> ?= ?|%3D|>|(?:${quote} ?)?: {0,8}(?:[|>]-? )?|${quote}, ?(?=${quote})| (?:is )?)` +
     String.raw`(?:\[(?!hidden\]))?(?<opening>${quote})?`,
   'gi',
 );
@@ -66,7 +66,7 @@ const noValue =
 const pathOrObject = /^(?:\/[a-z]+\/[a-z\d_./-]+|[a-z-]+\/[a-z][a-z\d]*[.-][a-z\d.-]+)$/;
 /** The first words of errors, as in "invalid token: expired". */
 const errorWord =
-  /^(?:[a-z]{2,}(?:ed|ing)|not?|too|an?|the|invalid|incorrect|wrong|bad|empty|unknown|unable|can(?:not|'t)?|could|must|error|timeout|forbidden|context|dial|rpc|open|read|get|post|permission|server|eof|x509|asn1|http2|[45]\d\d|i\/o|input\/output|(?:net|crypto)\/\w+)$/i;
+  /^(?:expired|required|missing|failed|denied|refused|rejected|unauthorized|unexpected|not?|too|an?|the|invalid|incorrect|wrong|bad|empty|unknown|unable|can(?:not|'t)?|could|must|error|timeout|forbidden|context|dial|rpc|open|read|get|post|permission|server|eof|x509|asn1|http2|[45]\d\d|i\/o|input\/output|(?:net|crypto)\/\w+)$/i;
 
 /** Whether letters and digits are mixed in a word of at least this length. */
 const isRandom = (text: string, length: number): boolean =>
@@ -110,15 +110,20 @@ interface NamedValue {
 }
 
 /** After a vague name, only the value of a variable or a random one is a secret. The kernel names public keys in hex. */
-const isSecretAfterVagueName = ({ name, before, separator, value }: NamedValue): boolean =>
-  (name === 'KEY' && before.endsWith('_')) ||
-  (isRandom(value, 14) && (separator !== ' ' || /[^\da-f:]/.test(value)));
+function isSecretAfterVagueName({ name, before, separator, value }: NamedValue): boolean {
+  if (separator === ' ') return isRandom(value, 14) && /[^\da-f:]/.test(value);
+  if (separator === '=' && /^key$/i.test(name) && before.endsWith('_')) return true;
+  const isLikeName = /[./-]/.test(value) && !/[A-Z]/.test(value);
+  return isRandom(value, isLikeName ? 14 : 8) || /^[A-Z]{10,}$/.test(value);
+}
 
-/** A colon also stands between the parts of an error. */
-function isSecretAfterColon({ isPassword, isQuoted, value, after }: NamedValue): boolean {
+/** A colon also stands between the parts of an error, but rarely after the name of a field such as `client_secret`. */
+function isSecretAfterColon({ name, isPassword, isQuoted, value, before, after }: NamedValue): boolean {
   if (isQuoted) return true;
   if (errorWord.test(value)) return false;
-  return isPassword || !/^[A-Z]?[a-z'-]{1,20}(?::| (?![\w-]+[:=]))/.test(after);
+  const isField = /[_-]|[a-z][A-Z]/.test(before.slice(-1) + name);
+  const isSentence = /^[A-Z]?[a-z'-]{1,20}(?::| (?![\w-]+[:=]))|^[a-z]+(?:ed|ing)\b/.test(after);
+  return isPassword || isField || !isSentence;
 }
 
 /** The next word is the value of a flag, or part of a sentence. There, "secret" stands before the name of an object. */
@@ -153,7 +158,7 @@ function hideNamedValues(text: string): string {
     if (!namesSecret(text, match)) continue;
     const { separator = '', opening } = match.groups ?? {};
     // A number in JSON becomes a string.
-    const [added = ''] = opening === undefined ? (/^\\*"(?=:)/.exec(separator) ?? []) : [];
+    const [added = ''] = opening === undefined ? (/^\\*"(?= ?:)/.exec(separator) ?? []) : [];
     result += `${text.slice(done, named.lastIndex)}${added}${hidden}${added}`;
     done = valueEnd(text, named.lastIndex, opening);
     named.lastIndex = done;

@@ -3,7 +3,7 @@ import * as YAML from 'yaml';
 import * as z from 'zod';
 import type { MachineConfiguration } from '../../domain/preflight/survey.ts';
 import { imageTagsIn } from '../../domain/upgrade-k8s/version-changes.ts';
-import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
+import { sanitizeLine, sanitizeMessage, sanitizeText } from '../../text/sanitize.ts';
 import { digestOf } from './configuration-digest.ts';
 import { unquoted } from './configuration-text.ts';
 
@@ -153,7 +153,7 @@ function readSpec(documents: readonly unknown[]): MachineConfiguration {
     installImage: unattended ?? shown(install?.image),
     ...(unattended === null ? {} : { isUnattendedInstall: true }),
     ...(unattended !== null && diskSelector ? { diskSelector: sanitizeText(diskSelector) } : {}),
-    extraKernelArguments: (install?.extraKernelArgs ?? []).map(sanitizeLine),
+    extraKernelArguments: (install?.extraKernelArgs ?? []).map(sanitizeMessage),
     ...(install?.grubUseUKICmdline ? { grubUsesImageArguments: true } : {}),
     clusterEndpoint: shown(endpoint) ?? shown(main.cluster?.controlPlane?.endpoint),
     ...(apiServerPort ? { apiServerPort } : {}),

@@ -206,6 +206,11 @@ name: not-an-address
     ]);
   });
 
+  it('has no secret in the kernel arguments, which a plan quotes', () => {
+    const text = 'machine: {install: {extraKernelArgs: ["siderolink.api=https://o?jointoken=hunter"]}}';
+    expect(one(quoted(text))?.extraKernelArguments).toEqual(['siderolink.api=https://o?jointoken=[hidden]']);
+  });
+
   it('is free of control characters', () => {
     const text = 'machine: {install: {image: "a\\x1b[31mb", extraKernelArgs: ["x\\ny"]}}';
     const value = one(quoted(text));
