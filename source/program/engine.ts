@@ -150,10 +150,25 @@ function showJump(store: ClusterStore, { getState, subscribe, wire }: SshLink): 
 /** Loaded late, because TLS and HTTP are not needed before. */
 const reader = () => import('../kubernetes/read-kubernetes.ts');
 
-const openStorage = (store: ClusterStore, way: Transport): StorageWatch =>
-  watchStorage(store, async (kubeconfig, limits) =>
+/** The storage is only read once Kubernetes has responded, so even a snapshot can afford this. */
+const storageMs = 10_000;
+
+/** The storage is read with the kubeconfig of a request that Kubernetes has just answered. */
+function openStorage(store: ClusterStore, { way, settings, showsHealth, readsStorage }: EngineOptions) {
+  const storage = watchStorage(store, async (kubeconfig, limits) =>
     (await reader()).readStorage(kubeconfig, dialled(way, limits)),
   );
+  const readStorage = (kubeconfig: string): void => {
+    if (showsHealth || readsStorage) void storage.read(kubeconfig, storageMs);
+  };
+  const askReadyz: ReturnType<typeof readyzThrough> = async (kubeconfig, ...rest) => {
+    const response = await readyzThrough(way)(kubeconfig, ...rest);
+    // If the user has named the nodes, the Node objects are never listed.
+    if (settings.nodesFrom === 'configuration' && response.kind === 'serving') readStorage(kubeconfig);
+    return response;
+  };
+  return { storage, readStorage, askReadyz };
+}
 
 /** @param isKept - the first one is reused, for a command that reads the cluster once */
 function openKubeconfigs(
@@ -185,6 +200,8 @@ interface EngineOptions {
   readonly keepUp: boolean;
   /** The cluster's health is shown: storage is read, and with `keepUp` API servers are asked even if nothing suggests a problem. */
   readonly showsHealth?: boolean;
+  /** Storage is read even without `showsHealth`. */
+  readonly readsStorage?: boolean;
   /** What the nodes were called the last time. */
   readonly remembered?: RememberedNodes;
 }
@@ -218,14 +235,14 @@ export function startEngine(options: EngineOptions): Engine {
   const { log, archive, logTail } = openLogs(settings, store, feed);
   const { survey, surveyStore } = openSurvey({ ...options, opened, cluster: store, channel: feed });
   const readKubeconfig = openKubeconfigs(survey, store, !keepUp);
-  const storage = openStorage(store, way);
+  const { storage, readStorage, askReadyz } = openStorage(store, options);
   const kubernetesNodes = createKubernetesNodes({
     cluster: store,
     feed,
     readKubeconfig,
     async listMachines(kubeconfig, limits) {
       const machines = await (await reader()).listMachines(kubeconfig, dialled(way, limits));
-      if (options.showsHealth) void storage.read(kubeconfig, limits.timeoutMs);
+      readStorage(kubeconfig);
       return machines;
     },
     fixedNodes: settings.nodesFrom === 'configuration',
@@ -240,7 +257,7 @@ export function startEngine(options: EngineOptions): Engine {
       client,
       askAll: feed.askAll,
       readKubeconfig,
-      askReadyz: readyzThrough(way),
+      askReadyz,
       timeoutMs: keepUp ? readyzMs.usual : readyzMs.snapshot,
     }),
     fixedNodes: settings.nodesFrom === 'configuration',

@@ -5,13 +5,15 @@ import { isApiDown } from '../domain/api-server.ts';
 import { type EtcdSummary, summarizeEtcd } from '../domain/etcd.ts';
 import { type MemberView, memberViews } from '../domain/etcd-members.ts';
 import { assessCluster } from '../domain/health/cluster.ts';
+import { unavailableDamages, withUnavailableData } from '../domain/health/data.ts';
 import type { HealthVerdict } from '../domain/health.ts';
 import { assessNode } from '../domain/health.ts';
 import { whyIncomplete, whyUncertain } from '../domain/incomplete-list.ts';
-import { lastValue } from '../domain/loaded.ts';
+import { lastValue, loading } from '../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../domain/node.ts';
 import { isForeignEndpoint } from '../domain/own-endpoint.ts';
 import type { Remains, Removal } from '../domain/recovery/replacement.ts';
+import type { Damage } from '../domain/storage/types.ts';
 import { compareVersions } from '../domain/versions.ts';
 import type { ClusterState } from './cluster.ts';
 
@@ -75,10 +77,19 @@ const clusterVerdictOf = memoize((nodes: ClusterState['nodes']) =>
 
 const stillChecking: HealthVerdict = { health: 'unknown', reasons: ['API servers: still loading'] };
 
-export function selectClusterVerdict(state: ClusterState): HealthVerdict {
+/** The data that could not be used at the last reading, unless the user has muted that. */
+export const selectUnavailable = ({ storage = loading, muted = [] }: ClusterState): readonly Damage[] =>
+  muted.includes('data-unavailable') ? [] : unavailableDamages(storage);
+
+/** The cluster's health apart from its data. */
+export function selectMachinesVerdict(state: ClusterState): HealthVerdict {
   const verdict = clusterVerdictOf(state.nodes)(selectEtcd(state));
   return state.isCheckingApi && verdict.health === 'healthy' ? stillChecking : verdict;
 }
+
+export const selectClusterVerdict: (state: ClusterState) => HealthVerdict = memoize((state) =>
+  withUnavailableData(selectMachinesVerdict(state), selectUnavailable(state)),
+);
 
 function distinctVersions(versions: readonly (string | null)[]): readonly string[] {
   const known = [...new Set(versions.filter((version) => version !== null))];

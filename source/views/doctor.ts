@@ -16,7 +16,6 @@ import type { DoctorState } from '../state/doctor/doctor.ts';
 import { diagnosisOf } from '../state/doctor/select-diagnosis.ts';
 import { selectReleaseNotices } from '../state/release-notices.ts';
 import { selectClusterVerdict, selectEtcd, selectNodeNames, selectNodes } from '../state/selectors.ts';
-import { selectUnavailable } from '../state/storage/storage-watch.ts';
 import { exitCodes } from '../text/errors.ts';
 import { gravestSign, signOf } from './finding-signs.ts';
 import { releaseLines, upgradeKeyText } from './releases.ts';
@@ -291,9 +290,7 @@ export const doctorView: View<DoctorRow, DoctorState> = {
   key: 'h',
   keyName: 'health',
   description: 'run the doctor: what is wrong, and how to fix it',
-  isWanted: (cluster) =>
-    ['degraded', 'unhealthy'].includes(selectClusterVerdict(cluster).health) ||
-    selectUnavailable(cluster).length > 0,
+  isWanted: (cluster) => ['degraded', 'unhealthy'].includes(selectClusterVerdict(cluster).health),
   refresh: 'check again',
   rows: rowsOf,
   keyOf: ({ key }) => key,

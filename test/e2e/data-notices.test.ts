@@ -21,3 +21,12 @@ it('the doctor names a faulted volume and unavailable Ceph data', async () => {
 it('a snapshot waits for the storage', async () => {
   expect((await run('--once', ...faults)).stdout).toMatch(/^✖ the Longhorn volume \S+ is faulted$/m);
 });
+
+it.each([[['--once']], [['--once', '--nodes', 'ryzen']], [['health', '--talos']]])(
+  '%j fails only while data is unavailable',
+  async (words) => {
+    const [broken, healthy] = await Promise.all([run(...words, ...faults), run(...words)]);
+    expect(broken.stdout).toContain('is faulted');
+    expect([broken.exitCode, healthy.exitCode]).toEqual([1, 0]);
+  },
+);

@@ -99,6 +99,34 @@ describe('the live view and snapshots', () => {
     expect(text).not.toContain(degraded.message);
   });
 
+  it('are unhealthy only with unavailable data', () => {
+    const healthOf = (state: typeof cluster) => {
+      const { text, exitCode } = jsonOutput(state, readAt);
+      return [JSON.parse(text).cluster.health, exitCode, tableOutput(state, readAt).exitCode];
+    };
+    expect(healthOf(cluster)).toEqual(['unhealthy', 1, 1]);
+    expect(tableOutput(cluster, readAt).text).toMatch(/✖ unhealthy\n/);
+    for (const state of [
+      withStorage(longhornWith(degraded)),
+      withStorage(unreadable),
+      { ...cluster, muted: ['data-unavailable'] as const },
+    ]) {
+      expect(healthOf(state)).toEqual(['healthy', 0, 0]);
+    }
+  });
+
+  it('say that a status is too old', () => {
+    const old = withStorage(longhornWith({ ...degraded, problem: 'too old' }));
+    expect(tableOutput(old, readAt).text).toContain('○ the state of Longhorn is unknown: too old');
+    expect(JSON.parse(jsonOutput(old, readAt).text).cluster.storage).toMatchObject([
+      { problem: 'too old', damages: null },
+    ]);
+    expect(examine({ cluster: old })).toMatchObject({
+      text: expect.stringContaining('Longhorn: too old'),
+      exitCode: 1,
+    });
+  });
+
   it('tell "none" from "unknown" in JSON', () => {
     const storageIn = (state: typeof cluster) => JSON.parse(jsonOutput(state, readAt).text).cluster.storage;
     expect(storageIn(cluster)).toEqual([

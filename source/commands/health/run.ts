@@ -1,6 +1,7 @@
+import { storageHealthChecks } from '../../domain/health/data.ts';
 import { talosctlSteps } from '../../domain/health/talosctl-steps.ts';
 import type { HealthCheck } from '../../domain/health/types.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { lastValue, loading } from '../../domain/loaded.ts';
 import type { Engine } from '../../program/engine.ts';
 import { openHealth } from '../../program/health/health.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
@@ -48,7 +49,8 @@ interface Job {
 async function check({ engine, talosOnly, say }: Job): Promise<HealthOutcome> {
   const state = engine.store.getState();
   const nameOf = selectNodeNames(state);
-  const talos = selectTalosChecks(state);
+  const isMuted = state.muted?.includes('data-unavailable') ?? false;
+  const talos = [...selectTalosChecks(state), ...storageHealthChecks(state.storage ?? loading, isMuted)];
   const cluster = lastValue(state.clusterName) ?? state.context;
   say?.([`Talos checks of ${cluster}`, ...talos.flatMap((one) => checkLines(one, nameOf))]);
   const outcome = { cluster, context: state.context, isAnswered: isAnswered(state), talos, talosctl: null };
@@ -96,8 +98,9 @@ export async function runHealthCommand(
   await endWith(async () => {
     if (missing) return exitCodes.nothingRead;
     const sayer = createSayer(openPrint(shutdown), shutdown);
-    const engine = await readCluster(found, shutdown);
+    const engine = await readCluster({ ...found, readsStorage: true }, shutdown);
     await engine.apiServers.read();
+    await engine.storage.whenRead();
     if (!talosOnly && process.stderr.isTTY)
       warn('talosctl health waits up to a minute if something is unhealthy');
     const outcome = await check({ engine, talosOnly, say: program.json ? null : sayer.say });

@@ -1,19 +1,20 @@
 import { cpuSinceBoot } from '../../domain/cpu.ts';
 import type { Failure } from '../../domain/failure.ts';
-import { lastValue } from '../../domain/loaded.ts';
+import { unknownStorage } from '../../domain/health/data.ts';
+import { lastValue, loading } from '../../domain/loaded.ts';
 import { beginCluster } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import {
-  selectClusterVerdict,
   selectEtcd,
   selectLate,
+  selectMachinesVerdict,
   selectNodes,
+  selectUnavailable,
   selectWhyUncertain,
 } from '../../state/selectors.ts';
 import { isNothingRead, snapshotOf } from '../../state/snapshot.ts';
-import { selectUnavailable } from '../../state/storage/storage-watch.ts';
 import { applyContacts } from '../../state/updates.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
@@ -60,9 +61,12 @@ export function tableOutput(state: ClusterState, now: number): Output {
       .map((column) => toWidth(cell(column), column.width, column.align))
       .join(columnSpaces)
       .trimEnd();
-  const { reasons } = selectClusterVerdict(state);
+  const { reasons } = selectMachinesVerdict(state);
   const incomplete = selectWhyUncertain(state);
-  const data = selectUnavailable(state).map(({ message }) => `✖ ${message}`);
+  const data = [
+    ...selectUnavailable(state).map(({ message }) => `✖ ${message}`),
+    ...unknownStorage(state.storage ?? loading).map((reason) => `○ ${reason}`),
+  ];
   const due = releaseLines(selectReleaseNotices(state));
   const lines = [
     headerTexts(state).join(' · '),
@@ -94,7 +98,8 @@ export async function runOnce(program: ProgramOptions, shutdown: Shutdown): Prom
   const { found, missing } = await findPlainly(program, shutdown);
   const read = async (): Promise<ClusterState> => {
     const { apiServers, storage, store } = await readCluster({ ...found, showsHealth: true }, shutdown);
-    await Promise.all([apiServers.read(), storage.whenRead()]);
+    await apiServers.read();
+    await storage.whenRead();
     return store.getState();
   };
   const state = missing ? withoutTalosctl(beginCluster(found.settings), missing) : await read();

@@ -51,7 +51,7 @@ type IsEnough = (state: ClusterState) => boolean;
 
 /** The engine, after everything was read once. @param isEnough - for less than that */
 export async function readCluster(
-  found: ClusterSetup & { readonly showsHealth?: boolean },
+  found: ClusterSetup & { readonly showsHealth?: boolean; readonly readsStorage?: boolean },
   shutdown: Shutdown,
   isEnough?: IsEnough,
 ): Promise<Engine> {

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Failure } from '../../domain/failure.ts';
+import { unavailableDamages } from '../../domain/health/data.ts';
 import { lastValue, loading, withError, withValue } from '../../domain/loaded.ts';
-import type { Damage, StorageReading } from '../../domain/storage/types.ts';
+import type { StorageReading } from '../../domain/storage/types.ts';
 import { AppError } from '../../text/errors.ts';
-import type { ClusterState } from '../cluster.ts';
 import { type ClusterStore, update } from '../store.ts';
 
 /** Keeps `ClusterState.storage`. It starts no talosctl: others pass on the kubeconfig that they needed anyway. */
@@ -24,6 +24,8 @@ type ReadSystems = (
 ) => Promise<readonly StorageReading[]>;
 
 const intervalMs = 120_000;
+/** The cluster is unhealthy while data is unavailable, so its recovery must show soon. */
+const unavailableIntervalMs = 30_000;
 
 export function watchStorage(cluster: ClusterStore, readSystems: ReadSystems): StorageWatch {
   const stopped = new AbortController();
@@ -51,9 +53,10 @@ export function watchStorage(cluster: ClusterStore, readSystems: ReadSystems): S
       if (!(error instanceof AppError)) throw error;
       note({ error: error.toFailure() });
     }
-    const isInstalled = (lastValue(cluster.getState().storage ?? loading) ?? []).length > 0;
-    if (isInstalled && !signal.aborted)
-      timer = setTimeout(() => void read(kubeconfig, timeoutMs), intervalMs);
+    const { storage = loading } = cluster.getState();
+    if ((lastValue(storage) ?? []).length === 0 || signal.aborted) return;
+    const waitMs = unavailableDamages(storage).length > 0 ? unavailableIntervalMs : intervalMs;
+    timer = setTimeout(() => void read(kubeconfig, timeoutMs), waitMs);
   }
 
   function read(kubeconfig: string, timeoutMs: number): Promise<void> {
@@ -72,12 +75,4 @@ export function watchStorage(cluster: ClusterStore, readSystems: ReadSystems): S
       clearTimeout(timer);
     },
   };
-}
-
-/** The data that could not be used at the last reading, unless the user has muted that. */
-export function selectUnavailable({ storage = loading, muted = [] }: ClusterState): readonly Damage[] {
-  if (muted.includes('data-unavailable')) return [];
-  return (lastValue(storage) ?? [])
-    .flatMap((system) => ('state' in system ? system.state.damages : []))
-    .filter(({ gravity }) => gravity === 'unavailable');
 }

@@ -10,10 +10,10 @@ import {
   selectEtcd,
   selectIsVirtual,
   selectNodes,
+  selectUnavailable,
   selectVerdict,
   selectWhyIncomplete,
 } from '../../state/selectors.ts';
-import { selectUnavailable } from '../../state/storage/storage-watch.ts';
 import { clip, wrapWords } from '../../text/width.ts';
 
 /** With more nodes than this, some are off-screen, so the notice names an unhealthy one. */

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { StorageReading } from '../../../source/domain/storage/types.ts';
-import { selectUnavailable, watchStorage } from '../../../source/state/storage/storage-watch.ts';
+import { selectUnavailable } from '../../../source/state/selectors.ts';
+import { watchStorage } from '../../../source/state/storage/storage-watch.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -32,10 +33,10 @@ it('keeps a faulted volume while the API is down, and drops it once it has recov
   ]);
   read.mockRejectedValueOnce(new AppError('refused', 'connection refused'));
   read.mockResolvedValue([longhornWith()]);
-  await minutes(2);
+  await minutes(0.5);
   expect(store.getState().storage?.status).toBe('stale');
   expect(unavailable()).toHaveLength(1);
-  await minutes(2);
+  await minutes(0.5);
   expect(unavailable()).toEqual([]);
   watch.stop();
   await minutes(60);

@@ -1,0 +1,54 @@
+import type { HealthVerdict } from '../health.ts';
+import { errorOf, type Loaded, lastValue } from '../loaded.ts';
+import { storageProblem, unreadableObstacle } from '../storage/obstacles.ts';
+import type { Damage, StorageReading } from '../storage/types.ts';
+import { listed } from '../words.ts';
+import { concludeCheck, type HealthCheck, healthFinding } from './types.ts';
+
+type Storage = Loaded<readonly StorageReading[]>;
+
+const damagesIn = (storage: Storage): readonly Damage[] =>
+  (lastValue(storage) ?? []).flatMap((system) => ('state' in system ? system.state.damages : []));
+
+/** The data that could not be used at the last reading. */
+export const unavailableDamages = (storage: Storage): readonly Damage[] =>
+  damagesIn(storage).filter(({ gravity }) => gravity === 'unavailable');
+
+/** Unavailable data makes the cluster unhealthy, even if every machine is healthy. */
+export function withUnavailableData(verdict: HealthVerdict, unavailable: readonly Damage[]): HealthVerdict {
+  if (unavailable.length === 0) return verdict;
+  return { health: 'unhealthy', reasons: [...verdict.reasons, ...unavailable.map(({ message }) => message)] };
+}
+
+/** One sentence for each system whose state is unknown, or one for all if the last reading failed. */
+export function unknownStorage(storage: Storage): readonly string[] {
+  const error = errorOf(storage);
+  if (error) return [unreadableObstacle('storage', 'the storage', error.message).message];
+  return (lastValue(storage) ?? []).flatMap((system) => {
+    const problem = storageProblem(system);
+    return problem === null ? [] : [unreadableObstacle(system.id, system.title, problem).message];
+  });
+}
+
+/**
+ * Only unavailable data fails. Missing copies are normal after every reboot.
+ *
+ * @param isMuted - the user has muted unavailable data, so it only warns
+ */
+export function storageHealthChecks(storage: Storage, isMuted: boolean): readonly HealthCheck[] {
+  const titles = (lastValue(storage) ?? []).map(({ title }) => title);
+  const degraded = damagesIn(storage).filter(
+    (one) => one.gravity === 'degraded' && one.problem === undefined,
+  );
+  const findings = [
+    ...unavailableDamages(storage).map(({ message, remedy }) =>
+      healthFinding(isMuted ? 'warning' : 'failed', message, null, remedy),
+    ),
+    ...unknownStorage(storage).map((reason) => healthFinding('warning', reason)),
+    ...degraded.map(({ message, remedy }) => healthFinding('warning', message, null, remedy)),
+  ];
+  if (titles.length + findings.length === 0) return [];
+  return [
+    concludeCheck({ id: 'storage', title: 'storage', passed: listed(titles), findings, reading: null }),
+  ];
+}
