@@ -2,12 +2,15 @@ import * as z from 'zod';
 import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
 import { reportDisruptions } from '../domain/preflight/disruptions.ts';
 import type { KubernetesReport } from '../domain/preflight/survey.ts';
+import { withVirtualMachines } from '../domain/preflight/virtual-machines.ts';
+import { uncheckedStorage } from '../domain/storage/drivers.ts';
 import type { CoreObjects } from '../domain/storage/systems/system.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
+import { readAddOns } from './add-ons.ts';
 import { type Api, type Limits, withApi } from './api.ts';
 import { tooMuch, unreadable } from './failures.ts';
 import { budgetSchema, machineSchema, nodeSchema, podSchema } from './schemas.ts';
-import { findSystems, readSystems, undiscovered } from './storage-systems.ts';
+import { findGroups, readSystems, undiscovered } from './storage-systems.ts';
 
 /** What is read of one kind of resource. */
 interface List<T extends z.ZodType> {
@@ -98,7 +101,7 @@ const budgets = {
 } as const;
 
 /**
- * Reads what a drain needs to know, with three lists from the API server, and the storage systems. Changes nothing.
+ * Reads what a drain needs to know, with three lists from the API server, and then the storage systems and other add-ons. Changes nothing.
  *
  * @param kubeconfig - from `talosctl kubeconfig`; it is neither kept nor written anywhere.
  * @throws AppError with a remedy; never contains a secret.
@@ -110,11 +113,24 @@ export function readKubernetes(kubeconfig: string, limits: Limits): Promise<Kube
       readList(api, podsList),
       readList(api, budgets),
       // The API server responds if the lists arrive, so a failure here only makes the storage unknown.
-      findSystems(api).catch(undiscovered),
+      findGroups(api).catch(undiscovered),
     ]);
     const core = { nodes: listed, pods: running, budgets: budgeted, now: api.now() };
-    const storage = await readSystems(found, { list: (list) => readList(api, list), core: async () => core });
-    return { ...reportDisruptions(core), ...(storage.length > 0 && { storage }) };
+    const [storage, { drivers, instances, upgraders, unread }] = await Promise.all([
+      readSystems(found, { list: (list) => readList(api, list), core: async () => core }),
+      readAddOns('groups' in found ? found.groups : null, (list) => readList(api, list)),
+    ]);
+    const unchecked = uncheckedStorage(
+      drivers,
+      storage.map(({ id }) => id),
+    );
+    return {
+      ...withVirtualMachines(reportDisruptions(core), instances, running),
+      ...(storage.length > 0 && { storage }),
+      ...(unchecked.length > 0 && { uncheckedStorage: unchecked }),
+      ...(upgraders.length > 0 && { upgraders }),
+      ...(Object.keys(unread).length > 0 && { unread }),
+    };
   });
 }
 
@@ -131,7 +147,7 @@ export function readStorage(kubeconfig: string, limits: Limits): Promise<readonl
       const [nodes, budgeted] = await Promise.all([readList(api, nodesList), readList(api, budgets)]);
       return { nodes, budgets: budgeted };
     };
-    return readSystems(await findSystems(api), {
+    return readSystems(await findGroups(api), {
       list: (list) => readList(api, list),
       async core(labelSelector) {
         shared ??= readShared();

@@ -11,10 +11,11 @@ import type { Api } from './api.ts';
 import { unreadable } from './failures.ts';
 import { list } from './schemas.ts';
 
-/** The systems whose CRDs may exist, with the versions that the cluster serves; or why that is unknown. */
-type Discovery =
-  | readonly { readonly system: StorageSystem; readonly versions: readonly string[] }[]
-  | { readonly problem: string };
+/** The versions that the cluster serves, by API group; null if it does not list its groups. */
+export type ApiGroups = ReadonlyMap<string, readonly string[]> | null;
+
+/** The API groups, or why they are unknown. */
+type Discovery = { readonly groups: ApiGroups } | { readonly problem: string };
 
 interface Sources {
   readonly list: (list: {
@@ -33,11 +34,11 @@ const groupsSchema = z.object({
     .nullable(),
 });
 
-const hasKind = (error: unknown, ...kinds: readonly FailureKind[]): error is AppError =>
+export const hasKind = (error: unknown, ...kinds: readonly FailureKind[]): error is AppError =>
   error instanceof AppError && kinds.includes(error.kind);
 
 /** @throws what is no failure of the cluster: a cancellation or a bug */
-function problemOf(error: unknown): string {
+export function problemOf(error: unknown): string {
   if (error instanceof AppError && error.kind !== 'cancelled') return error.message;
   throw error;
 }
@@ -45,22 +46,21 @@ function problemOf(error: unknown): string {
 export const undiscovered = (error: unknown): Discovery => ({ problem: problemOf(error) });
 
 /**
- * Looks for the API groups of all systems, with one request.
+ * Lists the API groups, with one request.
  *
  * @throws AppError if the API server does not respond
  */
-export async function findSystems(api: Api): Promise<Discovery> {
+export async function findGroups(api: Api): Promise<Discovery> {
   try {
     const { data } = groupsSchema.safeParse(await api.get('/apis', 'API groups'));
     if (!data) throw unreadable(api.connection, 'API groups', false);
-    return declaredSystems.flatMap((system) => {
-      const group = data.groups?.find(({ name }) => name === system.group);
-      return group ? [{ system, versions: group.versions.map(({ version }) => version) }] : [];
-    });
+    const groups = (data.groups ?? []).map(
+      ({ name, versions }) => [name, versions.map(({ version }) => version)] as const,
+    );
+    return { groups: new Map(groups) };
   } catch (error) {
     // A proxy may pass on only some paths. The lists themselves then show what is installed.
-    if (hasKind(error, 'unimplemented'))
-      return declaredSystems.map((system) => ({ system, versions: [system.version] }));
+    if (hasKind(error, 'unimplemented')) return { groups: null };
     if (hasKind(error, 'permission', 'parse', 'other', 'output-limit')) return undiscovered(error);
     throw error;
   }
@@ -118,8 +118,10 @@ function sanitized(value: unknown): unknown {
 export async function readSystems(found: Discovery, sources: Sources): Promise<readonly StorageReading[]> {
   if ('problem' in found) return [{ id: 'storage', title: 'Storage', problem: found.problem }];
   const readings = await Promise.all(
-    found.map(async ({ system, versions }) => {
+    declaredSystems.map(async (system) => {
       const { id, title, group, version } = system;
+      const versions = found.groups ? found.groups.get(group) : [version];
+      if (versions === undefined) return null;
       if (versions.includes(version)) {
         return readSystem(system, sources).catch((error: unknown) => ({
           id,

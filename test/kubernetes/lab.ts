@@ -23,7 +23,7 @@ const lists: Readonly<Record<string, readonly object[]>> = {
 /** Answers all three lists whole, and has no storage system. */
 export const healthy: Answer = (request, response) => {
   const { pathname } = new URL(request.url ?? '', 'http://api');
-  json(response, pathname === '/apis' ? { groups: [] } : { metadata: {}, items: lists[pathname] });
+  json(response, pathname === '/apis' ? { groups: [] } : { metadata: {}, items: lists[pathname] ?? [] });
 };
 
 /** Answers the nodes this way, and all else well. */

@@ -13,12 +13,14 @@ describe('what is read of Kubernetes', () => {
       healthy(request, response);
     });
     expect(await read(kubeconfigOf({ server: `https://127.0.0.1:${port}` }))).toEqual(report);
-    expect(subjects).toEqual(['admin', 'admin', 'admin', 'admin']);
+    expect(subjects).toEqual(Array(6).fill('admin'));
     expect(requests.toSorted()).toEqual([
       '/api/v1/nodes?limit=250',
+      '/api/v1/persistentvolumes?limit=250',
       '/api/v1/pods?limit=250&fieldSelector=status.phase%21%3DSucceeded%2Cstatus.phase%21%3DFailed',
       '/apis',
       '/apis/policy/v1/poddisruptionbudgets?limit=250',
+      '/apis/storage.k8s.io/v1/csidrivers?limit=250',
     ]);
   });
 

@@ -204,7 +204,7 @@ export function planRemoveMember(input: PlanInput, memberId: string): ActionStep
       ...shortSilence(node, input.now),
       ...warnings(member, node, known),
       ...lostReplicas(
-        lastValue(input.survey.cluster.kubernetes),
+        input.survey.cluster.kubernetes,
         node ? kubernetesName(input, { address: node.address, name: member.name }) : member.name,
       ),
     ],

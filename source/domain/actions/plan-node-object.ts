@@ -5,8 +5,9 @@ import { hostnameOf, type NodeRecord, nodeName, triesUntilUnhealthy } from '../n
 import { heldEvictions, slowPodFindings } from '../preflight/evictions.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { lostReplicas } from '../preflight/replicas.ts';
-import { storageFindingsOf } from '../preflight/storage.ts';
+import { storageFindingsOf, uncheckedFindings } from '../preflight/storage.ts';
 import type { KubernetesReport } from '../preflight/survey.ts';
+import { unreadMachineFindings, virtualMachineFindings } from '../preflight/virtual-machines.ts';
 import { stuckFindings } from '../upgrade/checks/drain.ts';
 import { kubernetesName } from '../upgrade/checks/kubernetes.ts';
 import { counted } from '../words.ts';
@@ -116,7 +117,13 @@ function warningsOf(
   const isAway = report.nodes.some((node) => node.name === name && !node.ready);
   const node = { address, kubernetes: name, isDrained: true, drainsItself: false };
   // A drain can be undone, and may be the very cure: some drain policies move replicas away. So storage only warns.
-  const ofData = [...storageFindingsOf(report, [node], false), ...slowPodFindings(report, [node], timeout)];
+  const ofData = [
+    ...storageFindingsOf(report, [node], false),
+    ...uncheckedFindings(report, false),
+    ...virtualMachineFindings(report, node, false),
+    ...unreadMachineFindings(report),
+    ...slowPodFindings(report, [node], timeout),
+  ];
   return [
     ...ofData.map(({ reason, remedy }) => (remedy === null ? reason : `${reason}; ${remedy}`)),
     ...heldEvictions(report, name).map(
@@ -208,7 +215,7 @@ export function planDeleteNode(input: PlanInput, name: string): ActionStep {
           ]
         : []),
       ...(member ? [`etcd still has a member ${member.name}; remove it, too`] : []),
-      ...lostReplicas(lastValue(input.survey.cluster.kubernetes), name),
+      ...lostReplicas(input.survey.cluster.kubernetes, name),
     ],
     word: name,
   });

@@ -7,7 +7,7 @@ import { meanwhile } from '../preflight/availability.ts';
 import { finding, withOverrides } from '../preflight/finding.ts';
 import type { CheckStatus, Finding, NodePlan, PlanInput } from '../preflight/plan.ts';
 import { commandOn, programFor } from '../preflight/planned-commands.ts';
-import { storageSystems } from '../preflight/storage.ts';
+import { isStorageCheckShown } from '../preflight/storage.ts';
 import { surveyOf } from '../preflight/survey.ts';
 import { overdueFindings } from '../upgrade/checks/nodes.ts';
 import { orderNodes } from '../upgrade/make-plan.ts';
@@ -43,7 +43,7 @@ import {
   sessionFindings,
   virtualIpFindings,
 } from './node-checks.ts';
-import { powerStorageFindings, slowDrainFindings, wipedReplicaFindings } from './outages.ts';
+import { addOnFindings, powerStorageFindings, slowDrainFindings, wipedReplicaFindings } from './outages.ts';
 import {
   type Afterwards,
   comesBack,
@@ -305,6 +305,7 @@ function checksOf(
       ...down.flatMap((one) => kubernetesFindings(input, downTask, one)),
       ...all((one) => kubeletDrainFindings(input, task, one)),
       ...slowDrainFindings(input, task, going),
+      ...addOnFindings(input, task, going),
       ...readyFindings(input, going),
     ],
     storage: powerStorageFindings(input, task, going),
@@ -317,7 +318,7 @@ function checksOf(
   const reading = stillReading(input, task, going);
   const ids = (Object.keys(titles) as PowerCheckId[])
     .filter((id) => only[id]?.includes(task.kind) ?? true)
-    .filter((id) => id !== 'storage' || storageSystems(input).length > 0);
+    .filter((id) => id !== 'storage' || isStorageCheckShown(input, found.storage));
   const passed = passedWords(input, going);
   return ids.map((id) => conclude(id, found[id], overrides, reading[id] ?? null, passed[id]));
 }

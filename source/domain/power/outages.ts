@@ -1,9 +1,11 @@
-import { errorOf, lastValue } from '../loaded.ts';
+import { lastValue } from '../loaded.ts';
 import { slowPodFindings } from '../preflight/evictions.ts';
 import { finding } from '../preflight/finding.ts';
 import type { Finding, PlanInput } from '../preflight/plan.ts';
 import { lostReplicas } from '../preflight/replicas.ts';
 import { type Outage, outageFindings } from '../preflight/storage.ts';
+import { upgraderFindings } from '../preflight/upgraders.ts';
+import { unreadMachineFindings, virtualMachineFindings } from '../preflight/virtual-machines.ts';
 import { kubernetesName } from '../upgrade/checks/kubernetes.ts';
 import { isDrainedFor, partsIn } from '../upgrade-k8s/images.ts';
 import { changeOn, rebootOfStaged, staysUp } from './apply.ts';
@@ -57,6 +59,26 @@ export function slowDrainFindings(
   return report ? slowPodFindings(report, drained, input.choices.drainTimeout, downAtOnce) : [];
 }
 
+/** Virtual machines that will not migrate, and controllers that may undo the task. */
+export function addOnFindings(
+  input: PlanInput,
+  task: PowerTask,
+  going: readonly Going[],
+): readonly Finding[] {
+  const report = lastValue(input.survey.cluster.kubernetes);
+  const drained = outagesOf(input, task, going).filter(({ isDrained }) => isDrained);
+  return [
+    ...(report && drained.length > 0
+      ? [
+          ...drained.flatMap((node) => virtualMachineFindings(report, node, false)),
+          ...unreadMachineFindings(report),
+        ]
+      : []),
+    ...(task.kind === 'rollback' ? upgraderFindings(input, 'Talos', null) : []),
+    ...(task.kind === 'apply' && task.upgrade ? upgraderFindings(input, 'Kubernetes', task.upgrade.to) : []),
+  ];
+}
+
 /** The replicas that a reset wipes. A replica on an earlier node is no safety. */
 export function wipedReplicaFindings(
   input: PlanInput,
@@ -64,12 +86,11 @@ export function wipedReplicaFindings(
   going: readonly Going[],
 ): readonly Finding[] {
   const { kubernetes } = input.survey.cluster;
-  // An old list could call a replica safe that is the last one by now.
-  if (task.kind !== 'reset' || errorOf(kubernetes)) return [];
+  if (task.kind !== 'reset') return [];
   const outages = outagesOf(input, task, going);
   const names = outages.map((one) => one.kubernetes);
   return outages.flatMap(({ address, kubernetes: name }, index) =>
-    lostReplicas(lastValue(kubernetes), name, names.slice(0, index)).map((reason) =>
+    lostReplicas(kubernetes, name, names.slice(0, index)).map((reason) =>
       finding('warning', reason, null, { address }),
     ),
   );

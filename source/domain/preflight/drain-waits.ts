@@ -4,7 +4,7 @@ import type { KubernetesReport } from './survey.ts';
 /** How long a run waits for running backups, and then for volumes to detach. */
 export const volumeWaitMinutes = 2;
 
-/** A pod whose disruption budget an operator lifts after the cordon. */
+/** A pod whose eviction an operator refuses at first: it lifts a budget after the cordon, or migrates a virtual machine. */
 export interface ReleasedPod {
   readonly pod: string;
   /** E.g. "Longhorn". */
@@ -13,10 +13,13 @@ export interface ReleasedPod {
 
 /** @param node - its name in Kubernetes */
 export function releasedPods(
-  { blocked, storage = [] }: KubernetesReport,
+  { blocked, storage = [], virtualMachines = [] }: KubernetesReport,
   node: string,
 ): readonly ReleasedPod[] {
-  return storage.flatMap((reading) => {
+  const migrating = virtualMachines
+    .filter((machine) => machine.node === node && machine.onEviction === 'moves')
+    .flatMap(({ pods }) => pods.map((pod) => ({ pod, operator: 'KubeVirt' })));
+  const lifted = storage.flatMap((reading) => {
     if (!('state' in reading)) return [];
     const { liftedBudgets, hazards } = reading.state;
     const isLifted = (budget: string): boolean =>
@@ -25,6 +28,7 @@ export function releasedPods(
       .filter((one) => one.node === node && isLifted(one.budget))
       .map(({ pod }) => ({ pod, operator: reading.title }));
   });
+  return [...lifted, ...migrating];
 }
 
 /**

@@ -1,3 +1,4 @@
+import { errorOf, type Loaded, lastValue } from '../loaded.ts';
 import type { DataCopy, StorageState } from '../storage/types.ts';
 import { listed } from '../words.ts';
 import type { KubernetesReport } from './survey.ts';
@@ -43,13 +44,25 @@ const endings: readonly (readonly [Fate, (subjects: readonly string[]) => string
   ['safe', (all) => `that other nodes also have: ${listed(all)}`],
 ];
 
-/** The replicas that go with a wiped or removed machine, one sentence for each system and fate. */
+/**
+ * The replicas that go with a wiped or removed machine, one sentence for each system and fate. It is empty while Kubernetes is
+ * still being read.
+ */
 export function lostReplicas(
-  report: KubernetesReport | null,
+  kubernetes: Loaded<KubernetesReport>,
   node: string,
   earlier: readonly string[] = [],
 ): readonly string[] {
-  return (report?.storage ?? []).flatMap((reading) => {
+  const { storage = [], uncheckedStorage = [], unread } = lastValue(kubernetes) ?? {};
+  const unknown = (problem: string) => `unknown whether ${node} has the last replica of a volume: ${problem}`;
+  const error = errorOf(kubernetes);
+  // An old list could call a replica safe that is the last one by now.
+  if (error) return [unknown(error.message)];
+  const unchecked = [
+    ...uncheckedStorage.map(({ title }) => unknown(`talos-tui does not check ${title}`)),
+    ...(unread?.drivers === undefined ? [] : [unknown(unread.drivers)]),
+  ];
+  const known = storage.flatMap((reading) => {
     const { title } = reading;
     if (!('state' in reading))
       return [`unknown which ${title} data is lost with ${node}: ${reading.problem}`];
@@ -59,4 +72,5 @@ export function lostReplicas(
       return subjects ? [`${node} loses ${title} data ${words(subjects)}`] : [];
     });
   });
+  return [...known, ...unchecked];
 }

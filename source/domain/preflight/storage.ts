@@ -1,3 +1,4 @@
+import type { Failure } from '../failure.ts';
 import { hash } from '../hash.ts';
 import { errorOf, lastValue } from '../loaded.ts';
 import type { Damage, Hazard, StorageReading, StorageState } from '../storage/types.ts';
@@ -18,6 +19,10 @@ export interface Outage {
 /** The installed systems at the last successful read. */
 export const storageSystems = ({ survey }: PlanInput): readonly StorageReading[] =>
   lastValue(survey.cluster.kubernetes)?.storage ?? [];
+
+/** A plan has no storage check only if it is known that there is nothing to check. */
+export const isStorageCheckShown = (input: PlanInput, findings: readonly Finding[]): boolean =>
+  findings.length > 0 || storageSystems(input).length > 0;
 
 /** The summary of a check that found nothing. */
 export const storagePassed = (input: PlanInput): string =>
@@ -120,6 +125,30 @@ function togetherFindings(
   );
 }
 
+/** Storage that talos-tui has no rules for, one warning each. @param hasGate - a gate command would run between the nodes */
+export function uncheckedFindings(
+  { nodes, uncheckedStorage = [], unread }: KubernetesReport,
+  hasGate: boolean,
+): readonly Finding[] {
+  if (nodes.length <= 1) return [];
+  const remedy = `check the replicas yourself${hasGate ? '; to wait for them between nodes, set upgrade.gateCommand' : ' first'}`;
+  const reasons = uncheckedStorage.map(({ title, isReplicated }) =>
+    isReplicated
+      ? `talos-tui does not check or wait for the replicas of ${title}`
+      : `talos-tui does not know the storage driver ${title}; if it has replicas on the nodes, they are not checked`,
+  );
+  const unknown =
+    unread?.drivers === undefined ? [] : [`unknown which storage drivers the cluster has: ${unread.drivers}`];
+  return [...reasons, ...unknown].map((reason) => finding('warning', reason, remedy));
+}
+
+function unreachableFinding(input: PlanInput, { message, hint }: Failure): Finding {
+  const titles = listed(storageSystems(input).map(({ title }) => title));
+  if (titles !== '') return finding('warning', `could not check ${titles}: ${message}`, hint);
+  const remedy = 'if the cluster has replicated storage, check its health yourself before each node';
+  return finding('warning', `the state of the storage is unknown: ${message}`, remedy);
+}
+
 /**
  * The findings of a plan's storage check. An API that cannot be reached blocks nothing: a reboot may be what repairs it.
  *
@@ -132,14 +161,16 @@ export function outageFindings(
 ): readonly Finding[] {
   const { kubernetes } = input.survey.cluster;
   const report = lastValue(kubernetes);
-  if (!report || outages.length === 0) return [];
-  const error = errorOf(kubernetes);
-  if (error) {
-    const titles = listed(storageSystems(input).map(({ title }) => title));
-    return [finding('warning', `could not check ${titles}: ${error.message}`, error.hint)];
-  }
+  const error = errorOf(kubernetes) ?? (report ? null : input.trouble);
+  if (outages.length === 0) return [];
+  if (error) return [unreachableFinding(input, error)];
+  if (!report) return [];
   const down = new Set(outages.map((one) => one.kubernetes));
   const isAllDown = report.nodes.every(({ name }) => down.has(name)) && (staysDown || down.size === 1);
   const together = staysDown && !isAllDown ? togetherFindings(report, outages) : [];
-  return [...storageFindingsOf(report, outages, !isAllDown), ...together];
+  return [
+    ...storageFindingsOf(report, outages, !isAllDown),
+    ...together,
+    ...(isAllDown ? [] : uncheckedFindings(report, !staysDown)),
+  ];
 }

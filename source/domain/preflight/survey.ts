@@ -2,6 +2,7 @@ import type { ChangeStanding } from '../apply/change.ts';
 import type { Pending } from '../drift/node-drift.ts';
 import type { HealthReport } from '../health/types.ts';
 import { type Loaded, loading } from '../loaded.ts';
+import type { UncheckedStorage } from '../storage/drivers.ts';
 import type { StorageReading } from '../storage/types.ts';
 import type { Taint } from './disruptions.ts';
 import type { Finding } from './plan.ts';
@@ -126,6 +127,29 @@ export interface PodPlaces {
   readonly stuck: number;
 }
 
+/** A running virtual machine of KubeVirt. */
+export interface VirtualMachine {
+  readonly namespace: string;
+  readonly name: string;
+  /** The Kubernetes name of its node. */
+  readonly node: string;
+  /** NAMESPACE/NAME of the pods that run it. */
+  readonly pods: readonly string[];
+  /** `refuses`: it must migrate, but cannot. `no target`: it can, but no other node is open. Both hold the drain. */
+  readonly onEviction: 'moves' | 'stops' | 'refuses' | 'no target';
+}
+
+/** An object that makes a controller in the cluster upgrade it. */
+export interface Upgrader {
+  readonly program: 'tuppr' | 'system-upgrade-controller';
+  readonly kind: string;
+  readonly name: string;
+  readonly product: 'Talos' | 'Kubernetes';
+  /** The version that it installs; null if it names none. */
+  readonly version: string | null;
+  readonly isSuspended: boolean;
+}
+
 /** Data from the Kubernetes API for a drain. */
 export interface KubernetesReport {
   readonly nodes: readonly {
@@ -151,8 +175,16 @@ export interface KubernetesReport {
   readonly slow?: readonly (Pick<BlockedEviction, 'node' | 'pod'> & { readonly seconds: number })[];
   /** By the node's Kubernetes name; missing if no open node has a taint. */
   readonly places?: Readonly<Record<string, PodPlaces>>;
-  /** Storage systems and database operators; missing if none is installed. */
+  /** Storage systems and database operators; missing only if none is installed. If that is unknown, a reading has a `problem`. */
   readonly storage?: readonly StorageReading[];
+  /** Missing if there is none, or if `unread` has `drivers`. */
+  readonly uncheckedStorage?: readonly UncheckedStorage[];
+  /** Missing if there are none, or if `unread` has them. */
+  readonly virtualMachines?: readonly VirtualMachine[];
+  /** Missing if there are none, or if `unread` has them. */
+  readonly upgraders?: readonly Upgrader[];
+  /** Why a part could not be read; missing if all were. */
+  readonly unread?: Readonly<Partial<Record<'drivers' | 'virtualMachines' | 'upgraders', string>>>;
 }
 
 /** Data that a plan needs from the cluster as a whole. */

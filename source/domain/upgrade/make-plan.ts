@@ -14,7 +14,7 @@ import type {
   UpgradePath,
 } from '../preflight/plan.ts';
 import { plannedSteps, upgradeOf } from '../preflight/planned-commands.ts';
-import { storageSystems } from '../preflight/storage.ts';
+import { isStorageCheckShown } from '../preflight/storage.ts';
 import { surveyOf } from '../preflight/survey.ts';
 import { compareVersions } from '../versions.ts';
 import { rules } from './checks/rules.ts';
@@ -214,7 +214,7 @@ export function makePlan(input: PlanInput): Plan {
   const nodes = planNodes(input, step, { step: next, version: next?.to ?? targetVersionOf(target) });
   const checks = rules
     .map((rule) => rule(input, { path, step, nodes }))
-    .filter(({ id }) => id !== 'storage' || storageSystems(input).length > 0);
+    .filter(({ id, findings }) => id !== 'storage' || isStorageCheckShown(input, findings));
   const steps = plannedSteps(input, path, step, nodes);
   return { target, path, step, nodes, checks, steps, verdict: verdictOf(path, nodes, checks) };
 }

@@ -63,9 +63,16 @@ function readForPlan({ readKubernetes, surveyStore, now }: ActionOptions): Actio
   };
 }
 
+/** The plan then says that the replicas are unknown. */
+function noteUnread({ surveyStore, now }: ActionOptions, message: string): void {
+  const error = { kind: 'other', message, hint: null } as const;
+  updateSurvey(surveyStore, (survey) => withClusterFact(survey, 'kubernetes', { error }, now()));
+}
+
 /** Lets the plan name the replicas on a machine that is removed. A failure blocks nothing: the machine is gone anyway. */
 async function readReplicas(options: ActionOptions, signal: AbortSignal): Promise<void> {
-  await nodeObjects(options, signal, readForPlan(options));
+  const found = await nodeObjects(options, signal, readForPlan(options));
+  if ('problem' in found && !signal.aborted) noteUnread(options, found.problem);
 }
 
 /** Why Kubernetes would refuse to change a Node object, read now. */
@@ -124,7 +131,10 @@ async function findingsOfKubernetes(
   const node = member?.address ? state.nodes.byId[member.address] : undefined;
   if (!member || node?.contact.state === 'answering') return blocking([]);
   const found = await nodeObjects(options, signal);
-  if ('problem' in found) return { blocked: [], warnings: [deathUnconfirmed(member.name, found.problem)] };
+  if ('problem' in found) {
+    noteUnread(options, found.problem);
+    return { blocked: [], warnings: [deathUnconfirmed(member.name, found.problem)] };
+  }
   await readReplicas(options, signal);
   const own = nodeObjectsOf(silentMachineOf(node ?? null, member), found.nodes, selectNodes(state.nodes));
   return blocking(own.some(({ ready }) => ready) ? [stillReady(member.name)] : []);

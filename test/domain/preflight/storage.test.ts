@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { planDeleteNode, planDrain } from '../../../source/domain/actions/plan-node-object.ts';
+import { loading, withError } from '../../../source/domain/loaded.ts';
 import { makePowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import type { PowerOverride, PowerTask } from '../../../source/domain/power/types.ts';
 import type { Check, Finding, PlanInput } from '../../../source/domain/preflight/plan.ts';
@@ -148,6 +149,26 @@ describe('the storage check', () => {
       'could not check Longhorn: connection refused',
     ]);
   });
+
+  it.each([drained, reboot, shutdown, rollback, resetVar])(
+    'says before a $kind that the storage could not be looked for',
+    (task) => {
+      const input = makeInput({ nodes });
+      const kubernetes = withError(loading, { kind: 'refused', message: 'no forwarding', hint: null }, 0);
+      const unread = {
+        ...input,
+        survey: { ...input.survey, cluster: { ...input.survey.cluster, kubernetes } },
+      };
+      for (const plan of [power(unread, task), makePlan(unread)]) {
+        expect(found(plan)).toMatchObject([
+          { status: 'warning', reason: 'the state of the storage is unknown: no forwarding' },
+        ]);
+      }
+      const lost = 'unknown whether w-1 has the last replica of a volume: no forwarding';
+      expect(reasons(power(unread, resetVar), 'wipe')).toContain(lost);
+      expect(planDeleteNode(unread, 'w-1').warnings).toContain(lost);
+    },
+  );
 
   it('only warns if no node stays up, and for a drain', () => {
     const state = { hazards: [hazard('photos', { node: 'cp-1' })], damages: [damage('music')] };

@@ -5,6 +5,7 @@ import { heldEvictions, slowPodFindings } from '../../preflight/evictions.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
 import type { KubernetesReport } from '../../preflight/survey.ts';
+import { unreadMachineFindings, virtualMachineFindings } from '../../preflight/virtual-machines.ts';
 import { counted } from '../../words.ts';
 import {
   answersOf,
@@ -177,6 +178,7 @@ function nodeFindings(node: NodePlan, input: PlanInput, report: KubernetesReport
     const { name, address } = node;
     return [
       ...blockedFindings(node, kubernetes, report, input),
+      ...virtualMachineFindings(report, { address, kubernetes }, drainModeOf(node) === 'talosctl'),
       ...stuckFindings(report, { name, address, kubernetes }),
     ];
   }
@@ -218,6 +220,7 @@ function find(input: PlanInput, draft: Draft): Omit<CheckFindings, 'id' | 'title
     findings: [
       ...targets.flatMap((node) => nodeFindings(node, input, report)),
       ...slowPodFindings(report, drained, input.choices.drainTimeout),
+      ...unreadMachineFindings(report),
     ],
   };
 }

@@ -11,6 +11,7 @@ import { finding, overridable } from '../../preflight/finding.ts';
 import { pendingFindings } from '../../preflight/pending.ts';
 import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { surveyOf } from '../../preflight/survey.ts';
+import { upgraderFindings } from '../../preflight/upgraders.ts';
 import { compareVersions } from '../../versions.ts';
 import {
   answersOf,
@@ -142,6 +143,7 @@ export const otherUpgradeCheck: CheckRule = (input, draft) => {
       findings: [
         ...findings,
         ...draft.nodes.flatMap((node) => imageFinding(node, input)),
+        ...(draft.step ? upgraderFindings(input, 'Talos', draft.step.to) : []),
         ...unreadFindings('the stage', statuses.unread),
       ],
       reading: readingText('the stage', statuses.reading),

@@ -1,0 +1,112 @@
+import { kubectlLine } from '../command-line.ts';
+import { listed } from '../words.ts';
+import { type Pod, podPlaces } from './disruptions.ts';
+import { finding } from './finding.ts';
+import type { Finding } from './plan.ts';
+import type { KubernetesReport, VirtualMachine } from './survey.ts';
+
+/** One of KubeVirt's VirtualMachineInstances. */
+export interface MachineInstance {
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+  /** Empty if it is not running. */
+  readonly node: string;
+  /** Its `evictionStrategy`, or else that of the cluster; empty if neither has one. */
+  readonly strategy: string;
+  readonly canMigrate: boolean;
+}
+
+/** Follows KubeVirt's pod-eviction-admitter.go. With `External`, another controller removes the machine. */
+function evictionResult(
+  { strategy, canMigrate }: MachineInstance,
+  hasTarget: boolean,
+): VirtualMachine['onEviction'] {
+  if (strategy === 'External') return 'moves';
+  if (strategy !== 'LiveMigrate' && strategy !== 'LiveMigrateIfPossible') return 'stops';
+  if (canMigrate) return hasTarget ? 'moves' : 'no target';
+  return strategy === 'LiveMigrate' ? 'refuses' : 'stops';
+}
+
+/**
+ * Adds the machines to a report. KubeVirt answers the eviction of a machine before any disruption budget does, and a machine that
+ * migrates never has to stop. So budgets and grace periods only count for machines that stop.
+ */
+export function withVirtualMachines(
+  report: KubernetesReport,
+  instances: readonly MachineInstance[],
+  pods: readonly Pod[],
+): KubernetesReport {
+  const launchers = Map.groupBy(pods, ({ labels }) => labels['kubevirt.io/created-by']);
+  const virtualMachines = instances
+    .filter(({ node }) => node !== '')
+    .map((instance): VirtualMachine => {
+      const { namespace, name, uid, node } = instance;
+      return {
+        namespace,
+        name,
+        node,
+        pods: (launchers.get(uid) ?? []).map((pod) => `${pod.namespace}/${pod.name}`),
+        onEviction: evictionResult(instance, podPlaces(report, node).nodes > 0),
+      };
+    });
+  if (virtualMachines.length === 0) return report;
+  const handled = new Set(virtualMachines.flatMap((one) => (one.onEviction === 'stops' ? [] : one.pods)));
+  const isOrdinary = ({ pod }: { readonly pod: string }): boolean => !handled.has(pod);
+  return {
+    ...report,
+    blocked: report.blocked.filter(isOrdinary),
+    ...(report.slow && { slow: report.slow.filter(isOrdinary) }),
+    virtualMachines,
+  };
+}
+
+/** A node that is drained. */
+interface DrainTarget {
+  readonly address: string;
+  /** Its name in Kubernetes. */
+  readonly kubernetes: string;
+}
+
+const idOf = ({ namespace, name }: VirtualMachine): string => `${namespace}/${name}`;
+
+function refusal(machine: VirtualMachine, address: string, mayBlock: boolean): Finding {
+  const { namespace, name, node, onEviction } = machine;
+  const [why, fix] =
+    onEviction === 'no target'
+      ? ['has no node to migrate to', 'uncordon another node']
+      : ['cannot migrate', 'set its evictionStrategy to LiveMigrateIfPossible and restart it'];
+  return finding(
+    mayBlock ? 'blocked' : 'warning',
+    `KubeVirt will block the drain of ${node}: the virtual machine ${idOf(machine)} ${why}`,
+    `stop the machine first, or ${fix}; for details, run: ${kubectlLine('describe', 'vmi', name, '-n', namespace)}`,
+    { address, key: `virtual-machine/${idOf(machine)}` },
+  );
+}
+
+/**
+ * The virtual machines on a node that will not migrate.
+ *
+ * @param mayBlock - false if a drain that fails leaves nothing half done
+ */
+export function virtualMachineFindings(
+  { virtualMachines = [] }: KubernetesReport,
+  { address, kubernetes }: DrainTarget,
+  mayBlock: boolean,
+): readonly Finding[] {
+  const own = virtualMachines.filter(({ node, onEviction }) => node === kubernetes && onEviction !== 'moves');
+  const stopped = own.filter(({ onEviction }) => onEviction === 'stops').map(idOf);
+  const reason = `the drain of ${kubernetes} shuts down virtual machines that do not migrate: ${listed(stopped)}`;
+  return [
+    ...own.filter(({ onEviction }) => onEviction !== 'stops').map((one) => refusal(one, address, mayBlock)),
+    ...(stopped.length > 0 ? [finding('warning', reason, null, { address })] : []),
+  ];
+}
+
+/** A warning if KubeVirt is installed, but its machines could not be read. */
+export function unreadMachineFindings({ unread }: KubernetesReport): readonly Finding[] {
+  const problem = unread?.virtualMachines;
+  if (problem === undefined) return [];
+  const remedy = `check them: ${kubectlLine('get', 'vmi', '-A', '-o', 'wide')}`;
+  return [finding('warning', `unknown whether the virtual machines can migrate: ${problem}`, remedy)];
+}

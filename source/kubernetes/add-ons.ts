@@ -1,0 +1,167 @@
+import * as z from 'zod';
+import type { KubernetesReport, Upgrader } from '../domain/preflight/survey.ts';
+import { tupprSuspension } from '../domain/preflight/upgraders.ts';
+import type { MachineInstance } from '../domain/preflight/virtual-machines.ts';
+import type { CsiDriver } from '../domain/storage/drivers.ts';
+import { sanitizeLine } from '../text/sanitize.ts';
+import { conditions, list } from './schemas.ts';
+import { type ApiGroups, hasKind, problemOf } from './storage-systems.ts';
+
+/** What else is installed in the cluster and matters to a plan. */
+interface AddOns {
+  readonly drivers: readonly CsiDriver[];
+  readonly instances: readonly MachineInstance[];
+  readonly upgraders: readonly Upgrader[];
+  readonly unread: NonNullable<KubernetesReport['unread']>;
+}
+
+type ReadList = <T extends z.ZodType>(list: {
+  readonly path: string;
+  readonly resource: string;
+  readonly fieldSelector: null;
+  readonly item: T;
+}) => Promise<readonly z.output<T>[]>;
+
+/** @param api - "v1" or GROUP/VERSION */
+type Read = <T extends z.ZodType>(api: string, resource: string, item: T) => Promise<readonly z.output<T>[]>;
+
+const text = z
+  .string()
+  .nullish()
+  .transform((value) => sanitizeLine(value ?? ''));
+
+const metadata = z.object({
+  namespace: text,
+  name: text,
+  uid: text,
+  annotations: z.record(z.string(), z.string()).nullish(),
+});
+
+const volume = z.object({ spec: z.object({ csi: z.object({ driver: text }).nullish() }).nullish() });
+
+/** A driver needs no CSIDriver object, so the volumes are read too. */
+async function readDrivers(read: Read): Promise<readonly CsiDriver[]> {
+  const [declared, volumes] = await Promise.all([
+    read('storage.k8s.io/v1', 'csidrivers', z.object({ metadata })),
+    read('v1', 'persistentvolumes', volume),
+  ]);
+  const used = Map.groupBy(
+    volumes.flatMap(({ spec }) => spec?.csi?.driver ?? []),
+    (name) => name,
+  );
+  const names = new Set([...declared.map((one) => one.metadata.name), ...used.keys()]);
+  return [...names].map((name) => ({ name, volumes: used.get(name)?.length ?? 0 }));
+}
+
+/** The fields are those of KubeVirt, api/core/v1. */
+const withStrategy = z.object({ evictionStrategy: text }).nullish();
+const instance = z.object({
+  metadata,
+  spec: withStrategy,
+  status: z.object({ phase: text, nodeName: text, conditions }).nullish(),
+});
+const installation = z.object({ spec: z.object({ configuration: withStrategy }).nullish() });
+
+async function readInstances(read: Read): Promise<readonly MachineInstance[]> {
+  const [instances, [kubevirt]] = await Promise.all([
+    read('kubevirt.io/v1', 'virtualmachineinstances', instance),
+    read('kubevirt.io/v1', 'kubevirts', installation),
+  ]);
+  return instances.map(({ metadata: { namespace, name, uid }, spec, status }) => ({
+    namespace,
+    name,
+    uid,
+    node: status?.phase === 'Running' ? status.nodeName : '',
+    strategy: spec?.evictionStrategy || (kubevirt?.spec?.configuration?.evictionStrategy ?? ''),
+    canMigrate: (status?.conditions ?? []).some(
+      (one) => one.type === 'LiveMigratable' && one.status === 'True',
+    ),
+  }));
+}
+
+const withVersion = z.object({ version: text }).nullish();
+
+/** The fields are those of tuppr, api/v1alpha1. */
+const tupprUpgrade = (product: Upgrader['product']) =>
+  z
+    .object({ metadata, spec: z.object({ talos: withVersion, kubernetes: withVersion }).nullish() })
+    .transform(({ metadata: { name, annotations }, spec }): Upgrader[] => [
+      {
+        program: 'tuppr',
+        kind: `${product}Upgrade`,
+        name,
+        product,
+        version: (spec?.talos ?? spec?.kubernetes)?.version || null,
+        isSuspended: Object.hasOwn(annotations ?? {}, tupprSuspension),
+      },
+    ]);
+
+/** A plan of system-upgrade-controller can run any container. It is about Talos if it names it, or uses the Talos Node Updater. */
+const upgradePlan = z
+  .object({
+    metadata,
+    spec: z.object({
+      version: text,
+      secrets: list(z.object({ name: text, path: text })),
+      upgrade: z.object({ image: text, command: list(text), args: list(text) }).nullish(),
+    }),
+  })
+  .transform(({ metadata: { namespace, name }, spec }): Upgrader[] => {
+    const job = JSON.stringify([name, spec.upgrade, spec.secrets]);
+    if (!/talos|\/tnu\b/i.test(job)) return [];
+    return [
+      {
+        program: 'system-upgrade-controller',
+        kind: 'Plan',
+        name: `${namespace}/${name}`,
+        product: job.includes('upgrade-k8s') ? 'Kubernetes' : 'Talos',
+        version: spec.version || null,
+        isSuspended: false,
+      },
+    ];
+  });
+
+async function readUpgraders(read: Read): Promise<readonly Upgrader[]> {
+  const tuppr = 'tuppr.home-operations.com/v1alpha1';
+  const found = await Promise.all([
+    read(tuppr, 'talosupgrades', tupprUpgrade('Talos')),
+    read(tuppr, 'kubernetesupgrades', tupprUpgrade('Kubernetes')),
+    read('upgrade.cattle.io/v1', 'plans', upgradePlan),
+  ]);
+  return found.flat(2);
+}
+
+/** null if the cluster does not serve the group. If it only serves other versions, the first of those is tried. */
+function pathOf(api: string, groups: ApiGroups): string | null {
+  const [group = '', version] = api.split('/');
+  if (version === undefined) return `/api/${api}`;
+  if (groups === null || group === 'storage.k8s.io') return `/apis/${api}`;
+  const served = groups.get(group) ?? [];
+  return served.length === 0 ? null : `/apis/${group}/${served.includes(version) ? version : served[0]}`;
+}
+
+/** @throws AppError only if it is cancelled; a part that cannot be read is in `unread` */
+export async function readAddOns(groups: ApiGroups, readList: ReadList): Promise<AddOns> {
+  const read: Read = async (api, resource, item) => {
+    const path = pathOf(api, groups);
+    if (path === null) return [];
+    return readList({ path: `${path}/${resource}`, resource, fieldSelector: null, item }).catch(
+      (error: unknown) => {
+        // A kind without a CRD has no objects.
+        if (hasKind(error, 'unimplemented')) return [];
+        throw error;
+      },
+    );
+  };
+  const unread: Partial<Record<keyof AddOns['unread'], string>> = {};
+  const noteUnread = (part: keyof typeof unread) => (error: unknown) => {
+    unread[part] = sanitizeLine(problemOf(error));
+    return [];
+  };
+  const [drivers, instances, upgraders] = await Promise.all([
+    readDrivers(read).catch(noteUnread('drivers')),
+    readInstances(read).catch(noteUnread('virtualMachines')),
+    readUpgraders(read).catch(noteUnread('upgraders')),
+  ]);
+  return { drivers, instances, upgraders, unread };
+}
