@@ -9,11 +9,11 @@ import { unavailableDamages, withUnavailableData } from '../domain/health/data.t
 import type { HealthVerdict } from '../domain/health.ts';
 import { assessNode } from '../domain/health.ts';
 import { whyIncomplete, whyUncertain } from '../domain/incomplete-list.ts';
-import { lastValue, loading } from '../domain/loaded.ts';
+import { errorOf, type Loaded, lastValue, loading, withError } from '../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../domain/node.ts';
 import { isForeignEndpoint } from '../domain/own-endpoint.ts';
 import type { Remains, Removal } from '../domain/recovery/replacement.ts';
-import type { Damage } from '../domain/storage/types.ts';
+import type { Damage, StorageReading } from '../domain/storage/types.ts';
 import { compareVersions } from '../domain/versions.ts';
 import type { ClusterState } from './cluster.ts';
 
@@ -76,6 +76,12 @@ const clusterVerdictOf = memoize((nodes: ClusterState['nodes']) =>
 );
 
 const stillChecking: HealthVerdict = { health: 'unknown', reasons: ['API servers: still loading'] };
+
+/** The storage is only read once the Node objects have been listed, so it shares their failure. What a role may not read is not counted. */
+export function selectStorage({ storage, kubernetesNodes }: ClusterState): Loaded<readonly StorageReading[]> {
+  const error = errorOf(kubernetesNodes);
+  return storage ?? (error && error.kind !== 'permission' ? withError(loading, error, 0) : loading);
+}
 
 /** The data that could not be used at the last reading, unless the user has muted that. */
 export const selectUnavailable = ({ storage = loading, muted = [] }: ClusterState): readonly Damage[] =>

@@ -41,7 +41,9 @@ describe.concurrent('talos-tui health', () => {
     const { exitCode, stdout } = await openLab().run('health', '--json');
     expect(exitCode).toBe(0);
     const { talos, talosctl } = JSON.parse(stdout);
-    expect([talos.length, talosctl.steps.length]).toEqual([9, 16]);
+    expect([talos.length, talosctl.steps.length]).toEqual([10, 16]);
+    // This cluster has no Kubernetes API.
+    expect(talos.at(-1)).toMatchObject({ id: 'storage', state: 'warning' });
   });
 
   it.concurrent('with an expired certificate reads nothing', async () => {

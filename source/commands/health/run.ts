@@ -1,12 +1,12 @@
 import { storageHealthChecks } from '../../domain/health/data.ts';
 import { talosctlSteps } from '../../domain/health/talosctl-steps.ts';
 import type { HealthCheck } from '../../domain/health/types.ts';
-import { lastValue, loading } from '../../domain/loaded.ts';
+import { lastValue } from '../../domain/loaded.ts';
 import type { Engine } from '../../program/engine.ts';
 import { openHealth } from '../../program/health/health.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { selectTalosChecks } from '../../state/health/select-checks.ts';
-import { selectNodeNames, selectNodes } from '../../state/selectors.ts';
+import { selectNodeNames, selectNodes, selectStorage } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { endWith, findPlainly, openPrint, type Print, warn } from '../shared/print.ts';
@@ -50,7 +50,7 @@ async function check({ engine, talosOnly, say }: Job): Promise<HealthOutcome> {
   const state = engine.store.getState();
   const nameOf = selectNodeNames(state);
   const isMuted = state.muted?.includes('data-unavailable') ?? false;
-  const talos = [...selectTalosChecks(state), ...storageHealthChecks(state.storage ?? loading, isMuted)];
+  const talos = [...selectTalosChecks(state), ...storageHealthChecks(selectStorage(state), isMuted)];
   const cluster = lastValue(state.clusterName) ?? state.context;
   say?.([`Talos checks of ${cluster}`, ...talos.flatMap((one) => checkLines(one, nameOf))]);
   const outcome = { cluster, context: state.context, isAnswered: isAnswered(state), talos, talosctl: null };

@@ -1,7 +1,7 @@
 import { cpuSinceBoot } from '../../domain/cpu.ts';
 import type { Failure } from '../../domain/failure.ts';
 import { unknownStorage } from '../../domain/health/data.ts';
-import { lastValue, loading } from '../../domain/loaded.ts';
+import { lastValue } from '../../domain/loaded.ts';
 import { beginCluster } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { ClusterState } from '../../state/cluster.ts';
@@ -11,6 +11,7 @@ import {
   selectLate,
   selectMachinesVerdict,
   selectNodes,
+  selectStorage,
   selectUnavailable,
   selectWhyUncertain,
 } from '../../state/selectors.ts';
@@ -65,7 +66,7 @@ export function tableOutput(state: ClusterState, now: number): Output {
   const incomplete = selectWhyUncertain(state);
   const data = [
     ...selectUnavailable(state).map(({ message }) => `✖ ${message}`),
-    ...unknownStorage(state.storage ?? loading).map((reason) => `○ ${reason}`),
+    ...unknownStorage(selectStorage(state)).map((reason) => `○ ${reason}`),
   ];
   const due = releaseLines(selectReleaseNotices(state));
   const lines = [

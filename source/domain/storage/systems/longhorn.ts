@@ -22,6 +22,24 @@ function degraded(volume: LonghornVolume): Pick<Damage, 'message' | 'remedy' | '
   };
 }
 
+function detachedDamage({ name, subject, wanted, goodOn, replicas }: LonghornVolume): Damage {
+  const about = (kind: string) => ({ key: `longhorn/${kind}/${name}`, subject });
+  const intact = replicas.filter(({ isIntact }) => isIntact);
+  if (intact.length > 0 && intact.every((replica) => replica.missing === 'disk')) {
+    const message = `the Longhorn volume ${subject} has no replica on a disk that is ready`;
+    const remedy = 'bring back the disks of its replicas, or restore a backup';
+    return { ...about('no-disk'), gravity: 'unavailable', message, remedy };
+  }
+  // Longhorn attaches a volume to rebuild it, so waiting for a detached one would never end.
+  const message = `the detached Longhorn volume ${subject} has ${goodOn.length} of ${wanted} good replicas`;
+  if (intact.some((replica) => replica.missing === 'disk')) {
+    const remedy = 'check the disks of its replicas in Longhorn, then attach the volume to rebuild them';
+    return { ...about('detached'), gravity: 'notice', isPressing: true, message, remedy };
+  }
+  const remedy = 'attach the volume, or turn on offline replica rebuilding in Longhorn';
+  return { ...about('detached'), gravity: 'notice', message, remedy };
+}
+
 function damageOf(volume: LonghornVolume): Damage | null {
   const { name, subject, state, robustness, wanted, goodOn, replicas, isSharded } = volume;
   const about = (kind: string) => ({ key: `longhorn/${kind}/${name}`, subject });
@@ -33,19 +51,7 @@ function damageOf(volume: LonghornVolume): Damage | null {
   }
   const isNew = robustness === 'unknown' && !replicas.some(({ isUsed }) => isUsed);
   const missing = isSharded || isNew ? 0 : wanted - goodOn.length;
-  if (state === 'detached') {
-    if (missing <= 0) return null;
-    const intact = replicas.filter(({ isIntact }) => isIntact);
-    if (intact.length > 0 && intact.every((replica) => replica.missing === 'disk')) {
-      const message = `the Longhorn volume ${subject} has no replica on a disk that is ready`;
-      const remedy = 'bring back the disks of its replicas, or restore a backup';
-      return { ...about('no-disk'), gravity: 'unavailable', message, remedy };
-    }
-    // Longhorn attaches a volume to rebuild it, so waiting for a detached one would never end.
-    const message = `the detached Longhorn volume ${subject} has ${goodOn.length} of ${wanted} good replicas`;
-    const remedy = 'attach the volume, or turn on offline replica rebuilding in Longhorn';
-    return { ...about('detached'), gravity: 'notice', message, remedy };
-  }
+  if (state === 'detached') return missing > 0 ? detachedDamage(volume) : null;
   if (robustness === 'degraded' || missing > 0) {
     return { ...about('degraded'), gravity: 'degraded', extent: Math.max(missing, 1), ...degraded(volume) };
   }

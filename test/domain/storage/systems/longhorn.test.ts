@@ -203,6 +203,11 @@ describe('the replica of a detached volume', () => {
     expect(state.copies).toContainEqual({ node: 'm1mac', subject: 'media/photos', elsewhere: 0 });
   });
 
+  it('needs attention if its disk is gone', () => {
+    const { damages } = stateOf(installed, detached, longhornNode('intel', { diskReady: false }));
+    expect(damages).toMatchObject([{ gravity: 'notice', isPressing: true }]);
+  });
+
   it('is not good if its node was removed from Longhorn', () => {
     expect(hazardsIn(stateOf(longhornInstall({ nodes: ['m1mac'] }), detached))).toEqual([
       'm1mac last-replica blocked down',
