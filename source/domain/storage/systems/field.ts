@@ -32,6 +32,10 @@ export class ObjectField {
     return this;
   }
 
+  exists(): boolean {
+    return this.#value !== null;
+  }
+
   text(): string {
     const value = this.#value ?? '';
     return typeof value === 'string' ? value : this.#expected('a string');

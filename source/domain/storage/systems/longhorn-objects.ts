@@ -74,6 +74,7 @@ export const longhornLists = {
       name: objectNames(object).name,
       isReady: conditionStatus(object, 'Ready') === 'True',
       takesReplicas: object.at('spec.allowScheduling').flag(),
+      reportsDisks: object.at('status.diskStatus').exists(),
       disks: object
         .at('status.diskStatus')
         .entries()
@@ -130,7 +131,7 @@ function missingPart(
   if (longhornNodes.size === 0) return null;
   const own = longhornNodes.get(node);
   if (!own?.isReady) return 'node';
-  if (disk === '' && own.disks.length === 0) return null;
+  if (!own.reportsDisks) return null;
   return own.disks.some(({ id, isReady }) => isReady && (disk === '' || id === disk)) ? null : 'disk';
 }
 

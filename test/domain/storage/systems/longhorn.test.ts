@@ -203,6 +203,15 @@ describe('the replica of a detached volume', () => {
     expect(state.copies).toContainEqual({ node: 'm1mac', subject: 'media/photos', elsewhere: 0 });
   });
 
+  it('is not good if its node lists no disk, but good if the node does not report on disks', () => {
+    const node = (more: object) =>
+      longhornObject('Node', 'intel', {
+        status: { conditions: [{ type: 'Ready', status: 'True' }], ...more },
+      });
+    expect(damagesIn(stateOf(installed, detached, node({ diskStatus: {} })))).toEqual(['detached notice']);
+    expect(damagesIn(stateOf(installed, detached, node({})))).toEqual([]);
+  });
+
   it('needs attention if its disk is gone', () => {
     const { damages } = stateOf(installed, detached, longhornNode('intel', { diskReady: false }));
     expect(damages).toMatchObject([{ gravity: 'notice', isPressing: true }]);
