@@ -40,8 +40,14 @@ const machines = fc
   })
   .map(({ state, ...rest }): Machine => ({ ...state, ...rest, isForgotten: rest.isOff && rest.isForgotten }));
 
+/** Switching on one machine brings quorum back here, which random machines reach too seldom to rely on. */
+const twoOff = [false, true, true].map((isOff): Machine => ({ etcd: 'runs', data: 'old', isOff }));
+
 const worlds = fc.record({
-  start: fc.array(machines, { minLength: 3, maxLength: 3 }),
+  start: fc.oneof(
+    { weight: 4, arbitrary: fc.array(machines, { minLength: 3, maxLength: 3 }) },
+    { weight: 1, arbitrary: fc.constant(twoOff) },
+  ),
   isCorrupt: sometimes,
   isCopy: sometimes,
   isForeign: sometimes,
