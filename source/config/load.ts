@@ -136,6 +136,7 @@ export const defaults: Config = {
   upgrade: {
     gateRetries: 20,
     soak: 0,
+    steadyTime: 30,
     order: 'controlplanes-first',
     drainTimeout: 300,
     imageFactory: 'https://factory.talos.dev',

@@ -210,6 +210,7 @@ function fromConfig({ path, config }: LoadedConfig) {
       gateCommand: upgrade.gateCommand ?? null,
       gateRetries: upgrade.gateRetries,
       soak: upgrade.soak,
+      steadyTime: upgrade.steadyTime,
       order: upgrade.order,
       drainTimeout: upgrade.drainTimeout,
       releases: upgrade.releases ?? [],

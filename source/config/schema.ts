@@ -167,6 +167,12 @@ const upgrade = z.strictObject({
     0,
     'Seconds to wait between nodes during upgrades, reboots and rollbacks, before `gateCommand` is run and the next node is checked.',
   ),
+  steadyTime: seconds(
+    0,
+    600,
+    30,
+    'Seconds that the pods and extension services of a rebooted node must stay ready before the node counts as verified.',
+  ),
   order: z
     .enum(['controlplanes-first', 'workers-first'])
     .default('controlplanes-first')

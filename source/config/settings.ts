@@ -88,6 +88,8 @@ export interface Settings {
     readonly gateRetries: number;
     /** Seconds to wait between two nodes. */
     readonly soak: number;
+    /** Seconds that the workloads of a rebooted node must stay ready. */
+    readonly steadyTime: number;
     readonly order: Config['upgrade']['order'];
     /** Seconds, as talosctl takes it. */
     readonly drainTimeout: number;

@@ -206,7 +206,7 @@ export interface NodeRecord {
   /** The displayed values, which only change after a large enough difference (steady.ts). null: unknown. */
   readonly shown: { readonly cpuPercent: number | null; readonly memory: Memory | null };
   readonly remembered?: Remembered;
-  /** null or missing if no problem is known. */
+  /** Missing until it was read, and on workers. null: it was read, and nothing is wrong. */
   readonly apiServer?: ApiServerProblem | null;
 }
 

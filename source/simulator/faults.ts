@@ -60,6 +60,10 @@ const catalogue = {
   'upgrade-never-comes-back': { where: 'node', seen: 'The node does not come back from a reboot.' },
   'upgrade-rolls-back': { where: 'node', seen: 'After an upgrade the old version boots.' },
   'upgrade-not-ready-after': { where: 'node', seen: 'After a reboot the kubelet fails.' },
+  'upgrade-breaks-network': {
+    where: 'node',
+    seen: 'On a new version of Talos, the pod of the CNI keeps crashing.',
+  },
   'upgrade-etcd-lost': { where: 'node', seen: 'The etcd member is lost in a reboot.' },
   'upgrade-hangs': { where: 'node', seen: 'talosctl hangs in the reboot, though the node is fine.' },
   'upgrade-other-dies': { where: 'node', seen: 'The node dies while another one is upgraded.' },
@@ -108,6 +112,7 @@ const catalogue = {
     where: 'either',
     seen: 'A changed API server is “ready”, never serves, and keeps exiting.',
   },
+  'api-server-crashes': { where: 'node', seen: 'The API server of the node keeps crashing.' },
   'manifests-conflict': {
     where: 'cluster',
     seen: 'kube-proxy was edited by hand, so its manifest cannot be updated.',

@@ -95,12 +95,31 @@ const controllers: Readonly<Record<string, Workload>> = {
 function pods(world: World, state: NodeState): readonly object[] {
   const running = containersOf(world, state).map(({ pod: name, id }: SimulatedContainer) => {
     const app = id.split(':')[1] ?? '';
-    return pod(state, name, app, controllers[app] ?? 'ReplicaSet');
+    const one = pod(state, name, app, controllers[app] ?? 'ReplicaSet');
+    return app === 'flannel' && isNetworkBroken(world, state) ? { ...one, status: crashingStatus(app) } : one;
   });
   return isPinned(world, state)
     ? [...running, pod(state, `default/${pinned(state)}-0`, pinned(state), 'StatefulSet')]
     : running;
 }
+
+function isNetworkBroken({ scenario }: World, { has, node }: NodeState): boolean {
+  const first = scenario.nodes.find(({ address }) => address === node.address);
+  return has('upgrade-breaks-network') && node.talosVersion !== first?.talosVersion;
+}
+
+const crashingStatus = (name: string): object => ({
+  phase: 'Running',
+  conditions: [{ type: 'Ready', status: 'False' }],
+  containerStatuses: [
+    {
+      name,
+      restartCount: 6,
+      state: { waiting: { reason: 'CrashLoopBackOff' } },
+      lastState: { terminated: { exitCode: 1, reason: 'Error' } },
+    },
+  ],
+});
 
 function pod(state: NodeState, fullName: string, app: string, kind: Workload): object {
   const [namespace, name] = fullName.split('/');

@@ -109,6 +109,26 @@ function crashesOf(state: NodeState, world: World): object {
   };
 }
 
+/** Whenever somebody looks, it has just started again, and so counts as ready. */
+function crashLoopOf(state: NodeState, { now }: World): object {
+  if (!state.has('api-server-crashes')) return {};
+  const at = (ago: number): string => new Date(now - ago).toISOString().replace(/\.\d+/, '');
+  const containerID = `containerd://${'c'.repeat(64)}`;
+  const terminated = {
+    containerID,
+    exitCode: 255,
+    startedAt: at(crashesAfter),
+    finishedAt: at(2000),
+    reason: 'Error',
+  };
+  return {
+    containerID,
+    lastState: { terminated },
+    restartCount: 7,
+    state: { running: { startedAt: at(2000) } },
+  };
+}
+
 /** As the kubelet tells it; of the machines in the recordings it told less. */
 export function staticPodStatus(state: NodeState, name: PodName, world: World): Resource {
   const { now, scenario } = world;
@@ -129,7 +149,11 @@ export function staticPodStatus(state: NodeState, name: PodName, world: World): 
     name,
     isOld ? { ...state.declared, components: before ?? {} } : state.node,
   ).image;
-  const isTold = state.life || restart.at > 0 || state.declared.components !== undefined;
+  const isTold =
+    state.has('api-server-crashes') ||
+    state.life ||
+    restart.at > 0 ||
+    state.declared.components !== undefined;
   const own = isTold
     ? {
         containerStatuses: [
@@ -139,7 +163,7 @@ export function staticPodStatus(state: NodeState, name: PodName, world: World): 
             ready: isReady,
             restartCount: hasQuorum ? 0 : 4,
             started: isReady,
-            ...(name === 'kube-apiserver' && crashesOf(state, world)),
+            ...(name === 'kube-apiserver' && { ...crashesOf(state, world), ...crashLoopOf(state, world) }),
           },
         ],
         hostIP: state.node.address,
@@ -153,7 +177,7 @@ export function staticPodStatus(state: NodeState, name: PodName, world: World): 
 /** Whether its API server answers, whatever the kubelet tells of it. */
 export function servesKubernetes(state: NodeState, world: World): boolean {
   const { now, scenario } = world;
-  if (apiServerExits(state, world) !== null) return false;
+  if (apiServerExits(state, world) !== null || state.has('api-server-crashes')) return false;
   const { reachability, booting, rebooting, goingDown } = state;
   if (reachability !== 'answers' || booting || rebooting || goingDown !== null) return false;
   return (now - restartOf(state, 'kube-apiserver').at) / scenario.pace >= restartTakes.done;

@@ -118,6 +118,7 @@ describe('resolveSettings', () => {
           "order": "controlplanes-first",
           "releases": [],
           "soak": 0,
+          "steadyTime": 30,
           "to": null,
           "updateReleases": false,
         },

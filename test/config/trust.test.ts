@@ -49,6 +49,7 @@ describe('a config.json in the working directory', () => {
     expect(before.config.upgrade).toEqual({
       order: 'workers-first',
       drainTimeout: 300,
+      steadyTime: 30,
       gateRetries: 20,
       soak: 0,
       imageFactory: 'https://factory.talos.dev',

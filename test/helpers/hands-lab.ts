@@ -19,6 +19,7 @@ import { createSurvey, type SurveyReader } from '../../source/state/preflight/su
 import { createSurveyStore, type SurveyStore } from '../../source/state/preflight/survey-store.ts';
 import { createHands } from '../../source/state/run/hands/create-hands.ts';
 import type { Hands, HandsOptions } from '../../source/state/run/hands.ts';
+import { createControlPlanes } from '../../source/state/upgrade-k8s/control-planes.ts';
 import { createClient } from '../../source/talosctl/client.ts';
 import type { Answer, Call } from '../../source/talosctl/runner.ts';
 import { createAddresses } from './addresses.ts';
@@ -102,7 +103,17 @@ export function openHands(
   const { readKubernetes = async () => report, client = createClient(runner) } = options;
   const { releases: table = releases } = options;
   const surveyStore = createSurveyStore([{ path: 'talosctl', minor: null }]);
-  const survey = createSurvey({
+  const askPractice: HandsOptions['askReadyz'] = async (_, { host }) => {
+    const world = runner.world();
+    const own = world.byName.get(host);
+    const isReached = own && !world.faults.some(({ name }) => name === 'api-down');
+    return isReached && servesKubernetes(own, world)
+      ? { kind: 'serving' }
+      : { kind: 'silent', problem: 'no response' };
+  };
+  const { askReadyz = askPractice } = options;
+  const survey: SurveyReader = createSurvey({
+    readApiServers: (signal) => planes.readServers(signal),
     survey: surveyStore,
     cluster: store,
     client,
@@ -110,6 +121,7 @@ export function openHands(
     readProgramVersion: async () => ({ value: 'v1.13.3' }),
     readKubernetes,
   });
+  const planes = createControlPlanes({ cluster: store, client, feed, survey, askReadyz, now: Date.now });
   const configurations = createNewConfigurations({
     checkText: async () => null,
     cluster: store,
@@ -137,14 +149,9 @@ export function openHands(
     evictPods: async () => [],
     listDetaching: async () => [],
     readStorage: async () => (await readKubernetes()).storage ?? [],
-    async askReadyz(_, { host }) {
-      const world = runner.world();
-      const own = world.byName.get(host);
-      const isReached = own && !world.faults.some(({ name }) => name === 'api-down');
-      return isReached && servesKubernetes(own, world)
-        ? { kind: 'serving' }
-        : { kind: 'silent', problem: 'no response' };
-    },
+    listWorkloads: async () => ({ workloads: [], deletedDaemonSets: [] }),
+    steadyMs: 30_000,
+    askReadyz,
     note: () => {},
     now: Date.now,
     ...options,

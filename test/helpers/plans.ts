@@ -67,6 +67,7 @@ function readCluster(nodes: readonly NodeRecord[]): ClusterSurvey {
       problem: null,
     }),
     kubernetes: ok(quietKubernetes(nodes)),
+    apiServers: ok([]),
   };
 }
 

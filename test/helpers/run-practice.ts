@@ -71,7 +71,7 @@ export async function openRunPractice(options: RunPracticeOptions = {}): Promise
   const practice = createPractice({ faults: faults.map(parseFault), scenario });
   const api = await startKubernetesApi(practice.directory);
   const talosctl = installSimulator(sandbox, practice.directory);
-  sandbox.configure({ poll: fastPoll, ...config });
+  sandbox.configure({ poll: fastPoll, ...config, upgrade: { steadyTime: 0, ...(config.upgrade as object) } });
   const places = ['--talosconfig', practice.talosconfigPath, '--talosctl', talosctl.path];
   const stateFolder = join(sandbox.environment.XDG_STATE_HOME ?? '', 'talos-tui');
   const lab: Opened = {

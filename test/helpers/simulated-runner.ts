@@ -18,7 +18,12 @@ export interface SimulatedRunner extends Runner {
   /** How the cluster is now, whatever talosctl says of it. */
   world(): World;
   /** Runs talosctl as a supervisor does: nobody waits for it. @returns its exit code */
-  supervise(argv: readonly string[], input: string | null, onStderr: (text: string) => void): Promise<number>;
+  supervise(
+    argv: readonly string[],
+    input: string | null,
+    onStderr: (text: string) => void,
+    killed?: AbortSignal,
+  ): Promise<number>;
 }
 
 /** How long talosctl itself takes, in ms: its start and one round trip. */
@@ -178,19 +183,21 @@ export function simulatedRunner(
       actions = [...actions, { at: Date.now(), clear, node }];
     },
     world: () => worldAt(scenario, actions, Date.now()),
-    supervise: (argv, input, onStderr) =>
-      execute(argv, {
+    supervise(argv, input, onStderr, killed) {
+      const signal = killed ? AbortSignal.any([killed, stopping.signal]) : stopping.signal;
+      return execute(argv, {
         scenario,
         look: createLook(() => actions, Date.now),
         hasTalosconfig: () => true,
         talosconfigOf: () => 'talosconfig',
         kubeconfig: () => 'kind: Config\n',
         files: filesWith(input),
-        pause: (ms) => pause(ms, stopping.signal).then(() => true),
+        pause: (ms) => pause(ms, signal).then(() => true),
         record,
         stdout: () => {},
         stderr: onStderr,
-        wait: (ms) => pause(ms, stopping.signal),
-      }),
+        wait: (ms) => pause(ms, signal),
+      });
+    },
   };
 }

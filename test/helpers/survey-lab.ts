@@ -75,6 +75,7 @@ export function startSurveyLab(options: SurveyLabOptions = {}): SurveyLab {
   const survey = createSurveyStore(options.programs ?? [{ path: 'talosctl', minor: null }]);
   const readKubernetes = vi.fn<SurveyOptions['readKubernetes']>(async () => noPods);
   const reader = createSurvey({
+    readApiServers: async () => [],
     survey,
     cluster,
     client,

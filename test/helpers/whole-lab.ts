@@ -4,7 +4,7 @@ import path from 'node:path';
 import { onTestFinished, vi } from 'vitest';
 import { configurationFile } from '../../source/domain/apply/change.ts';
 import { makePowerPlan } from '../../source/domain/power/make-power-plan.ts';
-import type { ApplyTask, PowerRequest } from '../../source/domain/power/types.ts';
+import type { PowerRequest, PowerTask } from '../../source/domain/power/types.ts';
 import { noChoices } from '../../source/domain/preflight/plan.ts';
 import type { KubernetesReport } from '../../source/domain/preflight/survey.ts';
 import { releases } from '../../source/domain/releases.ts';
@@ -17,6 +17,7 @@ import type { Scenario } from '../../source/simulator/scenario.ts';
 import { servesKubernetes } from '../../source/simulator/static-pods.ts';
 import { openAudit } from '../../source/state/audit.ts';
 import { planInput } from '../../source/state/preflight/plan-input.ts';
+import type { RunLimits } from '../../source/state/run/run-tools.ts';
 import { createRunner, type RunDriver } from '../../source/state/run/runner.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
 import { createWorld, exited, type World } from '../state/run/step-world.ts';
@@ -44,9 +45,10 @@ export interface WholeLab extends FeedLab {
   readonly drained: string[];
   /** Pods that no drain can evict. */
   readonly stuck: string[];
-  readonly open: (
-    options?: Pick<Parameters<typeof openHands>[2] & object, 'editedText' | 'askReadyz'>,
-  ) => Program;
+  /** @param limits - slower than usual by default, because each observation reads whole configurations */
+  readonly open: (options?: Parameters<typeof openHands>[2], limits?: Partial<RunLimits>) => Program;
+  /** Happens by itself at the end of the test. */
+  readonly close: () => Promise<void>;
   /** Lets the time pass until it is so. */
   readonly until: (isSo: () => boolean, what: string, mostMs?: number) => Promise<void>;
 }
@@ -59,13 +61,22 @@ export async function openWholeLab(scenario: Partial<Scenario> = {}): Promise<Wh
   const feedLab = startLab({ scenario, poll: standardPoll, writesFiles: true, ...(nodes && { nodes }) });
   const { runner: talosctl } = feedLab;
   const steps = createWorld([]);
+  const kills = new Map<string, AbortController>();
+  let isOver = false;
   steps.play = (step) => {
     const said = (text: string): void => {
       step.output += text;
     };
-    void talosctl.supervise(step.command.arguments, step.input, said).then((code) => {
-      step.state = exited(code);
-    });
+    const kill = new AbortController();
+    kills.set(step.folder, kill);
+    void talosctl.supervise(step.command.arguments, step.input, said, kill.signal).then(
+      (code) => {
+        step.state = exited(code);
+      },
+      (error) => {
+        if (!kill.signal.aborted && !isOver) throw error;
+      },
+    );
   };
   const down: WholeLab['down'] = { most: 0, seconds: 0 };
   /** As somebody else sees it who asks each API server once a second. */
@@ -94,9 +105,9 @@ export async function openWholeLab(scenario: Partial<Scenario> = {}): Promise<Wh
     down,
     drained,
     stuck,
-    open(more) {
+    close,
+    open(more, limits = { look: 15_000, members: 30_000 }) {
       const opened = openHands(feedLab, folder, {
-        ...more,
         readKubernetes,
         releases,
         async evictPods(_, name) {
@@ -108,6 +119,7 @@ export async function openWholeLab(scenario: Partial<Scenario> = {}): Promise<Wh
           if (cordoned) talosctl.fault({ name: 'cordoned', node });
           else talosctl.clear('cordoned', node);
         },
+        ...more,
       });
       const runner = createRunner({
         stateFolder: folder,
@@ -121,16 +133,21 @@ export async function openWholeLab(scenario: Partial<Scenario> = {}): Promise<Wh
         audit: openAudit(folder),
         isReadOnly: false,
         now: Date.now,
-        steps: steps.steps,
-        // Each reads whole configurations.
-        limits: { look: 15_000, members: 30_000 },
+        steps: {
+          ...steps.steps,
+          endStep(stepFolder) {
+            kills.get(stepFolder)?.abort();
+            return steps.steps.endStep(stepFolder);
+          },
+        },
+        limits,
       });
       opened.survey.start();
-      const close = async (): Promise<void> => {
+      const kill = async (): Promise<void> => {
         opened.survey.stop();
         await runner.close();
       };
-      const program = { ...opened, runner, close };
+      const program = { ...opened, runner, close: kill };
       programs.push(program);
       return program;
     },
@@ -143,16 +160,19 @@ export async function openWholeLab(scenario: Partial<Scenario> = {}): Promise<Wh
       }
     },
   };
-  onTestFinished(async () => {
+  onTestFinished(close);
+  async function close(): Promise<void> {
+    if (isOver) return;
+    isOver = true;
     clearInterval(asking);
-    const closed = Promise.all(programs.map(({ close }) => close()));
+    const closed = Promise.all(programs.map((program) => program.close()));
     feedLab.feed.stop();
     await talosctl.stop();
     await vi.advanceTimersByTimeAsync(10_000);
     await closed;
     vi.useRealTimers();
     rmSync(folder, { recursive: true, force: true });
-  });
+  }
   await vi.advanceTimersByTimeAsync(5000);
   return lab;
 }
@@ -164,18 +184,18 @@ async function readAll({ feed }: WholeLab, { survey }: Program): Promise<void> {
   await passUntil(Promise.all([feed.readNow(never), survey.whenComplete()]), stepMs);
 }
 
-/** The run that gives these nodes their new configurations. */
+/** The run that gives these nodes their new configurations, or reboots, shuts down or resets them. */
 export async function applyRun(
   lab: WholeLab,
   program: Program,
-  task: ApplyTask,
+  task: PowerTask,
   only?: readonly string[],
 ): Promise<RunPlan> {
   const { configurations, surveyStore } = program;
   await readAll(lab, program);
   const addresses = only ?? selectNodes(lab.state().nodes).map(({ address }) => address);
   const request: PowerRequest = { task, addresses, overrides: [] };
-  await passUntil(configurations.make(task, addresses, never), stepMs);
+  if (task.kind === 'apply') await passUntil(configurations.make(task, addresses, never), stepMs);
   const input = planInput(lab.state(), surveyStore.getState(), noChoices, releases, Date.now());
   const made = makePowerPlan(input, request);
   const plan = powerRunPlan(made, input, options);
@@ -191,9 +211,14 @@ export const kubernetesRun = (lab: WholeLab, program: Program, to: string, drain
   });
 
 /** The run of the next step of an upgrade of Talos. */
-export async function talosRun(lab: WholeLab, program: Program, target: string): Promise<RunPlan> {
+export async function talosRun(
+  lab: WholeLab,
+  program: Program,
+  target: string,
+  leftOut: readonly string[] = [],
+): Promise<RunPlan> {
   await readAll(lab, program);
-  const choices = { ...noChoices, target: { version: target, image: null } };
+  const choices = { ...noChoices, leftOut, target: { version: target, image: null } };
   const input = planInput(lab.state(), program.surveyStore.getState(), choices, releases, Date.now());
   const made = makePlan(input);
   const plan = runPlanOf(made, input, options);

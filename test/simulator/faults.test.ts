@@ -176,7 +176,7 @@ describe('at run time', () => {
     ...['dnsupstreams', 'linkspecs', 'operatorspecs', 'kubespanpeerstatuses', 'oomactions'].map(
       (type) => `get ${type} -o json`,
     ),
-    ...['get volumestatus', 'get staticpodstatus'],
+    ...['get volumestatus', 'get staticpodstatus', 'get staticpodstatus -o json'],
     ...['get extensions', 'get securitystate', 'get discoveredvolumes', 'get diagnostics', 'mounts'],
     `image pull --namespace system ${installer}:v1.13.9 -n 192.168.1.103`,
   ];

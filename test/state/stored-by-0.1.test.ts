@@ -4,9 +4,11 @@ import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { resolveSettings } from '../../source/config/resolve.ts';
 import { trustIn } from '../../source/config/trust.ts';
+import { hasSucceeded } from '../../source/domain/run/turn.ts';
 import { openAudit } from '../../source/state/audit.ts';
 import { findRun } from '../../source/state/run/find-run.ts';
-import { journalFiles } from '../../source/state/run/journal.ts';
+import { journalFiles, readJournal } from '../../source/state/run/journal.ts';
+import { replayTrack } from '../../source/state/run/run-progress.ts';
 import { fixture, put, temporaryPlaces } from '../config/temporary-places.ts';
 
 /** What version 0.1 has stored: every later version must open it. */
@@ -67,4 +69,11 @@ it('still trusts a folder, and reads its config.json', async () => {
   await put(join(places.homeDirectory, '.talos/config'), readFileSync(fixture, 'utf8'));
   const settings = await resolveSettings({ ...places, flags: {} });
   expect(settings.upgrade).toMatchObject({ order: 'workers-first', soak: 5 });
+});
+
+it('replays a journal of version 4 to its end, without the final check of later versions', () => {
+  const record = readJournal('test/fixtures/journals/version-4.jsonl');
+  if (!record) throw new Error('no journal');
+  const { state } = replayTrack(record.plan, record.entries);
+  expect([record.plan.storage?.systems[0]?.id, hasSucceeded(state)]).toEqual(['longhorn', true]);
 });

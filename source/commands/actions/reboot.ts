@@ -1,6 +1,7 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import type { PowerRequest } from '../../domain/power/types.ts';
+import { isInFinalCheck } from '../../domain/run/turn.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import type { Engine } from '../../program/engine.ts';
 import { openUpgrade } from '../../program/upgrade/upgrade.ts';
@@ -20,12 +21,13 @@ import type { ActionJob } from './run.ts';
 
 type Reboot = Extract<RequestedChange, { readonly kind: 'reboot' }>;
 
+const hasBegun = (state: RunState): boolean => state.phase === 'working' || isInFinalCheck(state);
+
 /** True for the reboot of this node alone, if it has begun. */
-function isRebootOf({ plan, phase }: RunState, address: string): boolean {
+function isRebootOf(state: RunState, address: string): boolean {
+  const { plan } = state;
   const [node, ...others] = plan.nodes;
-  return (
-    plan.task.kind === 'reboot' && phase === 'working' && node?.address === address && others.length === 0
-  );
+  return plan.task.kind === 'reboot' && hasBegun(state) && node?.address === address && others.length === 0;
 }
 
 /** The control planes may be slow to answer while one of them reboots. In ms. */
@@ -127,7 +129,7 @@ function leave(run: RunSource, name: string): readonly string[] {
   const view = run.getState();
   const state = view.kind === 'ours' ? view.run.state : null;
   if (state?.phase === 'ended') return [`left: the reboot of ${name} has ended`];
-  if (view.kind !== 'theirs' && state?.phase !== 'working') {
+  if (view.kind !== 'theirs' && !(state && hasBegun(state))) {
     run.choose('abort');
     return ['left: nothing was changed'];
   }

@@ -4,7 +4,7 @@ import { leftRunningOf } from '../../domain/run/left-running.ts';
 import { nodeSteps, type StepRow } from '../../domain/run/node-steps.ts';
 import { nextOf, wayBackOf } from '../../domain/run/report.ts';
 import { awaitedNow, remediesOf } from '../../domain/run/storage-wait.ts';
-import { isComplete, turnOf } from '../../domain/run/turn.ts';
+import { isComplete, isInFinalCheck, turnOf } from '../../domain/run/turn.ts';
 import type { NodeState, RunNode, RunState, StepEnd } from '../../domain/run/types.ts';
 import { conditionOf, nodeWords, phaseWords } from '../../domain/run/words.ts';
 import { counted } from '../../domain/words.ts';
@@ -173,6 +173,7 @@ function phaseLines(before: RunState | null, run: RunProgress, isUnattended: boo
   if (state.phase === 'ended' || !turn) return endedLines(run);
   if (isUnattended && state.phase === 'confirming') return [];
   const words = phaseWords(state);
+  if (isInFinalCheck(state)) return [words];
   const { length } = state.plan.nodes;
   const place = length === 1 ? '' : `${unitOf(state.plan.nodes)} ${state.at + 1} of ${length}: `;
   // Its verdict is a line of its own already.
@@ -202,6 +203,7 @@ function endedLines(run: RunProgress): readonly string[] {
   const left = leftRunningOf(state);
   return [
     `the run is ${phaseWords({ ...state, reasons: state.reasons.filter((reason) => !left.includes(reason)) })}`,
+    ...(state.finalProblems ?? []).map((problem) => `problem: ${problem}`),
     ...left.map((sentence) => `left: ${sentence}`),
     ...(report === null ? [] : reported(run)),
   ];

@@ -1,6 +1,6 @@
 import { lastValue } from '../../domain/loaded.ts';
 import type { BlockedEviction } from '../../domain/preflight/survey.ts';
-import { isComplete } from '../../domain/run/turn.ts';
+import { hasSucceeded } from '../../domain/run/turn.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { RunSource, UpgradeSource } from '../../ui/screen.ts';
@@ -60,7 +60,7 @@ function endOf(view: RunView, isReportAwaited: boolean): RunEnd | null {
   const isReportComing =
     run.report === null && run.trouble === null && isReportAwaited && view.kind === 'ours';
   if (isReportComing) return null;
-  return isComplete(run.state) ? 'complete' : 'incomplete';
+  return hasSucceeded(run.state) ? 'complete' : 'incomplete';
 }
 
 /** Shows a run and asks its questions, until it ends or the user leaves. */

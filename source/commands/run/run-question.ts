@@ -3,7 +3,7 @@ import { choicesOf } from '../../domain/run/choices.ts';
 import { actions } from '../../domain/run/kinds.ts';
 import type { RunCheck } from '../../domain/run/recheck.ts';
 import { awaitedNow } from '../../domain/run/storage-wait.ts';
-import { turnOf } from '../../domain/run/turn.ts';
+import { isInFinalCheck, turnOf } from '../../domain/run/turn.ts';
 import type { Choice, RunState } from '../../domain/run/types.ts';
 import { choiceWords, confirmWords } from '../../domain/run/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
@@ -128,7 +128,7 @@ function busy({ state }: RunProgress): RunQuestion {
   const { pauseWanted, phase } = state;
   const choices = choicesOf(state);
   const afterwards = phase === 'working' && pauseWanted !== null ? resume : pause;
-  const offers = [afterwards, ...choices.map(short)];
+  const offers = [...(isInFinalCheck(state) ? [] : [afterwards]), ...choices.map(short)];
   const key = `${phase} ${state.at} ${pauseWanted !== null} ${choices.join()}`;
   const menu = from(
     key,

@@ -48,6 +48,15 @@ export function methodOn(input: PlanInput, address: string): Method | null {
 export const staysUp = (input: PlanInput, { kind }: PowerTask, address: string): boolean =>
   kind === 'apply' && methodOn(input, address) !== 'staged';
 
+/** True if the task stops the node's API server. A Kubernetes upgrade has its own rule, for each of its steps. */
+export function stopsApiServer(input: PlanInput, task: PowerTask, { record }: Going): boolean {
+  const role = roleOfNode(record);
+  if (role === 'worker' || (task.kind === 'apply' && task.upgrade)) return false;
+  if (!staysUp(input, task, record.address)) return true;
+  const standing = changeOn(input, record.address);
+  return standing.kind === 'ready' && podsChangedBy(standing.change, role).includes('control plane');
+}
+
 /** The length of its trial, in seconds. */
 function trialOn(input: PlanInput, { trial }: ApplyTask, address: string): number {
   const standing = changeOn(input, address);

@@ -3,6 +3,7 @@ import { remedyOf } from '../doctor/finding.ts';
 import type { Failure } from '../failure.ts';
 import { errorOf, lastValue } from '../loaded.ts';
 import { nodeName } from '../node.ts';
+import type { StoppingServer } from '../preflight/api-servers.ts';
 import { type EtcdAgainst, etcdAgainst, etcdUnknownKey } from '../preflight/etcd.ts';
 import { heldEvictions } from '../preflight/evictions.ts';
 import { finding } from '../preflight/finding.ts';
@@ -12,8 +13,8 @@ import { whyNotAllowed } from '../roles.ts';
 import { stuckFindings } from '../upgrade/checks/drain.ts';
 import { foundOn, kubernetesName } from '../upgrade/checks/kubernetes.ts';
 import { counted, listed } from '../words.ts';
-import { staysUp } from './apply.ts';
-import { drainOf, drainsItself, type Going, losesMember } from './going-down.ts';
+import { staysUp, stopsApiServer } from './apply.ts';
+import { drainOf, drainsItself, type Going, type Gone, losesMember } from './going-down.ts';
 import { drainsForKubelet } from './outages.ts';
 import { type PowerTask, wipesEphemeral, wipesTalos } from './types.ts';
 
@@ -94,6 +95,23 @@ function keptFindings(
   return [finding('blocked', breaks, remedy, { address, key: 'break-quorum' })];
 }
 
+/** The API servers that the task stops. Without quorum none of them serves, and the etcd checks already say that. */
+export function stoppingServers(
+  input: PlanInput,
+  task: PowerTask,
+  going: readonly Going[],
+  gone: readonly Gone[],
+): readonly StoppingServer[] {
+  return going.flatMap((one, index) => {
+    if (!stopsApiServer(input, task, one) || input.etcd.memberCount === 1) return [];
+    const { unknown, breaks } = etcdAgainst(input.etcd, one.loss);
+    if (unknown !== null || breaks !== null) return [];
+    const earlier = losesMember(task) ? going.slice(0, index).map(({ record }) => record) : [];
+    const addresses = [...gone, ...earlier].map(({ address }) => address);
+    return [{ address: one.record.address, name: one.name, gone: addresses }];
+  });
+}
+
 /** What blocks the eviction of its pods during a drain. */
 function drainFindings(
   report: KubernetesReport,
@@ -105,7 +123,7 @@ function drainFindings(
   const stuck = stuckFindings(report, { name, address, kubernetes: own });
   if (!first) return stuck;
   const end = drainsItself(task)
-    ? 'the node waits a few minutes, then stops the pod anyway'
+    ? 'the drain waits, and then the run stops and asks'
     : 'the drain waits and then times out';
   const reason = `disruption budget ${first.budget} blocks the eviction of ${first.pod} from ${name}: ${end}`;
   return [finding('warning', reason, first.remedy, { address }), ...stuck];

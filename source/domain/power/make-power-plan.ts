@@ -3,6 +3,7 @@ import { lastValue } from '../loaded.ts';
 import { isSilent, type NodeRecord, roleOfNode } from '../node.ts';
 import { isControlPlane, leaderAddressOf, talosVersionOf } from '../node-facts.ts';
 import { userKey } from '../own-keys.ts';
+import { apiServersPassed, checkApiServers, onlyServingAddress } from '../preflight/api-servers.ts';
 import { meanwhile } from '../preflight/availability.ts';
 import { finding, withOverrides } from '../preflight/finding.ts';
 import type { CheckStatus, Finding, NodePlan, PlanInput } from '../preflight/plan.ts';
@@ -27,6 +28,7 @@ import {
   kubernetesFindings,
   quorumFindings,
   readyFindings,
+  stoppingServers,
   wipeFindings,
 } from './cluster-checks.ts';
 import { doesOf, powerCommand } from './effects-on-node.ts';
@@ -103,6 +105,7 @@ function ordered(input: PlanInput, { task, addresses }: PowerRequest) {
   const places = orderNodes({
     nodes,
     leaderAddress: leaderAddressOf(input.nodes, input.etcd),
+    lastServerAddress: onlyServingAddress(input),
     choices: { order: staysDown ? 'workers-first' : 'controlplanes-first', sequence: [], canary: null },
   });
   const repairs = (task.kind === 'apply' && task.upgrade && input.survey.repairs) || [];
@@ -165,6 +168,7 @@ const titles: Readonly<Record<PowerCheckId, string>> = {
   endpoint: 'Endpoints',
   etcd: 'etcd',
   quorum: 'Quorum',
+  'api-servers': 'API servers',
   kubernetes: 'Kubernetes',
   storage: 'Storage',
   configuration: 'Configuration',
@@ -183,6 +187,7 @@ function passedWords({ etcd }: PlanInput, going: readonly Going[]): Readonly<Rec
     endpoint: 'a working endpoint is available',
     etcd: ofMembers('every other member is healthy', 'every member is healthy'),
     quorum: ofMembers('the other members keep quorum', 'no etcd member is affected'),
+    'api-servers': apiServersPassed,
     kubernetes: 'nothing blocks the pods',
     storage: 'nothing puts the data at risk',
     configuration: 'nothing blocks it',
@@ -282,6 +287,8 @@ function checksOf(
   );
   const overdue = new Set(records.filter(({ contact }) => contact.isPending).map(({ address }) => address));
   const all = <T>(find: (one: Going) => readonly T[]): readonly T[] => going.flatMap(find);
+  const stopping = stoppingServers(input, task, going, gone);
+  const apiServers = checkApiServers(input, stopping);
   const found: Readonly<Record<PowerCheckId, readonly Finding[]>> = {
     session: sessionFindings(input, task),
     nodes: [
@@ -301,6 +308,7 @@ function checksOf(
       ? [...all((one) => etcdFindings(input, one, isLast(one.record))), ...alarmFindings(input)]
       : [],
     quorum: isEtcdRead ? all((one) => quorumFindings(input, task, one, isLast(one.record))) : [],
+    'api-servers': apiServers.findings,
     kubernetes: [
       ...down.flatMap((one) => kubernetesFindings(input, downTask, one)),
       ...all((one) => kubeletDrainFindings(input, task, one)),
@@ -315,9 +323,10 @@ function checksOf(
         : all((one) => documentFindings(input, one)),
     wipe: [...wipedReplicaFindings(input, task, going), ...wipeFindings(task, going)],
   };
-  const reading = stillReading(input, task, going);
+  const reading = { ...stillReading(input, task, going), 'api-servers': apiServers.reading };
   const ids = (Object.keys(titles) as PowerCheckId[])
     .filter((id) => only[id]?.includes(task.kind) ?? true)
+    .filter((id) => id !== 'api-servers' || stopping.length > 0)
     .filter((id) => id !== 'storage' || isStorageCheckShown(input, found.storage));
   const passed = passedWords(input, going);
   return ids.map((id) => conclude(id, found[id], overrides, reading[id] ?? null, passed[id]));

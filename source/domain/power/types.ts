@@ -57,6 +57,7 @@ export const powerCheckIds = [
   'endpoint',
   'etcd',
   'quorum',
+  'api-servers',
   'kubernetes',
   'storage',
   'configuration',

@@ -48,7 +48,7 @@ export interface DrainedNode {
 /** True if a run drains this node before Talos does, and so gives its pods more time (run/drain-first.ts). */
 function isDrainedByRun({ nodes, storage }: KubernetesReport, name: string, downAtOnce: number): boolean {
   const own = nodes.find((node) => node.name === name);
-  return own?.cordoned === false && Boolean(own.hasVolumes || storage) && nodes.length > downAtOnce;
+  return Boolean(own && (own.ready || own.hasVolumes || storage)) && nodes.length > downAtOnce;
 }
 
 /**

@@ -199,6 +199,7 @@ export const checkIds = [
   'other-upgrade',
   'etcd',
   'quorum',
+  'api-servers',
   'etcd-version',
   'health',
   'kubernetes',

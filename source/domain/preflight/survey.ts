@@ -187,6 +187,16 @@ export interface KubernetesReport {
   readonly unread?: Readonly<Partial<Record<'drivers' | 'virtualMachines' | 'upgraders', string>>>;
 }
 
+/** The API server of one control plane. */
+export interface ApiServer {
+  readonly name: string;
+  readonly address: string | null;
+  /** If this computer cannot reach its port, a pod that is ready and does not restart counts as `serving`. */
+  readonly state: 'serving' | 'down' | 'unknown';
+  /** Why it is down or unknown; null if it serves. */
+  readonly reason: string | null;
+}
+
 /** Data that a plan needs from the cluster as a whole. */
 export interface ClusterSurvey {
   readonly clusterId: Loaded<string>;
@@ -194,6 +204,7 @@ export interface ClusterSurvey {
   readonly programs: readonly TalosctlProgram[];
   readonly health: Loaded<HealthReport>;
   readonly kubernetes: Loaded<KubernetesReport>;
+  readonly apiServers: Loaded<readonly ApiServer[]>;
 }
 
 /** State of pulling the image on a node, before the first node goes down. */
@@ -244,6 +255,7 @@ export function initialSurvey(programs: readonly Omit<TalosctlProgram, 'version'
       programs: programs.map((program) => ({ ...program, version: loading })),
       health: loading,
       kubernetes: loading,
+      apiServers: loading,
     },
     ownCordons: [],
     pulls: {},

@@ -7,7 +7,7 @@ import { conditionLabel } from './condition-words.ts';
 import { actions, kinds, unitOf } from './kinds.ts';
 import { isInOwnDrain, leftByStep, leftRunningOf } from './left-running.ts';
 import type { Eviction, StepName, ToldProgress } from './progress.ts';
-import { type Turn, turnOf } from './turn.ts';
+import { isInFinalCheck, type Turn, turnOf } from './turn.ts';
 import type { Choice, RunState } from './types.ts';
 
 const hasBegun = (told: ToldProgress, name: StepName): boolean =>
@@ -181,8 +181,10 @@ const says: Readonly<Record<Choice, Say>> = {
     const goesOn = step !== null && step.end === null ? '; talosctl continues' : '';
     return `Checks ${node.name} until its state is known. Nothing is started${goesOn}.`;
   },
-  'stop waiting': ({ node }) =>
-    `Assesses ${node.name} from what was seen so far, and shows what you can do. Nothing is started or stopped.`,
+  'stop waiting': ({ node }, state) =>
+    isInFinalCheck(state)
+      ? 'Ends the run now. Its summary names what is still wrong.'
+      : `Assesses ${node.name} from what was seen so far, and shows what you can do. Nothing is started or stopped.`,
   reboot: repair('reboot'),
   uncordon: ({ node }) =>
     `Lets Kubernetes schedule pods on ${node.name} again, then checks it. Nothing else on it changes.`,
@@ -192,15 +194,21 @@ const says: Readonly<Record<Choice, Say>> = {
     `Checks ${node.name} and asks for confirmation; then makes its new configuration permanent.`,
   revert: ({ node }) =>
     `Stops asking, and watches ${node.name} until its previous configuration is back. Nothing is started.`,
-  override: ({ node }, { storage }) =>
-    `Stops waiting, although the storage is not ready: ${obstacleSummary(storage?.awaited ?? [])}. If ${node.name} goes down now, data may become unavailable or be lost. ${node.name} is checked next, and asks for confirmation.`,
+  override: ({ node }, { storage, phase }) =>
+    phase === 'failed'
+      ? `Leaves the drain to Talos, which ignores disruption budgets and stops the pods that are left. ${node.name} is checked next, and asks for confirmation.`
+      : `Stops waiting, although the storage is not ready: ${obstacleSummary(storage?.awaited ?? [])}. If ${node.name} goes down now, data may become unavailable or be lost. ${node.name} is checked next, and asks for confirmation.`,
   skip,
   abort: (_turn, state) => abort(state),
 };
 
+function labelOf(choice: Choice, { plan, phase }: RunState): string {
+  if (choice === 'skip') return `skip this ${unitOf(plan.nodes)}`;
+  return choice === 'override' && phase === 'failed' ? 'override the failed drain' : labels[choice];
+}
+
 /** @param told - progress of the running talosctl, to explain what ending it leaves behind; null if unknown */
 export function choiceWords(choice: Choice, state: RunState, told: ToldProgress | null = null): ChoiceWords {
   const turn = turnOf(state);
-  const label = choice === 'skip' ? `skip this ${unitOf(state.plan.nodes)}` : labels[choice];
-  return { label, does: turn ? says[choice](turn, state, told) : 'The run is over.' };
+  return { label: labelOf(choice, state), does: turn ? says[choice](turn, state, told) : 'The run is over.' };
 }

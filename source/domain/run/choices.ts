@@ -6,6 +6,7 @@ import { cordonsLeft } from './left-running.ts';
 import {
   halt,
   isAwaitingStorage,
+  isInFinalCheck,
   needsWholeData,
   stay,
   type Turn,
@@ -35,6 +36,7 @@ import type {
 export function choicesOf(state: RunState): readonly Choice[] {
   const turn = turnOf(state);
   if (state.phase === 'ended' || !turn) return [];
+  if (isInFinalCheck(state) && state.finalProblems?.length) return ['stop waiting', 'abort'];
   if (state.phase === 'failed') return choicesOfFailure(state, turn);
   if (state.phase === 'working') return [state.step?.end === null ? 'end talosctl' : 'stop waiting', 'abort'];
   if (isAwaitingStorage(state) && state.storage?.awaited.length) return ['override', 'abort'];
@@ -88,6 +90,7 @@ function choicesOfFailure(state: RunState, turn: Turn): readonly Choice[] {
   const offers: readonly (readonly [Choice, boolean])[] = [
     ['retry', conditionsToRetry.includes(condition) && !isThere && mayRetry?.(turn) !== false],
     ['watch', state.step !== null && isOpen],
+    ['override', state.failedDrain !== undefined],
     ['keep', isOnTrial || isApplied(turn)],
     ['reboot', conditionsToReboot.includes(condition) || (condition === 'reverted' && needsReboot === true)],
     ['uncordon', isCordonLeft],
@@ -223,7 +226,15 @@ export function confirmed(state: RunState, { typed }: EventOf<'confirmed'>): Adv
   const about = { address: node.address, ticket };
   const accepted = [...new Set([...(state.accepted ?? []), ...state.asked.warnings])];
   return {
-    state: { ...next, phase: 'working', ticket, step, asked: null, accepted },
+    state: {
+      ...next,
+      phase: 'working',
+      ticket,
+      step,
+      asked: null,
+      accepted,
+      ...(state.failedDrain && { failedDrain: undefined }),
+    },
     effects: [
       { type: 'start', ...about, action },
       { type: 'watch', ...about },

@@ -1,9 +1,12 @@
 import type { EtcdSummary } from '../etcd.ts';
 import { type Gone, goingNodes, losesMember } from '../power/going-down.ts';
 import type { PowerOverride, PowerTask } from '../power/types.ts';
+import { lastApiServerText } from '../preflight/api-servers.ts';
 import { etcdAgainst, etcdUnknownKey } from '../preflight/etcd.ts';
 import type { PlanInput } from '../preflight/plan.ts';
-import { isPower } from './kinds.ts';
+import type { ApiServer } from '../preflight/survey.ts';
+import { actions, isPower } from './kinds.ts';
+import { overridesIn } from './overrides.ts';
 import type { StepName, ToldProgress } from './progress.ts';
 import { taskAt } from './turn.ts';
 import type { RunNode, RunState, RunTask } from './types.ts';
@@ -14,12 +17,15 @@ import type { RunNode, RunState, RunTask } from './types.ts';
  */
 type Stoppable = 'now' | 'later' | 'no';
 
-/** @param told - progress reported by the running talosctl; null if unknown */
-export function stoppable(told: ToldProgress | null): Stoppable {
+/**
+ * @param told - progress reported by the running talosctl; null if unknown
+ * @param isEmpty - the run has drained the node, so talosctl's drain takes no time
+ */
+export function stoppable(told: ToldProgress | null, isEmpty = false): Stoppable {
   if (told === null) return 'later';
   const stateOf = (name: StepName) => told.steps.find((step) => step.name === name)?.state;
   if (told.generation !== 'client-driven' || stateOf('reboot') !== 'waiting') return 'no';
-  const isDrained = stateOf('drain') !== undefined;
+  const isDrained = stateOf('drain') !== undefined && !isEmpty;
   // Without a drain the reboot follows immediately, and the installer continues without talosctl.
   return stateOf('install') === 'running' && isDrained ? 'later' : 'now';
 }
@@ -87,4 +93,25 @@ export function quorumAgainst(run: RunState, { address, name }: RunNode, input: 
   if (breaks !== null && who !== '') return `${who}, so ${breaks}`;
   // For any other task this is a warning, shown before the confirmation.
   return breaks ?? (task.kind === 'upgrade' && going.loss.role !== 'worker' ? unknown : null);
+}
+
+/** True if the current action stops the node's API server. A Kubernetes upgrade has its own rule. */
+export function stopsApiServerNow({ action, nodes, at }: RunState, { role }: RunNode): boolean {
+  const isRestarted = action === 'apply' && nodes[at]?.before?.configuration?.pods?.includes('control plane');
+  return role !== 'worker' && (actions[action].takesDown || isRestarted === true);
+}
+
+/** Why Kubernetes would have no API without this node; null if it would, or if the user has accepted that. */
+export function apiServerAgainst(
+  run: RunState,
+  node: RunNode,
+  etcd: EtcdSummary,
+  servers: readonly ApiServer[],
+): string | null {
+  const isOverridden = overridesIn(run.plan).some(
+    ({ check, address }) => check === 'api-servers' && address === node.address,
+  );
+  // Whoever gives up quorum gives up the API with it.
+  if (isOverridden || !isListNeeded(run, node, etcd)) return null;
+  return lastApiServerText(servers, { ...node, gone: goneOf(run, etcd).map(({ address }) => address) });
 }

@@ -1,6 +1,6 @@
 import { isDown } from '../health.ts';
 import type { Extensions, KubernetesNode, MachineStatus, Service, VersionInfo } from '../node.ts';
-import type { Before, Observation, StepEnd, StepVerdict } from './types.ts';
+import type { Before, Observation, StepEnd, StepVerdict, WorkloadKind } from './types.ts';
 
 /** The values read from a node in one look; undefined or missing if it did not report them. */
 export interface LookedAt {
@@ -20,6 +20,7 @@ export interface LookedAt {
 export function observationOf(facts: LookedAt): Observation {
   const { machineStatus, version, bootId, extensions, services, kubernetes, member, configuration } = facts;
   const told = [machineStatus, version, bootId, extensions, services, kubernetes];
+  const unmet = machineStatus?.unmetConditions.map(({ name }) => name) ?? [];
   return {
     answers: told.some((fact) => fact !== undefined),
     version: version?.talosVersion ?? null,
@@ -29,6 +30,7 @@ export function observationOf(facts: LookedAt): Observation {
     extensions: extensions?.list.map(({ name }) => name) ?? null,
     stage: machineStatus?.stage ?? null,
     ready: machineStatus?.ready ?? null,
+    ...(unmet.length > 0 && { unmet }),
     servicesDown: services?.filter(isDown).map(({ id }) => id) ?? null,
     kubernetesReady: kubernetes?.ready ?? null,
     cordoned: kubernetes?.cordoned ?? null,
@@ -52,16 +54,27 @@ export function isLeftCordoned(before: Before | null, now: Observation | null): 
   return before?.cordoned === false && now?.cordoned === true;
 }
 
-/** What is not healthy yet, except the cordon. Unknown counts as unhealthy. */
+/** The condition of Talos that a broken workload of this kind keeps unmet (its machine_status.go). */
+const conditionsByKind: Partial<Record<WorkloadKind, string>> = {
+  service: 'services',
+  'static pod': 'staticPods',
+};
+
+/** What is not healthy yet, except the cordon and what was broken before. Unknown counts as unhealthy. */
 export function ailmentsOf(
-  before: Pick<Before, 'cordoned'>,
+  before: Pick<Before, 'cordoned' | 'workloads'>,
   expected: { readonly isMember: boolean },
   now: Observation,
 ): readonly string[] {
+  const broken = before.workloads?.broken ?? [];
+  const isExcused = now.unmet?.every((name) => broken.some(({ kind }) => conditionsByKind[kind] === name));
+  const servicesDown = now.servicesDown?.filter((name) => !broken.some(({ id }) => id === name));
   return [
     ...stageReasons(now),
-    ...(now.ready === true ? [] : [now.ready === false ? 'not ready' : 'unknown whether it is ready']),
-    ...(now.servicesDown?.map((name) => `service ${name} is not healthy`) ?? ['its services are unknown']),
+    ...(now.ready === true || isExcused
+      ? []
+      : [now.ready === false ? 'not ready' : 'unknown whether it is ready']),
+    ...(servicesDown?.map((name) => `service ${name} is not healthy`) ?? ['its services are unknown']),
     ...memberReasons(expected, now),
     ...kubernetesReasons(before, now),
   ];

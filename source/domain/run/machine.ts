@@ -1,12 +1,15 @@
 import { checked, choicesOf, confirmed } from './choices.ts';
 import { kinds } from './kinds.ts';
 import { leftRunningOf } from './left-running.ts';
+import { withoutOverrides, withReducedObstacles } from './overrides.ts';
 import { advanceStep, stopWaiting } from './step.ts';
 import {
   disturbancesOfStep,
   end,
+  finish,
   halt,
   isAwaitingStorage,
+  isInFinalCheck,
   proceed,
   report,
   stay,
@@ -34,7 +37,11 @@ function choose(state: RunState, { address, choice }: EventOf<'chosen'>): Advanc
   if (!turn || turn.node.address !== address || !choicesOf(state).includes(choice)) return stay(state);
   switch (choice) {
     case 'retry':
-      return proceed({ ...state, action: turn.task.kind });
+      return proceed({
+        ...state,
+        action: turn.task.kind,
+        ...(state.failedDrain && { failedDrain: undefined }),
+      });
     case 'reboot':
     case 'rollback':
     case 'keep':
@@ -42,8 +49,10 @@ function choose(state: RunState, { address, choice }: EventOf<'chosen'>): Advanc
     case 'revert':
       return watchAgain(state.step ? { ...state, step: { ...state.step, isRevertChosen: true } } : state);
     case 'stop waiting':
-      return stopWaiting(state);
+      return isInFinalCheck(state) ? finish(state) : stopWaiting(state);
     case 'override': {
+      if (state.phase === 'failed' && state.failedDrain)
+        return proceed({ ...state, failedDrain: { ...state.failedDrain, isOverridden: true } });
       const { overridden = [], awaited = [] } = state.storage ?? {};
       return proceed(withStorage(state, { overridden: [...overridden, ...awaited] }), true);
     }
@@ -127,6 +136,10 @@ export function advance(state: RunState, event: RunEvent): Advance {
     case 'storage awaited':
     case 'storage whole':
       return storageRead(state, event);
+    case 'storage improved':
+      return stay(withReducedObstacles(state, event.reduced));
+    case 'cluster checked':
+      return clusterChecked(state, event);
     case 'checked':
       return isAnswer(state, 'checking', event) ? afterCheck(state, event) : stay(state);
     case 'confirmed':
@@ -167,8 +180,14 @@ function storageRead(state: RunState, event: EventOf<'storage awaited' | 'storag
   return proceed(state.storage?.isRepair ? state : withStorage(state, { wasNodeDown: false }), true);
 }
 
+function clusterChecked(state: RunState, { problems, isFinal, ticket }: EventOf<'cluster checked'>): Advance {
+  if (!isInFinalCheck(state) || ticket !== state.ticket) return stay(state);
+  return (isFinal ? finish : stay)({ ...state, finalProblems: problems });
+}
+
 /** If Kubernetes could not be read for the plan, the run learns of its storage here, and has to wait for it first. */
-function afterCheck(state: RunState, event: EventOf<'checked'>): Advance {
+function afterCheck(before: RunState, event: EventOf<'checked'>): Advance {
+  const state = { ...before, plan: withoutOverrides(before.plan, event.endedOverrides ?? []) };
   if (!event.isStorageFound || state.storage) return checked(state, event);
   const wasNodeDown = state.nodes.some(({ starts }) => starts > 0);
   return proceed({ ...state, storage: { ...noWait, wasNodeDown } });
@@ -198,6 +217,8 @@ function trialChanged(state: RunState, { ticket }: EventOf<'trial changed'>): Ad
 
 /** @param disturbances - those of the reasons that the user did not ask for */
 function pause(state: RunState, reasons: readonly string[], disturbances: readonly string[]): Advance {
+  // Nothing is left to hold back, and the final check reports what is wrong.
+  if (isInFinalCheck(state)) return stay(state);
   switch (state.phase) {
     case 'failed':
     case 'ended':

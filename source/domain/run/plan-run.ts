@@ -2,7 +2,7 @@ import { lastValue } from '../loaded.ts';
 import { identityOf } from '../machine.ts';
 import { minorOf } from '../minors.ts';
 import type { NodeRecord } from '../node.ts';
-import { kubernetesVersionOf } from '../node-facts.ts';
+import { isControlPlane, kubernetesVersionOf } from '../node-facts.ts';
 import type { PowerPlan } from '../power/types.ts';
 import type { NodePlan, Plan, PlanInput, TalosStep } from '../preflight/plan.ts';
 import type { Survey } from '../preflight/survey.ts';
@@ -15,10 +15,11 @@ import {
   withoutVariant,
 } from '../upgrade-k8s/images.ts';
 import { compareVersions } from '../versions.ts';
+import { baselineOf } from './final-check.ts';
 import { hasOldEtcd } from './kinds/upgrade.ts';
 import { isPower, staysAway } from './kinds.ts';
 import { plannedStorage } from './storage-wait.ts';
-import type { RunNode, RunPlan, RunState, RunTask } from './types.ts';
+import type { PowerStepTask, RunNode, RunPlan, RunState, RunTask } from './types.ts';
 
 /** Settings that are not part of the plan; see RunPlan. */
 type RunOptions = Pick<RunPlan, 'soak' | 'gateCommand' | 'gateRetries'>;
@@ -46,6 +47,7 @@ export function runPlanOf(plan: Plan, input: PlanInput, options: RunOptions): Ru
     etcdMinor: etcdMinorOf(step, input.releases),
     controlPlanesStaying: plan.nodes.filter((node) => staysBehind(node, step)).length,
     afterwards: [],
+    baseline: baselineOf(input),
     ...plannedStorage(input),
   };
 }
@@ -129,6 +131,15 @@ function patchBefore(to: string, nodes: readonly NodeRecord[]): string | undefin
     .at(-1);
 }
 
+/** True if no working cluster is meant to remain: every control plane stays down, or too many for quorum. */
+function endsService(task: PowerStepTask, nodes: readonly RunNode[], input: PlanInput): boolean {
+  const addresses = new Set(nodes.map(({ address }) => address));
+  const planes = input.nodes.filter(isControlPlane);
+  const isEveryPlane =
+    planes.length >= (input.etcd.memberCount ?? 1) && planes.every(({ address }) => addresses.has(address));
+  return staysAway(task) && (isEveryPlane || task.overrides.some(({ check }) => check === 'quorum'));
+}
+
 /** The plan, frozen for a run; null if it is not ready or the cluster has not been identified. */
 export function powerRunPlan(plan: PowerPlan, input: PlanInput, options: RunOptions): RunPlan | null {
   const clusterId = lastValue(input.survey.cluster.clusterId);
@@ -170,6 +181,7 @@ export function powerRunPlan(plan: PowerPlan, input: PlanInput, options: RunOpti
     etcdMinor: 'same',
     controlPlanesStaying: 0,
     afterwards: plan.afterwards,
+    ...(!endsService(shared.task, nodes, input) && { baseline: baselineOf(input) }),
     ...plannedStorage(input),
   };
 }

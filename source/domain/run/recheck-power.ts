@@ -17,7 +17,7 @@ import { surveyOf } from '../preflight/survey.ts';
 import { stuckFinding } from '../upgrade/checks/stages.ts';
 import { defaultChanges, pinImages } from '../upgrade-k8s/talos-default.ts';
 import { beforeOf, cordonOf } from './cordons.ts';
-import { goneOf } from './etcd.ts';
+import { apiServerAgainst, goneOf } from './etcd.ts';
 import { hasOldEtcd } from './kinds/upgrade.ts';
 import { staysAway } from './kinds.ts';
 import type { Rechecked, RecheckQuestion } from './recheck.ts';
@@ -130,6 +130,7 @@ export function recheckRestart(question: RecheckQuestion, action: Restart): Rech
   const blocked = [
     ...own,
     ...presentOf(etcd.unknown, etcd.breaks),
+    ...apiServerBlockers(restarted),
     ...(action === 'rollback' ? [...rollbackAgainst(restarted), ...downgradeAgainst(restarted)] : []),
   ];
   return {
@@ -137,6 +138,11 @@ export function recheckRestart(question: RecheckQuestion, action: Restart): Rech
     found: foundFor(restarted, action, [...etcd.warnings, ...etcd.ill.map((one) => one.sentence)]),
     checks: [],
   };
+}
+
+function apiServerBlockers({ run, node, input, role }: Restarted): readonly string[] {
+  const servers = lastValue(input.survey.cluster.apiServers) ?? [];
+  return role === 'worker' ? [] : presentOf(apiServerAgainst(run, node, input.etcd, servers));
 }
 
 const presentOf = (...reasons: readonly (string | null)[]): readonly string[] =>

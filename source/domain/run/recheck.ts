@@ -1,13 +1,16 @@
 import type { MachineStatus, NodeRecord } from '../node.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
+import { makePowerPlan } from '../power/make-power-plan.ts';
 import type { PowerCheck } from '../power/types.ts';
 import type { Check, CheckId, Finding, NodePlan, Override, Plan, PlanInput } from '../preflight/plan.ts';
 import type { Survey } from '../preflight/survey.ts';
 import { makePlan } from '../upgrade/make-plan.ts';
 import { compareVersions } from '../versions.ts';
 import { beforeOf, cordonOf, mapped, uncordonedReport, withoutCordon } from './cordons.ts';
+import { goneOf } from './etcd.ts';
 import { isPower } from './kinds.ts';
 import { cordonsLeft } from './left-running.ts';
+import { overridesIn } from './overrides.ts';
 import { isWarning, recheckPower, recheckRestart, sentence } from './recheck-power.ts';
 import { withoutAwaited } from './storage-wait.ts';
 import { type Turn, turnOf } from './turn.ts';
@@ -56,6 +59,7 @@ function narrowed(run: RunState, turn: Turn, input: PlanInput): PlanInput {
   const { choices, step } = run.plan;
   const others = input.nodes.filter(({ address }) => address !== node.address);
   const repairs = own.starts > 0 ? repairOverrides(node) : [];
+  const drain = run.failedDrain?.isOverridden ? [{ check: 'drain' as const, address: node.address }] : [];
   const isCordonLeft = isOwnCordon(run, turn);
   return {
     ...input,
@@ -71,7 +75,7 @@ function narrowed(run: RunState, turn: Turn, input: PlanInput): PlanInput {
       sequence: [node.address],
       leftOut: others.map(({ address }) => address),
       canary: null,
-      overrides: [...choices.overrides, ...repairs],
+      overrides: [...choices.overrides, ...repairs, ...drain],
     },
   };
 }
@@ -124,6 +128,32 @@ export function recheck(run: RunState, action: Action, cluster: PlanInput, bootI
   // An upgrade can only be repaired by a reboot or a rollback.
   if (action === 'reboot' || action === 'rollback') return recheckRestart(question, action);
   throw new RangeError(`${action} is not part of an upgrade`);
+}
+
+/** The checks of a new plan for all nodes that the run has still to do. */
+function checksOfRest(run: RunState, input: PlanInput): readonly RunCheck[] {
+  const { nodes, choices, step, task } = run.plan;
+  const rest = [...new Set(nodes.slice(run.at).map(({ address }) => address))];
+  if (isPower(task)) {
+    return makePowerPlan(input, { task, addresses: rest, overrides: [] }, goneOf(run, input.etcd)).checks;
+  }
+  const leftOut = input.nodes.map(({ address }) => address).filter((address) => !rest.includes(address));
+  const target = { version: step?.to ?? null, image: choices.target.image };
+  return makePlan({ ...input, choices: { ...choices, target, sequence: rest, leftOut } }).checks;
+}
+
+/** For each override of the run, whether its blocker has gone. The wait keeps its own account of the storage. */
+export function areOverridesOver(run: RunState, input: PlanInput): readonly boolean[] {
+  const overrides = overridesIn(run.plan);
+  const checks = overrides.length === 0 ? [] : checksOfRest(run, input);
+  const isRead = checks.every(({ status }) => status !== 'reading');
+  // The quorum that was given up for a node that stays down also counts for the later ones.
+  const gone = goneOf(run, input.etcd).map(({ address }) => address);
+  return overrides.map(({ check, address, key }) => {
+    const findings = checks.find(({ id }) => id === check)?.findings ?? [];
+    const isThere = findings.some((one) => one.address === address && (key === undefined || key === one.key));
+    return isRead && !isThere && check !== 'storage' && !gone.includes(address ?? '');
+  });
 }
 
 function recheckUpgrade(question: RecheckQuestion): Rechecked {

@@ -165,6 +165,7 @@ function incidentWords({ event, before, after }: Passage): string | null {
 function overridesIn({ event, before }: Passage): readonly string[] {
   if (event.type !== 'chosen' || event.choice !== 'override') return [];
   const name = turnOf(before)?.node.name;
+  if (before.phase === 'failed') return [`the failed drain: ${before.failedDrain?.reason}`];
   return before.storage?.awaited.map(({ message }) => `the wait before ${name}: ${message}`) ?? [];
 }
 

@@ -57,6 +57,7 @@ function shellLine(words: readonly string[]): string {
 
 const titles: Readonly<Record<RunReport['outcome'], string>> = {
   complete: 'complete',
+  'ended with problems': 'ended with problems',
   aborted: 'ended early',
   'not ended': 'unfinished',
 };
@@ -220,6 +221,7 @@ export function reportMarkdown(report: RunReport, waysBack: readonly string[] = 
   const lines = [
     ...head(report),
     ...section('Why it ended early', bullets(report.reasons.map(text))),
+    ...section('Problems in the cluster', bullets(report.problems.map(text))),
     ...section('Left running, cordoned or unfinished', bullets(left.map(text))),
     ...section('Nodes', [...table(report.nodes), ...report.nodes.flatMap(nodeLines)]),
     ...section('Overridden', bullets(report.overrides.map(text))),

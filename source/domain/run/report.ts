@@ -163,7 +163,7 @@ export interface ReportNode {
 /** A finished run. Also defines its JSON. */
 export interface RunReport {
   readonly version: 1;
-  readonly outcome: 'complete' | 'aborted' | 'not ended';
+  readonly outcome: 'complete' | 'ended with problems' | 'aborted' | 'not ended';
   readonly cluster: { readonly id: string; readonly name: string };
   /** The task: "upgrade", "reboot", "shutdown", "rollback" or "reset". */
   readonly task: Action;
@@ -179,6 +179,8 @@ export interface RunReport {
   readonly snapshot: RunSnapshot | null;
   /** Why it ended early, and what state that left. */
   readonly reasons: readonly string[];
+  /** What the final check found wrong with the cluster. */
+  readonly problems: readonly string[];
   readonly nodes: readonly ReportNode[];
   /** Overridden blockers of the plan, and overridden waits for the storage. */
   readonly overrides: readonly string[];
@@ -300,11 +302,14 @@ function afterwardsOf(state: RunState): readonly string[] {
 /** The full report of a run, from its journal and last state. */
 export function reportOf(input: ReportInput): RunReport {
   const { state, journal, startedAt, endedAt, entries, installImages, alsoLeft } = input;
-  const { plan } = state;
+  const { plan, finalProblems: problems = [] } = state;
   const { commands, turns, incidents, overrides } = historyOf(plan, entries);
   return {
     version: 1,
-    outcome: state.outcome ?? 'not ended',
+    outcome:
+      state.outcome === 'complete' && problems.length > 0
+        ? 'ended with problems'
+        : (state.outcome ?? 'not ended'),
     cluster: { id: plan.clusterId, name: plan.clusterName },
     task: plan.task.kind,
     title: taskTitle(plan),
@@ -316,6 +321,7 @@ export function reportOf(input: ReportInput): RunReport {
     journal,
     snapshot: state.snapshot,
     reasons: state.reasons,
+    problems,
     nodes: plan.nodes.flatMap((node, index) => {
       const own = state.nodes[index];
       const ofStep = commands.filter(({ at }) => at === index);

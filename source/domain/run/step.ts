@@ -53,7 +53,7 @@ export function advanceStep(state: RunState, event: StepEvent): Advance {
 /** Restores the state before the step, except that the confirmation counts: the next start needs a new one. */
 function notStarted(
   state: RunState,
-  { reason }: EventOf<'not started'>,
+  { reason, isDrainFailed }: EventOf<'not started'>,
   { task, node, own, step }: Current,
 ): Advance {
   if (step.isStarted || step.end !== null) return stay(state);
@@ -66,7 +66,8 @@ function notStarted(
   const effects: readonly RunEffect[] = last
     ? [{ type: 'watch', address: node.address, ticket: last.ticket }]
     : [];
-  return { state: fail(restored, [reason]), effects };
+  const failedDrain = isDrainFailed && { failedDrain: { reason, isOverridden: false } };
+  return { state: fail({ ...restored, ...failedDrain }, [reason]), effects };
 }
 
 /** The verdict needs a new look at the node, because earlier data may be older than its last change. */
@@ -206,9 +207,22 @@ function cordon(current: Current, now: Observation): readonly RunEffect[] {
 
 /** If talosctl disappeared before it asked for the reboot, the node stays as it is. Its cordon can still be removed. */
 function verdictNow(current: Current, now: Observation): StepVerdict {
-  const verdict = judge(current, now);
+  const verdict = withWorkloads(current, judge(current, now), now);
   const isLeft = current.step.isLostInDrain === true && isNotTaken(current, verdict, now);
   return isLeft ? { ...verdict, isFinal: true } : verdict;
+}
+
+/** A node that is well by every other rule is not done until its workloads are ready again, and stay so. */
+function withWorkloads({ task, own, step }: Current, verdict: StepVerdict, now: Observation): StepVerdict {
+  if (!own.before?.workloads || hasRebooted(own.before, now) !== true) return verdict;
+  const isRepaired = step.action === 'rollback' && verdict.condition === 'rolled back';
+  const isWell = verdict.condition === kinds[task.kind].wanted || isRepaired;
+  if (!isWell && verdict.condition !== 'not well') return verdict;
+  const { state, problems } = now.workloads ?? { state: 'starting', problems: ['its pods are unknown'] };
+  if (state === 'steady') return verdict;
+  if (state === 'settling') return isWell ? waiting('on its way', problems) : verdict;
+  const reasons = [...problems, ...(isWell ? [] : verdict.reasons)];
+  return { condition: 'not well', reasons, isFinal: state === 'broken' };
 }
 
 function judge(current: Current, now: Observation): StepVerdict {

@@ -4,18 +4,20 @@ import {
   hazardObstacle,
   isKnownObstacle,
   type Obstacle,
+  type ObstacleScope,
   obstaclesIn,
   outdatedStatuses,
   type StatusMarks,
+  storageProblem,
   type Tolerated,
   unreadableObstacle,
 } from '../storage/obstacles.ts';
 import { emptyStorageState } from '../storage/systems/system.ts';
-import type { StorageReading, StorageState } from '../storage/types.ts';
+import type { Damage, StorageReading, StorageState } from '../storage/types.ts';
 import { mapped } from './cordons.ts';
 import { staysAway } from './kinds.ts';
-import { isAwaitingStorage, isStorageWatched, taskAt } from './turn.ts';
-import type { RunPlan, RunState } from './types.ts';
+import { isAwaitingStorage, isStorageWatched, taskAt, turnOf } from './turn.ts';
+import type { ReducedObstacle, RunPlan, RunState } from './types.ts';
 
 /** The storage systems as just read, and the name of the next node in Kubernetes. `problem`: the API cannot be reached. */
 export type StorageAnswer =
@@ -53,25 +55,139 @@ function willDrain({ plan, at, action }: RunState): boolean {
   return task.kind === 'apply' || action === 'upgrade';
 }
 
+/** An API server that has just started may not serve every API group yet. */
+function withMissing({ plan }: RunState, readings: readonly StorageReading[]): readonly StorageReading[] {
+  const missing = (plan.storage?.systems ?? [])
+    .filter(({ id }) => !readings.some((one) => one.id === id))
+    .map((system) => ({ ...system, problem: 'Kubernetes no longer lists it' }));
+  return [...readings, ...missing];
+}
+
+const unaccepted = (run: RunState, obstacles: readonly Obstacle[]): readonly Obstacle[] =>
+  obstacles.filter((one) => !isKnownObstacle(toleratedIn(run), one));
+
+function obstaclesWithin(run: RunState, answer: StorageAnswer, scope: ObstacleScope): readonly Obstacle[] {
+  return unaccepted(
+    run,
+    'problem' in answer
+      ? [unreadableObstacle('kubernetes', 'the storage', answer.problem)]
+      : obstaclesIn(withMissing(run, answer.readings), scope),
+  );
+}
+
+const statesIn = (answer: StorageAnswer): readonly StorageState[] =>
+  'problem' in answer ? [] : answer.readings.flatMap((one) => ('state' in one ? [one.state] : []));
+
+/** Machines that are shut down degrade the data on purpose, and it cannot heal while they are off. */
+const isDegradedOnPurpose = ({ plan, at, nodes }: RunState): boolean =>
+  taskAt(plan, at).kind === 'shutdown' && nodes.slice(0, at).some(({ starts }) => starts > 0);
+
 /**
  * Why the current node must not go down yet; empty if it may. A failed node may be the reason why data is degraded or the API is
  * down, so its repair waits for neither.
  */
 export function obstaclesFor(run: RunState, answer: StorageAnswer): readonly Obstacle[] {
   const isRepair = run.storage?.isRepair === true;
-  const isNew = (one: Obstacle): boolean => !isKnownObstacle(toleratedIn(run), one);
-  if ('problem' in answer) {
-    return isRepair ? [] : [unreadableObstacle('kubernetes', 'the storage', answer.problem)].filter(isNew);
-  }
-  // An API server that has just started may not serve every API group yet.
-  const missing = (run.plan.storage?.systems ?? [])
-    .filter(({ id }) => !answer.readings.some((one) => one.id === id))
-    .map((system) => ({ ...system, problem: 'Kubernetes no longer lists it' }));
-  return obstaclesIn([...answer.readings, ...missing], {
-    hazards: ({ node, when }) => node === answer.node && (when === 'down' || willDrain(run)),
-    damages: !isRepair,
+  if ('problem' in answer && isRepair) return [];
+  return obstaclesWithin(run, answer, {
+    hazards: ({ node, when }) =>
+      'node' in answer && node === answer.node && (when === 'down' || willDrain(run)),
+    damages: !isRepair && !isDegradedOnPurpose(run),
     absentNodes: !isRepair && !staysAway(taskAt(run.plan, run.at)),
-  }).filter(isNew);
+  });
+}
+
+/** The data that has no good copy outside this node, by its name in Kubernetes. */
+export function onlyCopiesOn(answer: StorageAnswer): readonly string[] {
+  if ('problem' in answer) return [];
+  const subjects = statesIn(answer).flatMap(({ copies, hazards }) => [
+    ...copies.filter(({ node, elsewhere }) => node === answer.node && elsewhere === 0),
+    ...hazards.filter(({ node, when }) => node === answer.node && when === 'down'),
+  ]);
+  return [...new Set(subjects.map(({ subject }) => subject))];
+}
+
+const confirmedCopies = (run: RunState): readonly string[] => turnOf(run)?.own.before?.onlyCopies ?? [];
+
+/** Data that would stop or be wiped with the current node, and that the user has not accepted. A drain never causes that. */
+export function lastCopyObstacles(run: RunState, answer: StorageAnswer): readonly Obstacle[] {
+  if ('problem' in answer) return [];
+  const { node } = answer;
+  const hazards = statesIn(answer)
+    .flatMap((state) => state.hazards)
+    .filter((one) => one.node === node && one.when === 'down' && one.status === 'blocked');
+  const wiped = (run.action === 'reset' ? onlyCopiesOn(answer) : [])
+    .filter((subject) => !confirmedCopies(run).includes(subject))
+    .filter((subject) => !hazards.some((one) => one.subject === subject))
+    .map((subject) => ({
+      key: `only-copy/${subject}`,
+      extent: 0,
+      message: `${node} now has the only copy of ${subject}`,
+      remedy: null,
+    }));
+  return [...unaccepted(run, hazards.map(hazardObstacle)), ...wiped];
+}
+
+const damagesIn = (answer: StorageAnswer): readonly Damage[] =>
+  statesIn(answer).flatMap(({ damages }) => damages);
+
+const nothing: ObstacleScope = { hazards: () => false, damages: false, absentNodes: false };
+
+/** The part of a damage that the drain of this node does not explain. It degrades data, and stops data without another copy. */
+function beyondDrain(damage: Damage, node: string, onlyCopies: readonly string[]): readonly Damage[] {
+  const { gravity, subject, problem, extent = 0, lostOn = [] } = damage;
+  if (gravity === 'notice' || onlyCopies.includes(subject)) return [];
+  if (gravity === 'unavailable' || problem !== undefined) return [damage];
+  // Longhorn keeps a failed replica for a while after it has built another, so only the surplus is certain.
+  const own = lostOn.filter((one) => one === node).length;
+  const elsewhere = Math.min(lostOn.length - own, extent === 0 ? 1 : extent - own);
+  return elsewhere > 0 ? [{ ...damage, extent: Math.min(extent, elsewhere) }] : [];
+}
+
+/** The other reasons to keep a drained node up. */
+export function obstaclesAfterDrain(run: RunState, answer: StorageAnswer): readonly Obstacle[] {
+  if (run.storage?.isRepair) return [];
+  const unread = obstaclesWithin(run, answer, nothing);
+  if ('problem' in answer) return unread;
+  const damages = damagesIn(answer)
+    .filter(({ gravity }) => gravity === 'unavailable' || !isDegradedOnPurpose(run))
+    .flatMap((damage) => beyondDrain(damage, answer.node, confirmedCopies(run)));
+  return [...unread, ...unaccepted(run, damages.map(damageObstacle))];
+}
+
+/** What is wrong with the data after the last node. If machines stay down, only unavailable data counts. */
+export function finalObstacles(run: RunState, answer: StorageAnswer, before: StatusMarks) {
+  const unavailable = unaccepted(
+    run,
+    damagesIn(answer)
+      .filter(({ gravity }) => gravity === 'unavailable')
+      .map(damageObstacle),
+  );
+  if (staysAway(taskAt(run.plan, run.at))) {
+    return { obstacles: unavailable, marks: before, isUnavailable: unavailable.length > 0 };
+  }
+  const outdated = outdatedStatuses('readings' in answer ? answer.readings : [], before);
+  const found = obstaclesWithin(run, answer, { ...nothing, damages: true, absentNodes: true });
+  return {
+    obstacles: [...found, ...outdated.obstacles],
+    marks: outdated.marks,
+    // An old status may still describe the time while the node was down.
+    isUnavailable: unavailable.length > 0 && outdated.obstacles.length === 0,
+  };
+}
+
+/** The accepted obstacles that have gone or become smaller. A system that cannot be read keeps its own. */
+export function reducedObstacles(run: RunState, answer: StorageAnswer): readonly ReducedObstacle[] {
+  if ('problem' in answer) return [];
+  const readings = withMissing(run, answer.readings);
+  const unread = readings.filter((one) => storageProblem(one) !== null).map(({ id }) => id);
+  const present = obstaclesIn(readings, { hazards: () => true, damages: true, absentNodes: true });
+  const extents = new Map(present.map(({ key, extent }) => [key, extent]));
+  return toleratedIn(run).flatMap(({ key, extent }) => {
+    const now = extents.get(key) ?? null;
+    const isReduced = (now === null || now < extent) && !unread.some((id) => key.startsWith(id));
+    return isReduced ? [{ key, extent: now }] : [];
+  });
 }
 
 /** One round of the wait: the same, and no status from before the last node was back counts. */
@@ -85,7 +201,7 @@ export function awaitedFor(
     return { awaited, marks: before };
   const { obstacles, marks } = outdatedStatuses(answer.readings, before);
   return {
-    awaited: [...awaited, ...obstacles.filter((one) => !isKnownObstacle(toleratedIn(run), one))],
+    awaited: [...awaited, ...unaccepted(run, obstacles)],
     marks,
   };
 }
@@ -99,12 +215,16 @@ export const remediesOf = (obstacles: readonly Obstacle[]): readonly string[] =>
   ...new Set(obstacles.flatMap(({ remedy }) => remedy ?? [])),
 ];
 
-function asWarnings(state: StorageState, known: readonly Tolerated[]): StorageState {
+function asWarnings(state: StorageState, run: RunState): StorageState {
+  const known = toleratedIn(run);
   const { damages, hazards, liftedBudgets, healingBudgets } = state;
   return {
     ...state,
     damages: damages
-      .filter((one) => one.gravity === 'notice' || isKnownObstacle(known, damageObstacle(one)))
+      .filter(
+        (one) =>
+          one.gravity === 'notice' || isDegradedOnPurpose(run) || isKnownObstacle(known, damageObstacle(one)),
+      )
       .map((one) => ({ ...one, gravity: 'notice' })),
     hazards: hazards
       .filter((one) => one.status === 'warning' || isKnownObstacle(known, hazardObstacle(one)))
@@ -125,7 +245,7 @@ export function withoutAwaited(run: RunState, input: PlanInput): PlanInput {
   const judged = (reading: StorageReading): StorageReading => ({
     id: reading.id,
     title: reading.title,
-    state: 'state' in reading ? asWarnings(reading.state, toleratedIn(run)) : unread,
+    state: 'state' in reading ? asWarnings(reading.state, run) : unread,
   });
   const { survey } = input;
   const kubernetes = mapped(survey.cluster.kubernetes, (report) =>

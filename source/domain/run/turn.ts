@@ -30,6 +30,14 @@ export function isComplete({ outcome, nodes }: Pick<RunState, 'outcome' | 'nodes
   return outcome === 'complete' && nodes.every(({ state }) => state === 'done');
 }
 
+/** True if it also left the cluster as well as it found it. */
+export const hasSucceeded = (state: Pick<RunState, 'outcome' | 'nodes' | 'finalProblems'>): boolean =>
+  isComplete(state) && !state.finalProblems?.length;
+
+/** True after the last step, until the run has ended. */
+export const isInFinalCheck = ({ phase, finalProblems }: RunState): boolean =>
+  finalProblems !== undefined && phase !== 'ended';
+
 /** What the step at this place does. */
 export const taskAt = ({ task, nodes }: Pick<RunPlan, 'task' | 'nodes'>, at: number): RunTask =>
   nodes[at]?.task ?? task;
@@ -42,11 +50,11 @@ export const upgradeIn = (task: RunTask): KubernetesUpgrade | null =>
 export const isDrainedNow = ({ plan, nodes, at }: Pick<RunState, 'plan' | 'nodes' | 'at'>): boolean =>
   isDrainedFor(upgradeIn(taskAt(plan, at))) && nodes[at]?.before?.cordoned === false;
 
-/** Data cannot become whole again while machines are shut down, or while the whole cluster is wiped. */
+/** No data can stay available if the run takes the whole cluster down. Older journals did not watch any shutdown. */
 export function isStorageWatched({ plan, at, storage }: RunState): boolean {
   const task = taskAt(plan, at);
   const isLastRun = staysAway(task) && plan.nodes.some(({ confirmation }) => confirmation === 'cluster');
-  return storage !== undefined && task.kind !== 'shutdown' && !isLastRun;
+  return storage !== undefined && (task.kind !== 'shutdown' || plan.baseline !== undefined) && !isLastRun;
 }
 
 /** Whether the current action stops the node's pods, and so has to wait for the storage. */
@@ -56,8 +64,8 @@ export function needsWholeData(state: RunState): boolean {
   return isStorageWatched(state) && (actions[action].takesDown || isDrain);
 }
 
-export const isAwaitingStorage = ({ phase, isGatePassed }: RunState): boolean =>
-  phase === 'between' && isGatePassed;
+export const isAwaitingStorage = ({ phase, isGatePassed, finalProblems }: RunState): boolean =>
+  phase === 'between' && isGatePassed && finalProblems === undefined;
 
 export const withStorage = (state: RunState, patch: Partial<StorageWait>): RunState =>
   state.storage ? { ...state, storage: { ...state.storage, ...patch } } : state;
@@ -84,6 +92,8 @@ export function proceed(state: RunState, isWaitOver = false): Advance {
   if (!turn) return end(state, 'complete', []);
   const ticket = state.ticket + 1;
   const next = { ...withStorage(state, { awaited: [] }), ticket, asked: null, reasons: [], disturbances: [] };
+  if (state.finalProblems)
+    return { state: { ...next, phase: 'between' }, effects: [{ type: 'final check', ticket }] };
   if (!state.isPrepared)
     return { state: { ...next, phase: 'preparing' }, effects: [{ type: 'prepare', ticket }] };
   if (!state.isGatePassed)
@@ -139,8 +149,12 @@ export function toNext(state: RunState, patch: Partial<NodeState>): Advance {
     action: taskAt(state.plan, state.at + 1).kind,
     isGatePassed: state.isGatePassed && !wasTouched,
     pauseWanted: null,
+    ...(state.failedDrain && { failedDrain: undefined }),
   };
-  if (!turnOf(next)) return end(next, 'complete', []);
+  if (!turnOf(next)) {
+    const isCheckDue = next.plan.baseline !== undefined && next.nodes.some(({ starts }) => starts > 0);
+    return isCheckDue ? proceed({ ...next, at: state.at, finalProblems: [] }) : end(next, 'complete', []);
+  }
   const skipped = skippedBefore(next);
   if (state.pauseWanted || skipped.length > 0) {
     return halt(next, [...(state.pauseWanted ?? []), ...skipped], [...disturbancesOfStep(state), ...skipped]);
@@ -155,6 +169,9 @@ function skippedBefore({ plan, nodes, at }: RunState): readonly string[] {
   if (nodes[last]?.state !== 'skipped') return [];
   return [`the ${actions[taskAt(plan, last).kind].noun} of ${node?.name} was skipped`];
 }
+
+/** Ends the run with what the final check has found. */
+export const finish = (state: RunState): Advance => end({ ...state, at: state.nodes.length }, 'complete', []);
 
 export function end(
   state: RunState,

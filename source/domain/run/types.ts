@@ -1,12 +1,15 @@
 import type { Method } from '../apply/change.ts';
 import type { ChangedPods } from '../apply/derived.ts';
 import type { Role } from '../node.ts';
-import type { Afterwards, PowerOverride, PowerTask } from '../power/types.ts';
-import type { Choices, PlannedCommand, TalosStep } from '../preflight/plan.ts';
+import type { Afterwards, PowerCheckId, PowerOverride, PowerTask } from '../power/types.ts';
+import type { CheckId, Choices, OverrideOf, PlannedCommand, TalosStep } from '../preflight/plan.ts';
 import type { Obstacle, Tolerated } from '../storage/obstacles.ts';
 
 /** What `domain/power` plans. */
 export type PowerStepTask = PowerTask & { readonly overrides: readonly PowerOverride[] };
+
+/** An override of any plan. */
+export type RunOverride = OverrideOf<CheckId | PowerCheckId, string | null>;
 
 /** What a step does to its node. */
 export type RunTask = { readonly kind: 'upgrade' } | PowerStepTask;
@@ -67,6 +70,11 @@ export interface RunPlan {
   readonly afterwards: readonly Afterwards[];
   /** Missing if no storage system was found. */
   readonly storage?: PlannedStorage | undefined;
+  /**
+   * Keys of the problems that the cluster had before the run; the final check reports all others. Missing if the run takes
+   * the cluster down on purpose, and in journals before version 5. Such a run has no final check.
+   */
+  readonly baseline?: readonly string[] | undefined;
 }
 
 interface PlannedStorage {
@@ -89,6 +97,40 @@ export interface StorageWait {
   readonly isRepair: boolean;
 }
 
+/** An accepted obstacle that has become smaller. `extent` is null if it has gone. */
+export interface ReducedObstacle {
+  readonly key: string;
+  readonly extent: number | null;
+}
+
+export const workloadKinds = ['static pod', 'DaemonSet pod', 'service', 'API server'] as const;
+
+export type WorkloadKind = (typeof workloadKinds)[number];
+
+interface WorkloadId {
+  readonly kind: WorkloadKind;
+  readonly id: string;
+}
+
+/** What ran on a node before it went down. */
+export interface NotedWorkloads {
+  /** null if it was not registered. */
+  readonly kubernetesName: string | null;
+  /** null if they were unknown. */
+  readonly extensions: readonly string[] | null;
+  /** These must be ready again. */
+  readonly ready: readonly (WorkloadId & { readonly restarts: number })[];
+  /** These did not work before either, so they do not count. */
+  readonly broken: readonly WorkloadId[];
+}
+
+/** The same workloads after the reboot. */
+export interface WorkloadReport {
+  /** `settling`: all are ready, but not for long enough. `broken`: waiting no longer helps. */
+  readonly state: 'starting' | 'settling' | 'steady' | 'broken';
+  readonly problems: readonly string[];
+}
+
 /** The state of a node right before its own upgrade. */
 export interface Before {
   readonly version: string;
@@ -101,8 +143,12 @@ export interface Before {
   readonly memberId: string | null;
   /** Only where a configuration is applied. */
   readonly configuration?: Replacement | undefined;
-  /** It has storage, so the run drains it and waits for its volumes before talosctl starts. */
+  /** The run drains it and waits for its volumes before talosctl starts. */
   readonly isDrainedFirst?: boolean | undefined;
+  /** Only for a node that goes down and comes back. Journals before version 5 lack it. */
+  readonly workloads?: NotedWorkloads | undefined;
+  /** Data without a good copy on another node, which the confirmation names. Missing if there is none. */
+  readonly onlyCopies?: readonly string[] | undefined;
 }
 
 /** A configuration and the one that replaces it, as digests. */
@@ -149,6 +195,8 @@ export interface Observation {
   readonly extensions: readonly string[] | null;
   readonly stage: string | null;
   readonly ready: boolean | null;
+  /** Names of the conditions that keep it from being ready; missing if there are none. */
+  readonly unmet?: readonly string[] | undefined;
   readonly servicesDown: readonly string[] | null;
   readonly kubernetesReady: boolean | null;
   readonly cordoned: boolean | null;
@@ -160,6 +208,8 @@ export interface Observation {
   readonly causes?: readonly string[] | undefined;
   /** True if its own API server has passed /readyz. */
   readonly servesKubernetes?: boolean | undefined;
+  /** Only after its reboot, and if its workloads were noted. */
+  readonly workloads?: WorkloadReport | undefined;
   /** State of its etcd member: `healthy` includes in sync; null if it has none. */
   readonly member: 'healthy' | 'behind' | 'gone' | 'not known' | null;
 }
@@ -247,7 +297,7 @@ export type Choice =
   | 'end talosctl'
   | 'keep'
   | 'revert'
-  /** Stop waiting for what the storage reports now. */
+  /** Stop waiting for what the storage reports now, or continue although the drain has failed. */
   | 'override'
   | 'skip'
   | 'abort';
@@ -262,7 +312,7 @@ export type Phase =
   | 'confirming'
   /** talosctl is running, or has ended and the node is still coming back. */
   | 'working'
-  /** Before a node: soak and gate, then the wait for the storage. */
+  /** Before a node: soak and gate, then the wait for the storage. After the last node: the final check. */
   | 'between'
   /** Something blocks the run, or the user paused it. It never continues on its own. */
   | 'paused'
@@ -313,6 +363,10 @@ export interface RunState {
   readonly isGatePassed: boolean;
   /** Missing until a storage system was seen. */
   readonly storage?: StorageWait | undefined;
+  /** Set if our drain has failed before a command that would ignore that. It lasts until the next confirmation. */
+  readonly failedDrain?: { readonly reason: string; readonly isOverridden: boolean } | undefined;
+  /** What the final check has found wrong. Missing until the last step is over. */
+  readonly finalProblems?: readonly string[] | undefined;
   /** Why to pause after the node in progress has its verdict; null: continue. */
   readonly pauseWanted: readonly string[] | null;
   /** The part of `pauseWanted`, or of the reasons of a pause, that the user did not ask for. */
@@ -348,13 +402,20 @@ export type RunEvent =
       readonly found: Asked | null;
       /** It found a storage system that the run did not know about. */
       readonly isStorageFound?: boolean | undefined;
+      /** Overrides whose blocker has gone; missing if there are none. */
+      readonly endedOverrides?: readonly RunOverride[] | undefined;
     } & NodeAnswer)
   /** The user typed something. Only the exact confirmation text counts. */
   | ({ readonly type: 'confirmed'; readonly typed: string } & NodeAnswer)
   /** The supervisor received talosctl's command. */
   | ({ readonly type: 'started' } & NodeAnswer)
   /** It certainly never ran: the supervisor could not start it, or never started itself. */
-  | ({ readonly type: 'not started'; readonly reason: string } & NodeAnswer)
+  | ({
+      readonly type: 'not started';
+      readonly reason: string;
+      /** Our drain has failed, and Talos would go down anyway. The user may accept that. */
+      readonly isDrainFailed?: boolean | undefined;
+    } & NodeAnswer)
   /**
    * `installed` comes from the full output (see Installed); `no` also if the server refused the request or the
    * rollback.
@@ -387,6 +448,13 @@ export type RunEvent =
   /** What the run waits for has changed. */
   | ({ readonly type: 'storage awaited'; readonly awaited: readonly Obstacle[] } & Answer)
   | ({ readonly type: 'storage whole' } & Answer)
+  | { readonly type: 'storage improved'; readonly reduced: readonly ReducedObstacle[] }
+  /** The final check. Unless `isFinal` is set, it keeps waiting for the problems to clear. */
+  | ({
+      readonly type: 'cluster checked';
+      readonly problems: readonly string[];
+      readonly isFinal: boolean;
+    } & Answer)
   /** Quorum or health was lost, or somebody else is upgrading. The node in progress does not count. */
   | { readonly type: 'disturbed'; readonly reasons: readonly string[] }
   | { readonly type: 'paused' }
@@ -426,6 +494,7 @@ export type RunEffect =
   | ({ readonly type: 'cordon' } & StepEffect)
   | { readonly type: 'gate'; readonly ticket: number }
   | { readonly type: 'await storage'; readonly ticket: number }
+  | { readonly type: 'final check'; readonly ticket: number }
   | { readonly type: 'report' };
 
 export interface Advance {

@@ -1,7 +1,7 @@
 import { conditionOf } from './condition-words.ts';
 import { hasRebooted } from './health.ts';
 import { actions } from './kinds.ts';
-import { type Turn, turnOf } from './turn.ts';
+import { isInFinalCheck, type Turn, turnOf } from './turn.ts';
 import type { NodeState, RunNode, RunState, Step } from './types.ts';
 
 /**
@@ -72,6 +72,7 @@ function runWords(before: RunState, now: RunState): readonly string[] {
     case 'confirming':
       return [`nothing was started: ${name} is waiting for confirmation`];
     case 'between':
+      if (isInFinalCheck(now)) return ['every step is over: the cluster is checked once more'];
       return [`nothing was started: the wait before ${name} starts again`];
     case 'paused':
       return [`nothing was started: still paused${reasonsOf(now)}`];

@@ -3,7 +3,16 @@ import { listed, outOf } from '../words.ts';
 import { rowAfter, wordOf } from './choices.ts';
 import { conditionLabel, conditionOf } from './condition-words.ts';
 import { actions, kinds, nounFor, participleFor, staysAway, stepName, unitOf } from './kinds.ts';
-import { isAwaitingStorage, isComplete, type Turn, taskAt, turnOf, upgradeIn } from './turn.ts';
+import {
+  hasSucceeded,
+  isAwaitingStorage,
+  isComplete,
+  isInFinalCheck,
+  type Turn,
+  taskAt,
+  turnOf,
+  upgradeIn,
+} from './turn.ts';
 import type { Before, NodeState, Observation, RunNode, RunState, RunTask, StepEnd } from './types.ts';
 
 /** Texts about a run that the screen and `--plain` share. */
@@ -25,6 +34,7 @@ function workingWords({ node }: Turn, { plan, step, action, pauseWanted }: RunSt
 }
 
 function betweenWords({ node }: Turn, state: RunState): string {
+  if (isInFinalCheck(state)) return 'checking the cluster after the last node';
   if (isAwaitingStorage(state)) return `${node.name} is next: waiting for storage`;
   const { plan } = state;
   const soak = plan.soak > 0 ? ['the soak time'] : [];
@@ -38,7 +48,8 @@ function endedWords(state: RunState): string {
   const done = nodes.filter((own) => own.state === 'done').length;
   const unit = unitOf(plan.nodes);
   const count = `${outOf(done, nodes.length, unit)} ${unit === 'step' ? 'done' : participleFor(plan.task.kind, plan)}`;
-  if (isComplete(state)) return `complete: ${count}`;
+  if (hasSucceeded(state)) return `complete: ${count}`;
+  if (isComplete(state)) return `ended with problems: ${count}`;
   if (outcome === 'complete') return `ended: ${count}, ${nodes.length - done} skipped`;
   return `ended early: ${[count, ...reasons].join('; ')}`;
 }
@@ -113,10 +124,14 @@ export function confirmWords(state: RunState): ConfirmWords | null {
   return { word, prompt: `Type ${word} to ${purpose}`, purpose, why };
 }
 
-const wellParts = (seen: Observation): readonly string[] => [
+const wellParts = (seen: Observation, before: Before | null): readonly string[] => [
   ...(seen.servicesDown?.length === 0 ? ['services'] : []),
   ...(seen.member === 'healthy' ? ['etcd in sync'] : []),
   ...(seen.kubernetesReady === true ? ['Ready'] : []),
+  ...(seen.workloads?.state === 'steady' &&
+  before?.workloads?.ready.some(({ kind }) => kind === 'DaemonSet pod')
+    ? ['pods']
+    : []),
   ...(seen.servesKubernetes ? ['API server serves'] : []),
 ];
 
@@ -136,7 +151,7 @@ export function verifiedWords(node: RunNode, seen: Observation | null, before: B
     ...(isConfigured ? [] : [isBootIdKnown ? 'boot id' : 'new boot']),
     ...(node.schematic !== null && seen.schematic === node.schematic ? ['schematic'] : []),
     ...(node.extensions.length > 0 && seen.extensions !== null ? ['extensions'] : []),
-    ...wellParts(seen),
+    ...wellParts(seen, before),
   ];
   return `verified: ${found.join(', ')}`;
 }

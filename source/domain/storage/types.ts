@@ -19,6 +19,8 @@ export interface Damage extends Concern {
   readonly isPressing?: true;
   /** Bigger is worse, e.g. the number of missing replicas. It does not change with the progress of a rebuild. */
   readonly extent?: number;
+  /** The node of each copy that has failed, if the system tells. It separates other failures from what a drain causes. */
+  readonly lostOn?: readonly string[];
   /** The system is restoring the missing copies right now. */
   readonly isRebuilding?: true;
 }

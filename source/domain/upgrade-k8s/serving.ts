@@ -1,3 +1,4 @@
+import type { ApiServer } from '../preflight/survey.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import { listed } from '../words.ts';
 import { type KubernetesPart, kubernetesParts } from './images.ts';
@@ -20,6 +21,9 @@ export type ApiServerState =
 
 /** A server that cannot reach etcd gives up after some 20 s. In ms. */
 const freshMs = 60_000;
+
+/** A server that ran for longer than this, in ms, was not in a crash loop. */
+const crashLoopMs = 600_000;
 
 /** While it starts, a dozen checks fail. */
 const mostChecks = 3;
@@ -46,6 +50,26 @@ export function apiServerStateOf({ readyz, hasResponded, pods, now }: Evidence):
   const hasJustRestarted = pod?.restarts && pod.running && now - pod.running.since < freshMs;
   if (hasJustRestarted) return { kind: 'down', why: 'its pod has just restarted' };
   return { kind: 'unasked', why: readyz.problem };
+}
+
+/**
+ * Whether other control planes can rely on this API server. One that crashes again and again serves in between, so it
+ * does not count shortly after a failed start.
+ */
+export function reliabilityOf(
+  server: ApiServerState,
+  pods: readonly StaticPod[] | undefined,
+  now: number,
+): Pick<ApiServer, 'state' | 'reason'> {
+  if (server.kind === 'down') return { state: 'down', reason: server.why };
+  if (server.kind === 'unasked' && pods === undefined) {
+    return { state: 'unknown', reason: 'neither /readyz nor its pod can be read' };
+  }
+  const { lastExit, running } = pods?.find((one) => isPodOf(one, 'kube-apiserver')) ?? {};
+  const hasCrashed = lastExit !== undefined && lastExit.code !== 0 && (lastExit.ranMs ?? 0) < crashLoopMs;
+  return hasCrashed && running && Math.abs(now - running.since) < freshMs
+    ? { state: 'unknown', reason: `it has just restarted after exit code ${lastExit.code}` }
+    : { state: 'serving', reason: null };
 }
 
 /** The part of the control plane that a static pod runs; undefined for a pod of the user. */

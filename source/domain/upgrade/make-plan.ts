@@ -2,6 +2,7 @@ import { lastValue } from '../loaded.ts';
 import { isVersion } from '../minors.ts';
 import { type NodeRecord, nodeName, type Role, roleOfNode } from '../node.ts';
 import { leaderAddressOf, memberOn, talosVersionOf } from '../node-facts.ts';
+import { onlyServingAddress } from '../preflight/api-servers.ts';
 import { meanwhile } from '../preflight/availability.ts';
 import type {
   Check,
@@ -27,6 +28,8 @@ interface OrderQuestion {
   readonly nodes: readonly NodeRecord[];
   /** The etcd leader's node; null if unknown. */
   readonly leaderAddress: string | null;
+  /** The node with the only API server that serves, if the others are down. */
+  readonly lastServerAddress?: string | null;
   readonly choices: Pick<Choices, 'order' | 'sequence' | 'canary'>;
 }
 
@@ -38,17 +41,16 @@ interface Place {
 
 const addressesOf = (nodes: readonly NodeRecord[]) => nodes.map(({ address }) => address);
 
-/** Control planes as listed, with the etcd leader last. */
-function controlPlanes(nodes: readonly NodeRecord[], leaderAddress: string | null): readonly string[] {
+/** Control planes as listed, with one of them moved to the end. */
+function controlPlanes(nodes: readonly NodeRecord[], last: string | null): readonly string[] {
   const addresses = addressesOf(nodes.filter((node) => roleOfNode(node) === 'controlplane'));
-  const followers = addresses.filter((address) => address !== leaderAddress);
-  return [...followers, ...addresses.filter((address) => address === leaderAddress)];
+  return [...addresses.filter((one) => one !== last), ...addresses.filter((one) => one === last)];
 }
 
 /** By role. Nodes with an unknown role come last, because they may be control planes. */
-function byRole({ nodes, leaderAddress, choices }: OrderQuestion): readonly string[] {
+function byRole({ nodes, leaderAddress, lastServerAddress, choices }: OrderQuestion): readonly string[] {
   const ofRole = (role: Role | null) => addressesOf(nodes.filter((node) => roleOfNode(node) === role));
-  const [first, workers] = [controlPlanes(nodes, leaderAddress), ofRole('worker')];
+  const [first, workers] = [controlPlanes(nodes, lastServerAddress ?? leaderAddress), ofRole('worker')];
   const known = choices.order === 'controlplanes-first' ? [...first, ...workers] : [...workers, ...first];
   return [...known, ...ofRole(null)];
 }
@@ -61,10 +63,10 @@ function moved(addresses: readonly string[], first: readonly string[]): readonly
 
 /**
  * The upgrade order: first the canary, then the user's own sequence, then the others by role. The etcd leader is the
- * last control plane, because each leader change costs an election.
+ * last control plane, because each leader change costs an election. The only API server that serves comes even later.
  */
 export function orderNodes(question: OrderQuestion): readonly Place[] {
-  const { nodes, leaderAddress, choices } = question;
+  const { nodes, leaderAddress, lastServerAddress, choices } = question;
   const canary = choices.canary === null ? [] : [choices.canary];
   const computed = moved(byRole(question), canary);
   const addresses = moved(moved(computed, choices.sequence), canary);
@@ -75,6 +77,8 @@ export function orderNodes(question: OrderQuestion): readonly Place[] {
     const leader = isLeader ? ['etcd leader'] : [];
     if (address === choices.canary) return { address, place: ['canary', ...leader].join(', ') };
     if (ordinal.get(address) !== index) return { address, place: [...leader, 'moved by hand'].join(', ') };
+    if (address === lastServerAddress) return { address, place: 'has the last serving API server' };
+    if (isLeader && lastServerAddress) return { address, place: 'etcd leader' };
     return { address, place: isLeader ? 'etcd leader, last of the control planes' : null };
   });
 }
@@ -174,15 +178,18 @@ function planNodes(input: PlanInput, step: TalosStep | null, goal: Goal): readon
   const going = input.nodes.filter((node) => parts.get(node) === 'upgrade');
   const byAddress = new Map(going.map((node) => [node.address, node]));
   const leaderAddress = leaderAddressOf(input.nodes, input.etcd);
-  const upgraded = orderNodes({ nodes: going, leaderAddress, choices: input.choices }).flatMap(
-    ({ address, place }): readonly NodePlan[] => {
-      const node = byAddress.get(address);
-      if (!node) return [];
-      return step
-        ? [upgradedNode(input, step, node, place)]
-        : [{ ...baseOf(input, node, 'upgrade'), to: goal.version, place: 'waits for Kubernetes' }];
-    },
-  );
+  const upgraded = orderNodes({
+    nodes: going,
+    leaderAddress,
+    lastServerAddress: onlyServingAddress(input),
+    choices: input.choices,
+  }).flatMap(({ address, place }): readonly NodePlan[] => {
+    const node = byAddress.get(address);
+    if (!node) return [];
+    return step
+      ? [upgradedNode(input, step, node, place)]
+      : [{ ...baseOf(input, node, 'upgrade'), to: goal.version, place: 'waits for Kubernetes' }];
+  });
   const others = input.nodes.flatMap((node): readonly NodePlan[] => {
     const part = parts.get(node) ?? 'not known';
     if (part === 'upgrade') return [];
@@ -214,6 +221,7 @@ export function makePlan(input: PlanInput): Plan {
   const nodes = planNodes(input, step, { step: next, version: next?.to ?? targetVersionOf(target) });
   const checks = rules
     .map((rule) => rule(input, { path, step, nodes }))
+    .filter(({ id, status }) => id !== 'api-servers' || status !== 'skipped')
     .filter(({ id, findings }) => id !== 'storage' || isStorageCheckShown(input, findings));
   const steps = plannedSteps(input, path, step, nodes);
   return { target, path, step, nodes, checks, steps, verdict: verdictOf(path, nodes, checks) };

@@ -13,6 +13,9 @@ import { wayHere } from '../way.ts';
 import { faultsOf, openWorld, type PracticeWorld } from './practice.ts';
 import { recordPracticeNight } from './practice-night.ts';
 
+/** Its machines reboot within half a minute, so the wait after that is shorter, too. In seconds. */
+const practiceSteadyTime = 5;
+
 /** With the absolute path of its snapshot, where it has one. */
 function inPlaces(demo: Demo, { workingDirectory, homeDirectory }: Places): Demo {
   if (typeof demo === 'string') return demo;
@@ -39,6 +42,7 @@ async function settle(
   return {
     ...settings,
     ...(await practiceKeys(places, wanted.flags.config)),
+    upgrade: { ...settings.upgrade, steadyTime: practiceSteadyTime },
     readOnly: settings.readOnly || marks?.readOnly === true,
     production: marks?.production === true,
     roles: [role],

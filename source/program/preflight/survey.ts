@@ -2,7 +2,9 @@ import type { Settings } from '../../config/settings.ts';
 import { createSurvey, type SurveyOptions, type SurveyReader } from '../../state/preflight/survey.ts';
 import { createSurveyStore, type SurveyStore } from '../../state/preflight/survey-store.ts';
 import type { ClusterStore } from '../../state/store.ts';
+import { createControlPlanes } from '../../state/upgrade-k8s/control-planes.ts';
 import type { OpenClient } from '../client.ts';
+import { readyzThrough } from '../readyz.ts';
 import { dialled, type Transport } from '../way.ts';
 
 /** The configured talosctl, and those configured for a minor. */
@@ -32,7 +34,7 @@ export function openSurvey(options: OpenSurveyOptions): {
     await beforeKubernetes();
     return client.readKubeconfig(node, way, via);
   };
-  const survey = createSurvey({
+  const survey: SurveyReader = createSurvey({
     survey: surveyStore,
     cluster,
     client: { ...client, readKubeconfig },
@@ -44,6 +46,9 @@ export function openSurvey(options: OpenSurveyOptions): {
     // TLS and HTTP are not needed before a plan is.
     readKubernetes: async (kubeconfig, limits) =>
       (await import('../../kubernetes/read-kubernetes.ts')).readKubernetes(kubeconfig, dialled(way, limits)),
+    readApiServers: (signal) => planes.readServers(signal),
   });
+  const askReadyz = readyzThrough(way);
+  const planes = createControlPlanes({ cluster, client, feed: channel, survey, askReadyz, now: Date.now });
   return { survey, surveyStore };
 }

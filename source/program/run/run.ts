@@ -92,6 +92,16 @@ const detachingThrough =
       dialled(way, limits),
     );
 
+const workloadsThrough =
+  (way: Transport): HandsOptions['listWorkloads'] =>
+  async (kubeconfig, name, expected, limits) =>
+    (await import('../../kubernetes/node-workloads.ts')).listWorkloads(
+      kubeconfig,
+      name,
+      expected,
+      dialled(way, limits),
+    );
+
 /** The run of an upgrade: its journal, its lock and its hands, put together. */
 export function openRun(options: OpenRunOptions): OpenRun {
   const { engine, settings, way, releases, stateFolder } = options;
@@ -130,6 +140,8 @@ export function openRun(options: OpenRunOptions): OpenRun {
       ),
     listDetaching: detachingThrough(way),
     readStorage: storageThrough(way),
+    listWorkloads: workloadsThrough(way),
+    steadyMs: upgrade.steadyTime * 1000,
     askReadyz: readyzThrough(way),
     note: (entry) => audit.note({ cluster: settings.context ?? '', ...entry }),
     now: Date.now,

@@ -85,7 +85,7 @@ const unread = (error: Failure | null): ApiServerProblem | null =>
 
 function withProblem(state: ClusterState, address: string, problem: ApiServerProblem | null): ClusterState {
   const node = state.nodes.byId[address];
-  if (!node || isDeepStrictEqual(node.apiServer ?? null, problem)) return state;
+  if (!node || isDeepStrictEqual(node.apiServer, problem)) return state;
   const byId = { ...state.nodes.byId, [address]: { ...node, apiServer: problem } };
   return { ...state, nodes: { ...state.nodes, byId } };
 }

@@ -1,6 +1,7 @@
 import { awaitsBootstrap, awaitsBootstrapWords, bootstrapHint } from '../../domain/bootstrap.ts';
 import type { Failure } from '../../domain/failure.ts';
 import { roleOfNode } from '../../domain/node.ts';
+import type { ApiServer } from '../../domain/preflight/survey.ts';
 import type { Channel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';
@@ -24,14 +25,17 @@ import {
 
 /** A task that never runs twice at once; a request in between runs it once more afterwards. */
 interface Job {
-  begin(): void;
+  /** Resolves when nothing more is to be done. */
+  begin(): Promise<void>;
   isBusy(): boolean;
+  whenIdle(): Promise<void>;
 }
 
 /** @param onIdle - called when nothing more is to be done. */
 function createJob(run: () => Promise<void>, signal: AbortSignal, onIdle: () => void): Job {
   let isBusy = false;
   let isWanted = false;
+  let working = Promise.resolve();
 
   async function work(): Promise<void> {
     isBusy = true;
@@ -46,15 +50,20 @@ function createJob(run: () => Promise<void>, signal: AbortSignal, onIdle: () => 
   return {
     begin() {
       isWanted = true;
-      if (!isBusy) void work();
+      if (!isBusy) working = work();
+      return working;
     },
     isBusy: () => isBusy,
+    whenIdle: () => working,
   };
 }
+
+export type ReadApiServers = (signal: AbortSignal) => Promise<readonly ApiServer[]>;
 
 interface ClusterReaderOptions extends ClusterSourcesOptions {
   readonly cluster: ClusterStore;
   readonly channel: Pick<Channel, 'askAll' | 'follow'>;
+  readonly readApiServers: ReadApiServers;
   readonly onIdle: () => void;
 }
 
@@ -64,6 +73,8 @@ interface ClusterReader {
   scan(): void;
   /** Reads everything again, after the current read. */
   again(): void;
+  /** Reads only these again, and resolves when that has ended. */
+  readAgain(facts: readonly ClusterFact[]): Promise<void>;
   isComplete(): boolean;
 }
 
@@ -142,11 +153,15 @@ export function createClusterReader(options: ClusterReaderOptions): ClusterReade
     kubernetes: clusterJob('kubernetes', async (tellers) =>
       set('kubernetes', await sources.kubernetes(tellers)),
     ),
+    apiServers: clusterJob('apiServers', async () =>
+      set('apiServers', { value: await options.readApiServers(signal) }),
+    ),
   };
   const programs = createJob(
     async () => {
       await sources.readPrograms();
-      jobs.kubernetes.begin();
+      void jobs.kubernetes.begin();
+      void jobs.apiServers.begin();
     },
     signal,
     onIdle,
@@ -154,7 +169,8 @@ export function createClusterReader(options: ClusterReaderOptions): ClusterReade
 
   return {
     scan() {
-      if (putOff !== null && whyPutOff(cluster.getState())?.message !== putOff.message) jobs.health.begin();
+      if (putOff !== null && whyPutOff(cluster.getState())?.message !== putOff.message)
+        void jobs.health.begin();
       if (waiting.size === 0) return;
       const tellers = controlPlaneTellers(cluster.getState());
       if (tellers === null) return;
@@ -162,21 +178,28 @@ export function createClusterReader(options: ClusterReaderOptions): ClusterReade
       for (const fact of [...waiting]) {
         if (tellers.length === 0 && isKnown(fact)) continue;
         waiting.delete(fact);
-        jobs[fact].begin();
+        void jobs[fact].begin();
       }
     },
     again() {
-      jobs.clusterId.begin();
-      jobs.health.begin();
+      void jobs.clusterId.begin();
+      void jobs.health.begin();
       // With its version, as the kubeconfig is asked for accordingly.
-      programs.begin();
+      void programs.begin();
+    },
+    async readAgain(facts) {
+      // How the kubeconfig is read depends on the version of talosctl.
+      await programs.whenIdle();
+      await Promise.all(facts.map((fact) => jobs[fact].begin()));
     },
     isComplete() {
       // Waits until it is known whether a control plane responds.
       if (waiting.size > 0 && controlPlaneTellers(cluster.getState())?.length !== 0) return false;
-      const { clusterId, health, kubernetes } = survey.getState().cluster;
+      const { clusterId, health, kubernetes, apiServers } = survey.getState().cluster;
       const isBusy = [programs, ...Object.values(jobs)].some((job) => job.isBusy());
-      return !isBusy && [clusterId, health, kubernetes].every(({ status }) => status !== 'loading');
+      return (
+        !isBusy && [clusterId, health, kubernetes, apiServers].every(({ status }) => status !== 'loading')
+      );
     },
   };
 }

@@ -4,7 +4,7 @@ import type { Client } from '../../talosctl/client.ts';
 import { isImageName } from '../../talosctl/survey-client.ts';
 import type { Channel } from '../channel.ts';
 import type { ClusterStore } from '../store.ts';
-import { createClusterReader } from './cluster-reader.ts';
+import { createClusterReader, type ReadApiServers } from './cluster-reader.ts';
 import {
   controlPlaneTellers,
   createClusterSources,
@@ -12,7 +12,7 @@ import {
   type ReadProgramVersion,
 } from './cluster-sources.ts';
 import { createNodeReader } from './node-reader.ts';
-import { type Result, type SurveyStore, updateSurvey, withPull } from './survey-store.ts';
+import { type ClusterFact, type Result, type SurveyStore, updateSurvey, withPull } from './survey-store.ts';
 
 /** The most nodes that pull at once, because they share the connection to the registry. */
 const pullsAtOnce = 8;
@@ -97,6 +97,8 @@ export interface SurveyReader {
   refresh(): void;
   /** The same, begun where it was not; resolves when all that was read was read from now on. Never, when it is stopped before. */
   readAnew(): Promise<void>;
+  /** Reads only these facts again, and resolves when that has ended. */
+  readAgain(facts: readonly ClusterFact[]): Promise<void>;
   /** Pulls these images, by address, on their nodes. Refused where the cluster is read-only. */
   readonly pull: PullImages;
   /** The admin kubeconfig as one of these control planes gives it: never to be shown, logged or written anywhere. */
@@ -118,11 +120,13 @@ export interface SurveyOptions {
   readonly channel: Pick<Channel, 'askAll' | 'follow'>;
   readonly readProgramVersion: ReadProgramVersion;
   readonly readKubernetes: ReadKubernetes;
+  readonly readApiServers: ReadApiServers;
 }
 
 /** From one `start` to its `stop`. */
 interface Session {
   readonly again: () => void;
+  readonly readAgain: SurveyReader['readAgain'];
   readonly pull: SurveyReader['pull'];
   readonly stop: () => void;
   readonly isComplete: () => boolean;
@@ -149,6 +153,7 @@ function begin(options: SurveyOptions, onChange: () => void): Session {
       nodes.again();
       whole.again();
     },
+    readAgain: whole.readAgain,
     pull: createPuller({ ...parts, survey, isReadOnly: () => cluster.getState().readOnly }),
     stop() {
       clearTimeout(timer ?? undefined);
@@ -191,6 +196,10 @@ export function createSurvey(options: SurveyOptions): SurveyReader {
       if (session) session.again();
       else start();
       return whenComplete();
+    },
+    async readAgain(facts) {
+      start();
+      await session?.readAgain(facts);
     },
     pull: (images, how) => session?.pull(images, how),
     readKubeconfig: (tellers, signal) => createClusterSources({ ...options, signal }).kubeconfig(tellers),

@@ -1,18 +1,27 @@
-import { awaitedFor, obstaclesFor, type StorageAnswer } from '../../domain/run/storage-wait.ts';
-import { needsWholeData, turnOf } from '../../domain/run/turn.ts';
+import { awaitedFor, reducedObstacles, type StorageAnswer } from '../../domain/run/storage-wait.ts';
+import { turnOf } from '../../domain/run/turn.ts';
 import type { RunEvent, RunState } from '../../domain/run/types.ts';
 import { type Obstacle, obstacleSummary, type StatusMarks } from '../../domain/storage/obstacles.ts';
 import { whyFailed } from '../../text/file-words.ts';
 import { pause } from '../pause.ts';
 import { type EffectContext, nodeOf, type Of } from './effect-context.ts';
 
-const betweenReadsMs = 5000;
+export const betweenReadsMs = 5000;
 /** Longhorn starts to rebuild a lost replica after 10 minutes, and Ceph after 30 at most. */
 const stallMinutes = 30;
 
-function read({ tools, state }: EffectContext, signal: AbortSignal): Promise<StorageAnswer> {
+/** Every reading also ends the overrides whose obstacle has gone. */
+export async function readRunStorage(
+  { tools, state, answer }: EffectContext,
+  signal: AbortSignal,
+): Promise<StorageAnswer> {
   const node = turnOf(state())?.node ?? nodeOf(state(), '');
-  return tools.hands.readStorage(node, signal).catch((error: unknown) => ({ problem: whyFailed(error) }));
+  const read = await tools.hands
+    .readStorage(node, signal)
+    .catch((error: unknown) => ({ problem: whyFailed(error) }));
+  const reduced = signal.aborted ? [] : reducedObstacles(state(), read);
+  if (reduced.length > 0) answer({ type: 'storage improved', reduced });
+  return read;
 }
 
 /** Progress changes only the messages, and is not worth a line in the journal. */
@@ -32,7 +41,7 @@ async function waitUntilWhole(
   let stalledMs = 0;
   tell('checking the storage');
   while (stalledMs < stallMinutes * 60_000 && !signal.aborted) {
-    const told = await read(context, signal);
+    const told = await readRunStorage(context, signal);
     if (signal.aborted) break;
     const { awaited, marks: next } = awaitedFor(context.state(), told, marks);
     if (awaited.length === 0) return { type: 'storage whole', ticket };
@@ -56,12 +65,4 @@ export function awaitStorage(context: EffectContext, { ticket }: Of<'await stora
     const event = await waitUntilWhole(context, ticket, signal);
     if (!signal.aborted) context.answer(event);
   });
-}
-
-/** Reads the storage once more, because a confirmation can take minutes. @returns why the node must stay up; null if it may go */
-export async function whyNotWhole(context: EffectContext, signal: AbortSignal): Promise<string | null> {
-  const run = context.state();
-  if (!needsWholeData(run)) return null;
-  const obstacles = obstaclesFor(run, await read(context, signal));
-  return obstacles.length === 0 ? null : `the storage changed after the check: ${obstacleSummary(obstacles)}`;
 }

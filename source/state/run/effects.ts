@@ -3,10 +3,11 @@ import { turnOf } from '../../domain/run/turn.ts';
 import type { RunEffect, RunEvent, RunState } from '../../domain/run/types.ts';
 import { whyFailed } from '../../text/file-words.ts';
 import { pause } from '../pause.ts';
-import { awaitStorage, whyNotWhole } from './await-storage.ts';
+import { awaitStorage } from './await-storage.ts';
 import { type EffectContext, isAtWork, nodeOf, type Of } from './effect-context.ts';
-import { createQuestionAge, createQuorumGuard, type QuorumGuard } from './guards.ts';
-import type { Tell } from './hands.ts';
+import { runFinalCheck } from './final-check.ts';
+import { createOutageGuard, createQuestionAge, type OutageGuard } from './guards.ts';
+import type { CheckResult, Tell } from './hands.ts';
 import { createOwnDrain, hasOwnDrain, type OwnDrain } from './own-drain.ts';
 import { createWatching } from './watching.ts';
 
@@ -44,8 +45,8 @@ export interface Effects {
 export function createEffects(context: EffectContext): Effects {
   const { tasks, state } = context;
   const watching = createWatching(context);
-  const guard = createQuorumGuard(context);
-  const drain = createOwnDrain(context);
+  const guard = createOutageGuard(context);
+  const drain = createOwnDrain(context, guard);
   const age = createQuestionAge(context);
   return {
     begin(effect, before) {
@@ -58,6 +59,8 @@ export function createEffects(context: EffectContext): Effects {
           return ask(context, effect, 'between');
         case 'await storage':
           return awaitStorage(context, effect);
+        case 'final check':
+          return runFinalCheck(context, effect);
         case 'ask':
           // The question is in the state.
           if (effect.action === 'keep') watchTrial(context, effect);
@@ -111,12 +114,20 @@ async function answerTo(
     return reason === null ? { type: 'gate passed', ticket } : { type: 'gate failed', ticket, reason };
   }
   const { address, action } = effect;
-  const fault = (error: unknown) => ({ blocked: [whyFailed(error)], found: null, checks: [] });
+  const fault = (error: unknown): CheckResult => ({ blocked: [whyFailed(error)], found: null, checks: [] });
   const result = await hands.check(run, nodeOf(run, address), action, tell, signal).catch(fault);
   if (!signal.aborted) onChecks(result.checks);
-  const { blocked, found } = result;
+  const { blocked, found, endedOverrides } = result;
   const isStorageFound = run.storage === undefined && hands.hasStorage();
-  return { type: 'checked', ticket, address, blocked, found, ...(isStorageFound && { isStorageFound }) };
+  return {
+    type: 'checked',
+    ticket,
+    address,
+    blocked,
+    found,
+    ...(isStorageFound && { isStorageFound }),
+    ...(endedOverrides && { endedOverrides }),
+  };
 }
 
 function ask(
@@ -135,7 +146,7 @@ function ask(
 
 function runStep(
   context: EffectContext,
-  guard: QuorumGuard,
+  guard: OutageGuard,
   drain: OwnDrain,
   effect: Of<'start' | 'attach'>,
 ): void {
@@ -146,17 +157,19 @@ function runStep(
   const node = nodeOf(state(), address);
   const of = { step, node, startedAt: effect.type === 'start' ? null : stepAt() };
   const start = async (signal: AbortSignal): Promise<void> => {
-    const whyNot = async (): Promise<string | null> =>
+    const whyOtherTarget = async (): Promise<string | null> =>
       // The user confirmed one machine, but its address may belong to another one by now.
       (await tools.hands.whyOtherMachine(node, step.command, signal).catch(whyFailed)) ??
-      (await tools.hands.whyOtherConfiguration(state(), node, step.action, signal).catch(whyFailed)) ??
-      (await tools.hands.whyNoRestart(state(), node, step.action, signal).catch(whyFailed)) ??
-      (await guard.mayStart(of, node, signal));
-    // Only before the drain, which degrades volumes itself.
-    const reason = (await whyNotWhole(context, signal)) ?? (await whyNot());
+      (await tools.hands.whyOtherConfiguration(state(), node, step.action, signal).catch(whyFailed));
+    // Only before the drain, which may disturb pods on other nodes itself.
+    const whyRegressed = async (): Promise<string | null> =>
+      (await tools.hands.findRegressions(state(), signal).catch((error: unknown) => [whyFailed(error)]))[0] ??
+      null;
+    const reason =
+      (await whyRegressed()) ?? (await whyOtherTarget()) ?? (await guard.mayStart(of, false, signal));
     // A resumed run then finds a step that was never started.
     if (signal.aborted) return;
-    if (reason === null && hasOwnDrain(state())) return drain.start(of, whyNot, signal);
+    if (reason === null && hasOwnDrain(state())) return drain.start(of, whyOtherTarget, signal);
     await (reason === null ? hand.start(of, signal) : hand.refuse(of, reason));
   };
   // A step continues whatever else happens, so it is followed until the program ends.
@@ -167,7 +180,7 @@ function runStep(
       // The earlier program may have been killed during its drain.
       const resumed = isInOwnDrain(state()) ? drain.withUndo(of, signal) : of;
       await (effect.type === 'start' ? start(signal) : hand.attach(resumed, signal));
-      await guard.watch(of, node, signal);
+      await guard.watch(of, hasOwnDrain(state()), signal);
     },
   );
 }

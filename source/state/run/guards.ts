@@ -1,9 +1,13 @@
 import { stoppable } from '../../domain/run/etcd.ts';
-import { turnOf } from '../../domain/run/turn.ts';
-import type { RunNode, RunState } from '../../domain/run/types.ts';
+import { lastCopyObstacles, obstaclesAfterDrain, obstaclesFor } from '../../domain/run/storage-wait.ts';
+import { needsWholeData, turnOf } from '../../domain/run/turn.ts';
+import type { RunState } from '../../domain/run/types.ts';
+import { type Obstacle, obstacleSummary } from '../../domain/storage/obstacles.ts';
 import { whyFailed } from '../../text/file-words.ts';
 import { pause } from '../pause.ts';
+import { readRunStorage } from './await-storage.ts';
 import { type EffectContext, isAtWork } from './effect-context.ts';
+import type { Tell } from './hands.ts';
 import type { StepOf } from './step-hand.ts';
 
 /** Tracks the age of the checks behind a question, because old checks must not confirm anything. */
@@ -48,40 +52,96 @@ export function createQuestionAge({ tools, tasks, state, answer }: EffectContext
   };
 }
 
-/** A member may miss one question. */
+/** A member may miss one question, and an operator may report a moment of a switchover. */
 const lossesNeeded = 2;
 /** Between two looks at how far talosctl has come, once its end is wanted. In ms. */
 const nearMs = 100;
+/** How long the storage may take to settle after a drain, in ms. Ceph reports its peering for up to a minute. */
+const settleMs = 120_000;
 
-/**
- * Prevents a reboot that would break the etcd quorum: before the step, and as long as talosctl can be
- * stopped.
- */
-export interface QuorumGuard {
-  /** Checks the other members before the step starts. @returns why it must not start; null if it may */
-  readonly mayStart: (of: StepOf, node: RunNode, signal: AbortSignal) => Promise<string | null>;
-  /** The user stops a step before its start. @returns false if no check is running */
-  readonly cancel: () => boolean;
-  /** Repeats the check until the reboot, and stops talosctl before it if quorum would be lost. */
-  readonly watch: (of: StepOf, node: RunNode, signal: AbortSignal) => Promise<void>;
+/** What speaks against taking the node down now. */
+interface Objection {
+  readonly reason: string;
+  /** `certain`: stop at once. `likely`: it may pass in a moment. `blind`: the network here may be down. */
+  readonly certainty: 'certain' | 'likely' | 'blind';
 }
 
-export function createQuorumGuard({ tools, state, hand, answer, say, teller }: EffectContext): QuorumGuard {
-  const { hands, limits } = tools;
-  let asking: AbortController | null = null;
+/**
+ * Keeps a node up if it has the last of something: a vote for quorum, a serving API server, or a good copy of data. It
+ * judges after every wait, right before the start, and for as long as talosctl can be stopped.
+ */
+export interface OutageGuard {
+  /**
+   * @param isDrained - the run has drained the node, which degrades data by itself
+   * @returns why the step must not start; null if it may
+   */
+  readonly mayStart: (of: StepOf, isDrained: boolean, signal: AbortSignal) => Promise<string | null>;
+  /** The user stops a step before its start. @returns false if no check is running */
+  readonly cancel: () => boolean;
+  /** Resolves with the reason if the drain would evict the last good copy of data; with null at the signal. */
+  readonly watchDrain: (signal: AbortSignal) => Promise<string | null>;
+  /** Repeats the check until the reboot, and stops talosctl before it if something would be lost. */
+  readonly watch: (of: StepOf, isDrained: boolean, signal: AbortSignal) => Promise<void>;
+}
 
-  const against = async (node: RunNode, signal: AbortSignal) =>
-    hands.askMembers(state(), node, signal).catch((error: unknown) => ({
+const storageChanged = (obstacles: readonly Obstacle[]): string =>
+  `the storage changed after the check: ${obstacleSummary(obstacles)}`;
+
+async function dataObjection(
+  context: EffectContext,
+  isDrained: boolean,
+  signal: AbortSignal,
+): Promise<Objection | null> {
+  if (!needsWholeData(context.state())) return null;
+  const answer = await readRunStorage(context, signal);
+  const last = lastCopyObstacles(context.state(), answer);
+  if (last.length > 0) return { reason: storageChanged(last), certainty: 'certain' };
+  const others = (isDrained ? obstaclesAfterDrain : obstaclesFor)(context.state(), answer);
+  if (others.length === 0) return null;
+  return { reason: storageChanged(others), certainty: 'problem' in answer ? 'blind' : 'likely' };
+}
+
+/** Reads everything at the same time, so that no answer is older than the slowest. */
+async function objectionsTo(
+  context: EffectContext,
+  { node, step }: StepOf,
+  isDrained: boolean,
+  signal: AbortSignal,
+) {
+  const { hands } = context.tools;
+  const run = context.state();
+  const [members, server, data] = await Promise.all([
+    hands.askMembers(run, node, signal).catch((error: unknown) => ({
       against: `could not check the other etcd members: ${whyFailed(error)}`,
       isHeard: false,
-    }));
+    })),
+    hands.whyNoRestart(run, node, step.action, signal).catch(whyFailed),
+    dataObjection(context, isDrained, signal),
+  ]);
+  const reason = members.against ?? server;
+  const cluster: Objection | null =
+    reason === null ? null : { reason, certainty: members.isHeard ? 'likely' : 'blind' };
+  return { cluster, data };
+}
+
+/** What may stop a running talosctl. If nothing can be read from here, that says nothing about the cluster. */
+function strongest({ cluster, data }: Awaited<ReturnType<typeof objectionsTo>>): Objection | null {
+  if (data?.certainty === 'certain') return data;
+  return [cluster, data].find((one) => one?.certainty === 'likely') ?? null;
+}
+
+export function createOutageGuard(context: EffectContext): OutageGuard {
+  const { tools, state, hand, answer, say, teller } = context;
+  const { limits } = tools;
+  let asking: AbortController | null = null;
 
   const isOver = ({ step: { ticket } }: StepOf, signal: AbortSignal): boolean =>
     signal.aborted || !isAtWork(state(), ticket) || state().step?.end !== null;
 
   const standOf = ({ step: { ticket } }: StepOf) => {
     const followed = hand.followed();
-    return stoppable(followed?.ticket === ticket ? followed.told : null);
+    const isEmpty = turnOf(state())?.own.before?.isDrainedFirst === true;
+    return stoppable(followed?.ticket === ticket ? followed.told : null, isEmpty);
   };
 
   async function stop(of: StepOf, reason: string, signal: AbortSignal): Promise<void> {
@@ -92,31 +152,55 @@ export function createQuorumGuard({ tools, state, hand, answer, say, teller }: E
     if (problem !== null && !signal.aborted) say(problem);
   }
 
+  async function judge(
+    of: StepOf,
+    isDrained: boolean,
+    tell: Tell,
+    signal: AbortSignal,
+  ): Promise<string | null> {
+    for (let waitedMs = 0; ; waitedMs += limits.members) {
+      const { cluster, data } = await objectionsTo(context, of, isDrained, signal);
+      const maySettle = isDrained && data?.certainty === 'likely' && waitedMs < settleMs;
+      if (cluster || !maySettle || isOver(of, signal)) return (cluster ?? data)?.reason ?? null;
+      tell(data.reason);
+      await pause(limits.members, signal);
+    }
+  }
+
   return {
-    async mayStart({ step }, node, signal) {
+    async mayStart(of, isDrained, signal) {
       const question = new AbortController();
       asking = question;
       const { tell, done } = teller(signal);
-      tell('checking the other etcd members before the start');
-      const result = await against(node, AbortSignal.any([signal, question.signal]));
+      tell('checking the cluster once more before the start');
+      const reason = await judge(of, isDrained, tell, AbortSignal.any([signal, question.signal]));
       done();
       asking = null;
       if (question.signal.aborted) return 'you stopped it before talosctl was started';
-      return isAtWork(state(), step.ticket) ? result.against : 'the run has ended';
+      return isAtWork(state(), of.step.ticket) ? reason : 'the run has ended';
     },
     cancel() {
       asking?.abort();
       return asking !== null;
     },
-    async watch(of, node, signal) {
-      let losses = 0;
-      while (!isOver(of, signal) && standOf(of) !== 'no') {
+    async watchDrain(signal) {
+      for (let losses = 0; needsWholeData(state()); ) {
         await pause(limits.members, signal);
-        if (isOver(of, signal) || standOf(of) === 'no') return;
-        const result = await against(node, signal);
-        // If none responds, the network here may be down.
-        losses = result.against !== null && result.isHeard ? losses + 1 : 0;
-        if (result.against !== null && losses >= lossesNeeded) return stop(of, result.against, signal);
+        const found = signal.aborted ? null : await dataObjection(context, true, signal);
+        if (signal.aborted) break;
+        losses = found?.certainty === 'certain' ? losses + 1 : 0;
+        if (found && losses >= lossesNeeded) return found.reason;
+      }
+      return null;
+    },
+    async watch(of, isDrained, signal) {
+      const isStoppable = (): boolean => !isOver(of, signal) && standOf(of) !== 'no';
+      for (let losses = 0; isStoppable(); ) {
+        await pause(limits.members, signal);
+        const found = isStoppable() ? strongest(await objectionsTo(context, of, isDrained, signal)) : null;
+        losses = found ? losses + 1 : 0;
+        if (found && (found.certainty === 'certain' || losses >= lossesNeeded))
+          return stop(of, found.reason, signal);
       }
     },
   };

@@ -9,10 +9,12 @@ import type {
   Asked,
   Observation,
   RunNode,
+  RunOverride,
   RunPlan,
   RunSnapshot,
   RunState,
 } from '../../domain/run/types.ts';
+import type { ListedWorkloads } from '../../domain/run/workloads.ts';
 import type { StorageReading } from '../../domain/storage/types.ts';
 import type { runGate } from '../../run-step/run-gate.ts';
 import type { Client } from '../../talosctl/client.ts';
@@ -32,6 +34,8 @@ export interface DrainProgress {
   readonly tell: Tell;
   /** Reports a problem that does not stop the step. */
   readonly warn: (problem: string) => void;
+  /** Judges the cluster again after a wait. @returns why the drain must not begin; null if it may */
+  readonly whyNot: () => Promise<string | null>;
 }
 
 /** What a check has found; see the event `checked`. */
@@ -39,6 +43,8 @@ export interface CheckResult {
   readonly blocked: readonly string[];
   readonly found: Asked | null;
   readonly checks: readonly RunCheck[];
+  /** Overrides whose blocker has gone; missing if there are none. */
+  readonly endedOverrides?: readonly RunOverride[];
 }
 
 /** The current state of the other etcd members. */
@@ -84,6 +90,10 @@ export interface Hands {
   ): Promise<string | null>;
   /** Asks all API servers once more, because a confirmation or a drain takes minutes. @returns why that of the node must stay up */
   whyNoRestart(state: RunState, node: RunNode, action: Action, signal: AbortSignal): Promise<string | null>;
+  /** What has broken on nodes since the run verified them, one sentence each. */
+  findRegressions(state: RunState, signal: AbortSignal): Promise<readonly string[]>;
+  /** Reads the cluster again. @returns what has broken since the run began, except in the storage; one sentence each */
+  findNewProblems(state: RunState, signal: AbortSignal): Promise<readonly string[]>;
   /** Whether somebody else has ended the trial on a node; null if that cannot be read. */
   isTrialChanged(state: RunState, node: RunNode, signal: AbortSignal): Promise<boolean | null>;
   /** The new configuration for a node, right after a check has found it; null: there is none. Full of secrets. */
@@ -156,6 +166,15 @@ export interface HandsOptions {
     kubeconfig: string,
     limits: { readonly signal: AbortSignal; readonly timeoutMs: number },
   ) => Promise<readonly StorageReading[]>;
+  /** The DaemonSet pods and static pods of a node. @throws AppError, without a secret. */
+  readonly listWorkloads: (
+    kubeconfig: string,
+    name: string,
+    expectedDaemonSets: readonly string[],
+    limits: ApiLimits,
+  ) => Promise<ListedWorkloads>;
+  /** How long the workloads of a rebooted node must stay ready, in ms. */
+  readonly steadyMs: number;
   /** Writes to the audit log, for changes without talosctl. @throws AppError when it cannot be written. */
   readonly note: (entry: Omit<AuditEntry, 'cluster'>) => void;
   /** One try of the gate command: what a test takes the place of. */

@@ -1,15 +1,13 @@
 import * as z from 'zod';
 import { powerCheckIds } from '../../domain/power/types.ts';
 import { checkIds } from '../../domain/preflight/plan.ts';
-import type { RunEvent, RunPlan } from '../../domain/run/types.ts';
+import { type RunEvent, type RunPlan, workloadKinds } from '../../domain/run/types.ts';
 import { kubernetesParts } from '../../domain/upgrade-k8s/images.ts';
 
-/** Raised when a line of an older journal would be read wrongly. A journal of another version is not touched. */
-export const journalVersion = 2;
-/** For a run whose nodes have several steps, or different ones: older programs would do the wrong thing. */
-export const stepsVersion = 3;
-/** For a run in a cluster with storage: older programs would not wait for it. */
-export const storageVersion = 4;
+/** Raised when an older program would continue a run wrongly. It does not touch a journal of another version. */
+export const journalVersion = 5;
+/** Each version only adds to the one before: 3 has steps, 4 storage, and 5 workloads and the final check. */
+export const readableVersions = [2, 3, 4, journalVersion];
 
 const texts = z.array(z.string());
 const text = z.string();
@@ -122,7 +120,10 @@ const plan: z.ZodType<RunPlan> = z.object({
       budgets: texts,
     })
     .optional(),
+  baseline: texts.optional(),
 });
+
+const workload = z.object({ kind: z.enum(workloadKinds), id: text });
 
 const before = z.object({
   version: text,
@@ -132,6 +133,15 @@ const before = z.object({
   cordoned: maybe.yes,
   memberId: maybe.text,
   isDrainedFirst: z.boolean().optional(),
+  workloads: z
+    .object({
+      kubernetesName: maybe.text,
+      extensions: texts.nullable(),
+      ready: z.array(workload.extend({ restarts: z.number() })),
+      broken: z.array(workload),
+    })
+    .optional(),
+  onlyCopies: texts.optional(),
   configuration: z
     .object({
       method: z.enum(['trial', 'staged', 'written']),
@@ -163,6 +173,7 @@ const observation = z.object({
   extensions: texts.nullable(),
   stage: maybe.text,
   ready: maybe.yes,
+  unmet: texts.optional(),
   servicesDown: texts.nullable(),
   kubernetesReady: maybe.yes,
   cordoned: maybe.yes,
@@ -170,6 +181,9 @@ const observation = z.object({
   lacks: texts.optional(),
   causes: texts.optional(),
   servesKubernetes: z.boolean().optional(),
+  workloads: z
+    .object({ state: z.enum(['starting', 'settling', 'steady', 'broken']), problems: texts })
+    .optional(),
   member: z.enum(['healthy', 'behind', 'gone', 'not known']).nullable(),
 });
 
@@ -202,11 +216,25 @@ const event: z.ZodType<RunEvent> = z.discriminatedUnion('type', [
     blocked: texts,
     found: asked.nullable(),
     isStorageFound: z.boolean().optional(),
+    endedOverrides: z
+      .array(
+        z.object({
+          check: z.enum([...checkIds, ...powerCheckIds]),
+          address: maybe.text,
+          key: text.optional(),
+        }),
+      )
+      .optional(),
     ...ofNode,
   }),
   z.object({ type: z.literal('confirmed'), typed: text, ...ofNode }),
   z.object({ type: z.literal('started'), ...ofNode }),
-  z.object({ type: z.literal('not started'), reason: text, ...ofNode }),
+  z.object({
+    type: z.literal('not started'),
+    reason: text,
+    isDrainFailed: z.boolean().optional(),
+    ...ofNode,
+  }),
   z.object({
     type: z.literal('step ended'),
     end,
@@ -227,6 +255,11 @@ const event: z.ZodType<RunEvent> = z.discriminatedUnion('type', [
   z.object({ type: z.literal('gate failed'), reason: text, ...answer }),
   z.object({ type: z.literal('storage awaited'), awaited: z.array(obstacle), ...answer }),
   z.object({ type: z.literal('storage whole'), ...answer }),
+  z.object({
+    type: z.literal('storage improved'),
+    reduced: z.array(z.object({ key: text, extent: z.number().nullable() })),
+  }),
+  z.object({ type: z.literal('cluster checked'), problems: texts, isFinal: z.boolean(), ...answer }),
   z.object({ type: z.literal('disturbed'), reasons: texts }),
   z.object({ type: z.literal('paused') }),
   z.object({ type: z.literal('continued') }),
@@ -238,7 +271,7 @@ export const versionSchema = z.object({ version: z.int() });
 
 /** The first line. */
 export const headerSchema = z.object({
-  version: z.literal([journalVersion, stepsVersion, storageVersion]),
+  version: z.literal(readableVersions),
   at,
   plan,
 });

@@ -12,7 +12,6 @@ import {
 } from 'node:fs';
 import path from 'node:path';
 import type { z } from 'zod';
-import { unitOf } from '../../domain/run/kinds.ts';
 import type { RunEvent, RunPlan } from '../../domain/run/types.ts';
 import { makePrivateFolderSync, syncFolder, writeAll } from '../../run-step/durable.ts';
 import { AppError } from '../../text/errors.ts';
@@ -21,8 +20,7 @@ import {
   entrySchema,
   headerSchema,
   journalVersion,
-  stepsVersion,
-  storageVersion,
+  readableVersions,
   versionSchema,
 } from './journal-schema.ts';
 
@@ -46,13 +44,8 @@ const iso = (at: number): string => new Date(at).toISOString();
 
 const toLine = (value: unknown): Buffer => Buffer.from(`${JSON.stringify(value)}\n`);
 
-function versionFor({ storage, nodes }: RunPlan): number {
-  if (storage) return storageVersion;
-  return unitOf(nodes) === 'step' ? stepsVersion : journalVersion;
-}
-
 const headerLine = (plan: RunPlan, at: number): Buffer =>
-  toLine({ version: versionFor(plan), at: iso(at), plan });
+  toLine({ version: journalVersion, at: iso(at), plan });
 
 const entryLine = ({ at, event }: JournalEntry): Buffer => toLine({ at: iso(at), event });
 
@@ -63,8 +56,8 @@ function unreadable(name: string, line: number, cause: unknown): AppError {
 
 function checkVersion(name: string, value: unknown): void {
   const { success, data } = versionSchema.safeParse(value);
-  if (!success || [journalVersion, stepsVersion, storageVersion].includes(data.version)) return;
-  const message = `${name} has journal version ${data.version}, but this talos-tui reads version ${storageVersion}`;
+  if (!success || readableVersions.includes(data.version)) return;
+  const message = `${name} has journal version ${data.version}, but this talos-tui reads version ${journalVersion}`;
   throw new AppError('parse', message, 'Continue with the talos-tui that started this run, or a newer one.');
 }
 

@@ -1,8 +1,9 @@
-import { leavesCordonToTalos } from '../../domain/run/drain-first.ts';
+import { isDrainedByTalos, leavesCordonToTalos } from '../../domain/run/drain-first.ts';
 import { isDrainedNow, turnOf } from '../../domain/run/turn.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { whyFailed } from '../../text/file-words.ts';
 import { type EffectContext, isAtWork } from './effect-context.ts';
+import type { OutageGuard } from './guards.ts';
 import type { StepOf } from './step-hand.ts';
 
 /** True if the run drains the node before it starts the talosctl of the current step. */
@@ -26,37 +27,59 @@ export interface OwnDrain {
   readonly settled: () => Promise<void>;
 }
 
-export function createOwnDrain({
-  tools: { hands },
-  tasks,
-  hand,
-  state,
-  teller,
-  say,
-}: EffectContext): OwnDrain {
+/** Why the step must not start. */
+interface Refusal {
+  readonly reason: string;
+  /** The user may leave the drain to Talos instead. */
+  readonly isDrainFailed?: boolean;
+}
+
+export function createOwnDrain(
+  { tools: { hands }, tasks, hand, state, teller, say }: EffectContext,
+  guard: OutageGuard,
+): OwnDrain {
   let draining: AbortController | null = null;
   let starting = Promise.resolve();
 
-  const uncordon = ({ node }: StepOf, signal: AbortSignal): Promise<string | null> =>
-    hands.setCordon(node, false, signal).catch(whyFailed);
+  /** The cordon of an administrator stays. */
+  const uncordon = async ({ node }: StepOf, signal: AbortSignal): Promise<string | null> =>
+    turnOf(state())?.own.before?.cordoned === true
+      ? null
+      : hands.setCordon(node, false, signal).catch(whyFailed);
   const withUndo: OwnDrain['withUndo'] = (of, signal) => ({ ...of, undo: () => uncordon(of, signal) });
 
   /** @returns why the step must not start; null if it may */
-  async function drain({ node, step }: StepOf, warn: (problem: string) => void): Promise<string | null> {
+  async function drain(of: StepOf, warn: (problem: string) => void): Promise<Refusal | null> {
     const stop = new AbortController();
     const ended = Promise.withResolvers<string | null>();
-    const isWanted = (now: RunState): boolean => isAtWork(now, step.ticket);
+    const isWanted = (now: RunState): boolean => isAtWork(now, of.step.ticket);
+    const found: { objection: string | null } = { objection: null };
     draining = stop;
     tasks.begin('drain', isWanted, async (wanted) => {
       const { tell, done } = teller(wanted);
-      const signal = AbortSignal.any([wanted, stop.signal]);
-      ended.resolve(await hands.drain(state(), node, { tell, warn }, signal).catch(whyFailed));
+      const over = new AbortController();
+      const signal = AbortSignal.any([wanted, stop.signal, over.signal]);
+      const watching = guard.watchDrain(signal).then((reason) => {
+        found.objection ??= reason;
+        if (reason !== null) over.abort();
+      });
+      const whyNot = async (): Promise<string | null> => {
+        const reason = await guard.mayStart(of, false, signal);
+        found.objection ??= reason;
+        return reason;
+      };
+      const problem = await hands.drain(state(), of.node, { tell, warn, whyNot }, signal).catch(whyFailed);
+      over.abort();
+      await watching;
+      ended.resolve(problem);
       done();
     });
-    const refused = await ended.promise;
+    const problem = await ended.promise;
     draining = null;
-    if (stop.signal.aborted) return 'you stopped it before talosctl was started';
-    return isWanted(state()) ? refused : 'the run has ended';
+    if (stop.signal.aborted) return { reason: 'you stopped it before talosctl was started' };
+    if (!isWanted(state())) return { reason: 'the run has ended' };
+    if (found.objection !== null) return { reason: found.objection };
+    return problem === null ? null : { reason: problem, isDrainFailed: isDrainedByTalos(of.step) };
   }
 
   /** Talos sets its own cordon within seconds. @returns why the step must not start; null if it may */
@@ -72,10 +95,14 @@ export function createOwnDrain({
     const warn = (problem: string) => warnings.push(problem);
     const refused = await drain(of, warn);
     if (signal.aborted) return;
-    const reason = refused ?? (await whyNot()) ?? (await handOver(of, warn, signal));
+    const reason =
+      refused?.reason ??
+      (await whyNot()) ??
+      (await handOver(of, warn, signal)) ??
+      (await guard.mayStart(of, true, signal));
     // A resumed run then finds a step that was never started.
     if (signal.aborted) return;
-    if (reason !== null) return hand.refuse(withUndo(of, signal), reason);
+    if (reason !== null) return hand.refuse(withUndo(of, signal), reason, refused?.isDrainFailed);
     if (warnings.length > 0) say(warnings.join('; '));
     await hand.start(withUndo(of, signal), signal);
   };

@@ -56,7 +56,7 @@ export interface StepHand {
   /** Starts it under a supervisor. Called once for a ticket, after its confirmation was recorded. */
   readonly start: (of: StepOf, signal: AbortSignal) => Promise<void>;
   /** It must not start after all; nothing was started. */
-  readonly refuse: (of: StepOf, reason: string) => Promise<void>;
+  readonly refuse: (of: StepOf, reason: string, isDrainFailed?: boolean) => Promise<void>;
   /** Reattaches to a step of an earlier program. Never starts anything. */
   readonly attach: (of: StepOf, signal: AbortSignal) => Promise<void>;
   /** Only shows what it has printed: its end is known. */
@@ -170,12 +170,13 @@ export function createStepHand(options: StepHandOptions): StepHand {
   const folderOf = ({ step }: StepOf): string => stepFolder(journal, step.ticket);
 
   /** The undo comes first, so that a resumed run repeats it if the program is killed meanwhile. */
-  async function notStarted(of: StepOf, why: string): Promise<void> {
+  async function notStarted(of: StepOf, why: string, isDrainFailed = false): Promise<void> {
     const left = of.undo ? await of.undo() : null;
     if (of.undo && isClosed) return;
     const reason = left === null ? why : `${why}; ${left}`;
     notes.after(of, outcomes.notStarted(reason));
-    answer({ type: 'not started', address: of.node.address, ticket: of.step.ticket, reason });
+    const about = { address: of.node.address, ticket: of.step.ticket };
+    answer({ type: 'not started', ...about, reason, ...(isDrainFailed && { isDrainFailed }) });
   }
 
   function ended(of: StepOf, end: StepEnd, told: ToldProgress): void {

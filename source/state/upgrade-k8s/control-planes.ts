@@ -1,6 +1,12 @@
 import { hostOf } from '../../domain/address.ts';
+import type { ApiServer } from '../../domain/preflight/survey.ts';
 import type { StaticPod } from '../../domain/tabs/containers.ts';
-import { type ApiServerState, apiServerStateOf, type Readyz } from '../../domain/upgrade-k8s/serving.ts';
+import {
+  type ApiServerState,
+  apiServerStateOf,
+  type Readyz,
+  reliabilityOf,
+} from '../../domain/upgrade-k8s/serving.ts';
 import type { ControlPlaneNow } from '../../domain/upgrade-k8s/step-blockers.ts';
 import type { Client } from '../../talosctl/client.ts';
 import type { Feed } from '../feed.ts';
@@ -12,6 +18,8 @@ import type { ClusterStore } from '../store.ts';
 const readMs = 20_000;
 /** A server that has lost etcd takes some seconds to say so. */
 const readyzMs = 8000;
+/** A firewall that drops packets must not delay every check. This applies until the server has responded once. */
+const firstConnectMs = 3000;
 
 export interface ControlPlanesOptions {
   readonly cluster: ClusterStore;
@@ -21,7 +29,7 @@ export interface ControlPlanesOptions {
   readonly askReadyz: (
     kubeconfig: string,
     server: { readonly host: string; readonly port: number },
-    limits: { readonly signal: AbortSignal; readonly timeoutMs: number },
+    limits: { readonly signal: AbortSignal; readonly timeoutMs: number; readonly connectMs?: number },
   ) => Promise<Readyz>;
   /** In ms since the epoch. */
   readonly now: () => number;
@@ -37,6 +45,8 @@ export interface ControlPlanes {
   readonly serverOf: (address: string, pods: Pods, signal: AbortSignal) => Promise<ApiServerState>;
   /** With a fixed list of nodes, etcd still tells of the others. */
   readonly readAll: (signal: AbortSignal) => Promise<readonly ControlPlaneNow[]>;
+  /** The same, reduced to whether each API server serves. */
+  readonly readServers: (signal: AbortSignal) => Promise<readonly ApiServer[]>;
 }
 
 export function createControlPlanes(options: ControlPlanesOptions): ControlPlanes {
@@ -72,7 +82,11 @@ export function createControlPlanes(options: ControlPlanesOptions): ControlPlane
     const readyz = await askReadyz(
       read.value,
       { host: hostOf(address), port },
-      { signal, timeoutMs: readyzMs },
+      {
+        signal,
+        timeoutMs: readyzMs,
+        ...(!responded.has(`${address} ${port}`) && { connectMs: firstConnectMs }),
+      },
     );
     // Its certificate may have expired, or the cluster may have another CA now.
     kubeconfig = readyz.kind === 'unasked' ? null : read.value;
@@ -92,27 +106,35 @@ export function createControlPlanes(options: ControlPlanesOptions): ControlPlane
     return apiServerStateOf({ readyz, hasResponded: responded.has(`${address} ${port}`), pods, now: now() });
   }
 
+  async function readAll(signal: AbortSignal): Promise<readonly ControlPlaneNow[]> {
+    const members = selectMembers(cluster.getState());
+    const all = await readPods(
+      members.flatMap(({ address }) => address ?? []),
+      signal,
+    );
+    const nowhere = { kind: 'unasked', why: 'its address is unknown' } as const;
+    return Promise.all(
+      members.map(async ({ name, address }) => {
+        const pods = all.get(address ?? '');
+        return {
+          name,
+          address,
+          pods,
+          server: address === null ? nowhere : await serverOf(address, pods, signal),
+        };
+      }),
+    );
+  }
+
   return {
     podsOf: async (address, signal) => (await readPods([address], signal)).get(address),
     serverOf,
-    async readAll(signal) {
-      const members = selectMembers(cluster.getState());
-      const all = await readPods(
-        members.flatMap(({ address }) => address ?? []),
-        signal,
-      );
-      const nowhere = { kind: 'unasked', why: 'its address is unknown' } as const;
-      return Promise.all(
-        members.map(async ({ name, address }) => {
-          const pods = all.get(address ?? '');
-          return {
-            name,
-            address,
-            pods,
-            server: address === null ? nowhere : await serverOf(address, pods, signal),
-          };
-        }),
-      );
-    },
+    readAll,
+    readServers: async (signal) =>
+      (await readAll(signal)).map(({ name, address, pods, server }) => ({
+        name,
+        address,
+        ...reliabilityOf(server, pods, now()),
+      })),
   };
 }

@@ -1,7 +1,7 @@
 import { durationText } from '../../domain/duration.ts';
 import { keyLabel, userKey } from '../../domain/own-keys.ts';
 import { nextOf, type RunReport, wayBackOf } from '../../domain/run/report.ts';
-import { isComplete, upgradeIn } from '../../domain/run/turn.ts';
+import { hasSucceeded, isComplete, upgradeIn } from '../../domain/run/turn.ts';
 import { phaseWords } from '../../domain/run/words.ts';
 import { counted } from '../../domain/words.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
@@ -126,9 +126,11 @@ export function endedRunLines({ screen, run, columns }: EndInput): readonly Line
   const onKeys = upgradeIn(state.plan.task) ? state.plan.afterwards.map(({ words }) => words) : [];
   const unlisted = [...waysBack, ...onKeys];
   const summary = {
-    isComplete: isComplete(state),
+    isComplete: hasSucceeded(state),
     headline: phaseWords(state),
-    left: (ended?.left ?? alsoLeft).filter((text) => !unlisted.includes(text)).map(sanitizeLine),
+    left: [...(state.finalProblems ?? []), ...(ended?.left ?? alsoLeft)]
+      .filter((text) => !unlisted.includes(text))
+      .map(sanitizeLine),
     facts: [
       ...errorsOf(run).map((text) => ['error', text] as const),
       ...(ended ? factsOf(ended, journal.replace(/jsonl$/, 'md')) : []),

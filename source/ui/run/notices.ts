@@ -4,7 +4,7 @@ import { nodeName, roleOfNode } from '../../domain/node.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { actions, nounFor, staysAway, stepName, taskTitle, unitOf } from '../../domain/run/kinds.ts';
 import { leftRunningOf } from '../../domain/run/left-running.ts';
-import { isComplete, taskAt, turnOf } from '../../domain/run/turn.ts';
+import { isComplete, isInFinalCheck, taskAt, turnOf } from '../../domain/run/turn.ts';
 import type { Phase, RunState } from '../../domain/run/types.ts';
 import { nodeWords, phaseWords } from '../../domain/run/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
@@ -33,9 +33,11 @@ export function headerWords(view: RunView): string | null {
   const { state } = run;
   const noun = nounFor(state.plan.task.kind, state.plan);
   if (state.phase === 'ended') {
+    if (state.finalProblems?.length) return `${noun} ended with problems`;
     const isCutShort = state.outcome === 'complete' && !isComplete(state);
     return `${noun} ended: ${isCutShort ? `${unitOf(state.plan.nodes)}s skipped` : (state.outcome ?? '')}`;
   }
+  if (isInFinalCheck(state)) return `${noun}: final check`;
   const name = nodeAtTurn(view)?.name ?? '';
   const isUnfinished = state.phase === 'failed' && turnOf(state)?.own.condition === 'on its way';
   const standing = isUnfinished ? 'not finished; choose what to do next' : words[state.phase];
@@ -121,6 +123,7 @@ function ofEnded({ state, journal, report, alsoLeft }: RunProgress): readonly st
   const reasons = state.reasons.filter((reason) => !left.includes(reason));
   return [
     `${taskTitle(state.plan)}, ${phaseWords({ ...state, reasons })}`,
+    ...(state.finalProblems ?? []).map((problem) => `problem: ${problem}`),
     ...notDone(state),
     ...[...left, ...alsoLeft].map((sentence) => `left: ${sentence}`),
     ...(report === null ? [] : [`report: ${journal.replace(/\.jsonl$/, '.md')}`]),

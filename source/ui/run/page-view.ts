@@ -9,17 +9,20 @@ export type TypedChoice = Extract<Choice, 'skip' | 'abort' | 'uncordon' | 'end t
 
 type ChoiceQuestion = ConfirmQuestion & { readonly word: string };
 
-const choiceQuestions: Readonly<Record<TypedChoice, (name: string) => ChoiceQuestion>> = {
+const choiceQuestions: Readonly<Record<TypedChoice, (name: string, state: RunState) => ChoiceQuestion>> = {
   skip: (name) => ({ word: 'skip', purpose: `skip ${name}` }),
   abort: () => ({ word: 'abort', purpose: 'end the run' }),
   uncordon: (name) => ({ word: 'uncordon', purpose: `uncordon ${name}` }),
   'end talosctl': () => ({ word: 'end', purpose: 'stop talosctl' }),
   // As in a plan, an override needs the name of the node.
-  override: (name) => ({ word: name, purpose: 'override the wait' }),
+  override: (name, { phase }) => ({
+    word: name,
+    purpose: `override the ${phase === 'failed' ? 'failed drain' : 'wait'}`,
+  }),
 };
 
 export const choiceQuestion = (choice: TypedChoice, state: RunState): ChoiceQuestion =>
-  choiceQuestions[choice](turnOf(state)?.node.name ?? choice);
+  choiceQuestions[choice](turnOf(state)?.node.name ?? choice, state);
 
 export const choiceKeys: Readonly<Record<Choice, string>> = {
   retry: 'r',

@@ -4,7 +4,7 @@ import { userKey } from '../../domain/own-keys.ts';
 import { choicesOf } from '../../domain/run/choices.ts';
 import type { RunCheck } from '../../domain/run/recheck.ts';
 import { awaitedNow, remediesOf } from '../../domain/run/storage-wait.ts';
-import { turnOf } from '../../domain/run/turn.ts';
+import { isInFinalCheck, turnOf } from '../../domain/run/turn.ts';
 import type { Phase } from '../../domain/run/types.ts';
 import {
   choiceWords,
@@ -236,8 +236,19 @@ function paused(input: BodyInput): readonly Line[] {
   ];
 }
 
+function finalCheck(input: BodyInput): readonly Line[] {
+  const { run, columns } = input;
+  const problems = run.activity ? [run.activity.words] : (run.state.finalProblems ?? []);
+  return [
+    ...hanging(' … ', phaseWords(run.state), columns),
+    ...items(problems, columns, statusGlyphs.warning, 'warning'),
+    ...(problems.length === 0 ? [] : [blank, ...choiceLines(input)]),
+  ];
+}
+
 function between(input: BodyInput): readonly Line[] {
   const { screen, run, columns } = input;
+  if (isInFinalCheck(run.state)) return finalCheck(input);
   const canOverride = whyNoChange(screen) === null && choicesOf(run.state).includes('override');
   const override = `${userKey(choiceName('override'), choiceKeys.override)} overrides the wait, at the risk of losing data.`;
   const awaited = awaitedNow(run.state);

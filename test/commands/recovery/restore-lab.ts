@@ -103,6 +103,7 @@ export async function openRestoreLab(
     );
     const surveyStore = createSurveyStore([{ path: 'talosctl', minor: null }]);
     const survey = createSurvey({
+      readApiServers: async () => [],
       survey: surveyStore,
       cluster: store,
       client,

@@ -335,14 +335,14 @@ describe('a node that drains itself', () => {
     ]);
   });
 
-  it('goes on after a while without the consent of a budget', () => {
+  it('is held up by a budget', () => {
     const kubernetes = ok({
       nodes: ['cp-1', 'cp-2', 'cp-3', 'w-1'].map((name) => ({ name, cordoned: false, ready: true })),
       evictable: { 'w-1': 3 },
       blocked: [{ node: 'w-1', pod: 'default/web-1', budget: 'default/web' }],
     });
     const words =
-      'disruption budget default/web blocks the eviction of default/web-1 from w-1: the node waits a few minutes, then stops the pod anyway';
+      'disruption budget default/web blocks the eviction of default/web-1 from w-1: the drain waits, and then the run stops and asks';
     for (const task of [shutdown, reset]) {
       expect(reasons(task, kubernetes)).toEqual([
         [words, 'add a replica, or wait until the others are Ready'],

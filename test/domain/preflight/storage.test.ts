@@ -233,8 +233,12 @@ describe('replicas that go with a machine', () => {
     const options = { soak: 0, gateCommand: null, gateRetries: 0 };
     const plan = powerRunPlan(power(input, shutdown, [two, three]), input, options);
     if (!plan) throw new Error('the plan is not ready');
+    const { state } = begin(plan);
+    const nodes = state.nodes.map((own, at) =>
+      at === 0 ? { ...own, state: 'done' as const, starts: 1 } : own,
+    );
     const { blocked, found: asked } = recheck(
-      begin(plan).state,
+      { ...state, nodes, at: 1 },
       'shutdown',
       inputOf({ damages: [damage('photos')] }),
       'boot',
@@ -254,14 +258,14 @@ it('warns once of pods that may take longer to stop than the drain waits', () =>
   expect(reasons(makePlan(input), 'drain')).toEqual([
     'db/main-1, db/main-2 may take up to 30 min to stop, but the drain times out after 5 min',
   ]);
-  // With storage, the run drains the node before Talos does.
+  // The run drains the node before Talos does, unless no node remains.
   expect(reasons(power(input, shutdown), 'kubernetes')).toEqual([
     'db/main-1 may take up to 30 min to stop, but the drain times out after 5 min',
   ]);
-  const cordoned = names.map((name) => ({ name, ready: true, cordoned: name === 'w-1' }));
-  expect(reasons(power(inputOf({}, { slow, nodes: cordoned }), shutdown), 'kubernetes')).toEqual([
+  const alone = [{ name: 'w-1', ready: true, cordoned: false }];
+  expect(reasons(power(inputOf({}, { slow, nodes: alone }), shutdown), 'kubernetes')).toContain(
     'db/main-1, web/proxy may take up to 30 min to stop, but Talos kills a pod after 1 min',
-  ]);
+  );
   expect(reasons(power(input, drained, [three]), 'kubernetes')).toEqual([]);
 });
 

@@ -43,7 +43,7 @@ it('changes nothing without storage, without Kubernetes, on a cordoned node, or 
   const all = [
     asked('upgrade', bare),
     asked('upgrade', null),
-    asked('upgrade', attached, { cordoned: true }),
+    asked('upgrade --drain=false', attached, { cordoned: true }),
     asked('upgrade', { ...attached, nodes: attached.nodes.slice(0, 1) }),
     asked('shutdown', attached, {}, powerPlan(shutdown)),
   ];
@@ -51,6 +51,20 @@ it('changes nothing without storage, without Kubernetes, on a cordoned node, or 
     [],
   );
 });
+
+it.each([
+  ['upgrade --legacy', {}, true],
+  ['shutdown', {}, true],
+  ['reset --graceful=true', { cordoned: true }, true],
+  ['upgrade --drain-timeout 300s', {}, false],
+])(
+  'drains a node with pods before "%s" %j, if Talos would ignore a budget: %s',
+  (line, before, isDrained) => {
+    expect(asked(line, { ...bare, evictable: { m1mac: 1 } }, before).before.isDrainedFirst ?? false).toBe(
+      isDrained,
+    );
+  },
+);
 
 it('says what it waits for', () => {
   const state = {

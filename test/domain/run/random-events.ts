@@ -137,6 +137,8 @@ export function eventOf(draw: Draw, state: RunState, past: readonly RunEvent[]):
       return { type, ticket, address, typed: draw.typed ?? word };
     case 'gate passed':
       return { type, ticket };
+    case 'cluster checked':
+      return { type, ticket, problems, isFinal: draw.isFound };
     case 'gate failed':
       return { type, ticket, reason: 'gate' };
     case 'chosen':

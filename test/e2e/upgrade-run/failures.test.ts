@@ -128,3 +128,20 @@ it.concurrent('talosctl hangs and keeps its cordon; with the next its output is 
   await expectNothingRuns(lab);
   expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
 });
+
+it.concurrent('a version that breaks the network stops the run at its first node, until that is rolled back', async () => {
+  const run = await driveRun({
+    pace,
+    args: only('intel', 'm1mac'),
+    faults: ['upgrade-breaks-network:intel'],
+  });
+  await run.begin();
+  await run.confirm('intel');
+  await run.sees('intel has failed');
+  await run.sees(/kube-flannel-\d+ was ready before, but is not now: CrashLoopBackOff/);
+  run.key('B');
+  await run.confirm('intel');
+  await run.sees('Rolled back to v1.13.1, as chosen.');
+  expect(run.lab.upgradeCalls()).toEqual({ [intel]: 1 });
+  expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
+});

@@ -76,6 +76,7 @@ export async function startActionsLab(given: FeedLabOptions = {}): Promise<Actio
   );
   const surveyStore = createSurveyStore([{ path: 'talosctl', minor: null }]);
   const survey = createSurvey({
+    readApiServers: async () => [],
     survey: surveyStore,
     cluster: feedLab.store,
     client,

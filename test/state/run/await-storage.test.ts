@@ -75,10 +75,18 @@ describe('between two nodes', () => {
 
   it('does not wait for what was accepted with the plan, unless it gets worse', async () => {
     const before = vault({ damages: [degraded('a')], absentNodes: ['old'] });
-    const runner = await afterFirst(vault({ damages: [degraded('a', 2)] }), before);
+    const runner = await afterFirst(vault({ damages: [degraded('a', 2)], absentNodes: ['old'] }), before);
     expect(stateOf(runner).phase).toBe('between');
     told = before;
     await until(runner, 'confirming');
+  });
+
+  it('waits for accepted damage that has healed and come back', async () => {
+    const before = vault({ damages: [degraded('a')] });
+    const runner = await afterFirst(vault({ damages: [degraded('b')] }), before);
+    told = before;
+    await seconds(60);
+    expect([stateOf(runner).phase, stateOf(runner).plan.storage?.accepted]).toEqual(['between', []]);
   });
 
   it('pauses if nothing changes for half an hour, and waits again when it is continued', async () => {

@@ -106,6 +106,13 @@ export const examples: { readonly [Type in RunEvent['type']]: Extract<RunEvent, 
   'time is up': { type: 'time is up', ...of },
   'cordon failed': { type: 'cordon failed', ...of, reason: 'refused' },
   chosen: { type: 'chosen', address: '10.0.0.1', choice: 'end talosctl' },
+  'storage improved': { type: 'storage improved', reduced: [{ key: 'ceph/degraded', extent: null }] },
+  'cluster checked': {
+    type: 'cluster checked',
+    ticket: 5,
+    problems: ['cp-1 is not responding'],
+    isFinal: true,
+  },
   'gate passed': { type: 'gate passed', ticket: 4 },
   'gate failed': { type: 'gate failed', ticket: 4, reason: 'exit 1' },
   'storage awaited': {

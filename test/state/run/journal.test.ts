@@ -155,9 +155,9 @@ describe('a journal is refused', () => {
   };
 
   it('of another version, with both', () => {
-    withFirstLine((header) => ({ ...header, version: 5, plan: { of: 'the future' } }));
+    withFirstLine((header) => ({ ...header, version: 6, plan: { of: 'the future' } }));
     expect(() => readJournal(journal.path)).toThrow(
-      `${journal.path} has journal version 5, but this talos-tui reads version 4`,
+      `${journal.path} has journal version 6, but this talos-tui reads version 5`,
     );
     expect(() => reopenJournal(journal.path)).toThrow('version 5');
   });

@@ -1,9 +1,10 @@
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { withDrainFirst } from '../../../source/domain/run/drain-first.ts';
 import { leftRunningOf } from '../../../source/domain/run/left-running.ts';
 import type { Observation, RunPlan } from '../../../source/domain/run/types.ts';
 import { pause } from '../../../source/state/pause.ts';
 import { ownCordons } from '../../../source/state/run/own-cordons.ts';
-import { powerPlan, reboot, shutdown } from '../../domain/run/power-lab.ts';
+import { powerPlan, reboot, reset, shutdown } from '../../domain/run/power-lab.ts';
 import { foundAt, unchanged, upgraded } from '../../domain/run/run-lab.ts';
 import { clusterId, type Lab, openLab, plan, runOf, stateOf, until } from './runner-lab.ts';
 import { exited } from './step-world.ts';
@@ -125,4 +126,57 @@ it('uncordons the node when a killed run is resumed, even if that is killed too'
   third.open(clusterId);
   expect((await until(third, 'failed')).nodes[0]?.starts).toBe(0);
   expect(deeds).toEqual(['drain', 'uncordon']);
+});
+
+describe('a drain that fails before a reset', () => {
+  const reason = 'm1mac: not drained after 5 min: 1 pod left: db/pg-1';
+  const command = { program: 'talosctl', command: ['reset'], endpoint: '10.0.0.9', node: address };
+  const report = {
+    nodes: ['m1mac', 'a', 'b', 'c'].map((name) => ({ name, cordoned: false, ready: true })),
+    evictable: { m1mac: 1 },
+    blocked: [],
+  };
+
+  async function failed(cordoned = false) {
+    lab.hands.check = async (state) => ({
+      blocked: [],
+      found: withDrainFirst(state, 'reset', { ...foundAt(address, { cordoned }), command }, report, 'm1mac'),
+      checks: [],
+    });
+    lab.hands.drain = async () => {
+      deeds.push('drain');
+      return reason;
+    };
+    const runner = lab.open();
+    runner.begin(powerPlan(reset));
+    runner.confirm((await until(runner, 'confirming')).ticket, 'm1mac');
+    await until(runner, 'failed');
+    return runner;
+  }
+
+  it('wipes nothing, also on a retry', async () => {
+    const runner = await failed();
+    runner.choose('retry');
+    runner.confirm((await until(runner, 'confirming')).ticket, 'm1mac');
+    await until(runner, 'failed');
+    expect(deeds).toEqual(['drain', 'uncordon', 'drain', 'uncordon']);
+  });
+
+  it('keeps the cordon of an administrator', async () => {
+    await failed(true);
+    expect(deeds).toEqual(['drain']);
+  });
+
+  it('can be overridden, and then needs a new confirmation that names what is wiped', async () => {
+    const runner = await failed();
+    runner.choose('override');
+    const { asked, ticket } = await until(runner, 'confirming');
+    expect([asked?.warnings, deeds]).toEqual([
+      [expect.stringMatching(/db\/pg-1.* is wiped$/)],
+      ['drain', 'uncordon'],
+    ]);
+    runner.confirm(ticket, 'm1mac');
+    await pass(1000);
+    expect([deeds.at(-1), stateOf(runner).failedDrain]).toEqual(['talosctl', undefined]);
+  });
 });

@@ -77,6 +77,8 @@ export function createHands(world: World, watches: Set<(reasons: readonly string
     whyOtherMachine: async () => null,
     whyOtherConfiguration: async () => null,
     whyNoRestart: async () => null,
+    findRegressions: async () => [],
+    findNewProblems: async () => [],
     isTrialChanged: async () => false,
     async observe(_state, node, signal) {
       calls.push(`observe ${node.address}`);

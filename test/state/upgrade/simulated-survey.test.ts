@@ -23,6 +23,7 @@ it('the whole survey of the practice cluster, one node of which goes down and co
   await vi.advanceTimersByTimeAsync(5000);
   const survey = createSurveyStore([{ path: 'talosctl', minor: null }]);
   reader = createSurvey({
+    readApiServers: async () => [],
     survey,
     cluster: lab.store,
     client: createClient(lab.runner),
@@ -58,6 +59,7 @@ it('reads nothing again while nothing changes, and has few plans made', async ()
   await vi.advanceTimersByTimeAsync(60_000);
   const survey = createSurveyStore([{ path: 'talosctl', minor: null }]);
   reader = createSurvey({
+    readApiServers: async () => [],
     survey,
     cluster: lab.store,
     client: createClient(lab.runner),

@@ -17,6 +17,7 @@ const titles: Readonly<Record<PowerCheckId, string>> = {
   endpoint: 'an endpoint leads there',
   etcd: 'etcd is whole',
   quorum: 'quorum stays',
+  'api-servers': 'API servers',
   kubernetes: 'Kubernetes',
   storage: 'Storage',
   configuration: 'Configuration',

@@ -142,6 +142,7 @@ function stoppedOsds(parts: CephParts, isStatusKnown: boolean): readonly Damage[
         gravity: excluded.includes(id) ? 'notice' : 'degraded',
         message: `${title} OSD ${id}${node ? ` on ${node}` : ''} is not ready`,
         remedy: `check the pod ${cluster.namespace}/${pods[0]?.name}`,
+        ...(node !== undefined && { lostOn: [node] }),
       },
     ];
   });

@@ -40,6 +40,11 @@ function detachedDamage({ name, subject, wanted, goodOn, replicas }: LonghornVol
   return { ...about('detached'), gravity: 'notice', message, remedy };
 }
 
+function lostCopies({ replicas }: LonghornVolume): Pick<Damage, 'lostOn'> {
+  const lost = replicas.filter(({ isUsed, isIntact, missing }) => isUsed && (!isIntact || missing !== null));
+  return lost.length === 0 ? {} : { lostOn: lost.map(({ node }) => node) };
+}
+
 function damageOf(volume: LonghornVolume): Damage | null {
   const { name, subject, state, robustness, wanted, goodOn, replicas, isSharded } = volume;
   const about = (kind: string) => ({ key: `longhorn/${kind}/${name}`, subject });
@@ -53,7 +58,8 @@ function damageOf(volume: LonghornVolume): Damage | null {
   const missing = isSharded || isNew ? 0 : wanted - goodOn.length;
   if (state === 'detached') return missing > 0 ? detachedDamage(volume) : null;
   if (robustness === 'degraded' || missing > 0) {
-    return { ...about('degraded'), gravity: 'degraded', extent: Math.max(missing, 1), ...degraded(volume) };
+    const extent = Math.max(missing, 1);
+    return { ...about('degraded'), gravity: 'degraded', extent, ...lostCopies(volume), ...degraded(volume) };
   }
   if (state !== 'attached' || robustness === 'healthy') return null;
   const message = `Longhorn does not know the state of ${subject}`;

@@ -117,7 +117,7 @@ function unreachable(targets: readonly NodePlan[], why: string): readonly Findin
 
 /**
  * talosctl 1.13 and newer installs first and then drains. If the drain fails, the new Talos is installed and starts
- * with the next reboot, whoever triggers it (docs/dev/talos.md, "Upgrades"). An older node continues and stops its pods.
+ * with the next reboot, whoever triggers it (docs/dev/talos.md, "Upgrades"). An older node is drained first, and the run asks if that fails.
  */
 function blockedFindings(
   node: NodePlan,

@@ -2,6 +2,7 @@ import { compareMinors, minorDistance, minorOf } from '../../minors.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { Finding } from '../../preflight/plan.ts';
 import { accessCheck, talosctlCheck } from './access.ts';
+import { lastApiServerCheck } from './api-servers.ts';
 import { bootLoaderCheck } from './boot-loader.ts';
 import { certificateCheck } from './certificate.ts';
 import { answersOf, type CheckRule, conclude, type Draft, factsAt, readingText } from './check.ts';
@@ -66,6 +67,7 @@ export const rules: readonly CheckRule[] = [
   otherUpgradeCheck,
   etcdCheck,
   quorumCheck,
+  lastApiServerCheck,
   etcdVersionCheck,
   healthCheck,
   kubernetesCheck,

@@ -152,7 +152,11 @@ export function createConfigurationChecks(
 }
 
 function ailmentsIn({ nodes, at }: RunState, { role }: RunNode, seen: Observation): readonly string[] {
-  return ailmentsOf(nodes[at]?.before ?? seen, { isMember: role === 'controlplane' }, seen);
+  return ailmentsOf(
+    nodes[at]?.before ?? { cordoned: seen.cordoned },
+    { isMember: role === 'controlplane' },
+    seen,
+  );
 }
 
 /** Why there is no configuration to apply, with what to do. */

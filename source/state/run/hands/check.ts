@@ -2,6 +2,7 @@ import { lastValue } from '../../../domain/loaded.ts';
 import type { PlannedCommand } from '../../../domain/preflight/plan.ts';
 import { type Survey, surveyOf } from '../../../domain/preflight/survey.ts';
 import { isListNeeded } from '../../../domain/run/etcd.ts';
+import { actions } from '../../../domain/run/kinds.ts';
 import { nodeNow, runNow } from '../../../domain/run/plan-run.ts';
 import { recheck } from '../../../domain/run/recheck.ts';
 import type { Action, RunNode, RunState } from '../../../domain/run/types.ts';
@@ -11,7 +12,7 @@ import { readLive, whyNoList } from '../../preflight/read-live.ts';
 import { selectNodes } from '../../selectors.ts';
 import type { CheckResult, HandsOptions, Tell } from '../hands.ts';
 import { pullImages } from './prepare.ts';
-import { awaitKubernetes, inputNow, isAsked, readSurvey } from './read.ts';
+import { awaitKubernetes, inputNow, isAsked, readSurvey, refreshSurvey } from './read.ts';
 
 const bootIdMs = 30_000;
 
@@ -49,6 +50,15 @@ async function readFor(
   tell('reading all nodes again');
   const unread = await readLive(options, signal);
   if (unread !== null) return unread;
+  if (action !== 'upgrade') {
+    // Listing every pod takes long in a large cluster, and a node that stays up keeps its pods.
+    const ofPods = actions[action].takesDown ? (['kubernetes'] as const) : [];
+    await refreshSurvey(
+      options,
+      [...ofPods, ...(node.role === 'worker' ? [] : (['apiServers'] as const))],
+      signal,
+    );
+  }
   if (action === 'rollback') {
     // The previous Talos must know all that is in its configuration.
     const isRead = (survey: Survey): boolean =>

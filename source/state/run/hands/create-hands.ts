@@ -1,15 +1,12 @@
 import path from 'node:path';
 import { lastValue } from '../../../domain/loaded.ts';
 import { kubernetesVersionOf } from '../../../domain/node-facts.ts';
-import { withDrainFirst } from '../../../domain/run/drain-first.ts';
 import { nodeNow, runNow } from '../../../domain/run/plan-run.ts';
 import type { InstallImage } from '../../../domain/run/report.ts';
 import { storageIn } from '../../../domain/run/storage-wait.ts';
 import { isTrialChanged, whyOtherConfiguration } from '../../../domain/run/trial.ts';
-import { taskAt, upgradeIn } from '../../../domain/run/turn.ts';
 import type { Action, RunNode, RunPlan, RunState } from '../../../domain/run/types.ts';
 import { manifestsLeft } from '../../../domain/upgrade-k8s/manifests.ts';
-import { whyNoRestart } from '../../../domain/upgrade-k8s/step-blockers.ts';
 import { runGate } from '../../../run-step/run-gate.ts';
 import { inGroups } from '../../batches.ts';
 import { selectNodes } from '../../selectors.ts';
@@ -22,12 +19,14 @@ import { type ConfigurationCheck, createConfigurationChecks } from './check-conf
 import { listCordons, nameInKubernetes, setCordon } from './cordon.ts';
 import { drain } from './drain.ts';
 import { gate } from './gate.ts';
+import { createClusterJudge } from './judge-cluster.ts';
+import { createKubernetesReader } from './kubernetes-reader.ts';
 import { askMembers } from './members.ts';
 import { observe } from './observe.ts';
 import { createPodWatch } from './pod-watch.ts';
 import { prepare } from './prepare.ts';
-import { createStorageReader } from './storage.ts';
 import { watchCluster } from './watch-cluster.ts';
+import { createWorkloadWatch } from './workloads.ts';
 
 /** A machine configuration is long. */
 const nodesPerCall = 10;
@@ -87,7 +86,9 @@ export function createHands(
     apply: beforeApply,
     keep: beforeKeep,
   };
-  const readStorage = createStorageReader(options);
+  const readKubernetes = createKubernetesReader(options);
+  const workloads = createWorkloadWatch(options, planes, readKubernetes);
+  const { completeCheck, ...judge } = createClusterJudge(options, planes, workloads);
   // A machine that returns with a new address is found there.
   const nodes = () => selectNodes(options.cluster.getState().nodes);
   const now = (run: RunState): RunState => runNow(run, nodes());
@@ -106,22 +107,14 @@ export function createHands(
       const [state, node] = [now(run), at(planned)];
       const checks = ownChecks[action]?.(state, node, tell, signal);
       const result = await (checks ?? check(options, state, node, action, tell, signal));
-      const { kubernetes } = options.surveyStore.getState().cluster;
-      const report = kubernetes.status === 'ok' ? kubernetes.value : null;
-      const found =
-        result.found && withDrainFirst(state, action, result.found, report, nameInKubernetes(options, node));
-      return aimed(options, node, { ...result, found }, signal);
+      return aimed(options, node, await completeCheck({ ...run, action }, planned, result, signal), signal);
     },
+    ...judge,
     askMembers: (run, node, ...rest) => askMembers(options, now(run), at(node), ...rest),
     whyOtherMachine: (...rest) => whyOtherMachine(options, ...rest),
     async whyOtherConfiguration(run, node, action, signal) {
       const told = await digestsNow(run, node, signal);
       return told && whyOtherConfiguration(action, told.replacement, told.found);
-    },
-    async whyNoRestart({ plan, at: index }, node, action, signal) {
-      const upgrade = upgradeIn(taskAt(plan, index));
-      if (!upgrade || action !== 'apply' || node.role === 'worker') return null;
-      return whyNoRestart(upgrade, await planes.readAll(signal), at(node));
     },
     async isTrialChanged(run, node, signal) {
       const told = await digestsNow(run, node, signal);
@@ -131,13 +124,19 @@ export function createHands(
     configurationFor: (node) => options.configurations.textFor(at(node).address),
     async observe(run, planned, signal) {
       const [state, node] = [now(run), at(planned)];
-      return watch.complete(state, node, await observe(options, state, node, signal), signal);
+      const seen = await watch.complete(state, node, await observe(options, state, node, signal), signal);
+      return workloads.complete(state, node, seen, signal);
     },
     drain: (run, node, ...rest) => drain(options, run, at(node), ...rest),
     setCordon: (node, ...rest) => setCordon(options, at(node), ...rest),
     gate: (...rest) => gate(options, ...rest),
     hasStorage: () => storageIn(options.surveyStore.getState()).length > 0,
-    readStorage: (node, signal) => readStorage(at(node), signal),
+    async readStorage(node, signal) {
+      const readings = await readKubernetes(options.readStorage, signal);
+      return 'problem' in readings
+        ? readings
+        : { readings, node: nameInKubernetes(options, at(node)) ?? node.name };
+    },
     collectSupport: (node, ...rest) => collectSupport(options, at(node), ...rest),
     installImages: (...rest) => installImages(options, ...rest),
     listCordons: (signal) => listCordons(options, signal),

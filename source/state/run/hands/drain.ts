@@ -1,6 +1,6 @@
 import { durationText } from '../../../domain/duration.ts';
 import { lastValue } from '../../../domain/loaded.ts';
-import { releasedPods, volumeWaitMinutes } from '../../../domain/preflight/drain-waits.ts';
+import { drainWaits, releasedPods, volumeWaitMinutes } from '../../../domain/preflight/drain-waits.ts';
 import { isDrainedByTalos } from '../../../domain/run/drain-first.ts';
 import { isDrainedNow, turnOf } from '../../../domain/run/turn.ts';
 import type { RunNode, RunState } from '../../../domain/run/types.ts';
@@ -106,19 +106,20 @@ export async function drain(
   progress: DrainProgress,
   signal: AbortSignal,
 ): Promise<string | null> {
-  const hasStorage = turnOf(state)?.own.before?.isDrainedFirst === true;
-  if (!hasStorage && !isDrainedNow(state)) return null;
+  const isDrainedFirst = turnOf(state)?.own.before?.isDrainedFirst === true;
+  if (!isDrainedFirst && !isDrainedNow(state)) return null;
   const job = { ...progress, options, node, name: nameInKubernetes(options, node) ?? node.name, signal };
   const isByTalos = state.step !== null && isDrainedByTalos(state.step);
-  if (hasStorage && lastValue(options.surveyStore.getState().cluster.kubernetes)?.storage) {
+  const report = lastValue(options.surveyStore.getState().cluster.kubernetes);
+  const hasStorage = isDrainedFirst && drainWaits(report, job.name).length > 0;
+  if (hasStorage && report?.storage) {
     await awaitBackups(job);
+    const reason = await progress.whyNot();
+    if (reason !== null) return reason;
   }
   const refused = await setCordon(options, node, true, signal);
   const problem = refused ?? (await evictAll(job, state.plan.choices.drainTimeout, isByTalos));
-  if (problem !== null) {
-    if (!isByTalos || signal.aborted) return problem;
-    proceedDespite(job, problem);
-  }
-  if (hasStorage && refused === null) await awaitVolumes(job);
+  if (problem !== null) return problem;
+  if (hasStorage) await awaitVolumes(job);
   return signal.aborted ? notWanted : null;
 }

@@ -3,6 +3,7 @@ import type { Survey } from '../../../domain/preflight/survey.ts';
 import { whenIs, within } from '../../pause.ts';
 import { planInput } from '../../preflight/plan-input.ts';
 import { done } from '../../preflight/read-live.ts';
+import type { ClusterFact } from '../../preflight/survey-store.ts';
 import type { HandsOptions } from '../hands.ts';
 
 /** The result of an aborted request; it must not be used. */
@@ -41,6 +42,15 @@ export const isAsked = ({ cluster }: Survey): boolean =>
 
 /** A drain, and what stays up meanwhile, go by it; without it, it is said that it cannot be told. */
 const kubernetesMs = 20_000;
+
+/** Reads these facts again. What does not arrive in time keeps its value: the last check before the start reads it once more. */
+export async function refreshSurvey(
+  { survey }: HandsOptions,
+  facts: readonly ClusterFact[],
+  signal: AbortSignal,
+): Promise<void> {
+  await within(kubernetesMs, signal, () => survey.readAgain(facts).then(() => done));
+}
 
 /**
  * Waits until Kubernetes was asked once, or does not answer. Nobody waits for more: what is missing is told.

@@ -28,6 +28,7 @@ export const readNode: NodeSurvey = {
 
 const readCluster: ClusterSurvey = {
   clusterId: ok('cluster'),
+  apiServers: ok([]),
   programs: [{ path: 'talosctl', minor: null, version: ok('v1.13.1') }],
   health: ok({
     steps: [{ name: 'etcd to be healthy', state: 'passed', message: null }],

@@ -26,7 +26,12 @@ async function drain(evictPods: HandsOptions['evictPods'], cordoned = false) {
   const [node] = state.plan.nodes;
   if (!node) throw new Error('no node');
   const reason = await passUntil(
-    lab.hands.drain(state, node, { tell: lab.tell, warn: () => {} }, new AbortController().signal),
+    lab.hands.drain(
+      state,
+      node,
+      { tell: lab.tell, warn: () => {}, whyNot: async () => null },
+      new AbortController().signal,
+    ),
     1000,
   );
   return { reason, cordons: lab.setCordon.mock.calls.map(([, , isCordoned]) => isCordoned) };

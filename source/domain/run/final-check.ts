@@ -1,0 +1,137 @@
+import { etcdTroubles, etcdUnknown } from '../doctor/etcd.ts';
+import { lastValue } from '../loaded.ts';
+import { isSilent, nodeName } from '../node.ts';
+import { apiServerProblemText } from '../preflight/api-servers.ts';
+import type { PlanInput } from '../preflight/plan.ts';
+import type { StatusMarks } from '../storage/obstacles.ts';
+import { staysAway } from './kinds.ts';
+import { finalObstacles, type StorageAnswer } from './storage-wait.ts';
+import { taskAt } from './turn.ts';
+import type { RunPlan, RunState } from './types.ts';
+
+/** Something in the cluster that does not work. */
+interface ClusterProblem {
+  /** Stays the same while the problem lasts. */
+  readonly key: string;
+  /** Its node; null if it has none, or that is unknown. */
+  readonly address: string | null;
+  readonly text: string;
+}
+
+/** Stands in the baseline if the plan did not wait for the API servers: nobody knows then which of them were down. */
+const unreadServersKey = 'api-servers-unread';
+
+function nodeProblems({ nodes }: PlanInput): readonly ClusterProblem[] {
+  return nodes.flatMap((node) => {
+    const [{ address }, name] = [node, nodeName(node)];
+    const key = `node/${name}`;
+    if (isSilent(node)) return [{ key, address, text: `${name} is not responding` }];
+    const isReady = lastValue(node.facts.kubernetes)?.ready;
+    return isReady === false ? [{ key, address, text: `${name} is not ready in Kubernetes` }] : [];
+  });
+}
+
+function etcdProblems({ etcd }: PlanInput): readonly ClusterProblem[] {
+  const unknown = etcdUnknown(etcd);
+  if (unknown) return [{ key: 'etcd-unknown', address: null, text: unknown.message }];
+  return etcdTroubles(etcd).map(({ name, member, sentence }) => ({
+    key: `${name}/${member.id}`,
+    address: member.address,
+    text: sentence,
+  }));
+}
+
+function serverProblems({ survey }: PlanInput): readonly ClusterProblem[] {
+  return (lastValue(survey.cluster.apiServers) ?? []).flatMap((server) => {
+    const text = server.state === 'down' ? apiServerProblemText(server) : null;
+    return text === null ? [] : [{ key: `api-server/${server.name}`, address: server.address, text }];
+  });
+}
+
+const problemsOf = (input: PlanInput): readonly ClusterProblem[] => [
+  ...nodeProblems(input),
+  ...etcdProblems(input),
+  ...serverProblems(input),
+];
+
+/** What is wrong before the run, and so is not its result. */
+export function baselineOf(input: PlanInput): NonNullable<RunPlan['baseline']> {
+  const isUnread = lastValue(input.survey.cluster.apiServers) === null;
+  return [...problemsOf(input).map(({ key }) => key), ...(isUnread ? [unreadServersKey] : [])];
+}
+
+/** The run has taken these nodes away, or has already reported them as failed. */
+function explainedAddresses({ plan, nodes }: RunState): readonly string[] {
+  return plan.nodes.flatMap(({ address }, index) => {
+    const own = nodes[index];
+    const isExplained = own && own.starts > 0 && (own.state !== 'done' || staysAway(taskAt(plan, index)));
+    return isExplained ? [address] : [];
+  });
+}
+
+/** What has broken on the nodes, in etcd and in the API servers since the run began; one sentence each. */
+export function newProblems(run: RunState, input: PlanInput): readonly string[] {
+  const known = new Set(run.plan.baseline);
+  const explained = new Set<string | null>(explainedAddresses(run));
+  const servers = known.has(unreadServersKey) ? [] : serverProblems(input);
+  const found = [...nodeProblems(input), ...etcdProblems(input), ...servers].filter(
+    ({ key, address }) => !known.has(key) && !explained.has(address),
+  );
+  // A node that is down takes its etcd member and its API server with it, so its first problem says it all.
+  return [...Map.groupBy(found, ({ address, key }) => address ?? key).values()].flatMap(
+    ([first]) => first?.text ?? [],
+  );
+}
+
+/** How long problems may last before the run ends with them, in ms. */
+const patienceMs = {
+  /** A node, etcd, an API server or a pod has failed, or data cannot be read. */
+  failure: 30_000,
+  /** Counted since the last progress. Ceph refreshes its status once a minute, and Longhorn pauses before it reuses a replica. */
+  recovery: 180_000,
+};
+
+/** The final check after one of its rounds. */
+export interface FinalRound {
+  readonly problems: readonly string[];
+  /** Unlike the problems, they do not change with the progress of a rebuild. */
+  readonly keys: readonly string[];
+  readonly kind: keyof typeof patienceMs;
+  readonly waitedMs: number;
+  readonly marks: StatusMarks;
+  readonly isFinal: boolean;
+}
+
+interface FinalReading {
+  /** Of the nodes, etcd, the API servers and the verified workloads. */
+  readonly failures: readonly string[];
+  /** null if no node with storage went down. */
+  readonly storage: StorageAnswer | null;
+  /** Since the last round. */
+  readonly pauseMs: number;
+}
+
+/** Waits while the cluster recovers, and gives up on what does not. */
+export function nextFinalRound(
+  run: RunState,
+  { failures, storage, pauseMs }: FinalReading,
+  last: FinalRound | null,
+): FinalRound {
+  const before = last?.marks ?? new Map();
+  const { obstacles, marks, isUnavailable } = storage
+    ? finalObstacles(run, storage, before)
+    : { obstacles: [], marks: before, isUnavailable: false };
+  const problems = [...failures, ...obstacles.map(({ message }) => message)];
+  const kind = failures.length > 0 || isUnavailable ? 'failure' : 'recovery';
+  const hasProgress = kind === 'recovery' && problems.join() !== last?.problems.join();
+  const waitedMs = last?.kind === kind && !hasProgress ? last.waitedMs + pauseMs : 0;
+  const keys = [...failures, ...obstacles.map(({ key }) => key)];
+  return {
+    problems,
+    keys,
+    kind,
+    waitedMs,
+    marks,
+    isFinal: problems.length === 0 || waitedMs >= patienceMs[kind],
+  };
+}

@@ -1,0 +1,43 @@
+import type { Tolerated } from '../storage/obstacles.ts';
+import { isPower } from './kinds.ts';
+import type { ReducedObstacle, RunOverride, RunPlan, RunState, RunTask } from './types.ts';
+
+/** The overrides that are still in force. All steps of a run share them. */
+export const overridesIn = ({ task, choices }: RunPlan): readonly RunOverride[] =>
+  isPower(task) ? task.overrides : choices.overrides;
+
+const isSame = (a: RunOverride, b: RunOverride): boolean =>
+  a.check === b.check && a.address === b.address && a.key === b.key;
+
+/** The plan without overrides whose blocker has gone. If that blocker returns, the user has not accepted it. */
+export function withoutOverrides(plan: RunPlan, ended: readonly RunOverride[]): RunPlan {
+  if (ended.length === 0) return plan;
+  const kept = <T extends RunOverride>(all: readonly T[]): readonly T[] =>
+    all.filter((one) => !ended.some((other) => isSame(one, other)));
+  const reduced = (task: RunTask): RunTask =>
+    isPower(task) ? { ...task, overrides: kept(task.overrides) } : task;
+  return {
+    ...plan,
+    task: reduced(plan.task),
+    nodes: plan.nodes.map((node) => (node.task ? { ...node, task: reduced(node.task) } : node)),
+    choices: { ...plan.choices, overrides: kept(plan.choices.overrides) },
+  };
+}
+
+/** The same for the storage: what has healed, wholly or in part, is no longer accepted. */
+export function withReducedObstacles(state: RunState, reduced: readonly ReducedObstacle[]): RunState {
+  const extents = new Map(reduced.map(({ key, extent }) => [key, extent]));
+  const kept = <T extends Tolerated>(all: readonly T[]): readonly T[] =>
+    all.flatMap((one) => {
+      const extent = extents.get(one.key);
+      return extent === null ? [] : [{ ...one, extent: Math.min(one.extent, extent ?? one.extent) }];
+    });
+  const { plan, storage } = state;
+  return {
+    ...state,
+    plan: plan.storage
+      ? { ...plan, storage: { ...plan.storage, accepted: kept(plan.storage.accepted) } }
+      : plan,
+    storage: storage && { ...storage, overridden: kept(storage.overridden) },
+  };
+}

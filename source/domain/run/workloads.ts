@@ -1,0 +1,255 @@
+import { isDown, lastEventOf, serviceStateWord } from '../health.ts';
+import { lastValue } from '../loaded.ts';
+import type { NodeRecord, Service } from '../node.ts';
+import type { StaticPod } from '../tabs/containers.ts';
+import type { ApiServerState } from '../upgrade-k8s/serving.ts';
+import type { NotedWorkloads, Observation, WorkloadKind, WorkloadReport } from './types.ts';
+
+/** Something that belongs to one node, and so has to start there again after a reboot. */
+export interface Workload {
+  readonly kind: WorkloadKind;
+  /** Stays the same across a reboot: NAMESPACE/NAME of a DaemonSet, of a static pod without its node, or a service. */
+  readonly id: string;
+  /** As kubectl or talosctl lists it. */
+  readonly name: string;
+  /** Why it is not ready; null if it is. */
+  readonly problem: string | null;
+  readonly restarts: number;
+  /** `backing off`: Kubernetes restarts it after growing pauses. `given up`: Talos does not start it again. */
+  readonly failure?: 'backing off' | 'given up';
+}
+
+/** What was read from one node. */
+export interface WorkloadReading {
+  readonly kubernetesName: string | null;
+  readonly extensions: readonly string[] | null;
+  readonly workloads: readonly Workload[];
+  /** Why a kind could not be read. */
+  readonly unread: Readonly<Partial<Record<WorkloadKind, string>>>;
+  /** NAMESPACE/NAME of the expected DaemonSets that no longer exist. */
+  readonly deletedDaemonSets: readonly string[];
+}
+
+/** The kubelet appends the name of its node to that of a static pod. */
+export const staticPodId = (name: string, node: string | null): string =>
+  node !== null && name.endsWith(`-${node}`) ? name.slice(0, -node.length - 1) : name;
+
+function staticPodWorkload(pod: StaticPod, node: string | null): Workload {
+  const { id, isReady, phase, waiting, lastExit, restarts, running } = pod;
+  const exit = lastExit?.code ? `exit code ${lastExit.code}` : null;
+  return {
+    kind: 'static pod',
+    id: staticPodId(id, node),
+    name: id,
+    problem: isReady || phase === 'Succeeded' ? null : (waiting ?? exit ?? pod.unmet[0] ?? 'no reason given'),
+    restarts: restarts ?? 0,
+    ...(!isReady && !running && exit !== null && { failure: 'backing off' }),
+  };
+}
+
+/** The services of extensions. Talos' own services must be healthy after every step, whatever they did before. */
+function serviceWorkloads(services: readonly Service[]): readonly Workload[] {
+  return services
+    .filter(({ id }) => id.startsWith('ext-'))
+    .map((service) => ({
+      kind: 'service',
+      id: service.id,
+      name: service.id,
+      problem: isDown(service) ? `${serviceStateWord(service)}: ${lastEventOf(service)}` : null,
+      restarts: 0,
+      ...(service.state === 'Failed' && { failure: 'given up' }),
+    }));
+}
+
+/** Its pod counts as ready whenever a process exists, so the server itself is asked. */
+const apiServerWorkload = (server: ApiServerState): Workload => ({
+  kind: 'API server',
+  id: 'kube-apiserver',
+  name: 'kube-apiserver',
+  problem: server.kind === 'down' ? server.why : null,
+  restarts: 0,
+});
+
+/** What Kubernetes says about the pods of one node. */
+export type ListedWorkloads = Pick<WorkloadReading, 'workloads' | 'deletedDaemonSets'>;
+
+interface WorkloadSources {
+  readonly record: NodeRecord | undefined;
+  readonly kubernetesName: string | null;
+  readonly pods: ListedWorkloads | { readonly problem: string };
+  /** undefined if they cannot be read. */
+  readonly staticPods: readonly StaticPod[] | undefined;
+  /** null for a worker. */
+  readonly server: ApiServerState | null;
+}
+
+export function workloadReadingOf({
+  record,
+  kubernetesName,
+  pods,
+  staticPods,
+  server,
+}: WorkloadSources): WorkloadReading {
+  const services = record?.facts.services.status === 'ok' ? record.facts.services.value : null;
+  const listed = 'problem' in pods ? { workloads: [], deletedDaemonSets: [] } : pods;
+  return {
+    kubernetesName,
+    extensions: (record && lastValue(record.facts.extensions))?.list.map(({ name }) => name) ?? null,
+    workloads: [
+      ...listed.workloads,
+      ...(staticPods ?? []).map((pod) => staticPodWorkload(pod, kubernetesName)),
+      ...(server ? [apiServerWorkload(server)] : []),
+      ...serviceWorkloads(services ?? []),
+    ],
+    unread: {
+      ...('problem' in pods && { 'DaemonSet pod': pods.problem }),
+      ...(!staticPods && { 'static pod': 'no response' }),
+      ...(!services && { service: 'no response' }),
+    },
+    deletedDaemonSets: listed.deletedDaemonSets,
+  };
+}
+
+type Identity = Pick<Workload, 'kind' | 'id'>;
+
+const keyOf = ({ kind, id }: Identity): string => `${kind} ${id}`;
+
+/** Talos and Kubernetes both report a static pod. If they disagree, the worse report counts. */
+function byKey(workloads: readonly Workload[]): ReadonlyMap<string, Workload> {
+  const worstLast = workloads.toSorted((a, b) => Number(a.problem !== null) - Number(b.problem !== null));
+  return new Map(worstLast.map((one) => [keyOf(one), one]));
+}
+
+/**
+ * What has to work again after the node's reboot.
+ *
+ * @param earlier - noted before a failed try: what that try has broken must work again after its repair
+ */
+export function noteWorkloads(reading: WorkloadReading, earlier?: NotedWorkloads): NotedWorkloads {
+  const now = byKey(reading.workloads);
+  const expected = new Map<string, Identity>(earlier?.ready.map((one) => [keyOf(one), one]));
+  for (const [key, one] of now) if (one.problem === null) expected.set(key, one);
+  return {
+    kubernetesName: reading.kubernetesName,
+    extensions: earlier ? earlier.extensions : reading.extensions,
+    ready: [...expected].map(([key, { kind, id }]) => ({ kind, id, restarts: now.get(key)?.restarts ?? 0 })),
+    broken: [...now].filter(([key]) => !expected.has(key)).map(([, { kind, id }]) => ({ kind, id })),
+  };
+}
+
+/** Something that worked before, and does not now. */
+interface Regression {
+  readonly text: string;
+  /** True if waiting no longer helps. */
+  readonly isFinal: boolean;
+  /** True if it could not be read. */
+  readonly isUnknown?: true;
+}
+
+/** Pods often fail a few times until the network is up. The kubelet's pauses before so many restarts add up to 150 s. */
+const crashLoopRestarts = 5;
+
+const titles: Readonly<Record<WorkloadKind, string>> = {
+  'static pod': 'the static pod',
+  'DaemonSet pod': 'the pod',
+  service: 'the service',
+  'API server': 'the API server',
+};
+
+function isRemovedOnPurpose(
+  { kind, id }: Identity,
+  noted: NotedWorkloads,
+  reading: WorkloadReading,
+  isReconfigured: boolean,
+): boolean {
+  if (kind === 'DaemonSet pod') return reading.deletedDaemonSets.includes(id);
+  const hasLostExtension = noted.extensions?.some((name) => reading.extensions?.includes(name) === false);
+  return isReconfigured || (kind === 'service' && hasLostExtension === true);
+}
+
+/** @param isReconfigured - the node has a new configuration, which may rename it, or remove static pods and services */
+export function regressionsOf(
+  noted: NotedWorkloads,
+  reading: WorkloadReading,
+  isReconfigured: boolean,
+): readonly Regression[] {
+  const [oldName, name] = [noted.kubernetesName, reading.kubernetesName];
+  if (!isReconfigured && oldName !== null && name !== null && name !== oldName) {
+    const text = `it came back as ${name}: the Node ${oldName} keeps its labels and local volumes, and stays NotReady; set its host name in the machine configuration`;
+    return [{ text, isFinal: true }];
+  }
+  const now = byKey(reading.workloads);
+  const all = noted.ready.flatMap((before): readonly Regression[] => {
+    const { kind, id } = before;
+    const [one, unread] = [now.get(keyOf(before)), reading.unread[kind]];
+    if (!one && unread !== undefined) {
+      return [{ text: `its ${kind}s cannot be read: ${unread}`, isFinal: false, isUnknown: true }];
+    }
+    if (!one) {
+      const what = kind === 'DaemonSet pod' ? `the pod of the DaemonSet ${id}` : `${titles[kind]} ${id}`;
+      const isRemoved = isRemovedOnPurpose(before, noted, reading, isReconfigured);
+      return isRemoved ? [] : [{ text: `${what} ran before, and is missing`, isFinal: false }];
+    }
+    if (one.problem === null) return [];
+    const isLooping = one.failure === 'backing off' && one.restarts - before.restarts >= crashLoopRestarts;
+    const text = `${titles[kind]} ${one.name} was ready before, but is not now: ${one.problem}`;
+    return [{ text, isFinal: isLooping || one.failure === 'given up' }];
+  });
+  return [...new Map(all.map((one) => [one.text, one])).values()];
+}
+
+/** How long the workloads of a running node may take to become ready. A GPU plugin or a new image takes minutes. In ms. */
+const startLimitMs = 5 * 60_000;
+
+/** What is kept from one observation of a rebooted node to the next. Times are in ms since the epoch. */
+export interface WorkloadTimer {
+  /** When its stage was first `running`. */
+  readonly runningSince: number | null;
+  /** Since when everything has been ready, and how often each workload had restarted by then. */
+  readonly steady: { readonly since: number; readonly restarts: ReadonlyMap<string, number> } | null;
+}
+
+export const newWorkloadTimer: WorkloadTimer = { runningSince: null, steady: null };
+
+interface WorkloadQuestion {
+  readonly noted: NotedWorkloads;
+  readonly reading: WorkloadReading;
+  readonly isReconfigured: boolean;
+  readonly node: Pick<Observation, 'stage' | 'kubernetesReady'>;
+  readonly at: number;
+  /** How long everything must stay ready. */
+  readonly steadyMs: number;
+}
+
+/** Judges a node after its reboot. A pod without a probe is ready between its crashes, so one good moment proves nothing. */
+export function judgeWorkloads(
+  { noted, reading, isReconfigured, node, at, steadyMs }: WorkloadQuestion,
+  timer: WorkloadTimer,
+): { readonly report: WorkloadReport; readonly timer: WorkloadTimer } {
+  const isRunning = node.stage === 'running';
+  const runningSince = isRunning ? (timer.runningSince ?? at) : null;
+  const now = byKey(reading.workloads);
+  const expected = noted.ready.flatMap((one) => now.get(keyOf(one)) ?? []);
+  const restarted = expected
+    .filter((one) => one.problem === null)
+    .filter((one) => one.restarts !== (timer.steady?.restarts.get(keyOf(one)) ?? one.restarts))
+    .map(({ kind, name }) => ({ text: `${titles[kind]} ${name} has restarted again`, isFinal: false }));
+  const regressions = [...regressionsOf(noted, reading, isReconfigured), ...restarted];
+  // Until its kubelet reports, Kubernetes still lists the pods as they were before the reboot.
+  if (regressions.length > 0 || runningSince === null || node.kubernetesReady === false) {
+    const isLate = runningSince !== null && at - runningSince >= startLimitMs;
+    const isBroken = isRunning && regressions.some(({ isFinal }) => isFinal || isLate);
+    const problems = isRunning ? regressions.map(({ text }) => text) : [];
+    return {
+      report: { state: isBroken ? 'broken' : 'starting', problems },
+      timer: { runningSince, steady: null },
+    };
+  }
+  const steady = timer.steady ?? {
+    since: at,
+    restarts: new Map(expected.map((one) => [keyOf(one), one.restarts])),
+  };
+  const isSteady = noted.ready.length === 0 || at - steady.since >= steadyMs;
+  const problems = isSteady ? [] : [`its pods and services must stay ready for ${steadyMs / 1000} s`];
+  return { report: { state: isSteady ? 'steady' : 'settling', problems }, timer: { runningSince, steady } };
+}

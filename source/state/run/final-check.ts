@@ -1,0 +1,42 @@
+import { type FinalRound, nextFinalRound } from '../../domain/run/final-check.ts';
+import type { RunState } from '../../domain/run/types.ts';
+import { whyFailed } from '../../text/file-words.ts';
+import { someOf } from '../../text/width.ts';
+import { pause } from '../pause.ts';
+import { betweenReadsMs, readRunStorage } from './await-storage.ts';
+import type { EffectContext, Of } from './effect-context.ts';
+
+const maxShown = 3;
+
+async function readRound(
+  context: EffectContext,
+  last: FinalRound | null,
+  signal: AbortSignal,
+): Promise<FinalRound> {
+  const run = context.state();
+  const [failures, storage] = await Promise.all([
+    context.tools.hands.findNewProblems(run, signal).catch((error: unknown) => [whyFailed(error)]),
+    run.storage?.wasNodeDown ? readRunStorage(context, signal) : null,
+  ]);
+  return nextFinalRound(context.state(), { failures, storage, pauseMs: betweenReadsMs }, last);
+}
+
+/** Judges the cluster after the last node, as the wait and the check before a further node would. */
+export function runFinalCheck(context: EffectContext, { ticket }: Of<'final check'>): void {
+  const isWanted = (now: RunState): boolean => now.phase === 'between' && now.ticket === ticket;
+  context.tasks.begin('question', isWanted, async (signal) => {
+    const { tell, done } = context.teller(signal);
+    for (let last: FinalRound | null = null; !signal.aborted; await pause(betweenReadsMs, signal)) {
+      const round: FinalRound = await readRound(context, last, signal);
+      if (signal.aborted) return;
+      const { problems, keys, isFinal } = round;
+      if (isFinal) done();
+      else tell(someOf(problems, maxShown));
+      if (isFinal || keys.join() !== last?.keys.join()) {
+        context.answer({ type: 'cluster checked', ticket, problems, isFinal });
+      }
+      if (isFinal) return;
+      last = round;
+    }
+  });
+}

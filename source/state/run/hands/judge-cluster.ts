@@ -1,0 +1,109 @@
+import { withDrainFirst } from '../../../domain/run/drain-first.ts';
+import { apiServerAgainst, stopsApiServerNow } from '../../../domain/run/etcd.ts';
+import { newProblems } from '../../../domain/run/final-check.ts';
+import { actions, staysAway } from '../../../domain/run/kinds.ts';
+import { overridesIn } from '../../../domain/run/overrides.ts';
+import { nodeNow, runNow } from '../../../domain/run/plan-run.ts';
+import { areOverridesOver } from '../../../domain/run/recheck.ts';
+import { onlyCopiesOn, storageIn } from '../../../domain/run/storage-wait.ts';
+import { taskAt, upgradeIn } from '../../../domain/run/turn.ts';
+import type { Asked, RunNode, RunState } from '../../../domain/run/types.ts';
+import { whyNoRestart } from '../../../domain/upgrade-k8s/step-blockers.ts';
+import { pause } from '../../pause.ts';
+import { readLive } from '../../preflight/read-live.ts';
+import { selectEtcd, selectNodes } from '../../selectors.ts';
+import type { ControlPlanes } from '../../upgrade-k8s/control-planes.ts';
+import type { CheckResult, Hands, HandsOptions } from '../hands.ts';
+import { nameInKubernetes } from './cordon.ts';
+import { inputNow, refreshSurvey } from './read.ts';
+import type { WorkloadWatch } from './workloads.ts';
+
+/** A controller manager restarts when it loses its lease, e.g. in an etcd election. It is back within this time. */
+const regressionTries = { count: 6, pauseMs: 5000 };
+
+const regressionRemedy = 'repair that and continue, or abort the run and roll that node back';
+
+/** Judges the rest of the cluster: before a node goes down, and after the last one. */
+interface ClusterJudge extends Pick<Hands, 'whyNoRestart' | 'findRegressions' | 'findNewProblems'> {
+  /** Adds to the check of a node how it is drained, what runs on it, and which overrides have ended. */
+  readonly completeCheck: (
+    run: RunState,
+    planned: RunNode,
+    result: CheckResult,
+    signal: AbortSignal,
+  ) => Promise<CheckResult>;
+}
+
+export function createClusterJudge(
+  options: HandsOptions,
+  planes: ControlPlanes,
+  workloads: WorkloadWatch,
+): ClusterJudge {
+  const { cluster, surveyStore } = options;
+  const now = (run: RunState): RunState => runNow(run, selectNodes(cluster.getState().nodes));
+  const at = (node: RunNode): RunNode => nodeNow(node, selectNodes(cluster.getState().nodes));
+
+  /** They do not keep a failed upgrade from being finished or rolled back. */
+  async function findRegressions(run: RunState, signal: AbortSignal): Promise<readonly string[]> {
+    const isRepair = run.plan.task.kind === 'upgrade' && run.action !== 'upgrade';
+    return isRepair || !actions[run.action].takesDown ? [] : workloads.regressions(now(run), signal);
+  }
+
+  async function lastingRegressions(run: RunState, signal: AbortSignal): Promise<readonly string[]> {
+    for (let tries = 1; ; tries += 1) {
+      const found = await findRegressions(run, signal);
+      if (found.length === 0) return [];
+      if (tries >= regressionTries.count || signal.aborted) return [...found, regressionRemedy];
+      await pause(regressionTries.pauseMs, signal);
+    }
+  }
+
+  function withStorage(run: RunState, node: RunNode, found: Asked): Asked {
+    const survey = surveyStore.getState();
+    const { kubernetes } = survey.cluster;
+    const name = nameInKubernetes(options, node);
+    const report = kubernetes.status === 'ok' ? kubernetes.value : null;
+    const drained = withDrainFirst(run, run.action, found, report, name);
+    const onlyCopies = onlyCopiesOn({ readings: storageIn(survey), node: name ?? node.name });
+    return onlyCopies.length === 0 ? drained : { ...drained, before: { ...drained.before, onlyCopies } };
+  }
+
+  function withEndedOverrides(run: RunState, result: CheckResult): CheckResult {
+    // Without checks, nothing was read that could show it.
+    if (result.checks.length === 0) return result;
+    const isOver = areOverridesOver(now(run), inputNow(options, run.plan.choices));
+    const endedOverrides = overridesIn(run.plan).filter((_, index) => isOver[index]);
+    return endedOverrides.length === 0 ? result : { ...result, endedOverrides };
+  }
+
+  return {
+    findRegressions,
+    async completeCheck(run, planned, given, signal) {
+      const [result, node] = [withEndedOverrides(run, given), at(planned)];
+      if (!result.found) return result;
+      const found = withStorage(run, node, result.found);
+      if (!actions[run.action].takesDown || result.blocked.length > 0) return { ...result, found };
+      const blocked = await lastingRegressions(run, signal);
+      if (blocked.length > 0 || staysAway(taskAt(run.plan, run.at))) return { ...result, found, blocked };
+      return { ...result, found: await workloads.note(run, node, found, signal) };
+    },
+    async whyNoRestart(run, node, action, signal) {
+      const upgrade = upgradeIn(taskAt(run.plan, run.at));
+      if (upgrade && action === 'apply' && node.role !== 'worker') {
+        return whyNoRestart(upgrade, await planes.readAll(signal), at(node));
+      }
+      if (!stopsApiServerNow(run, node)) return null;
+      const servers = await planes.readServers(signal);
+      return apiServerAgainst(now(run), at(node), selectEtcd(cluster.getState()), servers);
+    },
+    async findNewProblems(run, signal) {
+      const [unread, regressions] = await Promise.all([
+        readLive(options, signal),
+        workloads.regressions(now(run), signal),
+        refreshSurvey(options, ['apiServers'], signal),
+      ]);
+      if (unread !== null) return [unread];
+      return [...newProblems(now(run), inputNow(options, run.plan.choices)), ...regressions];
+    },
+  };
+}

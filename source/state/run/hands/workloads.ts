@@ -1,0 +1,116 @@
+import { hasRebooted } from '../../../domain/run/health.ts';
+import { taskAt, turnOf } from '../../../domain/run/turn.ts';
+import type { Asked, NotedWorkloads, Observation, RunNode, RunState } from '../../../domain/run/types.ts';
+import {
+  judgeWorkloads,
+  newWorkloadTimer,
+  noteWorkloads,
+  regressionsOf,
+  workloadReadingOf,
+} from '../../../domain/run/workloads.ts';
+import type { ControlPlanes } from '../../upgrade-k8s/control-planes.ts';
+import type { HandsOptions } from '../hands.ts';
+import { nameInKubernetes } from './cordon.ts';
+import type { KubernetesReader } from './kubernetes-reader.ts';
+
+/** Makes sure that what worked on a node before its reboot works afterwards. */
+export interface WorkloadWatch {
+  /** Adds what is ready on the node now to the result of its check. */
+  readonly note: (run: RunState, node: RunNode, found: Asked, signal: AbortSignal) => Promise<Asked>;
+  /** Adds the state of those workloads to an observation of the rebooted node. */
+  readonly complete: (
+    run: RunState,
+    node: RunNode,
+    seen: Observation,
+    signal: AbortSignal,
+  ) => Promise<Observation>;
+  /** What has broken on nodes since they were verified, one sentence each. */
+  readonly regressions: (run: RunState, signal: AbortSignal) => Promise<readonly string[]>;
+}
+
+export function createWorkloadWatch(
+  options: HandsOptions,
+  planes: ControlPlanes,
+  readKubernetes: KubernetesReader,
+): WorkloadWatch {
+  const { cluster, feed, client } = options;
+  /** After a restart of this program, the wait starts again. */
+  let last = { step: '', timer: newWorkloadTimer };
+
+  async function readPods(name: string | null, noted: NotedWorkloads | undefined, signal: AbortSignal) {
+    if (name === null) return { problem: 'the node is not registered in Kubernetes' };
+    const expected = noted?.ready.flatMap(({ kind, id }) => (kind === 'DaemonSet pod' ? [id] : [])) ?? [];
+    return readKubernetes(
+      (kubeconfig, limits) => options.listWorkloads(kubeconfig, name, expected, limits),
+      signal,
+    );
+  }
+
+  async function read(node: RunNode, noted: NotedWorkloads | undefined, signal: AbortSignal) {
+    const { address, role } = node;
+    const kubernetesName = nameInKubernetes(options, node);
+    const [staticPods, pods] = await Promise.all([
+      planes.podsOf(address, signal),
+      readPods(kubernetesName, noted, signal),
+    ]);
+    const server = role === 'worker' ? null : await planes.serverOf(address, staticPods, signal);
+    const record = cluster.getState().nodes.byId[address];
+    return workloadReadingOf({ record, kubernetesName, pods, staticPods, server });
+  }
+
+  async function regressionsAt({ plan, nodes }: RunState, index: number, signal: AbortSignal) {
+    const [node, noted] = [plan.nodes[index], nodes[index]?.before?.workloads];
+    if (!node || !noted) return [];
+    const { address, name } = node;
+    const { values } = await feed.askAll([address], (all, via) => client.readFact('services', all, via), {
+      signal,
+    });
+    // Other checks report a node that does not respond.
+    if (!values.has(address)) return [];
+    feed.note('services', values);
+    return regressionsOf(noted, await read(node, noted, signal), taskAt(plan, index).kind === 'apply')
+      .filter(({ isUnknown }) => !isUnknown)
+      .map(({ text }) => `${name}: ${text}`);
+  }
+
+  return {
+    async note(run, node, found, signal) {
+      const { starts = 0, before } = turnOf(run)?.own ?? {};
+      const reading = await read(node, undefined, signal);
+      const workloads = noteWorkloads(reading, starts > 0 ? before?.workloads : undefined);
+      // The checks have their own warning if Kubernetes cannot be read at all.
+      const isWarned = options.surveyStore.getState().cluster.kubernetes.status !== 'ok';
+      const warnings = Object.entries(reading.unread)
+        .filter(([kind]) => kind !== 'DaemonSet pod' || (!isWarned && reading.kubernetesName !== null))
+        .map(([kind, reason]) => `the ${kind}s of ${node.name} will not be verified: ${reason}`);
+      last = { step: '', timer: newWorkloadTimer };
+      return { ...found, before: { ...found.before, workloads }, warnings: [...found.warnings, ...warnings] };
+    },
+    async complete(run, node, seen, signal) {
+      const { task, own } = turnOf(run) ?? {};
+      const noted = own?.before?.workloads;
+      if (!own?.before || !noted) return seen;
+      const step = `${run.step?.ticket} ${seen.bootId}`;
+      const timer = last.step === step ? last.timer : newWorkloadTimer;
+      if (!seen.answers || hasRebooted(own.before, seen) !== true) {
+        last = { step, timer: newWorkloadTimer };
+        return seen;
+      }
+      const reading = await read(node, noted, signal);
+      // An observation that was cut short is dropped, and must not end the steady time.
+      if (signal.aborted) return seen;
+      const [at, steadyMs, isReconfigured] = [options.now(), options.steadyMs, task?.kind === 'apply'];
+      const judged = judgeWorkloads({ noted, reading, isReconfigured, node: seen, at, steadyMs }, timer);
+      last = { step, timer: judged.timer };
+      return { ...seen, workloads: judged.report };
+    },
+    async regressions(run, signal) {
+      const verified = run.nodes.flatMap(({ state, before }, index) =>
+        state === 'done' && before?.workloads ? [index] : [],
+      );
+      // The first node has had the most time to fail, and the last one the least time to be noticed.
+      const sample = new Set([...verified.slice(0, 1), ...verified.slice(-1)]);
+      return (await Promise.all([...sample].map((index) => regressionsAt(run, index, signal)))).flat();
+    },
+  };
+}

@@ -1,0 +1,160 @@
+import { describe, expect, it } from 'vitest';
+import { choicesOf } from '../../../source/domain/run/choices.ts';
+import {
+  baselineOf,
+  type FinalRound,
+  newProblems,
+  nextFinalRound,
+} from '../../../source/domain/run/final-check.ts';
+import { begin } from '../../../source/domain/run/machine.ts';
+import { overridesIn } from '../../../source/domain/run/overrides.ts';
+import { areOverridesOver } from '../../../source/domain/run/recheck.ts';
+import { obstaclesAfterDrain } from '../../../source/domain/run/storage-wait.ts';
+import { hasSucceeded, isComplete } from '../../../source/domain/run/turn.ts';
+import type { Damage } from '../../../source/domain/storage/types.ts';
+import { failingContact, ok } from '../../helpers/nodes.ts';
+import { controlPlanes, makeInput, workers } from '../../helpers/plans.ts';
+import { acceptedWith, degraded, vault } from '../../state/run/storage-world.ts';
+import { planFrom } from './recheck-lab.ts';
+import { drive, exit, foundAt, nodesOfLab, runPlan, upgraded, working } from './run-lab.ts';
+
+const plan = runPlan({ nodes: nodesOfLab.slice(0, 1), baseline: [] });
+const faulted: Damage = { ...degraded('photos'), gravity: 'unavailable' };
+
+function afterLastNode() {
+  const run = working(({ end, see }) => {
+    end(exit(0), 'yes');
+    see(upgraded);
+  }, plan);
+  const find = (problems: readonly string[], isFinal: boolean) =>
+    run.send({ type: 'cluster checked', ticket: run.state().ticket, problems, isFinal });
+  return { ...run, find };
+}
+
+describe('after the last node', () => {
+  it.each([
+    [[], true],
+    [['photos is faulted'], false],
+  ])('the run ends with the problems %j', (problems, isSuccess) => {
+    const run = afterLastNode();
+    expect(run.effects()).toMatchObject([{ type: 'final check' }]);
+    run.find(problems, true);
+    expect([isComplete(run.state()), hasSucceeded(run.state())]).toEqual([true, isSuccess]);
+  });
+
+  it('a user who stops waiting gets no success, and a restart checks again', () => {
+    const run = afterLastNode();
+    run.find(['photos is rebuilding'], false);
+    expect(run.send({ type: 'resumed' }).effects).toMatchObject([{ type: 'final check' }]);
+    expect(choicesOf(run.state())).toEqual(['stop waiting', 'abort']);
+    run.choose('stop waiting');
+    expect([run.state().phase, hasSucceeded(run.state())]).toEqual(['ended', false]);
+  });
+
+  /** How many seconds the check waits if each round has this damage. */
+  function secondsWith(damage: (round: number) => Damage): number {
+    let last: FinalRound | null = null;
+    for (let round = 0; ; round += 1) {
+      const storage = { readings: [vault({ damages: [damage(round)] })], node: 'm1mac' };
+      last = nextFinalRound(afterLastNode().state(), { failures: [], storage, pauseMs: 5000 }, last);
+      if (last.isFinal) return round * 5;
+    }
+  }
+
+  it('the check waits briefly for unavailable data, and for a rebuild as long as it makes progress', () => {
+    expect(secondsWith(() => faulted)).toBe(30);
+    expect(secondsWith((round) => degraded('photos', 1, `${Math.min(round, 100)}%`))).toBe(500 + 180);
+  });
+
+  it('only what has broken since the plan counts', () => {
+    const nodes = [...controlPlanes(3), ...workers(2)];
+    const silent = (count: number) =>
+      makeInput({
+        nodes: nodes.map((node, at) => (at < 5 - count ? node : { ...node, contact: failingContact(3) })),
+      });
+    const { state } = begin({ ...plan, baseline: baselineOf(silent(1)) });
+    expect([newProblems(state, silent(1)), newProblems(state, silent(2))]).toEqual([
+      [],
+      ['w-1 is not responding'],
+    ]);
+  });
+});
+
+describe('an override', () => {
+  const nodes = controlPlanes(3);
+  const override = {
+    check: 'api-servers',
+    address: nodes[1]?.address ?? '',
+    key: 'last-api-server',
+  } as const;
+
+  it('is over once a check no longer finds its blocker', () => {
+    const planned = planFrom({ nodes });
+    const { state } = begin({ ...planned, choices: { ...planned.choices, overrides: [override] } });
+    const isOverWith = (...states: readonly ('serving' | 'down')[]) => {
+      const input = makeInput({ nodes });
+      const servers = states.map((one, at) => ({
+        name: `cp-${at + 1}`,
+        address: nodes[at]?.address ?? '',
+        state: one,
+        reason: '',
+      }));
+      const cluster = { ...input.survey.cluster, apiServers: ok(servers) };
+      return areOverridesOver(state, { ...input, survey: { ...input.survey, cluster } });
+    };
+    expect([isOverWith('down', 'serving', 'down'), isOverWith('serving', 'serving', 'down')]).toEqual([
+      [false],
+      [true],
+    ]);
+  });
+
+  it('that is over no longer counts for the run', () => {
+    const run = drive({ ...plan, choices: { ...plan.choices, overrides: [override] } });
+    run.send({ type: 'prepared', problems: [], snapshot: null, ticket: run.state().ticket });
+    const [address, { ticket }] = ['10.0.0.3', run.state()];
+    run.send({
+      type: 'checked',
+      address,
+      ticket,
+      blocked: [],
+      found: foundAt(address),
+      endedOverrides: [override],
+    });
+    expect(overridesIn(run.state().plan)).toEqual([]);
+  });
+});
+
+describe('after the drain', () => {
+  const lostOn = (...nodes: readonly string[]): Damage => ({
+    ...degraded('photos', nodes.length),
+    lostOn: nodes,
+  });
+
+  function counts(
+    damage: Damage,
+    accepted: readonly Damage[] = [],
+    onlyCopies: readonly string[] = [],
+  ): boolean {
+    const run = drive({ ...plan, ...acceptedWith(vault({ damages: accepted })) });
+    run.send({ type: 'prepared', problems: [], snapshot: null, ticket: run.state().ticket });
+    run.send({ type: 'storage whole', ticket: run.state().ticket });
+    run.toQuestion({ onlyCopies });
+    run.confirm();
+    return (
+      obstaclesAfterDrain(run.state(), { readings: [vault({ damages: [damage] })], node: 'm1mac' }).length > 0
+    );
+  }
+
+  it('what the drain has caused does not count', () => {
+    expect(counts(lostOn('m1mac'))).toBe(false);
+    expect(counts(degraded('photos'))).toBe(false);
+    expect(counts(lostOn('m1mac', 'intel'), [lostOn('intel')])).toBe(false);
+    expect(counts(faulted, [], ['photos'])).toBe(false);
+  });
+
+  it('a failure elsewhere does, and so does unavailable or unknown data', () => {
+    expect(counts(lostOn('m1mac', 'intel'))).toBe(true);
+    expect(counts(faulted)).toBe(true);
+    expect(counts({ ...degraded('photos'), problem: 'too old' })).toBe(true);
+  });
+});
