@@ -36,7 +36,7 @@ function problemOf(pod: Pod): string | null {
   const { waiting, terminated } = failing?.state ?? {};
   const exitCode = (terminated ?? failing?.lastState?.terminated)?.exitCode;
   const details = [(waiting ?? terminated)?.reason, exitCode ? `exit code ${exitCode}` : waiting?.message];
-  return details.filter(Boolean).join(', ') || ready?.message || 'no reason given';
+  return details.filter(Boolean).join(', ') || ready?.message || '';
 }
 
 /** Other pods may start on any node, so they say nothing about this one. */

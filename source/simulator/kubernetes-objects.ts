@@ -153,7 +153,8 @@ const mostUnavailable = 0.25;
 
 /** How many web pods are well, and how many of them have to be. */
 function webPods({ faults, ...world }: World): { readonly healthy: number; readonly desired: number } {
-  const nodes = known({ faults, ...world });
+  // The pod of a machine that was switched off or wiped runs elsewhere by now.
+  const nodes = known({ faults, ...world }).filter(({ has }) => !has('powered-off') && !has('maintenance'));
   const healthy = nodes.filter(isReady).length;
   const isBlocked = faults.some(({ name }) => name === 'upgrade-drain-blocked');
   return { healthy, desired: isBlocked ? healthy : nodes.length - Math.ceil(nodes.length * mostUnavailable) };

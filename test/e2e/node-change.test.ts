@@ -44,10 +44,9 @@ it.concurrent('a script cordons, drains and uncordons a node, and its name must 
 
 it.concurrent('a reboot goes on after Ctrl+C, and the same command watches it until the node is Ready', async () => {
   // The drain is held until the reboot was seen by everybody.
-  const lab = await openRunPractice({ config: { upgrade: { drainTimeout: 3600 } } });
+  const faults = ['upgrade-drain-blocked:m1mac'];
+  const lab = await openRunPractice({ faults, config: { upgrade: { drainTimeout: 3600 } } });
   const terminal = lab.open(['reboot', 'm1mac']);
-  await terminal.waitFor(/Type m1mac to reboot it/);
-  lab.fault('upgrade-drain-blocked:m1mac');
   await answerPlainly(terminal, /Type m1mac to reboot it/, 'm1mac', /m1mac: drain: evicting pod/);
   const busy = await lab.run('reboot', 'intel', '--yes', 'intel');
   expect([busy.exitCode, busy.stdout]).toEqual([

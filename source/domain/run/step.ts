@@ -221,7 +221,8 @@ function withWorkloads({ task, own, step }: Current, verdict: StepVerdict, now: 
   const { state, problems } = now.workloads ?? { state: 'starting', problems: ['its pods are unknown'] };
   if (state === 'steady') return verdict;
   if (state === 'settling') return isWell ? waiting('on its way', problems) : verdict;
-  const reasons = [...problems, ...(isWell ? [] : verdict.reasons)];
+  // While the node itself is not well, its pods mostly follow from that.
+  const reasons = isWell ? problems : [...verdict.reasons, ...problems.slice(0, 1)];
   return { condition: 'not well', reasons, isFinal: state === 'broken' };
 }
 

@@ -12,7 +12,7 @@ export interface Workload {
   readonly id: string;
   /** As kubectl or talosctl lists it. */
   readonly name: string;
-  /** Why it is not ready; null if it is. */
+  /** Why it is not ready, or empty if no reason is given; null if it is ready. */
   readonly problem: string | null;
   readonly restarts: number;
   /** `backing off`: Kubernetes restarts it after growing pauses. `given up`: Talos does not start it again. */
@@ -41,7 +41,7 @@ function staticPodWorkload(pod: StaticPod, node: string | null): Workload {
     kind: 'static pod',
     id: staticPodId(id, node),
     name: id,
-    problem: isReady || phase === 'Succeeded' ? null : (waiting ?? exit ?? pod.unmet[0] ?? 'no reason given'),
+    problem: isReady || phase === 'Succeeded' ? null : (waiting ?? exit ?? pod.unmet[0] ?? ''),
     restarts: restarts ?? 0,
     ...(!isReady && !running && exit !== null && { failure: 'backing off' }),
   };
@@ -192,10 +192,11 @@ export function regressionsOf(
     }
     if (one.problem === null) return [];
     const isLooping = one.failure === 'backing off' && one.restarts - before.restarts >= crashLoopRestarts;
-    const text = `${titles[kind]} ${one.name} was ready before, but is not now: ${one.problem}`;
+    const text = `${titles[kind]} ${one.name} is no longer ready${one.problem && `: ${one.problem}`}`;
     return [{ text, isFinal: isLooping || one.failure === 'given up' }];
   });
-  return [...new Map(all.map((one) => [one.text, one])).values()];
+  const distinct = [...new Map(all.map((one) => [one.text, one])).values()];
+  return distinct.toSorted((a, b) => Number(b.isFinal) - Number(a.isFinal));
 }
 
 /** How long the workloads of a running node may take to become ready. A GPU plugin or a new image takes minutes. In ms. */

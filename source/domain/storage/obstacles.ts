@@ -38,11 +38,14 @@ export function storageProblem(reading: StorageReading): string | null {
 
 const mostShown = 3;
 
-export function obstacleSummary(obstacles: readonly Obstacle[]): string {
-  const more = obstacles.length - mostShown;
-  const shown = obstacles.slice(0, mostShown).map(({ message }) => message);
-  return [...shown, ...(more > 0 ? [`and ${more} more`] : [])].join('; ');
+/** The first few sentences, and the number of the others. */
+export function problemSummary(problems: readonly string[]): string {
+  const more = problems.length - mostShown;
+  return [...problems.slice(0, mostShown), ...(more > 0 ? [`and ${more} more`] : [])].join('; ');
 }
+
+export const obstacleSummary = (obstacles: readonly Obstacle[]): string =>
+  problemSummary(obstacles.map(({ message }) => message));
 
 /** Which obstacles count. A system that cannot be read always does. */
 export interface ObstacleScope {

@@ -1,12 +1,10 @@
 import { type FinalRound, nextFinalRound } from '../../domain/run/final-check.ts';
 import type { RunState } from '../../domain/run/types.ts';
+import { problemSummary } from '../../domain/storage/obstacles.ts';
 import { whyFailed } from '../../text/file-words.ts';
-import { someOf } from '../../text/width.ts';
 import { pause } from '../pause.ts';
 import { betweenReadsMs, readRunStorage } from './await-storage.ts';
 import type { EffectContext, Of } from './effect-context.ts';
-
-const maxShown = 3;
 
 async function readRound(
   context: EffectContext,
@@ -31,7 +29,7 @@ export function runFinalCheck(context: EffectContext, { ticket }: Of<'final chec
       if (signal.aborted) return;
       const { problems, keys, isFinal } = round;
       if (isFinal) done();
-      else tell(someOf(problems, maxShown));
+      else tell(problemSummary(problems));
       if (isFinal || keys.join() !== last?.keys.join()) {
         context.answer({ type: 'cluster checked', ticket, problems, isFinal });
       }

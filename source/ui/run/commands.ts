@@ -2,6 +2,7 @@ import { lastValue } from '../../domain/loaded.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import { choicesOf } from '../../domain/run/choices.ts';
+import { isInFinalCheck } from '../../domain/run/turn.ts';
 import type { Choice, Phase } from '../../domain/run/types.ts';
 import { confirmWords } from '../../domain/run/words.ts';
 import { beginAction, whyBusy } from '../actions/commands.ts';
@@ -162,7 +163,9 @@ export function isPaused(screen: Screen): boolean {
 export function whyNoPause(screen: Screen): string | null {
   const why = whyNoChange(screen);
   if (why !== null) return why;
-  return stateOf(screen)?.phase === 'failed' ? 'a node failed; the run is already waiting for you' : null;
+  const state = stateOf(screen);
+  if (state && isInFinalCheck(state)) return 'every node has had its turn';
+  return state?.phase === 'failed' ? 'a node failed; the run is already waiting for you' : null;
 }
 
 export function togglePause(screen: Screen): void {

@@ -4,7 +4,7 @@ import { choicesOf } from '../../domain/run/choices.ts';
 import { taskHeading, unitOf } from '../../domain/run/kinds.ts';
 import { leftRunningOf } from '../../domain/run/left-running.ts';
 import { trialWords } from '../../domain/run/trial.ts';
-import { turnOf } from '../../domain/run/turn.ts';
+import { isInFinalCheck, turnOf } from '../../domain/run/turn.ts';
 import type { Action, Phase, RunState } from '../../domain/run/types.ts';
 import { choiceWords, confirmWords } from '../../domain/run/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
@@ -37,7 +37,7 @@ const titles: Readonly<Record<Phase, (name: string, action: Action, state: RunSt
   checking: (name, action) => `checking ${beforeOf(name, action)}`,
   confirming: beforeOf,
   working: (name) => `${name} in progress`,
-  between: (name) => `before ${name}`,
+  between: (name, _, state) => (isInFinalCheck(state) ? 'final check' : `before ${name}`),
   paused: () => 'paused',
   failed(name, _, state) {
     const own = turnOf(state)?.own;

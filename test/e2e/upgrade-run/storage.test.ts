@@ -15,8 +15,8 @@ const withStorage = { pace: 0.05, scenario: { storage: true } } as const;
 const upgrade = ['upgrade', '--to', 'v1.13.3'];
 
 /** Waits for the report, and reads the one in Markdown. */
-async function reportOf({ lab, sees }: RunDriver, nodes: number): Promise<string> {
-  await sees(`✔ complete: ${nodes} of ${nodes} nodes upgraded`);
+async function reportOf({ lab, sees }: RunDriver, nodes: number, result = '✔ complete'): Promise<string> {
+  await sees(`${result}: ${nodes} of ${nodes} nodes upgraded`);
   await sees((shown) => !shown.text().includes('writing the report'));
   return readFileSync(join(lab.stateFolder, 'runs', lab.journals()[0]?.replace('jsonl', 'md') ?? ''), 'utf8');
 }
@@ -73,7 +73,14 @@ it.concurrent('still waits for a hanging rebuild after kill -9, and reports its 
   expect(lab.upgradeCalls()).toEqual({ '192.168.1.102': 1 });
   await run.choose('o', 'm1mac');
   await run.confirm('m1mac');
-  expect(await reportOf(run, 2)).toMatch(/Overridden\n[^#]*m1mac[^#]*media\/photos/);
+  // The last node gets the same wait.
+  await run.sees(
+    (shown) => shown.text().includes('W stop waiting: Ends the run') && shown.text().includes(rebuild),
+  );
+  run.key('W');
+  const report = await reportOf(run, 2, '▲ ended with problems');
+  expect(report).toMatch(/Problems in the cluster\n[^#]*media\/photos/);
+  expect(report).toMatch(/Overridden\n[^#]*m1mac[^#]*media\/photos/);
   expectNoDoubleUpgrade(lab);
   expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
 });
