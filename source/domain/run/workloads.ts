@@ -167,6 +167,12 @@ function isRemovedOnPurpose(
   return isReconfigured || (kind === 'service' && hasLostExtension === true);
 }
 
+function notReady({ kind, name, problem, failure, restarts }: Workload, restartsBefore: number): Regression {
+  const isLooping = failure === 'backing off' && restarts - restartsBefore >= crashLoopRestarts;
+  const text = `${titles[kind]} ${name} is no longer ready${problem ? `: ${problem}` : ''}`;
+  return { text, isFinal: isLooping || failure === 'given up' };
+}
+
 /** @param isReconfigured - the node has a new configuration, which may rename it, or remove static pods and services */
 export function regressionsOf(
   noted: NotedWorkloads,
@@ -190,10 +196,7 @@ export function regressionsOf(
       const isRemoved = isRemovedOnPurpose(before, noted, reading, isReconfigured);
       return isRemoved ? [] : [{ text: `${what} ran before, and is missing`, isFinal: false }];
     }
-    if (one.problem === null) return [];
-    const isLooping = one.failure === 'backing off' && one.restarts - before.restarts >= crashLoopRestarts;
-    const text = `${titles[kind]} ${one.name} is no longer ready${one.problem && `: ${one.problem}`}`;
-    return [{ text, isFinal: isLooping || one.failure === 'given up' }];
+    return one.problem === null ? [] : [notReady(one, before.restarts)];
   });
   const distinct = [...new Map(all.map((one) => [one.text, one])).values()];
   return distinct.toSorted((a, b) => Number(b.isFinal) - Number(a.isFinal));
