@@ -375,3 +375,20 @@ it.concurrent('knows the cordons that an interrupted run has left, as the wizard
     .find((line) => line.includes(' upgrade --image ') && line.includes(`-n ${intel}`));
   expect(command).toContain('--drain-timeout');
 });
+
+it('with one API server left, its node is blocked and the others are named', async () => {
+  const sandbox = openSandbox();
+  const faults = ['ryzen', 'm1mac'].flatMap((name) => ['--fault', `api-server-crashes:${name}`]);
+  const run = (...words: readonly string[]) => runProgram(sandbox, [...words, '--demo', ...faults]);
+  const [upgrade, reboot, diagnostics] = await Promise.all([
+    run('upgrade', '--dry-run'),
+    run('reboot', 'intel', '--dry-run'),
+    run('diagnostics', 'ryzen'),
+  ]);
+  expect([upgrade.exitCode, lastLine(upgrade)]).toEqual([1, '✖ blocked by: API servers']);
+  expect([reboot.exitCode, reboot.stdout]).toEqual([
+    1,
+    expect.stringContaining('--override last-api-server'),
+  ]);
+  expect(diagnostics.stdout).toContain('API server restarting');
+});

@@ -68,8 +68,11 @@ export async function runTab(
     const [told] = await Promise.all([
       toldBy(nodes, command, engine, ending.signal),
       hasPods && openPodReports(engine, found).read(only, ending.signal),
+      isWhole && engine.apiServers.read(),
     ]);
+    const cluster = engine.store.getState();
+    const current = told.map((one) => ({ ...one, node: cluster.nodes.byId[one.node.address] ?? one.node }));
     const output = program.json ? tabJson : tabText;
-    return output(told, command, engine.store.getState(), Date.now());
+    return output(isWhole ? current : told, command, cluster, Date.now());
   });
 }

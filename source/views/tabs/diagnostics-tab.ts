@@ -1,4 +1,5 @@
 import { timeSince } from '../../domain/age.ts';
+import { apiServerCheck } from '../../domain/doctor/api-server.ts';
 import { checksOfNode } from '../../domain/doctor/diagnose.ts';
 import type { DoctorCheck, DoctorFinding } from '../../domain/doctor/finding.ts';
 import { byGravity, commandsOf, findingsOf, readerOf } from '../../domain/doctor/finding.ts';
@@ -12,15 +13,17 @@ import { want, wantedKey } from './wanted.ts';
 
 const parts = ['diagnostics', 'mounts', 'volumes', 'links', 'timeStatus', 'timeCheck'] as const;
 
-const checksOf = ({ node, cluster, now, read }: TabInput): readonly DoctorCheck[] =>
-  checksOfNode({
+const checksOf = ({ node, cluster, now, read }: TabInput): readonly DoctorCheck[] => [
+  ...checksOfNode({
     node,
     now,
     // A part of this name has the value of this name.
     exam: (part) => read(part).loaded as never,
     member: selectMembers(cluster).find(({ address }) => address === node.address),
     etcd: selectEtcd(cluster),
-  });
+  }),
+  ...apiServerCheck({ node }),
+];
 
 /** Conditions that another finding describes better. */
 const saidBetter: Readonly<Record<string, string>> = {

@@ -163,7 +163,7 @@ describe('recheck of an upgrade', () => {
     const states = { 'cp-2': { starts: 1, state: 'done' } } as const;
     const warnings = recheckOf({ ...scene, states }).found?.warnings.join('\n');
     expect(warnings).not.toContain('somebody else');
-    expect(warnings).not.toContain('not of this plan');
+    expect(warnings).not.toContain('not part of this plan');
     // A node that the run has not touched yet.
     expect(recheckOf(scene).found?.warnings.join('\n')).toContain('cp-2 rebooted');
   });
