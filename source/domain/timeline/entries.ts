@@ -63,7 +63,7 @@ function spellDraft(
   const name = 'text' in words ? words.text : `${spell.subject} failed`;
   const lasting = what === 'quorum' && times.isOngoing ? 'etcd has no quorum' : name;
   const text =
-    spell.times > 1 && what === 'service'
+    spell.times > 1 && (what === 'service' || !times.isOngoing)
       ? `${name} ${spell.times} times`
       : `${lasting}${forHowLong(spell, now)}`;
   return {
@@ -91,8 +91,8 @@ function spellDrafts(
   return [...Map.groupBy(spells, ({ subject }) => subject).values()]
     .flatMap((same) => joinSpells(same, recoveryMs, context.spans, boots))
     .filter(
-      ({ at, until, sawStart }) =>
-        what === 'service' || until - at >= flickerMs || (!sawStart && until >= context.now),
+      ({ at, until, pausedMs, sawStart }) =>
+        what === 'service' || until - at - pausedMs >= flickerMs || (!sawStart && until >= context.now),
     )
     .map((spell) => spellDraft(what, spell, machine, context));
 }

@@ -37,6 +37,8 @@ export interface JoinedSpell extends NoteOf<'spell'> {
   readonly parts: readonly NoteOf<'spell'>[];
   /** How often it began. */
   readonly times: number;
+  /** How long it was known to be over in between, in ms. */
+  readonly pausedMs: number;
   /** Nobody watched a part of it. */
   readonly hasGap: boolean;
 }
@@ -65,16 +67,18 @@ export function joinSpells(
       !boots.some(isBetween) &&
       !spans.some(({ at, until }) => isBetween(at) && isBetween(until) && until - at > firstLookMs);
     if (!last || !(isClose || goesOn())) {
-      joined.push({ ...spell, parts: [spell], times: 1, hasGap: false });
+      joined.push({ ...spell, parts: [spell], times: 1, pausedMs: 0, hasGap: false });
       continue;
     }
     const { until, sawEnd } = spell.until >= last.until ? spell : last;
+    const pausedMs = last.sawEnd ? Math.max(0, spell.at - last.until) : 0;
     joined[joined.length - 1] = {
       ...last,
       until,
       sawEnd,
       parts: [...last.parts, spell],
-      times: last.times + (last.sawEnd && spell.at > last.until ? 1 : 0),
+      times: last.times + (pausedMs > 0 ? 1 : 0),
+      pausedMs: last.pausedMs + pausedMs,
       hasGap: last.hasGap || !isClose,
     };
   }

@@ -288,6 +288,15 @@ it('raises no alarm while the only endpoint reboots as planned', () => {
   expect(lines(away(20))[1]).toBe('warning [] cluster unreachable from here');
 });
 
+it('does not count the time between two outages', () => {
+  const twice = (minutes: number) => [
+    watch(600),
+    ...[20, 17].map((at) => spell(null, 'unreachable', at, at - minutes)),
+  ];
+  expect(lines(twice(2 / 60))).toEqual([]);
+  expect(lines(twice(0.5))).toEqual(['warning [] cluster unreachable from here 2 times']);
+});
+
 it('tells what etcd lost', () => {
   const members = (at: number, ...names: string[]): TimelineNote => ({
     kind: 'members',
