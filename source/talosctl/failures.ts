@@ -33,6 +33,12 @@ interface Rule {
 const ofOwnService =
   /failed to (?:create etcd client|query etcd status)|dial tcp \S+:2379\b|dial unix \S*containerd/;
 
+/** In a shutdown apid outlives machined. It still forwards requests, so only the node that was asked is affected. */
+const ofMachined = /dial unix \S*machine\.sock/;
+
+/** A node cannot pull an image. Its trouble with the registry says nothing about our connection to the node. */
+const ofRegistry = /error pulling image|failed to pull image/;
+
 /**
  * What comes from a server that does not speak gRPC: plain text, e.g. of a web server or an SSH server, or TLS without HTTP/2
  * (credentials/tls.go and internal/transport/http2_client.go of grpc-go).
@@ -53,6 +59,14 @@ const rules: readonly Rule[] = [
     message: 'the etcd service is not responding',
   },
   { pattern: ofOwnService, kind: 'unavailable', connection: false, hint: null },
+  { pattern: ofRegistry, kind: 'other', connection: false, hint: null },
+  {
+    pattern: ofMachined,
+    kind: 'unavailable',
+    connection: true,
+    hint: null,
+    message: 'machined is not responding; the node may be shutting down',
+  },
   {
     pattern: ofOtherService,
     kind: 'unavailable',
@@ -212,9 +226,13 @@ export function essence(text: string): string {
     .replace(/^(error|failed)[a-z ]{0,60} (from|on|for|to) node \S+: /, '')
     .replace(/^\S+: error ((getting|parsing) server version|applying configuration): /, '')
     .replace(/^error constructing client: /, '')
-    .replace(/^\d+ error(s|\(s\))? occurred: (\* )?/, '')
+    .replace(/(?<=^|[:=] )\d+ error(s|\(s\))? occurred: (\* )?/g, '')
     .replace(/^rpc error: code = \w+ desc = /, '')
     .replace(/^error [a-z ]+: rpc error: code = \w+ desc = /, '')
+    .replace(
+      /^error pulling image: failed to pull image "(\S+)": (failed to resolve reference "\1": )?(\1: )?/,
+      '',
+    )
     .replace(/^connection error: desc = "(.*)"$/, '$1')
     .replace(/^transport: Error while dialing: /, '')
     .replace(/^transport: /, '')
@@ -238,9 +256,10 @@ function shortened(text: string): string {
 export function classify(said: string): ClassifiedFailure {
   const text = shortened(said);
   const rule = rules.find(({ pattern }) => pattern.test(text));
-  const dial = ofOwnService.test(text)
-    ? null
-    : /dial tcp (\[[^\]]+\]|[^\s:]+):\d+|lookup ([^\s:]+)/.exec(text);
+  const dial =
+    ofOwnService.test(text) || ofRegistry.test(text)
+      ? null
+      : /dial tcp (\[[^\]]+\]|[^\s:]+):\d+|lookup ([^\s:]+)/.exec(text);
   const dialled = dial?.[1] ?? dial?.[2];
   return {
     kind: rule?.kind ?? 'other',
@@ -290,6 +309,23 @@ function isNoise(line: string): boolean {
   );
 }
 
+/** One text for each error. After a line that ends with a colon, the reasons follow on lines that begin with a tab. */
+function errorTexts(stderr: string): readonly string[] {
+  const errors: [head: string, ...reasons: string[]][] = [];
+  let open: string[] | null = null;
+  for (const line of stderr.split('\n', mostLines)) {
+    if (open && /^\t+\S/.test(line) && !namedLine.test(line) && !starLine.test(line)) {
+      open.push(line.replace(/^\t+(\* )?/, ''));
+    } else if (isNoise(line)) open = null;
+    else {
+      const error: [string] = [line];
+      errors.push(error);
+      open = line.endsWith(':') ? error : null;
+    }
+  }
+  return errors.map(([head, ...reasons]) => (reasons.length === 0 ? head : `${head} ${reasons.join('; ')}`));
+}
+
 /**
  * Splits standard error into one failure a node. The forms, all recorded: `\t* NODE: rpc error …` (version,
  * service, memory, etcd), `\t* rpc error …` (get: the node stands only in the dial text), one bare line, and from 1.14 on
@@ -299,20 +335,20 @@ export function readErrors(stderr: string): ErrorReport {
   const byNode = new Map<string, ClassifiedFailure>();
   const unnamed: ClassifiedFailure[] = [];
   const byClient: ClassifiedFailure[] = [];
+  const behindEndpoint = new Set<ClassifiedFailure>();
   let isNotBegun = false;
-  for (const line of stderr.split('\n', mostLines)) {
-    if (isNoise(line)) continue;
+  for (const line of errorTexts(stderr)) {
     const check = versionCheck.exec(line);
     const own = check ?? clientLine.exec(line);
     const named = own ?? namedLine.exec(line);
-    const starred = starLine.exec(line);
+    const failure = classify(named?.[2] || (starLine.exec(line)?.[1] ?? line));
+    if (ofMachined.test(line)) behindEndpoint.add(failure);
     isNotBegun ||= check !== null;
     if (named?.[1] && named[2]) {
-      const failure = classify(named[2]);
       byNode.set(named[1], failure);
       if (own) byClient.push(failure);
-    } else if (starred?.[1]) unnamed.push(classify(starred[1]));
-    else unnamed.push(classify(line));
+    } else unnamed.push(failure);
   }
-  return { byNode, unnamed, ofEndpoint: [...unnamed, ...byClient], isNotBegun };
+  const ofEndpoint = [...unnamed, ...byClient].filter((failure) => !behindEndpoint.has(failure));
+  return { byNode, unnamed, ofEndpoint, isNotBegun };
 }

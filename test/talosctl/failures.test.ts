@@ -209,3 +209,39 @@ it('says why Talos 1.14 refused a configuration, without the prefixes of talosct
     '192.168.1.101: error applying configuration: rpc error: code = InvalidArgument desc = decode error';
   expect(classify(said).message).toBe('decode error');
 });
+
+describe('an error of several lines', () => {
+  it('keeps the reason of a failed pull', () => {
+    const pull = readRecordings('v1.13.3', 'real-vm-commands').find(({ argv }) => argv[0] === 'image');
+    const { byNode, unnamed } = readErrors(pull?.stderr ?? '');
+    expect([byNode.get('10.77.0.12')?.message, unnamed]).toEqual(['not found', []]);
+  });
+
+  it('keeps each reason with its node', () => {
+    const own = 'rpc error: code = Unknown desc = 2 errors occurred:\n\t* one\n\t* two\n\n';
+    const { byNode, unnamed } = readErrors(`2 errors occurred:\n\t* 10.0.0.1: ${own}\t* 10.0.0.2: ${own}`);
+    expect([...byNode.values(), ...unnamed].map(({ message }) => message)).toEqual(['one; two', 'one; two']);
+  });
+
+  it('does not take a registry that is down for a node that is', () => {
+    const { byNode } = readErrors(
+      'error from node 10.0.0.1: rpc error: code = Unknown desc = error pulling image: 1 error(s) occurred:\n\tdial tcp 10.0.0.9:443: connect: connection refused\n',
+    );
+    expect(byNode.get('10.0.0.1')).toMatchObject({ connection: false, dialled: null });
+  });
+});
+
+describe('a node whose apid has outlived machined', () => {
+  const error =
+    'rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: dial unix /system/run/machined/machine.sock: connect: no such file or directory"';
+
+  it.each([error, `1 error occurred:\n\t* ${error}`, `error from node 10.0.0.2: ${error}`])(
+    'is not responding, and the endpoint is fine: %#',
+    (stderr) => {
+      const reader = { fan: 'proxied', parse: parseServices } as const;
+      const { reading } = attribute(answer({ exitCode: 1, stderr }), ['10.0.0.2'], '10.0.0.1', reader, 0);
+      expect(reading).toMatchObject({ endpointFailure: null, endpointAnswered: true });
+      expect(reading.errors.get('10.0.0.2')).toMatchObject({ connection: true, answered: false });
+    },
+  );
+});

@@ -230,9 +230,12 @@ describe('every real recording of a command that is read', () => {
       .map((recording) => ({ scenario, command: recording.argv.join(' '), ...recording })),
   );
 
-  it('is in this test, but for the manifests, which have their own', () => {
+  it('is in this test, but for the manifests and the changes, which have their own', () => {
     const tested = new Set(cases.map(({ scenario }) => scenario));
-    expect(realScenarios().filter((scenario) => !tested.has(scenario))).toEqual(['real-manifests-pruned']);
+    expect(realScenarios().filter((scenario) => !tested.has(scenario))).toEqual([
+      'real-manifests-pruned',
+      'real-vm-commands',
+    ]);
   });
 
   it.each(cases)('is understood whole: $scenario: $command', ({ argv, stdout }) => {
