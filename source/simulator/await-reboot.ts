@@ -1,4 +1,4 @@
-import { reachedBefore, type Tracker, tracker } from './await-down.ts';
+import { type Tracker, tracker } from './await-down.ts';
 import { bootLines } from './boot-lines.ts';
 import { type Call, dialEndpoint, lookedAgain, passTime, reach } from './call.ts';
 import { downLines } from './down-lines.ts';
@@ -59,15 +59,15 @@ export async function awaitReboot(
   reboot: RebootAction,
   options: { readonly upgrades: boolean; readonly powerCycle?: boolean },
 ): Promise<'back' | 'not back' | 'ended'> {
-  const before = reachedBefore(call, target);
   const { say, over, ended } = tracker(call, target, reboot.at);
-  const down = downLines(before, options);
+  const down = downLines(call.world.scenario, options);
   for (const lines of down) {
     say(lines);
     if (!(await call.pause(Math.ceil(reboot.away / down.length)))) return ended();
   }
   const isHung = holds(lookedAgain(call).world.faults, 'upgrade-hangs', reboot.node);
   const interval = Math.ceil((reboot.booting - reboot.away) / retries);
+  if (!isHung) say(['unavailable, retrying...']);
   for (;;) {
     if (!(await call.pause(interval))) return ended();
     if (!isHung && (await isThere(call, target))) break;

@@ -1,6 +1,12 @@
-import { begins, ends, isOfEtcd, message, type Task } from './down-lines.ts';
+import { begins, ends, type Task } from './down-lines.ts';
 import { isTalosctlFrom } from './scenario.ts';
 import type { NodeState, World } from './world.ts';
+
+const message = (id: string, text: string, healthy = false) =>
+  `service: ${id} message: ${text} healthy: ${healthy}`;
+
+/** Services that control planes alone have. */
+const isOfEtcd = (id: string) => ['etcd', 'trustd'].includes(id);
 
 const initialize: readonly Task[] = [
   ['usb', 'waitForUSB'],
@@ -107,7 +113,6 @@ export function bootLines(world: World, state: NodeState, isWell: boolean): read
   const problem = isWell ? '' : 'kubelet not healthy';
   return [
     [
-      stage('BOOTING', missing([]), true),
       'sequence: initialize action: START',
       ...begins(['systemRequirements', 'enforceKSPPRequirements']),
       ...ends(['systemRequirements', 'enforceKSPPRequirements']),

@@ -1,4 +1,4 @@
-import type { NodeState } from './world.ts';
+import { isTalosctlFrom, type Scenario } from './scenario.ts';
 
 /** What talosctl writes of a node's sequences while it waits for a reboot, in the words of the recordings. */
 
@@ -10,20 +10,14 @@ export const begins = ([phase, task]: Task) => [
 ];
 export const ends = ([phase, task]: Task) => [`task: ${task} action: STOP`, `phase: ${phase} action: STOP`];
 
-export const message = (id: string, text: string, healthy = false) =>
-  `service: ${id} message: ${text} healthy: ${healthy}`;
-
-/** Services that control planes alone have. */
-export const isOfEtcd = (id: string) => ['etcd', 'trustd'].includes(id);
-
 const dbus: Task = ['dbus', 'stopDBus'];
 
 const unmounting: readonly Task[] = [
-  ['stopServices', 'stopServicesEphemeral'],
+  ['stopServices', 'stopServicesForUpgrade'],
   ['umount', 'unmountPodMounts'],
   ['unmountBind', 'unmountSystemDiskBindMounts'],
   ['unmountSystem', 'unmountEphemeralPartition'],
-  ['volumeFinalize', 'teardownVolumeLifecycle'],
+  ['volumeFinalize', 'teardownLifecycle'],
 ];
 
 const stopping: readonly Task[] = [['cleanup', 'stopAllPods'], dbus, ...unmounting];
@@ -37,26 +31,16 @@ const ofUpgrade: readonly Task[] = [
   ['meta', 'reloadMeta'],
 ];
 
-/** The process ids of the recordings. */
-const stopped: Readonly<Record<string, string>> = {
-  kubelet: 'task kubelet (PID 2271, container kubelet)',
-  etcd: 'task etcd (PID 2112, container etcd)',
-  cri: 'Process(["/usr/bin/containerd"])',
-  trustd: 'task trustd (PID 2218, container trustd)',
-};
+interface DownOptions {
+  /** The node installs before it goes down, as up to Talos 1.12. */
+  readonly upgrades: boolean;
+  readonly powerCycle?: boolean;
+}
 
-/** The services that stop with a task. */
-const stoppedBy: Readonly<Record<string, readonly string[]>> = {
-  stopAllPods: ['kubelet'],
-  removeAllPods: ['kubelet'],
-  leaveEtcd: ['etcd'],
-  stopServicesEphemeral: ['etcd', 'cri', 'trustd'],
-};
-
-/** The machine goes down: a group of lines a task. With `upgrades` the node installs before it goes, as up to Talos 1.12. */
+/** The lines of a machine that reboots, in a group for each task. */
 export function downLines(
-  state: NodeState,
-  { upgrades, powerCycle = false }: { readonly upgrades: boolean; readonly powerCycle?: boolean },
+  scenario: Scenario,
+  { upgrades, powerCycle = false }: DownOptions,
 ): readonly (readonly string[])[] {
   const tasks = [
     ...(upgrades ? [drain] : []),
@@ -64,15 +48,19 @@ export function downLines(
     ...(upgrades ? ofUpgrade : []),
     ...(powerCycle ? [] : [kexec]),
   ];
+  const [first = [], ...rest] = taskLines(upgrades ? 'upgrade' : 'reboot', tasks);
+  // From 1.12 on talosctl subscribes again when a reboot starts, and so misses the start of the first task.
+  const resubscribes = !upgrades && isTalosctlFrom(12, scenario);
   return [
-    ...taskLines(state, tasks),
+    resubscribes ? first.toSpliced(1, 2, 'error: reboot sequence completed') : first,
+    ...rest,
     [...begins(['stopEverything', 'stopAllServices']), 'error: stopAllServices task completed'],
   ];
 }
 
 /** What the lines of a shutdown depend on. */
 export function shutdownTasks({ drains }: { readonly drains: boolean }): readonly Task[] {
-  return [...(drains ? [drain] : []), ...stopping];
+  return [['storeShutdown', 'storeShutdownEmergency'], ...(drains ? [drain] : []), ...stopping];
 }
 
 /** What a reset was asked for. */
@@ -100,21 +88,11 @@ export function resetTasks({ graceful, leaves, system, userDisks }: ResetCourse)
   ];
 }
 
-/** A group of lines for each task. A service is stopped by the first that would. */
-export function taskLines({ node }: NodeState, tasks: readonly Task[]): readonly (readonly string[])[] {
-  const isControlPlane = node.role === 'controlplane';
-  const gone = new Set<string>();
-  return tasks.map((task) => [
+/** A group of lines for each task. */
+export function taskLines(sequence: string, tasks: readonly Task[]): readonly (readonly string[])[] {
+  return tasks.map((task, at) => [
+    ...(at === 0 ? [`sequence: ${sequence} action: START`] : []),
     ...begins(task),
-    ...(stoppedBy[task[1]] ?? [])
-      .filter((id) => (isControlPlane || !isOfEtcd(id)) && !gone.has(id))
-      .flatMap((id) => {
-        gone.add(id);
-        return [
-          message(id, `Sending SIGTERM to ${stopped[id]}`),
-          message(id, 'Service finished successfully'),
-        ];
-      }),
     ...ends(task),
   ]);
 }

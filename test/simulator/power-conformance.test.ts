@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { withoutGuessedEvents } from '../helpers/guessed-events.ts';
 import { recordedLab } from '../helpers/recorded-lab.ts';
 import { type Recording, readRecordings } from '../helpers/recordings.ts';
 import { start } from '../helpers/simulate.ts';
@@ -8,7 +9,7 @@ const address = '192.168.1.103';
 
 function masked(text: string): string {
   return (
-    text
+    withoutGuessedEvents(text)
       .replaceAll(/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, 'UUID')
       // How often depends on how long the recorder waited, and on how long the node is away.
       .replaceAll(/("[\d.]+": unavailable, retrying\.\.\.\n)+/g, '$1')

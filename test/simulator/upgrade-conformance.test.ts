@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { FaultName } from '../../source/simulator/faults.ts';
+import { withoutGuessedEvents } from '../helpers/guessed-events.ts';
 import { recordedLab } from '../helpers/recorded-lab.ts';
 import { type Recording, readRecordings } from '../helpers/recordings.ts';
 import { simulate, start } from '../helpers/simulate.ts';
@@ -68,7 +69,10 @@ const masks: readonly (readonly [pattern: RegExp, replacement: string])[] = [
 ];
 
 const masked = (text: string) =>
-  masks.reduce((so, [pattern, replacement]) => so.replaceAll(pattern, replacement), text);
+  masks.reduce(
+    (so, [pattern, replacement]) => so.replaceAll(pattern, replacement),
+    withoutGuessedEvents(text),
+  );
 
 function labOf({ version, scenario, fault, talosVersion }: Case, recording: Recording) {
   const { scenario: base } = recordedLab(version, scenario, recording);

@@ -49,7 +49,7 @@ async function rebootNow(call: Call, target: string, state: NodeState): Promise<
   call.record({ at, node, descent: 'reboot', off: null });
   if (!isWaiting) return 'not waited for';
   // It never comes to the end of its way down.
-  const lines = downLines(state, { upgrades: false, powerCycle });
+  const lines = downLines(call.world.scenario, { upgrades: false, powerCycle });
   await awaitDown(call, target, { at, takes, lines, ending: 'hangs', backEvery: null });
   return 'ended';
 }
@@ -103,7 +103,7 @@ export async function shutdown(heard: Call): Promise<number> {
   call.record({ at, node: state.node.address, descent: 'shutdown', off: hangs ? null : off });
   if (drains) drainInNode(call, state, at);
   if (line.wait === false) return 0;
-  const lines = taskLines(state, shutdownTasks({ drains }));
+  const lines = taskLines('shutdown', shutdownTasks({ drains }));
   const ending = hangs ? 'hangs' : 'down';
   return (await awaitDown(call, target, { at, takes: off, lines, ending, backEvery: null })) ? 0 : 1;
 }

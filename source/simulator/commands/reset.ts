@@ -37,6 +37,10 @@ export async function reset(heard: Call): Promise<number> {
     failure ? tasks.findIndex(([, task]) => task === failure.task) + 1 : undefined,
   );
   const ending = failure ? failureLines('reset', tasks, failure.task, failure.reason) : 'down';
-  const lines = taskLines(state, reached);
+  // Talos wipes the disks after its API has stopped, so talosctl does not print those phases.
+  const lines = taskLines(
+    'reset',
+    failure ? reached : reached.filter(([phase]) => !phase.startsWith('reset')),
+  );
   return (await awaitDown(call, target, { at, takes, lines, ending, backEvery })) ? 0 : 1;
 }

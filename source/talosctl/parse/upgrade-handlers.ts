@@ -96,6 +96,7 @@ const phaseSteps: Readonly<Record<string, StepName>> = {
 
 /** Of a shutdown and a reset (machined's sequences of these names, and the recordings): before etcd is left, pods are stopped. */
 const phasesOfEnd: Readonly<Record<string, StepName>> = {
+  storeShutdown: 'drain',
   drain: 'drain',
   cleanup: 'drain',
   dbus: 'drain',
@@ -152,14 +153,14 @@ export function nodeHandlers(told: ToldOutput): Handlers<NodeKind> {
       else if (isAccepted && !isEnd(told)) told.steps.finish('pull', at);
     },
     phase({ name, action, words }, at) {
-      if (told.steps.hasBegun('down')) bootEvent(told, name, action, at);
+      if (told.wasLost) bootEvent(told, name, action, at);
       else phaseBeforeDown(told, name, action, at);
       say(told, words);
     },
     sequence({ name, action, error, words }, at) {
       say(told, words);
       if (error === null) {
-        if (told.steps.hasBegun('down')) bootEvent(told, name, action, at);
+        if (told.wasLost) bootEvent(told, name, action, at);
         return;
       }
       addProblem(told, error);
@@ -172,7 +173,7 @@ export function nodeHandlers(told: ToldOutput): Handlers<NodeKind> {
       if (running) told.steps.fail(running, at);
     },
     stage({ stage, words }, at) {
-      if (stage === 'BOOTING' && told.steps.hasBegun('down')) told.steps.begin('boot', at);
+      if (stage === 'BOOTING' && told.wasLost) told.steps.begin('boot', at);
       say(told, words);
     },
     detail({ words }) {
@@ -180,6 +181,7 @@ export function nodeHandlers(told: ToldOutput): Handlers<NodeKind> {
     },
     unavailable({ words }, at) {
       goDown(told, words, at);
+      told.wasLost = told.steps.hasBegun('down');
     },
     'going down'({ words }, at) {
       goDown(told, words, at);
@@ -190,7 +192,7 @@ export function nodeHandlers(told: ToldOutput): Handlers<NodeKind> {
         goDown(told, words, at);
         return;
       }
-      if (!told.steps.hasBegun('down')) return;
+      if (!told.wasLost) return;
       say(told, words);
       told.steps.finish('services', at);
     },

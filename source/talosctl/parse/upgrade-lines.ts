@@ -59,10 +59,9 @@ type Rule = readonly [pattern: RegExp, read: (match: readonly string[], words: s
 /** Behind `"NODE": `, from the tracker of actions (siderolabs/talos, cmd/talosctl/pkg/talos/action/node.go). */
 const trackerRules: readonly Rule[] = [
   [/^rpc error: /, (_, text) => ({ kind: 'error', text })],
-  [
-    /^error: (?:stopAllServices task|\w+ sequence) completed$/,
-    (_, words) => ({ kind: 'going down', words: words.replace(/^error: /, '') }),
-  ],
+  // Despite its text, talosctl prints this when the sequence starts.
+  [/^error: reboot sequence completed$/, () => ({ kind: 'detail', words: 'stopping pods and services' })],
+  [/^error: (stopAllServices task completed)$/, ([, words = '']) => ({ kind: 'going down', words })],
   [/^error: (.*)$/, ([, text = '']) => ({ kind: 'error', text })],
   [/^unavailable, retrying/, (_, words) => ({ kind: 'unavailable', words })],
   [/^waiting for actor ID$/, (_, words) => ({ kind: 'request', isAccepted: false, words })],

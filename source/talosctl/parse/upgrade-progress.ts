@@ -60,6 +60,7 @@ function createUpgradeReading(command: FollowedCommand, startedAt: number): Upgr
     steps: createUpgradeSteps(command, startedAt),
     generation: command.generation,
     isAccepted: false,
+    wasLost: false,
     isPostCheckPassed: false,
     isSequenceDone: false,
     isErrorOpen: false,

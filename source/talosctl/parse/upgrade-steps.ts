@@ -105,6 +105,8 @@ export interface ToldOutput {
   generation: Generation;
   /** The node has said that it acts. */
   isAccepted: boolean;
+  /** talosctl has lost the node on its way down. It prints no event of a new boot before that. */
+  wasLost: boolean;
   isPostCheckPassed: boolean;
   isSequenceDone: boolean;
   /** The line before was an error, which may go on. */

@@ -317,13 +317,32 @@ describe('what the node reports', () => {
     `"${node}": phase: cleanup action: START`,
     `"${node}": phase: upgrade action: START`,
     `"${node}": phase: upgrade action: STOP`,
-    `"${node}": error: reboot sequence completed`,
+    `"${node}": error: stopAllServices task completed`,
   );
+  const away = `"${node}": unavailable, retrying...\n`;
+
+  it('is no boot before the node was away', () => {
+    const progress = told(legacy, ...down, `"${node}": phase: reboot action: START\n`);
+    expect(stepOf(progress, 'boot')?.state).toBe('waiting');
+  });
+
+  it('is still the drain when a shutdown stores its intent', () => {
+    const first = lines(
+      `"${node}": phase: storeShutdown action: START`,
+      `"${node}": phase: drain action: START`,
+    );
+    expect(statesOf(told(followedCommandOf('shutdown', ['shutdown']), ...first))).toBe(
+      'drain running, stop waiting, down waiting',
+    );
+  });
 
   it('may look like an error and be none', () => {
     const progress = told(legacy, ...down);
     expect(progress.problems).toEqual([]);
-    expect(stepOf(progress, 'down')).toMatchObject({ state: 'running', words: 'reboot sequence completed' });
+    expect(stepOf(progress, 'down')).toMatchObject({
+      state: 'running',
+      words: 'stopAllServices task completed',
+    });
   });
 
   it('is no boot, and no end, as long as the node was not asked to go down', () => {
@@ -341,7 +360,7 @@ describe('what the node reports', () => {
 
   it('is short: what the machine still waits for', () => {
     const stage = `"${node}": stage: BOOTING ready: false unmetCond: [name:"services"  reason:"etcd not running" name:"nodeReady" reason:"node \\"m1mac\\" is not ready"]\n`;
-    expect(stepOf(told(legacy, ...down, stage), 'boot')).toMatchObject({
+    expect(stepOf(told(legacy, ...down, away, stage), 'boot')).toMatchObject({
       state: 'running',
       words: 'BOOTING, waiting for: etcd not running; node "m1mac" is not ready',
     });
