@@ -66,15 +66,26 @@ function asOne(first: EntryDraft, drafts: readonly EntryDraft[]): EntryDraft {
   };
 }
 
+const isPlannedChange = ({ kind, gravity }: EntryDraft): boolean =>
+  gravity === 'calm' && (kind === 'upgrade' || kind === 'boot');
+
 /** Makes one entry of each series. @returns oldest first */
 export function joinSeries(drafts: readonly EntryDraft[]): readonly EntryDraft[] {
   const groups: EntryDraft[][] = [];
   const latest = new Map<string, EntryDraft[]>();
+  /** By address: when the entry with the machine's last planned change begins. */
+  const changedAt = new Map<string, number>();
   for (const draft of drafts.toSorted((a, b) => a.at - b.at)) {
     const { name, withinMs } = draft.series ?? { name: draft.key, withinMs: -1 };
     const group = latest.get(name) ?? [];
     const last = group.at(-1);
-    if (last && draft.at - last.at <= withinMs) group.push(draft);
+    const start = group[0]?.at ?? draft.at;
+    const changed = isPlannedChange(draft) ? draft.nodes.map(({ address }) => address) : [];
+    // Joining an earlier entry would hide a second change of the same machine, or turn their order around.
+    const isInOrder = changed.every((address) => (changedAt.get(address) ?? -Infinity) < start);
+    const joins = last !== undefined && draft.at - last.at <= withinMs && isInOrder;
+    for (const address of changed) changedAt.set(address, joins ? start : draft.at);
+    if (joins) group.push(draft);
     else {
       const begun = [draft];
       groups.push(begun);
