@@ -34,7 +34,7 @@ function sameNodeWords(talosctl: string, { ticket }: Step, { step, reasons }: Ru
     return [`${talosctl} was never started`, reasons.join('; ')].filter(Boolean).join(': ');
   }
   if (step.end === null) {
-    return step.isStarted ? `${talosctl} is still running` : `unknown whether ${talosctl} is running`;
+    return step.isStarted ? `${talosctl} was still running` : `unknown whether ${talosctl} is running`;
   }
   return step.end.kind === 'code'
     ? `${talosctl} exited with code ${step.end.code}`

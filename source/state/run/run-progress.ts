@@ -153,6 +153,8 @@ export interface Live {
   /** As it was before it was taken up; null where it was not, and once it was said what has happened since. */
   before: RunState | null;
   meanwhile: readonly string[];
+  /** The run was over when that was said. */
+  hadEnded?: boolean;
   report: string | null;
   ended?: RunReport;
   alsoLeft: readonly string[];
@@ -192,7 +194,8 @@ export function progressOf(live: Live, step: FollowedStep | null, trouble: strin
     trialEndsAt: trialEndOf(track.state, track.appliedAt),
     activity,
     checks,
-    meanwhile,
+    // Once a resumed run has gone on to its end, its summary is newer.
+    meanwhile: track.state.phase === 'ended' && !live.hadEnded ? [] : meanwhile,
     report,
     ended,
     alsoLeft,
@@ -214,6 +217,7 @@ export function tellMeanwhile(live: Live, isRunning: (ticket: number) => boolean
   const isSeen = !isOpen || (turnOf(state)?.own.seen ?? null) !== null;
   if (!isKnown || !isSeen) return;
   live.meanwhile = sinceOf(before, state);
+  live.hadEnded = phase === 'ended';
   live.before = null;
 }
 

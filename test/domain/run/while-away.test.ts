@@ -98,7 +98,7 @@ describe('at a node', () => {
 
   it('talosctl is still running, or may', () => {
     expect(since(started, (run) => run.see(unchanged))).toEqual([
-      'talosctl upgrade of m1mac is still running',
+      'talosctl upgrade of m1mac was still running',
     ]);
     expect(since(confirmed, () => {})).toEqual(['unknown whether talosctl upgrade of m1mac is running']);
   });
@@ -143,7 +143,7 @@ describe('at a node', () => {
       run.see({ ...upgraded, ready: false });
     };
     const said = since(booted, (run) => run.see({ ...upgraded, servicesDown: ['etcd'] }));
-    expect(said).toEqual(['talosctl upgrade of m1mac is still running']);
+    expect(said).toEqual(['talosctl upgrade of m1mac was still running']);
   });
 });
 

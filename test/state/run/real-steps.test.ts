@@ -59,7 +59,7 @@ it('a step of a runner that is gone goes on under its supervisor, and another on
   await untilPrinted(next);
   expect(stateOf(next).step).toMatchObject({ isStarted: true, end: null });
   await vi.waitFor(
-    () => expect(runOf(next).meanwhile).toEqual(['talosctl upgrade of m1mac is still running']),
+    () => expect(runOf(next).meanwhile).toEqual(['talosctl upgrade of m1mac was still running']),
     patience,
   );
   steps.letGo();

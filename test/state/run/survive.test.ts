@@ -220,7 +220,7 @@ describe('a runner that is killed', () => {
     next.open(clusterId);
     await pass(3000);
     expect(runOf(next).step?.output).toEqual(['said before']);
-    expect(runOf(next).meanwhile).toEqual(['talosctl upgrade of m1mac is still running']);
+    expect(runOf(next).meanwhile).toEqual(['talosctl upgrade of m1mac was still running']);
   });
 });
 
