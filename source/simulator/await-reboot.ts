@@ -45,6 +45,8 @@ function outcomeOf({ faults }: World, { node, releases }: NodeState, upgrades: b
   const has = (name: Parameters<typeof holds>[1]) => holds(faults, name, node.address);
   if (has('upgrade-never-comes-back')) return 'never';
   if (has('upgrade-rolls-back') && (upgrades || releases.next !== null)) return 'rolled back';
+  if (has('upgrade-panics') && upgrades) return 'old chosen';
+  if (has('upgrade-panics') && releases.next !== null) return 'never';
   if (has('upgrade-not-ready-after')) return 'not ready';
   return has('upgrade-etcd-lost') && node.etcdMemberId !== null ? 'etcd lost' : 'well';
 }

@@ -59,6 +59,10 @@ const catalogue = {
   'upgrade-drain-blocked': { where: 'node', seen: 'A drain waits for a pod that cannot be evicted.' },
   'upgrade-never-comes-back': { where: 'node', seen: 'The node does not come back from a reboot.' },
   'upgrade-rolls-back': { where: 'node', seen: 'After an upgrade the old version boots.' },
+  'upgrade-panics': {
+    where: 'node',
+    seen: 'The old version is chosen in the boot menu; the broken one stays the default.',
+  },
   'upgrade-not-ready-after': { where: 'node', seen: 'After a reboot the kubelet fails.' },
   'upgrade-breaks-network': {
     where: 'node',
@@ -242,10 +246,17 @@ export interface RebootAction {
 }
 
 /**
- * How a boot ends; `rolled back`: with what ran before, whatever was installed; `maintenance`: without a machine
+ * How a boot ends; `rolled back`: with what ran before, whatever was installed; `old chosen`: the same, but only for this boot; `maintenance`: without a machine
  * configuration.
  */
-export type RebootOutcome = 'well' | 'never' | 'rolled back' | 'not ready' | 'etcd lost' | 'maintenance';
+export type RebootOutcome =
+  | 'well'
+  | 'never'
+  | 'rolled back'
+  | 'old chosen'
+  | 'not ready'
+  | 'etcd lost'
+  | 'maintenance';
 
 /** The pods of the machine were evicted: they come back when it is uncordoned. */
 interface EvictAction {

@@ -1,4 +1,4 @@
-import type { Action, InstallAction, RebootAction } from './faults.ts';
+import type { Action, InstallAction, RebootAction, RebootOutcome } from './faults.ts';
 import { emptySchematic } from './installation.ts';
 import { type Period, stretches } from './periods.ts';
 import type { SimulatedNode } from './scenario.ts';
@@ -6,7 +6,7 @@ import type { SimulatedNode } from './scenario.ts';
 /** What an installer image brings to a machine. */
 type Release = Pick<SimulatedNode, 'talosVersion' | 'schematic' | 'extensions'>;
 
-/** What a machine boots now, what it would go back to, and what the next boot brings; null for nothing. */
+/** What a machine boots now, what else is on its disk, and the boot loader's default if that is not what runs; null for nothing. */
 export interface Releases {
   readonly running: Release;
   readonly before: Release | null;
@@ -28,7 +28,7 @@ export function releasesOf(
   const reboots = own.filter((action): action is RebootAction => 'reboot' in action);
   const boots = stretches(history, 'booting', node.address).map(({ from }) => ({
     at: from,
-    rollsBack: reboots.some(({ at, booting, reboot }) => at + booting === from && reboot === 'rolled back'),
+    outcome: reboots.findLast(({ at, booting }) => at + booting === from)?.reboot ?? 'well',
   }));
   return [...installs, ...boots]
     .toSorted((a, b) => a.at - b.at)
@@ -36,15 +36,19 @@ export function releasesOf(
 }
 
 function installed(releases: Releases, { install }: InstallAction): Releases {
-  const { running, before } = releases;
-  return { ...releases, next: install === null ? before : releaseOf(install, running) };
+  const { running, before, next } = releases;
+  if (install !== null) return { ...releases, next: releaseOf(install, running) };
+  // A rollback makes the other installation the default, which may be the one that runs.
+  return next ? { running, before: next, next: null } : { ...releases, next: before };
 }
 
 function booted(
   { running, before, next }: Releases,
-  { rollsBack }: { readonly rollsBack: boolean },
+  { outcome }: { readonly outcome: RebootOutcome },
 ): Releases {
-  if (!next || rollsBack) return { running, before, next: null };
+  if (!next) return { running, before, next };
+  if (outcome === 'old chosen') return { running, before: next, next };
+  if (outcome === 'rolled back') return { running, before: next, next: null };
   return { running: next, before: running, next: null };
 }
 

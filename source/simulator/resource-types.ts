@@ -55,6 +55,7 @@ const listed: readonly string[] = [
 
 /** What it does not list: these were not recorded. */
 const others: readonly string[] = [
+  'BootedEntries.talos.dev|BootedEntry|runtime|bootedentry be bes|Booted Entry={.bootedEntry}',
   'DNSUpstreams.net.talos.dev|DNSUpstream|network||Healthy={.healthy};Address={.addr}',
   'EtcFileStatuses.files.talos.dev|EtcFileStatus|files||',
   'ImageFactorySchematics.runtime.talos.dev|ImageFactorySchematic|runtime||',

@@ -95,6 +95,10 @@ const resources: ResourcesByType = {
       : controlPlanePods.map((name) => staticPodStatus(state, name, world)),
   diagnostics,
   oomactions: memoryActions,
+  bootedentries: (state) =>
+    state.installed.bootedWithUki
+      ? [sinceBoot(state, 'bootedentry', { bootedEntry: `talos-${state.node.talosVersion}.efi` })]
+      : [],
   securitystates: (state) => [securityState(state)],
   kernelcmdlines: (state, world) => [
     sinceBoot(state, 'cmdline', { cmdline: kernelCommandLine(world, state) }),
@@ -119,6 +123,7 @@ const since: Readonly<Record<string, number>> = {
   systemdisks: 8,
   volumestatuses: 8,
   versions: 10,
+  bootedentries: 11,
   kernelcmdlines: 11,
   oomactions: 12,
   imagefactoryschematics: 14,

@@ -3,6 +3,7 @@ import type { Loaded } from '../domain/loaded.ts';
 import type { MachineConfiguration, NodeSurvey, SurveyFact } from '../domain/preflight/survey.ts';
 import { AppError } from '../text/errors.ts';
 import { attribute } from './attribute.ts';
+import { defaultEntryPath, readBootedEntry, readDefaultVersion } from './parse/boot-entries.ts';
 import { type PrintedConfiguration, readConfigurations } from './parse/machine-configuration.ts';
 import * as resources from './parse/upgrade-resources.ts';
 import { readClusterId } from './parse/upgrade-resources.ts';
@@ -73,10 +74,15 @@ const surveyReaders: { readonly [K in SurveyFact]: Reader<SurveyValues[K]> } = {
   bootVolumes: resource('discoveredvolumes', resources.readBootVolumes, 'null-when-none'),
   ephemeral: proxied(['mounts'], parseEphemeral),
   factory: resource('imagefactoryschematics', resources.readFactory, 'null-when-none'),
+  // This only finds the nodes with systemd-boot: see `readDefaults`.
+  defaultVersion: resource('bootedentry', readBootedEntry, 'null-when-none'),
 };
 
+/** Of one node only, and for admins only. */
+export const defaultVersionReader = proxied(['read', defaultEntryPath], wholeText(readDefaultVersion));
+
 /** What a Talos that is too old to have it stands for; a fact that is not in it is then not known. */
-const absentValues: Partial<SurveyValues> = { bootVolumes: [], factory: null };
+const absentValues: Partial<SurveyValues> = { bootVolumes: [], factory: null, defaultVersion: null };
 
 /** Of one node only, and for admins only: for a Talos without `get cmdline` (older than 1.11). */
 const kernelFileReader: Reader<readonly string[]> = {
@@ -165,6 +171,20 @@ export function createSurveyClient({ runner, read, eachAlone, refusal }: SurveyC
     return merge(reading, await eachAlone(without, (node) => read(kernelFileReader, [node], via)));
   }
 
+  async function readDefaults(asked: readonly string[], via: Via): Promise<Reading<string | null>> {
+    const booted = await readSurvey('defaultVersion', asked, via);
+    const withEntry = [...booted.values].flatMap(([node, entry]) => (entry === null ? [] : [node]));
+    if (withEntry.length === 0) return booted;
+    const defaults = await eachAlone(withEntry, (node) => read(defaultVersionReader, [node], via));
+    // A disk image sets no default, and only an admin may read it.
+    const isLost = (node: string): boolean => defaults.errors.get(node)?.connection === true;
+    const values = [...booted.values.keys()]
+      .filter((node) => !isLost(node))
+      .map((node) => [node, defaults.values.get(node) ?? null] as const);
+    const errors = [...booted.errors, ...[...defaults.errors].filter(([node]) => isLost(node))];
+    return { ...merge(booted, defaults), values: new Map(values), errors: new Map(errors) };
+  }
+
   async function readKubeconfig(node: string, way: KubeconfigWay, via: Via): Promise<Reading<string>> {
     const answer = await runner.run({ ...kubeconfigCommands[way], nodes: [node], ...via }).catch(refusal);
     const text = way === 'file' ? (answer.file ?? '') : answer.stdout;
@@ -195,11 +215,12 @@ export function createSurveyClient({ runner, read, eachAlone, refusal }: SurveyC
     return runner.run({ command: ['image', 'pull', '--namespace', namespace, image], nodes: [node], ...via });
   }
 
+  const inTwoSteps: {
+    readonly [K in SurveyFact]?: (nodes: readonly string[], via: Via) => Promise<Reading<SurveyValues[K]>>;
+  } = { kernelArguments: readKernelArguments, defaultVersion: readDefaults };
+
   return {
-    readSurvey: (fact, nodes, via) =>
-      fact === 'kernelArguments'
-        ? (readKernelArguments(nodes, via) as Promise<Reading<SurveyValues[typeof fact]>>)
-        : readSurvey(fact, nodes, via),
+    readSurvey: (fact, nodes, via) => inTwoSteps[fact]?.(nodes, via) ?? readSurvey(fact, nodes, via),
     readClusterId: (node, via) => read(clusterIdReader, [node], via),
     readKubeconfig,
     pullImage,

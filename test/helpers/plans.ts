@@ -35,6 +35,7 @@ export function readSurvey(facts: Partial<NodeSurvey> = {}): NodeSurvey {
     bootVolumes: ok([{ label: 'EFI', bytes: 2 * gibibyte }]),
     ephemeral: ok({ availableBytes: 80 * gibibyte, totalBytes: 100 * gibibyte }),
     factory: ok(null),
+    defaultVersion: ok(null),
     ...facts,
   };
 }

@@ -32,6 +32,7 @@ const since: Readonly<Record<string, number>> = {
   disks: 8,
   systemdisk: 8,
   volumestatus: 8,
+  bootedentry: 11,
   cmdline: 11,
   imagefactoryschematics: 14,
 };
@@ -64,6 +65,8 @@ export function replay(argv: readonly string[], place: string): Replayed | null 
   const exact = own.find((recording) => isExact(recording, question));
   if (exact) return { ...exact, exitCode: exact.exitCode ?? 1 };
   if (closed.includes(scenario) && question.nodes.length > 0) return refused(question, scenario, own);
+  // The recorded machines have no boot loader, so they have no entry.
+  if (question.key.startsWith('get bootedentry')) return { stdout: '', stderr: '', exitCode: 0 };
   const isAway = (node: string) => away[scenario]?.nodes.includes(node) ?? false;
   const up = question.nodes.filter((node) => !isAway(node));
   const recording =

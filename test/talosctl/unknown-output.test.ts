@@ -44,6 +44,7 @@ const surveys: Record<SurveyFact, 0> = {
   bootVolumes: 0,
   ephemeral: 0,
   factory: 0,
+  defaultVersion: 0,
 };
 
 /** Any text is a valid answer to these, or they return null for "unknown". */

@@ -7,6 +7,7 @@ import { storageProblem } from '../storage/obstacles.ts';
 import type { StorageReading } from '../storage/types.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
 import { type Access, examineAccess, examineCertificate, issuerIn } from './access.ts';
+import { bootDefaultCheck } from './boot-default.ts';
 import { type Trouble, traceCauses } from './causes.ts';
 import { changesBefore, type Happening } from './changes-before.ts';
 import { differenceTeller, settingsChecks } from './compare.ts';
@@ -91,7 +92,8 @@ const checksOfPatient = (
   complaintsCheck(patient),
   ...diskHealthChecks(patient),
   outOfMemoryCheck(patient),
-  versionCheck(patient, ownChanges),
+  // Another upgrade, which the version check advises, would delete the installation that works.
+  bootDefaultCheck(patient, ownChanges) ?? versionCheck(patient, ownChanges),
   ...(patient.member ? [slowEtcdCheck(patient)] : []),
 ];
 

@@ -40,6 +40,7 @@ export const findingNames = [
   'image-pull',
   'controller',
   'extension',
+  'boot-default',
   'old-version',
   'service',
   'bootstrap',

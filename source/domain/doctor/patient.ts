@@ -85,6 +85,10 @@ export interface Exam {
   /** Host and port of the Kubernetes API in its configuration; null if it has none. */
   readonly clusterEndpoint: string | null;
   readonly clusterId: string;
+  /** The entry of systemd-boot that it runs; null with another boot loader. */
+  readonly bootedEntry: string | null;
+  /** The Talos version of the default entry. */
+  readonly defaultVersion: string;
   /** Those of pods and of services. */
   readonly clusterSubnets: readonly string[];
   readonly resolvers: Resolvers;

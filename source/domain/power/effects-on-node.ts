@@ -6,6 +6,7 @@ import { etcdAgainst } from '../preflight/etcd.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { applyDoes } from './apply.ts';
 import { drainOf, type Going } from './going-down.ts';
+import { rollbackDoes } from './rollback.ts';
 import {
   comesBack,
   type PowerCommandTask,
@@ -89,7 +90,7 @@ export function doesOf(input: PlanInput, task: PowerTask, going: Going): readonl
     case 'shutdown':
       return [...drained, 'Its services stop and the machine powers off. Someone has to power it on again.'];
     case 'rollback':
-      return [...drained, 'It boots the previous Talos installation with its current configuration.'];
+      return [...drained, rollbackDoes(input, going.record)];
     case 'reset':
       return [...drained, ...resetWords(input, task, going)];
   }

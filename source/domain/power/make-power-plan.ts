@@ -34,6 +34,7 @@ import {
 import { doesOf, powerCommand } from './effects-on-node.ts';
 import { drainOf, type Going, type Gone, goingNodes, isLastControlPlane } from './going-down.ts';
 import {
+  bootsDefault,
   bootsFromDisk,
   clusterEndpointFindings,
   documentFindings,
@@ -254,8 +255,17 @@ function stillReading(
   const unmade = task.kind === 'apply' ? unreadChange(input, going) : loading;
   const configurationOf = (one: Going | null | undefined) =>
     one ? `the configuration of ${one.name}` : null;
+  const unbooted = going.find(
+    ({ record }) =>
+      !isSilent(record) &&
+      (task.kind === 'rollback' || bootsDefault(input, task, record.address)) &&
+      surveyOf(survey, record.address).defaultVersion.status === 'loading',
+  );
+  const ofBoot =
+    configurationOf(bootsFromDisk(task) ? loading : null) ??
+    (unbooted ? `the boot entries of ${unbooted.name}` : null);
   return {
-    nodes: unread ? `the version of ${unread.name}` : configurationOf(bootsFromDisk(task) ? loading : null),
+    nodes: unread ? `the version of ${unread.name}` : ofBoot,
     endpoint: configurationOf(restartsApi(task, going) ? loading : null),
     etcd: isEtcdRead ? null : 'etcd status and members',
     quorum: isEtcdRead ? null : 'etcd status and members',

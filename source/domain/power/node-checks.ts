@@ -1,12 +1,13 @@
 import { talosctlLine } from '../command-line.ts';
 import { errorOf, lastValue } from '../loaded.ts';
 import { isFrom, minorAfter, minorOf } from '../minors.ts';
-import { isSilent, type NodeRecord, roleOfNode } from '../node.ts';
+import { isSilent, type NodeRecord } from '../node.ts';
 import { isContainer, talosVersionOf } from '../node-facts.ts';
 import { isOnTheWay } from '../on-the-way.ts';
 import { configurationAgainst } from '../preflight/documents.ts';
 import { endpointFor, virtualHosts } from '../preflight/endpoint.ts';
 import { finding } from '../preflight/finding.ts';
+import { nextBootFindings, rollbackTarget } from '../preflight/next-boot.ts';
 import { pendingOrUnknown } from '../preflight/pending.ts';
 import type { Finding, NodePlan, PlanInput } from '../preflight/plan.ts';
 import { programFor } from '../preflight/planned-commands.ts';
@@ -19,7 +20,8 @@ import { defaultChanges, pinImages } from '../upgrade-k8s/talos-default.ts';
 import { listed } from '../words.ts';
 import { rebootOfStaged, staysUp } from './apply.ts';
 import type { Going } from './going-down.ts';
-import { type PowerCommandTask, type PowerTask, wipesState } from './types.ts';
+import { rollbackFindings } from './rollback.ts';
+import { type PowerCommandTask, type PowerTask, wipesState, wipesTalos } from './types.ts';
 
 /** What this session may not do. */
 export function sessionFindings(input: PlanInput, { kind }: PowerTask): readonly Finding[] {
@@ -51,6 +53,12 @@ export function bootsFromDisk(task: PowerTask): boolean {
   return task.kind !== 'reset' || !wipesState(task);
 }
 
+/** Whether the node goes down, and then boots the default entry that it has now. */
+export function bootsDefault(input: PlanInput, task: PowerTask, address: string): boolean {
+  if (task.kind === 'rollback' || staysUp(input, task, address)) return false;
+  return task.kind !== 'reset' || !wipesTalos(task);
+}
+
 /** An unhealthy node may be taken down: reboots exist for that. A silent one cannot receive the command. */
 export function nodeFindings(input: PlanInput, task: PowerTask, { record, name }: Going): readonly Finding[] {
   const about = { address: record.address };
@@ -66,7 +74,8 @@ export function nodeFindings(input: PlanInput, task: PowerTask, { record, name }
       ? [finding('blocked', `the Talos version of ${name} is unknown`, null, about)]
       : []),
     ...modeFindings(input, task, { name, version, address: record.address }),
-    ...rollbackFindings(task, record, name),
+    ...(task.kind === 'rollback' ? rollbackFindings(input, record, name) : []),
+    ...(bootsDefault(input, task, record.address) ? nextBootFindings(input, record, name) : []),
     ...(bootsFromDisk(task) ? pendingOrUnknown(input.survey, { name, address: record.address }) : []),
   ];
 }
@@ -134,7 +143,8 @@ export function documentFindings(input: PlanInput, { record, name }: Going): rea
   const version = talosVersionOf(record);
   const minor = version === null ? null : minorOf(version);
   const previous = minor === null ? null : minorAfter(minor, isFrom(firstWithLeap, version) ? -2 : -1);
-  if (previous === null) return [];
+  // The node boots the version that it runs now.
+  if (previous === null || rollbackTarget(input, record)?.isRead) return [];
   const { configuration } = surveyOf(input.survey, record.address);
   // The check says that it is still reading.
   if (configuration.status === 'loading') return [];
@@ -155,23 +165,6 @@ export function documentFindings(input: PlanInput, { record, name }: Going): rea
     ...(reason === null && errorOf(configuration)
       ? [finding('warning', unknown, null, { address: record.address })]
       : []),
-  ];
-}
-
-/** Talos does not report which system is the other one. */
-function rollbackFindings({ kind }: PowerTask, record: NodeRecord, name: string): readonly Finding[] {
-  if (kind !== 'rollback') return [];
-  const about = { address: record.address };
-  const reason = `unknown which Talos version ${name} goes back to`;
-  const remedy = 'check the report of its last upgrade';
-  if (roleOfNode(record) === 'worker') return [finding('warning', reason, remedy, about)];
-  return [
-    finding(
-      'warning',
-      `${reason}; if it has an older etcd minor, etcd may not start`,
-      `${remedy}; the etcd minor changed from 1.10 to 1.11 and from 1.13 to 1.14`,
-      about,
-    ),
   ];
 }
 

@@ -1,6 +1,8 @@
 import type { ChangeStanding } from '../apply/change.ts';
 import type { Pending } from '../drift/node-drift.ts';
 import type { HealthReport } from '../health/types.ts';
+import type { PastChange } from '../history.ts';
+import type { VersionBoot } from '../installations.ts';
 import { type Loaded, loading } from '../loaded.ts';
 import type { UncheckedStorage } from '../storage/drivers.ts';
 import type { StorageReading } from '../storage/types.ts';
@@ -93,6 +95,8 @@ export interface NodeSurvey {
   readonly ephemeral: Loaded<EphemeralRoom | null>;
   /** null: the image was not built by a factory, or Talos is older than 1.14. */
   readonly factory: Loaded<FactorySchematic | null>;
+  /** The version of the boot loader's default entry; null with GRUB, before Talos 1.11, and if the role may not read it. */
+  readonly defaultVersion: Loaded<string | null>;
 }
 
 export type SurveyFact = keyof NodeSurvey;
@@ -213,6 +217,13 @@ export type Pull =
   | { readonly state: 'pulled' }
   | { readonly state: 'failed'; readonly message: string };
 
+/** What this program has recorded of the cluster. */
+export interface RecordedPast {
+  readonly changes: readonly PastChange[];
+  /** From the timeline, by address. */
+  readonly boots: Readonly<Record<string, readonly VersionBoot[]>>;
+}
+
 /** All data read for a plan. Times are in ms since the epoch. */
 export interface Survey {
   /** By address. */
@@ -228,6 +239,8 @@ export interface Survey {
   readonly upgradeFindings?: readonly Finding[];
   /** Addresses of the control planes whose API server is down, and which that upgrade repairs. */
   readonly repairs?: readonly string[];
+  /** Missing until the first node is read. */
+  readonly past?: RecordedPast;
 }
 
 export type UpgradeSurvey = Required<Pick<Survey, 'upgradeFindings' | 'repairs'>>;
@@ -241,6 +254,7 @@ export const unreadNode: NodeSurvey = {
   bootVolumes: loading,
   ephemeral: loading,
   factory: loading,
+  defaultVersion: loading,
 };
 
 /**

@@ -75,7 +75,7 @@ const conditionsToReboot: readonly Condition[] = [
   'on trial, without an end',
 ];
 
-const conditionsToRollBack: readonly Condition[] = ['not well', 'not as planned'];
+const conditionsToRollBack: readonly Condition[] = ['not well', 'not as planned', 'rolled back'];
 
 function choicesOfFailure(state: RunState, turn: Turn): readonly Choice[] {
   const { condition, needsReboot } = turn.own;

@@ -1,3 +1,4 @@
+import { otherDefault } from './health.ts';
 import { actions, type Course, kinds, type Said } from './kinds.ts';
 import { taskAt } from './turn.ts';
 import type { Condition, RunNode, RunState, RunTask } from './types.ts';
@@ -29,6 +30,28 @@ export const conditionLabel = (condition: Condition): string => labels[condition
 /** @param noun - of the task, e.g. "reboot" */
 type Say = (node: RunNode, course: Course, noun: string) => Said;
 
+/** Only the boot loader's default shows whether Talos went back, or somebody chose the old entry for one boot. */
+function rolledBack({ fromVersion, toVersion }: RunNode, { action, installed, seen }: Course): Said {
+  if (action === 'rollback') return [`Rolled back to ${fromVersion}, as chosen.`];
+  if (otherDefault(seen) !== null) {
+    return [
+      `Back on ${fromVersion} for this boot only: ${toVersion} did not boot, but is still the default.`,
+      `The next reboot or power cut starts ${toVersion} again. Roll back to make ${fromVersion} the default.`,
+    ];
+  }
+  if (installed === 'no') {
+    return [`Installer failed: nothing new was installed, and Talos booted ${fromVersion} again.`];
+  }
+  const heading = `Rolled back to ${fromVersion}: the new system did not boot`;
+  if (seen?.defaultVersion === fromVersion && fromVersion !== toVersion) {
+    return [`${heading}, so Talos returned to the old one.`];
+  }
+  return [
+    `${heading}.`,
+    'Unknown which one the next boot starts. If somebody chose the old one in the boot menu, run talosctl rollback to make it the default.',
+  ];
+}
+
 /** Where no kind of step says something else. */
 const says: Readonly<Record<Condition, Say>> = {
   untouched: ({ fromVersion }, _course, noun) => [
@@ -52,13 +75,7 @@ const says: Readonly<Record<Condition, Say>> = {
     'Not responding.',
     'What runs on it is unknown. It may still be booting; if not, check its console.',
   ],
-  'rolled back': ({ fromVersion }, { action, installed }) => [
-    action === 'rollback'
-      ? `Rolled back to ${fromVersion}, as chosen.`
-      : installed === 'no'
-        ? `Installer failed: nothing new was installed, and Talos booted ${fromVersion} again.`
-        : `Rolled back to ${fromVersion}: the new system did not boot, so Talos returned to the old one.`,
-  ],
+  'rolled back': rolledBack,
   'not as planned': (_node, _course, noun) => [
     `Not as planned: the ${noun} did not have the planned result.`,
   ],
@@ -91,10 +108,11 @@ export function conditionWords(
     task = 'upgrade',
     isPostCheckPassed = false,
     installed = 'not known',
+    seen = null,
   }: ConditionContext = {},
 ): ConditionWords {
   const say: Say = kinds[task].says?.[condition] ?? says[condition];
-  const [heading, ...sentences] = say(node, { action, installed }, actions[task].noun);
+  const [heading, ...sentences] = say(node, { action, installed, seen }, actions[task].noun);
   const isFalse =
     isPostCheckPassed && task === 'upgrade' && action === 'upgrade' && talksAgainst.includes(condition);
   const told = isFalse ? ['talosctl reported success, which is wrong.'] : [];
@@ -114,5 +132,5 @@ export function conditionOf(
   const [node, own, { kind: task }] = [plan.nodes[at], nodes[at], taskAt(plan, at)];
   if (!node || !own) return { heading: '', explanation: '' };
   const { action = task, installed = 'not known' } = step ?? {};
-  return conditionWords(own.condition, node, { action, task, installed, isPostCheckPassed });
+  return conditionWords(own.condition, node, { action, task, installed, isPostCheckPassed, seen: own.seen });
 }

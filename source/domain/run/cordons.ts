@@ -7,6 +7,7 @@ import {
   triesUntilUnhealthy,
 } from '../node.ts';
 import { memberOn, talosVersionOf } from '../node-facts.ts';
+import { defaultVersionOf } from '../preflight/next-boot.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { Survey } from '../preflight/survey.ts';
 import type { Before } from './types.ts';
@@ -19,8 +20,10 @@ import type { Before } from './types.ts';
 export function beforeOf(input: PlanInput, node: NodeRecord, bootId: string | null): Before | null {
   const version = talosVersionOf(node);
   if (version === null) return null;
+  const defaultVersion = defaultVersionOf(input.survey, node.address) ?? version;
   return {
     version,
+    ...(defaultVersion !== version && { defaultVersion }),
     bootId,
     bootMarker: bootMarkerOf(node),
     schematic: lastValue(node.facts.extensions)?.schematic ?? null,

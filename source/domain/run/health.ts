@@ -46,6 +46,13 @@ export function hasRebooted(before: Before, now: Observation): boolean | null {
   return now.version !== null && now.version !== before.version ? true : null;
 }
 
+/** The version that the next boot starts, if that is known to be another one than the node runs. */
+export function otherDefault(seen: Observation | null): string | null {
+  return seen?.defaultVersion !== undefined && seen.defaultVersion !== seen.version
+    ? seen.defaultVersion
+    : null;
+}
+
 /** Whether talosctl has ended, and says that it succeeded. */
 export const isCodeZero = (end: StepEnd | null): boolean => end?.kind === 'code' && end.code === 0;
 

@@ -51,6 +51,8 @@ export interface Course {
   readonly action: Action;
   /** What the last upgrade left on the disk. */
   readonly installed: Installed;
+  /** What was last seen of it. */
+  readonly seen: Observation | null;
 }
 
 /** An action that finishes or takes back what has failed. */

@@ -1,7 +1,7 @@
-import { kubectlLine } from '../command-line.ts';
-import { hasRebooted, isLeftCordoned } from './health.ts';
+import { kubectlLine, talosctlLine } from '../command-line.ts';
+import { hasRebooted, isLeftCordoned, otherDefault } from './health.ts';
 import { turnOf } from './turn.ts';
-import type { NodeState, RunState } from './types.ts';
+import type { NodeState, RunNode, RunState } from './types.ts';
 
 /** True if our run cordoned the node and nobody has seen it uncordoned since. */
 function isOwnCordonLeft({ starts, state, before, seen }: NodeState): boolean {
@@ -49,7 +49,12 @@ function isCordonedNow({ condition, before, seen }: NodeState): boolean {
 }
 
 /** What changes with the next boot, or by itself. */
-function untilBoot(name: string, { condition }: NodeState): readonly string[] {
+function untilBoot({ name, address }: RunNode, { condition, seen }: NodeState): readonly string[] {
+  const broken = otherDefault(seen);
+  if (broken !== null) {
+    const rollback = talosctlLine('-n', address, 'rollback');
+    return [`${name} starts ${broken} again at its next boot; to prevent that, run: ${rollback}`];
+  }
   switch (condition) {
     case 'installed, not rebooted':
       return [`${name} boots the new system at its next boot`];
@@ -79,7 +84,7 @@ export function leftByStep(state: RunState, at: number): readonly string[] {
   const who = own.before?.cordoned === true ? ', not by this run' : '';
   return [
     ...(own.isTalosctlLeft ? [`talosctl of ${name} was left running and may still run`] : []),
-    ...(isBooted ? [] : untilBoot(name, own)),
+    ...(isBooted ? [] : untilBoot(node, own)),
     ...(isCordonedNow(own) && !isCordonKnown && !(at === state.at && isInOwnDrain(state))
       ? [`${name} stays cordoned${who}: ${kubectlLine('uncordon', name)}`]
       : []),

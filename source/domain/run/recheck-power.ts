@@ -10,6 +10,7 @@ import { meanwhile } from '../preflight/availability.ts';
 import { configurationAgainst } from '../preflight/documents.ts';
 import { endpointFor } from '../preflight/endpoint.ts';
 import { type EtcdAgainst, etcdAgainst } from '../preflight/etcd.ts';
+import { defaultVersionOf } from '../preflight/next-boot.ts';
 import { pendingOrUnknown } from '../preflight/pending.ts';
 import type { Finding, PlanInput } from '../preflight/plan.ts';
 import { commandOn, programFor } from '../preflight/planned-commands.ts';
@@ -180,6 +181,8 @@ function etcdOf({ input, record, node, role }: Restarted): EtcdAgainst {
 function rollbackAgainst({ run, node, record, role, input }: Restarted): readonly string[] {
   const { name, address, fromVersion, toVersion } = node;
   const version = talosVersionOf(record);
+  // It boots what it runs now, so nothing changes for its configuration and etcd.
+  if (version === fromVersion && defaultVersionOf(input.survey, address) === toVersion) return [];
   const elsewhere =
     version === null || version === toVersion
       ? []
@@ -203,7 +206,9 @@ function rollbackAgainst({ run, node, record, role, input }: Restarted): readonl
 }
 
 const kubernetesAfterRollback = ({ input, node, record }: Restarted) =>
-  defaultChanges(input, [{ address: record.address, to: node.fromVersion }]);
+  talosVersionOf(record) === node.fromVersion
+    ? []
+    : defaultChanges(input, [{ address: record.address, to: node.fromVersion }]);
 
 /** As with etcd, an API server may return to its old minor only while another control plane still runs that. */
 function downgradeAgainst(restarted: Restarted): readonly string[] {

@@ -149,6 +149,8 @@ export interface Before {
   readonly workloads?: NotedWorkloads | undefined;
   /** Data without a good copy on another node, which the confirmation names. Missing if there is none. */
   readonly onlyCopies?: readonly string[] | undefined;
+  /** The version of the boot loader's default entry. Only if that is known, and not the one that runs. */
+  readonly defaultVersion?: string | undefined;
 }
 
 /** A configuration and the one that replaces it, as digests. */
@@ -210,6 +212,8 @@ export interface Observation {
   readonly servesKubernetes?: boolean | undefined;
   /** Only after its reboot, and if its workloads were noted. */
   readonly workloads?: WorkloadReport | undefined;
+  /** The version of the boot loader's default entry. Only after a reboot that has kept the version, and if it can be read. */
+  readonly defaultVersion?: string | undefined;
   /** State of its etcd member: `healthy` includes in sync; null if it has none. */
   readonly member: 'healthy' | 'behind' | 'gone' | 'not known' | null;
 }

@@ -2,6 +2,7 @@ import { wipedText } from '../power/wiped.ts';
 import { listed, outOf } from '../words.ts';
 import { rowAfter, wordOf } from './choices.ts';
 import { conditionLabel, conditionOf } from './condition-words.ts';
+import { rollbackResult, wentForward } from './kinds/power.ts';
 import { actions, kinds, nounFor, participleFor, staysAway, stepName, unitOf } from './kinds.ts';
 import {
   hasSucceeded,
@@ -43,11 +44,21 @@ function betweenWords({ node }: Turn, state: RunState): string {
   return `${node.name} is next${until ? `: ${until} first` : ''}`;
 }
 
+/** E.g. " (vm-2 went forward to v1.13.4)" after a rollback; empty if no node did. */
+function forwardWords({ plan, nodes }: RunState): string {
+  const forward = plan.nodes.flatMap(({ name, fromVersion }, index) => {
+    const seen = nodes[index]?.seen ?? null;
+    const isForward = plan.task.kind === 'rollback' && wentForward(fromVersion, seen);
+    return isForward ? [`${name} ${rollbackResult(fromVersion, seen)}`] : [];
+  });
+  return forward.length === 0 ? '' : ` (${forward.join(', ')})`;
+}
+
 function endedWords(state: RunState): string {
   const { outcome, reasons, nodes, plan } = state;
   const done = nodes.filter((own) => own.state === 'done').length;
   const unit = unitOf(plan.nodes);
-  const count = `${outOf(done, nodes.length, unit)} ${unit === 'step' ? 'done' : participleFor(plan.task.kind, plan)}`;
+  const count = `${outOf(done, nodes.length, unit)} ${unit === 'step' ? 'done' : participleFor(plan.task.kind, plan)}${forwardWords(state)}`;
   if (hasSucceeded(state)) return `complete: ${count}`;
   if (isComplete(state)) return `ended with problems: ${count}`;
   if (outcome === 'complete') return `ended: ${count}, ${nodes.length - done} skipped`;
@@ -163,7 +174,8 @@ function doneWords(
 ): string {
   const left = isTalosctlLeft ? '; its talosctl was left running' : '';
   if (staysAway(task)) return `${condition}, now offline${left}`;
-  return `${verifiedWords(node, seen, before)}${left}`;
+  const result = task.kind === 'rollback' ? rollbackResult(node.fromVersion, seen) : null;
+  return `${result === null ? '' : `${result}, `}${verifiedWords(node, seen, before)}${left}`;
 }
 
 /**

@@ -1,9 +1,11 @@
 import type { Settings } from '../../config/settings.ts';
+import { createPastReader } from '../../state/preflight/read-past.ts';
 import { createSurvey, type SurveyOptions, type SurveyReader } from '../../state/preflight/survey.ts';
 import { createSurveyStore, type SurveyStore } from '../../state/preflight/survey-store.ts';
 import type { ClusterStore } from '../../state/store.ts';
 import { createControlPlanes } from '../../state/upgrade-k8s/control-planes.ts';
 import type { OpenClient } from '../client.ts';
+import { readHistory } from '../history.ts';
 import { readyzThrough } from '../readyz.ts';
 import { dialled, type Transport } from '../way.ts';
 
@@ -15,6 +17,7 @@ function programsOf({ talosctlPath, talosctlPerMinor }: Settings): Parameters<ty
 
 export interface OpenSurveyOptions {
   readonly settings: Settings;
+  readonly stateFolder: string;
   readonly way: Transport;
   readonly opened: OpenClient;
   readonly beforeKubernetes: () => Promise<void>;
@@ -46,6 +49,7 @@ export function openSurvey(options: OpenSurveyOptions): {
     // TLS and HTTP are not needed before a plan is.
     readKubernetes: async (kubeconfig, limits) =>
       (await import('../../kubernetes/read-kubernetes.ts')).readKubernetes(kubeconfig, dialled(way, limits)),
+    readPast: createPastReader(options.stateFolder, cluster, () => readHistory(options, cluster.getState())),
     readApiServers: (signal) => planes.readServers(signal),
   });
   const askReadyz = readyzThrough(way);

@@ -126,6 +126,14 @@ const files: Readonly<Record<string, (world: World, state: NodeState) => string>
   '/proc/sys/kernel/random/boot_id': (_, state) => bootId(state),
 };
 
+const defaultEntryFile = '/sys/firmware/efi/efivars/LoaderEntryDefault-4a67b082-0a4c-41cf-b6c7-440b29bb8c4f';
+
+/** An EFI variable: four bytes of attributes, then the text in UTF-16. */
+function defaultEntry({ releases: { next, running } }: NodeState): string {
+  const name = `Talos-${(next ?? running).talosVersion}.efi\0`;
+  return `\u0007\0\0\0${Buffer.from(name, 'utf16le').toString('latin1')}`;
+}
+
 /** `read PATH`: of one node, and for os:admin alone. */
 export async function read(call: Call): Promise<number> {
   const [, path, ...rest] = call.line.words;
@@ -134,6 +142,10 @@ export async function read(call: Call): Promise<number> {
   if ('problem' in state) return fail(call, state.problem);
   if ('error' in state) return fail(call, `error reading: ${state.error}`);
   if (roleOf(call.world) !== 'os:admin') return fail(call, `error reading: ${notAuthorized.error}`);
+  if (path === defaultEntryFile && state.installed.bootedWithUki) {
+    call.stdout(defaultEntry(state));
+    return 0;
+  }
   const text =
     files[path]?.(call.world, state) ?? statOf(call.world, state, path) ?? readFile(call.world, state, path);
   if (typeof text !== 'string') {

@@ -70,11 +70,11 @@ export async function rollback(call: Call): Promise<number> {
   if ('error' in state) return fail(call, `error executing rollback: ${state.error}`);
   if (roleOf(call.world) !== 'os:admin')
     return fail(call, `error executing rollback: ${notAuthorized.error}`);
-  if (state.releases.before === null) {
+  if (state.releases.before === null && state.releases.next === null) {
     const reason = 'rpc error: code = Unknown desc = cannot rollback to next label: no previous boot entry';
     return fail(call, `error executing rollback: ${reason}`);
   }
-  const action = rebootAction(call, state, null);
+  const action = rebootAction(call, { ...state, releases: { ...state.releases, next: null } }, null);
   call.record({ at: action.at, node: state.node.address, install: null });
   call.record(action);
   return 0;

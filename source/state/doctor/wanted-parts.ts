@@ -82,6 +82,7 @@ const wanted: readonly Wanted[] = [
   ['memoryActions'],
   ['etcdLog', isControlPlane],
   ['diskHealth'],
+  ['bootedEntry'],
   ['serviceLog', (_, { all }) => all.length <= fewNodes, 'kubelet'],
   ['serviceLog', (_, { all }) => all.length <= fewNodes, 'cri'],
   // Each machine has to ask its time server for it, so only those are asked that say they have a wrong time.
@@ -97,6 +98,14 @@ function wantedToCompare(patients: readonly Patient[], isAnyIll: boolean): reado
     ...settings.map((part): Wanted => [part, isCompared]),
   ];
 }
+
+/** talosctl reads a file from only one node at a time, so a large cluster is only asked where there is a problem. */
+const wantedDefaults = (patients: readonly Patient[], ill: ReadonlySet<string>): readonly Wanted[] =>
+  patients
+    .filter(({ exam }) => lastValue(exam('bootedEntry')))
+    .filter(({ node }) => patients.length <= fewNodes || ill.has(node.address))
+    .slice(0, fewNodes)
+    .map(({ node }): Wanted => ['defaultVersion', ({ address }) => address === node.address]);
 
 /** The second pass, only of nodes that have a problem. */
 const wantedOfIll: readonly Wanted[] = [
@@ -125,6 +134,7 @@ export const secondPass = (patients: readonly Patient[], ill: ReadonlySet<string
     ],
   ),
   ...wantedToCompare(patients, ill.size > 0),
+  ...wantedDefaults(patients, ill),
 ];
 
 export const wantedLog = ({ part, name, addresses }: LogToRead): Wanted => [

@@ -3,7 +3,7 @@ import { lastValue } from '../../domain/loaded.ts';
 import { minorOf } from '../../domain/minors.ts';
 import { bootMarkerOf, type NodeRecord } from '../../domain/node.ts';
 import { isGivenUp } from '../../domain/node-facts.ts';
-import { type SurveyFact, unreadNode } from '../../domain/preflight/survey.ts';
+import { type RecordedPast, type SurveyFact, unreadNode } from '../../domain/preflight/survey.ts';
 import type { Client } from '../../talosctl/client.ts';
 import type { NodeFailure, Reading, Via } from '../../talosctl/reading.ts';
 import type { SurveyValues } from '../../talosctl/survey-client.ts';
@@ -22,7 +22,11 @@ const againMs = 15_000;
 /** A hanging call is split into this many parts, until the hanging node is found. */
 const partsOfHung = 4;
 
+/** The default boot entry costs a call for each node. With more nodes than this, it is not read again within a boot. */
+const maxNodesToReread = 30;
+
 const facts = Object.keys(unreadNode) as readonly SurveyFact[];
+const cheapFacts = facts.filter((fact) => fact !== 'defaultVersion');
 
 /** How many nodes are asked in one call; a machine configuration is long, and reading it holds up the keys. */
 const nodesPerCall: Readonly<Record<SurveyFact, number>> = {
@@ -33,6 +37,7 @@ const nodesPerCall: Readonly<Record<SurveyFact, number>> = {
   bootVolumes: 25,
   ephemeral: 50,
   factory: 25,
+  defaultVersion: 10,
 };
 
 /** Reads the facts of the nodes that answer, once a boot. */
@@ -51,6 +56,7 @@ export interface NodeReaderOptions {
   readonly client: Client;
   readonly channel: Pick<Channel, 'askAll'>;
   readonly signal: AbortSignal;
+  readonly readPast?: () => RecordedPast;
   /** Called when all reads have ended. */
   readonly onIdle: () => void;
 }
@@ -137,7 +143,7 @@ export function createNodeReader(options: NodeReaderOptions): NodeReader {
   ): Promise<Reading<SurveyValues[K]> | 'ended' | null> {
     const inTurn = (): Promise<Reading<SurveyValues[K]> | 'ended' | null> =>
       limit(() => (signal.aborted ? null : askUnlessGone(options, fact, batch, isGone)));
-    return fact === 'kernelArguments' ? oneBatch(inTurn) : inTurn();
+    return fact === 'kernelArguments' || fact === 'defaultVersion' ? oneBatch(inTurn) : inTurn();
   }
 
   const isAnswering = (address: string): boolean =>
@@ -160,10 +166,13 @@ export function createNodeReader(options: NodeReaderOptions): NodeReader {
     await Promise.all(parts.map((part) => readBatch(fact, part)));
   }
 
-  async function read(nodes: readonly NodeRecord[]): Promise<void> {
+  async function read(nodes: readonly NodeRecord[], isAgain: boolean): Promise<void> {
     underWay++;
+    const past = options.readPast?.();
+    if (past) updateSurvey(survey, (state) => ({ ...state, past }));
+    const wanted = isAgain && nodes.length > maxNodesToReread ? cheapFacts : facts;
     const batches = byMinor(nodes).flatMap((group) =>
-      facts.flatMap((fact) => inGroups(group, nodesPerCall[fact]).map((batch) => ({ fact, batch }))),
+      wanted.flatMap((fact) => inGroups(group, nodesPerCall[fact]).map((batch) => ({ fact, batch }))),
     );
     await Promise.all(batches.map(({ fact, batch }) => readBatch(fact, batch)));
     underWay--;
@@ -182,22 +191,23 @@ export function createNodeReader(options: NodeReaderOptions): NodeReader {
     return true;
   }
 
-  function scan(): void {
+  function scan(isAgain = false): void {
     const { nodes } = cluster.getState();
     updateSurvey(survey, (state) => withoutOthers(state, nodes.ids));
     const due = selectNodes(nodes).filter(isDue);
-    if (due.length > 0) void read(due);
+    if (due.length > 0) void read(due, isAgain);
   }
 
   function again(): void {
     isWanted = underWay > 0;
     if (isWanted) return;
+    const isAgain = begun.size > 0;
     begun.clear();
-    scan();
+    scan(isAgain);
   }
 
   return {
-    scan,
+    scan: () => scan(),
     again,
     isComplete: () =>
       underWay === 0 &&

@@ -1,5 +1,6 @@
 import pLimit from 'p-limit';
 import { lastValue } from '../../domain/loaded.ts';
+import type { RecordedPast } from '../../domain/preflight/survey.ts';
 import type { Client } from '../../talosctl/client.ts';
 import { isImageName } from '../../talosctl/survey-client.ts';
 import type { Channel } from '../channel.ts';
@@ -121,6 +122,8 @@ export interface SurveyOptions {
   readonly readProgramVersion: ReadProgramVersion;
   readonly readKubernetes: ReadKubernetes;
   readonly readApiServers: ReadApiServers;
+  /** From the audit log and the timeline. */
+  readonly readPast?: () => RecordedPast;
 }
 
 /** From one `start` to its `stop`. */

@@ -142,6 +142,7 @@ const before = z.object({
     })
     .optional(),
   onlyCopies: texts.optional(),
+  defaultVersion: text.optional(),
   configuration: z
     .object({
       method: z.enum(['trial', 'staged', 'written']),
@@ -180,6 +181,7 @@ const observation = z.object({
   configuration: z.object({ active: maybe.text, disk: maybe.text }).optional(),
   lacks: texts.optional(),
   causes: texts.optional(),
+  defaultVersion: text.optional(),
   servesKubernetes: z.boolean().optional(),
   workloads: z
     .object({ state: z.enum(['starting', 'settling', 'steady', 'broken']), problems: texts })

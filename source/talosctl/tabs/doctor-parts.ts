@@ -9,11 +9,13 @@ import type {
   WantedLink,
 } from '../../domain/doctor/patient.ts';
 import { sanitizeMessage } from '../../text/sanitize.ts';
+import { readBootedEntry } from '../parse/boot-entries.ts';
 import { messageText, type ResourceReader, text } from '../parse/resources.ts';
 import { readServiceEvents } from '../parse/services.ts';
 import { readClusterId } from '../parse/upgrade-resources.ts';
 import { type Parser, sortByNode } from '../parsers.ts';
 import { proxied, resource } from '../reading.ts';
+import { defaultVersionReader } from '../survey-client.ts';
 import { readPart } from './part.ts';
 
 /*
@@ -134,6 +136,8 @@ export const doctorParts = {
   sharedAddresses: readPart(resource('operatorspecs', readSharedAddresses, 'null-when-none')),
   clusterEndpoint: readPart(resource('kubeprismendpoints', readClusterEndpoint, 'null-when-none')),
   clusterId: readPart(resource('info', readClusterId)),
+  bootedEntry: readPart(resource('bootedentry', readBootedEntry, 'null-when-none'), { since: '1.11' }),
+  defaultVersion: readPart(defaultVersionReader),
   clusterSubnets: readPart(resource('nodeipconfigs', readClusterSubnets, 'null-when-none')),
   configurationAt: readPart({
     command: configurationDate,

@@ -43,7 +43,7 @@ export const powerBindings: readonly Binding[] = [
   opening('A', 'apply', 'apply your config files; shows the changes first'),
   opening('R', 'reboot', 'reboot; shows the checks first'),
   opening('X', 'shutdown', 'shut down; shows the checks first'),
-  opening('Z', 'rollback', 'roll back Talos: boot the previous version; shows the checks first'),
+  opening('Z', 'rollback', 'roll back Talos: boot the other installation; shows the checks first'),
   opening('W', 'reset', 'reset (wipe); shows what is wiped and the checks first'),
   {
     name: 'start-run',

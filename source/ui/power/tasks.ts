@@ -147,11 +147,11 @@ export function storyOf(task: PowerTask, abilities: Abilities, isSeveral = false
       };
     case 'rollback':
       return {
-        short: 'boots the installation from before the last upgrade',
+        short: 'boots the other installation on its disk',
         isForGood: false,
         sentences: [
-          'The node boots the Talos that ran before its last upgrade. Configuration and data are kept.',
-          'This works once after each upgrade. Without a previous installation, Talos refuses.',
+          'The node boots the other of its two Talos installations. Configuration and data are kept.',
+          'After an upgrade, that is the older one. A second rollback goes forward again. With only one installation, Talos refuses.',
           ...(abilities.hasControlPlane
             ? ['An older etcd minor does not start once all members have run a newer one.']
             : []),

@@ -145,9 +145,13 @@ function timeText(own: NodeState, times: TurnTimes | undefined, now: number): st
   return own.state === 'working' ? coarseDuration(now - times.startedAt) : '';
 }
 
-/** Always as wide as both versions, so that no column moves when the node starts. */
+/** An upgrade's are always as wide as both versions, so that no column moves when the node starts. */
 function versionsOf({ fromVersion, toVersion }: RunNode, own: NodeState): string {
-  if (fromVersion === toVersion) return fromVersion;
+  if (fromVersion === toVersion) {
+    // A rollback has no planned version, and a reboot may start an installed one.
+    const running = own.seen?.version ?? fromVersion;
+    return running === fromVersion ? fromVersion : `${fromVersion} → ${running}`;
+  }
   const both = `${fromVersion} → ${toVersion}`;
   const isOld = own.starts === 0 || own.condition === 'rolled back' || own.condition === 'untouched';
   return isOld ? padEnd(fromVersion, displayWidth(both)) : both;

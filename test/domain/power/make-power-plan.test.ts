@@ -307,8 +307,8 @@ it('a rollback warns of an older etcd only where there is one', () => {
   const cluster = { nodes: [...controlPlanes(3), ...workers(1)] };
   const reasons = check(planOf(rollback, ['10.0.0.2', '10.0.1.1'], cluster), 'nodes').findings;
   expect(reasons.map(({ reason }) => reason)).toEqual([
-    'unknown which Talos version cp-2 goes back to; if it has an older etcd minor, etcd may not start',
-    'unknown which Talos version w-1 goes back to',
+    'unknown which Talos version cp-2 boots: after an earlier rollback, it is the newer one; if it has an older etcd minor, etcd may not start',
+    'unknown which Talos version w-1 boots: after an earlier rollback, it is the newer one',
   ]);
 });
 

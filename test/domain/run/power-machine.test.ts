@@ -236,6 +236,6 @@ it('says of each condition what it means for this task', () => {
   );
   expect(words('not as planned', 'reboot').heading).toContain('the reboot did not have the planned result');
   expect(words('rolled back', 'rollback').heading).toBe(
-    'Rolled back: it runs its previous installation, verified.',
+    'Rolled back: it runs its other installation, verified.',
   );
 });

@@ -103,8 +103,10 @@ describe.each(namesOf(conditions))('the condition "%s"', (condition) => {
 describe('conditions', () => {
   it('says what happened where the node came back old, and that talosctl is wrong', () => {
     expect(conditionWords('rolled back', m1mac, { isPostCheckPassed: true })).toEqual({
-      heading: 'Rolled back to v1.13.1: the new system did not boot, so Talos returned to the old one.',
-      explanation: 'talosctl reported success, which is wrong.',
+      heading: 'Rolled back to v1.13.1: the new system did not boot.',
+      explanation: expect.stringMatching(
+        /^Unknown which one .* talosctl reported success, which is wrong\.$/,
+      ),
     });
   });
 

@@ -60,6 +60,7 @@ function surveyOf(runs: Runs): NodeSurvey {
     systemImages: ok([]),
     bootVolumes: ok([]),
     ephemeral: ok(null),
+    defaultVersion: ok(null),
     factory:
       factory === undefined
         ? ok(null)

@@ -49,6 +49,23 @@ it.concurrent('no pull, no installation, a drain that is held: each told, and go
   expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
 });
 
+it.concurrent('a version that did not boot is still the default, until a rollback', async () => {
+  const run = await driveRun({ pace, args: only('intel'), faults: ['upgrade-panics:intel'] });
+  const { lab, sees, key } = run;
+  await run.begin();
+  await run.confirm('intel');
+  await sees('Back on v1.13.1 for this boot only');
+  expect((await lab.run('doctor', '--json')).stdout).toContain('v1.13.3 did not boot');
+  expect((await lab.run('reboot', 'intel', '--dry-run')).stdout).toContain('v1.13.3 did not boot on intel');
+  key('B');
+  await run.confirm('intel');
+  await sees('Rolled back to v1.13.1, as chosen.');
+  expect((await lab.run('reboot', 'intel', '--dry-run')).stdout).not.toContain('v1.13.3');
+  await run.choose('x', 'abort');
+  await sees('ended early');
+  await run.quit();
+});
+
 it.concurrent('back in the old version, and then one that never comes back', async () => {
   const faults = ['upgrade-rolls-back:intel', 'upgrade-never-comes-back:m1mac'];
   const run = await driveRun({ pace, args: only('intel', 'm1mac'), faults });

@@ -1,4 +1,5 @@
 import { comesBack } from '../../power/types.ts';
+import { compareVersions } from '../../versions.ts';
 import {
   ailmentsOf,
   cordonReasons,
@@ -6,6 +7,7 @@ import {
   isCodeZero,
   isLeftCordoned,
   notResponding,
+  otherDefault,
   stageReasons,
   waiting,
 } from '../health.ts';
@@ -52,14 +54,29 @@ export const shutdownKind: Kind<Of<'shutdown'>> = {
   staysAway: () => true,
 };
 
+/** Whether a rollback has led to a newer version. */
+export const wentForward = (from: string, seen: Observation | null): boolean =>
+  compareVersions(seen?.version ?? from, from) > 0;
+
+/** Where a rollback went, e.g. "went back to v1.13.3"; null if the version is unknown. */
+export function rollbackResult(from: string, seen: Observation | null): string | null {
+  if (!seen?.version) return null;
+  if (seen.version === from) return `runs ${from}`;
+  return `went ${wentForward(from, seen) ? 'forward' : 'back'} to ${seen.version}`;
+}
+
 export const rollbackKind: Kind<Of<'rollback'>> = {
   ...shared,
   noun: 'rollback',
   participle: 'rolled back',
   gerund: 'rolling back nodes of',
-  purpose: 'boot its previous installation',
+  purpose: 'boot its other installation',
   wanted: 'rolled back',
-  says: { 'rolled back': () => ['Rolled back: it runs its previous installation, verified.'] },
+  says: {
+    'rolled back': (node, { seen }) => [
+      `Rolled back: it ${rollbackResult(node.fromVersion, seen) ?? 'runs its other installation'}, verified.`,
+    ],
+  },
 };
 
 export const resetKind: Kind<Of<'reset'>> = {
@@ -120,17 +137,28 @@ function comingBack(judged: PowerJudged, after: (judged: PowerJudged) => StepVer
 function afterReboot({ before, now, isMember }: PowerJudged): StepVerdict {
   if (now.version === null) return waiting('not well', ['its version is unknown', ...stageReasons(now)]);
   const isFinal = now.stage === 'running';
-  if (now.version !== before.version) {
+  // The confirmation has named the default, if that was another version.
+  if (now.version !== before.version && now.version !== before.defaultVersion) {
     const reason = `runs ${now.version} instead of ${before.version}: this boot completed an earlier upgrade, or Talos rolled back`;
     return { condition: 'not as planned', reasons: [reason], isFinal };
   }
   return wellAs('rebooted', before, now, isMember);
 }
 
-/** Nobody knows in advance which system is the other one. We can only check that it is a different one. */
+/** Talos does not report its other installation, so this only checks that the node runs another one than its former default. */
 function afterRollback({ before, now, isMember }: PowerJudged): StepVerdict {
   if (now.version === null) return waiting('not well', ['its version is unknown', ...stageReasons(now)]);
-  if (now.version !== before.version) return wellAs('rolled back', before, now, isMember);
+  const next = otherDefault(now);
+  if (next !== null) {
+    const reasons = [`still runs ${now.version}, and its next boot starts ${next}`];
+    return { condition: 'not as planned', reasons, isFinal: now.stage === 'running' };
+  }
+  const former = before.defaultVersion ?? before.version;
+  if (now.version !== former) {
+    const verdict = wellAs('rolled back', before, now, isMember);
+    const forward = wentForward(before.version, now) ? [`went forward to ${now.version}`] : [];
+    return { ...verdict, reasons: [...verdict.reasons, ...forward] };
+  }
   if (before.schematic !== null && now.extensions === null && now.schematic === null) {
     return waiting('not well', ['its schematic is unknown', ...stageReasons(now)]);
   }
@@ -141,7 +169,7 @@ function afterRollback({ before, now, isMember }: PowerJudged): StepVerdict {
   const why =
     before.schematic === null
       ? 'unknown whether it is a different system'
-      : 'the previous installation did not boot, or has the same version';
+      : 'the other installation did not boot, or has the same version';
   const reasons = [`still runs ${now.version}: ${why}`];
   return { condition: 'not as planned', reasons, isFinal: now.stage === 'running' };
 }

@@ -6,6 +6,7 @@ import {
   hasRebooted,
   isLeftCordoned,
   notResponding,
+  otherDefault,
   stageReasons,
   waiting,
 } from '../health.ts';
@@ -35,9 +36,10 @@ export const upgradeKind: Kind = {
     const { action, end } = step;
     const installed = action === 'reboot' ? own.installed : step.installed;
     const verdict = verdictOf(before, expectedOf(node, action), now, { end, installed });
-    return action === 'rollback' ? verdictOfRollback(node, verdict) : verdict;
+    return action === 'rollback' ? verdictOfRollback(node, verdict, now) : verdict;
   },
-  mayRetry: (turn) => !runsNewSystem(turn),
+  // The installer would keep the default installation, and delete the one that works.
+  mayRetry: (turn) => !runsNewSystem(turn) && !isNewStillDefault(turn),
   mayRollBack,
   repairs: {
     reboot: {
@@ -46,7 +48,10 @@ export const upgradeKind: Kind = {
     },
     rollback: {
       purpose: ({ fromVersion }) => `roll it back to ${fromVersion}`,
-      does: ({ node }) => `reboots it into ${node.fromVersion}, which is still on its disk.`,
+      does: (turn) =>
+        isNewStillDefault(turn)
+          ? `makes ${turn.node.fromVersion} the default, and reboots into it.`
+          : `reboots it into ${turn.node.fromVersion}, which is still on its disk.`,
     },
   },
   says: {
@@ -118,7 +123,8 @@ function afterBoot(
   const isFinal = now.stage === 'running';
   if (isOldSystem(before, expected, now)) {
     const why = installed === 'no' ? 'the installer failed: ' : '';
-    return { condition: 'rolled back', reasons: [`${why}runs ${now.version} again`, ...ailments], isFinal };
+    const reasons = [`${why}runs ${now.version} again`, ...defaultReasons(now), ...ailments];
+    return { condition: 'rolled back', reasons, isFinal };
   }
   const faults = [...versionFaults(expected, now), ...systemFaults(expected, now)];
   if (faults.length > 0) return { condition: 'not as planned', reasons: [...faults, ...ailments], isFinal };
@@ -128,6 +134,11 @@ function afterBoot(
   }
   if (untold.length + ailments.length > 0) return waiting('not well', [...untold, ...ailments]);
   return { condition: 'upgraded', reasons: [], isFinal: true };
+}
+
+function defaultReasons(now: Observation): readonly string[] {
+  const version = otherDefault(now);
+  return version === null ? [] : [`its next boot starts ${version}`];
 }
 
 /** If the versions are equal, the schematic identifies the previous installation. */
@@ -193,10 +204,12 @@ function withoutBoot(
 }
 
 /** Translates the verdict for a rollback, which is meant to end on the old version. */
-function verdictOfRollback(node: RunNode, verdict: StepVerdict): StepVerdict {
+function verdictOfRollback(node: RunNode, verdict: StepVerdict, now: Observation): StepVerdict {
   const { condition, reasons } = verdict;
   switch (condition) {
     case 'upgraded':
+      if (otherDefault(now) !== null)
+        return { ...verdict, condition: 'not as planned', reasons: defaultReasons(now) };
       return {
         condition: 'rolled back',
         reasons: [`runs ${node.fromVersion} again, as chosen`],
@@ -214,6 +227,8 @@ function verdictOfRollback(node: RunNode, verdict: StepVerdict): StepVerdict {
   }
 }
 
+const isNewStillDefault = ({ node, own }: Turn): boolean => otherDefault(own.seen) === node.toVersion;
+
 /** An upgrade would only install the system that is already running. */
 function runsNewSystem({ node, own }: Turn): boolean {
   const runsTarget = own.seen?.version === node.toVersion && node.fromVersion !== node.toVersion;
@@ -221,12 +236,14 @@ function runsNewSystem({ node, own }: Turn): boolean {
 }
 
 /**
- * Talos boots the previous installation. Offer that only if the new system was seen running; otherwise the previous one
- * is an even older version.
+ * Talos boots the installation that is not the default. That is the old version only if the new one runs or is the default;
+ * otherwise it is the one that did not boot, or an even older one.
  */
-function mayRollBack(state: RunState, { node, own }: Turn): boolean {
+function mayRollBack(state: RunState, turn: Turn): boolean {
+  if (isNewStillDefault(turn)) return true;
+  const { node, own } = turn;
   const runsNew = own.seen?.version === node.toVersion && node.fromVersion !== node.toVersion;
-  return runsNew && (node.role === 'worker' || isOldEtcdAround(state));
+  return runsNew && own.condition !== 'rolled back' && (node.role === 'worker' || isOldEtcdAround(state));
 }
 
 /** If the etcd minor changed, a rollback only works while another member still runs the old one. */

@@ -1,6 +1,7 @@
 import { lastValue } from '../../loaded.ts';
 import { isFrom } from '../../minors.ts';
 import { finding } from '../../preflight/finding.ts';
+import { nextBootFindings } from '../../preflight/next-boot.ts';
 import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type NodeSurvey, surveyOf } from '../../preflight/survey.ts';
 import {
@@ -123,6 +124,11 @@ function nodeFindings(node: NodePlan, input: PlanInput): readonly Finding[] {
   ];
 }
 
+function defaultFindings({ address, name }: NodePlan, input: PlanInput): readonly Finding[] {
+  const record = input.nodes.find((one) => one.address === address);
+  return record ? nextBootFindings(input, record, name, true) : [];
+}
+
 const isNewApi = ({ from }: NodePlan) => isFrom('1.13', from) !== false;
 const isChecked = ({ to }: NodePlan) => isFrom('1.12', to) !== false;
 
@@ -139,7 +145,11 @@ export const bootLoaderCheck: CheckRule = (input, draft) => {
   const asked = facts.map(({ fact, isNeeded }) =>
     answersOf<unknown>(targets.filter(isNeeded), input, (address) => surveyOf(input.survey, address)[fact]),
   );
-  const reading = targets.filter((node) => asked.some((answers) => answers.reading.includes(node)));
+  // A default entry that cannot be read is no finding.
+  const defaults = answersOf(targets, input, (address) => surveyOf(input.survey, address).defaultVersion);
+  const reading = targets.filter((node) =>
+    [...asked, defaults].some((answers) => answers.reading.includes(node)),
+  );
   return conclude(
     {
       id: 'boot-loader',
@@ -147,7 +157,7 @@ export const bootLoaderCheck: CheckRule = (input, draft) => {
       passed: 'kernel arguments are kept',
       isNeeded: targets.length > 0,
       findings: [
-        ...targets.flatMap((node) => nodeFindings(node, input)),
+        ...targets.flatMap((node) => [...defaultFindings(node, input), ...nodeFindings(node, input)]),
         ...unreadFindings(
           what,
           asked.flatMap(({ unread }) => unread),

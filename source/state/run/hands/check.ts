@@ -9,6 +9,7 @@ import type { Action, RunNode, RunState } from '../../../domain/run/types.ts';
 import { aimCommand, findMachine } from '../../find-machine.ts';
 import { within } from '../../pause.ts';
 import { readLive, whyNoList } from '../../preflight/read-live.ts';
+import { updateSurvey, withFact } from '../../preflight/survey-store.ts';
 import { selectNodes } from '../../selectors.ts';
 import type { CheckResult, HandsOptions, Tell } from '../hands.ts';
 import { pullImages } from './prepare.ts';
@@ -37,6 +38,20 @@ async function bootIdOf(
   const id = told?.values.get(address);
   if (id !== undefined) return { id };
   return { problem: told?.errors.get(address)?.message ?? 'no response' };
+}
+
+/** An upgrade changes the default boot entry without a reboot, which the survey would not notice. */
+async function readDefaultVersion(
+  { feed, client, surveyStore, now }: HandsOptions,
+  { address }: RunNode,
+  signal: AbortSignal,
+): Promise<void> {
+  const told = await within(bootIdMs, signal, () =>
+    feed.ask(address, (node, via) => client.readSurvey('defaultVersion', [node], via)),
+  );
+  if (signal.aborted) return;
+  const results = new Map([[address, { value: told?.values.get(address) ?? null }]]);
+  updateSurvey(surveyStore, (survey) => withFact(survey, 'defaultVersion', results, now()));
 }
 
 /** Reads the data for checking a step. @returns why that failed; null if it worked. */
@@ -92,7 +107,10 @@ export async function check(
   // What was read may have shown that its address was a virtual IP, or that it has a new one.
   const known = selectNodes(options.cluster.getState().nodes);
   const [state, node] = [runNow(given, known), nodeNow(planned, known)];
-  const boot = await bootIdOf(options, node, signal);
+  const [boot] = await Promise.all([
+    bootIdOf(options, node, signal),
+    actions[action].takesDown ? readDefaultVersion(options, node, signal) : null,
+  ]);
   const input = inputNow(options, state.plan.choices);
   const unlisted = whyNoList(options);
   const rechecked = recheck(state, action, input, 'id' in boot ? boot.id : null);

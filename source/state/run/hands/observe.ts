@@ -2,10 +2,10 @@ import { hostOf } from '../../../domain/address.ts';
 import { type FactName, type FactValues, type MachineStatus, roleOfNode } from '../../../domain/node.ts';
 import { endpointFor } from '../../../domain/preflight/endpoint.ts';
 import type { PlanInput } from '../../../domain/preflight/plan.ts';
-import { observationOf } from '../../../domain/run/health.ts';
+import { hasRebooted, observationOf } from '../../../domain/run/health.ts';
 import { staysAway } from '../../../domain/run/kinds.ts';
 import { taskAt } from '../../../domain/run/turn.ts';
-import type { Before, Observation, RunNode, RunState } from '../../../domain/run/types.ts';
+import type { Before, Observation, RunNode, RunState, RunTask } from '../../../domain/run/types.ts';
 import type { Reading, Via } from '../../../talosctl/reading.ts';
 import { isSilence } from '../../contact-keeper.ts';
 import type { HandsOptions } from '../hands.ts';
@@ -58,6 +58,23 @@ const configurationOf = async (
   signal: AbortSignal,
 ) => before?.configuration && configurations.digests(address, before.configuration, signal);
 
+/** Whether the node has rebooted into its former version, in a step that is about its installations. */
+const isBackUnchanged = ({ kind }: RunTask, before: Before | null, seen: Observation): boolean =>
+  (kind === 'upgrade' || kind === 'rollback') &&
+  before?.version === seen.version &&
+  hasRebooted(before, seen) === true;
+
+/** The default shows whether Talos has gone back, or somebody has chosen the old entry for this boot only. */
+async function withDefault(
+  seen: Observation,
+  task: RunTask,
+  before: Before | null,
+  read: () => Promise<string | null | undefined>,
+): Promise<Observation> {
+  const defaultVersion = isBackUnchanged(task, before, seen) ? await read() : null;
+  return defaultVersion ? { ...seen, defaultVersion } : seen;
+}
+
 /**
  * Looks at a node once. What it tells is in the store afterwards, as if the live view had read it.
  *
@@ -105,7 +122,7 @@ export async function observe(
     configurationOf(options, before, address, signal),
   ]);
   const machineStatus = note('machineStatus', first.reading);
-  return observationOf({
+  const seen = observationOf({
     machineStatus,
     version,
     bootId,
@@ -115,4 +132,7 @@ export async function observe(
     member,
     configuration,
   });
+  return withDefault(seen, taskAt(plan, at), before, async () =>
+    (await client.readSurvey('defaultVersion', [address], via)).values.get(address),
+  );
 }

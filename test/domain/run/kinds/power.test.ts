@@ -81,9 +81,7 @@ describe('a rollback', () => {
   it('is none where the same runs again', () => {
     expect(verdict(rollback, back, ended)).toEqual({
       condition: 'not as planned',
-      reasons: [
-        `still runs ${before.version}: the previous installation did not boot, or has the same version`,
-      ],
+      reasons: [`still runs ${before.version}: the other installation did not boot, or has the same version`],
       isFinal: true,
     });
   });

@@ -24,6 +24,7 @@ export const readNode: NodeSurvey = {
   bootVolumes: ok([{ label: 'EFI', bytes: 2_202_009_600 }]),
   ephemeral: ok({ availableBytes: 500_100_000_000, totalBytes: 997_800_000_000 }),
   factory: ok(null),
+  defaultVersion: ok(null),
 };
 
 const readCluster: ClusterSurvey = {

@@ -1,0 +1,54 @@
+import { talosctlLine } from '../command-line.ts';
+import type { PastChange } from '../history.ts';
+import { installationsOf, nextBootOf } from '../installations.ts';
+import { lastValue } from '../loaded.ts';
+import { talosVersionOf } from '../node-facts.ts';
+import { bootedAt } from '../on-the-way.ts';
+import type { DoctorCheck, DoctorFinding } from './finding.ts';
+import type { Patient } from './patient.ts';
+
+/**
+ * A boot loader whose default is not the version that runs. There is no check if the default is unknown, because GRUB, an old
+ * Talos and a role that may not read files are no problem.
+ *
+ * @param own - what was done to this machine
+ */
+export function bootDefaultCheck({ node, exam }: Patient, own: readonly PastChange[]): DoctorCheck | null {
+  const [loaded, running, at] = [exam('defaultVersion'), talosVersionOf(node), bootedAt(node)];
+  if (loaded.status !== 'ok' || running === null || at === null || loaded.at < at) return null;
+  const next = nextBootOf(running, loaded.value, installationsOf(own, [], { at, version: running }));
+  if (next === null || next.state === 'installed') return null;
+  const isCertain = next.state === 'did not boot';
+  // Somebody else's upgrade looks the same while it drains the node.
+  const isBusy =
+    lastValue(node.facts.kubernetes)?.cordoned === true ||
+    lastValue(node.facts.machineStatus)?.stage !== 'running';
+  if (!isCertain && isBusy) return null;
+  const { version } = next;
+  const finding: DoctorFinding = {
+    name: 'boot-default',
+    key: 'boot-default',
+    node: node.address,
+    gravity: isCertain ? 'bad' : 'warning',
+    text: isCertain
+      ? `${version} did not boot, but its next boot starts it again`
+      : `runs ${running}, but its next boot starts ${version}`,
+    next: isCertain
+      ? `Roll back before anything else reboots it. That reboots it into ${running} and makes that the default.`
+      : `If ${version} was just installed, reboot. If it has failed to boot, roll back, which makes ${running} the default.`,
+    run: talosctlLine('-n', node.address, 'rollback'),
+    opens: { tab: 'overview' },
+    evidence: [
+      { label: 'booted entry', text: lastValue(exam('bootedEntry')) ?? 'unknown' },
+      { label: 'default version', text: version },
+    ],
+  };
+  return {
+    name: 'boot loader',
+    command: 'get bootedentry',
+    state: 'read',
+    fine: null,
+    error: null,
+    findings: [finding],
+  };
+}

@@ -1,0 +1,114 @@
+import type { PastChange } from './history.ts';
+import { compareVersions } from './versions.ts';
+
+/*
+ * A disk holds up to two installations of Talos, and the boot loader's default is one of them. A rollback makes the other one
+ * the default and reboots (docs/dev/talos.md, "Boot entries").
+ */
+
+/** A boot of a machine. */
+export interface VersionBoot {
+  readonly at: number;
+  /** null if nobody saw it. */
+  readonly version: string | null;
+}
+
+/** An upgrade whose version has not been seen running. */
+export interface OpenUpgrade {
+  readonly version: string;
+  readonly at: number;
+  readonly hasFailed: boolean;
+  /** The times at which the machine has booted since. */
+  readonly boots: readonly number[];
+}
+
+/** What this program's records say about the disk of a machine. */
+export interface Installations {
+  /** The version of the installation that does not run; null if unknown. */
+  readonly other: string | null;
+  readonly upgrade: OpenUpgrade | null;
+}
+
+interface Replayed extends Installations {
+  readonly running: string | null;
+}
+
+const nothingKnown: Replayed = { running: null, other: null, upgrade: null };
+
+/** Two records of the same boot agree this closely, in ms. */
+const sameBootMs = 60_000;
+
+function afterChange(known: Replayed, change: PastChange): Replayed {
+  const hasFailed = change.end === 'failed';
+  if (change.kind === 'upgrade') {
+    const { version, at } = change;
+    // An upgrade that did not succeed may have replaced the other installation, or not.
+    const other = change.end === 'succeeded' ? version : null;
+    // Nobody has seen whether the upgrade before it booted.
+    const running = known.upgrade && !known.upgrade.hasFailed ? null : known.running;
+    return { running, other, upgrade: version === null ? null : { version, at, hasFailed, boots: [] } };
+  }
+  if (hasFailed) return known;
+  if (change.kind === 'rollback') return { ...known, upgrade: null };
+  const isWiped = change.kind === 'install' || (change.kind === 'reset' && !change.keepsConfiguration);
+  return isWiped ? nothingKnown : known;
+}
+
+function afterBoot({ running, other, upgrade }: Replayed, { at, version }: VersionBoot): Replayed {
+  const open = upgrade && upgrade.version !== version ? { ...upgrade, boots: [...upgrade.boots, at] } : null;
+  if (version === null || version === running) return { running, other, upgrade: open };
+  // If neither recorded version runs, somebody else has upgraded, and it is unknown from which.
+  const isExplained = other === null || other === version;
+  const left = running === null && !isExplained ? other : isExplained ? running : null;
+  return { running: version, other: left, upgrade: open };
+}
+
+/**
+ * @param changes - what was done to this machine
+ * @param boots - its boots in the timeline
+ * @param current - the boot that it is in
+ */
+export function installationsOf(
+  changes: readonly PastChange[],
+  boots: readonly VersionBoot[],
+  current: VersionBoot,
+): Installations {
+  const earlier = boots.filter(({ at }) => at < current.at - sameBootMs);
+  const { other, upgrade } = [...changes, ...earlier, current]
+    .toSorted((a, b) => a.at - b.at)
+    .reduce((known, one) => ('kind' in one ? afterChange(known, one) : afterBoot(known, one)), nothingKnown);
+  return { other, upgrade };
+}
+
+/** Why the next boot may start another version than the one that runs. */
+export interface NextBoot {
+  readonly version: string;
+  /**
+   * `did not boot`: it is the default although the machine has come back without it. `installed`: it waits for its first boot.
+   * `either`: it is the default, and no record says why. `default unknown`: it did not boot, and the default cannot be read.
+   */
+  readonly state: 'did not boot' | 'installed' | 'either' | 'default unknown';
+}
+
+const hour = 3_600_000;
+
+/** Whether the machine is in the boot that should have started the new version. A later one shows that the default works. */
+function isFirstBootAfter({ at, hasFailed, boots: [first, second] }: OpenUpgrade): boolean {
+  return first !== undefined && second === undefined && first - at < (hasFailed ? hour : 24 * hour);
+}
+
+/** @param defaultVersion - that of the boot loader's default entry; null if unknown */
+export function nextBootOf(
+  running: string,
+  defaultVersion: string | null,
+  { upgrade }: Installations,
+): NextBoot | null {
+  if (defaultVersion === null) {
+    const isOpen =
+      upgrade !== null && compareVersions(upgrade.version, running) > 0 && isFirstBootAfter(upgrade);
+    return isOpen ? { version: upgrade.version, state: 'default unknown' } : null;
+  }
+  if (defaultVersion === running) return null;
+  if (upgrade?.version !== defaultVersion) return { version: defaultVersion, state: 'either' };
+  return { version: defaultVersion, state: upgrade.boots.length > 0 ? 'did not boot' : 'installed' };
+}

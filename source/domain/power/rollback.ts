@@ -1,0 +1,40 @@
+import { minorOf } from '../minors.ts';
+import { type NodeRecord, roleOfNode } from '../node.ts';
+import { talosVersionOf } from '../node-facts.ts';
+import { finding } from '../preflight/finding.ts';
+import { defaultVersionOf, rollbackTarget } from '../preflight/next-boot.ts';
+import type { Finding, PlanInput } from '../preflight/plan.ts';
+import { compareVersions } from '../versions.ts';
+
+/** What a rollback boots, in a sentence. */
+export function rollbackDoes(input: PlanInput, record: NodeRecord): string {
+  const target = rollbackTarget(input, record);
+  if (target === null) return 'It boots its other Talos installation with its current configuration.';
+  return target.isRead
+    ? `It boots ${target.version} again, which replaces ${defaultVersionOf(input.survey, record.address)} as the default.`
+    : `It boots its other Talos installation, last known as ${target.version}, with its current configuration.`;
+}
+
+/** Warns if the version is unknown, newer, or of an older minor on a control plane. */
+export function rollbackFindings(input: PlanInput, record: NodeRecord, name: string): readonly Finding[] {
+  const [running, target] = [talosVersionOf(record), rollbackTarget(input, record)?.version];
+  const warning = (reason: string, remedy: string) => [
+    finding('warning', reason, remedy, { address: record.address }),
+  ];
+  const isWorker = roleOfNode(record) === 'worker';
+  const etcd = 'if it has an older etcd minor, etcd may not start';
+  const minors = 'the etcd minor changed from 1.10 to 1.11 and from 1.13 to 1.14';
+  if (running === null || target === undefined) {
+    const reason = `unknown which Talos version ${name} boots: after an earlier rollback, it is the newer one`;
+    const remedy = 'check the report of its last upgrade';
+    return isWorker ? warning(reason, remedy) : warning(`${reason}; ${etcd}`, `${remedy}; ${minors}`);
+  }
+  if (compareVersions(target, running) > 0) {
+    return warning(
+      `this rollback goes forward: ${name} runs ${running}, and its other installation is ${target}`,
+      'to get an older version, upgrade to it',
+    );
+  }
+  const isOlderMinor = minorOf(target) !== minorOf(running);
+  return isOlderMinor && !isWorker ? warning(`${name} goes back to ${target}; ${etcd}`, minors) : [];
+}

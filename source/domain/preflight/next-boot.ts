@@ -1,0 +1,86 @@
+import { talosctlLine } from '../command-line.ts';
+import { placeChanges } from '../history.ts';
+import { type Installations, installationsOf, type NextBoot, nextBootOf } from '../installations.ts';
+import type { NodeRecord } from '../node.ts';
+import { talosVersionOf } from '../node-facts.ts';
+import { bootedAt } from '../on-the-way.ts';
+import { finding } from './finding.ts';
+import type { Finding, PlanInput } from './plan.ts';
+import { type Survey, surveyOf } from './survey.ts';
+
+/** The version of the boot loader's default entry; null if unknown. A value that could not be read again may be from an earlier boot. */
+export function defaultVersionOf(survey: Survey, address: string): string | null {
+  const { defaultVersion } = surveyOf(survey, address);
+  return defaultVersion.status === 'ok' ? defaultVersion.value : null;
+}
+
+function recordedOf({ survey: { past }, nodes }: PlanInput, record: NodeRecord): Installations {
+  const [at, version] = [bootedAt(record), talosVersionOf(record)];
+  if (!past || at === null) return { other: null, upgrade: null };
+  const changes = placeChanges(past.changes, nodes).filter(({ node }) => node === record.address);
+  return installationsOf(changes, past.boots[record.address] ?? [], { at, version });
+}
+
+/** null if nothing says that the next boot starts another version. */
+export function nextBootIn(input: PlanInput, record: NodeRecord): NextBoot | null {
+  const running = talosVersionOf(record);
+  const defaultVersion = defaultVersionOf(input.survey, record.address);
+  if (running === null || running === defaultVersion) return null;
+  return nextBootOf(running, defaultVersion, recordedOf(input, record));
+}
+
+/** The version that a rollback boots; null if unknown. `isRead`: the machine says so, and not only this program's records. */
+export function rollbackTarget(
+  input: PlanInput,
+  record: NodeRecord,
+): { readonly version: string; readonly isRead: boolean } | null {
+  const [running, defaultVersion] = [talosVersionOf(record), defaultVersionOf(input.survey, record.address)];
+  if (running === null) return null;
+  if (defaultVersion !== null && defaultVersion !== running) return { version: running, isRead: true };
+  const { other, upgrade } = recordedOf(input, record);
+  // Which of the two is the default is unknown after an upgrade that has not booted.
+  return other === null || (upgrade !== null && defaultVersion === null)
+    ? null
+    : { version: other, isRead: false };
+}
+
+/**
+ * What speaks against the next boot of a node. An upgrade keeps the default installation and deletes the other one, which is
+ * then the one that runs.
+ */
+export function nextBootFindings(
+  input: PlanInput,
+  record: NodeRecord,
+  name: string,
+  isUpgrade = false,
+): readonly Finding[] {
+  const next = nextBootIn(input, record);
+  if (next === null) return [];
+  const [{ address }, { version }, running] = [record, next, talosVersionOf(record)];
+  const rollback = talosctlLine('-n', address, 'rollback');
+  const effect = isUpgrade
+    ? `an upgrade deletes ${running}, which runs, and keeps ${version}`
+    : `its next boot starts ${version}, not ${running}`;
+  const warning = (reason: string, remedy: string | null) => [
+    finding('warning', reason, remedy, { address }),
+  ];
+  switch (next.state) {
+    case 'did not boot': {
+      const reason = `${version} did not boot on ${name}, but is still the default: ${effect}`;
+      const remedy = `roll back first, which makes ${running} the default: ${rollback}`;
+      return [finding('blocked', reason, remedy, { address, key: 'boot-default' })];
+    }
+    case 'installed':
+      return warning(`${name} has ${version} installed: ${effect}`, isUpgrade ? 'reboot it first' : null);
+    case 'either':
+      return warning(
+        `${version} is the default on ${name}: ${effect}`,
+        `if ${version} has failed to boot, roll back first: ${rollback}`,
+      );
+    case 'default unknown':
+      return warning(
+        `${name} came back without ${version} after its upgrade; unknown whether that is still the default`,
+        `keep its console open; if ${running} was chosen in the boot menu, roll back first: ${rollback}`,
+      );
+  }
+}

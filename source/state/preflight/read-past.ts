@@ -1,0 +1,27 @@
+import type { PastChange } from '../../domain/history.ts';
+import type { RecordedPast } from '../../domain/preflight/survey.ts';
+import { knownBoots } from '../../domain/timeline/known-boots.ts';
+import { notesByMachine } from '../../domain/timeline/notes.ts';
+import { selectNodes } from '../selectors.ts';
+import type { ClusterStore } from '../store.ts';
+import { type NoteFile, readNoteFiles, timelineFolder } from '../timeline/note-files.ts';
+
+/** Reads the audit log and the timeline, from which a plan knows what else is on a node's disk. */
+export function createPastReader(
+  stateFolder: string,
+  cluster: ClusterStore,
+  readChanges: () => readonly PastChange[],
+): () => RecordedPast {
+  let files: readonly NoteFile[] = [];
+  return () => {
+    const state = cluster.getState();
+    const nodes = selectNodes(state.nodes);
+    files = readNoteFiles(timelineFolder(stateFolder, state), '', Date.now(), files);
+    const { of } = notesByMachine(
+      files.flatMap(({ notes }) => notes),
+      nodes,
+    );
+    const boots = Object.fromEntries(nodes.map((node) => [node.address, knownBoots(of(node))]));
+    return { changes: readChanges(), boots };
+  };
+}

@@ -1,0 +1,119 @@
+import { describe, expect, it } from 'vitest';
+import type { PastChange } from '../../source/domain/history.ts';
+import { installationsOf, nextBootOf } from '../../source/domain/installations.ts';
+import { bootedAt } from '../../source/domain/on-the-way.ts';
+import { makePowerPlan } from '../../source/domain/power/make-power-plan.ts';
+import type { PowerTask } from '../../source/domain/power/types.ts';
+import type { Finding, PlanInput } from '../../source/domain/preflight/plan.ts';
+import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
+import { diagnosisOf } from '../../source/state/doctor/select-diagnosis.ts';
+import { addresses, doctorInput } from '../helpers/doctor.ts';
+import { failed, pastChange, succeeded } from '../helpers/history.ts';
+import { homelabNode, ok } from '../helpers/nodes.ts';
+import { makeInput, readSurvey } from '../helpers/plans.ts';
+
+const address = addresses.intel;
+const [older, running, newer] = ['v1.13.0', 'v1.13.1', 'v1.13.3'];
+/** So many minutes after the node's current boot. */
+const at = (minutes: number): number => (bootedAt(homelabNode('intel')) ?? 0) + minutes * 60_000;
+const upgrade = (minutes: number, version: string, end = succeeded) =>
+  pastChange(at(minutes), address, `upgrade --image factory.talos.dev/metal-installer/b8e8:${version}`, end);
+const rollback = (minutes: number) => pastChange(at(minutes), address, 'rollback', succeeded);
+const boot = (minutes: number, version: string) => ({ at: at(minutes), version });
+const known = (changes: readonly PastChange[], ...boots: readonly ReturnType<typeof boot>[]) =>
+  installationsOf(changes, boots, boot(0, running));
+
+describe('the other installation', () => {
+  it('is the one before an upgrade, and the one that a rollback has left', () => {
+    expect(known([upgrade(-5, running)], boot(-60, older)).other).toBe(older);
+    expect(known([upgrade(-30, newer), rollback(-2)]).other).toBe(newer);
+    expect(known([], boot(-60, running), boot(-30, newer)).other).toBe(newer);
+  });
+
+  it('is unknown without records, after a wipe, and after upgrades that nobody watched', () => {
+    const install = pastChange(at(-5), address, 'apply-config --insecure', succeeded);
+    expect(known([]).other).toBeNull();
+    expect(known([install], boot(-60, older)).other).toBeNull();
+    expect(known([upgrade(-30, older), upgrade(-5, running)], boot(-60, 'v1.12.9')).other).toBeNull();
+    expect(known([upgrade(5, newer, failed)], boot(-60, older)).other).toBeNull();
+  });
+});
+
+it('an unknown default only matters in the first boot after an upgrade that did not boot', () => {
+  const stateOf = (...what: Parameters<typeof known>) => nextBootOf(running, null, known(...what))?.state;
+  expect(stateOf([upgrade(-5, newer)])).toBe('default unknown');
+  expect(stateOf([upgrade(-30, newer)], boot(-20, running))).toBeUndefined();
+  expect(stateOf([upgrade(-30, newer), rollback(-2)])).toBeUndefined();
+  expect(stateOf([upgrade(-5, running)])).toBeUndefined();
+  expect(stateOf([upgrade(-5, older)])).toBeUndefined();
+});
+
+function inputWith(defaultVersion: string | null, ...changes: readonly PastChange[]): PlanInput {
+  const input = makeInput({ surveys: { [address]: readSurvey({ defaultVersion: ok(defaultVersion) }) } });
+  return { ...input, survey: { ...input.survey, past: { changes, boots: {} } } };
+}
+const planOf = (task: PowerTask, input: PlanInput) =>
+  makePowerPlan(input, { task, addresses: [address], overrides: [] });
+const said = ({ checks }: { readonly checks: readonly { readonly findings: readonly Finding[] }[] }) =>
+  checks.flatMap(({ findings }) => findings.map(({ status, reason }) => `${status}: ${reason}`));
+const reboot = { kind: 'reboot', mode: 'default', drain: true } as const;
+
+describe('a plan', () => {
+  const broken = inputWith(newer, upgrade(-5, newer));
+  const blocked = 'blocked: v1.13.3 did not boot on intel, but is still the default';
+
+  it.each<PowerTask>([reboot, { kind: 'shutdown', force: false }])('blocks a $kind into it', (task) => {
+    expect(said(planOf(task, broken))).toContain(`${blocked}: its next boot starts v1.13.3, not v1.13.1`);
+  });
+
+  it('blocks an upgrade, which would delete the installation that works', () => {
+    expect(said(makePlan(broken))).toContain(
+      `${blocked}: an upgrade deletes v1.13.1, which runs, and keeps v1.13.3`,
+    );
+  });
+
+  it('allows the rollback that repairs it', () => {
+    const plan = planOf({ kind: 'rollback' }, broken);
+    expect(said(plan).join()).not.toMatch(/blocked|unknown which|forward/);
+    expect(plan.nodes[0]?.does).toContain('It boots v1.13.1 again, which replaces v1.13.3 as the default.');
+  });
+
+  it('only warns of a version that has not had its first boot, or whose past is unknown', () => {
+    expect(said(planOf(reboot, inputWith(newer, upgrade(5, newer))))).toContain(
+      'warning: intel has v1.13.3 installed: its next boot starts v1.13.3, not v1.13.1',
+    );
+    expect(said(planOf(reboot, inputWith(newer))).join()).toContain(
+      'warning: v1.13.3 is the default on intel',
+    );
+  });
+
+  it('says nothing of a healthy node, whether its default is known or not', () => {
+    for (const version of [running, null])
+      expect(said(planOf(reboot, inputWith(version))).join()).not.toContain('default');
+  });
+
+  it('says that a second rollback goes forward', () => {
+    expect(
+      said(planOf({ kind: 'rollback' }, inputWith(running, upgrade(-30, newer), rollback(-2)))),
+    ).toContain(
+      'warning: this rollback goes forward: intel runs v1.13.1, and its other installation is v1.13.3',
+    );
+  });
+});
+
+describe('the doctor', () => {
+  function found(defaultVersion: string, ...changes: readonly PastChange[]) {
+    const { cluster, own } = doctorInput({ read: { intel: { defaultVersion } }, changes });
+    return diagnosisOf(cluster, own).groups.map(({ cause }) => `${cause.gravity} ${cause.name}`);
+  }
+
+  it('names a default that did not boot, and does not advise another upgrade', () => {
+    expect(found(newer, upgrade(-5, newer))).toEqual(['bad boot-default']);
+    expect(found(newer)).toEqual(['warning boot-default']);
+  });
+
+  it('finds nothing if the default runs, or waits for its first boot', () => {
+    expect(found(running)).toEqual([]);
+    expect(found(newer, upgrade(5, newer))).toEqual([]);
+  });
+});

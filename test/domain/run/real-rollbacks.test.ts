@@ -1,0 +1,76 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { type AuditLine, changesIn } from '../../../source/domain/history.ts';
+import { choicesOf } from '../../../source/domain/run/choices.ts';
+import { leftRunningOf } from '../../../source/domain/run/left-running.ts';
+import type { RunEvent, RunPlan } from '../../../source/domain/run/types.ts';
+import { conditionOf, nodeWords, phaseWords } from '../../../source/domain/run/words.ts';
+import { timelineEntries } from '../../../source/domain/timeline/entries.ts';
+import type { TimelineNote } from '../../../source/domain/timeline/notes.ts';
+import { nodeRows } from '../../../source/ui/run/node-lines.ts';
+import { replayRun } from '../../helpers/replay-run.ts';
+import { progressOf } from '../../helpers/runs.ts';
+
+const folder = new URL('../../fixtures/real-vm/', import.meta.url);
+const linesOf = <T>(name: string): readonly T[] =>
+  readFileSync(new URL(name, folder), 'utf8')
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line) as T);
+
+/** The run before the user chose anything. The recorded version did not read the default, so it can be added here. */
+function replayed(name: string, defaultVersion?: string) {
+  const [head, ...entries] = linesOf<{ plan: RunPlan; event: RunEvent }>(name);
+  if (!head) throw new Error(`${name} is empty`);
+  const events = entries
+    .map(({ event }) => event)
+    .filter(({ type }) => type !== 'chosen')
+    .map((event) =>
+      event.type === 'observed' ? { ...event, observation: { ...event.observation, defaultVersion } } : event,
+    );
+  return replayRun(head.plan, events);
+}
+
+describe('a real upgrade that did not boot', () => {
+  const journal = 'upgrade-did-not-boot.jsonl';
+
+  it('offers a rollback and no retry while the broken version is the default', () => {
+    const state = replayed(journal, 'v1.13.5');
+    expect(conditionOf(state, 0).heading).toMatch(/^Back on v1.13.4 for this boot only/);
+    expect(choicesOf(state)).toEqual(['rollback', 'skip', 'abort']);
+    expect(leftRunningOf(state).join()).toMatch(/starts v1.13.5 again.* rollback$/);
+  });
+
+  it('says that Talos returned only if the default shows it, and offers no rollback otherwise', () => {
+    const [returned, unknown] = [replayed(journal, 'v1.13.4'), replayed(journal)];
+    expect(conditionOf(returned, 0).heading).toContain('Talos returned');
+    expect(conditionOf(unknown, 0).heading).not.toContain('Talos returned');
+    for (const state of [returned, unknown]) expect(choicesOf(state)).toEqual(['retry', 'skip', 'abort']);
+  });
+});
+
+it('a real second rollback says that it went forward', () => {
+  const state = replayed('second-rollback.jsonl');
+  expect(nodeWords(state, 0)).toMatch(/^went forward to v1.13.4, verified/);
+  expect(phaseWords(state)).toBe('complete: 1 node rolled back (vm-2 went forward to v1.13.4)');
+  const [row] = nodeRows({ run: progressOf(state), now: 0, columns: 80 });
+  expect(row?.map(({ text }) => text).join('')).toContain('v1.13.3 → v1.13.4');
+});
+
+it('the real timeline has each change of version, in order', () => {
+  const notes = readdirSync(new URL('timeline', folder)).flatMap((name) =>
+    linesOf<TimelineNote>(`timeline/${name}`),
+  );
+  const audit = linesOf<Omit<AuditLine, 'at'> & { at: string }>('audit.jsonl').map((line) => ({
+    ...line,
+    at: Date.parse(line.at),
+  }));
+  const changes = changesIn(audit, { clusterKey: 'e98634c3ca27bb8b', names: ['homelab'] });
+  const entries = timelineEntries({ notes, nodes: [], changes, now: Date.parse('2026-12-26T23:15:00Z') });
+  expect(entries.filter(({ kind }) => kind === 'upgrade').map(({ text }) => text)).toEqual([
+    'Talos v1.13.3 → v1.13.4, by you',
+    'Talos v1.13.4 → v1.13.3, by you',
+    'Talos v1.13.3 → v1.13.4, by you',
+    'came back with v1.13.4 after its upgrade to v1.13.5',
+  ]);
+});
