@@ -14,7 +14,7 @@ export interface VersionBoot {
 }
 
 /** An upgrade whose version has not been seen running. */
-export interface OpenUpgrade {
+export interface UnbootedUpgrade {
   readonly version: string;
   readonly at: number;
   readonly hasFailed: boolean;
@@ -26,7 +26,7 @@ export interface OpenUpgrade {
 export interface Installations {
   /** The version of the installation that does not run; null if unknown. */
   readonly other: string | null;
-  readonly upgrade: OpenUpgrade | null;
+  readonly upgrade: UnbootedUpgrade | null;
 }
 
 interface Replayed extends Installations {
@@ -93,7 +93,7 @@ export interface NextBoot {
 const hour = 3_600_000;
 
 /** Whether the machine is in the boot that should have started the new version. A later one shows that the default works. */
-function isFirstBootAfter({ at, hasFailed, boots: [first, second] }: OpenUpgrade): boolean {
+function isFirstBootAfter({ at, hasFailed, boots: [first, second] }: UnbootedUpgrade): boolean {
   return first !== undefined && second === undefined && first - at < (hasFailed ? hour : 24 * hour);
 }
 

@@ -61,7 +61,7 @@ const catalogue = {
   'upgrade-rolls-back': { where: 'node', seen: 'After an upgrade the old version boots.' },
   'upgrade-panics': {
     where: 'node',
-    seen: 'The old version is chosen in the boot menu; the broken one stays the default.',
+    seen: 'The old version is booted by hand; the broken one stays the default.',
   },
   'upgrade-not-ready-after': { where: 'node', seen: 'After a reboot the kubelet fails.' },
   'upgrade-breaks-network': {

@@ -39,6 +39,8 @@ describe.concurrent('--once', () => {
       intel  192.168.1.102  control plane  ● healthy  running  v1.9.3  v1.32.3     613e1592     11/11  member  Ready            11 %  35 %
       m1mac  192.168.1.103  control plane  ● healthy  running  v1.9.3  v1.32.3     ce4c9805     11/11  member  Ready            16 %  37 %
 
+      ○ the state of the storage is unknown: the Kubernetes API at 127.0.0.1:6443 refused the connection
+
       The node list may be incomplete: Talos discovery lists no workers, and the Kubernetes nodes cannot be read.
 
       notice: Talos v1.9.3
@@ -62,6 +64,8 @@ describe.concurrent('--once', () => {
       etcd member m1mac is a learner
       ryzen: kubelet failed: exit code 1
       ryzen: staticPods: kube-system/kube-apiserver-ryzen not ready, kube-system/kube-controller-manager-ryzen not ready, kube-system/kube-scheduler-ryzen not ready
+
+      ○ the state of the storage is unknown: the Kubernetes API at 127.0.0.1:6443 refused the connection
 
       The node list may be incomplete: Talos discovery lists no workers, and the Kubernetes nodes cannot be read.
 

@@ -1,5 +1,4 @@
 import type { Settings } from '../../config/settings.ts';
-import { createPastReader } from '../../state/preflight/read-past.ts';
 import { createSurvey, type SurveyOptions, type SurveyReader } from '../../state/preflight/survey.ts';
 import { createSurveyStore, type SurveyStore } from '../../state/preflight/survey-store.ts';
 import type { ClusterStore } from '../../state/store.ts';
@@ -8,6 +7,7 @@ import type { OpenClient } from '../client.ts';
 import { readHistory } from '../history.ts';
 import { readyzThrough } from '../readyz.ts';
 import { dialled, type Transport } from '../way.ts';
+import { createPastReader } from './read-past.ts';
 
 /** The configured talosctl, and those configured for a minor. */
 function programsOf({ talosctlPath, talosctlPerMinor }: Settings): Parameters<typeof createSurveyStore>[0] {

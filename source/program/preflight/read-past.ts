@@ -2,9 +2,9 @@ import type { PastChange } from '../../domain/history.ts';
 import type { RecordedPast } from '../../domain/preflight/survey.ts';
 import { knownBoots } from '../../domain/timeline/known-boots.ts';
 import { notesByMachine } from '../../domain/timeline/notes.ts';
-import { selectNodes } from '../selectors.ts';
-import type { ClusterStore } from '../store.ts';
-import { type NoteFile, readNoteFiles, timelineFolder } from '../timeline/note-files.ts';
+import { selectNodes } from '../../state/selectors.ts';
+import type { ClusterStore } from '../../state/store.ts';
+import { type NoteFile, readNoteFiles, timelineFolder } from '../../state/timeline/note-files.ts';
 
 /** Reads the audit log and the timeline, from which a plan knows what else is on a node's disk. */
 export function createPastReader(
