@@ -31,6 +31,8 @@ export interface TalosconfigNames {
   readonly flag: string | undefined;
   readonly config: string | undefined;
   readonly configDirectory: string | undefined;
+  /** The path of the named file, if the command can create it: then it may be missing. */
+  readonly newFile?: string | undefined;
 }
 
 /**
@@ -50,6 +52,8 @@ export async function findTalosconfig(places: Places, names: TalosconfigNames): 
     ['talosconfig in config.json', names.config, 'not set'],
   ];
   for (const [by, name, without] of named) {
+    if (name && names.newFile && (await readConfigurationFile(names.newFile, 'talosconfig')) === null)
+      return { file: null, lookedFor };
     if (name) return { file: await readNamed(places, name, by, lookedFor), lookedFor };
     lookedFor.push({ place: by, found: without });
   }
@@ -76,6 +80,12 @@ export async function findNamedTalosconfig(
 export function ownTalosconfig(places: Places): string {
   const talosHome = variable(places, 'TALOS_HOME') ?? '~/.talos';
   return join(expandPath(talosHome, places.workingDirectory, places.homeDirectory), 'config');
+}
+
+/** The path that `--talosconfig` or `TALOSCONFIG` names, whether it exists or not. */
+export function namedTalosconfig(places: Places, flag: string | undefined): string | undefined {
+  const name = flag || variable(places, 'TALOSCONFIG');
+  return name ? expandPath(name, places.workingDirectory, places.homeDirectory) : undefined;
 }
 
 function usualPaths(places: Places, configDirectory: string | undefined): string[] {

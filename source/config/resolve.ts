@@ -91,6 +91,8 @@ export interface ResolveInput extends Places {
   readonly practice?: boolean;
   /** Reads the talosconfig on the jump host; without it, none is searched there. @throws AppError */
   readonly readThere?: (jumpHost: JumpSettings) => Promise<NonNullable<FoundTalosconfig['file']>>;
+  /** The path of the named talosconfig, if the command can create it. */
+  readonly newTalosconfig?: string | undefined;
 }
 
 /**
@@ -169,6 +171,7 @@ async function readOwnTalosconfig(input: ResolveInput, config: Config): Promise<
     flag: flags.talosconfig,
     config: config.talosconfig,
     configDirectory: config.configDirectory,
+    newFile: input.newTalosconfig,
   });
   if (!file) return { talosconfig: null, lookedFor, jumpHost: jumpHostOf(flags, config, null) };
   const talosconfig = readTalosconfig(file.path, file.text, chosen);

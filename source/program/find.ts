@@ -1,6 +1,11 @@
 import { accessSync, constants, existsSync } from 'node:fs';
 import path from 'node:path';
-import { lookedText, ownTalosconfig, type TalosconfigSearch } from '../config/find-talosconfig.ts';
+import {
+  lookedText,
+  namedTalosconfig,
+  ownTalosconfig,
+  type TalosconfigSearch,
+} from '../config/find-talosconfig.ts';
 import { type Places, stateFolder, userPlaces } from '../config/paths.ts';
 import { resolveSettings } from '../config/resolve.ts';
 import type { Settings } from '../config/settings.ts';
@@ -124,13 +129,14 @@ async function findReal(
   origin: Origin | null,
 ): Promise<ClusterSetup> {
   const { flags } = wanted;
+  const newTalosconfig = wanted.createsTalosconfig && namedTalosconfig(places, flags.talosconfig);
   const isInstalled = (file: string): boolean => lookForProgram(file, process.env.PATH) === null;
   const {
     settings: typed,
     way: byJump,
     settle,
     openLink,
-  } = await findByJump({ ...places, flags }, handOver, isInstalled);
+  } = await findByJump({ ...places, flags, newTalosconfig }, handOver, isInstalled);
   // With a jump host it may be the path of the talosctl there.
   const own = typed.jumpHost?.mode === 'remote' ? 'talosctl' : typed.talosctlPath;
   const program = { file: own, leadingArguments: [], environment: {} };
@@ -153,7 +159,7 @@ async function findReal(
     way,
     program,
     openLink,
-    ownTalosconfig: settings.talosconfig?.path ?? ownTalosconfig(places),
+    ownTalosconfig: settings.talosconfig?.path ?? newTalosconfig ?? ownTalosconfig(places),
     settleAgain: async () => (await addressed(await settle(pinned(flags, settings)), way, places)).settings,
     beforeKubernetes: async () => {},
     faults: null,

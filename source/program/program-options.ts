@@ -22,6 +22,8 @@ export interface ProgramOptions {
   /** Faults of the practice cluster, as typed. */
   readonly faults: readonly string[];
   readonly debug: boolean;
+  /** The command creates the talosconfig if it is missing. */
+  readonly createsTalosconfig?: true;
 }
 
 /** Which upgrade is wanted, as typed. Nodes are names or addresses. */

@@ -24,6 +24,7 @@ export const deploy = defineCommand({
     if (program.flags.readOnly) throw usage('deploy does not work with --read-only');
     needsTerminal('deploy needs a terminal');
     needsCursor('deploy needs a terminal that can move its cursor');
-    return (await import('../view/open.ts')).openLiveView(program, { deploy: addresses }, shutdown);
+    const { openLiveView } = await import('../view/open.ts');
+    return openLiveView({ ...program, createsTalosconfig: true }, { deploy: addresses }, shutdown);
   },
 });

@@ -7,6 +7,7 @@ import {
   type WithTalosconfig,
 } from '../../domain/deploy/next-step.ts';
 import type { FailureKind } from '../../domain/failure.ts';
+import { hasServiceFailed } from '../../domain/health.ts';
 import type { MachineStatus, Service, UnmetCondition } from '../../domain/node.ts';
 import type { ActionEnd } from '../../talosctl/action-client.ts';
 import type { Client } from '../../talosctl/client.ts';
@@ -20,7 +21,7 @@ export interface MemberLook {
   /** As in "installing" or "booting"; null if unknown. */
   readonly stage: string | null;
   readonly isReady: boolean;
-  /** What it waits for before it starts its services; null if nothing or unknown. */
+  /** What keeps it from getting ready, and does not pass by itself; null if nothing or unknown. */
   readonly waitsFor: UnmetCondition | null;
   readonly etcd: EtcdStanding;
 }
@@ -28,6 +29,12 @@ export interface MemberLook {
 /** Without these, no service starts. The other conditions are met in time. */
 const waitsFor = ({ unmetConditions }: MachineStatus): UnmetCondition | null =>
   unmetConditions.find(({ name }) => name === 'time' || name === 'network') ?? null;
+
+/** The machine status lags behind a kubelet that crashes. */
+const crashedKubelet = (services: readonly Service[] | undefined): UnmetCondition | null =>
+  services?.some((one) => one.id === 'kubelet' && hasServiceFailed(one))
+    ? { name: 'kubelet', reason: 'kubelet has crashed' }
+    : null;
 
 /** Machines that have their configuration. Each is its own endpoint, because no other may run yet. */
 export interface Members {
@@ -88,11 +95,12 @@ export function createMembers(client: Pick<Client, 'readFact' | 'act'>): Members
         return { response, stage: null, isReady: false, waitsFor: null, etcd: null };
       }
       const services = await client.readFact('services', [address], how);
+      const crashed = crashedKubelet(services.values.get(address));
       return {
         response: 'answers',
         stage: status.stage,
-        isReady: status.stage === 'running' && status.ready,
-        waitsFor: waitsFor(status),
+        isReady: status.stage === 'running' && status.ready && crashed === null,
+        waitsFor: waitsFor(status) ?? crashed,
         etcd: await standingOf(address, services.values.get(address), how),
       };
     },

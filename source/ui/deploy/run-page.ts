@@ -71,6 +71,8 @@ function standing(
   if (isReady) return ['running', 'passed'];
   if (member?.waitsFor) return [member.waitsFor.reason, 'warning'];
   if (etcd === 'waiting') return ['installed; etcd has not started yet', 'plain'];
+  // Talos has the stage "running" also while its kubelet crashes.
+  if (member?.stage === 'running') return ['started, but not ready', 'plain'];
   return [member?.stage ?? 'starting', 'plain'];
 }
 

@@ -33,6 +33,7 @@ export const deployCommand = (
 const remedies: Readonly<Record<string, string>> = {
   time: 'Check that it reaches a time server (NTP, UDP port 123); its default is time.cloudflare.com.',
   network: 'Check its cable, its address and its name servers.',
+  kubelet: 'If it keeps crashing, check its log: talos-tui logs NODE kubelet',
 };
 
 const installingWords =

@@ -1,0 +1,16 @@
+import { expect, it } from 'vitest';
+import { findTalosconfig, namedTalosconfig } from '../../source/config/find-talosconfig.ts';
+
+const places = {
+  environment: { TALOSCONFIG: 'new' },
+  workingDirectory: '/nowhere',
+  homeDirectory: '/nobody',
+};
+const names = { flag: undefined, config: undefined, configDirectory: undefined };
+
+it('lets a named talosconfig be missing only if the command creates it', async () => {
+  const newFile = namedTalosconfig(places, undefined);
+  expect(newFile).toBe('/nowhere/new');
+  expect((await findTalosconfig(places, { ...names, newFile })).file).toBeNull();
+  await expect(findTalosconfig(places, names)).rejects.toThrow('does not exist');
+});
