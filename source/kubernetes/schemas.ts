@@ -4,8 +4,13 @@ import { momentOf } from '../domain/age.ts';
 import { exclusionLabel } from '../domain/doctor/pod-traffic.ts';
 import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
 import type { LabelSelector } from '../domain/label-selector.ts';
-import type { DisruptionBudget, Pod, Toleration } from '../domain/preflight/disruptions.ts';
-import type { KubernetesReport } from '../domain/preflight/survey.ts';
+import type {
+  DisruptionBudget,
+  LabelledNode,
+  NodeTerm,
+  Pod,
+  Toleration,
+} from '../domain/preflight/disruptions.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 
 /** A name or another word that is shown. */
@@ -65,20 +70,23 @@ const internalAddresses = list(z.object({ type: text, address: word })).transfor
 /** One item of `GET /api/v1/nodes`. */
 export const nodeSchema = z
   .object({
-    metadata: z.object({ name: word }),
+    metadata: z.object({ name: word, labels: record }),
     spec: z.object({ unschedulable: z.boolean().nullish(), taints }).nullish(),
     status: z
       .object({ conditions, addresses: internalAddresses, volumesAttached: list(z.unknown()) })
       .nullish(),
   })
-  .transform(({ metadata, spec, status }): KubernetesReport['nodes'][number] => ({
-    name: metadata.name,
-    cordoned: spec?.unschedulable ?? false,
-    ready: isReady(status?.conditions ?? []),
-    ...(status?.addresses.length ? { addresses: status.addresses } : {}),
-    ...(spec?.taints.length ? { taints: spec.taints } : {}),
-    ...(status?.volumesAttached.length ? { hasVolumes: true } : {}),
-  }));
+  .transform(
+    ({ metadata, spec, status }): LabelledNode => ({
+      name: metadata.name,
+      cordoned: spec?.unschedulable ?? false,
+      ready: isReady(status?.conditions ?? []),
+      ...(status?.addresses.length ? { addresses: status.addresses } : {}),
+      ...(spec?.taints.length ? { taints: spec.taints } : {}),
+      ...(Object.keys(metadata.labels).length > 0 && { labels: metadata.labels }),
+      ...(status?.volumesAttached.length ? { hasVolumes: true } : {}),
+    }),
+  );
 
 /** Those of the kubelet, the CNI and node-problem-detector. Other conditions may be good news. */
 const badCondition = /^(?:(?:Disk|Memory|PID)Pressure|NetworkUnavailable|KernelDeadlock|ReadonlyFilesystem)$/;
@@ -127,6 +135,37 @@ const mirror = 'kubernetes.io/config.mirror';
 /** How long a pod may take to stop unless it says otherwise, in seconds. */
 const defaultGrace = 30;
 
+const requirements = list(z.object({ key: z.string(), operator: z.string(), values: list(z.string()) }));
+
+const requiredNodes = z.object({
+  nodeSelectorTerms: list(z.object({ matchExpressions: requirements, matchFields: requirements })),
+});
+
+const placement = z.object({
+  nodeSelector: record,
+  affinity: z
+    .object({
+      nodeAffinity: z
+        .object({ requiredDuringSchedulingIgnoredDuringExecution: requiredNodes.nullish() })
+        .nullish(),
+    })
+    .nullish(),
+});
+
+/** Gt and Lt are rare and count as met, so that they raise no false warning. */
+function nodeTermsOf({ nodeSelector, affinity }: z.output<typeof placement>): readonly NodeTerm[] {
+  const required = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
+  const withoutAffinity =
+    Object.keys(nodeSelector).length > 0 ? [{ matchExpressions: [], matchFields: [] }] : [];
+  return (required ?? withoutAffinity).map(({ matchExpressions, matchFields }) => ({
+    labels: {
+      matchLabels: nodeSelector,
+      matchExpressions: matchExpressions.filter(({ operator }) => operator !== 'Gt' && operator !== 'Lt'),
+    },
+    fields: { matchLabels: {}, matchExpressions: matchFields },
+  }));
+}
+
 /** One item of `GET /api/v1/pods`. */
 export const podSchema = z
   .object({
@@ -138,14 +177,15 @@ export const podSchema = z
       ownerReferences: owners,
       deletionTimestamp: z.string().nullish(),
     }),
-    spec: z
-      .object({ nodeName: word.nullish(), terminationGracePeriodSeconds: z.number().nullish(), tolerations })
+    spec: placement
+      .extend({ nodeName: word.nullish(), terminationGracePeriodSeconds: z.number().nullish(), tolerations })
       .nullish(),
     status: z.object({ phase: word.nullish(), conditions }).nullish(),
   })
   .transform(({ metadata, spec, status }): Pod => {
     const controller = metadata.ownerReferences.find((owner) => owner.controller)?.kind ?? null;
     const graceSeconds = spec?.terminationGracePeriodSeconds ?? defaultGrace;
+    const nodeTerms = spec ? nodeTermsOf(spec) : [];
     return {
       namespace: metadata.namespace,
       name: metadata.name,
@@ -157,6 +197,7 @@ export const podSchema = z
       isStatic: Object.hasOwn(metadata.annotations, mirror) || controller === 'Node',
       controller,
       ...(spec?.tolerations.length ? { tolerations: spec.tolerations } : {}),
+      ...(nodeTerms.length > 0 && { nodeTerms }),
       ...(graceSeconds > defaultGrace && { graceSeconds }),
     };
   });
@@ -164,7 +205,7 @@ export const podSchema = z
 const selectorSchema = z
   .object({
     matchLabels: record,
-    matchExpressions: list(z.object({ key: z.string(), operator: z.string(), values: list(z.string()) })),
+    matchExpressions: requirements,
   })
   .transform((selector): LabelSelector => selector);
 

@@ -32,6 +32,12 @@ export function isTolerated(taints: readonly Taint[], tolerations: readonly Tole
     .every((taint) => tolerations.some((toleration) => covers(toleration, taint)));
 }
 
+/** A node must match both parts: its labels, and its fields, of which Kubernetes only knows `metadata.name`. */
+export interface NodeTerm {
+  readonly labels: LabelSelector;
+  readonly fields: LabelSelector;
+}
+
 /** The parts of a pod that matter for its eviction. */
 export interface Pod {
   readonly namespace: string;
@@ -50,6 +56,8 @@ export interface Pod {
   readonly controller: string | null;
   /** Missing if it has none. */
   readonly tolerations?: readonly Toleration[];
+  /** Its node selector and required node affinity: a node must match one of these. Missing if any node will do. */
+  readonly nodeTerms?: readonly NodeTerm[];
   /** `terminationGracePeriodSeconds`; missing unless it is longer than the default. */
   readonly graceSeconds?: number;
 }
@@ -70,7 +78,7 @@ export interface DisruptionBudget {
 
 /** The cluster according to the Kubernetes API. */
 interface KubernetesState {
-  readonly nodes: KubernetesReport['nodes'];
+  readonly nodes: readonly LabelledNode[];
   readonly pods: readonly Pod[];
   readonly budgets: readonly DisruptionBudget[];
 }
@@ -135,7 +143,7 @@ export function reportDisruptions({ nodes, pods, budgets }: KubernetesState): Ku
     node === null || seconds === undefined ? [] : [{ node, pod: `${namespace}/${name}`, seconds }],
   );
   return {
-    nodes,
+    nodes: nodes.map(({ labels: _, ...node }) => node),
     evictable: Object.fromEntries(evictable),
     blocked,
     ...(unmanaged.length > 0 && { unmanaged }),
@@ -144,31 +152,42 @@ export function reportDisruptions({ nodes, pods, budgets }: KubernetesState): Ku
   };
 }
 
-type Node = KubernetesReport['nodes'][number];
+/** A node with its labels, which are missing if it has none. */
+export type LabelledNode = KubernetesReport['nodes'][number] & {
+  readonly labels?: Readonly<Record<string, string>>;
+};
 
-const isOpen = ({ ready, cordoned }: Node): boolean => ready && !cordoned;
+const isOpen = ({ ready, cordoned }: LabelledNode): boolean => ready && !cordoned;
 
-/** Open nodes for pods with these tolerations. */
-function nodesFor({ tolerations = [] }: Pod, open: readonly Node[]): ReadonlySet<string> {
-  return new Set(open.filter(({ taints = [] }) => isTolerated(taints, tolerations)).map(({ name }) => name));
+const matches = ({ name, labels = {} }: LabelledNode, term: NodeTerm): boolean =>
+  selects(term.labels, labels) && selects(term.fields, { 'metadata.name': name });
+
+/** The open nodes that this pod tolerates and selects. */
+function nodesFor({ tolerations = [], nodeTerms }: Pod, open: readonly LabelledNode[]): ReadonlySet<string> {
+  const fits = (node: LabelledNode): boolean =>
+    isTolerated(node.taints ?? [], tolerations) && (nodeTerms?.some((term) => matches(node, term)) ?? true);
+  return new Set(open.filter(fits).map(({ name }) => name));
 }
 
 const withoutOne = (names: ReadonlySet<string>, name: string): number =>
   names.size - (names.has(name) ? 1 : 0);
 
 /**
- * Where the pods of each node can go, if taints keep some of them off other nodes. Nodes whose pods can go anywhere are
- * left out.
+ * Where the pods of each node can go, if taints or selectors keep some of them off other nodes; null if nothing does.
  *
  * @param pods - pods that a drain evicts
  */
-function placesOf(nodes: readonly Node[], pods: readonly Pod[]): Readonly<Record<string, PodPlaces>> | null {
+function placesOf(
+  nodes: readonly LabelledNode[],
+  pods: readonly Pod[],
+): Readonly<Record<string, PodPlaces>> | null {
   const open = nodes.filter(isOpen);
-  if (!open.some(({ taints = [] }) => taints.length > 0)) return null;
-  // There may be thousands of pods, but most have the same tolerations.
+  const isTainted = open.some(({ taints = [] }) => taints.length > 0);
+  if (!isTainted && !pods.some(({ nodeTerms }) => nodeTerms)) return null;
+  // There may be thousands of pods, but most have the same tolerations and selectors.
   const known = new Map<string, ReadonlySet<string>>();
   const placesFor = (pod: Pod): ReadonlySet<string> => {
-    const key = JSON.stringify(pod.tolerations ?? []);
+    const key = JSON.stringify([pod.tolerations, pod.nodeTerms]);
     const names = known.get(key) ?? nodesFor(pod, open);
     known.set(key, names);
     return names;

@@ -186,7 +186,8 @@ describe('a reboot', () => {
       evictable: { 'cp-2': 5 },
       places: { 'cp-2': { nodes: 0, stuck: 5 } },
     });
-    const stuck = /^5 pods on cp-2 cannot run elsewhere: every other node is cordoned, not Ready or tainted$/;
+    const stuck =
+      /^5 pods on cp-2 cannot run elsewhere: every other node is cordoned, not Ready, tainted or not selected$/;
     const summary = (task: PowerTask) =>
       check(planOf(task, ['10.0.0.2'], { nodes, cluster: { kubernetes } }), 'kubernetes').summary;
     expect(summary(drained)).toMatch(stuck);

@@ -153,8 +153,10 @@ export function stuckFindings(
   const { stuck } = podPlaces(report, kubernetes);
   if (stuck === 0) return [];
   const isAlone = report.nodes.length === 1;
-  const why = isAlone ? 'there is no other node' : 'every other node is cordoned, not Ready or tainted';
-  const way = isAlone ? '' : '; if that matters, uncordon a node or add a toleration';
+  const why = isAlone
+    ? 'there is no other node'
+    : 'every other node is cordoned, not Ready, tainted or not selected';
+  const way = isAlone ? '' : '; if that matters, uncordon a node, or change a toleration or node selector';
   return [
     finding(
       'warning',
