@@ -9,6 +9,7 @@ import {
   type MachineNotes,
   machineKey,
   type NotedMachine,
+  type NoteOf,
   notedMachine,
   noteKey,
   notesByMachine,
@@ -81,12 +82,19 @@ function spellDraft(
   };
 }
 
+/** The last event of a service that Talos has started, but that has not passed a health check yet. */
+const startEvent = /^Started task |started with PID|^Service started as goroutine/;
+
+/** A service counts as unhealthy from its start until a check passes, which takes up to a minute. */
+const isStarting = ({ what, reason, at, until }: NoteOf<'spell'>): boolean =>
+  what === 'service' && until - at < minute && startEvent.test(reason);
+
 function spellDrafts(
   what: Lesser,
   { machine, notes }: { machine: NotedMachine | null; notes: MachineNotes['notes'] },
   context: TimelineContext,
 ) {
-  const spells = notesOf(notes, 'spell').filter((spell) => spell.what === what);
+  const spells = notesOf(notes, 'spell').filter((spell) => spell.what === what && !isStarting(spell));
   const boots = notesOf(notes, 'boot').map(({ at }) => at);
   return [...Map.groupBy(spells, ({ subject }) => subject).values()]
     .flatMap((same) => joinSpells(same, recoveryMs, context.spans, boots))

@@ -110,8 +110,15 @@ export function pastFailures(
       failed = null;
     }
   }
+  // A failure that outlasted the live view ended with the next passed health check.
+  for (const open of noted.filter(({ sawEnd, until }) => !sawEnd && until >= boot.at)) {
+    const end = events.findLast(
+      ({ message, at }) => message === 'Health check successful' && (at ?? 0) > open.until,
+    );
+    if (end?.at) spells.push({ ...open, at: open.until, until: end.at, sawStart: false, sawEnd: true });
+  }
   // The times of events are only accurate to a few seconds.
   const isNoted = ({ at, until }: NoteOf<'spell'>) =>
-    noted.some((one) => one.at - 5000 <= at && until <= one.until + 5000);
+    noted.some((one) => one.sawEnd && one.at - 5000 <= at && until <= one.until + 5000);
   return spells.filter((spell) => !isNoted(spell));
 }

@@ -297,6 +297,23 @@ it('does not count the time between two outages', () => {
   expect(lines(twice(0.5))).toEqual(['warning [] cluster unreachable from here 2 times']);
 });
 
+it('does not call the start of a service a failure, unless it stays unhealthy', () => {
+  const started = { subject: 'kubelet', reason: 'Started task kubelet (PID 351) for container kubelet' };
+  const unhealthyFor = (minutes: number) =>
+    lines([watch(600), spell('intel', 'service', 20, 20 - minutes, started)]);
+  expect(unhealthyFor(22 / 60)).toEqual([]);
+  expect(unhealthyFor(4)).toEqual(['warning [intel] kubelet failed for 4 min']);
+});
+
+it('takes the end of a failure that nobody watched from the events of the service', () => {
+  const notes = [watch(600, 50), spell('intel', 'service', 52, 50, { ...kubelet, sawEnd: false })];
+  const events = [{ state: 'Running', message: 'Health check successful', at: ago(40) }];
+  const asked = { node: homelabNode('intel'), boot: old('intel'), notes, now: readAt };
+  const ended = [...notes, ...pastFailures(asked, 'kubelet', events)];
+  expect(entries(ended)[0]).toMatchObject({ text: 'kubelet failed for 12 min', details: ['exit code 1'] });
+  expect(pastFailures({ ...asked, notes: ended }, 'kubelet', events)).toEqual([]);
+});
+
 it('tells what etcd lost', () => {
   const members = (at: number, ...names: string[]): TimelineNote => ({
     kind: 'members',
