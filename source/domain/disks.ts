@@ -1,4 +1,6 @@
 import type { FileSystem } from './file-systems.ts';
+import type { NodeRecord } from './node.ts';
+import { isContainer } from './node-facts.ts';
 import { compareNames } from './order.ts';
 
 export interface Disk {
@@ -18,6 +20,8 @@ export interface Disk {
   /** null if not reported: before Talos 1.8 see `transport`. */
   readonly rotational: boolean | null;
   readonly readOnly: boolean;
+  /** Missing unless it is an optical drive. */
+  readonly isCdrom?: true;
   /** Ids of the underlying disks of a RAID, LVM or LUKS device; empty for a physical disk. */
   readonly madeOf: readonly string[];
 }
@@ -164,3 +168,7 @@ export function isTroubled({ name, phase, error }: VolumeStatus): boolean {
   if (error !== null) return true;
   return phase !== 'ready' && !(phase === 'missing' && mayBeMissing.test(name));
 }
+
+/** A container has no disk of its own, so Talos waits for META there without end. */
+export const isNeverThere = (node: NodeRecord, { name }: VolumeStatus): boolean =>
+  name === 'META' && isContainer(node);

@@ -51,8 +51,8 @@ const knownFirst = (places: readonly string[]): readonly string[] =>
   places.toSorted((a, b) => Number(b === '/var') - Number(a === '/var'));
 
 /**
- * Every mounted file system once, fullest first; those that cannot fill up come last. A machine with many pods has
- * hundreds of mounts, mostly of the same few file systems.
+ * Every mounted file system once: first those that need action, then those on a disk, then the rest, each group fullest first.
+ * A machine with many pods has hundreds of mounts, mostly of the same few file systems.
  */
 export function fileSystemsOf(mounts: readonly Mount[]): readonly FileSystem[] {
   const same = Map.groupBy(mounts, ({ device, totalBytes, availableBytes }) =>
@@ -67,5 +67,9 @@ export function fileSystemsOf(mounts: readonly Mount[]): readonly FileSystem[] {
     return [{ ...rest, places, fullness: fullnessOf(first) }];
   });
   const weight = (one: FileSystem): number => (whyNotJudged(one) === null ? (one.usedPercent ?? 0) : -1);
-  return all.toSorted((a, b) => weight(b) - weight(a));
+  const rank = (one: FileSystem): number => {
+    if (one.fullness !== null) return 2;
+    return whyNotJudged(one) === null && one.device.startsWith('/dev/') ? 1 : 0;
+  };
+  return all.toSorted((a, b) => rank(b) - rank(a) || weight(b) - weight(a));
 }

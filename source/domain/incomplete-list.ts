@@ -20,7 +20,7 @@ function missingIn(nodes: readonly NodeRecord[], machines: readonly KubernetesMa
 }
 
 /**
- * Why nodes may be missing: Talos discovery may be off or partial, and Kubernetes may be unreadable. null if nothing
+ * Why nodes may be missing: Talos discovery may be partial, and Kubernetes may be unreadable. null if nothing
  * suggests it or the user chose the nodes.
  */
 export function whyIncomplete(
@@ -33,8 +33,8 @@ export function whyIncomplete(
   const isChosen = nodes.every(({ sources }) => sources.includes('configuration'));
   if (isChosen) return null;
   if (machines !== null) return missingIn(nodes, machines);
-  if (members === null) return null;
-  if (members.length === 0) return 'Talos discovery lists no members';
+  // With discovery on, a node lists at least itself. So an empty list is the user's choice, and no sign of trouble.
+  if (members === null || members.length === 0) return null;
   const isListed = listOf(members);
   const unlisted = nodes.find(
     (node) => node.contact.state === 'answering' && identityOf(node) !== null && !isListed(node),
@@ -43,8 +43,8 @@ export function whyIncomplete(
 }
 
 /**
- * Why workers may be missing without any sign of it: a control plane may list only other control planes, and Kubernetes
- * is unreadable. This is normal for clusters with only control planes, so it does not interrupt any screen. null if no
+ * Why workers may be missing without any sign of it: discovery is off or lists only control planes, and Kubernetes
+ * is unreadable. This can be normal, so it does not interrupt any screen. null if no
  * node responds, because then there are bigger problems.
  */
 export function whyUncertain(
@@ -55,6 +55,8 @@ export function whyUncertain(
   const isChosen = nodes.every(({ sources }) => sources.includes('configuration'));
   const hasWorkers = nodes.some((node) => roleOfNode(node) === 'worker');
   const isHeard = nodes.some(({ contact }) => contact.state === 'answering');
+  if (!isChosen && lastValue(list)?.length === 0 && lastValue(kubernetes) === null)
+    return 'Talos discovery lists no members';
   if (isChosen || hasWorkers || !isHeard || kubernetes.status !== 'failed') return null;
   return lastValue(list) === null
     ? 'neither the Talos members nor the Kubernetes nodes can be read'

@@ -67,3 +67,12 @@ describe('file systems', () => {
     ]);
   });
 });
+
+it('lists what is on a disk before a fuller file system of the kernel', () => {
+  const sizes = { totalBytes: 1e9, availableBytes: 9e8 };
+  const all = fileSystemsOf([
+    { device: 'efivarfs', place: '/sys/firmware/efi/efivars', usedPercent: 11, ...sizes },
+    { device: '/dev/vda4', place: '/var', usedPercent: 5, ...sizes },
+  ]);
+  expect(all[0]?.places).toEqual(['/var']);
+});

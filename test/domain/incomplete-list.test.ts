@@ -12,8 +12,9 @@ const listed = {
   addresses: ['192.168.1.101'],
 } as const;
 
-it('says so with discovery off, and where it does not list a node that answers', () => {
-  expect(whyIncomplete([ryzen], ok([]), loading)).toBe('Talos discovery lists no members');
+it('interrupts no screen if discovery is off, but does if it lacks a node that responds', () => {
+  expect(whyIncomplete([ryzen], ok([]), loading)).toBeNull();
+  expect(whyUncertain([ryzen], ok([]), loading)).toBe('Talos discovery lists no members');
   expect(whyIncomplete([ryzen, worker], ok([listed]), loading)).toBe(
     'Talos discovery does not list worker-1',
   );

@@ -1,9 +1,8 @@
 import { bytesText } from '../bytes.ts';
-import { type DiskHealth, isTroubled, type VolumeStatus } from '../disks.ts';
+import { type DiskHealth, isNeverThere, isTroubled, type VolumeStatus } from '../disks.ts';
 import { type FileSystem, fileSystemsOf } from '../file-systems.ts';
 import { errorOf, lastValue } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
-import { isContainer } from '../node-facts.ts';
 import { counted } from '../words.ts';
 import { checkOf, type DoctorCheck, type DoctorFinding, toOurClock } from './finding.ts';
 import { diskEvidence, diskFinder, diskTitle, systemVolumes } from './kernel-devices.ts';
@@ -91,10 +90,6 @@ function volumeFinding({ name, phase, error, changedAt }: VolumeStatus, node: No
     evidence: error === null ? [] : [{ label: 'error', text: error }],
   };
 }
-
-/** A container has no disk of its own. */
-const isNeverThere = (node: NodeRecord, { name }: VolumeStatus): boolean =>
-  name === 'META' && isContainer(node);
 
 /** Talos closes every volume before a reboot. */
 const isClosedOnPurpose = (node: NodeRecord, { phase, error }: VolumeStatus): boolean =>

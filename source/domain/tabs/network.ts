@@ -81,6 +81,8 @@ const madeNames =
 
 /** Whether a link is virtual: the loopback, those of pods and of their overlay network. */
 export function isVirtualLink({ name, type, kind }: Pick<Link, 'name' | 'type' | 'kind'>): boolean {
+  // In a container, the machine's own links are ends of veth pairs.
+  if (kind === 'veth' && /^eth\d+$/.test(name)) return false;
   return type === 'loopback' || madeKinds.test(kind) || madeNames.test(name);
 }
 

@@ -24,6 +24,7 @@ const diskSpec = z.object({
   transport: optional,
   size,
   readonly: z.boolean().nullish(),
+  cdrom: z.boolean().nullish(),
   rotational: z.boolean().nullish(),
   // pkg/machinery/resources/block/disk.go
   secondary_disks: z.array(text).nullish(),
@@ -45,6 +46,7 @@ export const readDisks: ResourceReader<readonly Disk[]> = (resources) =>
       // What is false is left out.
       rotational: told.rotational ?? false,
       readOnly: told.readonly ?? false,
+      ...(told.cdrom && { isCdrom: true }),
       madeOf: told.secondary_disks ?? [],
     };
   });

@@ -40,7 +40,7 @@ import {
   parseTimeCheck,
   wholeText,
 } from '../parsers.ts';
-import { proxied, type Reader, type Reading, resource, type Via } from '../reading.ts';
+import { merge, proxied, type Reader, type Reading, resource, type Via } from '../reading.ts';
 import { doctorParts } from './doctor-parts.ts';
 import { type EachPart, type Part, readPart, type StreamPart } from './part.ts';
 
@@ -159,8 +159,11 @@ export const overviewParts = {
     hardwareHolds,
   ),
   timeStatus: readPart(resource('timestatus', hardware.readTimeStatus), { holdsMs: 60_000 }),
-  /** Each time the node asks its time server, which is not ours to be asked often. */
-  timeCheck: readPart(proxied(['time'], parseTimeCheck), { holdsMs: 5 * 60_000 }),
+  /** Each time the node asks its time server, which is not ours to be asked often. Its argument: that server. */
+  timeCheck: readPart(
+    ([server]) => proxied(['time', ...(server ? [`--check=${server}`] : [])], parseTimeCheck),
+    { holdsMs: 5 * 60_000 },
+  ),
   /** For os:admin only, like all files. */
   loadAverage: readPart(proxied(['read', '/proc/loadavg'], wholeText(hardware.readLoadAverage))),
 } as const;
@@ -321,12 +324,28 @@ interface PartsClientOptions {
   read<T>(reader: Reader<T>, asked: readonly string[], via: Via): Promise<Reading<T>>;
 }
 
+/** `talosctl time` asks this server unless the machine configuration has another. It ignores one from DHCP. */
+const defaultTimeServer = 'time.cloudflare.com';
+
 export function createPartsClient({ read }: PartsClientOptions): PartsClient {
+  /** Makes each node ask the time server that it uses anyway. */
+  async function checkTime(nodes: readonly string[], via: Via): Promise<Reading<unknown>> {
+    const servers = await read(parts.timeServers.reader([]), nodes, via);
+    const groups = Map.groupBy(
+      servers.values.keys(),
+      (node) => servers.values.get(node)?.[0] ?? defaultTimeServer,
+    );
+    const checks = [...groups].map(([server, group]) =>
+      read(parts.timeCheck.reader(server === defaultTimeServer ? [] : [server]), group, via),
+    );
+    return (await Promise.all(checks)).reduce<Reading<unknown>>(merge, { ...servers, values: new Map() });
+  }
+
   return {
     async readPart({ part, words }, nodes, via) {
       const own = partOf(part);
       if (own.kind === 'stream') throw new Error(`${part} is a stream`);
-      return read(own.reader(words), nodes, via);
+      return part === 'timeCheck' ? checkTime(nodes, via) : read(own.reader(words), nodes, via);
     },
   };
 }

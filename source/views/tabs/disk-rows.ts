@@ -58,8 +58,9 @@ export const diskColumns: readonly SheetColumn[] = [
 ];
 
 /** "nvme, system", "sata hdd, read-only", "of sda and 3 more". */
-function typeText({ transport, rotational, isSystem, readOnly, madeOf }: DiskView): string {
-  const own = [transport, rotational === true ? 'hdd' : null].filter((word) => word !== null).join(' ');
+function typeText({ transport, rotational, isCdrom, isSystem, readOnly, madeOf }: DiskView): string {
+  const medium = isCdrom ? 'cd-rom' : rotational === true ? 'hdd' : null;
+  const own = [transport, medium].filter((word) => word !== null).join(' ');
   const more = madeOf.length > 1 ? ` and ${madeOf.length - 1} more` : '';
   const kind = madeOf.length === 0 ? own : `of ${madeOf[0]}${more}`;
   const words = [kind, isSystem ? 'system' : '', readOnly ? 'read-only' : ''].filter((word) => word !== '');

@@ -1,4 +1,4 @@
-import { type DiskView, isTroubled, type VolumeStatus, viewDisks } from '../../domain/disks.ts';
+import { type DiskView, isNeverThere, isTroubled, type VolumeStatus, viewDisks } from '../../domain/disks.ts';
 import { type FileSystem, fileSystemsOf, whyNotJudged } from '../../domain/file-systems.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { isFrom } from '../../domain/minors.ts';
@@ -65,11 +65,12 @@ interface Told {
   readonly fileSystems: readonly FileSystem[] | null;
 }
 
-function toldOf({ read }: TabInput): Told {
+function toldOf({ read, node }: TabInput): Told {
   const mounts = lastValue(read('mounts').loaded);
   const table = lastValue(read('diskTable').loaded);
   const disks = lastValue(read('disks').loaded) ?? table?.disks ?? null;
-  const volumes = lastValue(read('volumes').loaded);
+  const volumes =
+    lastValue(read('volumes').loaded)?.filter((one) => !(isTroubled(one) && isNeverThere(node, one))) ?? null;
   const fileSystems = mounts && fileSystemsOf(mounts);
   const systemDisk = lastValue(read('systemDisk').loaded) ?? table?.systemDisk ?? null;
   const partitions = lastValue(read('partitions').loaded);

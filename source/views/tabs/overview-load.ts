@@ -131,7 +131,10 @@ function machineTold({ manufacturer, product, version, serial }: SystemInformati
 }
 
 function processorText({ product, cores, threads, maxMegahertz }: Processor): string {
-  const counts = [cores === null ? '' : `${cores} cores`, threads === null ? '' : `${threads} threads`];
+  const counts = [
+    cores === null ? '' : counted(cores, 'core'),
+    threads === null ? '' : counted(threads, 'thread'),
+  ];
   const speed = maxMegahertz === null ? '' : `up to ${(maxMegahertz / 1000).toFixed(1)} GHz`;
   return [product ?? 'unknown model', ...counts, speed].filter(Boolean).join(' · ');
 }

@@ -47,3 +47,10 @@ it.each([
 ])('whether %s (%s, %s) is of Kubernetes or the kernel: %s', (name, type, kind, isVirtual) => {
   expect(isVirtualLink({ name, type, kind })).toBe(isVirtual);
 });
+
+it("takes the veth of a container for the machine's own link", () => {
+  expect(['eth0', 'veth1a2b'].map((name) => isVirtualLink({ name, type: 'ether', kind: 'veth' }))).toEqual([
+    false,
+    true,
+  ]);
+});
