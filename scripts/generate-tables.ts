@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { commandReference } from './reference/commands.ts';
 import { faultReference, faultTable } from './reference/faults.ts';
+import { findingTable } from './reference/findings.ts';
 import { keyReference } from './reference/keys.ts';
 import { withGenerated } from './reference/markers.ts';
 import { settingReference } from './reference/settings.ts';
@@ -11,6 +12,7 @@ const parts: Readonly<Record<string, () => string>> = {
   'docs/configuration.md': settingReference,
   'docs/keys.md': keyReference,
   'docs/practice.md': faultReference,
+  'docs/dev/findings.md': findingTable,
   'docs/dev/practice.md': faultTable,
 };
 

@@ -7,7 +7,7 @@ import { readArguments } from '../source/commands/arguments.ts';
 import { manualPages } from '../source/commands/docs/pages.ts';
 import { leafKeys } from '../source/config/problems.ts';
 import { configSchema } from '../source/config/schema.ts';
-import { findingNames } from '../source/domain/doctor/finding.ts';
+import { findingNames } from '../source/domain/finding-kinds.ts';
 import { checkIds } from '../source/domain/preflight/plan.ts';
 import { tabTitles } from '../source/views/tabs/tabs.ts';
 import { fences, manualCommands, manualFiles } from './helpers/manual.ts';

@@ -152,6 +152,8 @@ health | h | table
 fix | f | doctor
 - | enter | doctor
 copy | y | doctor
+mute | m | doctor | yields
+unmute | M | doctor | yields
 upgrade | u | doctor node-security | yields
 refresh | r | doctor
 timeline | t | table | yields

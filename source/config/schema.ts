@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { findingNames } from '../domain/doctor/finding.ts';
+import { findingNames } from '../domain/finding-kinds.ts';
 import {
   addressPattern,
   addressRule,

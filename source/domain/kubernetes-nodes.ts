@@ -12,8 +12,6 @@ export interface KubernetesMachine {
   readonly addresses: readonly string[];
   /** Since when it is Ready, or is not, in ms since the epoch; null or missing if not reported. */
   readonly changedAt?: number | null;
-  /** It has the label that keeps load balancers away. */
-  readonly isExcludedFromBalancers?: true;
   /** Since when it has waited for a cloud controller; missing if it does not. */
   readonly uninitializedSince?: number;
   /** Where Flannel on other nodes sends the packets for its pods. */

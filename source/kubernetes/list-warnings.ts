@@ -66,16 +66,11 @@ const containers = list(
   }),
 );
 
-const programs = list(z.object({ image: z.string().nullish(), args: list(z.string()) }));
-
-const honoursExclusion = ({ image, args }: z.infer<typeof programs>[number]): boolean =>
-  /metallb.speaker/.test(image ?? '') && !args.some((one) => /^--?ignore-exclude-lb(?:=true)?$/.test(one));
-
 /** Containers that wait, are not ready or have restarted. Events say why a pod waits only in the first hour. */
 export const podWarningsSchema = z
   .object({
     metadata: z.object({ namespace: word, name: word, deletionTimestamp: moment, ownerReferences: owners }),
-    spec: z.object({ nodeName: word, runtimeClassName: word, containers: programs }).nullish(),
+    spec: z.object({ nodeName: word, runtimeClassName: word }).nullish(),
     status: z
       .object({ conditions, initContainerStatuses: containers, containerStatuses: containers })
       .nullish(),
@@ -102,7 +97,7 @@ export const podWarningsSchema = z
       const since = momentOf(unplaced.lastTransitionTime);
       return [{ ...about, message: unplaced.message ?? '', at: since, held: { state: 'Pending', node } }];
     }
-    const failing = [...initContainerStatuses, ...containerStatuses].flatMap((one) => {
+    return [...initContainerStatuses, ...containerStatuses].flatMap((one) => {
       const { state, ready: isReady, restartCount: restarts, name: container } = one;
       const isDone = state?.terminated?.exitCode === 0 && initContainerStatuses.includes(one);
       if (isDone || (isReady && restarts === 0)) return [];
@@ -118,9 +113,6 @@ export const podWarningsSchema = z
       };
       return [{ ...about, reason, message: `${reason}: ${message}`, at, pod }];
     });
-    return spec?.containers.some(honoursExclusion)
-      ? [...failing, { ...about, message: '', at: null, honoursExclusion: true }]
-      : failing;
   });
 
 /**

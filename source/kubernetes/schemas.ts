@@ -1,7 +1,6 @@
 import * as z from 'zod';
 import { isAddress } from '../domain/address.ts';
 import { momentOf } from '../domain/age.ts';
-import { exclusionLabel } from '../domain/doctor/pod-traffic.ts';
 import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
 import type { LabelSelector } from '../domain/label-selector.ts';
 import type {
@@ -120,7 +119,6 @@ export const machineSchema = z
         addresses: status?.addresses ?? [],
         ...(changedAt === null ? {} : { changedAt }),
         ...(problems.length > 0 && { problems }),
-        ...(Object.hasOwn(labels, exclusionLabel) && { isExcludedFromBalancers: true }),
         ...(isUninitialized && { uninitializedSince: momentOf(creationTimestamp) ?? 0 }),
         ...(flannelAddress && { flannelAddress: sanitizeLine(flannelAddress) }),
       };

@@ -15,7 +15,7 @@ import { createConfigurationEditor } from './apply/edit-configuration.ts';
 import { openCertificate } from './certificate/certificate.ts';
 import { openContexts } from './contexts/contexts.ts';
 import { openConversions } from './convert/conversion.ts';
-import { openDoctor } from './doctor/doctor.ts';
+import { changeMuted, openDoctor } from './doctor/doctor.ts';
 import { openDrift } from './drift/drift.ts';
 import type { Engine } from './engine.ts';
 import type { ClusterSetup } from './find.ts';
@@ -175,6 +175,7 @@ export function openEveryday(
       subscribe: doctor.store.subscribe,
       start: doctor.start,
       stop: doctor.stop,
+      mute: (id) => changeMuted(doctor, engine, found, id),
     },
     timeline: {
       getState: timeline.store.getState,

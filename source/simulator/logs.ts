@@ -242,6 +242,14 @@ const faultVoices: readonly FaultVoice[] = [
     text: (at) => slowRequest(at, 1281),
   },
   {
+    fault: 'etcd-slow',
+    service: 'etcd',
+    every: 50_000,
+    before: 600_000,
+    text: (at) =>
+      `{"level":"warn","ts":"${new Date(at).toISOString()}","caller":"wal/wal.go:845","msg":"slow fdatasync","took":"1.204918377s","expected-duration":"1s"}`,
+  },
+  {
     fault: 'garbage',
     service: null,
     every: 1000,

@@ -48,7 +48,7 @@ export interface ClusterState {
   readonly meters?: Meters;
   /** The known releases; missing in commands that show no notice about them. */
   readonly releases?: ReleaseTable;
-  /** `doctor.muted`, for the notices. */
+  /** `doctor.muted`, and the IDs of single muted findings. */
   readonly muted?: readonly string[];
   /** True in the live view until the API servers have been read once. */
   readonly isCheckingApi?: boolean;

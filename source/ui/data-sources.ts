@@ -68,6 +68,8 @@ export interface DoctorSource extends DataSource<DoctorState> {
   /** Reads now, then from time to time. */
   start(): void;
   stop(): void;
+  /** Mutes the finding with this ID; null unmutes all. @throws if that cannot be saved */
+  mute(id: string | null): Promise<void>;
 }
 
 /** Writes files on this machine. Each method returns a sentence about the result or the error. */

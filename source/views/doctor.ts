@@ -5,11 +5,12 @@ import type { Diagnosis, FindingGroup } from '../domain/doctor/diagnose.ts';
 import {
   type DoctorCheck,
   type DoctorFinding,
-  type FindingName,
+  evidenceFor,
   isFailure,
   readerOf,
 } from '../domain/doctor/finding.ts';
 import { isAwaited } from '../domain/doctor/unexplained.ts';
+import { type FindingName, isApart } from '../domain/finding-kinds.ts';
 import { isDue, releaseMarks } from '../domain/releases/notices.ts';
 import { counted, listed } from '../domain/words.ts';
 import type { DoctorState } from '../state/doctor/doctor.ts';
@@ -17,6 +18,7 @@ import { diagnosisOf } from '../state/doctor/select-diagnosis.ts';
 import { selectReleaseNotices } from '../state/release-notices.ts';
 import { selectClusterVerdict, selectEtcd, selectNodeNames, selectNodes } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';
+import { clip } from '../text/width.ts';
 import { gravestSign, signOf } from './finding-signs.ts';
 import { releaseLines, upgradeKeyText } from './releases.ts';
 import type { Detail, Section, SheetColumn, SheetRow } from './sheet.ts';
@@ -26,7 +28,7 @@ import { withoutRpc } from './words.ts';
 
 type Input = ViewInput<DoctorState>;
 
-/** A problem, or something that follows from it. */
+/** A problem, something that follows from it, or a notice. */
 export interface DoctorRow {
   readonly key: string;
   readonly group: FindingGroup;
@@ -39,16 +41,16 @@ export interface DoctorRow {
 const examined = ({ cluster, own }: Input): Diagnosis => diagnosisOf(cluster, own);
 
 /** Those about the wanted nodes, and about the whole cluster. */
-function groupsOf(input: Input): readonly FindingGroup[] {
-  const { groups } = examined(input);
+function groupsOf(input: Input, list: 'groups' | 'notices' = 'groups'): readonly FindingGroup[] {
+  const groups = examined(input)[list];
   const wanted = new Set(input.nodes);
   const isWanted = ({ addresses }: Pick<FindingGroup, 'addresses'>): boolean =>
     addresses.length === 0 || addresses.some((one) => wanted.has(one));
   return wanted.size === 0 ? groups : groups.filter((group) => [group, ...group.follows].some(isWanted));
 }
 
-function rowsOf(input: Input): readonly DoctorRow[] {
-  return groupsOf(input).flatMap((group) => [
+function rowsOf(input: Input, list: 'groups' | 'notices' = 'groups'): readonly DoctorRow[] {
+  return groupsOf(input, list).flatMap((group) => [
     { ...group, group, finding: group.cause, isCause: true },
     ...group.follows.map(({ finding, nodes, addresses }) => ({
       key: `${group.key} ${finding.key} ${nodes.join()}`,
@@ -60,6 +62,9 @@ function rowsOf(input: Input): readonly DoctorRow[] {
     })),
   ]);
 }
+
+/** The page also has a row for each notice, so that it can be opened and muted. */
+const pageRows = (input: Input): readonly DoctorRow[] => [...rowsOf(input), ...rowsOf(input, 'notices')];
 
 /** "lab-2: its clock is 2 h behind". */
 const sentence = ({ finding, nodes }: Pick<DoctorRow, 'finding' | 'nodes'>): string =>
@@ -120,9 +125,16 @@ const columns: readonly SheetColumn[] = [
 function sheetRow(row: DoctorRow, input: Input, details: typeof detailsOf): SheetRow {
   const { key, finding, isCause } = row;
   const { glyph, tone } = isCause ? signOf(finding) : ({ glyph: '  ↳', tone: 'dim' } as const);
+  const kind = !isCause
+    ? ''
+    : finding.gravity === 'notice'
+      ? 'notice: '
+      : isApart(finding)
+        ? 'application: '
+        : '';
   return {
     key,
-    cells: [`${glyph} ${sentence(row)}`, sinceText(finding, input.now)],
+    cells: [`${glyph} ${kind}${sentence(row)}`, sinceText(finding, input.now)],
     tone,
     ...(isCause ? {} : { depth: 1 }),
     opens: finding.opens,
@@ -130,8 +142,7 @@ function sheetRow(row: DoctorRow, input: Input, details: typeof detailsOf): Shee
   };
 }
 
-function table(input: Input, details = detailsOf): Section {
-  const rows = rowsOf(input);
+function table(input: Input, rows: readonly DoctorRow[], details: typeof detailsOf): Section {
   const isDated = rows.some(({ finding }) => finding.since != null);
   return {
     key: 'troubles',
@@ -280,8 +291,12 @@ function verdict(input: Input): ViewVerdict {
   }
   const findings = rowsOf(input).map(({ finding }) => finding);
   const isGrave = gravestSign(findings).tone === 'bad';
-  const text = `${counted(groups.length, 'problem')}${outageOf(findings)}`;
-  return { text, gravity: isGrave ? 'grave' : 'warning' };
+  const apart = groups.filter(({ cause }) => isApart(cause)).length;
+  const counts = [
+    groups.length > apart ? counted(groups.length - apart, 'problem') : 'no problem with the cluster',
+    ...(apart > 0 ? [counted(apart, 'application problem')] : []),
+  ];
+  return { text: `${counts.join('; ')}${outageOf(findings)}`, gravity: isGrave ? 'grave' : 'warning' };
 }
 
 /** What is wrong with the cluster, why, and what to do. */
@@ -292,24 +307,24 @@ export const doctorView: View<DoctorRow, DoctorState> = {
   description: 'run the doctor: what is wrong, and how to fix it',
   isWanted: (cluster) => ['degraded', 'unhealthy'].includes(selectClusterVerdict(cluster).health),
   refresh: 'check again',
-  rows: rowsOf,
+  rows: pageRows,
   keyOf: ({ key }) => key,
   nodesOf: ({ group }) => group.addresses,
   titleOf: ({ finding }) => finding.text,
-  table: (input) => table(input, shownDetails),
+  table: (input) => table(input, pageRows(input), shownDetails),
   verdict(input) {
     const { text, gravity } = verdict(input);
     // In the title, because a line that comes and goes would move the rows.
     const isOpen = groupsOf(input).length > 0 && stillOpen(input).length > 0;
     return { text: isOpen ? `${text}; still looking …` : text, gravity };
   },
-  remarks: (input) => (groupsOf(input).length === 0 ? [] : [...scope(input), ...dueDetails(input, true)]),
+  remarks: (input) => (pageRows(input).length === 0 ? [] : [...scope(input), ...dueDetails(input, true)]),
   none: 'nothing is wrong',
   waiting: allClear,
   actions: [],
 };
 
-const told = ({ evidence = [], since, ...finding }: DoctorFinding) => ({
+const told = ({ since, ...finding }: DoctorFinding) => ({
   name: finding.name,
   gravity: finding.gravity,
   text: finding.text,
@@ -317,7 +332,7 @@ const told = ({ evidence = [], since, ...finding }: DoctorFinding) => ({
   run: finding.run,
   id: finding.key,
   since: since == null ? null : new Date(since).toISOString(),
-  evidence,
+  evidence: evidenceFor(finding),
   command: readerOf(finding),
 });
 
@@ -351,6 +366,12 @@ function printedDetails(row: DoctorRow, input: Input): readonly Detail[] {
   ];
 }
 
+/** One line, with what was logged if the text does not say it. */
+function noticeLine(row: DoctorRow): string {
+  const [quote] = newEvidence(row.finding);
+  return clip(`notice: ${sentence(row)}${quote ? ` (${quote.text})` : ''}`, 240);
+}
+
 /** The same for `talos-tui doctor`. */
 export const doctorReport: Report<DoctorState> = {
   head(input) {
@@ -361,11 +382,12 @@ export const doctorReport: Report<DoctorState> = {
     isComplete(input) ? [] : ['not everything could be read in time, so more may be wrong'],
   sections(input) {
     // The head tells if there is nothing.
-    return [{ ...table(input, printedDetails), isList: true, none: '' }];
+    return [{ ...table(input, rowsOf(input), printedDetails), isList: true, none: '' }];
   },
   foot(input) {
     const { nodes, names } = checked(input);
     return [
+      ...rowsOf(input, 'notices').map(noticeLine),
       `checked: ${nodes}: ${names.join(', ')}`,
       ...[...stillOpen(input), ...scope(input)].map(({ label, text }) => `${label}: ${text}`),
       ...releaseLines(selectReleaseNotices(input.cluster)),
@@ -378,6 +400,11 @@ export const doctorReport: Report<DoctorState> = {
       names: nodes,
       follows: follows.map((one) => ({ ...told(one.finding), names: one.nodes })),
       before: before.map(changeJson),
+    })),
+    notices: rowsOf(input, 'notices').map(({ finding, nodes, addresses }) => ({
+      ...told(finding),
+      nodes: addresses,
+      names: nodes,
     })),
     muted: mutedCounts(input),
     starting: examined(input).starting,

@@ -1,4 +1,5 @@
-import type { DoctorFinding, FindingName } from '../domain/doctor/finding.ts';
+import type { DoctorFinding } from '../domain/doctor/finding.ts';
+import { findingKinds } from '../domain/finding-kinds.ts';
 
 const signs = {
   bad: { glyph: '✖', tone: 'bad' },
@@ -9,20 +10,9 @@ const signs = {
 type Sign = (typeof signs)[keyof typeof signs];
 type Signed = Pick<DoctorFinding, 'name' | 'key' | 'gravity'>;
 
-/** Besides services, the states that the live view shows as degraded (docs/dev/health.md). */
-const degrading: readonly FindingName[] = [
-  'clock',
-  'etcd-alarm',
-  'etcd-join',
-  'etcd-member',
-  'maintenance',
-  'static-pods',
-  'stuck',
-];
-
 /** A state has the same sign here as in the live view, however high the doctor ranks it. */
 export function signOf({ name, key, gravity }: Signed): Sign {
-  const isDegrading = key.startsWith('service:') || degrading.includes(name);
+  const isDegrading = key.startsWith('service:') || findingKinds[name].health === 'degraded';
   return signs[gravity === 'bad' && isDegrading ? 'warning' : gravity];
 }
 

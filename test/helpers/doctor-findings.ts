@@ -15,3 +15,8 @@ export function causesOf(wanted: Case) {
   const { cluster, own } = doctorInput(wanted);
   return diagnosisOf(cluster, own).groups.map(({ cause }) => cause);
 }
+
+export function noticesOf(wanted: Case) {
+  const { cluster, own } = doctorInput(wanted);
+  return diagnosisOf(cluster, own).notices.map(({ cause }) => cause);
+}

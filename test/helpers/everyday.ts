@@ -40,6 +40,7 @@ export function fakeEveryday(given: Partial<EverydaySources> = {}): EverydaySour
       subscribe: () => () => {},
       start: () => {},
       stop: () => {},
+      mute: unexpected('mute'),
     },
     timeline: { getState: () => noTimeline, subscribe: () => () => {}, again: () => {} },
     files: {

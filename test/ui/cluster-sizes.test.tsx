@@ -23,6 +23,7 @@ it.each([
     subscribe: () => () => {},
     start: () => {},
     stop: () => {},
+    mute: async () => {},
   };
   const { press, lastFrame } = await renderApp(state, { columns: 200, rows: 60, everyday: { doctor } });
   const frames = [lastFrame()];

@@ -18,7 +18,8 @@ const each = (read: (name: string) => Partial<Exam>) =>
 
 function groupsOf(wanted: Case) {
   const { cluster, own } = doctorInput(wanted);
-  return diagnosisOf(cluster, own).groups;
+  const { groups, notices } = diagnosisOf(cluster, own);
+  return [...groups, ...notices];
 }
 
 const finding = (name: DoctorFinding['name'], rest: Partial<DoctorFinding> = {}): DoctorFinding => ({

@@ -14,6 +14,9 @@ export interface Access {
   readonly certificateNotAfter: number | null;
 }
 
+/** A certificate that expires later than this is only a notice. */
+const urgentMs = 7 * 24 * 3_600_000;
+
 const common = { node: null, opens: { tab: 'overview' } } as const;
 
 /** The address of a control plane that responds: talosctl makes a talosconfig with exactly one. */
@@ -35,7 +38,7 @@ export function examineCertificate(
     ...common,
     name: 'talosconfig',
     key: 'talosconfig',
-    gravity: isOver ? 'bad' : 'warning',
+    gravity: isOver ? 'bad' : (notAfter ?? 0) - now < urgentMs ? 'warning' : 'notice',
     text: `the talosconfig’s ${words}`,
     ...(isOver
       ? {
@@ -64,7 +67,9 @@ function whyAllSilent(patients: readonly Patient[]): Failure | null {
   const isUnheard = ({ node, withoutCredentials = 'silent' }: Patient): boolean =>
     isSilent(node) &&
     node.contact.error?.kind !== 'certificate' &&
-    (withoutCredentials === 'silent' || withoutCredentials === 'configured');
+    (withoutCredentials === 'silent' ||
+      withoutCredentials === 'configured' ||
+      (withoutCredentials === 'refused' && node.contact.error?.kind === 'timeout'));
   if (patients.length < 2 || !patients.every(isUnheard)) return null;
   const hint =
     'Check the endpoint and the network from here, e.g. a VPN, and whether this computer is too busy.';

@@ -1,9 +1,10 @@
 import { hostOf } from '../address.ts';
+import type { FindingName } from '../finding-kinds.ts';
 import { lastValue } from '../loaded.ts';
 import { readLine } from '../logs/line.ts';
 import { isSilent, nodeName } from '../node.ts';
 import { listed } from '../words.ts';
-import { type DoctorCheck, type DoctorFinding, type FindingName, toOurClock } from './finding.ts';
+import { type DoctorCheck, type DoctorFinding, toOurClock } from './finding.ts';
 import type { Patient } from './patient.ts';
 import { cleanLine } from './witness-line.ts';
 

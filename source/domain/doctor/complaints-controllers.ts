@@ -78,7 +78,9 @@ function controllerFinding(last: TalosMessage, since: number, does: string, node
   return {
     name: isOfLink && explains ? 'link' : 'controller',
     key: `controller:${last.controller}`,
-    gravity: 'warning',
+    subject: kindOfMessage(quote),
+    // A controller that prepares Kubernetes and crashes leaves the node with old settings and certificates.
+    gravity: explains && last.text === 'controller failed' ? 'warning' : 'notice',
     text: `${last.controller} ${does}${isShort ? `: ${quote}` : does === 'reports' ? ' an error' : ''}`,
     evidence: [{ label: 'Talos log', text: quote }],
     next: 'Fix what the error names, usually in the machine config. Talos then retries automatically.',
@@ -124,22 +126,9 @@ function slowFindings(messages: readonly TalosMessage[], { node, now }: Patient)
     const times = same.map(({ at }) => at);
     const [series, last] = [recurrenceOf(times, now, 90 * minute), same.at(-1)];
     if (!last || !series || series.times.length < 5 || series.lastsMs < 5 * minute) return [];
-    return { ...controllerFinding(last, series.since, 'keeps warning', node), isAlone: true };
-  });
-}
-
-/** Two controllers that undo each other's work log no error, only the same success without end. */
-function loopFindings(messages: readonly TalosMessage[], patient: Patient): readonly Found[] {
-  const recent = messages.filter(
-    (one) =>
-      one.controller !== null && one.level !== 1 && !isWarning(one) && patient.now - one.at < 3 * minute,
-  );
-  return [...Map.groupBy(isFresh(patient) ? [] : recent, ({ text }) => text).values()].flatMap((same) => {
-    const [first] = same;
-    if (!first || same.length < 200) return [];
     return {
-      ...controllerFinding(first, first.at, 'is in a loop', patient.node),
-      next: 'Look for a setting that is made twice, for example in the machine config and by DHCP or a kernel argument.',
+      ...controllerFinding(last, series.since, 'keeps warning', node),
+      gravity: 'notice',
       isAlone: true,
     };
   });
@@ -193,7 +182,7 @@ function apiFindings(messages: readonly TalosMessage[], patient: Patient): reado
     {
       name: 'api-access',
       key: 'api-access',
-      gravity: 'warning',
+      gravity: host === '' ? 'notice' : 'warning',
       ...(host === ''
         ? {
             text: `Talos' requests to Kubernetes keep failing: ${reason}`,
@@ -216,7 +205,7 @@ function apiFindings(messages: readonly TalosMessage[], patient: Patient): reado
 
 /** Controllers of Talos that fail again and again, whichever they are. */
 export function controllerFindings(messages: readonly TalosMessage[], patient: Patient): readonly Found[] {
-  const own = [ownFindings, slowFindings, loopFindings].flatMap((find) => find(messages, patient));
+  const own = [ownFindings, slowFindings].flatMap((find) => find(messages, patient));
   const once = own.filter(({ key }, index) => own.findIndex((one) => one.key === key) === index);
   return [...once, ...timeFindings(messages, patient), ...apiFindings(messages, patient)];
 }

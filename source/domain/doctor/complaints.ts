@@ -181,7 +181,7 @@ function retryFindings(messages: Messages, patient: Patient): readonly Found[] {
       {
         name: 'controller',
         key: `retry:${kind}`,
-        gravity: 'warning',
+        gravity: 'notice',
         text: `Talos keeps logging an error: ${cleanError(streak.last.text)}`,
         evidence: streak.last.error === '' ? [] : quotesOf(streak.last),
         next: 'No fix is known for this error. The lines around it in the log may say more.',

@@ -1,4 +1,5 @@
 import type { EtcdMember, EtcdSummary } from '../etcd.ts';
+import { type FindingName, isApart, isProblem } from '../finding-kinds.ts';
 import type { PastChange } from '../history.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
 import { errorOf, type Loaded, lastValue } from '../loaded.ts';
@@ -8,7 +9,7 @@ import type { StorageReading } from '../storage/types.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
 import { type Access, examineAccess, examineCertificate, issuerIn } from './access.ts';
 import { bootDefaultCheck } from './boot-default.ts';
-import { type Trouble, traceCauses } from './causes.ts';
+import { includesProblem, mayExplain, type Trouble, traceCauses } from './causes.ts';
 import { changesBefore, type Happening } from './changes-before.ts';
 import { differenceTeller, settingsChecks } from './compare.ts';
 import { complaintsCheck, withComplaints } from './complaints.ts';
@@ -17,8 +18,9 @@ import { etcdClusterChecks } from './etcd-cluster.ts';
 import { otherData } from './etcd-data.ts';
 import { bootstrapCheck, memberChecks } from './etcd-member.ts';
 import { slowEtcdCheck } from './etcd-speed.ts';
-import type { DoctorCheck, DoctorFinding, FindingName } from './finding.ts';
+import type { DoctorCheck, DoctorFinding } from './finding.ts';
 import { findingsOf, isFailure } from './finding.ts';
+import { flannelFindings } from './flannel.ts';
 import { removedCheck, shutDown, versionCheck } from './history.ts';
 import { kernelChecks } from './kernel.ts';
 import {
@@ -33,10 +35,10 @@ import {
 import { linksCheck } from './links.ts';
 import { logStorms } from './log-storm.ts';
 import { clockChecks, contactCheck, examineStage, memoryCheck, outOfMemoryCheck } from './machine.ts';
+import { isMuted, muteIdOf } from './mute.ts';
 import { kubeSpanCheck, nameServersCheck, virtualAddressCheck } from './network.ts';
 import { cloudFindings, conditionFindings, lostNodeFindings } from './node-objects.ts';
 import type { Patient } from './patient.ts';
-import { flannelFindings, loadBalancerFindings } from './pod-traffic.ts';
 import { joined, sameProblems } from './same-problem.ts';
 import { examineServices } from './services.ts';
 import { withoutStarts } from './starting.ts';
@@ -84,7 +86,7 @@ const checksOfPatient = (
   nodes: readonly NodeRecord[],
   ownChanges: readonly PastChange[],
 ): readonly DoctorCheck[] => [
-  ...checksOfNode(patient),
+  ...checksOfNode({ ...patient, changes: ownChanges }),
   ...staticPodsCheck(patient),
   nameServersCheck(patient),
   kubeSpanCheck(patient, nodes),
@@ -131,7 +133,6 @@ function checksOfObjects({
       ...patients.flatMap(conditionFindings),
       ...patients.flatMap(cloudFindings),
       ...lostNodeFindings(objects, patients, now),
-      ...loadBalancerFindings(objects, events),
       ...flannelFindings(patients),
     ]),
     withMore(podsCheck(warnings, now), [
@@ -180,6 +181,8 @@ export interface FindingGroup {
   /** Unique, and stable from one reading to the next. */
   readonly key: string;
   readonly cause: DoctorFinding;
+  /** The same finding on each of its nodes. */
+  readonly each: readonly DoctorFinding[];
   /** Their names; empty if it is about the whole cluster. */
   readonly nodes: readonly string[];
   readonly addresses: readonly string[];
@@ -193,9 +196,10 @@ export interface FindingGroup {
 }
 
 export interface Diagnosis {
-  /** The root cause first: see `traceCauses`. */
+  /** The problems, the root cause first and applications last: see `traceCauses`. */
   readonly groups: readonly FindingGroup[];
-  /** How many problems the user has accepted, by name. */
+  readonly notices: readonly FindingGroup[];
+  /** How many findings the user has accepted, by name. */
   readonly muted: Readonly<Partial<Record<FindingName, number>>>;
   /** Names of machines that start or restart: what they still wait for is no problem. */
   readonly starting: readonly string[];
@@ -212,7 +216,14 @@ function nameOfPatient({ node, object }: Patient): string {
   return own === node.address ? (object?.name ?? own) : own;
 }
 
-function groupsOf(troubles: readonly Trouble[], cluster: ExaminedCluster): readonly FindingGroup[] {
+const maxNoticesQuoted = 2;
+
+/** @param notices - quoted under the problems that they may explain */
+function groupsOf(
+  troubles: readonly Trouble[],
+  notices: readonly DoctorFinding[],
+  cluster: ExaminedCluster,
+): readonly FindingGroup[] {
   const names = new Map(cluster.patients.map((patient) => [patient.node.address, nameOfPatient(patient)]));
   const nameOf = (address: string): string => names.get(address) ?? address;
   const namesOf = (findings: readonly DoctorFinding[]): readonly string[] => [
@@ -229,9 +240,20 @@ function groupsOf(troubles: readonly Trouble[], cluster: ExaminedCluster): reado
     const cause = joined(same, nameOf);
     const { nodes, addresses } = about(same);
     const follows = same.flatMap((one) => followsOf.get(one) ?? []);
+    const quotes = notices
+      .filter((notice) => same.some((one) => mayExplain(notice, one)))
+      .map((one) =>
+        [one.text, one.evidence?.[0]?.text]
+          .filter((part, at) => part && (at === 0 || !one.text.includes(part)))
+          .join(': '),
+      );
+    const quoted = [...new Set(quotes)].slice(0, maxNoticesQuoted).map((text) => ({ label: 'notice', text }));
+    const explains = !isProblem(cause) && follows.some(isProblem);
+    const shown = withDifferences(explains ? { ...cause, gravity: 'warning' } : cause, addresses);
     return {
       key: JSON.stringify([name, key, text]),
-      cause: withDifferences(cause, addresses),
+      cause: quoted.length === 0 ? shown : { ...shown, evidence: [...(shown.evidence ?? []), ...quoted] },
+      each: same,
       nodes,
       addresses,
       before: changesBefore({ cause, addresses }, cluster.changes, cluster.patients, cluster.now),
@@ -240,38 +262,59 @@ function groupsOf(troubles: readonly Trouble[], cluster: ExaminedCluster): reado
   });
 }
 
-/**
- * What is wrong with the cluster, causes first.
- *
- * @param muted - names of problems that the user accepts
- */
-export function diagnose(cluster: ExaminedCluster, muted: readonly string[]): Diagnosis {
-  const checks = withWitnesses(checksOfCluster(cluster), cluster.patients);
-  const all = findingsOf(checks);
+/** Copies of data that are expected to come back. */
+const isRecovering = (one: DoctorFinding): boolean => one.name === 'data-degraded' && !isProblem(one);
+
+/** Every finding that a start or a restart does not explain. */
+function currentFindings(cluster: ExaminedCluster, all: readonly DoctorFinding[]) {
   const explained = new Set(
     all.filter(({ name, key }) => name === 'etcd-join' || key === otherData).map(({ node }) => node),
   );
   // While it joins, its service is not up either: said once.
   const isTwice = ({ key, node }: DoctorFinding): boolean => key === 'service:etcd' && explained.has(node);
-  const found = all.filter((one) => one.gravity !== 'notice' && (!isTwice(one) || isFailure(one)));
-  const rest = unexplainedIn({ ...cluster, nodes: cluster.patients.map(({ node }) => node) }, found);
-  const storms = logStorms(cluster.patients, [...found, ...rest]);
-  const { starting, left } = withoutStarts([...found, ...rest, ...storms], cluster.patients, cluster.changes);
-  // A muted cause takes along what follows from it.
-  const troubles = traceCauses(left);
-  const [accepted, open] = [true, false].map((wanted) =>
-    troubles.filter(({ cause }) => muted.includes(cause.name) === wanted),
-  );
-  const groups = groupsOf(open ?? [], cluster);
-  const counts: Partial<Record<FindingName, number>> = {};
-  for (const { cause } of accepted ?? []) counts[cause.name] = (counts[cause.name] ?? 0) + 1;
+  const found = all.filter((one) => !isRecovering(one) && (!isTwice(one) || isFailure(one)));
+  const problems = found.filter((one) => isProblem(one) && !isApart(one));
+  const rest = unexplainedIn({ ...cluster, nodes: cluster.patients.map(({ node }) => node) }, problems);
+  const storms = logStorms(cluster.patients, [...problems, ...rest]);
+  return withoutStarts([...found, ...rest, ...storms], cluster.patients, cluster.changes);
+}
+
+/** A muted name takes along the effects of its problems. A single muted finding, or a muted notice, hides only itself. */
+function splitMuted(findings: readonly DoctorFinding[], muted: readonly string[]) {
+  const isHidden = (one: DoctorFinding): boolean =>
+    isMuted(one, muted) && (!isProblem(one) || muted.includes(muteIdOf(one)));
+  const troubles = traceCauses(findings.filter((one) => !isHidden(one)));
+  const accepted = troubles.filter(({ cause }) => isMuted(cause, muted));
+  const kept = accepted.flatMap(({ follows }) => follows.filter(({ cannotBeMuted }) => cannotBeMuted));
+  const hidden = [...findings.filter(isHidden), ...accepted.map(({ cause }) => cause)];
+  const counts = [...Map.groupBy(hidden, ({ name }) => name)].map(([name, same]) => [name, same.length]);
   return {
-    groups,
+    open: [...traceCauses(kept), ...troubles.filter((one) => !accepted.includes(one))],
+    counts: Object.fromEntries(counts) as Diagnosis['muted'],
+  };
+}
+
+/**
+ * What is wrong with the cluster, causes first.
+ *
+ * @param muted - see `isMuted`
+ */
+export function diagnose(cluster: ExaminedCluster, muted: readonly string[]): Diagnosis {
+  const checks = withWitnesses(checksOfCluster(cluster), cluster.patients);
+  const all = findingsOf(checks);
+  const { starting, left } = currentFindings(cluster, all);
+  const { open, counts } = splitMuted(left, muted);
+  const notices = open.flatMap((one) => (includesProblem(one) ? [] : [one.cause, ...one.follows]));
+  return {
+    groups: groupsOf(open.filter(includesProblem), notices, cluster),
+    notices: groupsOf(
+      notices.map((cause) => ({ cause, follows: [] })),
+      [],
+      cluster,
+    ),
     muted: counts,
     starting: starting.map(nodeName),
-    recovering: all
-      .filter(({ name, gravity }) => name === 'data-degraded' && gravity === 'notice')
-      .map(({ text }) => text),
+    recovering: all.filter(isRecovering).map(({ text }) => text),
     unreadStorage: (lastValue(cluster.storage) ?? [])
       .filter((system) => storageProblem(system) !== null || errorOf(cluster.storage) !== null)
       .map(({ title }) => title),

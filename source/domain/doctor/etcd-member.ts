@@ -4,7 +4,7 @@ import { type EtcdSummary, freshStatus } from '../etcd.ts';
 import type { MemberView } from '../etcd-members.ts';
 import { isCorruptEverywhere, statusNotAllowed } from '../etcd-words.ts';
 import { hasServiceFailed } from '../health.ts';
-import { lastValue } from '../loaded.ts';
+import { errorOf, lastValue } from '../loaded.ts';
 import { isSilent, roleOfNode } from '../node.ts';
 import { listed } from '../words.ts';
 import { talosMessagesOf } from './complaint-log.ts';
@@ -13,6 +13,7 @@ import { foreignData } from './etcd-data.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
 import type { Patient } from './patient.ts';
 import { adviceForWait } from './service-waits.ts';
+import { tryAgain } from './unexplained.ts';
 
 const opens = { tab: 'etcd' } as const;
 
@@ -188,6 +189,11 @@ function memberFindings(
   if (awaitsData(node)) return [...raised, { ...joinFinding(patient, 0), since: null }];
   const trouble = memberIllness(reason, freshStatus(node) !== null);
   const ill = about(trouble, { key: 'etcd:member', opens: { log: 'etcd' } });
+  // Talos still finds it healthy, so only our own request was too slow.
+  if (errorOf(node.facts.etcdStatus)?.kind === 'timeout' && serviceOf(patient)?.health === 'OK') {
+    const text = 'the request for its etcd status timed out';
+    return [...raised, { ...ill, name: 'unknown', gravity: 'warning', text, next: tryAgain, witness: [] }];
+  }
   const stranger = { text: trouble.says, next: 'Check its etcd log.' };
   const concerns = others.flatMap(({ address }) => address ?? []);
   return [...raised, { ...ill, ...(!isListed && stranger), since: silentSince, concerns }];

@@ -1,11 +1,10 @@
 import { freshStatus } from '../etcd.ts';
-import { counted } from '../words.ts';
 import { type EtcdEntry, etcdEntries, peerComplaints } from './etcd-log.ts';
-import { checkOf, type DoctorCheck } from './finding.ts';
+import { checkOf, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import type { Patient } from './patient.ts';
 
-/** From here on a disk is too slow for etcd. Slower single requests are usual, also in a healthy cluster. */
-const slow = { tookMs: 500, lines: 5, withinMs: 10 * 60_000 };
+/** Single pauses are usual in a healthy cluster, e.g. for a snapshot or a defragmentation. */
+const slow = { tookMs: 500, pauses: 5, withinMs: 10 * 60_000 };
 
 const units: Readonly<Record<string, number>> = { µs: 0.001, ms: 1, s: 1000, m: 60_000 };
 
@@ -20,15 +19,16 @@ const isSlowWrite = ({ message }: EtcdEntry): boolean => message.includes('slow 
 /** Requests that waited for an election end shortly after it. */
 const afterElectionMs = 2000;
 
+const electionsOf = (patient: Patient): readonly number[] =>
+  etcdEntries(patient).flatMap(({ message, at }) => (message.includes('elected leader') ? (at ?? []) : []));
+
 /** What was slow. Requests also wait for a leader and for other members, which says nothing about the disk. */
 function slowEntries(patient: Patient): readonly EtcdEntry[] {
   const { node, now, etcd } = patient;
   const entries = etcdEntries(patient);
   const isLed = (freshStatus(node)?.leaderId ?? null) !== null && etcd.quorum?.held !== false;
   const isInTouch = isLed && peerComplaints(patient).length === 0;
-  const elections = entries.flatMap(({ message, at }) =>
-    message.includes('elected leader') ? (at ?? []) : [],
-  );
+  const elections = electionsOf(patient);
   return entries.flatMap((entry) => {
     const { at, message } = entry;
     const took = milliseconds(entry.took);
@@ -40,35 +40,50 @@ function slowEntries(patient: Patient): readonly EtcdEntry[] {
   });
 }
 
+/** Every request that waits during one pause logs a line when it ends, so only one that began later counts again. */
+function pausesIn(entries: readonly EtcdEntry[]): number {
+  const ends: number[] = [];
+  for (const { at, took } of entries.toSorted((a, b) => (a.at ?? 0) - (b.at ?? 0))) {
+    if ((at ?? 0) - milliseconds(took) >= (ends.at(-1) ?? 0)) ends.push(at ?? 0);
+  }
+  return ends.length;
+}
+
+function slowFindings(patient: Patient): readonly Omit<DoctorFinding, 'node'>[] {
+  const all = slowEntries(patient);
+  const writes = all.filter(isSlowWrite);
+  // A busy processor and a slow network delay requests too, so only slow writes are the disk's fault.
+  const isDisk = pausesIn(writes) >= slow.pauses;
+  const entries = isDisk ? writes : all;
+  const [slowest] = entries.toSorted((a, b) => milliseconds(b.took) - milliseconds(a.took));
+  if (!slowest || pausesIn(entries) < slow.pauses) return [];
+  // Each election stops all requests.
+  const elections = electionsOf(patient).filter((at) => patient.now - at < slow.withinMs);
+  return [
+    {
+      name: 'etcd-slow',
+      key: 'etcd:slow',
+      gravity: isDisk || elections.length > 1 ? 'warning' : 'notice',
+      text: isDisk ? 'its disk is too slow for etcd' : 'etcd keeps responding slowly',
+      next: isDisk
+        ? 'Move pods that write a lot to another disk. If there are none, give etcd a faster disk.'
+        : 'Check the load on the processors and disks of the control planes, and the network between them.',
+      opens: { log: 'etcd' },
+      witness: [],
+      since: entries[0]?.at ?? null,
+      evidence: [
+        { label: 'etcd log', text: `${slowest.message}: ${slowest.took}` },
+        { label: 'etcd log', text: `${pausesIn(entries)} pauses of over ${slow.tookMs} ms` },
+      ],
+    },
+  ];
+}
+
 export const slowEtcdCheck = (patient: Patient): DoctorCheck =>
   checkOf(patient.node, {
     name: 'speed of etcd',
     command: 'logs etcd',
     loaded: patient.exam('etcdLog'),
-    findings() {
-      const entries = slowEntries(patient);
-      const [slowest] = entries.toSorted(
-        (a, b) =>
-          Number(isSlowWrite(b)) - Number(isSlowWrite(a)) || milliseconds(b.took) - milliseconds(a.took),
-      );
-      if (!slowest || entries.length < slow.lines) return [];
-      return [
-        {
-          name: 'etcd-slow',
-          key: 'etcd:slow',
-          gravity: 'warning',
-          text: 'etcd is too slow',
-          next: 'Give it a faster disk, or move pods that write a lot to another disk.',
-          fix: { does: 'defragment' },
-          opens: { log: 'etcd' },
-          witness: [],
-          since: entries[0]?.at ?? null,
-          evidence: [
-            { label: 'etcd log', text: `${slowest.message}: ${slowest.took}` },
-            { label: 'etcd log', text: `${counted(entries.length, 'request')} took over ${slow.tookMs} ms` },
-          ],
-        },
-      ];
-    },
+    findings: () => slowFindings(patient),
     fine: () => 'fast enough',
   });

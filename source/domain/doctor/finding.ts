@@ -1,89 +1,8 @@
 import { kubectlLine, talosctlLine } from '../command-line.ts';
 import type { Failure } from '../failure.ts';
+import type { FindingName } from '../finding-kinds.ts';
 import { errorOf, type Loaded } from '../loaded.ts';
 import { isSilent, type NodeRecord } from '../node.ts';
-import { releaseFacts } from '../releases/notices.ts';
-
-/**
- * Everything that can be wrong, by the names for `doctor.muted` in config.json. docs/troubleshooting.md explains each. Causes stand
- * before what follows from them.
- */
-export const findingNames = [
-  'talosconfig',
-  'access',
-  'other-secrets',
-  'maintenance',
-  'stuck',
-  'etcd-leftover',
-  'not-responding',
-  'reboots',
-  'hardware',
-  'disk',
-  'file-system',
-  'network-card',
-  'address-overlap',
-  'clock',
-  'disk-full',
-  'volume',
-  'link',
-  'bond',
-  'dhcp',
-  'dns',
-  'out-of-memory',
-  'memory',
-  'kernel',
-  'task',
-  'setting',
-  'etcd-split',
-  'etcd-data',
-  'etcd-peers',
-  'image-pull',
-  'controller',
-  'extension',
-  'boot-default',
-  'old-version',
-  'service',
-  'bootstrap',
-  'etcd-slow',
-  'etcd-alarm',
-  'etcd-join',
-  'etcd-member',
-  'etcd-quorum',
-  'virtual-ip',
-  'kubespan',
-  'mtu',
-  'flannel',
-  'load-balancer',
-  'static-pods',
-  'api-down',
-  'api-access',
-  'kubelet-certificate',
-  'network-pod',
-  'cni',
-  'kubernetes',
-  'system-pod',
-  'node-condition',
-  'condition',
-  'stage',
-  'diagnostic',
-  'driver',
-  'log-errors',
-  'storage',
-  'events',
-  'pods',
-  'two-nodes',
-  'lost-node',
-  'pod-security',
-  'data-unavailable',
-  'data-degraded',
-  'unknown',
-  'unexplained',
-  'application',
-  'cordon',
-  ...releaseFacts,
-] as const;
-
-export type FindingName = (typeof findingNames)[number];
 
 /** Where to see more: a tab of the node, the log of a Talos service, or a resource. */
 export type FindingPlace =
@@ -114,7 +33,7 @@ export interface Witness {
   readonly name: string;
   /** The end of its log says why it exited, however old that is. */
   readonly hasExited?: boolean;
-  /** It was killed, so its last line only counts if it is a complaint. */
+  /** It was killed, so the end of its log does not say why. */
   readonly wasKilled?: boolean;
   /** Only lines with this text count. */
   readonly about?: string;
@@ -125,13 +44,15 @@ export interface DoctorFinding {
   readonly name: FindingName;
   /** Unique on its node, and stable from one reading to the next, e.g. "service:kubelet". */
   readonly key: string;
+  /** What it is about, if its key stays the same for different pods or messages. */
+  readonly subject?: string;
   /** Its address; null if it is about the whole cluster. */
   readonly node: string | null;
   /** Addresses of other nodes whose problems may cause it. */
   readonly concerns?: readonly string[];
   /** Of the pods that it is about. */
   readonly namespace?: string;
-  /** `notice`: done on purpose. */
+  /** `notice`: everything works. Unless it `isAlone`, it becomes a problem once it explains one. */
   readonly gravity: 'bad' | 'warning' | 'notice';
   /** Without the name of the node: "its clock is 2 h behind". */
   readonly text: string;
@@ -144,6 +65,7 @@ export interface DoctorFinding {
   readonly isAlone?: true;
   /** It shows a crash or a restart loop, which neither a start nor a lost quorum explains. */
   readonly hasFailed?: true;
+  readonly cannotBeMuted?: true;
   readonly opens: FindingPlace;
   /** In ms since the epoch; missing if unknown. */
   readonly since?: number | null;
@@ -151,6 +73,8 @@ export interface DoctorFinding {
   readonly evidence?: readonly { readonly label: string; readonly text: string }[];
   /** The first of these logs that complains is quoted as evidence. Missing: the log that it opens. */
   readonly witness?: readonly Witness[];
+  /** The label of a log that was read for it, and has no error. */
+  readonly cleanLog?: string;
   /** What reads it, as its check says. */
   readonly command?: string;
 }
@@ -179,6 +103,10 @@ const gravities: readonly DoctorFinding['gravity'][] = ['bad', 'warning', 'notic
 /** The gravest first. */
 export const byGravity = (a: DoctorFinding, b: DoctorFinding): number =>
   gravities.indexOf(a.gravity) - gravities.indexOf(b.gravity);
+
+/** What was read, and that its log has no error if that is so. */
+export const evidenceFor = ({ evidence = [], cleanLog }: Pick<DoctorFinding, 'evidence' | 'cleanLog'>) =>
+  cleanLog === undefined ? evidence : [...evidence, { label: cleanLog, text: 'has no recent error' }];
 
 /** Waiting does not cure it. */
 export const isFailure = ({ key, gravity, hasFailed }: DoctorFinding): boolean =>

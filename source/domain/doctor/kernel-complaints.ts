@@ -1,5 +1,4 @@
-import type { FindingName } from './finding.ts';
-import type { KernelMessage } from './kernel-log.ts';
+import type { FindingName } from '../finding-kinds.ts';
 
 /** A kind of message whose meaning is known. */
 export interface KernelComplaint {
@@ -7,8 +6,10 @@ export interface KernelComplaint {
   readonly key: string;
   /** Its first group that matches is the subject, e.g. a link or a process. */
   readonly words: RegExp;
-  /** It is a problem if it happened this often within `minutes`. */
+  /** It counts if it happened this often within `minutes`. */
   readonly times: number;
+  /** While the machine works, it is only a notice until it has happened this often. Default: `times`. */
+  readonly problemTimes?: number;
   readonly minutes: number;
   /** What it broke may stay broken: on a machine that has a problem, it counts for a day. */
   readonly lingers?: true;
@@ -20,9 +21,6 @@ export interface KernelComplaint {
   readonly next: string;
 }
 
-/** Its group is the name of the link. */
-export const linkWentDown = /([^\s:]+):? (?:NIC )?Link (?:is )?down/i;
-
 const newerKernel = 'If it began after a Talos upgrade, roll back or try the latest patch release.';
 
 /** The first that matches counts. */
@@ -32,6 +30,7 @@ export const kernelComplaints: readonly KernelComplaint[] = [
     key: 'hang',
     words: /(\S+): Detected (?:Hardware|Tx) Unit Hang/,
     times: 1,
+    problemTimes: 2,
     minutes: 30,
     atBoot: true,
     text: (link) => `network card ${link} hangs`,
@@ -43,6 +42,7 @@ export const kernelComplaints: readonly KernelComplaint[] = [
     words:
       /NETDEV WATCHDOG: (\S+) \(|(\S+): (?:NETDEV WATCHDOG|Reset adapter|PCIe link lost|T[Xx] timeout|tx_timeout)/,
     times: 1,
+    problemTimes: 2,
     minutes: 30,
     atBoot: true,
     text: (link) => `network card ${link} stops sending`,
@@ -51,7 +51,7 @@ export const kernelComplaints: readonly KernelComplaint[] = [
   {
     name: 'network-card',
     key: 'flapping',
-    words: linkWentDown,
+    words: /([^\s:]+):? (?:NIC )?Link (?:is )?down/i,
     times: 3,
     minutes: 30,
     text: (link) => `link ${link} keeps going down`,
@@ -66,7 +66,7 @@ export const kernelComplaints: readonly KernelComplaint[] = [
     minutes: 60,
     isAlone: true,
     text: (address) => `the disk at SCSI address ${address} keeps resetting`,
-    next: 'Back up its data, and check its cable and power. Replace the disk if it continues.',
+    next: 'Back up its data, and check its cable, its power and its SMART data.',
   },
   {
     name: 'hardware',
@@ -84,19 +84,21 @@ export const kernelComplaints: readonly KernelComplaint[] = [
     key: 'iommu',
     words: /^DMAR: .*Request device \[(\S+)\]|(?:(\S+): )?AMD-Vi: .*IO_PAGE_FAULT/,
     times: 3,
+    problemTimes: Infinity,
     minutes: 30,
     text: (device) => `the IOMMU keeps blocking ${device === '' ? 'a device' : `the device ${device}`}`,
-    next: 'The device then fails although it is intact. Update the BIOS, or try the kernel argument iommu=pt, then intel_iommu=off or amd_iommu=off.',
+    next: 'Check whether the device works. If it does not, update the BIOS and its firmware.',
   },
   {
     name: 'hardware',
     key: 'machine-check',
     words: /^mce: \[Hardware Error\]|^EDAC .* CE /,
     times: 3,
+    problemTimes: Infinity,
     minutes: 60,
     isAlone: true,
-    text: () => 'its CPU or memory keeps reporting hardware errors',
-    next: 'Test its memory, check its cooling, and update the firmware. Replace the module that the message names.',
+    text: () => 'its CPU or memory keeps reporting corrected errors',
+    next: 'Test its memory, check its cooling, and update the firmware.',
   },
   {
     name: 'hardware',
@@ -113,6 +115,7 @@ export const kernelComplaints: readonly KernelComplaint[] = [
     key: 'heat',
     words: /temperature (?:is )?above threshold/,
     times: 3,
+    problemTimes: Infinity,
     minutes: 30,
     isAlone: true,
     text: () => 'its CPU overheats and is throttled',
@@ -123,6 +126,7 @@ export const kernelComplaints: readonly KernelComplaint[] = [
     key: 'power',
     words: /Undervoltage detected/,
     times: 2,
+    problemTimes: 5,
     minutes: 60,
     atBoot: true,
     text: () => 'its supply voltage is too low',
@@ -155,6 +159,7 @@ export const kernelComplaints: readonly KernelComplaint[] = [
     key: 'lockup',
     words: /soft lockup|hard LOCKUP|self-detected stall|detected stalls|workqueue lockup/,
     times: 1,
+    problemTimes: 3,
     minutes: 30,
     lingers: true,
     atBoot: true,
@@ -164,35 +169,13 @@ export const kernelComplaints: readonly KernelComplaint[] = [
   {
     name: 'driver',
     key: 'gpu',
-    words: /^NVRM: (?:Xid|.*(?:RmInitAdapter|mismatch))|: GPU (?:HANG|reset begin)/,
+    words: /^NVRM: .*(?:RmInitAdapter|mismatch|fallen off the bus)/,
     times: 1,
     minutes: 60,
     atBoot: true,
     isAlone: true,
     text: () => 'its GPU driver reports an error',
     next: 'Check that the versions of the driver’s extensions match, and that the driver supports this GPU.',
-  },
-  {
-    name: 'kernel',
-    key: 'warning',
-    // Processes with a low ID probe the hardware, which makes some healthy machines warn.
-    words: /^WARNING: CPU: \d+ PID: \d{4,} at |^verifier bug: |^UBSAN: /,
-    times: 1,
-    minutes: 60,
-    atBoot: true,
-    isAlone: true,
-    text: () => 'a process ran into a kernel bug',
-    next: `The call trace in the kernel log names the process. ${newerKernel}`,
-  },
-  {
-    name: 'kernel',
-    key: 'lockdown',
-    words: /^Lockdown: (\S+): /,
-    times: 3,
-    minutes: 10,
-    isAlone: true,
-    text: (program) => `the kernel's lockdown keeps blocking ${program}`,
-    next: 'Do without what the message names, or choose an image with a weaker lockdown setting.',
   },
   {
     name: 'kernel',
@@ -209,6 +192,7 @@ export const kernelComplaints: readonly KernelComplaint[] = [
     key: 'hung',
     words: /^INFO: task .* blocked for more than/,
     times: 1,
+    problemTimes: 3,
     minutes: 30,
     lingers: true,
     text: () => 'tasks hang in the kernel',
@@ -249,6 +233,7 @@ export const kernelComplaints: readonly KernelComplaint[] = [
     words:
       /^(?:traps: )?(machined|apid|trustd|udevd|containerd[\w-]*|runc|kubelet|etcd|kube-[\w-]+)\[\d+\]:? (?:segfault at|trap |general protection)/,
     times: 1,
+    problemTimes: 3,
     minutes: 30,
     atBoot: true,
     text: (program) => `${program} crashed`,
@@ -259,25 +244,10 @@ export const kernelComplaints: readonly KernelComplaint[] = [
     key: 'segfault',
     words: /^(?:traps: )?(\S+)\[\d+\]:? (?:segfault at|trap |general protection)/,
     times: 10,
+    problemTimes: Infinity,
     minutes: 30,
     isAlone: true,
     text: (program) => `the program ${program} keeps crashing`,
     next: 'Check the library that the message names. "invalid opcode" means that the CPU type is too old.',
   },
 ];
-
-/** What healthy machines repeat, at any level. */
-const noise = [
-  // Pods that come and go.
-  /^(?:audit|kauditd)|\b(?:veth|lxc|cali|cni)\w*[:)]|renamed from|(?:promiscuous|allmulticast) mode|^overlayfs: /,
-  // Firmware that is sloppy, and hardware that a server does not use.
-  /^ACPI|\[Firmware (?:Bug|Warn)\]|^Bluetooth: |^snd_|EDID|^sr \d|^No Local Variables|^(?:No|Initialized) Arguments|^Arg\d:/,
-  // A corrected PCIe error, in all its lines.
-  /AER: |PCIe Bus Error|error status\/mask|: +\[ ?\d+\] [A-Z]\w+|\{\d+\}\[Hardware Error\]/,
-  // The kernel has dealt with it, and nothing was lost.
-  /completion polled|Possible SYN flooding|callbacks suppressed/,
-  // Stack traces and memory reports, which follow a message of their own.
-  /\+0x[\da-f]+\/0x|^ ?(?:R[A-Z\d]{2}|Code|CPU|Hardware name|Call Trace|Tainted): ?|<\/?(?:TASK|IRQ)>|oom-killer|hung_task_timeout_secs/,
-];
-
-export const isKernelNoise = ({ text }: KernelMessage): boolean => noise.some((words) => words.test(text));

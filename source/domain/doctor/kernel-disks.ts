@@ -187,7 +187,7 @@ function diskFinding(disk: NamedDisk, all: readonly DiskMessage[], patient: Pati
   return {
     ...words,
     key: `disk:${disk.id}`,
-    gravity: isOver ? 'warning' : 'bad',
+    gravity: isOver ? 'notice' : 'bad',
     ...((isOver || disk.use !== 'system') && { isAlone: true }),
     ...quoted,
     evidence: [...quoted.evidence, ...diskEvidence(disk)],

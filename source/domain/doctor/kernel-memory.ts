@@ -57,6 +57,8 @@ const wording = {
   },
 };
 
+const ofApplication = { name: 'application', gravity: 'warning', isAlone: true } as const;
+
 /** What the kernel killed to free memory. A pod that hit its own limit once or twice is not the cluster's problem. */
 export function kernelMemoryFindings(
   messages: readonly KernelMessage[],
@@ -71,12 +73,12 @@ export function kernelMemoryFindings(
     const isCurrent = lately.length > 0;
     if (limit !== 'machine' && occasionsOf(lately) < (isNeeded ? 1 : 3)) return [];
     const { text, next } = wording[limit];
+    const grave = isNeeded ? ({ name: 'out-of-memory', gravity: 'bad' } as const) : ofApplication;
     return [
       {
-        name: 'out-of-memory',
+        ...grave,
+        ...(!isCurrent && { gravity: 'notice', isAlone: true }),
         key: `out-of-memory:${key}`,
-        gravity: isNeeded && isCurrent ? 'bad' : 'warning',
-        ...(!(isNeeded && isCurrent) && { isAlone: true }),
         text: text(namesOf(kills)),
         next,
         ...quoteKernel(kills, patient),

@@ -3,7 +3,8 @@ import { lastValue } from '../loaded.ts';
 import { isContainer } from '../node-facts.ts';
 import { isLinkUp } from '../tabs/network.ts';
 import { checkOf, type DoctorCheck } from './finding.ts';
-import { isKernelNoise, type KernelComplaint, kernelComplaints } from './kernel-complaints.ts';
+import { isHarmlessIn } from './harmless.ts';
+import { type KernelComplaint, kernelComplaints } from './kernel-complaints.ts';
 import { isAboutDisk, kernelDiskFindings } from './kernel-disks.ts';
 import {
   type KernelFinding,
@@ -27,6 +28,8 @@ interface KnownMessage extends KernelMessage {
 
 const [warning, error, critical] = [3, 4, 5];
 
+const isKernelNoise = ({ text }: KernelMessage): boolean => isHarmlessIn('kernel', text);
+
 /** The messages of each known complaint, and of each pattern that no rule knows. */
 const sortMessages = oncePerLog((messages: readonly KernelMessage[]) => {
   const known: KnownMessage[] = [];
@@ -46,22 +49,24 @@ const sortMessages = oncePerLog((messages: readonly KernelMessage[]) => {
   };
 });
 
-const hasProblem = ({ node }: Patient): boolean => signsOf(node).length > 0;
+const hasSigns = ({ node }: Patient): boolean => signsOf(node).length > 0;
 
 function knownFinding(key: string, all: readonly KnownMessage[], patient: Patient): readonly KernelFinding[] {
   const [first] = all;
   if (!first) return [];
-  const { name, times, minutes, lingers, isAlone, text, next } = first.complaint;
-  const isIll = hasProblem(patient);
+  const { name, times, problemTimes = times, minutes, lingers, isAlone, text, next } = first.complaint;
+  const isIll = hasSigns(patient);
   const recent = ofLastMinutes(all, lingers && isIll ? 24 * 60 : minutes, patient);
   if (occasionsOf(recent) < times) return [];
   // What happened hours ago is worth knowing, but must not take the blame for today's problem.
   const explains = !isAlone && ofLastMinutes(all, Math.max(minutes, 60), patient).length > 0;
+  const isBroken = occasionsOf(ofLastMinutes(all, minutes, patient)) >= problemTimes;
   return [
     {
       name,
       key: `kernel:${key}`,
-      gravity: explains && isIll ? 'bad' : 'warning',
+      gravity: explains && isIll ? 'bad' : isBroken ? 'warning' : 'notice',
+      ...(first.complaint.key === 'oops' && { cannotBeMuted: true }),
       ...(!explains && { isAlone: true }),
       text: text(first.subject),
       next,
@@ -76,8 +81,8 @@ function isStorm(same: readonly KernelMessage[], patient: Patient): boolean {
   if (level >= critical) return ofLastMinutes(same, 60, patient).length > 0;
   if (ofLastMinutes(same, 10, patient).length === 0) return false;
   const recent = ofLastMinutes(same, 30, patient);
-  if (level === error) return occasionsOf(recent) >= (hasProblem(patient) ? 3 : 5) || recent.length >= 50;
-  return occasionsOf(recent) >= 10 && recent.length >= (hasProblem(patient) ? 10 : 30);
+  if (level === error) return occasionsOf(recent) >= (hasSigns(patient) ? 3 : 5) || recent.length >= 50;
+  return occasionsOf(recent) >= 10 && recent.length >= (hasSigns(patient) ? 10 : 30);
 }
 
 /** The evidence has the whole message. */
@@ -101,10 +106,15 @@ function stormFindings(
     {
       name: 'kernel',
       key: 'kernel:storm',
-      gravity: 'warning',
+      subject: storms
+        .flatMap((same) => same.slice(0, 1).map(kernelPatternOf))
+        .toSorted()
+        .join(),
+      // The kernel keeps this level for what is broken, such as a disk of a RAID.
+      gravity: first.level >= critical ? 'warning' : 'notice',
       isAlone: true,
       text: `the kernel ${worst.length > 1 ? 'keeps reporting' : 'reported'}: ${headlineOf(first.text)}`,
-      next: 'talos-tui does not know this message. Read the kernel log around it, and check the device or driver that it names.',
+      next: 'If something does not work, check the device or driver that the message names.',
       ...quoteKernel(storms.flat(), patient),
     },
   ];

@@ -1,19 +1,13 @@
 import { hostOf } from '../address.ts';
 import { kubectlLine, talosTuiLine } from '../command-line.ts';
+import type { FindingName } from '../finding-kinds.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
 import { type Loaded, lastValue } from '../loaded.ts';
 import { type KubernetesNode, type NodeRecord, nodeName } from '../node.ts';
 import { kubernetesVersionOf } from '../node-facts.ts';
 import { type Diagnostic, documentationOf } from '../tabs/diagnostics.ts';
 import { counted } from '../words.ts';
-import {
-  checkOf,
-  type DoctorCheck,
-  type DoctorFinding,
-  type FindingName,
-  type FindingPlace,
-  toOurClock,
-} from './finding.ts';
+import { checkOf, type DoctorCheck, type DoctorFinding, type FindingPlace, toOurClock } from './finding.ts';
 import { notReadySince, type Patient } from './patient.ts';
 import type { PodFailure } from './pod-failure.ts';
 import { cleanLine, cleanMessage } from './witness-line.ts';
@@ -241,8 +235,6 @@ export interface PodWarning {
   readonly held?: { readonly state: 'Pending' | 'Terminating'; readonly node: string };
   /** Its pod belongs to a DaemonSet. */
   readonly isDaemon?: true;
-  /** Set only for a MetalLB speaker that skips the nodes which are excluded from load balancers. */
-  readonly honoursExclusion?: true;
   /** The container that it is about, and the name of its node; missing for an event. */
   readonly pod?: PodFailure & { readonly node: string; readonly isReady: boolean };
 }

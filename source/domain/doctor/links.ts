@@ -4,8 +4,6 @@ import { isLinkUp, isVirtualLink, type Link } from '../tabs/network.ts';
 import { listed } from '../words.ts';
 import { quoteTalos, talosMessagesOf } from './complaint-log.ts';
 import { checkOf, type DoctorCheck, type DoctorFinding } from './finding.ts';
-import { linkWentDown } from './kernel-complaints.ts';
-import { kernelMessagesOf, quoteKernel } from './kernel-log.ts';
 import { isStarting } from './machine.ts';
 import type { Patient, WantedLink } from './patient.ts';
 import { recurrenceOf } from './recurring.ts';
@@ -50,30 +48,6 @@ function bondFindings(links: readonly Link[]): readonly Found[] {
     });
 }
 
-/** Many bonds run without link monitoring, and it only matters once a port has lost its link. */
-function unmonitoredBonds(links: readonly Link[], patient: Patient): readonly Found[] {
-  const messages = kernelMessagesOf(lastValue(patient.exam('kernelLog')) ?? []);
-  return links
-    .filter(({ isUnmonitored }) => isUnmonitored)
-    .flatMap(({ name, index }): readonly Found[] => {
-      const ports = links.filter(({ masterIndex }) => masterIndex === index).map((port) => port.name);
-      const losses = messages.filter(
-        ({ text, isOfBoot }) => !isOfBoot && ports.includes(linkWentDown.exec(text)?.[1] ?? ''),
-      );
-      if (losses.length === 0) return [];
-      return [
-        {
-          name: 'bond',
-          key: `unmonitored:${name}`,
-          gravity: 'warning',
-          text: `${name} has no link monitoring (miimon is 0), and one of its ports lost its link`,
-          next: 'Set miimon for the bond, for example to 100. Without it, the bond does not notice when a port fails or returns.',
-          ...quoteKernel(losses, patient),
-        },
-      ];
-    });
-}
-
 /** What VXLAN adds to each packet. */
 const vxlanBytes = 50;
 
@@ -86,10 +60,10 @@ function mtuFindings(links: readonly Link[]): readonly Found[] {
     {
       name: 'mtu',
       key: 'mtu',
-      gravity: 'warning',
+      gravity: 'notice',
       isAlone: true,
-      text: `large pod packets do not fit into KubeSpan: ${overlay.name} has an MTU of ${overlay.mtu}, and kubespan ${outer}`,
-      next: `Set the MTU of the pod network to ${outer - vxlanBytes} or less. Talos 1.14 does that for its own Flannel.`,
+      text: `large pod packets are fragmented in KubeSpan: ${overlay.name} has an MTU of ${overlay.mtu}, and kubespan ${outer}`,
+      next: `If large transfers between pods stall, set the MTU of the pod network to ${outer - vxlanBytes} or less. Talos 1.14 does that for its own Flannel.`,
       opens,
     },
   ];
@@ -117,7 +91,11 @@ function missingLinks(links: readonly Link[], wanted: readonly WantedLink[]): re
  * a tunnel only asks because its configuration says so.
  */
 function leaseFindings(links: readonly Link[], patient: Patient): readonly Found[] {
-  const failures = talosMessagesOf(patient).filter(({ text }) => text.endsWith('request/renew failed'));
+  // If the server ignores a renewal, Talos asks again by broadcast (siderolabs/talos#12883).
+  const failures = talosMessagesOf(patient).filter(
+    ({ text, error }) =>
+      text.endsWith('request/renew failed') && !error.startsWith('got an error while processing'),
+  );
   return [...Map.groupBy(failures, ({ link }) => link)].flatMap(([name, all]): readonly Found[] => {
     const [series, last] = [
       recurrenceOf(
@@ -140,7 +118,7 @@ function leaseFindings(links: readonly Link[], patient: Patient): readonly Found
       {
         name: 'dhcp',
         key: `dhcp:${name}`,
-        gravity: 'warning',
+        gravity: 'notice',
         isAlone: true,
         text: `DHCP keeps failing on ${name}, which has ${own ? `the address ${own.address}` : 'no address'}`,
         next: own
@@ -165,7 +143,6 @@ export const linksCheck = (patient: Patient): DoctorCheck =>
       ...portFindings(links, patient),
       ...mtuFindings(links),
       ...leaseFindings(links, patient),
-      ...unmonitoredBonds(links, patient),
     ],
     fine: (links) => `${links.filter((link) => !isVirtualLink(link) && isLinkUp(link)).length} up`,
   });

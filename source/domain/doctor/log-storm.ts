@@ -1,9 +1,11 @@
+import type { FindingName } from '../finding-kinds.ts';
 import { lastValue } from '../loaded.ts';
 import { containerParts, isUsableName } from '../logs/source.ts';
 import { roleOfNode } from '../node.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { isRunning } from '../tabs/containers.ts';
-import type { DoctorFinding, FindingName } from './finding.ts';
+import type { DoctorFinding } from './finding.ts';
+import { isHarmlessIn } from './harmless.ts';
 import { oncePerLog } from './kernel-log.ts';
 import type { Patient } from './patient.ts';
 import { kindOfMessage, type Recurrence, recurrenceOf } from './recurring.ts';
@@ -15,16 +17,18 @@ import { joinValues, lastWords } from './witness-words.ts';
 
 const minute = 60_000;
 
-/** Healthy nodes repeat these, or they are about a single application. A missing CNI config makes the node NotReady. */
+/** These are about a single application or request. A missing CNI config makes the node NotReady. */
 const ordinary =
-  /Accounting not enabled|Nameserver limits|CrashLoopBackOff|ImagePull|ErrImage|PullImage|ExecSync|(?:Start|Create)Container|NotFound|took too long|on client endpoint|context canceled|use of closed network connection|Post-timeout|reload cni configuration/;
+  /CrashLoopBackOff|ImagePull|ErrImage|PullImage|ExecSync|(?:Start|Create)Container|NotFound|took too long|context canceled|use of closed network connection|Post-timeout|reload cni configuration/;
 
 /** Warnings and errors, by their message. */
 const complaintsIn = oncePerLog((lines: readonly string[]) => {
   const complaints = joinValues(lines).flatMap((line) => {
     const { level, time, message } = readWitnessLine(line, 0);
     const pod = /(?:"pod":(?:\{"name":)?| pod=)"([^"]+)"/.exec(line)?.[1];
-    return level < 3 || time === null || ordinary.test(line) ? [] : { line, level, time, message, pod };
+    return level < 3 || time === null || ordinary.test(line) || isHarmlessIn('service', line)
+      ? []
+      : { line, level, time, message, pod };
   });
   // CoreDNS names another host in each line, and only the reason at the end stays the same.
   const kinds = [
@@ -60,24 +64,10 @@ function runningOn({ node, exam }: Patient): readonly Running[] {
 const isSettled = ({ node, now }: Patient): boolean =>
   node.contact.state === 'answering' && now - (bootedAt(node) ?? 0) > freshBoot;
 
-const stormKey = (id: string): string => `log-errors:${id}`;
-
 /** Each log costs a process. */
 const mostLogs = 18;
 
-/** Of a controller with leader election, only the leader works. */
-const isStandby = oncePerLog(
-  (lines: readonly string[]) =>
-    lines.some((line) => /attempting to acquire leader lease/i.test(line)) &&
-    !lines.some((line) => /successfully acquired lease/i.test(line)),
-);
-
-/**
- * The logs in which to look for storms: every API server and one of each other workload. While there is room, also the other
- * replicas if that one has a storm or is a standby, and all on nodes with a problem.
- *
- * @param found - the logs of their nodes are read first
- */
+/** The logs in which to look for storms: every API server, one of each other workload, and all on nodes with a problem. */
 export function logsOfRunning(
   patients: readonly Patient[],
   found: readonly DoctorFinding[],
@@ -88,13 +78,6 @@ export function logsOfRunning(
     .filter(isSettled)
     .toSorted((a, b) => rank(a) - rank(b))
     .flatMap((patient) => runningOn(patient).map((one) => ({ ...one, patient })));
-  const keys = new Set(found.map(({ key }) => key));
-  const standbys = all.filter(({ patient, part, name }) =>
-    isStandby(lastValue(patient.exam(part, name)) ?? []),
-  );
-  const elected = new Set(standbys.map(({ id }) => id));
-  const isWanted = ({ id, patient }: (typeof all)[number]): boolean =>
-    ill.includes(patient.node.address) || keys.has(stormKey(id)) || elected.has(id);
   const logs = [...Map.groupBy(all, ({ name }) => name).values()].flatMap((same) =>
     same.slice(0, 1).map((one) => ({
       ...one,
@@ -103,7 +86,7 @@ export function logsOfRunning(
   );
   return [...Map.groupBy(logs, ({ id }) => id).values()]
     .flatMap((same) => same.map((log, turn) => ({ log, turn: log.id === 'kube-apiserver' ? 0 : turn })))
-    .filter(({ log, turn }) => turn === 0 || isWanted(log))
+    .filter(({ log, turn }) => turn === 0 || ill.includes(log.patient.node.address))
     .toSorted((a, b) => a.turn - b.turn)
     .slice(0, mostLogs)
     .map(({ log: { part, name, addresses } }) => ({ part, name, addresses }));
@@ -123,15 +106,6 @@ function isStorm(
   if (!isPod || ofApiServer.test(said.at(-1) ?? '')) return false;
   if (times.length >= 5 && lastsMs >= 2 * minute) return true;
   return said.length >= 100 || (said.length >= 25 && times.length >= 10 && lastsMs >= 30_000);
-}
-
-function adviceOn(id: string, quote: string): string {
-  if (id !== 'coredns' || !/:53: i\/o timeout/.test(quote)) {
-    return 'No fix is known for this error. The lines around it in the log may say more.';
-  }
-  return quote.includes('169.254.116.108')
-    ? "CoreDNS asks Talos' host DNS at this address. Check the node's name servers, and that its ingress firewall and the CNI let pods reach it. With Cilium, try bpf.hostLegacyRouting."
-    : 'Check that pods can reach the name server that the error names.';
 }
 
 /** @param from - by our clock; errors only count if they have gone on since then */
@@ -158,11 +132,12 @@ function stormIn(
       .map((quote) => ({
         // Other pods fail if the network's do, so those are listed under it.
         ...(isNetworkWorkload(id) ? { name: 'network-pod' } : { name: 'log-errors', isAlone: true }),
-        key: stormKey(id),
+        key: `log-errors:${id}`,
+        subject: kindOfMessage(quote),
         node: node.address,
-        gravity: 'warning',
+        gravity: 'notice',
         text: `${id} is running, but keeps logging the same error`,
-        next: adviceOn(id, quote),
+        next: 'If something does not work, start with this error.',
         opens: part === 'serviceLog' ? { log: id } : { tab: 'containers' },
         witness: [],
         since: series.since - node.clockDifferenceMs,

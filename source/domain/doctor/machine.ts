@@ -47,7 +47,7 @@ const unlistedAddress = {
 const checkPower = 'Check its power, its console, and whether its port 50000 can be reached.';
 /** Kubernetes takes up to a minute to notice that a machine is gone. */
 const stillReady =
-  'Kubernetes still reports it as Ready. If that persists, the machine is running and only its Talos API is down: check that it reaches trustd on port 50001 of the control planes.';
+  'Kubernetes still reports it as Ready, so try again: this computer or the endpoint may be busy. If that persists, the machine is running and only its Talos API is down: check that it reaches trustd on port 50001 of the control planes.';
 
 /** Whether it responds at all. A single failure may be a lost packet. @param told - what is known without asking it */
 export function contactCheck(
@@ -192,7 +192,7 @@ function memoryFindings(actions: readonly MemoryAction[], now: number): readonly
     {
       name: 'out-of-memory',
       key: 'out-of-memory',
-      gravity: 'warning',
+      gravity: recent.some(({ at }) => now - (at ?? 0) < 30 * minute) ? 'warning' : 'notice',
       text: 'out of memory: Talos killed processes in the last 6 h',
       next: 'Set memory limits for its pods. Talos 1.12 and 1.13 may also do this while the disk is busy: use the latest patch release.',
       opens: { tab: 'processes' },

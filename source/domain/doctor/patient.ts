@@ -3,6 +3,7 @@ import type { Disk, DiskHealth, VolumeStatus } from '../disks.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import type { MemberView } from '../etcd-members.ts';
 import type { Mount } from '../file-systems.ts';
+import type { PastChange } from '../history.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
 import { type Loaded, lastValue, loading } from '../loaded.ts';
 import type { WithoutCredentials } from '../machine.ts';
@@ -121,6 +122,8 @@ export interface Patient {
   readonly etcd: EtcdSummary;
   /** Its Node object; missing if it has none, or nobody has read it. */
   readonly object?: KubernetesMachine;
+  /** What was done to it with this program, oldest first; missing if nobody has read that. */
+  readonly changes?: readonly PastChange[];
   /** How a silent machine answers somebody without credentials; missing if nobody has tried. */
   readonly withoutCredentials?: WithoutCredentials;
 }

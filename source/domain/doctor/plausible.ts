@@ -1,4 +1,5 @@
-import { type DoctorFinding, type FindingName, isFailure } from './finding.ts';
+import type { FindingName } from '../finding-kinds.ts';
+import { type DoctorFinding, isFailure } from './finding.ts';
 
 const hour = 3_600_000;
 

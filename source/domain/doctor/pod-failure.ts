@@ -1,7 +1,10 @@
+import { lastValue } from '../loaded.ts';
+import { readLine } from '../logs/line.ts';
 import { containerParts, isUsableName } from '../logs/source.ts';
 import { type Container, isRunning, type StaticPod } from '../tabs/containers.ts';
 import { counted } from '../words.ts';
 import type { DoctorFinding, Witness } from './finding.ts';
+import type { Patient } from './patient.ts';
 import { cleanMessage } from './witness-line.ts';
 
 /** What is known of a pod that fails: from the kubelet, the Kubernetes API or the list of containers. */
@@ -32,6 +35,23 @@ export function restartsOften(
   if (!running || (restarts ?? 0) < 5 || !lastExit?.ranMs || lastExit.code === 0) return false;
   const { ranMs } = lastExit;
   return ranMs < 60 * minute && running.since - bootAt > longRunMs && now - running.since < 2 * ranMs;
+}
+
+/**
+ * How often a pod has just crashed in a row, by the kubelet's pause before the next start, which doubles from 10 s. Its log
+ * says so also while Kubernetes is down.
+ */
+export function crashesInLog(
+  id: string,
+  { node, now, exam }: Pick<Patient, 'node' | 'now' | 'exam'>,
+): number {
+  const pod = ` pod=${id.split('/').toReversed().join('_')}(`;
+  const line = lastValue(exam('serviceLog', 'kubelet'))?.findLast((one) => one.includes(pod)) ?? '';
+  const [, minutes = '0', seconds] =
+    /back-off (?:(\d+)m)?(\d+)s restarting failed container/.exec(line) ?? [];
+  const age = now + node.clockDifferenceMs - (readLine(line, now).time ?? 0);
+  if (seconds === undefined || age > 3 * minute) return 0;
+  return 1 + Math.round(Math.log2((60 * Number(minutes) + Number(seconds)) / 10));
 }
 
 const hasEnded = ({ status }: Container): boolean => status === 'CONTAINER_EXITED';

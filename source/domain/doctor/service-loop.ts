@@ -8,7 +8,7 @@ import type { Patient, ServiceHistory } from './patient.ts';
 import { type Recurrence, recurrenceOf } from './recurring.ts';
 
 type Events = ServiceHistory['events'];
-type Machine = Pick<Patient, 'node' | 'now' | 'exam'>;
+type Machine = Pick<Patient, 'node' | 'now' | 'exam' | 'changes'>;
 
 const minute = 60_000;
 
@@ -113,9 +113,25 @@ function repeatedEvent(
   return all.find(({ times }) => times.length >= least) ?? null;
 }
 
+/** What Talos logs when somebody applies a machine config, or stops or restarts a service. */
+const request = /apply config request|MachineService\/Service(?:Restart|Stop)/;
+
 /** A controller can stop and start a service for ever, and each time it is healthy again within seconds. */
-export const orderlyLoopOf = (service: Service, machine: Machine): Repeated | null =>
-  repeatedEvent(service, machine, leastStops, ({ state }) => state === 'Finished');
+export function orderlyLoopOf(service: Service, machine: Machine): Repeated | null {
+  const loop = repeatedEvent(service, machine, leastStops, ({ state }) => state === 'Finished');
+  if (!loop) return null;
+  const { node, now, exam, changes = [] } = machine;
+  const logged = [
+    ...(lastValue(exam('kernelLog')) ?? []),
+    ...(lastValue(exam('serviceLog', 'machined')) ?? []),
+  ]
+    .filter((line) => request.test(line))
+    .map((line) => (readLine(line, now).time ?? 0) - node.clockDifferenceMs);
+  const requests = [...logged, ...changes.filter(({ kind }) => kind !== 'read').map(({ at }) => at)];
+  // A restart that somebody asked for is no failure.
+  const times = loop.times.filter((at) => !requests.some((asked) => Math.abs(at - asked) < 30_000));
+  return times.length >= leastStops ? { ...loop, times } : null;
+}
 
 /** It keeps losing its health without a restart. A check also fails after each start, which does not count. */
 export const flappingOf = (service: Service, machine: Machine): Repeated | null =>

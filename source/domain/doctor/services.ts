@@ -1,17 +1,11 @@
+import type { FindingName } from '../finding-kinds.ts';
 import { countServices, hasServiceFailed, isDown, lastEventOf, serviceReason } from '../health.ts';
 import { lastValue } from '../loaded.ts';
 import type { Service } from '../node.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { whyTalosDoesNot } from '../service-verbs.ts';
 import { saidBefore, talosMessagesOf } from './complaint-log.ts';
-import {
-  checkOf,
-  type DoctorCheck,
-  type DoctorFinding,
-  type FindingName,
-  type FindingPlace,
-  type Witness,
-} from './finding.ts';
+import { checkOf, type DoctorCheck, type DoctorFinding, type FindingPlace, type Witness } from './finding.ts';
 import type { Patient } from './patient.ts';
 import type { Recurrence } from './recurring.ts';
 import { flappingOf, isExit, orderlyLoopOf, type RestartLoop, restartLoopOf } from './service-loop.ts';
@@ -19,7 +13,7 @@ import { adviceForWait } from './service-waits.ts';
 import { lastWords } from './witness-words.ts';
 
 type Found = Omit<DoctorFinding, 'node'>;
-type Machine = Pick<Patient, 'node' | 'now' | 'exam'>;
+type Machine = Pick<Patient, 'node' | 'now' | 'exam' | 'changes'>;
 
 interface Reason {
   readonly words: RegExp;
@@ -194,7 +188,8 @@ function orderlyFinding({ id }: Service, { times, since }: Recurrence, machine: 
     text: `${id} is in a restart loop: Talos keeps stopping and starting it`,
     next: 'Talos restarts a service when its settings change, such as an address, the host name or a certificate. Find what keeps changing in the Talos log, and set it in the machine config.',
     opens: { log: 'controller-runtime' },
-    witness: [],
+    // Reading it also shows which restarts were requested.
+    witness: [{ kind: 'service', name: 'machined', about: `service[${id}](Failed)` }],
     since,
     evidence: [
       ...quotes.map((text) => ({ label: 'Talos log', text })),
@@ -211,7 +206,8 @@ function flappingFindings(service: Service, machine: Machine): readonly Found[] 
     {
       name: 'service',
       key: `service:${id}`,
-      gravity: 'warning',
+      // A few minutes of heavy load are enough for the first three.
+      gravity: flaps.times.length >= 5 && flaps.lastsMs >= 15 * 60_000 ? 'warning' : 'notice',
       text: `${id} is healthy now, but keeps failing its health check`,
       next: `Check its log, and the load on the node's CPU, memory and disk${id === 'etcd' ? ', and the network between the members' : ''}.`,
       opens: { log: id },
@@ -230,7 +226,7 @@ function stoppedFindings({ id, state, changedAt }: Service, { node, now }: Machi
     {
       name: 'extension',
       key: `service:${id}`,
-      gravity: 'warning',
+      gravity: 'notice',
       isAlone: true,
       text: `${id} has stopped, and Talos does not start it again`,
       next: 'If you did not stop it on purpose, start it in the services tab.',

@@ -1,10 +1,11 @@
 import { apiServerProblemOf } from '../api-server.ts';
+import { type FindingName, findingKinds, isProblem } from '../finding-kinds.ts';
 import type { PastChange } from '../history.ts';
 import { lastValue } from '../loaded.ts';
 import { isSilent, type NodeRecord, roleOfNode } from '../node.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { joinsInTime } from './etcd-member.ts';
-import { type DoctorFinding, type FindingName, isFailure, toOurClock } from './finding.ts';
+import { type DoctorFinding, isFailure, toOurClock } from './finding.ts';
 import { isAwayToRestart } from './history.ts';
 import type { Patient } from './patient.ts';
 
@@ -23,29 +24,14 @@ const clockErrorMs = 2 * minute;
 const isWithin = (at: number | null, ms: number, now: number): boolean =>
   at !== null && now - at < ms && at - now < clockErrorMs;
 
-const ofKubernetes: readonly FindingName[] = ['service', 'static-pods', 'kubernetes', 'condition', 'stage'];
-const ofEtcd: readonly FindingName[] = [...ofKubernetes, 'etcd-join', 'etcd-member', 'cni'];
-const ofBoot: readonly FindingName[] = [
-  ...ofEtcd,
-  'extension',
-  'kubespan',
-  'network-pod',
-  'system-pod',
-  'kubelet-certificate',
-  'dns',
-  'api-access',
-  'node-condition',
-  'unknown',
-];
+/** Each includes what is normal in those before it. */
+const transitions = ['reconfigured', 'joining', 'booting', 'going down'] as const;
 
-/** What is normal on the machine itself meanwhile. */
-const expected: Readonly<Record<Transition, readonly FindingName[]>> = {
-  away: ['not-responding'],
-  'going down': ofBoot,
-  booting: ofBoot,
-  joining: ofEtcd,
-  reconfigured: ofKubernetes,
-};
+function isNormal(name: FindingName, transition: Transition): boolean {
+  if (transition === 'away') return name === 'not-responding';
+  const { normalWhile } = findingKinds[name];
+  return normalWhile !== undefined && transitions.indexOf(normalWhile) <= transitions.indexOf(transition);
+}
 
 /** Found elsewhere, but only about the machines in `concerns`. */
 const aboutOthers: readonly FindingName[] = [
@@ -79,7 +65,7 @@ function hasPodFailed({ key }: DoctorFinding, { node, now, exam }: Patient, tran
 
 function isExpected(finding: DoctorFinding, patient: Patient, transition: Transition): boolean {
   const { name, key } = finding;
-  if (!expected[transition].includes(name) || isFailure(finding)) return false;
+  if (!isNormal(name, transition) || isFailure(finding)) return false;
   return name !== 'static-pods' || !key.includes(':') || !hasPodFailed(finding, patient, transition);
 }
 
@@ -90,7 +76,7 @@ function isReconfigured(patient: Patient, own: readonly DoctorFinding[], changes
     ({ node: of, kind, end }) => of === node.address && kind === 'configure' && end !== 'failed',
   );
   const at = Math.max(ours?.at ?? 0, toOurClock(node, lastValue(exam('configurationAt'))) ?? 0);
-  const restarted = own.filter(({ name }) => ofKubernetes.includes(name));
+  const restarted = own.filter(({ name }) => isNormal(name, 'reconfigured'));
   const isOfChange = (one: DoctorFinding): boolean =>
     isExpected(one, patient, 'reconfigured') &&
     (one.name !== 'service' || one.key === 'service:kubelet') &&
@@ -144,7 +130,7 @@ export function withoutStarts(
   patients: readonly Patient[],
   changes: readonly PastChange[],
 ): { readonly starting: readonly NodeRecord[]; readonly left: readonly DoctorFinding[] } {
-  const byNode = Map.groupBy(findings, ({ node }) => node);
+  const byNode = Map.groupBy(findings.filter(isProblem), ({ node }) => node);
   const moving = new Map(
     patients.flatMap((patient) => {
       const { address } = patient.node;
@@ -165,7 +151,7 @@ export function withoutStarts(
     return name === 'api-down' && gravity === 'warning' ? concerns.some(isMoving) : concerns.every(isMoving);
   }
   const left = findings.filter((one) => !isExplained(one));
-  const failed = new Set(left.filter(({ name }) => name === 'task').map(({ node }) => node));
+  const failed = new Set(left.filter((one) => one.name === 'task' || isFailure(one)).map(({ node }) => node));
   const starting = [...moving.values()].map(({ patient }) => patient.node);
   return { starting: starting.filter(({ address }) => !failed.has(address)), left };
 }

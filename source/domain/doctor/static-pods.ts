@@ -8,7 +8,15 @@ import { apiServerCheck, apiServerKey } from './api-server.ts';
 import { quoteTalos, talosMessagesOf } from './complaint-log.ts';
 import { checkOf, type DoctorCheck, type DoctorFinding, toOurClock } from './finding.ts';
 import type { Patient } from './patient.ts';
-import { aboutPod, exitedPods, isBetweenCrashes, type PodFailure, restartsOften } from './pod-failure.ts';
+import {
+  aboutPod,
+  crashesInLog,
+  exitedPods,
+  isBetweenCrashes,
+  longRunMs,
+  type PodFailure,
+  restartsOften,
+} from './pod-failure.ts';
 
 type Found = Omit<DoctorFinding, 'node'>;
 
@@ -21,11 +29,17 @@ function isInLoop(pod: PodFailure, { node, now }: Pick<Patient, 'node' | 'now'>)
   return isBetweenCrashes(pod, now + ahead) || restartsOften(pod, now + ahead, (bootedAt(node) ?? 0) + ahead);
 }
 
+/** The scheduler and the controller manager exit a few times while they wait for their API server, which waits for nothing. */
+const failureOf = (id: string, patient: Patient) =>
+  crashesInLog(id, patient) >= (componentOf(id) === 'kube-apiserver' ? 3 : 5) &&
+  ({ hasFailed: true } as const);
+
 function podFinding(
   pod: PodFailure & Partial<StaticPod>,
-  { node, now }: Patient,
+  patient: Patient,
   containers: readonly Container[],
 ): Found {
+  const { node, now } = patient;
   const { id, phase, unmet = [], changedAt, lastExit, running, isReady } = pod;
   const container = componentOf(id);
   // Without its machine, so that the same problem on several is reported once.
@@ -40,7 +54,10 @@ function podFinding(
     ...about,
     name: 'static-pods',
     key: `static-pod:${name}`,
-    gravity: 'warning',
+    // It exits whenever it loses its lease, and another control plane takes over.
+    gravity:
+      isReady && container !== 'kube-apiserver' && (lastExit?.ranMs ?? 0) >= longRunMs ? 'notice' : 'warning',
+    ...failureOf(id, patient),
     text: `${name} ${hasCrashed && pod.waiting === undefined ? 'keeps crashing' : 'is not ready'}`,
     since: isReady ? null : toOurClock(node, changedAt),
     evidence: about.evidence.length > 0 ? about.evidence : conditions,
@@ -106,7 +123,7 @@ function withPod(finding: DoctorFinding, patient: Patient, containers: readonly 
   const hasCrashed = patient.node.apiServer?.kind !== 'not serving' || !isUp;
   const { next, ...about } = aboutPod({ ...pod, container: 'kube-apiserver' }, containers, hasCrashed);
   const since = 'isReady' in pod && !pod.isReady ? toOurClock(patient.node, pod.changedAt) : null;
-  return { ...finding, ...about, since, ...(hasCrashed && { next }) };
+  return { ...finding, ...about, ...failureOf(pod.id, patient), since, ...(hasCrashed && { next }) };
 }
 
 /** A control plane runs its part of Kubernetes as static pods. */

@@ -1,7 +1,9 @@
 import { timeSince } from '../age.ts';
+import { talosTuiLine } from '../command-line.ts';
 import type { PastChange } from '../history.ts';
 import { kubernetesNameOf } from '../kubernetes-nodes.ts';
-import { nextTimeAdvice } from '../timeline/absence-entries.ts';
+import { lastValue } from '../loaded.ts';
+import { failedBootAdvice, nextTimeAdvice } from '../timeline/absence-entries.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
 import { counted } from '../words.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
@@ -20,17 +22,53 @@ const leastStops = 3;
 const common = { name: 'reboots', key: 'reboots', opens: { log: 'kernel' }, witness: [] } as const;
 
 const single = {
-  gravity: 'warning',
+  gravity: 'notice',
   text: 'stopped unexpectedly in the last hour',
   next: `If nobody cut its power or reset it, check its power supply, cooling and memory. ${nextTimeAdvice}`,
 } as const;
 
-/**
- * A machine that has stopped without a shutdown.
- *
- * @param boots - those that followed such a stop, oldest first
- */
-export function stopsCheck({ node, now }: Patient, boots: readonly KnownBoot[] = []): readonly DoctorCheck[] {
+/** Talos gives up on a boot after 70 minutes, so a machine in such a loop has always booted since. */
+const bootTimeoutMs = 75 * minute;
+
+function failedBootFindings({ node, now }: Patient, boots: readonly KnownBoot[]): readonly DoctorFinding[] {
+  const last = boots.at(-1);
+  if (!last || now - last.at > bootTimeoutMs) return [];
+  const times = boots.filter(({ at }) => now - at < 24 * hour).length;
+  const isUp = lastValue(node.facts.machineStatus)?.stage === 'running';
+  return [
+    {
+      ...common,
+      key: 'reboots:failed',
+      node: node.address,
+      ...(isUp ? { gravity: 'notice' } : { gravity: 'warning', hasFailed: true }),
+      text: `Talos rebooted itself${times > 1 ? ` ${times} times` : ''}: ${last.detail}`,
+      next: failedBootAdvice,
+      run: talosTuiLine('logs', node.address, '--previous'),
+      since: last.at,
+    },
+  ];
+}
+
+/** @param boots - those that followed an unexpected stop or a failure of Talos, oldest first */
+export function stopsCheck(patient: Patient, boots: readonly KnownBoot[] = []): readonly DoctorCheck[] {
+  const { failed = [], stopped = [] } = Object.groupBy(boots, ({ cause }) =>
+    cause === 'failed' ? cause : 'stopped',
+  );
+  const findings = [...failedBootFindings(patient, failed), ...stopFindings(patient, stopped)];
+  if (findings.length === 0) return [];
+  return [
+    {
+      name: 'earlier boots',
+      command: 'read /var/log/kernel.log',
+      state: 'read',
+      fine: null,
+      error: null,
+      findings,
+    },
+  ];
+}
+
+function stopFindings({ node, now }: Patient, boots: readonly KnownBoot[]): readonly DoctorFinding[] {
   const recent = boots.filter(({ at }) => now - at < stopsCountMs);
   const [first, last] = [recent[0], recent.at(-1)];
   const isRare = recent.length < leastStops;
@@ -39,7 +77,7 @@ export function stopsCheck({ node, now }: Patient, boots: readonly KnownBoot[] =
   const finding: DoctorFinding = {
     ...common,
     node: node.address,
-    gravity: now - last.at < 24 * hour ? 'bad' : 'warning',
+    gravity: now - last.at < 24 * hour ? 'bad' : 'notice',
     text: `stopped unexpectedly ${recent.length} times in ${days} days`,
     next: `Check its power supply, cooling and memory.${reasons.length === 0 ? ` ${nextTimeAdvice}` : ''}`,
     ...(isRare && single),
@@ -57,8 +95,7 @@ export function stopsCheck({ node, now }: Patient, boots: readonly KnownBoot[] =
       ...reasons.map((text) => ({ label: 'reason', text })),
     ],
   };
-  const command = 'read /var/log/kernel.log';
-  return [{ name: 'earlier boots', command, state: 'read', fine: null, error: null, findings: [finding] }];
+  return [finding];
 }
 
 /** What XFS said of a volume that was not unmounted. Those of pods are only mounted after the kubelet has started. */
@@ -88,9 +125,9 @@ export function rebootFindings(
   if (others >= leastStops && now - last <= hour / 2) {
     const next =
       'Unless somebody rebooted it on purpose, check its power, cooling and watchdog. Watch its console, or follow its kernel log until the next reboot.';
-    // Clean reboots usually follow from another problem: Talos or its user tries again.
-    const gravity = text ? 'bad' : 'warning';
-    return [{ ...about, gravity, text: 'keeps rebooting', next, hasFailed: true, evidence }];
+    // Somebody has asked for a clean reboot.
+    const failure = text ? ({ gravity: 'bad', hasFailed: true } as const) : ({ gravity: 'notice' } as const);
+    return [{ ...about, ...failure, text: 'keeps rebooting', next, evidence }];
   }
   return text
     ? [{ ...about, ...single, isAlone: true, evidence: [...evidence, { label: 'kernel', text }] }]

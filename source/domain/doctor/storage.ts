@@ -23,13 +23,15 @@ function fullFindings(fileSystem: FileSystem): readonly Found[] {
   const isOfPod = place.startsWith(ofPods);
   if (fullness === null || (isOfPod && fullness !== 'full')) return [];
   const room = `${sizeText(availableBytes)} of ${sizeText(totalBytes)} free`;
+  // The kubelet evicts pods before its own disk is full.
+  const filling = place.startsWith(ofUser) ? 'notice' : 'warning';
   const used = Math.round(usedPercent ?? 0);
   const words = fullness !== 'full' ? 'is filling up' : used < 100 ? 'is nearly full' : 'is full';
   return [
     {
       name: 'disk-full',
       key: `full:${place}`,
-      gravity: fullness === 'full' && !isOfPod ? 'bad' : 'warning',
+      gravity: fullness !== 'full' ? filling : isOfPod ? 'warning' : 'bad',
       ...((isOfPod || place.startsWith(ofUser)) && { isAlone: true }),
       text: `${place} ${words}: ${used} % used, ${room}`,
       next: 'Free some space. The usage command shows what fills it.',

@@ -1,5 +1,6 @@
 import { kubectlLine } from '../command-line.ts';
 import type { DoctorFinding } from './finding.ts';
+import { isHarmlessIn } from './harmless.ts';
 import type { PodWarning } from './kubernetes.ts';
 import { exitText, isBetweenCrashes } from './pod-failure.ts';
 import { componentOf } from './static-pods.ts';
@@ -141,6 +142,7 @@ function findingOf(same: readonly StuckPod[], key: string): readonly DoctorFindi
     {
       name,
       key: `${name}:${key}`,
+      subject: [...new Set(pods.map((one) => workloadOf(one.id)))].toSorted().join(),
       node: null,
       gravity: 'warning',
       text: `${subject} ${state}${reason && `: ${reason}`}`,
@@ -173,27 +175,31 @@ export function stuckPodFindings(
   );
 }
 
-/** The kubelet, or a controller that provides storage, addresses or pods, warns about these. */
+/** If a controller keeps failing for one of these, some storage, address or pod is missing. */
 const platformObjects =
-  /^(?:Node|PersistentVolume(?:Claim)?|Service(?:Account)?|DaemonSet|ReplicaSet|StatefulSet|Job|VirtualMachineInstance|CephCluster)\//;
-/** These have their own findings, or healthy clusters repeat them. */
-const ordinaryEvents =
-  /Rebooted|InvalidDiskCapacity|DNSConfigForming|FailedToUpdateEndpoint|PodSecurity|failed calling webhook/;
+  /^(?:PersistentVolume(?:Claim)?|Service(?:Account)?|DaemonSet|ReplicaSet|StatefulSet|Job|VirtualMachineInstance|CephCluster)\//;
+const hasOwnRule = /Rebooted|PodSecurity|failed calling webhook/;
 
 /** Warning events that Kubernetes has repeated for minutes, and still does. */
 export function eventFindings(warnings: readonly PodWarning[], now: number): readonly DoctorFinding[] {
   const lasting = warnings.filter(
     ({ object, reason, message, at, lastAt }) =>
       !object.startsWith('Pod/') &&
-      !ordinaryEvents.test(`${reason} ${message}`) &&
+      !hasOwnRule.test(`${reason} ${message}`) &&
+      !isHarmlessIn('event', reason) &&
       now - (lastAt ?? 0) < 2 * podStartMs &&
       (lastAt ?? 0) - (at ?? now) >= podStartMs,
   );
   return [...Map.groupBy(lasting, ({ reason }) => reason)].map(([reason, same]) => ({
-    name: same.some(({ object }) => platformObjects.test(object)) ? 'events' : 'application',
+    name: 'events',
     key: `events:${reason}`,
+    subject: same
+      .map(({ object }) => object)
+      .toSorted()
+      .join(),
     node: null,
-    gravity: 'warning',
+    gravity:
+      /Fail/.test(reason) && same.some(({ object }) => platformObjects.test(object)) ? 'warning' : 'notice',
     text: `Kubernetes keeps warning: ${reason}`,
     next: 'Fix the error that Kubernetes reports. It then retries automatically.',
     isAlone: true,
@@ -206,25 +212,27 @@ export function eventFindings(warnings: readonly PodWarning[], now: number): rea
   }));
 }
 
+/** A CronJob whose runs have failed this often within an hour keeps crashing. */
+const minFailedRuns = 3;
+
 /** Kubernetes says once that it has given up on a job, and keeps the event for an hour. */
 export function jobFindings(warnings: readonly PodWarning[]): readonly DoctorFinding[] {
   const failed = warnings.filter(({ reason }) => reason === 'BackoffLimitExceeded');
-  const jobs = failed.map(({ namespace, object }) => object.replace('Job', namespace));
-  if (jobs.length === 0) return [];
-  return [
-    {
-      name: 'application',
-      key: 'application:jobs',
-      node: null,
-      gravity: 'warning',
-      text: `${jobs.length === 1 ? `job ${jobs[0]} has` : `${jobs.length} jobs have`} failed`,
-      next: 'Check the log of its last pod.',
-      isAlone: true,
-      opens: { tab: 'containers' },
-      since: failed[0]?.at ?? null,
-      evidence: failed
-        .slice(0, 3)
-        .map(({ message }, index) => ({ label: 'event', text: `${jobs[index]}: ${cleanMessage(message)}` })),
-    },
-  ];
+  // A CronJob appends the scheduled time to the name of each run.
+  const byJob = Map.groupBy(failed, ({ namespace, object }) =>
+    object.replace('Job', namespace).replace(/-\d{8}$/, ''),
+  );
+  return [...byJob].map(([job, runs]) => ({
+    name: 'application',
+    key: 'application:jobs',
+    subject: job,
+    node: null,
+    gravity: runs.length >= minFailedRuns ? 'warning' : 'notice',
+    text: `job ${job} has failed${runs.length === 1 ? '' : ` ${runs.length} times`}`,
+    next: 'Check the log of its last pod.',
+    isAlone: true,
+    opens: { tab: 'containers' },
+    since: runs[0]?.at ?? null,
+    evidence: runs.slice(-1).map(({ message }) => ({ label: 'event', text: cleanMessage(message) })),
+  }));
 }

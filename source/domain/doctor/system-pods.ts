@@ -3,7 +3,14 @@ import { type Loaded, lastValue } from '../loaded.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
 import type { PodWarning } from './kubernetes.ts';
 import type { Patient } from './patient.ts';
-import { aboutPod, exitedPods, isBetweenCrashes, longRunMs, type PodFailure } from './pod-failure.ts';
+import {
+  aboutPod,
+  crashesInLog,
+  exitedPods,
+  isBetweenCrashes,
+  longRunMs,
+  type PodFailure,
+} from './pod-failure.ts';
 import { componentOf } from './static-pods.ts';
 import { cleanMessage } from './witness-line.ts';
 
@@ -68,7 +75,8 @@ function failingOf(
   return [{ pod, hasCrashed, since: isReady ? null : at, event: event?.message }];
 }
 
-function findingsOfNode({ node, exam }: Patient, reported: readonly Failing[]): readonly DoctorFinding[] {
+function findingsOfNode(patient: Patient, reported: readonly Failing[]): readonly DoctorFinding[] {
+  const { node, exam } = patient;
   const containers = lastValue(exam('pods')) ?? [];
   // The node lists its containers while Kubernetes is down, too. After a drain, they may just have been stopped for a reboot.
   const exited = exitedPods(lastValue(node.facts.kubernetes)?.cordoned ? [] : containers)
@@ -87,7 +95,7 @@ function findingsOfNode({ node, exam }: Patient, reported: readonly Failing[]): 
           gravity: 'warning',
           text: `${workload} ${hasCrashed ? 'keeps crashing' : 'is not ready'}`,
           since,
-          ...(hasCrashed && keepsExiting(pod) && { hasFailed: true }),
+          ...(hasCrashed && (keepsExiting(pod) || crashesInLog(pod.id, patient) >= 5) && { hasFailed: true }),
         }),
       ),
   );

@@ -18,6 +18,9 @@ interface LiveView {
   readonly machines: Loaded<unknown>;
 }
 
+export const tryAgain =
+  'Try again. If the error persists, check whether this computer, the endpoint or the node is too busy.';
+
 const addressesOf = (nodes: readonly NodeRecord[]): readonly string[] => nodes.map(({ address }) => address);
 
 /** Its first response is still on the way. */
@@ -39,9 +42,7 @@ function ofNode(node: NodeRecord): readonly DoctorFinding[] {
       text: reasons
         .map(({ key, short, text }) => (key === 'contact' ? `${short}: ${text}` : text))
         .join('; '),
-      next: isUnknown
-        ? 'Try again. If the error persists, check the machined log and the load on the node.'
-        : 'The cause is unknown. Check the events of the node.',
+      next: isUnknown ? tryAgain : 'The cause is unknown. Check the events of the node.',
       opens: isUnknown ? { log: 'machined' } : { tab: 'events' },
     },
   ];
@@ -82,6 +83,8 @@ function unreadEtcd({ nodes, etcd }: LiveView, planes: readonly NodeRecord[]): r
           text: etcd.error ? 'no etcd member reports its status' : unknownEtcd(etcd),
           evidence: etcd.error ? [{ label: 'error', text: etcd.error.message }] : [],
           next: 'etcd may have lost its quorum. Check the etcd service and its log on each control plane.',
+          // Talos' own health check of etcd needs a quorum.
+          ...(etcd.error?.kind === 'timeout' && down.length === 0 && { gravity: 'warning', next: tryAgain }),
         },
   ];
 }

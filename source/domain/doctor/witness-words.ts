@@ -1,3 +1,4 @@
+import { isHarmlessIn } from './harmless.ts';
 import { bodyOfLine, goPanic, quoteOf, readWitnessLine } from './witness-line.ts';
 
 /** What is known of the program that wrote a log. Times are by the machine's clock, in ms since the epoch. */
@@ -5,7 +6,7 @@ export interface Hearing {
   readonly now: number;
   /** It has exited, so the end of its log says why, however old that is. */
   readonly hasExited?: boolean;
-  /** It was killed, so its last line only counts if it is a complaint. */
+  /** It was killed, so the end of its log does not say why. */
   readonly wasKilled?: boolean;
   /** When the problem began. */
   readonly since?: number | null | undefined;
@@ -25,17 +26,15 @@ interface Statement {
 const stack =
   /^(?:\s|$|goroutine \d|created by |\[signal |exit status \d|runtime stack:|stack backtrace:|note: .*RUST_BACKTRACE|[\w./*()[\]{}-]+\(.*\)$)/;
 const usage = /^\s*usage\b/i;
-/** Only for lines without a level. */
-const complaint = /\b(?:error|fail(?:ed|ure)?|fatal|panicked|cannot|unable|invalid|denied|refused)\b/i;
+/** Only for lines without a level, and for warnings: etcd logs most of its errors as warnings. */
+const complaint =
+  /\b(?:error|fail(?:ed|ure)?|fatal|panicked|cannot|unable|invalid|denied|refused|rejected|unhealthy|timeout|fault|illegal|unknown|missing|no such|not (?:found|permitted))\b/i;
 /** A request to the API of Talos, most likely ours. */
 const request = /\[\/[\w.]+\/\w+\] /;
 /** What a program says because it stops, not why. */
 const farewell =
   /context canceled|use of closed network connection|^(?:\W*\w+\W+)?(?:shutting down|shutdown|stopping|stopped|exiting|closing|closed|terminated)\b[^:]*$|SIGTERM|received signal/i;
 
-/** Healthy machines say these too. */
-const harmless =
-  /^RemoveContainer \(|Accounting not enabled|Failed to set rlimit|Failed to create existing container|checkpoint is not found|no imagefs label|Failed creating a mirror pod|is deprecated|has been deprecated|not cryptographically signed|grpc server on single port|ContainerStatus from runtime service failed|DeleteContainer returned error|probe already exists|too old resource version|a copy of the executable|^(?:See|Run|Try) '.*--help'/;
 /** The kubelet says this of every pod that crashes. Only the API server's crash explains other problems. */
 const backsOff = /for "(?!kube-apiserver")[^"]+" with CrashLoopBackOff/;
 /** These repeat fastest, but only follow from another error. */
@@ -94,7 +93,8 @@ function statementsIn(lines: readonly string[], now: number): readonly Statement
       .filter(isNew)
       .filter(
         ({ text, weight }) =>
-          weight === 'fatal' || ![harmless, backsOff, farewell].some((words) => words.test(text)),
+          weight === 'fatal' ||
+          !(isHarmlessIn('service', text) || backsOff.test(text) || farewell.test(text)),
       );
   parsed.set(lines, statements);
   return statements;
@@ -127,11 +127,11 @@ function exitLine(statements: readonly Statement[]): Statement | undefined {
     end.findLast(({ weight }) => weight === 'fatal') ??
     end.findLast(isError) ??
     statements.findLast(({ weight }) => weight === 'fatal') ??
-    (last?.weight === 'plain' ? last : undefined)
+    (last?.weight === 'plain' && /\bnot?\b/i.test(last.text) ? last : undefined)
   );
 }
 
-/** The one or two lines of a log that best say what is wrong, cleaned; none if it does not complain. */
+/** The one or two lines of a log that best say what is wrong, cleaned; none if it has no error. */
 export function lastWords(lines: readonly string[], hearing: Hearing): readonly string[] {
   const { now, hasExited = false, wasKilled = false, since = null, about } = hearing;
   const from = hasExited ? 0 : Math.min(now - recentMs, (since ?? now) - togetherMs);
@@ -143,8 +143,7 @@ export function lastWords(lines: readonly string[], hearing: Hearing): readonly 
   const errors = [final ?? [], byFrequency(own.filter(isError))].flat();
   const others = [
     ...byFrequency(said.filter(isError)),
-    ...byFrequency(own.filter(({ weight }) => weight === 'warning')),
-    ...(saidWhy ? said.slice(-1) : []),
+    ...byFrequency(own.filter(({ weight, text }) => weight === 'warning' && complaint.test(text))),
   ];
   const best = errors.length > 0 ? errors : others.slice(0, 1);
   return [...Map.groupBy(best, shapeOf).values()].flatMap(([first]) => first?.text ?? []).slice(0, 2);

@@ -26,18 +26,23 @@ function wordsOf(witness: Witness, { since }: DoctorFinding, { node, now, exam }
   return lines ? lastWords(lines, { ...witness, now: now + ahead, since: since && since + ahead }) : [];
 }
 
+const labelOf = ({ kind, name }: Witness): string => (kind === 'service' ? `${name} log` : 'log');
+
 function quoted(finding: DoctorFinding, patient: Asked): DoctorFinding {
   const { evidence = [] } = finding;
-  for (const witness of witnessesOf(finding, patient)) {
+  const witnesses = witnessesOf(finding, patient);
+  for (const witness of witnesses) {
     const words = wordsOf(witness, finding, patient);
     if (words.length === 0) continue;
-    const label = witness.kind === 'service' ? `${witness.name} log` : 'log';
     const quotes = words
       .filter((text) => !evidence.some((one) => one.text.includes(text)))
-      .map((text) => ({ label, text }));
+      .map((text) => ({ label: labelOf(witness), text }));
     return { ...finding, evidence: [...quotes, ...evidence] };
   }
-  return finding;
+  const read = witnesses.find(
+    ({ kind, name, about }) => !about && patient.exam(parts[kind], name).status === 'ok',
+  );
+  return read ? { ...finding, cleanLog: labelOf(read) } : finding;
 }
 
 /** The same checks, with the last words of a log as the first evidence of each finding. */

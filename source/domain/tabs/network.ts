@@ -27,8 +27,6 @@ export interface Link {
   readonly product: string | null;
   /** Index of the bridge or bond it belongs to; null if none. */
   readonly masterIndex: number | null;
-  /** A bond that checks its ports neither by MII nor by ARP. */
-  readonly isUnmonitored?: true;
 }
 
 /** What a switch at the other end of a cable says of itself (LLDP), from Talos 1.15 on. */

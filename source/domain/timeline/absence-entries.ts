@@ -53,7 +53,13 @@ const calm = (kind: Words['kind'], text: string, details: readonly string[] = []
   series: { name: text, withinMs: 30 * minute },
 });
 
+export const failedBootAdvice = 'Check its kernel log from before this boot for the task that failed.';
+
 function plannedBoot(absence: Absence, boot: KnownBoot, down: readonly string[]): Words {
+  if (boot.cause === 'failed') {
+    const text = `Talos rebooted itself: ${boot.detail}`;
+    return { kind: 'outage', gravity: 'bad', text, details: [...down, failedBootAdvice] };
+  }
   const { from, ours } = absence;
   const [deed, by] = [deedOf(absence), byWhom(absence)];
   const asked = ours.findLast((one) => one.kind === 'upgrade')?.version;

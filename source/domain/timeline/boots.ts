@@ -36,9 +36,30 @@ function requestIn(lines: readonly KeptLine[], at: number | null): Reason | null
   return null;
 }
 
+/** Talos reboots itself after these. A request cancels the boot too, but then another sequence follows. */
+const failure = /^(boot|upgrade) sequence: failed|^controller runtime goroutine error/;
+
+function failureIn(own: readonly KeptLine[], nextStart: number | null): Reason | null {
+  const index = own.findLastIndex(({ message }) => failure.test(message));
+  const line = own[index];
+  if (!line || own.slice(index).some(({ message }) => sequence.test(message))) return null;
+  const what = failure.exec(line.message)?.[1] ?? 'controller runtime';
+  // A boot that a request has cancelled may be the last thing that reached the disk.
+  if (what !== 'upgrade' && requestIn(own, line.at)) return null;
+  const task = own
+    .slice(0, index)
+    .findLast(({ message }) => /^(?:task|phase) \w{1,40} \S+ failed/.test(message));
+  const step = task && isSoon(task.at, line.at) ? `, at ${task.message.split(' ')[1]}` : '';
+  return isSoon(own.at(-1)?.at ?? null, nextStart)
+    ? { cause: 'failed', detail: `its ${what} failed${step}` }
+    : null;
+}
+
 /** How a boot was ended; null if nothing says so. */
 function wayDownOf({ lines }: BootLog, nextStart: number | null): Reason | null {
   const own = lines.filter(({ writer }) => writer === 'talos');
+  const failed = failureIn(own, nextStart);
+  if (failed) return failed;
   const index = own.findLastIndex(({ message }) => sequence.test(message));
   const begun = own[index];
   if (!begun) return requestIn(own, nextStart);

@@ -190,13 +190,13 @@ const contextOf = ({ notes, changes, now }: TimelineInput): TimelineContext => (
   spans: watchedSpans(notesOf(notes, 'watch')),
 });
 
-/** The boots that followed an unexpected stop, oldest first, by the address of their machine. */
+/** The boots that followed an unexpected stop or a failure of Talos, oldest first, by the address of their machine. */
 export function unexpectedBoots(input: TimelineInput): ReadonlyMap<string, readonly KnownBoot[]> {
   const context = contextOf(input);
   const { of } = notesByMachine(input.notes, input.nodes);
   const bootsOf = (node: NodeRecord): readonly KnownBoot[] =>
     absencesOf({ machine: notedMachine(node), notes: of(node) }, context).flatMap((one) =>
-      one.boot?.cause === 'unexpected' && !isPlanned(one) ? [one.boot] : [],
+      one.boot?.cause === 'failed' || (one.boot?.cause === 'unexpected' && !isPlanned(one)) ? [one.boot] : [],
     );
   return new Map(input.nodes.map((node) => [node.address, bootsOf(node)]));
 }

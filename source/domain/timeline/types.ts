@@ -1,5 +1,8 @@
-/** Why the boot before this one ended. `requested`: through the Talos API. `unexpected`: its log has no orderly end. */
-export type BootCause = 'requested' | 'upgrade' | 'power-button' | 'unexpected' | 'unknown';
+/**
+ * Why the boot before this one ended. `requested`: through the Talos API. `failed`: Talos gave up on a boot or an upgrade,
+ * and rebooted itself. `unexpected`: its log has no orderly end.
+ */
+export type BootCause = 'requested' | 'upgrade' | 'power-button' | 'failed' | 'unexpected' | 'unknown';
 
 /** Talos or the kernel killed processes to free memory. */
 export interface MemoryKill {

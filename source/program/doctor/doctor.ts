@@ -7,12 +7,14 @@ import { createDoctor, type Doctor } from '../../state/doctor/doctor.ts';
 import { controlPlaneTellers } from '../../state/preflight/cluster-sources.ts';
 import { endedRuns } from '../../state/run/find-run.ts';
 import { whenSettled } from '../../state/settled.ts';
+import { update } from '../../state/store.ts';
 import { runProgram } from '../../talosctl/child.ts';
 import { createMaintenanceClient } from '../../talosctl/maintenance.ts';
 import { AppError } from '../../text/errors.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 import { readHistory } from '../history.ts';
+import { readMuted, readMutedIds, writeMutedIds } from '../muted.ts';
 import { askClusterId } from '../run/unfinished-run.ts';
 import { openTimeline } from '../timeline/timeline.ts';
 import { dialled } from '../way.ts';
@@ -85,9 +87,24 @@ export function openDoctor(
       if (error instanceof AppError) return error.toFailure();
       throw error;
     },
-    muted: settings.doctor.muted,
+    muted: readMuted(found, cluster.getState()),
     now: Date.now,
   });
   beforeStop(async () => doctor.stop());
   return doctor;
+}
+
+/** Mutes one more finding, or with null none any more. @throws what the file system says */
+export async function changeMuted(
+  doctor: Doctor,
+  { store }: Engine,
+  found: ClusterSetup,
+  id: string | null,
+): Promise<void> {
+  const cluster = store.getState();
+  // Another talos-tui may have muted something since this one started.
+  await writeMutedIds(found, cluster, id === null ? [] : [...new Set([...readMutedIds(found, cluster), id])]);
+  const muted = readMuted(found, cluster);
+  update(store, (state) => ({ ...state, muted }));
+  doctor.store.setState({ muted });
 }

@@ -34,7 +34,7 @@ export interface DoctorState {
   readonly wayBack: WayBack | null;
   /** The boots that followed an unexpected stop, by address. */
   readonly stops: ReadonlyMap<string, readonly KnownBoot[]>;
-  /** Names of troubles that the user accepts. */
+  /** What the user accepts: see `isMuted`. */
   readonly muted: readonly string[];
   /** What is being read now; null: nothing. */
   readonly reading: string | null;

@@ -77,8 +77,6 @@ export function logsWanted(cluster: ClusterState, read: DoctorState, round: numb
   const patients = patientsOf(cluster, read);
   // In an outage everything complains, and the time is better spent on its witnesses.
   const looksWell = !shown.some(({ gravity }) => gravity === 'bad');
-  // The first logs show which other replicas are needed in the second round.
-  const found = [...shown, ...groups.map(({ cause }) => cause)];
-  const running = looksWell && round < 2 ? logsOfRunning(patients, found) : [];
+  const running = looksWell && round === 0 ? logsOfRunning(patients, shown) : [];
   return [...logsToRead(shown, patients, round), ...running];
 }

@@ -26,7 +26,7 @@ const machine = z.object({ id: text.nullable(), name: text, address: text });
 const pastBoot = z.object({
   startedAt: at.nullable(),
   previousEndedAt: at.nullable(),
-  cause: z.enum(['requested', 'upgrade', 'power-button', 'unexpected', 'unknown']),
+  cause: z.enum(['requested', 'upgrade', 'power-button', 'failed', 'unexpected', 'unknown']),
   detail: message.nullable(),
   hardware: text.nullable(),
 });

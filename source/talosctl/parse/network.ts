@@ -87,14 +87,13 @@ const linkSpec = z.object({
   driver: orNull,
   product: orNull,
   masterIndex: count,
-  bondMaster: z.object({ miimon: count, arpInterval: count }).nullish(),
   alias: orNull,
   altNames: texts,
 });
 
 export const readLinks: ResourceReader<readonly Link[]> = (resources) =>
   resources.map(({ metadata, spec }) => {
-    const { hardwareAddr, linkState, speedMbit, duplex, masterIndex, bondMaster, alias, altNames, ...rest } =
+    const { hardwareAddr, linkState, speedMbit, duplex, masterIndex, alias, altNames, ...rest } =
       linkSpec.parse(spec);
     const otherNames = [...(alias === null ? [] : [alias]), ...altNames];
     const speed = speedMbit !== null && speedMbit > 0 && speedMbit < topSpeed ? speedMbit : null;
@@ -107,7 +106,6 @@ export const readLinks: ResourceReader<readonly Link[]> = (resources) =>
       // Without a speed it is what the field is set to from the start: "Half".
       duplex: speed === null || duplex === 'Unknown' ? null : duplex,
       masterIndex: masterIndex === 0 ? null : masterIndex,
-      ...(rest.kind === 'bond' && !bondMaster?.miimon && !bondMaster?.arpInterval && { isUnmonitored: true }),
       ...(otherNames.length === 0 ? {} : { otherNames }),
     };
   });

@@ -1,9 +1,14 @@
 import type { ActionRequest } from '../../domain/actions/types.ts';
 import { commandsOf, type Fix } from '../../domain/doctor/finding.ts';
+import { muteIdOf } from '../../domain/doctor/mute.ts';
+import { findingNames } from '../../domain/finding-kinds.ts';
 import { kernelLog, serviceLog } from '../../domain/logs/source.ts';
+import { userKey } from '../../domain/own-keys.ts';
 import { isDue } from '../../domain/releases/notices.ts';
 import { type GuardedCommand, whyNotAllowed } from '../../domain/roles.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
+import { selectNodeNames } from '../../state/selectors.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
 import type { DoctorRow } from '../../views/doctor.ts';
 import { beginAction, whyBusy } from '../actions/commands.ts';
 import { type Binding, planned } from '../binding.ts';
@@ -84,6 +89,33 @@ const fixAtCursor = planned((screen) => {
   return whyNotOpen(screen, 'reboot') ?? (() => openPowerFor(screen, defaultTasks.reboot, addresses));
 });
 
+async function saveMuted(screen: Screen, id: string | null, done: string): Promise<void> {
+  try {
+    await screen.everyday.doctor.mute(id);
+    screen.tell(done);
+  } catch (error) {
+    screen.tell(`not saved: ${sanitizeLine(error instanceof Error ? error.message : String(error))}`);
+  }
+}
+
+/** A finding that several nodes have is muted on one of them at a time, the selected one first. */
+const muteAtCursor = planned((screen) => {
+  const row = doctorRow(screen);
+  if (!row) return 'nothing is wrong';
+  if (!row.isCause) return 'only a cause can be muted';
+  const address = nodeAtCursor(screen, 'doctor');
+  const finding = row.group.each.find(({ node }) => node === address) ?? row.finding;
+  if (finding.cannotBeMuted) return 'a kernel oops cannot be muted';
+  const place = finding.node === null ? '' : ` on ${selectNodeNames(screen.cluster())(finding.node)}`;
+  return () => saveMuted(screen, muteIdOf(finding), `muted${place}; ${userKey('unmute', 'M')} unmutes all`);
+});
+
+const unmuteAll = planned((screen) =>
+  screen.everyday.doctor.getState().muted.every((one) => findingNames.some((name) => name === one))
+    ? 'nothing was muted on this page'
+    : () => saveMuted(screen, null, 'unmuted all but the names in config.json'),
+);
+
 export const doctorBindings: readonly Binding[] = [
   {
     name: 'fix',
@@ -116,6 +148,24 @@ export const doctorBindings: readonly Binding[] = [
       const text = commands.length > 0 ? commands.join('\n') : `${finding.text}. ${finding.next}`;
       screen.tell(await screen.takeAway.copy(text));
     },
+  },
+  {
+    name: 'mute',
+    keys: ['m'],
+    yields: true,
+    focus: ['doctor'],
+    footer: 'mute',
+    description: 'mute this finding on one node',
+    ...muteAtCursor,
+  },
+  {
+    name: 'unmute',
+    keys: ['M'],
+    yields: true,
+    focus: ['doctor'],
+    footer: 'unmute',
+    description: 'unmute all findings that were muted here',
+    ...unmuteAll,
   },
   {
     name: 'upgrade',

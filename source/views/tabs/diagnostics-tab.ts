@@ -2,7 +2,7 @@ import { timeSince } from '../../domain/age.ts';
 import { apiServerCheck } from '../../domain/doctor/api-server.ts';
 import { checksOfNode } from '../../domain/doctor/diagnose.ts';
 import type { DoctorCheck, DoctorFinding } from '../../domain/doctor/finding.ts';
-import { byGravity, commandsOf, findingsOf, readerOf } from '../../domain/doctor/finding.ts';
+import { byGravity, commandsOf, evidenceFor, findingsOf, readerOf } from '../../domain/doctor/finding.ts';
 import { isSilent } from '../../domain/node.ts';
 import { counted } from '../../domain/words.ts';
 import { selectEtcd, selectMembers } from '../../state/selectors.ts';
@@ -46,7 +46,7 @@ function opensText(opens: Opens): string {
 
 /** What to do about a finding, and what was read. A command stays on one line, so that it can be copied. */
 export const findingDetails = (
-  { next, run, since, evidence = [], ...finding }: DoctorFinding,
+  { next, run, since, ...finding }: DoctorFinding,
   now: number,
 ): readonly Detail[] => [
   { label: 'what to do', text: next },
@@ -58,7 +58,7 @@ export const findingDetails = (
     }),
   ),
   ...(since == null ? [] : [{ label: 'since', text: `${timeSince(since, now)} ago` }]),
-  ...evidence,
+  ...evidenceFor(finding),
   ...(finding.command === undefined
     ? []
     : [{ label: 'read from', text: readerOf(finding) ?? '', kind: 'value' } as const]),

@@ -30,13 +30,17 @@ const booting = homelabNode('ryzen', {
   machineStatus: { stage: 'booting', ready: false, unmetConditions: [], bootMarker: '2026-01-01T00:00:00Z' },
 });
 
-function problemsOf(kernelLog: readonly string[], ryzen = homelabNode('ryzen')) {
+function findingsIn(kernelLog: readonly string[], ryzen = homelabNode('ryzen')) {
   const cluster = clusterOf([ryzen, ...homelabNodes.slice(1)]);
-  return diagnosisOf(cluster, doctorInput({ cluster, read: { ryzen: { kernelLog } } }).own).groups;
+  const { groups, notices } = diagnosisOf(
+    cluster,
+    doctorInput({ cluster, read: { ryzen: { kernelLog } } }).own,
+  );
+  return [...groups, ...notices];
 }
 
-const textsOf = (...input: Parameters<typeof problemsOf>) =>
-  problemsOf(...input).map(({ cause }) => cause.text);
+const textsOf = (...input: Parameters<typeof findingsIn>) =>
+  findingsIn(...input).map(({ cause }) => cause.text);
 
 describe('controllers', () => {
   const sysctl = says('runtime.KernelParamSpecController', '1 error occurred:\n\t* no such file\n\n');
@@ -72,9 +76,9 @@ describe('controllers', () => {
 
   it('puts one above the service that waits for it, but not above one that crashed', () => {
     const lines = repeated(20, 0, says('k8s.KubeletSpecController', 'bad extraConfig'));
-    const [waits] = problemsOf(lines, withService('kubelet', 'Waiting', 'Waiting for file'));
+    const [waits] = findingsIn(lines, withService('kubelet', 'Waiting', 'Waiting for file'));
     expect([waits?.cause.name, waits?.follows[0]?.finding.key]).toEqual(['controller', 'service:kubelet']);
-    expect(problemsOf(lines, withService('kubelet', 'Failed', 'Failed'))[0]?.cause.name).toBe('service');
+    expect(findingsIn(lines, withService('kubelet', 'Failed', 'Failed'))[0]?.cause.name).toBe('service');
   });
 
   it('quotes a single complaint only while the boot waits', () => {
@@ -118,8 +122,8 @@ describe('image pulls', () => {
   const preparing = (id: string) => withService(id, 'Preparing', 'Running pre state');
   const missing =
     'level=info msg=fetch failed after status: 404 Not Found image=ghcr.io/siderolabs/kubelet:v9';
-  const namesOf = (...input: Parameters<typeof problemsOf>) =>
-    problemsOf(...input).map(({ cause }) => cause.name);
+  const namesOf = (...input: Parameters<typeof findingsIn>) =>
+    findingsIn(...input).map(({ cause }) => cause.name);
 
   it('names the image that a preparing service waits for', () => {
     expect(textsOf(repeated(3, 0, missing), preparing('kubelet'))).toEqual([

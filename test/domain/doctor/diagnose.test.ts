@@ -143,7 +143,7 @@ describe('the doctor', () => {
   });
 
   it('does not advise to remove the member of a machine that responds', () => {
-    const error = { kind: 'timeout', message: 'timed out', hint: null } as const;
+    const error = { kind: 'refused', message: 'connection refused', hint: null } as const;
     const intel = homelabNode('intel', { etcdStatus: { status: 'failed', at: readAt, error } });
     const { cause } = examine({ cluster: clusterOf([homelabNode('ryzen'), intel, homelabNode('m1mac')]) })
       .groups[0] as Diagnosis['groups'][number];
@@ -262,20 +262,20 @@ describe('the doctor', () => {
     const took = (count: number) => ({
       etcdLog: Array.from({ length: count }, (_, at) =>
         JSON.stringify({
-          ts: new Date(readAt - at * 1000),
+          ts: new Date(readAt - at * 2000),
           msg: 'apply request took too long',
           took: '1.2s',
         }),
       ),
     });
-    const { groups } = examine({ read: { ryzen: took(27), intel: took(14) } });
-    expect(groups.map(({ cause, nodes }) => `${nodes.join()}: ${cause.text}`)).toEqual([
-      'ryzen,intel: etcd is too slow',
+    const { notices } = examine({ read: { ryzen: took(27), intel: took(14) } });
+    expect(notices.map(({ cause, nodes }) => `${nodes.join()}: ${cause.text}`)).toEqual([
+      'ryzen,intel: etcd keeps responding slowly',
     ]);
-    expect(groups[0]?.cause.evidence).toEqual([
+    expect(notices[0]?.cause.evidence).toEqual([
       { label: 'etcd log', text: 'apply request took too long: 1.2s' },
-      { label: 'etcd log', text: 'ryzen: 27 requests took over 500 ms' },
-      { label: 'etcd log', text: 'intel: 14 requests took over 500 ms' },
+      { label: 'etcd log', text: 'ryzen: 27 pauses of over 500 ms' },
+      { label: 'etcd log', text: 'intel: 14 pauses of over 500 ms' },
     ]);
   });
 

@@ -25,13 +25,13 @@ const bootedFor = (ms: number) => ({
   },
 });
 
-it('a machine that starts after a power cut is only listed for that stop', () => {
+it('a machine that starts after a power cut only has a notice of that stop', () => {
   const kubernetes = { name: 'm1mac', ready: false, cordoned: false };
   const m1mac = homelabNode('m1mac', { ...bootedFor(minute), kubernetes });
   const { cluster, own } = doctorInput({ cluster: clusterOf([...homelabNodes.slice(0, 2), m1mac]) });
   const stops = new Map([[addresses.m1mac, [{ at: readAt - minute, detail: null }] as never]]);
-  const { groups, starting } = diagnosisOf(cluster, { ...own, stops });
-  expect([groups.map(({ cause }) => cause.name), starting]).toEqual([['reboots'], ['m1mac']]);
+  const { groups, notices, starting } = diagnosisOf(cluster, { ...own, stops });
+  expect([groups, notices.map(({ cause }) => cause.name), starting]).toEqual([[], ['reboots'], ['m1mac']]);
 });
 
 describe('machines that have just started', () => {

@@ -43,16 +43,17 @@ const kubeletDown = homelabNode('ryzen', {
   ],
 });
 
-function problemsOf(kernelLog: readonly string[], more: Partial<Exam> = {}, ryzen = homelabNode('ryzen')) {
+function findingsIn(kernelLog: readonly string[], more: Partial<Exam> = {}, ryzen = homelabNode('ryzen')) {
   const { cluster, own } = doctorInput({
     cluster: clusterOf([ryzen, ...homelabNodes.slice(1)]),
     read: { ryzen: { kernelLog, disks, systemDisk: 'nvme0n1', ...more } },
   });
-  return diagnosisOf(cluster, own).groups;
+  const { groups, notices } = diagnosisOf(cluster, own);
+  return [...groups, ...notices];
 }
 
-const textsOf = (...input: Parameters<typeof problemsOf>) =>
-  problemsOf(...input).map(({ cause }) => cause.text);
+const textsOf = (...input: Parameters<typeof findingsIn>) =>
+  findingsIn(...input).map(({ cause }) => cause.text);
 
 const ioError = (device: string, op = '0x1:(WRITE)') =>
   `I/O error, dev ${device}, sector 263176 op ${op} flags 0x0`;
@@ -136,7 +137,7 @@ describe('the kernel complains', () => {
     ],
     ['the kernel hit a bug (oops)', [line('alert', 90, 'BUG: kernel NULL pointer dereference, address: 08')]],
     [
-      'its CPU or memory keeps reporting hardware errors',
+      'its CPU or memory keeps reporting corrected errors',
       repeated(3, 'info', 'mce: [Hardware Error]: Machine check events logged'),
     ],
     [
@@ -166,6 +167,20 @@ describe('the kernel complains', () => {
     expect(textsOf(log)).toEqual([text]);
   });
 
+  it.each([
+    ['e1000e 0000:00:1f.6 eno1: Detected Hardware Unit Hang:', 2],
+    ['INFO: task umount:71 blocked for more than 122 seconds.', 3],
+    ['watchdog: BUG: soft lockup - CPU#1 stuck for 26s!', 3],
+  ])('"%s" is a notice until it has happened %i times, or the node has a problem', (text, times) => {
+    const gravityOf = (count: number, node?: typeof kubeletDown) =>
+      findingsIn(repeated(count, 'err', text), {}, node)[0]?.cause.gravity;
+    expect([gravityOf(times - 1), gravityOf(times), gravityOf(1, kubeletDown)]).toEqual([
+      'notice',
+      'warning',
+      'bad',
+    ]);
+  });
+
   it('a dead system disk is the cause of what is down, with the lines that prove it', () => {
     const dead = 'nvme nvme0: Disabling device after reset failure: -19';
     const log = [
@@ -173,7 +188,7 @@ describe('the kernel complains', () => {
       line('err', 40, ioError('nvme0n1')),
       line('alert', 39, shutDown('nvme0n1p4')),
     ];
-    const [first, ...others] = problemsOf(log, {}, kubeletDown);
+    const [first, ...others] = findingsIn(log, {}, kubeletDown);
     expect(others).toEqual([]);
     expect(first?.cause).toMatchObject({ name: 'disk', gravity: 'bad', since: readAt - 40 * 60_000 });
     expect(first?.cause.evidence?.map(({ text }) => text)).toEqual([
@@ -190,12 +205,12 @@ describe('the kernel complains', () => {
     ['a lockup hours ago', [line('emerg', 300, 'watchdog: BUG: soft lockup - CPU#1 stuck for 26s!')]],
     ['an unknown storm', repeated(9, 'err', 'DMAR: DRHD: handling fault')],
   ])('%s is not blamed for the kubelet', (_, log) => {
-    expect(problemsOf(log, {}, kubeletDown).map(({ follows }) => follows)).toEqual([[], []]);
+    expect(findingsIn(log, {}, kubeletDown).map(({ follows }) => follows)).toEqual([[], []]);
   });
 
   it('a problem is as old as its last episode', () => {
     const down = 'igc 0000:01:00.0 enp1s0: NIC Link is Down';
-    const [first] = problemsOf([5000, 9, 6, 3].map((ago) => line('info', ago, down)));
+    const [first] = findingsIn([5000, 9, 6, 3].map((ago) => line('info', ago, down)));
     expect(first?.cause.since).toBe(readAt - 9 * 60_000);
   });
 
@@ -293,7 +308,7 @@ describe('disks and volumes speak for themselves', () => {
     ['error opening encrypted volume: no handlers available', 'Do not wipe it'],
   ])('a volume that fails with "%s"', (error, advice) => {
     const unknown = { type: null, path: null, device: null, bytes: null, encryption: null };
-    const [first] = problemsOf([], { volumes: [{ ...unknown, name: 'u-data', phase: 'failed', error }] });
+    const [first] = findingsIn([], { volumes: [{ ...unknown, name: 'u-data', phase: 'failed', error }] });
     expect(first?.cause.text).toContain(error);
     expect(first?.cause.next).toContain(advice);
   });

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { readLinks } from '../../../source/talosctl/parse/network.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses } from '../../helpers/doctor.ts';
-import { causesOf, every, iso, talos } from '../../helpers/doctor-findings.ts';
+import { causesOf, every, iso, noticesOf, talos } from '../../helpers/doctor-findings.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 
 it('a route that cannot be added explains why a machine waits for its network', () => {
@@ -13,17 +13,6 @@ it('a route that cannot be added explains why a machine waits for its network', 
   const kernelLog = every(1, 8).map((at) => talos(at, failed));
   expect(causesOf({ cluster, read: { ryzen: { kernelLog } } })).toMatchObject([{ name: 'link' }]);
   expect(causesOf({ cluster })[0]?.next).toContain('no default route');
-});
-
-it('a bond without link monitoring is a problem once a port has lost its link', () => {
-  const links = readLinks([
-    { metadata: { id: 'bond0' }, spec: { index: 8, kind: 'bond', bondMaster: { mode: '802.3ad' } } },
-    { metadata: { id: 'ens1f1' }, spec: { index: 9, masterIndex: 8, operationalState: 'up' } },
-  ] as never);
-  const after = (text: string) =>
-    causesOf({ read: { ryzen: { links, kernelLog: [`kern: info: [${iso(20)}]: ${text}`] } } });
-  expect(after('ixgbe 0000:3b:00.1 ens1f1: NIC Link is Down')).toMatchObject([{ key: 'unmonitored:bond0' }]);
-  expect(after('igb 0000:01:00.0 eno1: NIC Link is Down')).toEqual([]);
 });
 
 it('a port is a problem at half duplex, or with an address but no signal', () => {
@@ -38,18 +27,18 @@ it('a port is a problem at half duplex, or with an address but no signal', () =>
   expect([...keysOf({ ...half, speedMbit: 2500 }), ...keysOf(unplugged, 'eth0')]).toEqual([]);
 });
 
-it('a virtual IP that the platform keeps refusing is a problem', () => {
+it('a virtual IP that the platform keeps refusing is a notice', () => {
   const failed = 'campaign failure {"controller": "network.OperatorSpecController", "error": "IP not found"}';
   const kernelLog = every(0.5, 8).map((at) => talos(at, failed));
-  expect(causesOf({ read: { ryzen: { kernelLog } } })[0]?.text).toContain('IP not found');
+  expect(noticesOf({ read: { ryzen: { kernelLog } } })[0]?.text).toContain('IP not found');
 });
 
-it('DHCP that fails on a link without an address is no problem if that is a spare port', () => {
+it('DHCP that fails on a link without an address is a notice, unless that is a spare port', () => {
   const failed = 'DHCP request/renew failed {"controller": "network.OperatorSpecController", "link": "x"}';
   const keysOf = (kind: string) => {
     const links = readLinks([{ metadata: { id: 'x' }, spec: { kind } }] as never);
     const kernelLog = every(0.2, 5).map((at) => talos(at, failed));
-    return causesOf({ read: { ryzen: { links, kernelLog, addresses: [] } } }).map(({ key }) => key);
+    return noticesOf({ read: { ryzen: { links, kernelLog, addresses: [] } } }).map(({ key }) => key);
   };
   expect([keysOf('vlan'), keysOf('')]).toEqual([['dhcp:x'], []]);
 });
@@ -60,11 +49,11 @@ it('an etcd member that advertises the virtual IP is a problem', () => {
   expect(keys).toEqual([`etcd member ryzen advertises the virtual IP ${addresses.ryzen} as its own address`]);
 });
 
-it('an overlay network must fit into KubeSpan', () => {
+it('an overlay network that does not fit into KubeSpan is a notice', () => {
   const withMtu = (mtu: number) => {
     const specs = Object.entries({ kubespan: 1420, 'flannel.1': mtu });
     const links = readLinks(specs.map(([id, size]) => ({ metadata: { id }, spec: { mtu: size } })) as never);
-    return causesOf({ read: { ryzen: { links } } }).map(({ name }) => name);
+    return noticesOf({ read: { ryzen: { links } } }).map(({ name }) => name);
   };
   expect([withMtu(1450), withMtu(1370)]).toEqual([['mtu'], []]);
 });

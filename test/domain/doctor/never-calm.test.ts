@@ -225,7 +225,7 @@ describe('the order', () => {
       examine({ cluster, read: { ryzen: { memoryActions: [{ at: readAt - agoMs, processes: [] }] } } })
         .causes;
     expect(killed(minute)).toEqual(['ryzen: out-of-memory']);
-    expect(killed(300 * minute)).toEqual(['ryzen: service', 'ryzen: out-of-memory']);
+    expect(killed(300 * minute)).toEqual(['ryzen: service']);
   });
 
   it('has a service above those that wait for it', () => {

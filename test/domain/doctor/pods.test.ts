@@ -5,7 +5,7 @@ import { processesOf } from '../../../source/domain/tabs/container-status.ts';
 import { machineSchema } from '../../../source/kubernetes/schemas.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses } from '../../helpers/doctor.ts';
-import { ago, causesOf, every, iso, minute } from '../../helpers/doctor-findings.ts';
+import { ago, causesOf, every, iso, minute, noticesOf } from '../../helpers/doctor-findings.ts';
 import { ok } from '../../helpers/nodes.ts';
 
 describe('pods', () => {
@@ -46,7 +46,7 @@ describe('pods', () => {
     ]);
   });
 
-  it('that have ended and are not started again are a problem, and so is a job that gave up', () => {
+  it('that have ended and are not started again are a problem, and a job that gave up is a notice', () => {
     const ended = pod('web', { lastExit: { container: '', code: 255 } });
     const job = {
       ...about('x'),
@@ -57,8 +57,8 @@ describe('pods', () => {
     };
     expect(causesOf({ warnings: ok([ended, job]) }).map(({ text }) => text)).toEqual([
       'pod apps/web on ryzen is not ready',
-      'job apps/backup has failed',
     ]);
+    expect(noticesOf({ warnings: ok([job]) })).toMatchObject([{ text: 'job apps/backup has failed' }]);
   });
 
   it('of the system that have finished their job are no problem', () => {
@@ -144,7 +144,7 @@ describe('pods', () => {
         isReady: true,
         unmet: [],
       };
-      const lastExit = { container: '', code: 1, ranMs: 15 * minute };
+      const lastExit = { container: '', code: 1, ranMs: 5 * minute };
       const running = { container: '', since: ago(minutes) };
       const staticPods = [{ ...scheduler, images: [], restarts: 40, lastExit, running }];
       return causesOf({ read: { ryzen: { staticPods } } });
@@ -186,18 +186,11 @@ describe('Node objects', () => {
     expect(namesOf(lost)).toEqual(['lost-node:w9']);
   });
 
-  it('show a machine that keeps rebooting', () => {
+  it('show a machine that keeps rebooting cleanly as a notice', () => {
     const event = { namespace: '', object: 'Node/ryzen', reason: 'Rebooted' };
     const rebooted = (count: number) =>
-      causesOf({ warnings: ok(every(6, count).map((at) => ({ ...event, message: `${at}`, at: ago(at) }))) });
-    expect(rebooted(4)).toMatchObject([{ name: 'reboots', gravity: 'warning' }]);
+      noticesOf({ warnings: ok(every(6, count).map((at) => ({ ...event, message: `${at}`, at: ago(at) }))) });
+    expect(rebooted(4)).toMatchObject([{ name: 'reboots', gravity: 'notice' }]);
     expect(rebooted(2)).toEqual([]);
-  });
-
-  it('show clean reboots after the problem that somebody may have tried to fix with them', () => {
-    const event = { namespace: '', object: 'Node/ryzen', reason: 'Rebooted' };
-    const warnings = ok(every(6, 4).map((at) => ({ ...event, message: `${at}`, at: ago(at) })));
-    const read = { intel: { timeStatus: { synced: false, syncDisabled: false } } };
-    expect(causesOf({ warnings, read }).map(({ name }) => name)).toEqual(['clock', 'reboots']);
   });
 });

@@ -2,8 +2,9 @@ import { describe, expect, it } from 'vitest';
 import type { PodWarning } from '../../../source/domain/doctor/kubernetes.ts';
 import { logsWanted } from '../../../source/state/doctor/select-diagnosis.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
-import { type Case, doctorInput } from '../../helpers/doctor.ts';
-import { ago, causesOf, every, iso, talos } from '../../helpers/doctor-findings.ts';
+import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
+import { ago, causesOf, every, iso, noticesOf, talos } from '../../helpers/doctor-findings.ts';
+import { pastChange } from '../../helpers/history.ts';
 import { homelabNode, ok } from '../../helpers/nodes.ts';
 
 const skipped = 'node IP skipped, please use .machine.kubelet.nodeIP';
@@ -25,17 +26,32 @@ describe('the logs of a node that looks healthy', () => {
     expect([...stopped(every(1, 3)), ...stopped(every(1, 6, 20))]).toEqual([]);
   });
 
+  it('do not count the restarts that somebody asked for', () => {
+    const restarts = (request: string) => {
+      const stop = 'service[kubelet](Finished): Service finished successfully';
+      const kernelLog = every(1, 6).flatMap((at) => [talos(at + 0.05, request), talos(at, stop)]);
+      return causesOf({ cluster, read: { ryzen: { kernelLog } } }).length;
+    };
+    expect(['apply config request: mode auto(no_reboot)', 'something else'].map(restarts)).toEqual([0, 1]);
+    const kernelLog = every(1, 6).map((at) => talos(at, 'service[kubelet](Finished): Service finished'));
+    const changes = every(1, 6).map((at) => pastChange(ago(at), addresses.ryzen, 'service kubelet restart'));
+    expect(causesOf({ cluster, read: { ryzen: { kernelLog } }, changes })).toEqual([]);
+  });
+
   it('show a health check that keeps failing, but not one that fails after each start', () => {
     const event = (at: number, text: string) => talos(at, `service[kubelet](Running): ${text}`);
-    const failedAfter = (before: string, times: number[]) => {
+    const failedAfter = (before: string, times: number[], listOf = noticesOf) => {
       const kernelLog = times.flatMap((at) => [
         event(at + 0.5, before),
         event(at, 'Health check failed: EOF'),
       ]);
-      return causesOf({ cluster, read: { ryzen: { kernelLog } } });
+      return listOf({ cluster, read: { ryzen: { kernelLog } } });
     };
     expect(failedAfter('Health check successful', every(9, 3))).toMatchObject([
       { key: 'service:kubelet', evidence: [{ text: 'Health check failed: EOF (3 times)' }] },
+    ]);
+    expect(failedAfter('Health check successful', every(9, 5), causesOf)).toMatchObject([
+      { key: 'service:kubelet', gravity: 'warning' },
     ]);
     expect(failedAfter('Health check successful', every(9, 2))).toEqual([]);
     expect(failedAfter('Started task kubelet', every(9, 3))).toEqual([]);
@@ -54,21 +70,13 @@ describe('the logs of a node that looks healthy', () => {
   it('show DNS requests that keep failing', () => {
     const failed = 'error serving dns request {"component": "dns-resolve-cache", "error": "i/o timeout"}';
     const kernelLog = every(1, 10).map((at) => talos(at, failed));
-    expect(causesOf({ read: { ryzen: { kernelLog } } })).toMatchObject([{ name: 'dns' }]);
+    expect(noticesOf({ read: { ryzen: { kernelLog } } })).toMatchObject([{ name: 'dns' }]);
   });
 
   it('show a warning that repeats slowly, until it stops', () => {
-    const warned = (times: number[]) => causesOf({ read: { ryzen: { kernelLog: times.map(warning) } } });
+    const warned = (times: number[]) => noticesOf({ read: { ryzen: { kernelLog: times.map(warning) } } });
     expect(warned(every(30, 6, 20))[0]?.text).toContain(skipped);
     expect(warned(every(30, 6, 200))).toEqual([]);
-  });
-
-  it('show a controller that repeats its work without end', () => {
-    const created = (at: number) => talos(at, 'created route {"controller": "network.RouteSpecController"}');
-    const logged = (count: number) =>
-      causesOf({ read: { ryzen: { kernelLog: every(0.001, count).map(created) } } });
-    expect(logged(300)).toMatchObject([{ text: expect.stringContaining('created route') }]);
-    expect(logged(50)).toEqual([]);
   });
 
   it('show an installer that could not be pulled, for a while', () => {
@@ -135,7 +143,7 @@ describe('the logs of a node that looks healthy', () => {
   it('show a storm of errors, but not an ordinary or a past one', () => {
     const logged = (msg: string, last: number) => {
       const etcdLog = every(0.5, 20, last).map((at) => JSON.stringify({ level: 'error', ts: iso(at), msg }));
-      return causesOf({ read: { ryzen: { etcdLog } } });
+      return noticesOf({ read: { ryzen: { etcdLog } } });
     };
     expect(logged('failed to purge', 1)).toMatchObject([{ evidence: [{ text: 'failed to purge' }] }]);
     expect([...logged('failed to purge', 8), ...logged('CPUAccounting not enabled', 1)]).toEqual([]);
@@ -189,27 +197,6 @@ describe('a system pod that runs', () => {
     expect(podLogs({ read: ill }, 0)).toEqual([proxy('n76rn'), proxy('ntm6f')]);
   });
 
-  it('that waits to become the leader has its other replicas read', () => {
-    const scheduler = (node: string) => `kube-system/kube-scheduler-${node}:kube-scheduler:6a7b`;
-    const said = `${iso(90)} stderr F I1226 19:12:21.197943       1 leaderelection.go:257]`;
-    const waits = `${said} attempting to acquire leader lease kube-system/kube-scheduler...`;
-    const leads = `${said} successfully acquired lease kube-system/kube-scheduler`;
-    const wantedAfter = (...lines: string[]) => {
-      const ryzen = { pods: [running(scheduler('ryzen'))], [`containerLog ${scheduler('ryzen')}`]: lines };
-      return podLogs({ read: { ryzen, intel: { pods: [running(scheduler('intel'))] } } }, 1);
-    };
-    expect(wantedAfter(waits)).toEqual(['ryzen', 'intel'].map(scheduler));
-    expect(wantedAfter(waits, leads)).toEqual([scheduler('ryzen')]);
-  });
-
-  it('that keeps logging an error has the logs of its other replicas read', () => {
-    const [first, other] = ['45m8m', 'n76rn'].map(
-      (name) => `kube-system/kube-proxy-${name}:kube-proxy:4e5f`,
-    ) as [string, string];
-    const ryzen = { pods: [running(first)], [`containerLog ${first}`]: every(0.5, 20).map(timeout) };
-    expect(podLogs({ read: { ryzen, intel: { pods: [running(other)] } } }, 1)).toEqual([first, other]);
-  });
-
   it('of the control plane is not blamed for repeating why pods are stuck', () => {
     const scheduler = 'kube-system/kube-scheduler-ryzen:kube-scheduler:6a7b';
     const read = {
@@ -224,7 +211,8 @@ describe('a system pod that runs', () => {
       at: 0,
       held,
     });
-    const namesOf = (...pods: PodWarning[]) => causesOf({ read, warnings: ok(pods) }).map(({ name }) => name);
+    const namesOf = (...pods: PodWarning[]) =>
+      [causesOf, noticesOf].flatMap((listOf) => listOf({ read, warnings: ok(pods) })).map(({ name }) => name);
     expect([namesOf(), namesOf(pod('web'), pod('db'))]).toEqual([['log-errors'], ['pods']]);
   });
 
@@ -239,38 +227,30 @@ describe('a system pod that runs', () => {
     expect(causesOf({ read, warnings })).toMatchObject([{ key: 'log-errors:kube-proxy' }]);
   });
 
-  it('is a problem while its errors keep coming, whichever host they name', () => {
-    expect(causesOf(logged(every(0.5, 20)))).toMatchObject([
+  it('is a notice while its errors keep coming, whichever host they name', () => {
+    expect(noticesOf(logged(every(0.5, 20)))).toMatchObject([
       { key: 'log-errors:coredns', evidence: [{ text: expect.stringContaining('i/o timeout') }] },
     ]);
-    expect([...causesOf(logged(every(0.5, 4))), ...causesOf(logged(every(0.5, 20, 9)))]).toEqual([]);
+    expect([...noticesOf(logged(every(0.5, 4))), ...noticesOf(logged(every(0.5, 20, 9)))]).toEqual([]);
   });
 
-  it("is explained if it is CoreDNS, and Talos' host DNS does not respond", () => {
-    const lines = every(0.5, 20).map((at) =>
-      timeout(at, 0).replace(': i/o', ' 10.244.0.2:4->169.254.116.108:53: i/o'),
-    );
-    const read = { ryzen: { pods: [running(dns)], [`containerLog ${dns}`]: lines } };
-    expect(causesOf({ read })[0]?.next).toContain("the node's name servers");
-  });
-
-  it('is a problem once an error has come five times, unless it comes as rarely as housekeeping', () => {
+  it('is a notice once an error has come five times, unless it comes as rarely as housekeeping', () => {
     const series = [every(0.6, 5), every(4, 5), every(1, 4), every(5, 12)];
-    expect(series.map((times) => causesOf(logged(times)).length)).toEqual([1, 1, 0, 0]);
+    expect(series.map((times) => noticesOf(logged(times)).length)).toEqual([1, 1, 0, 0]);
   });
 
   it('may complain while a control plane reboots, but not for longer', () => {
     const bootedAgo = (minutes: number) => {
       const machineStatus = { stage: 'running', ready: true, unmetConditions: [], bootMarker: iso(minutes) };
       const cluster = clusterOf([...homelabNodes.slice(0, 2), homelabNode('m1mac', { machineStatus })]);
-      return causesOf({ ...logged(every(0.5, 20)), cluster }).length;
+      return noticesOf({ ...logged(every(0.5, 20)), cluster }).length;
     };
     expect([4, 6, 8].map(bootedAgo)).toEqual([0, 0, 1]);
   });
 
-  it('is a problem after a minute if its errors come fast', () => {
-    expect(causesOf(logged(every(0.03, 30, 0)))).toMatchObject([{ key: 'log-errors:coredns' }]);
-    expect(causesOf(logged(every(0.01, 30, 0)))).toEqual([]);
+  it('is a notice after a minute if its errors come fast', () => {
+    expect(noticesOf(logged(every(0.03, 30, 0)))).toMatchObject([{ key: 'log-errors:coredns' }]);
+    expect(noticesOf(logged(every(0.01, 30, 0)))).toEqual([]);
   });
 });
 
@@ -334,17 +314,17 @@ it('a warning event is a problem while Kubernetes keeps repeating it', () => {
   expect(warned(30, 2)).toMatchObject([{ key: 'events:ProvisioningFailed' }]);
   expect([...warned(3, 2), ...warned(50, 20)]).toEqual([]);
   const other = { ...event, object: 'ExternalSecret/db', message: 'denied', at: ago(30), lastAt: ago(2) };
-  expect(causesOf({ warnings: ok([other]) })).toMatchObject([{ name: 'application' }]);
+  expect(noticesOf({ warnings: ok([other]) })).toMatchObject([{ name: 'events' }]);
   const message = 'admission webhook "policy.example.com" denied the request';
   const denied = { ...other, object: 'ReplicaSet/web', reason: 'FailedCreate', message };
   expect(causesOf({ warnings: ok([denied]) })).toMatchObject([{ key: 'events:FailedCreate' }]);
 });
 
-it('a single reboot is a problem if the machine had to recover its file system before the kubelet started', () => {
+it('a single reboot is a notice if the machine had to recover its file system before the kubelet started', () => {
   const rebooted = { namespace: '', object: 'Node/ryzen', reason: 'Rebooted', message: 'a', at: ago(10) };
   const recoveredAt = (at: number) => {
     const kernelLog = [`kern: notice: [${iso(at)}]: XFS (vda4): Starting recovery (logdev: internal)`];
-    return causesOf({ read: { ryzen: { kernelLog } }, warnings: ok([rebooted]) }).map(({ text }) => text);
+    return noticesOf({ read: { ryzen: { kernelLog } }, warnings: ok([rebooted]) }).map(({ text }) => text);
   };
   expect([recoveredAt(10.5), recoveredAt(9)]).toEqual([['stopped unexpectedly in the last hour'], []]);
 });
@@ -375,26 +355,18 @@ it('a system pod whose containers have exited is a problem, unless its node was 
   expect([keysOf(false), keysOf(true)]).toEqual([['pod:kube-proxy'], []]);
 });
 
-it('an unknown kernel warning is a problem on a healthy node once it has come 30 times', () => {
+it('an unknown kernel warning is a notice on a healthy node once it has come 30 times', () => {
   const line = (at: number) => `kern: warning: [${iso(at)}]: frob0: queue overrun`;
   const keysOf = (count: number) =>
-    causesOf({ read: { ryzen: { kernelLog: every(0.5, count).map(line) } } }).map(({ key }) => key);
+    noticesOf({ read: { ryzen: { kernelLog: every(0.5, count).map(line) } } }).map(({ key }) => key);
   expect([keysOf(30), keysOf(29)]).toEqual([['kernel:storm'], []]);
 });
 
-it('a kernel warning is a problem for an hour, unless it came from probing the hardware', () => {
-  const warned = (pid: number, at: number) => {
-    const text = `WARNING: CPU: 1 PID: ${pid} at kernel/bpf/verifier.c:2731 reg_bounds_sanity_check+0x19d/0x210`;
-    return causesOf({ read: { ryzen: { kernelLog: [`kern: warning: [${iso(at)}]: ${text}`] } } }).length;
-  };
-  expect([warned(75231, 20), warned(75231, 90), warned(1, 20)]).toEqual([1, 0, 0]);
-});
-
-it('an extension service that was stopped is a problem, unlike one that finished at the boot', () => {
+it('an extension service that was stopped is a notice, unlike one that finished at the boot', () => {
   const finished = (changedAt: number) => {
     const service = { id: 'ext-frr', state: 'Finished', health: '?', message: '', changedAt } as const;
     const cluster = clusterOf([homelabNode('ryzen', { services: [service] }), ...homelabNodes.slice(1)]);
-    return causesOf({ cluster }).map(({ key }) => key);
+    return noticesOf({ cluster }).map(({ key }) => key);
   };
   expect([finished(ago(10)), finished(0)]).toEqual([['service:ext-frr'], []]);
 });
@@ -411,21 +383,13 @@ it('a disk that keeps resetting is a problem, unlike volumes that are attached',
 it.each([
   ['DMAR: [DMA Write NO_PASID] Request device [00:1f.2] fault addr 0xffe3d000', '00:1f.2'],
   ['ahci 0000:e6:00.0: AMD-Vi: Event logged [IO_PAGE_FAULT domain=0x0055]', '0000:e6:00.0'],
-])('IOMMU faults are a problem if they repeat: %s', (text, device) => {
+])('IOMMU faults are a notice if they repeat: %s', (text, device) => {
   const faults = (count: number) =>
-    causesOf({
+    noticesOf({
       read: { ryzen: { kernelLog: every(2, count).map((at) => `kern: err: [${iso(at)}]: ${text}`) } },
     });
   expect(faults(4)).toMatchObject([{ name: 'hardware', text: expect.stringContaining(device) }]);
   expect(faults(1)).toEqual([]);
-});
-
-it('a program that the lockdown blocks is a problem if it keeps trying', () => {
-  const line = (at: number) =>
-    `kern: notice: [${iso(at)}]: Lockdown: tracer: use of bpf to read kernel RAM is restricted`;
-  const keysOf = (count: number) =>
-    causesOf({ read: { ryzen: { kernelLog: every(2, count).map(line) } } }).map(({ key }) => key);
-  expect([keysOf(3), keysOf(1)]).toEqual([['kernel:lockdown:tracer'], []]);
 });
 
 it('a kubelet without a serving certificate leads to its certificate request', () => {
@@ -433,7 +397,7 @@ it('a kubelet without a serving certificate leads to its certificate request', (
     'error refreshing pod status: error fetching pod status: Get \\"https://127.0.0.1:10250/pods/?timeout=30s\\": remote error: tls: internal error';
   const failed = `controller failed {"controller": "k8s.KubeletStaticPodController", "error": "${error}"}`;
   const kernelLog = every(0.5, 20).map((at) => talos(at, failed));
-  expect(causesOf({ read: { ryzen: { kernelLog } } }).map(({ next }) => next)).toEqual([
+  expect(noticesOf({ read: { ryzen: { kernelLog } } }).map(({ next }) => next)).toEqual([
     expect.stringContaining('get csr'),
   ]);
 });

@@ -1,11 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { exclusionLabel } from '../../../source/domain/doctor/pod-traffic.ts';
-import { podWarningsSchema } from '../../../source/kubernetes/list-warnings.ts';
 import { machineSchema } from '../../../source/kubernetes/schemas.ts';
 import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
 import { readLinks } from '../../../source/talosctl/parse/network.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
+import { noticesOf } from '../../helpers/doctor-findings.ts';
 import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';
 
 const iso = (minutes: number): string => new Date(readAt - minutes * 60_000).toISOString();
@@ -38,30 +37,15 @@ function withNodes(metadataOf: (name: string, address: string) => object) {
   return { ...clusterOf(homelabNodes), kubernetesNodes: ok(machines) };
 }
 
-it('DHCP that keeps failing is a problem on a link that has an address', () => {
+it('DHCP that keeps failing is a notice on a link that has an address', () => {
   const failing = (link: string, minutes: number) => {
     const fields = { controller: 'network.OperatorSpecController', error: 'no offer', link };
     const own = { address: '192.168.1.101/24', link: 'eth0', family: 'inet4', scope: 'global', flags: [] };
     const kernelLog = repeated(minutes, 'DHCP request/renew failed', fields);
-    return causesOf({ read: { ryzen: { kernelLog, addresses: [own] } } });
+    return noticesOf({ read: { ryzen: { kernelLog, addresses: [own] } } });
   };
   expect(failing('eth0', 20)).toMatchObject([{ key: 'dhcp:eth0' }]);
   expect([...failing('eth1', 20), ...failing('eth0', 3)]).toEqual([]);
-});
-
-it('MetalLB is useless while every node is excluded, unless it ignores the label', () => {
-  const namesOf = (excluded: string[], image: string, ...args: string[]) => {
-    const cluster = withNodes((name) => ({
-      labels: excluded.includes(name) ? { [exclusionLabel]: '' } : {},
-    }));
-    const pod = { metadata: { namespace: 'lb', name: 'speaker-x' }, spec: { containers: [{ image, args }] } };
-    return causesOf({ cluster, warnings: ok(podWarningsSchema.parse(pod)) }).map(({ name }) => name);
-  };
-  const [all, speaker] = [Object.keys(addresses), 'quay.io/metallb/speaker:v0.15.2'];
-  expect(namesOf(all, speaker, '--port=7472')).toEqual(['load-balancer']);
-  expect(namesOf(all, speaker, '--ignore-exclude-lb')).toEqual([]);
-  expect(namesOf(all.slice(1), speaker)).toEqual([]);
-  expect(namesOf(all, 'nginx')).toEqual([]);
 });
 
 describe('the address of Flannel', () => {
@@ -75,9 +59,9 @@ describe('the address of Flannel', () => {
     );
   }
 
-  it('is a problem if nodes share it, or one node differs', () => {
+  it('is a problem if nodes share it, but not if one only uses another link', () => {
     expect(blamed(() => '10.0.2.15')).toHaveLength(3);
-    expect(blamed((name, address) => (name === 'intel' ? '192.168.1.100' : address))).toEqual(['intel']);
+    expect(blamed((name, address) => (name === 'intel' ? '192.168.1.100' : address))).toEqual([]);
   });
 
   it('may be in another network on all nodes, or left over from an earlier CNI', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { findingNames } from '../../../source/domain/doctor/finding.ts';
 import type { Exam } from '../../../source/domain/doctor/patient.ts';
+import { findingNames } from '../../../source/domain/finding-kinds.ts';
 import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
@@ -43,13 +43,13 @@ const link = {
   masterIndex: null,
 };
 const volume = { name: 'u-data', type: 'partition', path: null, device: null, bytes: null, encryption: null };
-const slowLine = JSON.stringify({
-  level: 'warn',
-  ts: new Date(readAt - 60_000).toISOString(),
-  msg: 'apply request took too long',
-  took: '1.281234098s',
-  'expected-duration': '100ms',
-});
+const slowLine = (minutes: number) =>
+  JSON.stringify({
+    level: 'warn',
+    ts: new Date(readAt - minutes * 60_000).toISOString(),
+    msg: 'slow fdatasync',
+    took: '1.3s',
+  });
 const kubeletLine =
   'E1123 05:00:00.1 kubelet.go:3117] "Container runtime network not ready" networkReady="NetworkReady=false reason:NetworkPluginNotReady message:Network plugin returns error: cni plugin not initialized"';
 
@@ -172,7 +172,7 @@ const troubles: readonly (readonly [name: string, first: string, wanted: Case])[
   [
     'out-of-memory',
     'm1mac: out of memory',
-    { read: { m1mac: { memoryActions: [{ at: readAt - hour, processes: ['/usr/bin/java'] }] } } },
+    { read: { m1mac: { memoryActions: [{ at: readAt - hour / 4, processes: ['/usr/bin/java'] }] } } },
   ],
   ['static-pods', 'ryzen: runs no control plane components', { read: { ryzen: { staticPods: [] } } }],
   [
@@ -239,8 +239,8 @@ const troubles: readonly (readonly [name: string, first: string, wanted: Case])[
   ],
   [
     'etcd-slow',
-    'm1mac: etcd is too slow',
-    { read: { m1mac: { etcdLog: Array.from({ length: 6 }, () => slowLine) } } },
+    'm1mac: its disk is too slow for etcd',
+    { read: { m1mac: { etcdLog: [5, 4, 3, 2, 1].map(slowLine) } } },
   ],
 ];
 

@@ -54,7 +54,7 @@ describe('a service', () => {
   });
 
   it.each([
-    [1, 'Compiled a template', true],
+    [1, 'Compiled a template', false],
     [137, 'Compiled a template', false],
     [137, 'cannot allocate memory', true],
     [1, 'OK [/cosi.resource.State/Get] 1.2ms stream Success', false],

@@ -367,15 +367,15 @@ describe('the doctor', () => {
     const notes = [
       log('intel', ...stops.map((at) => logged(at, at + 5, 'unexpected')), logged(10, 11, 'requested')),
     ];
-    const { groups } = diagnosisOf(cluster, { ...own, stops: unexpectedBoots(input(notes)) });
-    return groups.map(({ cause }) => cause);
+    const { groups, notices } = diagnosisOf(cluster, { ...own, stops: unexpectedBoots(input(notes)) });
+    return [...groups, ...notices].map(({ cause }) => cause);
   }
 
   it('names a machine that keeps stopping unexpectedly', () => {
     expect(findings(5000, 3000, 300)).toMatchObject([
       { node: addresses.intel, gravity: 'bad', text: 'stopped unexpectedly 3 times in 7 days' },
     ]);
-    expect(findings(5000, 3000, 2000)).toMatchObject([{ gravity: 'warning' }]);
+    expect(findings(5000, 3000, 2000)).toMatchObject([{ gravity: 'notice' }]);
   });
 
   it('suspects the kernel, and not the power supply, if the kernel crashed', () => {
@@ -390,7 +390,7 @@ describe('the doctor', () => {
 
   it('names a single stop for an hour', () => {
     expect(findings(40)).toMatchObject([
-      { gravity: 'warning', text: 'stopped unexpectedly in the last hour' },
+      { gravity: 'notice', text: 'stopped unexpectedly in the last hour' },
     ]);
     expect(findings(70)).toEqual([]);
   });

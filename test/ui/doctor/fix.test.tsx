@@ -1,9 +1,9 @@
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
 import { fakeEveryday } from '../../helpers/everyday.ts';
-import { homelabNode, readAt } from '../../helpers/nodes.ts';
+import { etcdStatusOf, homelabNode, readAt } from '../../helpers/nodes.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
 import { fakeActions } from '../etcd/etcd-states.ts';
 
@@ -20,11 +20,6 @@ async function fix(wanted: Case) {
   return { app, begun: actions.begun };
 }
 
-const slow = JSON.stringify({
-  ts: new Date(readAt - 60_000).toISOString(),
-  msg: 'apply request took too long',
-  took: '1.3s',
-});
 const waiting = {
   id: 'ext-iscsid',
   state: 'Waiting',
@@ -35,7 +30,11 @@ const waiting = {
 
 describe('f on a trouble', () => {
   it('begins the short command for the machines that have it, which asks first', async () => {
-    const { begun } = await fix({ read: { m1mac: { etcdLog: Array.from({ length: 6 }, () => slow) } } });
+    const status = etcdStatusOf('m1mac');
+    const etcdStatus = { ...status, alarms: [{ memberId: status.memberId, alarm: 'NOSPACE' }] };
+    const { begun } = await fix({
+      cluster: clusterOf([...homelabNodes.slice(0, 2), homelabNode('m1mac', { etcdStatus })]),
+    });
     expect(begun).toEqual([{ kind: 'defragment', addresses: [addresses.m1mac] }]);
     const { begun: restart } = await fix({ read: { intel: { staticPods: [] } } });
     expect(restart).toEqual([
@@ -57,4 +56,21 @@ describe('f on a trouble', () => {
     expect(begun).toEqual([]);
     expect(app.lastFrame()).toContain('only you can do this');
   });
+});
+
+it('m mutes a finding on one of its nodes, and says why if that cannot be saved', async () => {
+  const exam = { timeStatus: { synced: false, syncDisabled: false } };
+  const { cluster, own } = doctorInput({ read: { ryzen: exam, intel: exam } });
+  const saved: (string | null)[] = [];
+  async function mute(id: string | null): Promise<void> {
+    if (saved.length > 0) throw new Error('no space left on device');
+    saved.push(id);
+  }
+  const doctor = { ...fakeEveryday().doctor, getState: () => own, mute };
+  const app = await renderApp(cluster, { columns: 120, rows: 40, everyday: { doctor } });
+  await app.press('h');
+  await app.press('m');
+  expect(saved).toEqual([expect.stringMatching(/"clock:sync".*"192\.168\.1\.10[12]"/)]);
+  await app.press('m');
+  await vi.waitFor(() => expect(app.lastFrame()).toContain('not saved: no space left on device'));
 });

@@ -76,7 +76,7 @@ describe('while not all is there', () => {
     const mounts = stale(readings[wantedKey('mounts')] ?? notTold('other', ''), 'no response within 25 s');
     const frame = await frameOf({ ...readings, [wantedKey('mounts')]: mounts });
     expect(frame).toMatch(/▲ stale, as of .*: mounts: no response within 25 s/);
-    expect(frame).toContain('✖ /var is nearly full');
+    expect(frame).toContain('▲ /var is nearly full');
   });
 
   it('a silent node has one problem', async () => {

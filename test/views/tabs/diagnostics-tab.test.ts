@@ -180,11 +180,11 @@ describe('a problem', () => {
     };
     expect(problemsOf(readings, node)).toEqual([
       '▲ etcd alarm NOSPACE | etcd',
-      '✖ memory is nearly full: 31 GiB of 32 GiB | processes',
-      '✖ /var is nearly full: 97 % used, 3.0 GB of 100 GB free | disks',
+      '▲ memory is nearly full: 31 GiB of 32 GiB | processes',
+      '▲ /var is nearly full: 97 % used, 3.0 GB of 100 GB free | disks',
       '▲ its etcd member is a learner, without a vote | etcd',
-      '▲ /var/mnt/data is filling up: 88 % used, 12 GB of 100 GB free | disks',
       '▲ its clock is 61.0 s behind a.server, including network delay | network',
+      '– /var/mnt/data is filling up: 88 % used, 12 GB of 100 GB free | disks',
     ]);
     expect(detailsOf(readings, 'problem:etcd:alarm:NOSPACE', node)).toContain('Defragment every member');
   });

@@ -1,0 +1,13 @@
+import { findingKinds } from '../../source/domain/finding-kinds.ts';
+
+export function findingTable(): string {
+  const rows = Object.entries(findingKinds).map(([name, { health, beforeDown, afterStep, duringRun }]) => [
+    `\`${name}\``,
+    health,
+    beforeDown,
+    afterStep,
+    duringRun,
+  ]);
+  const titles = ['kind', 'health', 'before a node goes down', 'after a step', 'during a run'];
+  return [titles, titles.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+}

@@ -1,0 +1,274 @@
+import type { Health } from './health.ts';
+
+/** What a kind of finding means to everything that judges the cluster. `npm run docs` copies it to docs/dev/findings.md. */
+export interface FindingKind<Name extends string = string> {
+  /**
+   * The worst health that such a problem gives the cluster. `apart`: it only changes the doctor's exit code.
+   * `notice`: it is never a problem.
+   */
+  readonly health: Exclude<Health, 'healthy'> | 'apart' | 'notice';
+  /**
+   * `guard`: a check of its own decides, by what is left without the node. `block`: it blocks an upgrade, and other plans
+   * warn, because a reboot or a reset may be the cure.
+   */
+  readonly beforeDown: 'guard' | 'block' | 'warn' | 'ignore';
+  /** `wait`: the node is not verified while it has one. `stop`: the run stops if the node did not have it before. */
+  readonly afterStep: 'wait' | 'stop' | 'ignore';
+  /** `pause`: the run pauses if it begins on another node. */
+  readonly duringRun: 'pause' | 'ignore';
+  /** What can cause it, the most basic first. `canCause` judges the single case. */
+  readonly causes?: readonly Name[];
+  /** The mildest transition in which it is normal: a machine that boots also joins etcd and restarts its kubelet. */
+  readonly normalWhile?: 'reconfigured' | 'joining' | 'booting';
+  /** Clusters live with it for a long time, so it is listed after the others unless it has effects. */
+  readonly isLasting?: true;
+}
+
+const row = <const Name extends string = never>(
+  health: FindingKind['health'],
+  beforeDown: FindingKind['beforeDown'],
+  afterStep: FindingKind['afterStep'],
+  duringRun: FindingKind['duringRun'],
+  more: Pick<FindingKind<Name>, 'causes' | 'normalWhile' | 'isLasting'> = {},
+): FindingKind<Name> => ({ health, beforeDown, afterStep, duringRun, ...more });
+
+const notice = row('notice', 'ignore', 'ignore', 'ignore');
+const lasting = { isLasting: true } as const;
+
+const noAccess = ['talosconfig', 'access'] as const;
+const away = [...noAccess, 'maintenance', 'other-secrets', 'stuck', 'not-responding'] as const;
+const disks = ['disk', 'file-system'] as const;
+const hardware = [...disks, 'hardware', 'network-card'] as const;
+const resources = [
+  'address-overlap',
+  'clock',
+  'disk-full',
+  'volume',
+  'link',
+  'out-of-memory',
+  'memory',
+] as const;
+const basics = [...hardware, ...resources, 'kernel', 'dns', 'task', 'controller', 'diagnostic'] as const;
+const start = [...basics, 'image-pull'] as const;
+const etcdFaults = ['etcd-split', 'etcd-data', 'etcd-peers'] as const;
+const etcd = [...etcdFaults, 'bootstrap', 'etcd-quorum', 'etcd-alarm', 'etcd-join', 'etcd-member'] as const;
+const controlPlane = [...etcd, 'static-pods', 'api-down'] as const;
+
+/** Causes stand before their effects. The names are those of `doctor.muted` in config.json. */
+const table = {
+  talosconfig: row('unknown', 'guard', 'ignore', 'ignore', lasting),
+  access: row('unknown', 'guard', 'wait', 'ignore'),
+  'other-secrets': row('unhealthy', 'block', 'wait', 'pause', { causes: noAccess }),
+  maintenance: row('degraded', 'block', 'wait', 'pause', { causes: noAccess }),
+  stuck: row('degraded', 'block', 'wait', 'pause'),
+  'etcd-leftover': row('degraded', 'guard', 'ignore', 'ignore'),
+  'not-responding': row('unhealthy', 'block', 'wait', 'pause', {
+    causes: [...noAccess, 'stuck', 'etcd-leftover'],
+  }),
+  reboots: row('degraded', 'warn', 'ignore', 'ignore', lasting),
+  hardware: row('degraded', 'warn', 'stop', 'ignore'),
+  disk: row('unhealthy', 'warn', 'stop', 'ignore'),
+  'file-system': row('unhealthy', 'warn', 'stop', 'ignore', { causes: ['disk'] }),
+  'network-card': row('degraded', 'warn', 'stop', 'ignore'),
+  'address-overlap': row('degraded', 'warn', 'ignore', 'ignore'),
+  clock: row('degraded', 'warn', 'ignore', 'ignore', { causes: ['network-card', 'link', 'dns', 'dhcp'] }),
+  'disk-full': row('degraded', 'warn', 'ignore', 'ignore', lasting),
+  volume: row('degraded', 'warn', 'stop', 'ignore', { causes: ['stuck', ...disks, 'disk-full'] }),
+  link: row('degraded', 'warn', 'stop', 'ignore', { causes: ['network-card'], ...lasting }),
+  bond: row('degraded', 'warn', 'stop', 'ignore', { causes: ['network-card'], ...lasting }),
+  dhcp: notice,
+  dns: row('degraded', 'warn', 'ignore', 'ignore', {
+    causes: ['network-card', 'address-overlap', 'link', 'dhcp'],
+    normalWhile: 'booting',
+    ...lasting,
+  }),
+  'out-of-memory': row('degraded', 'warn', 'ignore', 'ignore'),
+  memory: row('degraded', 'warn', 'ignore', 'ignore', { causes: ['out-of-memory'] }),
+  kernel: row('degraded', 'warn', 'stop', 'ignore', { causes: [...hardware, 'out-of-memory'] }),
+  task: row('degraded', 'warn', 'ignore', 'ignore', { causes: [...disks, 'disk-full'] }),
+  setting: row('degraded', 'warn', 'ignore', 'ignore'),
+  'etcd-split': row('unhealthy', 'warn', 'ignore', 'ignore'),
+  'etcd-data': row('unhealthy', 'guard', 'ignore', 'ignore', { causes: [...disks, 'disk-full'] }),
+  'etcd-peers': row('degraded', 'warn', 'ignore', 'ignore', {
+    causes: ['etcd-split', 'etcd-data', 'network-card', 'clock', 'link', 'kubespan'],
+  }),
+  'image-pull': row('degraded', 'warn', 'ignore', 'ignore', {
+    causes: [...hardware, 'clock', 'disk-full', 'link', 'dns'],
+  }),
+  controller: row('degraded', 'warn', 'ignore', 'ignore', {
+    causes: [...disks, 'clock', 'disk-full', 'volume', 'link', 'dns', 'task', 'image-pull'],
+    ...lasting,
+  }),
+  extension: row('degraded', 'warn', 'wait', 'ignore', {
+    causes: [
+      'stuck',
+      ...disks,
+      'volume',
+      'task',
+      'controller',
+      'clock',
+      'link',
+      'dns',
+      'service',
+      'extension',
+    ],
+    normalWhile: 'booting',
+  }),
+  'boot-default': row('degraded', 'guard', 'ignore', 'ignore'),
+  'old-version': row('degraded', 'ignore', 'wait', 'ignore'),
+  service: row('degraded', 'warn', 'wait', 'ignore', {
+    causes: [
+      'stuck',
+      ...start,
+      'service',
+      'extension',
+      'bootstrap',
+      ...etcdFaults,
+      'etcd-quorum',
+      'etcd-slow',
+    ],
+    normalWhile: 'reconfigured',
+  }),
+  bootstrap: row('unhealthy', 'guard', 'wait', 'ignore'),
+  'etcd-slow': row('degraded', 'warn', 'ignore', 'ignore', { causes: [...hardware, 'disk-full', 'memory'] }),
+  'etcd-alarm': row('degraded', 'guard', 'ignore', 'ignore'),
+  'etcd-join': row('degraded', 'guard', 'wait', 'ignore', {
+    causes: [...basics, ...etcdFaults, 'image-pull', 'bootstrap', 'etcd-quorum', 'etcd-join'],
+    normalWhile: 'joining',
+  }),
+  'etcd-member': row('degraded', 'guard', 'wait', 'pause', {
+    causes: [...basics, ...etcdFaults, 'image-pull', 'service', 'etcd-quorum', ...away, 'etcd-slow'],
+    normalWhile: 'joining',
+  }),
+  'etcd-quorum': row('unhealthy', 'guard', 'wait', 'pause', {
+    causes: [...away, ...start, ...etcdFaults, 'service', 'etcd-alarm', 'etcd-join', 'etcd-member'],
+  }),
+  'virtual-ip': row('unhealthy', 'warn', 'ignore', 'ignore', {
+    causes: ['bootstrap', 'etcd-quorum', 'link'],
+  }),
+  kubespan: row('degraded', 'warn', 'ignore', 'ignore', {
+    causes: [...away, 'network-card', 'clock', 'link'],
+    normalWhile: 'booting',
+  }),
+  mtu: notice,
+  flannel: row('degraded', 'warn', 'ignore', 'ignore', lasting),
+  // No rule finds it any more. The name is still valid in config.json.
+  'load-balancer': notice,
+  'static-pods': row('degraded', 'warn', 'wait', 'ignore', {
+    causes: [...start, ...etcd, 'service', 'etcd-slow'],
+    normalWhile: 'reconfigured',
+  }),
+  'api-down': row('unhealthy', 'guard', 'ignore', 'ignore', {
+    causes: [...etcd, 'static-pods', 'virtual-ip', 'service', ...away, 'unknown'],
+  }),
+  'api-access': row('degraded', 'warn', 'ignore', 'ignore', {
+    causes: [
+      'setting',
+      ...start,
+      ...etcd,
+      'static-pods',
+      'virtual-ip',
+      'api-down',
+      'service',
+      'kubelet-certificate',
+    ],
+    normalWhile: 'booting',
+  }),
+  'kubelet-certificate': row('degraded', 'ignore', 'ignore', 'ignore', {
+    causes: ['clock', 'etcd-quorum'],
+    normalWhile: 'booting',
+    ...lasting,
+  }),
+  'network-pod': row('degraded', 'warn', 'wait', 'ignore', {
+    causes: [...basics, ...controlPlane, 'network-pod', 'mtu'],
+    normalWhile: 'booting',
+  }),
+  cni: row('degraded', 'block', 'wait', 'ignore', {
+    causes: ['address-overlap', 'controller', 'image-pull', ...controlPlane, 'network-pod'],
+    normalWhile: 'joining',
+  }),
+  kubernetes: row('degraded', 'block', 'wait', 'ignore', {
+    causes: [
+      ...away,
+      ...basics,
+      'setting',
+      'image-pull',
+      'service',
+      ...etcd,
+      'virtual-ip',
+      'static-pods',
+      'network-pod',
+      'api-down',
+      'api-access',
+      'kubespan',
+    ],
+    normalWhile: 'reconfigured',
+  }),
+  'system-pod': row('degraded', 'warn', 'wait', 'ignore', {
+    causes: [...basics, ...controlPlane, 'network-pod', 'cni', 'kubernetes', 'pod-security', 'mtu'],
+    normalWhile: 'booting',
+  }),
+  'node-condition': row('degraded', 'warn', 'ignore', 'ignore', { normalWhile: 'booting' }),
+  condition: row('degraded', 'block', 'wait', 'ignore', {
+    causes: [
+      'stuck',
+      ...basics,
+      'setting',
+      'image-pull',
+      'extension',
+      'service',
+      ...etcd,
+      'static-pods',
+      'cni',
+      'kubernetes',
+      'stage',
+    ],
+    normalWhile: 'reconfigured',
+  }),
+  stage: row('degraded', 'block', 'wait', 'ignore', {
+    causes: [...start, 'extension', 'service', ...etcd, 'static-pods', 'kubernetes', 'cni'],
+    normalWhile: 'reconfigured',
+  }),
+  diagnostic: row('degraded', 'warn', 'ignore', 'ignore', { causes: ['clock', 'dns'] }),
+  driver: row('degraded', 'warn', 'stop', 'ignore'),
+  'log-errors': notice,
+  storage: row('degraded', 'guard', 'ignore', 'ignore'),
+  events: row('degraded', 'ignore', 'ignore', 'ignore'),
+  pods: row('degraded', 'warn', 'ignore', 'ignore'),
+  'two-nodes': row('degraded', 'guard', 'ignore', 'ignore', lasting),
+  'lost-node': row('degraded', 'guard', 'ignore', 'ignore'),
+  'pod-security': row('degraded', 'ignore', 'ignore', 'ignore', lasting),
+  // It has no causes, so that neither a muted cause nor a restart hides it.
+  'data-unavailable': row('unhealthy', 'guard', 'ignore', 'ignore'),
+  'data-degraded': row('degraded', 'guard', 'ignore', 'ignore', { causes: away }),
+  unknown: row('unknown', 'guard', 'wait', 'ignore', {
+    causes: [...away, ...start, ...etcdFaults, 'service', 'etcd-join', 'etcd-member'],
+    normalWhile: 'booting',
+  }),
+  unexplained: row('degraded', 'guard', 'wait', 'ignore'),
+  application: row('apart', 'ignore', 'ignore', 'ignore'),
+  cordon: notice,
+  withdrawn: notice,
+  unsupported: notice,
+  behind: notice,
+};
+
+export type FindingName = keyof typeof table;
+
+/** The type also checks that every cause has a row. */
+export const findingKinds: Readonly<Record<FindingName, FindingKind<FindingName>>> = table;
+
+export const findingNames = Object.keys(table) as [FindingName, ...FindingName[]];
+
+/** What the table needs to know of a finding. */
+interface Classified {
+  readonly name: FindingName;
+  readonly gravity: 'bad' | 'warning' | 'notice';
+}
+
+/** Something does not work, or is about to stop working. Every other finding is a notice. */
+export const isProblem = ({ name, gravity }: Classified): boolean =>
+  gravity !== 'notice' && findingKinds[name].health !== 'notice';
+
+/** An application fails, and the cluster may be fine. */
+export const isApart = ({ name }: Pick<Classified, 'name'>): boolean => findingKinds[name].health === 'apart';

@@ -1,0 +1,40 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { makePrivateFolder, replaceFile } from '../config/private-file.ts';
+import { hash } from '../domain/hash.ts';
+import type { ClusterState } from '../state/cluster.ts';
+import type { ClusterSetup } from './find.ts';
+
+type Setup = Pick<ClusterSetup, 'stateFolder' | 'settings'>;
+type Cluster = Pick<ClusterState, 'clusterKey' | 'context'>;
+
+/** Without a CA, as with Omni, only its context tells a cluster from others. */
+const mutedFile = ({ stateFolder }: Setup, { clusterKey, context }: Cluster): string =>
+  path.join(stateFolder, 'muted', `${clusterKey ?? `context-${hash(context).toString(16)}`}.json`);
+
+/** The IDs of the findings that were muted on the screen. A file that is missing or damaged mutes nothing. */
+export function readMutedIds(setup: Setup, cluster: Cluster): readonly string[] {
+  try {
+    const { findings } = JSON.parse(readFileSync(mutedFile(setup, cluster), 'utf8'));
+    return findings.filter((id: unknown) => typeof id === 'string');
+  } catch {
+    return [];
+  }
+}
+
+/** @throws what the file system says */
+export async function writeMutedIds(
+  setup: Setup,
+  cluster: Cluster,
+  findings: readonly string[],
+): Promise<void> {
+  const file = mutedFile(setup, cluster);
+  await makePrivateFolder(path.dirname(file));
+  await replaceFile(file, (opened) => opened.writeFile(`${JSON.stringify({ findings })}\n`));
+}
+
+/** The names from config.json, and the IDs of single findings. */
+export const readMuted = (setup: Setup, cluster: Cluster): readonly string[] => [
+  ...setup.settings.doctor.muted,
+  ...readMutedIds(setup, cluster),
+];

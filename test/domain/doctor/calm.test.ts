@@ -1,0 +1,244 @@
+import { describe, expect, it } from 'vitest';
+import { muteIdOf } from '../../../source/domain/doctor/mute.ts';
+import type { Exam } from '../../../source/domain/doctor/patient.ts';
+import { parseBoots } from '../../../source/domain/timeline/boots.ts';
+import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
+import { doctorReport } from '../../../source/views/doctor.ts';
+import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
+import { ago, causesOf, every, iso, noticesOf, talos } from '../../helpers/doctor-findings.ts';
+import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';
+
+function report(wanted: Case) {
+  const input = { ...doctorInput(wanted), nodes: [], now: readAt };
+  return {
+    head: doctorReport.head(input)[0],
+    foot: doctorReport.foot?.(input).join('\n'),
+    json: doctorReport.json(input),
+    exitCode: doctorReport.exitCode(input),
+  };
+}
+
+const onRyzen = (ryzen: Partial<Exam>): Case => ({ read: { ryzen } });
+const withRyzen = (
+  ...facts: Parameters<typeof homelabNode> extends [unknown, ...infer Rest] ? Rest : never
+) => clusterOf([homelabNode('ryzen', ...facts), ...homelabNodes.slice(1)]);
+const kernel = (level: string, minutes: number, text: string) => `kern: ${level}: [${iso(minutes)}]: ${text}`;
+const etcd = (minutes: number, msg: string, took: string) =>
+  JSON.stringify({ level: 'warn', ts: iso(minutes), msg, took });
+const controller = (minutes: number, text: string, name: string, error: string, link?: string) =>
+  talos(minutes, `${text} ${JSON.stringify({ controller: name, error, link })}`);
+const failedRun = (minutes: number) => ({
+  namespace: 'default',
+  object: `Job/ddns-${29_400_000 + minutes}`,
+  reason: 'BackoffLimitExceeded',
+  message: 'Job has reached the specified backoff limit',
+  at: ago(minutes),
+  lastAt: ago(minutes),
+});
+
+const storm = (text: string) => every(1, 8).map((at) => kernel('err', at, text));
+const oops = kernel('alert', 2, 'BUG: kernel NULL pointer dereference, address: 0000000000000010');
+const routeExists = every(1, 30).map((at) =>
+  controller(at, 'controller failed', 'network.RouteSpecController', 'file exists'),
+);
+const eth0 = { address: '192.168.1.101/24', link: 'eth0', family: 'inet4', scope: 'global', flags: [] };
+const ignoredRenewal = 'got an error while processing the request: no matching response packet received';
+
+describe('a cluster that works has exit code 0', () => {
+  it.each<[string, Case, readonly string[]]>([
+    [
+      'a DHCP server that ignores renewals',
+      onRyzen({
+        addresses: [eth0],
+        kernelLog: every(8, 15).map((at) =>
+          controller(
+            at,
+            'DHCP request/renew failed',
+            'network.OperatorSpecController',
+            ignoredRenewal,
+            'eth0',
+          ),
+        ),
+      }),
+      [],
+    ],
+    [
+      'one kernel warning',
+      onRyzen({ kernelLog: [kernel('warning', 20, 'WARNING: CPU: 2 PID: 5273 at en_tx.c:469')] }),
+      [],
+    ],
+    [
+      'Secure Boot with eBPF',
+      onRyzen({ kernelLog: storm('Lockdown: bpftool: use of bpf to read kernel RAM is restricted') }),
+      [],
+    ],
+    [
+      'one pause of etcd',
+      onRyzen({ etcdLog: every(0, 8, 4).map((at) => etcd(at, 'apply request took too long', '616ms')) }),
+      [],
+    ],
+    [
+      'an etcd on a busy machine',
+      onRyzen({ etcdLog: every(1, 8).map((at) => etcd(at, 'apply request took too long', '1.2s')) }),
+      ['etcd-slow'],
+    ],
+    ['a job that failed once', { warnings: ok([failedRun(45)]) }, ['application']],
+    ['a route that exists already', onRyzen({ kernelLog: routeExists }), ['controller']],
+    ['an unknown kernel error', onRyzen({ kernelLog: storm('frob0: queue overrun') }), ['kernel']],
+    [
+      'a virtual machine that was paused',
+      onRyzen({ kernelLog: [kernel('emerg', 5, 'watchdog: BUG: soft lockup - CPU#1 stuck for 26s!')] }),
+      ['kernel'],
+    ],
+    [
+      'a certificate with three weeks left',
+      { cluster: clusterOf(homelabNodes, { certificateNotAfter: ago(-21 * 24 * 60) }) },
+      ['talosconfig'],
+    ],
+  ])('with %s', (_, wanted, notices) => {
+    expect(report(wanted)).toMatchObject({
+      head: 'doctor: nothing is wrong',
+      exitCode: 0,
+      json: { troubles: [], notices: notices.map((name) => ({ name, gravity: 'notice' })) },
+    });
+  });
+
+  it('and lists each notice on one line', () => {
+    expect(report(onRyzen({ kernelLog: routeExists })).foot).toMatch(
+      /^notice: ryzen: .*file exists\nchecked/,
+    );
+  });
+});
+
+it('a job that keeps failing is listed apart, with exit code 1', () => {
+  expect(report({ warnings: ok([15, 10, 5].map(failedRun)) })).toMatchObject({
+    head: 'doctor: no problem with the cluster; 1 application problem',
+    exitCode: 1,
+    json: { troubles: [{ name: 'application', text: 'job default/ddns has failed 3 times' }] },
+  });
+});
+
+it('only slow writes lead to advice about the disk', () => {
+  const logOf = (msg: string) => onRyzen({ etcdLog: every(1, 6).map((at) => etcd(at, msg, '1.5s')) });
+  expect(causesOf(logOf('slow fdatasync'))[0]?.next).toContain('faster disk');
+  expect(noticesOf(logOf('apply request took too long'))[0]?.next).not.toContain('faster');
+});
+
+describe('beside a kubelet that is down', () => {
+  const kubelet = {
+    id: 'kubelet',
+    state: 'Running',
+    health: 'Fail',
+    message: '',
+    changedAt: ago(4),
+  } as const;
+  const cluster = withRyzen({ services: [kubelet] });
+
+  it('a notice of its node is quoted', () => {
+    const quotes = (name: string) =>
+      causesOf({ cluster, read: { [name]: { kernelLog: storm('frob0: queue overrun') } } })[0]?.evidence;
+    expect(quotes('ryzen')).toEqual([
+      { label: 'notice', text: expect.stringContaining('frob0: queue overrun') },
+    ]);
+    expect(quotes('intel')).toEqual([]);
+  });
+
+  it('a log without an error is not quoted', () => {
+    const lines = [JSON.stringify({ ts: ago(1), msg: 'Starting kubelet', v: 0 })];
+    const { json } = report({ cluster, read: { ryzen: { ['serviceLog kubelet' as 'serviceLog']: lines } } });
+    expect(json).toMatchObject({
+      troubles: [{ evidence: [{ label: 'kubelet log', text: 'has no recent error' }] }],
+    });
+  });
+});
+
+it('our own timeout is not blamed on a member that Talos finds healthy', () => {
+  const error = { kind: 'timeout', message: 'no response within 5 s', hint: null } as const;
+  const cluster = withRyzen({ etcdStatus: { status: 'failed', at: readAt, error } });
+  expect(causesOf({ cluster })).toMatchObject([
+    { name: 'unknown', next: expect.stringContaining('this computer') },
+  ]);
+});
+
+it('a control plane that keeps crashing is never too early to assess, also while the kubelet reports no pods', () => {
+  const machineStatus = { stage: 'running', ready: true, unmetConditions: [], bootMarker: iso(2) };
+  const id = 'kube-system/kube-apiserver-ryzen';
+  const pods = [
+    { id, isInPod: false, status: 'SANDBOX_READY' },
+    { id: `${id}:kube-apiserver:d1312397765b`, isInPod: true, status: 'CONTAINER_EXITED' },
+  ];
+  const after = (pause: string) => {
+    const err = `failed to "StartContainer" for "kube-apiserver" with CrashLoopBackOff: "back-off ${pause} restarting failed container=kube-apiserver pod=kube-apiserver-ryzen_kube-system(2183e316)"`;
+    const log = [JSON.stringify({ ts: ago(0.1), msg: 'Error syncing pod, skipping', err })];
+    const ryzen = { staticPods: [], pods, 'serviceLog kubelet': log } as never;
+    return report({ cluster: withRyzen({ machineStatus }), read: { ryzen } });
+  };
+  expect(['10s', '40s', '1m20s'].map((pause) => after(pause).exitCode)).toEqual([0, 1, 1]);
+  expect(after('40s').json).toMatchObject({
+    troubles: [{ text: 'kube-apiserver keeps crashing' }],
+    starting: [],
+  });
+});
+
+describe('Talos reboots itself', () => {
+  const boot = (minutes: number) => [
+    kernel('notice', minutes, 'Linux version 6.18.9-talos'),
+    talos(minutes, 'boot sequence: 9 phase(s)'),
+  ];
+  const lastBoot = (...end: string[]) =>
+    parseBoots([...boot(80), ...end.map((text) => talos(11, text)), ...boot(10)].join('\n')).at(-1);
+  const timedOut = [
+    'task startAllServices (1/1): failed: context deadline exceeded',
+    'boot sequence: failed',
+  ];
+
+  it('after a failed boot or upgrade, unless a request cancelled the boot', () => {
+    expect(lastBoot(...timedOut)).toMatchObject({
+      cause: 'failed',
+      detail: 'its boot failed, at startAllServices',
+    });
+    expect(
+      lastBoot('upgrade request received', 'upgrade sequence: 12 phase(s)', 'upgrade sequence: failed'),
+    ).toMatchObject({ cause: 'failed', detail: 'its upgrade failed' });
+    expect(lastBoot('reboot via API received', ...timedOut, 'reboot sequence: 10 phase(s)')?.cause).toBe(
+      'requested',
+    );
+  });
+
+  it('which is not the fault of its hardware', () => {
+    const machineStatus = { stage: 'booting', ready: false, unmetConditions: [], bootMarker: iso(1) };
+    const { cluster, own } = doctorInput({ cluster: withRyzen({ machineStatus }) });
+    const stops = new Map([[addresses.ryzen, [{ ...lastBoot(...timedOut), at: ago(1) }] as never]]);
+    const found = diagnosisOf(cluster, { ...own, stops }).groups.find(
+      ({ cause }) => cause.name === 'reboots',
+    );
+    expect(found?.cause.text).toBe('Talos rebooted itself: its boot failed, at startAllServices');
+    expect(found?.cause.next).not.toMatch(/power|cooling|memory/);
+  });
+});
+
+describe('muting', () => {
+  it('one finding leaves the same one on other nodes, and is counted', () => {
+    const exam = { timeStatus: { synced: false, syncDisabled: false } };
+    const read = { ryzen: exam, intel: exam };
+    const muted = causesOf({ read }).map(muteIdOf);
+    expect(report({ read, muted }).json).toMatchObject({
+      troubles: [{ names: ['intel'] }],
+      muted: { clock: 1 },
+    });
+  });
+
+  it('one kernel line leaves the next one', () => {
+    const muted = noticesOf(onRyzen({ kernelLog: storm('frob0: queue overrun') })).map(muteIdOf);
+    const left = (text: string) => noticesOf({ ...onRyzen({ kernelLog: storm(text) }), muted }).length;
+    expect([left('frob0: queue overrun'), left('frob0: link training')]).toEqual([0, 1]);
+  });
+
+  it('never hides an oops, not even as the effect of something else', () => {
+    const kernelLog = [kernel('err', 3, 'xhci_hcd 0000:00:14.0: HC died; cleaning up'), oops];
+    expect(causesOf({ ...onRyzen({ kernelLog }), muted: ['kernel', 'hardware'] })).toMatchObject([
+      { key: 'kernel:oops:' },
+    ]);
+  });
+});
