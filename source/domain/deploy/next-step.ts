@@ -23,19 +23,25 @@ const returnsAfterMs = 60_000;
 /** Installing takes minutes; with a slow connection, more of them. In ms. */
 const lateAfterMs = 15 * 60_000;
 
-/** @param configuredFor - how long ago talos-tui sent it a configuration, in ms; null if it did not */
+/**
+ * @param configuredFor - how long ago talos-tui sent it a configuration, in ms; null if it did not
+ * @param stage - what the machine reports to the talosconfig; null if unknown
+ */
 export function situationOf(
   withTalosconfig: WithTalosconfig,
   without: WithoutCredentials,
   configuredFor: number | null,
+  stage: string | null = null,
 ): Situation {
-  if (withTalosconfig === 'answers') return 'member';
+  const installing = (configuredFor ?? 0) > lateAfterMs ? 'late' : 'installing';
+  // A machine accepts the talosconfig before it has even pulled the installer.
+  if (withTalosconfig === 'answers') return stage === 'installing' ? installing : 'member';
   if (withTalosconfig === 'expired') return 'expired';
   if (without === 'answers' && configuredFor === null) return 'waiting';
   if (without === 'answers') return (configuredFor ?? 0) > returnsAfterMs ? 'returned' : 'installing';
   if (without === 'too old') return 'too old';
   // It restarts while it installs Talos.
-  if (configuredFor !== null) return configuredFor > lateAfterMs ? 'late' : 'installing';
+  if (configuredFor !== null) return installing;
   return without === 'configured' ? 'foreign' : without;
 }
 

@@ -174,7 +174,7 @@ export function watchMachines(options: WatchOptions): () => void {
     const { record, machines, seen: before } = store.getState();
     const configuredAt = record?.machines.find((one) => one.address === address)?.configuredAt ?? null;
     const since = configuredAt === null ? null : now() - configuredAt;
-    const situation = situationOf(member?.response ?? 'unknown', without, since);
+    const situation = situationOf(member?.response ?? 'unknown', without, since, member?.stage);
     store.setState(({ seen }) => ({ seen: { ...seen, [address]: { situation, member } } }));
     const hasStarted = !machines[address] || !isWithoutConfiguration(before[address]?.situation);
     if (isWithoutConfiguration(situation) && hasStarted) await inspect(address);

@@ -21,3 +21,12 @@ it.each([
     expect(situationOf(secure, insecure, since)).toBe(situation);
   },
 );
+
+it.each([
+  ['installing', 10_000, 'installing'],
+  ['installing', null, 'installing'],
+  ['installing', 16 * 60_000, 'late'],
+  ['booting', 10_000, 'member'],
+])('a machine that accepts the talosconfig in the stage %s after %s ms is %s', (stage, since, situation) => {
+  expect(situationOf('answers', 'configured', since, stage)).toBe(situation);
+});
