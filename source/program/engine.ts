@@ -112,6 +112,7 @@ function openLogs(
   { logs }: Settings,
   store: ClusterStore,
   feed: Feed,
+  client: Client,
 ): Pick<Engine, 'log' | 'archive' | 'logTail'> {
   const log = createLogStore();
   const archive = createArchive(logs.memoryMegabytes * bytesPerMegabyte);
@@ -123,6 +124,7 @@ function openLogs(
     onRenewal: (address, callback) => onRenewal(store, address, callback),
     bootMarker: (address) => bootMarkerOf(nodeOf(address)),
     isAnswering: (address) => nodeOf(address)?.contact.state === 'answering',
+    listContainers: async (address) => (await feed.ask(address, client.readContainers)).values.get(address) ?? null,
     tailLines: logs.tailLines,
   });
   return { log, archive, logTail };
@@ -232,7 +234,7 @@ export function startEngine(options: EngineOptions): Engine {
   feed.start();
   if (keepUp) feed.keepUp();
   const silence = keepUp ? null : limitSilence(store, longestStarvedMs);
-  const { log, archive, logTail } = openLogs(settings, store, feed);
+  const { log, archive, logTail } = openLogs(settings, store, feed, client);
   const { survey, surveyStore } = openSurvey({ ...options, opened, cluster: store, channel: feed });
   const readKubeconfig = openKubeconfigs(survey, store, !keepUp);
   const { storage, readStorage, askReadyz } = openStorage(store, options);

@@ -53,6 +53,7 @@ export function openTail(follow: Channel['follow'], changes: Partial<LogTailOpti
     },
     bootMarker: (address) => boots.get(address) ?? 'first boot',
     isAnswering: () => true,
+    listContainers: async () => null,
     tailLines: 500,
     ...changes,
   });

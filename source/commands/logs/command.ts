@@ -33,7 +33,7 @@ const options = {
     help: 'only lines since this time, e.g. 10m, 2h30m, 04:20 or 2026-11-23T04:20Z',
   },
   until: { type: 'string', value: 'TIME', help: 'only lines up to this time' },
-  tail: { type: 'string', value: 'N', help: 'only the last N lines of each log' },
+  tail: { type: 'string', value: 'N', help: 'only the last N matching lines of each log' },
   follow: { type: 'boolean', short: 'f', help: 'keep printing new lines until Ctrl+C' },
   raw: { type: 'boolean', help: 'do not format the lines, even on a terminal' },
 } as const;

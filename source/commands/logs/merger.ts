@@ -28,18 +28,35 @@ export interface MergerOptions {
   /** Skips lines after this time; null: none. */
   readonly until: number | null;
   /**
-   * Of kernel messages that are there when their ring is admitted first, the last so many; null: all. Of other logs
-   * talosctl prints no more than was asked for, and what stands behind that is new.
+   * How many of the lines that a ring has when it is first admitted are given; null: all. It applies to kernel messages,
+   * and to every log if `isFiltered`. For other logs talosctl has applied it already, and further lines are new.
    */
   readonly tail: number | null;
+  /** The whole of each log was read, and `tail` counts the lines that pass. */
+  readonly isFiltered?: boolean;
 }
 
 /** Looked at in one go. */
 const stepLines = 2000;
 
+/** The first of the last `tail` lines. */
+function startOfTail(ring: LogRing, options: MergerOptions): number {
+  const { tail, test, isFiltered } = options;
+  if (tail === null) return 0;
+  if (!isFiltered) return ring.source.kind === 'kernel' ? ring.next - tail : 0;
+  const end = lastWanted(ring, options);
+  const passing: number[] = [];
+  for (const chunk of ring.chunks) {
+    const [from, to] = [Math.max(0, ring.first - chunk.first), Math.min(chunk.count, end - chunk.first)];
+    if (from < to) scanLines(test, chunk, from, to, (line) => void passing.push(chunk.first + line));
+  }
+  return passing.at(-tail) ?? 0;
+}
+
 /** Where a ring starts to be given. Lines that were dropped before are missed unless they were not asked for. */
-function firstWanted(ring: LogRing, { since, tail }: MergerOptions): number {
-  const byTail = tail === null || ring.source.kind !== 'kernel' ? 0 : ring.next - tail;
+function firstWanted(ring: LogRing, options: MergerOptions): number {
+  const { since } = options;
+  const byTail = startOfTail(ring, options);
   const at = since === null ? 0 : firstLineFrom(ring, since, false);
   const bySince = at === ring.first ? 0 : at;
   return Math.max(0, byTail, bySince);

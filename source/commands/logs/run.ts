@@ -20,7 +20,7 @@ import { type NamedNode, resolveNodes, serviceNames } from './nodes.ts';
 import { createOutput, createPrinter, type LogOutput } from './printer.ts';
 import { readAll } from './read-all.ts';
 import { nothingChosen, sourcesOf } from './sources.ts';
-import { type LogsWanted, readWanted, requestsHidden } from './wanted.ts';
+import { isTailFiltered, type LogsWanted, readWanted, requestsHidden } from './wanted.ts';
 
 /** Memory for lines that wait to be printed; while following it also is what new lines are joined up with. In megabytes. */
 const memory = { once: 256, follow: 64 } as const;
@@ -56,11 +56,12 @@ async function printOnce(job: Job, cluster: LoggedCluster): Promise<number> {
   const { wanted, nodes, sources, nodeNames, format, output, signal } = job;
   const { test, since, until, tail } = wanted;
   const archive = createArchive(memory.once * bytesPerMegabyte);
-  const readings = await readAll(sources, { cluster, archive, tail, signal });
+  const isFiltered = isTailFiltered(wanted);
+  const readings = await readAll(sources, { cluster, archive, tail: isFiltered ? null : tail, signal });
   if (signal.aborted) return exitCodes.notHealthy;
-  const merger = createMerger({ test, since, until, tail });
+  const merger = createMerger({ test, since, until, tail, isFiltered });
   for (const ring of archive.rings) merger.admit(ring);
-  const whyDropped = `the logs are larger than ${memory.once} MB in total; use --tail or fewer logs`;
+  const whyDropped = `the logs are larger than ${memory.once} MB in total; use ${isFiltered ? '' : '--tail or '}fewer logs`;
   const printer = createPrinter({ merger, format, output, nodeNames, note: warn, whyDropped });
   if (!(await printer.print())) return exitCodes.notHealthy;
   const readServices = () => serviceNames(cluster, nodes);
@@ -80,16 +81,17 @@ function pastLines({ tail, since }: LogsWanted, { logs }: Settings): number {
 async function printOn(job: Job, found: ClusterSetup, shutdown: Shutdown): Promise<void> {
   const { wanted, nodes, sources, nodeNames, format, output, signal } = job;
   const lines = pastLines(wanted, found.settings);
+  const isFiltered = isTailFiltered(wanted);
   const settings: Settings = {
     ...found.settings,
     nodes: nodes.map(({ address }) => address),
     nodesFrom: 'configuration',
-    logs: { ...found.settings.logs, memoryMegabytes: memory.follow, tailLines: lines },
+    logs: { ...found.settings.logs, memoryMegabytes: memory.follow, tailLines: isFiltered ? -1 : lines },
   };
   const engine = startEngine({ ...found, settings, keepUp: true });
   shutdown.onCleanUp('processes', engine.stop);
   const { test, since } = wanted;
-  const merger = createMerger({ test, since, until: null, tail: lines < 0 ? null : lines });
+  const merger = createMerger({ test, since, until: null, tail: lines < 0 ? null : lines, isFiltered });
   const whyDropped = 'the output is read too slowly, or a log is too large';
   const printer = createPrinter({ merger, format, output, nodeNames, note: warn, whyDropped });
   await followAll({ engine, sources, merger, printer, nodeNames, note: warn, signal });

@@ -36,6 +36,10 @@ export const requestsHidden = (
   sources: readonly LogSource[],
 ): boolean => kind === 'columns' && test.scan === null && sources.some(hasRequests);
 
+/** Whether `--tail` counts only some lines. talosctl cannot do that, so the whole log must be read. */
+export const isTailFiltered = ({ tail, test, until }: LogsWanted): boolean =>
+  tail !== null && tail > 0 && (test.scan !== null || test.level !== noLevel || until !== null);
+
 function checkName(what: string, name: string): void {
   if (!isUsableName(name)) throw usage(`${JSON.stringify(sanitizeLine(name))} is not a ${what}`);
 }

@@ -24,6 +24,8 @@ export type LogMark =
   | { readonly kind: 'gap'; readonly from: number; readonly to: number }
   /** The node rebooted: earlier lines that were not read are lost, because they were in its memory. */
   | { readonly kind: 'reboot'; readonly from: number; readonly to: number }
+  /** The container was replaced; the lines that follow are those of its successor. */
+  | { readonly kind: 'replaced'; readonly from: number; readonly to: number }
   /** talosctl stalled at a line of 64 KiB or more: that line and those after it until `to` are missing. */
   | { readonly kind: 'stalled'; readonly from: number; readonly to: number };
 

@@ -103,7 +103,7 @@ export async function runChild(options: LogChildOptions): Promise<StreamEnd | nu
   const end = follow(
     tracks.map(({ source }) => source.address),
     {
-      command: logCommand(first.source, { tail, follow: true }),
+      command: logCommand(first.current, { tail, follow: true }),
       signal: wanted,
       onBytes(piece) {
         if (wanted.aborted) return;

@@ -6,6 +6,7 @@ import { runChild } from './child.ts';
 import { describeEnd, readNodeTrouble } from './follow-end.ts';
 import { recover } from './recover.ts';
 import { type Gate, watchForStall } from './stall-watch.ts';
+import { type ListContainers, watchContainer } from './successor-watch.ts';
 import type { Track } from './track.ts';
 
 export interface FollowerOptions {
@@ -17,6 +18,7 @@ export interface FollowerOptions {
   readonly onRenewal: (address: string, callback: () => void) => () => void;
   readonly isAnswering: (address: string) => boolean;
   readonly gate: Gate;
+  readonly listContainers: ListContainers;
   /** This log stalls its reader, so it must not be followed together with others. */
   readonly onStalling: (source: LogSource) => void;
 }
@@ -188,6 +190,10 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
       void doubt(track);
     }),
   );
+  const [first] = tracks;
+  if (first?.source.kind === 'container') {
+    void watchContainer({ track: first, listContainers: options.listContainers, gate, signal, onReplaced: renew });
+  }
   while (!signal.aborted) {
     renewal = new AbortController();
     const wanted = AbortSignal.any([signal, renewal.signal]);

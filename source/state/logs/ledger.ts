@@ -23,6 +23,7 @@ export interface Ledger {
    */
   markMissing(from: number): void;
   markStalled(from: number): void;
+  markReplaced(): void;
   /** Where it was not known so far, the boot that the node is in is that of the lines which are known. */
   learnBoot(): void;
   /** New lines belong to the current boot of the node. */
@@ -117,6 +118,9 @@ export function createLedger(
     markStalled(from) {
       put({ kind: 'stalled', from, to: Date.now() });
       keys.clear();
+    },
+    markReplaced() {
+      put({ kind: 'replaced', from: Date.now(), to: Date.now() });
     },
     learnBoot() {
       boot ??= bootMarker();

@@ -6,6 +6,7 @@ import { type ChildPlan, planChildren } from './commands.ts';
 import { showEarlierBoot } from './earlier-boot.ts';
 import { followLogs } from './follower.ts';
 import { createGate } from './stall-watch.ts';
+import type { ListContainers } from './successor-watch.ts';
 import { createTrack, type Track } from './track.ts';
 
 /** The state of a log on the screen. */
@@ -57,6 +58,7 @@ export interface LogTailOptions {
   /** Changes with each boot of the node; null where it is not known (yet). */
   readonly bootMarker: (address: string) => string | null;
   readonly isAnswering: (address: string) => boolean;
+  readonly listContainers: ListContainers;
   /** How many earlier lines are shown when a log is opened; negative: all. */
   readonly tailLines: number;
 }
@@ -134,6 +136,7 @@ export function createLogTail(options: LogTailOptions): LogTail {
       onRenewal,
       isAnswering,
       gate,
+      listContainers: options.listContainers,
       onStalling(source) {
         stalling.add(sourceKey(source));
         settle();

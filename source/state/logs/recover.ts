@@ -134,7 +134,7 @@ export async function recover(
   since: number,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const ask = (tail: number, silenceMs: number) => readTail(follow, [track.source], tail, silenceMs, signal);
+  const ask = (tail: number, silenceMs: number) => readTail(follow, [track.current], tail, silenceMs, signal);
   const read: ReadLines = async (tail) => {
     let { lines, outcome } = await ask(tail, answerMs);
     if (outcome === 'hung') {

@@ -52,7 +52,7 @@ type Finding = 'well' | 'behind' | 'hung';
 
 async function look(options: StallWatchOptions): Promise<Finding> {
   const { tracks, follow, isAnswering, signal } = options;
-  const sources = tracks.map(({ source }) => source);
+  const sources = tracks.map(({ current }) => current);
   const { lines, outcome } = await readTail(follow, sources, 1, probeMs, signal);
   const isBehind = tracks.some((track, index) => {
     const last = lines[index]?.at(-1);

@@ -8,6 +8,8 @@ import type { FollowedLog } from './log-tail.ts';
 /** One log on the screen: puts its lines into the archive, without gaps or repeated lines. */
 export interface Track {
   readonly source: LogSource;
+  /** The log that talosctl reads: the source, or the container that has replaced it. */
+  readonly current: LogSource;
   /** Its state, and what is wrong. */
   readonly followed: FollowedLog;
   /** Its last line, shown or not; null if there is none. */
@@ -49,6 +51,10 @@ export interface Track {
   end(error: string | null): void;
   /** talosctl stalled, and the lines since then (ms since the epoch) are lost. */
   stalled(since: number): void;
+  /** Its container was replaced by the one with this ID. */
+  replace(id: string): void;
+  /** Its container has stopped, and has no successor yet. */
+  stopped(): void;
   /** Its node may have booted. */
   noteBoot(): void;
   /** It is no longer on the screen, so new lines are ignored. */
@@ -90,6 +96,7 @@ export function createTrack(options: TrackOptions): Track {
   let hasLines = false;
   let heard = 0;
   let closed = false;
+  let current = source;
 
   function add(bytes: Uint8Array, from: number, to: number, text: string, key?: JoinLine): void {
     hasLines = true;
@@ -107,6 +114,9 @@ export function createTrack(options: TrackOptions): Track {
 
   return {
     source,
+    get current() {
+      return current;
+    },
     get followed() {
       return status.get();
     },
@@ -129,7 +139,7 @@ export function createTrack(options: TrackOptions): Track {
       return joining.needsRecovery();
     },
     get wantedPast() {
-      return tailLines < 0 || ledger.isBehindStall() ? Number.POSITIVE_INFINITY : tailLines;
+      return tailLines < 0 || current !== source || ledger.isBehindStall() ? Number.POSITIVE_INFINITY : tailLines;
     },
     known() {
       const lines = ledger.known();
@@ -140,7 +150,9 @@ export function createTrack(options: TrackOptions): Track {
       if (joining.needsLongTail()) return longTail;
       const count = ledger.knownCount();
       if (ledger.isBehindStall()) return count;
-      return count === 0 ? tailLines : Math.max(leastTail, count);
+      if (count > 0) return Math.max(leastTail, count);
+      // Every line of a successor is new.
+      return current === source ? tailLines : -1;
     },
     begin(tail, isLong = false) {
       hasLines = false;
@@ -176,6 +188,19 @@ export function createTrack(options: TrackOptions): Track {
       joining.stop();
       lastText = null;
       onChange();
+    },
+    replace(id) {
+      if (closed) return;
+      current = { ...source, name: id };
+      ledger.markReplaced();
+      joining.stop();
+      lastText = null;
+      status.set('following', null);
+      onChange();
+    },
+    stopped() {
+      if (closed || status.get().status === 'waiting') return;
+      status.set('waiting', 'the container has stopped; waiting for a new one');
     },
     noteBoot() {
       if (!closed && ledger.explainGap()) onChange();

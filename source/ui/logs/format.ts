@@ -131,6 +131,8 @@ export function markText(mark: LogMark, nodeName: string): string {
       return `interrupted; lines may be missing (${span})`;
     case 'reboot':
       return `${nodeName} rebooted; unread lines are lost (${span})`;
+    case 'replaced':
+      return `the container was replaced; following the new one (${secondText(mark.to)})`;
     case 'stalled':
       return `a line of 64 KiB or more stalled talosctl; lines are missing (${span})`;
   }

@@ -203,3 +203,30 @@ describe('lines of several logs', () => {
     expect(taken(createMerger(all), [ring], 1)[0]).toBe(`<${ring.first} dropped>`);
   });
 });
+
+describe('--tail with a filter', () => {
+  function mixedLog() {
+    const { archive, rings } = open('cri');
+    const [ring] = rings as [LogRing];
+    for (let at = 1; at <= 4; at++) put(archive, ring, `error ${at}`, at, 4);
+    for (let at = 5; at <= 5000; at++) put(archive, ring, `fine ${at}`, at);
+    return { archive, ring };
+  }
+  const errors = { ...all, test: testOf({ include: [], exclude: [], level: 4 }, null), isFiltered: true };
+
+  it.each([
+    [3, ['error 2', 'error 3', 'error 4']],
+    [9, ['error 1', 'error 2', 'error 3', 'error 4']],
+  ])('gives the last %i lines that pass, and then every new one', (tail, lines) => {
+    const { archive, ring } = mixedLog();
+    const merger = createMerger({ ...errors, tail });
+    expect(taken(merger, [ring])).toEqual(lines);
+    put(archive, ring, 'error 5', 5001, 4);
+    expect(taken(merger, [ring])).toEqual(['error 5']);
+  });
+
+  it('counts back from --until', () => {
+    const merger = createMerger({ ...all, isFiltered: true, tail: 2, until: 10 });
+    expect(taken(merger, [mixedLog().ring])).toEqual(['fine 9', 'fine 10']);
+  });
+});

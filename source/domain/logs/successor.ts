@@ -1,0 +1,36 @@
+import { containerParts } from './source.ts';
+
+/** A container that `talosctl containers -k` lists. */
+export interface ListedContainer {
+  readonly id: string;
+  readonly isRunning: boolean;
+}
+
+/** Kubernetes generates the endings of pod names from these characters (k8s.io/apimachinery, pkg/util/rand). */
+const generatedEndingPattern = /(?:-[bcdfghjklmnpqrstvwxz2456789]{6,10})?-[bcdfghjklmnpqrstvwxz2456789]{5}$/;
+
+const workloadOf = (pod: string): string => pod.replace(generatedEndingPattern, '');
+
+/**
+ * The container that has taken the place of one that has stopped: the same container of the same pod, or else of a new pod of
+ * the same workload. Returns null if it has no successor yet.
+ *
+ * @param known - the containers that were listed together with the followed one, so they are replicas or earlier runs
+ */
+export function findSuccessor(
+  followed: string,
+  listed: readonly ListedContainer[],
+  known: ReadonlySet<string>,
+): string | null {
+  const own = containerParts(followed);
+  const rank = ({ id, isRunning }: ListedContainer): number => {
+    const { pod, container } = containerParts(id);
+    if (id === followed || container !== own.container) return 0;
+    // A container in a crash loop may have exited again before it is first listed.
+    if (pod === own.pod) return isRunning ? 4 : known.has(id) ? 0 : 3;
+    if (known.has(id) || workloadOf(pod) !== workloadOf(own.pod)) return 0;
+    return isRunning ? 2 : 1;
+  };
+  const [best] = listed.filter((one) => rank(one) > 0).toSorted((a, b) => rank(b) - rank(a));
+  return best?.id ?? null;
+}

@@ -1,0 +1,57 @@
+import { findSuccessor, type ListedContainer } from '../../domain/logs/successor.ts';
+import { pause } from '../pause.ts';
+import type { Gate } from './stall-watch.ts';
+import type { Track } from './track.ts';
+
+/** Lists the Kubernetes containers of a node; null if they cannot be read. */
+export type ListContainers = (address: string) => Promise<readonly ListedContainer[] | null>;
+
+interface SuccessorWatchOptions {
+  readonly track: Track;
+  readonly listContainers: ListContainers;
+  readonly gate: Gate;
+  readonly signal: AbortSignal;
+  /** The follower must start again, because the track now names another container. */
+  readonly onReplaced: () => void;
+}
+
+/** The pause between two checks doubles while the log is silent. */
+const intervalMs = { min: 3000, max: 30_000 };
+
+/**
+ * Talos keeps the stream of a stopped container open and silent, so only the list of containers shows that it was replaced.
+ * This reads the list at the start, and then whenever the log is silent, until the signal.
+ */
+export async function watchContainer(options: SuccessorWatchOptions): Promise<void> {
+  const { track, listContainers, gate, signal, onReplaced } = options;
+
+  async function list(): Promise<readonly ListedContainer[] | null> {
+    await gate(signal);
+    return signal.aborted ? null : listContainers(track.source.address);
+  }
+
+  let known = await list();
+  let interval = intervalMs.min;
+  while (!signal.aborted) {
+    const { heard } = track;
+    await pause(interval, signal);
+    const isSilent = track.heard === heard;
+    interval = isSilent ? Math.min(intervalMs.max, 2 * interval) : intervalMs.min;
+    const listed = isSilent ? await list() : null;
+    if (listed === null || signal.aborted) continue;
+    const { name } = track.current;
+    if (listed.some(({ id, isRunning }) => id === name && isRunning)) {
+      known ??= listed;
+      continue;
+    }
+    const successor = findSuccessor(name, listed, new Set((known ?? listed).map(({ id }) => id)));
+    if (successor === null) {
+      track.stopped();
+      continue;
+    }
+    known = listed;
+    interval = intervalMs.min;
+    track.replace(successor);
+    onReplaced();
+  }
+}
