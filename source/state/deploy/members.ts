@@ -174,7 +174,10 @@ export function watchMachines(options: WatchOptions): () => void {
     const { record, machines, seen: before } = store.getState();
     const configuredAt = record?.machines.find((one) => one.address === address)?.configuredAt ?? null;
     const since = configuredAt === null ? null : now() - configuredAt;
-    const situation = situationOf(member?.response ?? 'unknown', without, since, member?.stage);
+    const found = situationOf(member?.response ?? 'unknown', without, since, member?.stage);
+    // A busy machine misses a request now and then. That does not send it back to its installation.
+    const isBusy = found === 'installing' && without !== 'answers' && before[address]?.situation === 'member';
+    const situation = isBusy ? 'member' : found;
     store.setState(({ seen }) => ({ seen: { ...seen, [address]: { situation, member } } }));
     const hasStarted = !machines[address] || !isWithoutConfiguration(before[address]?.situation);
     if (isWithoutConfiguration(situation) && hasStarted) await inspect(address);

@@ -67,6 +67,7 @@ function standing(
       ['waiting', 'installing'].includes(situation) ? 'plain' : 'warning',
     ];
   }
+  if (member?.response !== 'answers') return ['installed; not responding', 'plain'];
   if (etcd === 'learner') return ['in etcd; does not vote yet', 'plain'];
   if (isReady) return ['running', 'passed'];
   if (member?.waitsFor) return [member.waitsFor.reason, 'warning'];
