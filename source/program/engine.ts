@@ -124,7 +124,8 @@ function openLogs(
     onRenewal: (address, callback) => onRenewal(store, address, callback),
     bootMarker: (address) => bootMarkerOf(nodeOf(address)),
     isAnswering: (address) => nodeOf(address)?.contact.state === 'answering',
-    listContainers: async (address) => (await feed.ask(address, client.readContainers)).values.get(address) ?? null,
+    listContainers: async (address) =>
+      (await feed.ask(address, client.readContainers)).values.get(address) ?? null,
     tailLines: logs.tailLines,
   });
   return { log, archive, logTail };

@@ -11,7 +11,6 @@ import { resolveSettings } from '../config/resolve.ts';
 import type { Settings } from '../config/settings.ts';
 import { hostOf, isAddress } from '../domain/address.ts';
 import type { Failure } from '../domain/failure.ts';
-import type { Meters } from '../domain/meters/meters.ts';
 import { setOwnKeys } from '../domain/own-keys.ts';
 import type { Program } from '../talosctl/commands.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
@@ -72,8 +71,6 @@ export interface ClusterSetup {
   readonly practiceFingerprint: ((address: string) => string | null) | null;
   /** The folder with the machine configurations of the practice cluster; null with a real one. */
   readonly practiceConfiguration: string | null;
-  /** The invented past of a practice cluster's graphs. */
-  readonly practiceMeters?: () => Promise<Meters>;
   /** The same again, with what the talosconfig has now: it may name another cluster. */
   readonly reopen: () => Promise<ClusterSetup>;
   readonly others: OtherContexts;

@@ -79,6 +79,7 @@ export function App({ screen, colours, onSuspender }: AppProps): ReactElement {
   useEffect(() => onSuspender(suspendTerminal), [onSuspender, suspendTerminal]);
   useInput((input, key) => {
     const keys = splitInput(input, key);
+    if (keys.length > 0) screen.everyday.meters.wake();
     for (const name of keys) handleKey(name, screen, keys.length === 1);
   });
   // Always mounted, so that the terminal marks pasted text, which must never act as keys.

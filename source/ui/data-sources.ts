@@ -151,6 +151,8 @@ export interface TabsSource extends DataSource<TabsState> {
 export interface MetersSource {
   /** Says what is on the screen; nothing else is read. */
   want(wanted: WantedMeters): void;
+  /** Somebody is looking, so the graphs are sampled every few seconds for a while. */
+  wake(): void;
 }
 
 /** The client certificate of the talosconfig in use. */

@@ -112,7 +112,7 @@ export function fakeEveryday(given: Partial<EverydaySources> = {}): EverydaySour
       stop: () => {},
       open: unexpected('open a context'),
     },
-    meters: { want: () => {} },
+    meters: { want: () => {}, wake: () => {} },
     manifests: createManifestsSource(async () => 'current', Date.now),
     editConfiguration: { edit: unexpected('edit a configuration') },
     ...given,

@@ -45,6 +45,13 @@ export function situationOf(
   return without === 'configured' ? 'foreign' : without;
 }
 
+/** A busy machine misses a request now and then. That does not send it back to its installation. */
+export const situationAfter = (
+  before: Situation | undefined,
+  now: Situation,
+  without: WithoutCredentials,
+): Situation => (before === 'member' && now === 'installing' && without !== 'answers' ? 'member' : now);
+
 interface SituationWords {
   /** For a column. */
   readonly short: string;

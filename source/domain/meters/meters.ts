@@ -3,6 +3,7 @@ import type { Fullness } from '../file-systems.ts';
 import { lastValue } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
 import type { PodUse } from '../tabs/pods.ts';
+import { type RecentLoad, recentColumns } from './recent.ts';
 import { emptySeries, keptMinutes, type Series, seriesColumns, unmeasuredMark } from './series.ts';
 
 /** The use of /var. */
@@ -32,6 +33,7 @@ export interface Gauges {
   readonly traffic: TrafficMeter | null;
   /** The busiest first. */
   readonly pods: readonly PodUse[] | null;
+  readonly recent: RecentLoad | null;
 }
 
 export interface NodeMeters extends Gauges {
@@ -48,7 +50,7 @@ export interface Meters {
   readonly byAddress: Readonly<Record<string, NodeMeters>>;
 }
 
-export const noGauges: Gauges = { disk: null, temperature: null, traffic: null, pods: null };
+export const noGauges: Gauges = { disk: null, temperature: null, traffic: null, pods: null, recent: null };
 const noNodeMeters: NodeMeters = { ...noGauges, cpu: emptySeries, memory: emptySeries };
 export const noMeters: Meters = { minute: 0, watched: emptySeries, byAddress: {} };
 
@@ -89,6 +91,21 @@ export function graphOf(
   return { values, minutes: scale * columns };
 }
 
+/** A graph of minutes once they fill half of it, and of the last seconds until then. */
+export function largeGraphOf(
+  meters: Meters,
+  address: string,
+  name: 'cpu' | 'memory',
+  columns: number,
+): { readonly values: Graph['values']; readonly seconds: number } {
+  const { values, minutes } = graphOf(meters, address, name, columns);
+  const { recent } = metersOf(meters, address);
+  const isFilled = 2 * values.filter((value) => value !== null).length >= columns;
+  return isFilled || recent === null
+    ? { values, seconds: 60 * minutes }
+    : recentColumns(recent, name, columns);
+}
+
 /** The CPU figure to show. `isRough`: it is the average since boot, because there is only one sample so far. */
 export function cpuFigure({ shown, facts }: NodeRecord): { percent: number; isRough: boolean } | null {
   if (shown.cpuPercent !== null) return { percent: shown.cpuPercent, isRough: false };
@@ -103,6 +120,8 @@ export interface WantedMeters {
   readonly rows: readonly string[];
   /** The node of the card. */
   readonly card: string | null;
+  /** The nodes whose large graphs are shown; by default that of the card. */
+  readonly graphs?: readonly string[];
   /** The card has room for the busiest pods. */
   readonly hasPods?: boolean;
 }

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Meters } from '../../domain/meters/meters.ts';
 import { GaugeReader } from '../../state/meters/gauge-reader.ts';
+import { startLoadSampler } from '../../state/meters/load-sampler.ts';
 import { startMeterRecorder } from '../../state/meters/meter-recorder.ts';
 import type { MetersSource } from '../../ui/data-sources.ts';
 import type { Engine } from '../engine.ts';
@@ -13,18 +14,26 @@ const afterFirstScreenMs = 100;
 /** Feeds the graphs and gauges of the first screen until the engine stops. */
 export function openMeters(
   { store, client, feed, beforeStop }: Pick<Engine, 'store' | 'client' | 'feed' | 'beforeStop'>,
-  found: Pick<ClusterSetup, 'stateFolder' | 'settings' | 'practiceMeters'>,
+  found: Pick<ClusterSetup, 'stateFolder' | 'settings'>,
 ): MetersSource {
   const file = meterFile(found.stateFolder, store.getState());
   async function load(): Promise<Meters | null> {
     await delay(afterFirstScreenMs);
-    return (await file.load()) ?? (await found.practiceMeters?.()) ?? null;
+    return file.load();
   }
   const recorder = startMeterRecorder(store, { ...file, load }, found.settings.poll.resources);
   const reader = new GaugeReader({ store, client, channel: feed });
+  const sampler = startLoadSampler({ store, client, channel: feed });
   beforeStop(() => {
     reader.stop();
+    sampler.stop();
     return recorder.stop();
   });
-  return { want: reader.want };
+  return {
+    want(wanted) {
+      reader.want(wanted);
+      sampler.show(wanted.graphs ?? (wanted.card === null ? [] : [wanted.card]));
+    },
+    wake: sampler.wake,
+  };
 }

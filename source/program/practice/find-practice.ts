@@ -85,8 +85,6 @@ export async function findPractice(
       practiceFingerprint: practice.fingerprint,
       // A folder of the user's own takes its place: config.json counts for nothing here, so it was typed.
       practiceConfiguration: settings.configDirectory === null ? configuration : null,
-      practiceMeters: async () =>
-        (await import('./practice-meters.ts')).practiceMeters(readScenario(practice.directory)),
       reopen: () => open(context),
       others: {
         async look(other) {

@@ -3,6 +3,7 @@ import { isAlike } from '../../domain/address.ts';
 import {
   type EtcdStanding,
   type Situation,
+  situationAfter,
   situationOf,
   type WithTalosconfig,
 } from '../../domain/deploy/next-step.ts';
@@ -175,9 +176,7 @@ export function watchMachines(options: WatchOptions): () => void {
     const configuredAt = record?.machines.find((one) => one.address === address)?.configuredAt ?? null;
     const since = configuredAt === null ? null : now() - configuredAt;
     const found = situationOf(member?.response ?? 'unknown', without, since, member?.stage);
-    // A busy machine misses a request now and then. That does not send it back to its installation.
-    const isBusy = found === 'installing' && without !== 'answers' && before[address]?.situation === 'member';
-    const situation = isBusy ? 'member' : found;
+    const situation = situationAfter(before[address]?.situation, found, without);
     store.setState(({ seen }) => ({ seen: { ...seen, [address]: { situation, member } } }));
     const hasStarted = !machines[address] || !isWithoutConfiguration(before[address]?.situation);
     if (isWithoutConfiguration(situation) && hasStarted) await inspect(address);

@@ -190,10 +190,7 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
       void doubt(track);
     }),
   );
-  const [first] = tracks;
-  if (first?.source.kind === 'container') {
-    void watchContainer({ track: first, listContainers: options.listContainers, gate, signal, onReplaced: renew });
-  }
+  void watchContainer({ ...options, onReplaced: renew });
   while (!signal.aborted) {
     renewal = new AbortController();
     const wanted = AbortSignal.any([signal, renewal.signal]);

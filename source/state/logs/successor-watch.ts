@@ -7,7 +7,8 @@ import type { Track } from './track.ts';
 export type ListContainers = (address: string) => Promise<readonly ListedContainer[] | null>;
 
 interface SuccessorWatchOptions {
-  readonly track: Track;
+  /** The logs of one follower. A container is always followed alone, and other logs are not watched. */
+  readonly tracks: readonly Track[];
   readonly listContainers: ListContainers;
   readonly gate: Gate;
   readonly signal: AbortSignal;
@@ -23,35 +24,38 @@ const intervalMs = { min: 3000, max: 30_000 };
  * This reads the list at the start, and then whenever the log is silent, until the signal.
  */
 export async function watchContainer(options: SuccessorWatchOptions): Promise<void> {
-  const { track, listContainers, gate, signal, onReplaced } = options;
+  const { tracks, listContainers, gate, signal, onReplaced } = options;
+  const [track] = tracks;
+  if (track?.source.kind !== 'container') return;
 
-  async function list(): Promise<readonly ListedContainer[] | null> {
+  const list = async (): Promise<readonly ListedContainer[] | null> => {
     await gate(signal);
     return signal.aborted ? null : listContainers(track.source.address);
-  }
-
+  };
   let known = await list();
   let interval = intervalMs.min;
+
+  const compare = (listed: readonly ListedContainer[]): void => {
+    const { name } = track.current;
+    known ??= listed;
+    if (listed.some(({ id, isRunning }) => id === name && isRunning)) return;
+    const successor = findSuccessor(name, listed, new Set(known.map(({ id }) => id)));
+    if (successor === null) {
+      track.stopped();
+      return;
+    }
+    known = listed;
+    interval = intervalMs.min;
+    track.replace(successor);
+    onReplaced();
+  };
+
   while (!signal.aborted) {
     const { heard } = track;
     await pause(interval, signal);
     const isSilent = track.heard === heard;
     interval = isSilent ? Math.min(intervalMs.max, 2 * interval) : intervalMs.min;
     const listed = isSilent ? await list() : null;
-    if (listed === null || signal.aborted) continue;
-    const { name } = track.current;
-    if (listed.some(({ id, isRunning }) => id === name && isRunning)) {
-      known ??= listed;
-      continue;
-    }
-    const successor = findSuccessor(name, listed, new Set((known ?? listed).map(({ id }) => id)));
-    if (successor === null) {
-      track.stopped();
-      continue;
-    }
-    known = listed;
-    interval = intervalMs.min;
-    track.replace(successor);
-    onReplaced();
+    if (listed !== null && !signal.aborted) compare(listed);
   }
 }

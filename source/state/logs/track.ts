@@ -2,7 +2,7 @@ import type { LogArchive } from '../../domain/logs/archive.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
 import { type JoinLine, joinLine } from './join.ts';
 import { createJoining, longTail } from './joining.ts';
-import { createLedger } from './ledger.ts';
+import { createLedger, type Ledger } from './ledger.ts';
 import type { FollowedLog } from './log-tail.ts';
 
 /** One log on the screen: puts its lines into the archive, without gaps or repeated lines. */
@@ -87,6 +87,37 @@ function createStatus(source: LogSource, onChange: () => void) {
   };
 }
 
+/** The methods of a track that change its status and add no lines. */
+function statusChanges(
+  status: ReturnType<typeof createStatus>,
+  joining: ReturnType<typeof createJoining>,
+  isClosed: () => boolean,
+): Pick<Track, 'interrupt' | 'quiet' | 'refuse' | 'end' | 'stopped'> {
+  return {
+    interrupt(error) {
+      if (isClosed()) return;
+      joining.interrupt(error !== null);
+      if (error !== null) status.set('waiting', error);
+    },
+    quiet() {
+      if (!isClosed() && status.get().status === 'starting') status.set('following', null);
+    },
+    refuse: (error) => status.set('waiting', error),
+    end: (error) => status.set('ended', error),
+    stopped() {
+      if (isClosed() || status.get().status === 'waiting') return;
+      status.set('waiting', 'the container has stopped; waiting for a new one');
+    },
+  };
+}
+
+/** How many past lines a new child must print to find the end of the known ones. */
+function tailFor(ledger: Ledger, withoutKnownLines: number): number {
+  const count = ledger.knownCount();
+  if (ledger.isBehindStall()) return count;
+  return count === 0 ? withoutKnownLines : Math.max(leastTail, count);
+}
+
 export function createTrack(options: TrackOptions): Track {
   const { source, archive, tailLines, bootMarker, onChange } = options;
   const ledger = createLedger(source, archive, bootMarker);
@@ -139,21 +170,18 @@ export function createTrack(options: TrackOptions): Track {
       return joining.needsRecovery();
     },
     get wantedPast() {
-      return tailLines < 0 || current !== source || ledger.isBehindStall() ? Number.POSITIVE_INFINITY : tailLines;
+      return tailLines < 0 || current !== source || ledger.isBehindStall()
+        ? Number.POSITIVE_INFINITY
+        : tailLines;
     },
     known() {
       const lines = ledger.known();
       if (lines.length > 0 || lastText === null) return lines;
       return [joinLine(source.kind, lastText, Date.now())];
     },
-    wantedTail() {
-      if (joining.needsLongTail()) return longTail;
-      const count = ledger.knownCount();
-      if (ledger.isBehindStall()) return count;
-      if (count > 0) return Math.max(leastTail, count);
-      // Every line of a successor is new.
-      return current === source ? tailLines : -1;
-    },
+    // Every line of a successor is new.
+    wantedTail: () =>
+      joining.needsLongTail() ? longTail : tailFor(ledger, current === source ? tailLines : -1),
     begin(tail, isLong = false) {
       hasLines = false;
       joining.begin(tail < 0 ? longTail : tail, isLong);
@@ -172,16 +200,7 @@ export function createTrack(options: TrackOptions): Track {
       joining.silent(mayStall);
       onChange();
     },
-    interrupt(error) {
-      if (closed) return;
-      joining.interrupt(error !== null);
-      if (error !== null) status.set('waiting', error);
-    },
-    quiet() {
-      if (!closed && status.get().status === 'starting') status.set('following', null);
-    },
-    refuse: (error) => status.set('waiting', error),
-    end: (error) => status.set('ended', error),
+    ...statusChanges(status, joining, () => closed),
     stalled(since) {
       if (closed) return;
       ledger.markStalled(since);
@@ -197,10 +216,6 @@ export function createTrack(options: TrackOptions): Track {
       lastText = null;
       status.set('following', null);
       onChange();
-    },
-    stopped() {
-      if (closed || status.get().status === 'waiting') return;
-      status.set('waiting', 'the container has stopped; waiting for a new one');
     },
     noteBoot() {
       if (!closed && ledger.explainGap()) onChange();

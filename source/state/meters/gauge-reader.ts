@@ -19,7 +19,7 @@ import { type ClusterStore, update } from '../store.ts';
 import { findSensor, type ReadOfNode, readSensor, type Sensor } from './read-sensor.ts';
 import { selectMeters } from './select-meters.ts';
 
-type Gauge = keyof Gauges;
+type Gauge = Exclude<keyof Gauges, 'recent'>;
 
 /** Each reading starts a talosctl; with three nodes these add up to 1.8 a minute. In ms. */
 const intervals: Readonly<Record<Gauge, number>> = {

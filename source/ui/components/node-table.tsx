@@ -9,6 +9,7 @@ import { headingLine } from '../format/columns.ts';
 import { windowAround } from '../format/layout.ts';
 import { tableContent } from '../format/table-content.ts';
 import { MouseRows } from '../mouse/areas.tsx';
+import { GraphStrip, stripNodes } from '../overview/graph-strip.tsx';
 import type { PlannedOutage } from '../overview/planned.ts';
 import { rowLine } from '../overview/row-line.ts';
 import { addressesOf, type Sort, sortText } from '../rows.ts';
@@ -64,6 +65,8 @@ interface NodeTableProps {
   readonly hasCard: boolean;
   /** Whether that card lists the busiest pods. */
   readonly hasPods?: boolean;
+  /** The height of the graphs below the table; 0 if the card has them. */
+  readonly graphRows?: number;
 }
 
 function emptyText(filter: string): string {
@@ -123,6 +126,7 @@ export function NodeTable({
   everyday,
   hasCard,
   hasPods = false,
+  graphRows = 0,
 }: NodeTableProps): ReactElement {
   const { drift } = everyday;
   const all = useCluster((state) => state.nodes.ids.length);
@@ -143,13 +147,15 @@ export function NodeTable({
   const { top, end } = windowAround(heights, cursor, previousTop.current, room);
   previousTop.current = top;
   const gauged = placed.some(({ name }) => name === 'disk') ? addressesOf(shown).slice(top, end) : [];
+  const graphs = stripNodes(addressesOf(shown), shown[cursor]?.address ?? null);
   useWantedMeters(everyday.meters, {
     rows: gauged,
     card: (hasCard && shown[cursor]?.address) || null,
     hasPods,
+    ...(graphRows > 0 && { graphs }),
   });
 
-  return (
+  const table = (
     <Box flexDirection="column" height={rows} flexShrink={0} overflow="hidden">
       <Text dimColor wrap="truncate">
         {headingLine(placed)}
@@ -178,5 +184,11 @@ export function NodeTable({
         place={placeText({ top, end, shown: shown.length, all }, sort)}
       />
     </Box>
+  );
+  return (
+    <>
+      {table}
+      {graphRows === 0 ? null : <GraphStrip addresses={graphs} columns={columns} rows={graphRows} />}
+    </>
   );
 }

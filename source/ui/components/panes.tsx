@@ -47,7 +47,8 @@ function Divider({ rows }: { readonly rows: number }): ReactElement {
 }
 
 /** The card of the selected node and the pane beside it; below them the log, over the whole width. */
-export function Panes({ layout: { card, side, log }, columns, planned, timeline }: PanesProps): ReactElement {
+export function Panes({ layout, columns, planned, timeline }: PanesProps): ReactElement {
+  const { graphs, card, side, log } = layout;
   const pane = useView((view) => view.pane);
   const left = side === 0 ? columns : columns - side - 1;
   return (
@@ -59,7 +60,7 @@ export function Panes({ layout: { card, side, log }, columns, planned, timeline 
               {pane === 'services' ? (
                 <ServicesPane columns={left} rows={card} focused />
               ) : (
-                <NodeCard columns={left} rows={card} planned={planned} />
+                <NodeCard columns={left} rows={card} planned={planned} hasStrip={graphs > 0} />
               )}
             </ErrorBoundary>
           </Box>

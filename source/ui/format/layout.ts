@@ -23,6 +23,8 @@ export interface Layout {
   readonly page: number;
   /** With its heading, and the line below it for the notice. */
   readonly table: number;
+  /** The graphs of several nodes side by side. */
+  readonly graphs: number;
   /** The card of the selected node, or its services while they have the focus. */
   readonly card: number;
   /** The width of the pane beside the card. */
@@ -47,6 +49,11 @@ const smallestCard = 3;
 /** A large card needs this many lines together with the log, and this many columns. */
 const leastForLargeCard = { lines: 20, columns: 100 };
 const largestCard = 16;
+/** With this many lines below the table, and this many columns, the graphs of three nodes stand side by side. */
+const minForStrip = { lines: 36, columns: 150 };
+const stripShare = 0.42;
+const maxStrip = 24;
+const cardBelowStrip = 11;
 /** A title and the services of a control plane. */
 const unfoldedServices = 15;
 /** Minimum lines for table and panes, whatever the share: a heading or title and some rows. */
@@ -61,6 +68,12 @@ const shares = { least: 10, most: 90 };
 
 /** The heading, the rows or a line that says that there are none, and the line for the notice. */
 const tableLines = (nodes: number): number => Math.max(1, nodes) + 2;
+
+/** The part of the lines below the table that the graphs of several nodes get. */
+function stripHeight(lines: number, { columns, nodes }: LayoutNeeds): number {
+  const fits = columns >= minForStrip.columns && lines >= minForStrip.lines && nodes > 1;
+  return fits ? Math.min(maxStrip, Math.round(lines * stripShare)) : 0;
+}
 
 /** The card's part of the lines below the table. */
 function cardHeight(lines: number, { columns, pane }: LayoutNeeds): number {
@@ -95,7 +108,7 @@ export function layoutScreen(needs: LayoutNeeds): Layout {
   const { columns, rows, noticeLines, nodes, pane } = needs;
   const notice = Math.min(noticeLines, rows >= leastRowsForPanes ? mostNotice : rows >= noticeFrom ? 1 : 0);
   const page = Math.max(1, rows - 2 - notice);
-  const nothing = { notice, page, table: 0, card: 0, side: 0, log: 0 };
+  const nothing = { notice, page, table: 0, graphs: 0, card: 0, side: 0, log: 0 };
   const lines = page + notice;
   const isSmall = rows < leastRowsForPanes;
   if (pane === 'log' && (needs.isLogFull || isSmall)) return { ...nothing, log: page };
@@ -105,9 +118,10 @@ export function layoutScreen(needs: LayoutNeeds): Layout {
     return { ...nothing, table: lines - card, card };
   }
   const table = tableHeight(lines, needs) + Math.max(0, notice - 1);
-  const card = cardHeight(lines - table, needs);
+  const graphs = stripHeight(lines - table, needs);
+  const card = graphs > 0 && pane !== 'services' ? cardBelowStrip : cardHeight(lines - table - graphs, needs);
   const side = card > 0 && columns >= leastColumnsForSide ? Math.round(columns * sideShare) : 0;
-  return { notice, page, table, card, side, log: lines - table - card };
+  return { notice, page, table, graphs, card, side, log: lines - table - graphs - card };
 }
 
 /** The next larger or smaller share. If the table needs less than its share, start from what it needs. */

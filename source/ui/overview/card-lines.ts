@@ -1,16 +1,17 @@
-import { bytesText, gibibytesText } from '../../domain/bytes.ts';
+import { bytesText } from '../../domain/bytes.ts';
 import { type HealthReason, nodeAssessment } from '../../domain/health.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { staticPods } from '../../domain/logs/source.ts';
-import { cpuFigure, graphOf, type Meters, metersOf } from '../../domain/meters/meters.ts';
+import { type Meters, metersOf } from '../../domain/meters/meters.ts';
 import { isSilent, type NodeRecord } from '../../domain/node.ts';
 import { clip, clipMiddle, displayWidth, fitParts, toWidth, wrapWords } from '../../text/width.ts';
 import { contactText } from '../../views/words.ts';
 import { glyphs, type NodeCells, percent, unknownCell } from '../format/cells.ts';
-import { bitRateText, graphRows, graphTop } from '../format/graph.ts';
+import { bitRateText } from '../format/graph.ts';
 import { serviceStanding, servicesNotice } from '../services.ts';
 import { blank, type Line, lineOf, piece, type Tone, textOf } from '../text/lines.ts';
 import { healthTones } from '../theme.ts';
+import { graphLines } from './graph-lines.ts';
 import { type PlannedOutage, plannedGlyph } from './planned.ts';
 import { gaugeTones } from './row-line.ts';
 
@@ -22,6 +23,8 @@ export interface CardInput {
   /** Without the margins and the title. */
   readonly columns: number;
   readonly rows: number;
+  /** The graphs stand above the card. */
+  readonly hasStrip?: boolean;
 }
 
 /** Between the two graphs. */
@@ -47,50 +50,14 @@ function factsLine({ node, cells, columns }: CardInput): Line {
   return lineOf(fitParts(parts, columns), 'dim');
 }
 
-const spanText = (minutes: number): string =>
-  minutes < 120 ? `${minutes} min` : `${Math.round(minutes / 60)} h`;
-
-/** A label on the left and a note on the right, if that fits. */
-function labelOf(name: string, value: string, note: string, width: number): Line {
-  const room = width - displayWidth(`${name} ${value}`);
-  return [
-    piece(`${name} `, 'dim'),
-    piece(clip(value, width - name.length - 1), 'bold'),
-    piece(toWidth(room > note.length + 1 ? note : '', Math.max(0, room), 'right'), 'dim'),
-  ];
-}
-
 const graphWidth = ({ columns }: CardInput): number => Math.floor((columns - gap) / 2);
 
 /** CPU and memory side by side, below their figures. */
-function graphLines(input: CardInput, height: number): readonly Line[] {
-  const { node, meters } = input;
-  const width = graphWidth(input);
-  const [cpu, memory] = [
-    graphOf(meters, node.address, 'cpu', width),
-    graphOf(meters, node.address, 'memory', width),
-  ];
-  const top = graphTop(cpu.values);
-  const load = cpuFigure(node);
-  const used = node.shown.memory ?? lastValue(node.facts.memory);
-  const cpuText = `${percent(load?.percent ?? null)}${load?.isRough ? ' since boot' : ''}`;
-  const memoryText = used
-    ? `${gibibytesText(used.usedBytes).replace(' GiB', '')} of ${gibibytesText(used.totalBytes)}`
-    : unknownCell;
-  const between = piece(' '.repeat(gap));
-  const right = graphRows(memory.values, height);
-  return [
-    [
-      ...labelOf('CPU', cpuText, `0–${top} %`, width),
-      between,
-      ...labelOf('memory', memoryText, `last ${spanText(memory.minutes)}`, width),
-    ],
-    ...graphRows(cpu.values, height, { top }).map((row, at) => [
-      piece(row, 'cpu'),
-      between,
-      piece(right[at] ?? '', 'memory'),
-    ]),
-  ];
+function bothGraphs(input: CardInput, height: number): readonly Line[] {
+  const graph = { ...input, width: graphWidth(input), height };
+  const right = graphLines({ ...graph, name: 'memory' });
+  const left = graphLines({ ...graph, name: 'cpu' });
+  return left.map((line, at) => [...line, piece(' '.repeat(gap)), ...(right[at] ?? [])]);
 }
 
 interface Gauge {
@@ -223,17 +190,24 @@ function servicesLine({ node, planned, columns }: CardInput): Line {
   return [...head, piece(shown, 'dim')];
 }
 
+/** The facts, the graphs and the gauges, in `rows` lines. */
+function linesWithGraphs(input: CardInput, rows: number): readonly Line[] {
+  const isRoomy = rows + 1 >= leastRoomy;
+  const above = isRoomy ? [factsLine(input), blank] : [factsLine(input)];
+  const hasPods = rows + 2 >= leastWithPods && !isSilent(input.node);
+  const below = isRoomy ? belowGraphs(input, hasPods) : [];
+  const height = rows - above.length - 1 - below.length;
+  return height < 1 ? [...above, gaugesLine(input)] : [...above, ...bothGraphs(input, height), ...below];
+}
+
 /** The card of a node: exactly `rows` lines. Problems take their space from the graphs, so nothing else moves. */
 export function cardLines(input: CardInput): readonly Line[] {
   const { rows } = input;
   const problems = problemLines(input, Math.max(1, rows - 1));
   const bottom = [...problems, servicesLine(input)];
-  const isRoomy = rows - problems.length >= leastRoomy;
-  const above = isRoomy ? [factsLine(input), blank] : [factsLine(input)];
-  const hasPods = rows + 1 - problems.length >= leastWithPods && !isSilent(input.node);
-  const below = isRoomy ? belowGraphs(input, hasPods) : [];
-  const height = rows - above.length - 1 - below.length - bottom.length;
-  const top = height < 1 ? [...above, gaugesLine(input)] : [...above, ...graphLines(input, height), ...below];
   const room = Math.max(0, rows - bottom.length);
+  const top = input.hasStrip
+    ? [factsLine(input), ...belowGraphs(input, !isSilent(input.node))]
+    : linesWithGraphs(input, room);
   return [...Array.from({ length: room }, (_, at) => top[at] ?? blank), ...bottom].slice(0, rows);
 }

@@ -26,7 +26,8 @@ export function Overview({ screen, columns, layout, notice }: OverviewProps): Re
           planned={planned}
           everyday={screen.everyday}
           hasCard={layout.card > 0}
-          hasPods={layout.card >= leastWithPods}
+          hasPods={layout.card >= leastWithPods || layout.graphs > 0}
+          graphRows={layout.graphs}
         />
       )}
       <Panes layout={layout} columns={columns} planned={planned} timeline={screen.everyday.timeline} />

@@ -2,6 +2,7 @@ import { nodeAssessment } from '../../domain/health.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { cpuFigure, graphOf, type Meters, metersOf } from '../../domain/meters/meters.ts';
 import { isSilent, type NodeRecord, rememberedOf } from '../../domain/node.ts';
+import { memoryPercent } from '../../domain/steady.ts';
 import { selectVerdict } from '../../state/selectors.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
 import { glyphs, type NodeCells, percent, unknownCell } from '../format/cells.ts';
@@ -49,6 +50,9 @@ function healthCell({ node, cells, placed, planned }: RowInput, width: number): 
 const figure = (text: string): string =>
   toWidth(text.length > figureWidth ? text.replace(' ', '') : text, figureWidth, 'right');
 
+/** Until this many columns have a value, a gauge stands in for the graph. */
+const minSparkColumns = 3;
+
 /** The figure comes first, so that it stands below its heading. */
 function loadCell(
   { node, cells, meters }: RowInput,
@@ -61,6 +65,12 @@ function loadCell(
   const value = piece(figure(/\d/.test(text) ? text : unknownCell), cpu?.isRough ? 'dim' : tone);
   if (width <= figureWidth) return [value];
   const { values } = graphOf(meters, node.address, name, width - figureWidth - 1, graphMinutes);
+  const memory = lastValue(node.facts.memory);
+  const share = name === 'cpu' ? cpu?.percent : memory && memoryPercent(memory);
+  if (values.filter((one) => one !== null).length < minSparkColumns && share != null && !isSilent(node)) {
+    const { filled, rest } = meterBar(share, values.length);
+    return [value, piece(` ${filled}`, name), piece(rest, 'dim')];
+  }
   // Not 100 %, or the CPU of a quiet machine would be a flat line; not less, or it would look busy.
   const top = name === 'cpu' ? Math.max(50, graphTop(values)) : 100;
   // An eighth stays free, so that a peak does not touch the row above.

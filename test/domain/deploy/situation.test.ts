@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { situationOf } from '../../../source/domain/deploy/next-step.ts';
+import { situationAfter, situationOf } from '../../../source/domain/deploy/next-step.ts';
 
 it.each([
   // With the talosconfig, without credentials, how long ago it was configured.
@@ -29,4 +29,10 @@ it.each([
   ['booting', 10_000, 'member'],
 ])('a machine that accepts the talosconfig in the stage %s after %s ms is %s', (stage, since, situation) => {
   expect(situationOf('answers', 'configured', since, stage)).toBe(situation);
+});
+
+it('a machine that has installed Talos and misses a request is not installing again', () => {
+  expect(situationAfter('member', 'installing', 'silent')).toBe('member');
+  expect(situationAfter('member', 'late', 'silent')).toBe('late');
+  expect(situationAfter('waiting', 'installing', 'silent')).toBe('installing');
 });

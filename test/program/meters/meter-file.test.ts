@@ -4,14 +4,14 @@ import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { graphOf } from '../../../source/domain/meters/meters.ts';
 import { meterFile } from '../../../source/program/meters/meter-file.ts';
-import { practiceMeters } from '../../../source/program/practice/practice-meters.ts';
 import { homelab } from '../../../source/simulator/practice.ts';
+import { inventedMeters } from '../../helpers/invented-meters.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'graphs-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const now = Date.parse('2026-11-23T05:00:00Z');
-const meters = practiceMeters(homelab(now));
+const meters = inventedMeters(homelab(now));
 const cluster = { clusterKey: 'key', context: 'homelab', endpoints: ['192.168.1.101'] };
 
 it('keeps the graphs in a private file of the cluster, and ignores a damaged one', async () => {
@@ -33,7 +33,7 @@ it('keeps the graphs in a private file of the cluster, and ignores a damaged one
 it('gives practice machines a lively past, with a gap before a recent boot', () => {
   const scenario = homelab(now);
   const nodes = scenario.nodes.map((node, at) => (at === 1 ? { ...node, bootedAt: now - 18_000_000 } : node));
-  const past = practiceMeters({ ...scenario, nodes });
+  const past = inventedMeters({ ...scenario, nodes });
   const [ryzen = [], intel = []] = nodes.map(({ address }) => graphOf(past, address, 'cpu', 48).values);
   expect(ryzen).not.toContain(null);
   expect(Math.max(...ryzen.map(Number)) - Math.min(...ryzen.map(Number))).toBeGreaterThan(25);

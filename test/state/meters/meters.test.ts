@@ -1,8 +1,9 @@
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { cpuFigure, type Meters, metersOf } from '../../../source/domain/meters/meters.ts';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { cpuFigure, largeGraphOf, type Meters, metersOf } from '../../../source/domain/meters/meters.ts';
 import { awayMark, unmeasuredMark } from '../../../source/domain/meters/series.ts';
 import { fleetScenario } from '../../../source/simulator/clusters.ts';
 import { GaugeReader } from '../../../source/state/meters/gauge-reader.ts';
+import { startLoadSampler } from '../../../source/state/meters/load-sampler.ts';
 import { startMeterRecorder } from '../../../source/state/meters/meter-recorder.ts';
 import { selectMeters } from '../../../source/state/meters/select-meters.ts';
 import { createClient } from '../../../source/talosctl/client.ts';
@@ -151,5 +152,43 @@ describe('the gauges', () => {
     expect(mounts?.text).toMatch(/^mounts /);
     expect(others.length).toBeGreaterThan(2);
     expect(others.filter(({ text }) => !text.includes(`-n ${rows.at(-1)}`))).toEqual([]);
+  });
+});
+
+describe('the recent load', () => {
+  function startSampled(options: FeedLabOptions = {}) {
+    const lab = start(options);
+    const sampler = startLoadSampler({
+      store: lab.store,
+      client: createClient(lab.runner),
+      channel: lab.feed,
+    });
+    onTestFinished(sampler.stop);
+    const columns = (address: string) =>
+      largeGraphOf(selectMeters(lab.state()), address, 'cpu', 55).values.filter((one) => one !== null).length;
+    return { ...lab, sampler, columns };
+  }
+
+  it('has a value within five seconds, and fills the graphs of three nodes within a minute', async () => {
+    const lab = startSampled();
+    lab.sampler.show(addresses);
+    await pass(5000);
+    expect(Math.min(...addresses.map(lab.columns))).toBeGreaterThan(0);
+    await pass(55_000);
+    expect(Math.min(...addresses.map(lab.columns))).toBeGreaterThan(45);
+    expect(lab.calls().length).toBeLessThan(30);
+  });
+
+  it('costs nothing while nobody looks, goes on without a gap, and is sampled again after a key', async () => {
+    const lab = startSampled();
+    lab.sampler.show([ryzen]);
+    await pass(2 * minute);
+    const since = Date.now();
+    await pass(7 * minute);
+    expect(lab.calls(since)).toEqual([]);
+    expect(lab.columns(ryzen)).toBe(55);
+    lab.sampler.wake();
+    await pass(5000);
+    expect(Date.now() / 1000 - (lab.of(ryzen).recent?.second ?? 0)).toBeLessThan(5);
   });
 });

@@ -1,14 +1,20 @@
-import { type Meters, noGauges } from '../../domain/meters/meters.ts';
-import { awayMark, emptySeries, keptMinutes, minuteOf, type Series } from '../../domain/meters/series.ts';
-import { busySeconds, memoryShare } from '../../simulator/meters/load.ts';
-import type { Scenario, SimulatedNode } from '../../simulator/scenario.ts';
+import { type Meters, noGauges } from '../../source/domain/meters/meters.ts';
+import {
+  awayMark,
+  emptySeries,
+  keptMinutes,
+  minuteOf,
+  type Series,
+} from '../../source/domain/meters/series.ts';
+import { busySeconds, memoryShare } from '../../source/simulator/meters/load.ts';
+import type { Scenario, SimulatedNode } from '../../source/simulator/scenario.ts';
 
 const minuteMs = 60_000;
 /** How long a machine was down before a boot that lies within the graphs. In ms. */
 const downMs = 4 * minuteMs;
 
-/** The graphs of a practice cluster as if it had been watched for hours, from the load that its machines report. */
-export function practiceMeters({ nodes, startedAt }: Scenario): Meters {
+/** The graphs of a simulated cluster as if it had been watched for hours, from the load that its machines report. */
+export function inventedMeters({ nodes, startedAt }: Scenario): Meters {
   const minute = minuteOf(startedAt) - 1;
   const seriesOf = ({ bootedAt }: SimulatedNode, share: (at: number) => number): Series =>
     emptySeries.map((_, index) => {

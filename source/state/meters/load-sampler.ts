@@ -1,0 +1,135 @@
+import { cpuPercent } from '../../domain/cpu.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { metersOf } from '../../domain/meters/meters.ts';
+import { withLoadSample } from '../../domain/meters/recent.ts';
+import { withGauges } from '../../domain/meters/record.ts';
+import type { CpuSample } from '../../domain/node.ts';
+import { whyNotAllowed } from '../../domain/roles.ts';
+import { memoryPercent } from '../../domain/steady.ts';
+import type { Client } from '../../talosctl/client.ts';
+import type { Channel } from '../channel.ts';
+import type { ClusterState } from '../cluster.ts';
+import { type ClusterStore, update } from '../store.ts';
+import { selectMeters } from './select-meters.ts';
+
+/** Somebody counts as looking for this long after the start or a key. */
+const attentionMs = 90_000;
+/** `talosctl read` takes one node, so the nodes on the screen take turns. */
+const intervalMs = 3000;
+/** A node that has just appeared is read this often until it has a value. */
+const firstIntervalMs = 1000;
+/** Older counters would give an average, not the current load. */
+const maxCounterAgeMs = 15_000;
+
+interface LoadSamplerOptions {
+  readonly store: ClusterStore;
+  readonly client: Pick<Client, 'readPart'>;
+  readonly channel: Pick<Channel, 'askAll'>;
+}
+
+export interface LoadSampler {
+  /** Names the nodes whose graphs are on the screen. */
+  show(addresses: readonly string[]): void;
+  /** Somebody has pressed a key. */
+  wake(): void;
+  stop(): void;
+}
+
+function withLoad(state: ClusterState, address: string, cpu: number): ClusterState {
+  const node = state.nodes.byId[address];
+  const memory = node && lastValue(node.facts.memory);
+  if (!memory || node.contact.state !== 'answering') return state;
+  const meters = selectMeters(state);
+  const sample = { at: Date.now(), cpu, memory: memoryPercent(memory) };
+  const recent = withLoadSample(metersOf(meters, address).recent, sample);
+  const next = { ...node, shown: { ...node.shown, cpuPercent: cpu } };
+  const nodes = { ...state.nodes, byId: { ...state.nodes.byId, [address]: next } };
+  return { ...state, nodes, meters: withGauges(meters, address, { recent }) };
+}
+
+/**
+ * Feeds the graphs of the last minutes. Talos refreshes its own CPU counters only every 30 s, so this reads the kernel's
+ * while somebody is looking. At other times it reads nothing, and continues the graphs with the values of the feed.
+ */
+export function startLoadSampler({ store, client, channel }: LoadSamplerOptions): LoadSampler {
+  const abort = new AbortController();
+  const counters = new Map<string, { readonly sample: CpuSample | null; readonly at: number }>();
+  const reading = new Set<string>();
+  let shown: readonly string[] = [];
+  let attentionEnd = performance.now() + attentionMs;
+  let timer: NodeJS.Timeout | null = null;
+
+  const ageOf = (address: string): number =>
+    performance.now() - (counters.get(address)?.at ?? Number.NEGATIVE_INFINITY);
+  const isCurrent = (address: string): boolean => ageOf(address) <= maxCounterAgeMs;
+
+  /** @returns whether it has the first counters of a node, which need second ones to give a value */
+  async function sample(address: string): Promise<boolean> {
+    reading.add(address);
+    const { values } = await channel.askAll(
+      [address],
+      (nodes, via) => client.readPart({ part: 'kernelCpu', words: [] }, nodes, via),
+      { signal: abort.signal },
+    );
+    reading.delete(address);
+    const now = (values.get(address) as CpuSample | undefined) ?? null;
+    const wasCurrent = isCurrent(address);
+    const percent = now && wasCurrent ? cpuPercent(counters.get(address)?.sample ?? null, now) : null;
+    // The kernel's counters have no version, but two of them are never the same reading.
+    counters.set(address, { sample: now && { ...now, version: -1 }, at: performance.now() });
+    if (percent !== null && !abort.signal.aborted)
+      update(store, (state) => withLoad(state, address, percent));
+    return now !== null && !wasCurrent;
+  }
+
+  function tick(): void {
+    timer = null;
+    const state = store.getState();
+    if (performance.now() > attentionEnd || whyNotAllowed(state, 'read file') !== null) return;
+    const ready = shown.filter((address) => {
+      const node = state.nodes.byId[address];
+      // The health must not wait for a graph, and the feed reads the memory after it.
+      return node?.contact.state === 'answering' && node.facts.memory.status !== 'loading';
+    });
+    const idle = ready.filter((address) => !reading.has(address));
+    const fresh = idle.filter((address) => !isCurrent(address));
+    const due = fresh.length > 0 ? fresh : idle.toSorted((a, b) => ageOf(b) - ageOf(a)).slice(0, 1);
+    for (const address of due) {
+      void sample(address).then((isFirst) => {
+        if (isFirst) setTimeout(() => abort.signal.aborted || sample(address), firstIntervalMs).unref();
+      });
+    }
+    if (shown.length > 0) schedule(ready.length > 0 ? intervalMs : firstIntervalMs / 2);
+  }
+
+  function schedule(ms: number): void {
+    if (!abort.signal.aborted) timer ??= setTimeout(tick, ms);
+  }
+
+  const unsubscribe = store.subscribe(({ nodes }, before) => {
+    for (const address of shown) {
+      const [node, old] = [nodes.byId[address], before.nodes.byId[address]];
+      const isSampled = isCurrent(address) && counters.get(address)?.sample !== null;
+      if (node?.facts.cpu === old?.facts.cpu || isSampled) continue;
+      const percent = node?.cpuPercent ?? null;
+      // Other subscribers get this change first.
+      if (percent !== null) queueMicrotask(() => update(store, (state) => withLoad(state, address, percent)));
+    }
+  });
+
+  return {
+    show(addresses) {
+      shown = addresses;
+      if (shown.length > 0) schedule(firstIntervalMs / 2);
+    },
+    wake() {
+      attentionEnd = performance.now() + attentionMs;
+      if (shown.length > 0) schedule(firstIntervalMs / 2);
+    },
+    stop() {
+      abort.abort();
+      unsubscribe();
+      if (timer) clearTimeout(timer);
+    },
+  };
+}

@@ -1,0 +1,68 @@
+import { gibibytesText } from '../../domain/bytes.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { cpuFigure, largeGraphOf, type Meters } from '../../domain/meters/meters.ts';
+import { isSilent, type NodeRecord } from '../../domain/node.ts';
+import { memoryPercent } from '../../domain/steady.ts';
+import { clip, displayWidth, toWidth } from '../../text/width.ts';
+import { percent, unknownCell } from '../format/cells.ts';
+import { graphRows, graphTop, meterBar } from '../format/graph.ts';
+import { type Line, piece } from '../text/lines.ts';
+
+/** Which graph to draw, and how large. */
+interface GraphInput {
+  readonly node: NodeRecord;
+  readonly meters: Meters;
+  readonly name: 'cpu' | 'memory';
+  readonly width: number;
+  /** Without the label. */
+  readonly height: number;
+}
+
+/** Until this many columns have a value, a gauge stands in for the graph. */
+const minCurveColumns = 8;
+
+function spanText(seconds: number): string {
+  if (seconds < 120) return `${seconds} s`;
+  return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
+}
+
+/** A label on the left and a note on the right, if that fits. */
+function labelOf(name: string, value: string, note: string, width: number): Line {
+  const room = width - displayWidth(`${name} ${value}`);
+  return [
+    piece(`${name} `, 'dim'),
+    piece(clip(value, width - name.length - 1), 'bold'),
+    piece(toWidth(room > note.length + 1 ? note : '', Math.max(0, room), 'right'), 'dim'),
+  ];
+}
+
+function currentValue({ node, name }: GraphInput): { label: string; text: string; share: number | null } {
+  if (name === 'cpu') {
+    const load = cpuFigure(node);
+    const share = load?.percent ?? null;
+    return { label: 'CPU', text: `${percent(share)}${load?.isRough ? ' since boot' : ''}`, share };
+  }
+  const used = node.shown.memory ?? lastValue(node.facts.memory);
+  if (!used) return { label: 'memory', text: unknownCell, share: null };
+  const text = `${gibibytesText(used.usedBytes).replace(' GiB', '')} of ${gibibytesText(used.totalBytes)}`;
+  return { label: 'memory', text, share: memoryPercent(used) };
+}
+
+/** The label with the current value, and below it the graph. Every line has the full width. */
+export function graphLines(input: GraphInput): readonly Line[] {
+  const { node, meters, name, width, height } = input;
+  const { label, text, share } = currentValue(input);
+  const { values, seconds } = largeGraphOf(meters, node.address, name, width);
+  const hasCurve = values.filter((value) => value !== null).length >= Math.min(minCurveColumns, width);
+  if (!hasCurve && share !== null && !isSilent(node)) {
+    const { filled, rest } = meterBar(share, width);
+    const bar = [piece(filled, name), piece(rest, 'dim')];
+    return [labelOf(label, text, '0–100 %', width), ...Array.from({ length: height }, () => bar)];
+  }
+  const top = name === 'cpu' ? graphTop(values) : 100;
+  const note = name === 'cpu' ? `0–${top} %` : `last ${spanText(seconds)}`;
+  return [
+    labelOf(label, text, note, width),
+    ...graphRows(values, height, { top }).map((row) => [piece(row, name)]),
+  ];
+}

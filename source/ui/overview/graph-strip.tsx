@@ -1,0 +1,55 @@
+import { Box } from 'ink';
+import { memo, type ReactElement } from 'react';
+import { nodeName } from '../../domain/node.ts';
+import { selectMeters } from '../../state/meters/select-meters.ts';
+import { PaneLines, Rule } from '../components/lines.tsx';
+import { useCluster } from '../stores.tsx';
+import { blank } from '../text/lines.ts';
+import { graphLines } from './graph-lines.ts';
+
+const nodesSideBySide = 3;
+
+/** The nodes whose graphs are shown: the group of three in the table that has the selected node. */
+export function stripNodes(addresses: readonly string[], selected: string | null): readonly string[] {
+  const at = Math.max(0, selected === null ? 0 : addresses.indexOf(selected));
+  const start = Math.max(0, Math.min(at - (at % nodesSideBySide), addresses.length - nodesSideBySide));
+  return addresses.slice(start, start + nodesSideBySide);
+}
+
+interface Size {
+  readonly columns: number;
+  /** Lines including the titles. */
+  readonly rows: number;
+}
+
+const NodeGraphs = memo(function NodeGraphs({ address, columns, rows }: Size & { readonly address: string }) {
+  const node = useCluster((state) => state.nodes.byId[address]);
+  const meters = useCluster(selectMeters);
+  if (!node) return null;
+  // The title, two labels and a blank line take four lines.
+  const [width, cpuHeight] = [columns - 2, Math.ceil((rows - 4) * 0.6)];
+  const lines = [
+    ...graphLines({ node, meters, name: 'cpu', width, height: cpuHeight }),
+    blank,
+    ...graphLines({ node, meters, name: 'memory', width, height: rows - 4 - cpuHeight }),
+  ];
+  return (
+    <Box flexDirection="column" width={columns} height={rows} flexShrink={0} overflow="hidden">
+      <Rule title={nodeName(node)} columns={columns} />
+      <PaneLines lines={lines} columns={columns} />
+    </Box>
+  );
+});
+
+/** The graphs of up to three nodes side by side, on a large terminal. */
+export function GraphStrip(props: Size & { readonly addresses: readonly string[] }): ReactElement {
+  const { addresses, columns, rows } = props;
+  const edge = (at: number): number => Math.round((at * columns) / addresses.length);
+  return (
+    <Box height={rows} flexShrink={0}>
+      {addresses.map((address, at) => (
+        <NodeGraphs key={address} address={address} columns={edge(at + 1) - edge(at)} rows={rows} />
+      ))}
+    </Box>
+  );
+}
