@@ -83,7 +83,7 @@ async function story(terminal: Terminal): Promise<void> {
   await toggleKubelet(terminal, ' ');
   await terminal.waitFor(/● healthy$/m);
 
-  await press(terminal, 'u', /▸ \[ \] Talos v/);
+  await press(terminal, 'u', /▸ {3}Talos v/);
   await press(terminal, '\r3', /✔ ready/, /20 passed/);
   show('Press u to upgrade: the whole cluster is checked first', 3);
   await press(terminal, '4', /R start run/);

@@ -114,8 +114,8 @@ cordon | o | table | yields
 drain | O | table | yields
 delete-node | D | table
 - | space | services
-restart-service | R t | services
-start-service | S | services
+restart-service | R T | services
+start-service | U | services
 stop-service | x | services
 - | enter | actions
 confirm | c | action
@@ -309,8 +309,8 @@ quit | q | table services log
 - | ctrl+z | table services log logs line dialog faults rehearsal actions action power doctor timeline etcd drift contexts recovery-plan recovery kubeconfig support certificate manifests palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run sources quit
 redraw | ctrl+l | table services log logs line dialog faults rehearsal actions action power doctor timeline etcd drift contexts recovery-plan recovery kubeconfig support certificate manifests palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run sources quit
 - | enter | node-overview node-processes node-etcd node-network node-configuration node-images node-events node-security etcd | yields
-- | t | actions
-start-service | S | actions
+- | T | actions
+start-service | U | actions
 stop-service | x | actions
 etcd | e | actions
 backup | b | actions | yields

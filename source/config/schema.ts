@@ -44,7 +44,7 @@ const poll = z.strictObject({
     1,
     day,
     90,
-    'Seconds between refreshes of stage and readiness. Talos events trigger an immediate refresh; without events, they are polled three times as often.',
+    'Seconds between refreshes of stage and readiness. A Talos event triggers a refresh at once. While events cannot be received, this interval is a third as long.',
   ),
   services: seconds(
     1,

@@ -3,15 +3,17 @@ import type { Screen } from './screen.ts';
 import { type Pane, panes } from './view-state.ts';
 
 export function focusPane(screen: Screen, pane: Pane): void {
-  screen.view.setState({ pane });
+  // Other panes have no key that would resume a paused log.
+  screen.view.setState(({ log }) => ({
+    pane,
+    log: pane === 'log' ? log : { ...log, pause: null, rangeFrom: null },
+  }));
 }
 
 /** Moves the focus to the next or previous pane, wrapping around. */
 export function cyclePane(screen: Screen, direction: 1 | -1): void {
-  screen.view.setState(({ pane }) => {
-    const next = (panes.indexOf(pane) + direction + panes.length) % panes.length;
-    return { pane: panes[next] ?? 'table' };
-  });
+  const next = (panes.indexOf(screen.view.getState().pane) + direction + panes.length) % panes.length;
+  focusPane(screen, panes[next] ?? 'table');
 }
 
 /** Makes the table taller or shorter. */
@@ -28,9 +30,31 @@ export function whyNoShare(screen: Screen, direction: 1 | -1): string | null {
   return direction === 1 ? 'the node table cannot grow further' : 'the node table cannot shrink further';
 }
 
+/** The faults that the screen offers, besides those that are active. `--fault` accepts the others, too. */
+const featuredFaults: readonly string[] = [
+  'node-down',
+  'rebooting',
+  'disk-full',
+  'service-failed',
+  'api-server-crashes',
+  'clock-off',
+  'cordoned',
+  'etcd-alarm',
+  'quorum-lost',
+  'certificate-expired',
+  'budget',
+  'upgrade-rolls-back',
+  'upgrade-breaks-network',
+];
+
 export function openFaults({ faults, view }: Screen, address: string): void {
-  if (faults)
-    view.setState({ dialog: 'faults', faults: faults.list(address), faultIndex: 0, faultsOf: address });
+  if (!faults) return;
+  const all = faults.list(address);
+  const shown = [
+    ...featuredFaults.flatMap((name) => all.filter((fault) => fault.name === name)),
+    ...all.filter(({ name, active }) => active && !featuredFaults.includes(name)),
+  ];
+  view.setState({ dialog: 'faults', faults: shown, faultIndex: 0, faultsOf: address });
 }
 
 /** Toggles the selected fault and refreshes everything to show its effect. */
@@ -39,6 +63,7 @@ export function switchFault(screen: Screen): void {
   const fault = faults[faultIndex];
   if (!screen.faults || !fault) return;
   screen.faults.toggle(fault.name, address);
-  screen.view.setState({ faults: screen.faults.list(address) });
+  const now = screen.faults.list(address);
+  screen.view.setState({ faults: faults.map((old) => now.find(({ name }) => name === old.name) ?? old) });
   screen.refresh();
 }

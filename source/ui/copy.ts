@@ -1,4 +1,5 @@
 import { userKey } from '../domain/own-keys.ts';
+import type { Check } from '../domain/preflight/plan.ts';
 import { isSecretText } from '../domain/tabs/resources.ts';
 import { clip } from '../text/width.ts';
 import type { TabName } from '../views/tabs/tabs.ts';
@@ -18,7 +19,7 @@ import { sheetRowAtCursor as tabRow } from './tabs/tab-state.ts';
 import { plannedNode } from './upgrade/nodes-page.ts';
 import { checkAtCursor } from './upgrade/preflight-page.ts';
 import { targetCursor, targetRows, targetText } from './upgrade/target-page.ts';
-import { chosenKubernetes } from './upgrade-k8s/chosen.ts';
+import { chosenKubernetes, wizardPlan } from './upgrade-k8s/chosen.ts';
 import { kubernetesNode } from './upgrade-k8s/plan-pages.ts';
 import type { Focus } from './view-state.ts';
 
@@ -47,7 +48,8 @@ function ofPlan(screen: Screen): string {
 
 function ofCheck(screen: Screen): string {
   const check = checkAtCursor(screen);
-  return check ? `${check.title}: ${check.summary}` : '';
+  const meant: readonly Pick<Check, 'title' | 'summary'>[] = check ? [check] : wizardPlan(screen).checks;
+  return meant.map(({ title, summary }) => `${title}: ${summary}`).join('\n');
 }
 
 function ofFault({ view }: Screen): string {

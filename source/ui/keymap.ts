@@ -23,7 +23,7 @@ import { recoveryBindings } from './recovery/bindings.ts';
 import { rehearsalBindings } from './rehearsal/bindings.ts';
 import { nextSort, reversedSort } from './rows.ts';
 import { runBindings } from './run/bindings.ts';
-import { nodeAtTurn } from './run/page-view.ts';
+import { nodeAtTurn, runOf } from './run/page-view.ts';
 import { askQuit } from './run/quit.ts';
 import type { Screen } from './screen.ts';
 import { whyNoServices } from './services.ts';
@@ -69,6 +69,10 @@ const ownBindings: readonly Binding[] = [
     keys: ['u'],
     focus: ['table'],
     footer: 'upgrade',
+    footerNow: ({ upgrade }) => {
+      const phase = runOf(upgrade.run.getState())?.state.phase ?? 'ended';
+      return phase === 'ended' ? 'upgrade' : phase === 'paused' ? 'resume' : 'open run';
+    },
     description: 'plan an upgrade: Talos or Kubernetes; or open the run in progress',
     unavailable: (screen) => (screen.cluster().nodes.ids.length === 0 ? 'no nodes found yet' : null),
     run: openAnew,
@@ -198,7 +202,7 @@ const ownBindings: readonly Binding[] = [
     name: 'logs',
     keys: ['L'],
     focus: ['table', 'services'],
-    footer: 'logs',
+    footer: 'choose logs',
     description: 'choose logs: services, kernel, events or containers',
     run: openSources,
   },

@@ -15,7 +15,7 @@ import { dialogRoom, type LayoutNeeds, layoutScreen, type MeasuredLayout } from 
 import { bindingFor, bindings } from './keymap.ts';
 import { seekTyped } from './logs/fields.ts';
 import { logLineLines } from './logs/log-line.tsx';
-import { logChoicesOf, matching, type Picker } from './logs/picker.ts';
+import { logChoicesOf, matching } from './logs/picker.ts';
 import { createLogReader } from './logs/reader.ts';
 import { createRetarget } from './logs/retarget.ts';
 import { logFormat, windowSize } from './logs/window.ts';
@@ -223,8 +223,11 @@ function followDeployment(
 }
 
 /** The logs that match what is typed in the picker. */
-const choicesIn = ({ nodes }: ClusterState, selected: string | null, { containers, query }: Picker) =>
-  matching(logChoicesOf(selectNodes(nodes), selected, containers), query.text);
+const choicesIn = (
+  { nodes }: ClusterState,
+  selected: string | null,
+  { picker, marked }: Pick<ViewState, 'picker' | 'marked'>,
+) => matching(logChoicesOf(selectNodes(nodes), selected, picker.containers, marked), picker.query.text);
 
 /** Returns the most important thing to say above the nodes. */
 function createNoticeReader(
@@ -310,7 +313,7 @@ export function makeScreen(options: ScreenOptions): Screen {
       onLooked: () => looked(screen),
     }),
     logSize,
-    choices: () => choicesIn(cluster.getState(), selectedNode()?.address ?? null, view.getState().picker),
+    choices: () => choicesIn(cluster.getState(), selectedNode()?.address ?? null, view.getState()),
     readContainers,
     takeAway,
     nodeName,

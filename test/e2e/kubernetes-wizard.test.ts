@@ -28,7 +28,7 @@ it('Kubernetes is upgraded on the screen, resumes after a kill, and ends with it
   first.key(':upgrade-k8s');
   await first.sees('upgrade Kubernetes');
   first.key('\r');
-  await first.sees(/▸ \[ \] Kubernetes v1\.34\.\d+ +1 step/);
+  await first.sees(/▸ {3}Kubernetes v1\.34\.\d+ +1 step/);
   first.key('\r');
   await first.begin();
   await first.asked('y');

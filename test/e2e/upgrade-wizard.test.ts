@@ -95,7 +95,7 @@ describe('the wizard of an upgrade', () => {
     // Health may read a configuration, for the port of its API server.
     expect(surveyed().filter((call) => !call.startsWith('get machineconfig '))).toEqual([]);
     terminal.write('u');
-    await terminal.waitFor(/▸ \[ \] Talos v1\.13\.\d+ .* latest patch of 1\.13/);
+    await terminal.waitFor(/▸ {3}Talos v1\.13\.\d+ .* latest patch of 1\.13/);
     terminal.write('\r');
     await when(terminal, nodeRows, ['1 intel', '2 m1mac', '3 ryzen']);
     terminal.write('x');

@@ -25,7 +25,7 @@ it('copies the service, and the command of an action', async () => {
   const app = await homelab();
   await app.press('\ty');
   expect(app.asked.at(-1)).toBe('copy kubelet');
-  await app.press('a');
+  await app.press('ag');
   await app.press('y');
   expect(app.asked.at(-1)).toBe('copy talosctl service kubelet restart -n 192.168.1.101');
 });

@@ -87,7 +87,7 @@ it('the footer has what fits, the way out first', () => {
     ' a actions   ↵ open   / filter   u upgrade   s sort   Tab pane   ? help   q quit',
   );
   expect(footerText('services', 80, () => ({ canAct: true, isUrgent: false }))).toBe(
-    ' a actions   R restart   S start   x stop   ↵ log   Tab pane   ? help   q quit',
+    ' a actions   R restart   U start   x stop   ↵ log   Tab pane   ? help   q quit',
   );
   expect(footerText('log', 80, () => ({ canAct: true, isUrgent: false }))).toBe(
     ' / search   n next   N previous   & filter   a logs   Tab pane   ? help   q quit',

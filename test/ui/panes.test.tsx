@@ -348,13 +348,11 @@ describe('the log', () => {
     expect(shownLines(app)).toHaveLength(7);
   });
 
-  it('follows again when another log is shown', async () => {
+  it('follows again when the focus leaves it', async () => {
     const app = await open(logLines(1, 50));
     await app.press('kk');
-    await app.press('\u001b');
-    await app.press('\t');
     expect(titles(app)).toContain('paused');
-    await app.press('k');
+    await app.press('\u001b');
     expect(titles(app)).not.toContain('paused');
   });
 

@@ -41,7 +41,8 @@ export function releaseMarks({
 }: ReleaseNotice): readonly string[] {
   const [fact] = notices;
   if (fact === undefined) return [];
-  const target = patches > 0 ? latest : newest;
+  // No patch makes an unsupported minor supported again.
+  const target = patches > 0 && fact !== 'unsupported' ? latest : newest;
   if (target === null || target === version) return [fact];
   const arrows = [`↑ ${target}`, `↑ ${target.slice(1)}`, '↑'];
   if (fact === 'behind') return arrows;

@@ -87,7 +87,7 @@ export function machineDrafts(own: MachineNotes, { changes, spans }: TimelineCon
     .filter(({ at }) => !changes.some((one) => explainsConfiguration(one, machine.address, at)))
     .map(
       (note): EntryDraft => ({
-        ...change('configuration', note.at, 'configuration changed, not from here'),
+        ...change('configuration', note.at, 'configuration changed outside talos-tui'),
         key: noteKey(note),
         nodes,
         details: ['Talos keeps only the time of the last change, not who made it or what it was.'],

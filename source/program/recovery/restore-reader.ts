@@ -34,8 +34,8 @@ export interface RestoreReader {
   readonly answers: StoredAnswers;
 }
 
-/** In ms. Talos looks at every file to find the disk usage, which can take too long on a large disk. */
-const limits = { part: 10_000, usage: 60_000 } as const;
+/** In ms. A control plane without quorum can be overloaded. For the disk usage, Talos looks at every file. */
+const limits = { part: 45_000, usage: 60_000 } as const;
 
 const etcdSpec = z.object({ image: z.string().min(1) });
 

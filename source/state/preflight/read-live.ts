@@ -1,5 +1,8 @@
+import { nodeName } from '../../domain/node.ts';
+import { someOf } from '../../text/width.ts';
 import type { Feed } from '../feed.ts';
 import { within } from '../pause.ts';
+import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 
 const liveMs = 60_000;
@@ -8,14 +11,21 @@ export const done = {};
 
 /** Reads all nodes and etcd again. @returns why that failed; null if it worked. */
 export async function readLive(
-  { feed }: { readonly feed: Pick<Feed, 'readNow'> },
+  { feed, cluster }: { readonly feed: Pick<Feed, 'readNow'>; readonly cluster?: ClusterStore },
   signal: AbortSignal,
 ): Promise<string | null> {
+  const startedAt = Date.now();
   const isRead = await within(liveMs, signal, async (until) => {
     await feed.readNow(until);
     return done;
   });
-  return isRead === null ? `reading all nodes again timed out (${liveMs / 1000} s)` : null;
+  if (isRead !== null) return null;
+  const { nodes, answeredAt = {} } = cluster?.getState() ?? {};
+  const late = (nodes ? selectNodes(nodes) : [])
+    .filter(({ address, contact }) => contact.state !== 'answering' || (answeredAt[address] ?? 0) < startedAt)
+    .map(nodeName);
+  const waiting = late.length === 0 ? '' : `, waiting for ${someOf(late, 3)}`;
+  return `reading all nodes again timed out (${liveMs / 1000} s)${waiting}`;
 }
 
 /** The live view goes on with the list of before; here whoever has joined since would have a vote that nobody counts. */

@@ -69,13 +69,7 @@ function choiceLines({ screen, columns }: DetailsInput): readonly Line[] {
     ...(skipStep.unavailable(screen) === null
       ? keyLines(userKey('skip', 's'), 'skip this one', columns)
       : []),
-    ...(logOfStep(screen) === null
-      ? []
-      : keyLines(
-          userKey('service-log', 'l'),
-          `open the log; to return, press Esc, then ${userKey('actions', 'a')}`,
-          columns,
-        )),
+    ...(logOfStep(screen) === null ? [] : keyLines(userKey('service-log', 'l'), 'open the log', columns)),
   ];
 }
 

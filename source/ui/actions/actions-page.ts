@@ -60,8 +60,8 @@ function entry(
 
 /** All actions on nodes and cluster, in display order. */
 export const catalogue: readonly CatalogueEntry[] = [
-  service('t', 'restart'),
-  service('S', 'start'),
+  service('T', 'restart'),
+  service('U', 'start'),
   service('x', 'stop'),
   entry(
     'e',
@@ -233,7 +233,8 @@ function actionAtCursor(screen: Screen): Action | undefined {
   const actions = actionsOf(screen);
   return (
     actions.find((action) => idOf(action) === cursor) ??
-    actions.find(({ whyNot }) => whyNot === null) ??
+    // Enter on the first selection must not begin a change.
+    actions.find(({ whyNot, entry }) => whyNot === null && entry.group !== 'service') ??
     actions[0]
   );
 }

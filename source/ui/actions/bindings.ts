@@ -147,9 +147,9 @@ const servicesKeys: readonly Binding[] = [
     unavailable: whyNoServices,
     run: toggleServiceMark,
   },
-  // `t` is its key in the list of actions, because `R` is the reboot there.
-  onServices(['R', 't'], 'restart'),
-  onServices(['S'], 'start'),
+  // `T` is its key in the list of actions, because `R` is the reboot there.
+  onServices(['R', 'T'], 'restart'),
+  onServices(['U'], 'start'),
   onServices(['x'], 'stop'),
 ];
 

@@ -1,14 +1,16 @@
 import { isUnderWay } from '../../domain/actions/machine.ts';
 import type { ActionRequest, ActionState, ServiceTarget } from '../../domain/actions/types.ts';
 import { lastValue } from '../../domain/loaded.ts';
+import { serviceLog } from '../../domain/logs/source.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import type { ServiceVerb } from '../../domain/service-verbs.ts';
 import { whyTalosDoesNot } from '../../domain/service-verbs.ts';
 import { planned } from '../binding.ts';
-import { changePage, closeAllPages, openPage, openPageField } from '../pages/commands.ts';
+import { changePage, openPage, openPageField } from '../pages/commands.ts';
 import type { Screen } from '../screen.ts';
 import { noServicesText } from '../services.ts';
+import { showTabLog } from '../tabs/commands.ts';
 import { sheetRowAtCursor } from '../tabs/tab-state.ts';
 import { readOnly } from '../upgrade/upgrade-view.ts';
 import { logOfStep, openRequest, stepAtCursor, stepAtTurn, stepsOf } from './action-view.ts';
@@ -110,27 +112,11 @@ export const showActionLog = planned((screen) => {
   const log = logOfStep(screen);
   if (!log) return 'this step has no log';
   return () => {
-    const state = openRequest(screen);
+    // Closing the page would end a finished request.
     screen.view.setState(({ pages }) => ({ pages: pages.filter((name) => name !== 'action') }));
-    showServiceLog(screen, log.address, log.service);
-    if (state)
-      screen.tell(`${state.plan.title} is still open; to return, press Esc, then ${userKey('actions', 'a')}`);
+    showTabLog(screen, serviceLog(log.address, log.service), 'action');
   };
 });
-
-/** Shows the log of a service in its pane, from any page. Clears a filter that hides its node. */
-function showServiceLog(screen: Screen, address: string, service: string): void {
-  closeAllPages(screen);
-  const filter = screen.shownIds().includes(address) ? screen.view.getState().filter : '';
-  screen.view.setState(({ log }) => ({
-    dialog: 'none',
-    filter,
-    selected: address,
-    service,
-    pane: 'log',
-    log: { ...log, picked: null },
-  }));
-}
 
 /** Running steps continue, waiting ones are canceled, and a finished request is closed. */
 export function leaveAction(screen: Screen): void {

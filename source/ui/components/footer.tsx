@@ -17,8 +17,8 @@ import { type Focus, focusOf } from '../view-state.ts';
 import { Pieces } from './lines.tsx';
 import { TextField } from './text-field.tsx';
 
-/** Help, the way out, the other panes and the list of all actions get space first, in this order. */
-const first = [['help'], ['quit', 'back', 'q'], ['tab'], ['palette']];
+/** Help, the way out, the other panes, the list of all actions, the upgrade and the doctor get space first, in this order. */
+const first = [['help'], ['quit', 'back', 'q'], ['tab'], ['palette'], ['upgrade'], ['doctor']];
 const gap = '   ';
 
 interface Item {

@@ -13,12 +13,11 @@ import type { DoctorRow } from '../../views/doctor.ts';
 import { beginAction, whyBusy } from '../actions/commands.ts';
 import { type Binding, planned } from '../binding.ts';
 import { openCertificatePage, whyNoRenewal } from '../certificate/certificate-page.ts';
-import { changeLog, followAgain } from '../logs/commands.ts';
 import { closeAllPages, openPage } from '../pages/commands.ts';
 import { openPowerFor, whyNotOpen } from '../power/commands.ts';
 import { defaultTasks } from '../power/tasks.ts';
 import type { Screen } from '../screen.ts';
-import { chooseInTab, openNode } from '../tabs/commands.ts';
+import { chooseInTab, openNode, showTabLog } from '../tabs/commands.ts';
 import { openAnew } from '../upgrade/commands.ts';
 import { changeChoices, changeUpgrade } from '../upgrade/upgrade-view.ts';
 import { nodeAtCursor, viewRowAtCursor } from '../views/shown.ts';
@@ -37,12 +36,10 @@ function openPlace(screen: Screen): void {
   if ('tab' in opens && opens.tab === 'etcd') openPage(screen, 'etcd');
   else if (address === null) return;
   else if ('log' in opens) {
-    closeAllPages(screen);
-    screen.view.setState({ pane: 'log', selected: address });
-    followAgain(screen);
+    screen.view.setState({ selected: address });
     // Before Talos 1.12, only dmesg has the kernel's log.
     const source = opens.log === 'kernel' ? kernelLog(address) : serviceLog(address, opens.log);
-    changeLog(screen, { picked: [source], isFull: true });
+    showTabLog(screen, source);
   } else {
     if ('type' in opens)
       chooseInTab(screen, 'resources', { type: opens.type, id: opens.id, isWatched: false });

@@ -131,7 +131,7 @@ function versionPart(
       {
         kind,
         side: 'left',
-        text: `${name} ${oldest} to ${newest}`,
+        text: `${name} mixed: ${oldest}–${newest}`,
         short: `${name} mixed`,
         ...(due && { marks: ['↑'] }),
       },

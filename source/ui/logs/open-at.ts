@@ -63,7 +63,7 @@ export function openLogAt(screen: Screen, address: string, log: LogMoment & { re
   screen.view.setState(({ node }) => ({
     pane: 'log',
     selected: address,
-    node: { ...node, behindLog: 'timeline' },
+    node: { ...node, behindLog: { page: 'timeline' } },
   }));
   followAgain(screen);
   // A filter from before could hide the lines that matter.

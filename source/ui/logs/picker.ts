@@ -62,27 +62,27 @@ function servicesOf({ address, facts }: NodeRecord): readonly LogSource[] {
 }
 
 /** Each service across several nodes, then kernel and events of all. */
-function acrossNodes(nodes: readonly NodeRecord[]): readonly LogChoice[] {
+function acrossNodes(nodes: readonly NodeRecord[], all = 'all nodes'): readonly LogChoice[] {
   if (nodes.length < 2) return [];
   const controlPlanes = nodes.filter((node) => roleOfNode(node) === 'controlplane').length;
   const byName = Map.groupBy(nodes.flatMap(servicesOf), ({ name }) => name);
   const services = [...byName]
     .filter(([, sources]) => sources.length > 1)
     .map(([name, sources]) => {
-      const whose = sources.length === nodes.length ? 'all nodes' : `${sources.length} nodes`;
-      const isEtcd = name === 'etcd' && sources.length === controlPlanes;
+      const whose = sources.length === nodes.length ? all : `${sources.length} nodes`;
+      const isEtcd = all === 'all nodes' && name === 'etcd' && sources.length === controlPlanes;
       return choice(name, isEtcd ? 'all control planes' : whose, sources);
     });
   return [
     ...services,
     choice(
       'kernel',
-      'all nodes',
+      all,
       nodes.map(({ address }) => kernelLog(address)),
     ),
     choice(
       'events',
-      'all nodes',
+      all,
       nodes.map(({ address }) => eventLog(address)),
     ),
   ];
@@ -138,19 +138,27 @@ function ofNode(node: NodeRecord, containers: Containers | undefined): readonly 
 
 export const underCursor = choice('the service under the cursor', '', []);
 
-/** All choices: first those across nodes, then node by node, starting with the selected one. */
+/** All choices: first those of the marked nodes, then those across all nodes, then node by node, starting with the selected one. */
 export function logChoicesOf(
   nodes: readonly NodeRecord[],
   selected: string | null,
   containers: Picker['containers'],
+  marked: readonly string[] = [],
 ): readonly LogChoice[] {
+  const markedNodes = nodes.filter(({ address }) => marked.includes(address));
+  const [only] = markedNodes.length === 1 ? markedNodes : [];
   const first = nodes.filter(({ address }) => address === selected);
   const others = nodes.filter(({ address }) => address !== selected);
   return [
     underCursor,
-    ...acrossNodes(nodes),
+    ...(only
+      ? ofNode(only, containers[only.address])
+      : acrossNodes(markedNodes, `${markedNodes.length} marked nodes`)),
+    ...(markedNodes.length === nodes.length ? [] : acrossNodes(nodes)),
     ...containersByName(containers),
-    ...[...first, ...others].flatMap((node) => ofNode(node, containers[node.address])),
+    ...[...first, ...others]
+      .filter((node) => node !== only)
+      .flatMap((node) => ofNode(node, containers[node.address])),
   ];
 }
 

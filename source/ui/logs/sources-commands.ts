@@ -58,14 +58,17 @@ async function readContainers(screen: Screen, address: string): Promise<void> {
   );
 }
 
-/** Toggles the selection of the logs under the cursor. Reads containers first if necessary. */
+/** Toggles the selection of the logs under the cursor, and moves down. Reads containers first if necessary. */
 export function toggleAtCursor(screen: Screen): void {
   const { cursor, chosen } = screen.view.getState().picker;
   const one = screen.choices()[cursor];
   if (!one) return;
   if (one.containersOf !== null) void readContainers(screen, one.containersOf);
   else if (one === underCursor) changePicker(screen, { chosen: [] });
-  else changePicker(screen, { chosen: toggleChoice(chosen, one) });
+  else {
+    changePicker(screen, { chosen: toggleChoice(chosen, one) });
+    moveChoice(screen, 1);
+  }
 }
 
 /** Shows the selected logs, or those under the cursor if none are selected. */

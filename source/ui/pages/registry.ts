@@ -17,6 +17,7 @@ import { newestLines, snapshotField, snapshotLines } from '../recovery/snapshot.
 import { runPageDefinitions } from '../run/pages.ts';
 import { supportPage } from '../support/support-page.ts';
 import { tabPageDefinitions } from '../tabs/tab-page.ts';
+import { timelineStrips } from '../timeline/strips.ts';
 import { wizardPageDefinitions } from '../upgrade/pages.ts';
 import { manifestsPage } from '../upgrade-k8s/manifests-page.ts';
 import { viewPage } from '../views/view-page.ts';
@@ -30,6 +31,7 @@ export const pages: Readonly<Record<PageName, PageDefinition>> = {
     ViewName,
     PageDefinition
   >),
+  timeline: viewPage('timeline', { head: timelineStrips }),
   etcd: viewPage('etcd', { head: newestLines, progress: snapshotLines, field: snapshotField }),
   'recovery-plan': recoveryPlanPage,
   recovery: recoveryPage,

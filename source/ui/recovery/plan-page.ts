@@ -47,8 +47,8 @@ const backupRows = (draft: DraftOf<'backup'>): readonly Row[] => [
   },
   {
     key: 'recipients',
-    label: 'encrypt for',
-    value: draft.recipients.join(' ') || 'nobody (not encrypted)',
+    label: 'encryption',
+    value: draft.recipients.join(' ') || 'none',
     help: 'Public age keys, separated by spaces. Encrypt a snapshot that leaves this machine: it contains all of the cluster’s data.',
     typed: {
       text: draft.recipients.join(' '),

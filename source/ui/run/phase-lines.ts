@@ -17,20 +17,11 @@ import {
 import { obstacleSummary } from '../../domain/storage/obstacles.ts';
 import { counted } from '../../domain/words.ts';
 import type { FollowedStep, RunProgress } from '../../state/run/run-view.ts';
-import { displayWidth, padEnd, someOf } from '../../text/width.ts';
+import { someOf } from '../../text/width.ts';
 import { clockTime } from '../../views/words.ts';
 import type { Screen } from '../screen.ts';
 import { exactCommandLines } from '../text/commands.ts';
-import {
-  blank,
-  hanging,
-  type Line,
-  lineOf,
-  type Piece,
-  paragraphs,
-  piece,
-  statusGlyphs,
-} from '../text/lines.ts';
+import { blank, hanging, type Line, lineOf, type Piece, paragraphs, statusGlyphs } from '../text/lines.ts';
 import { nextKeyLines } from '../text/summary.ts';
 import { whyNoChange } from './commands.ts';
 import { endedRunLines } from './end-lines.ts';
@@ -69,16 +60,16 @@ interface Input {
   readonly columns: number;
 }
 
-/** The etcd snapshot, once taken. */
+/** The etcd snapshot, once taken. The summary and the report have its path and checksum. */
 function snapshotLines({ run, columns }: Input): readonly Line[] {
   const { snapshot } = run.state;
   if (!snapshot) return [];
-  const { path, bytes, sha256 } = snapshot;
-  const text = `etcd snapshot: ${bytesText(bytes)}, sha256 ${sha256.slice(0, 12)}…`;
-  return [
-    ...hanging(` ${statusGlyphs.passed} `, text, columns, 'passed'),
-    ...hanging('   ', path, columns, 'dim'),
-  ];
+  return hanging(
+    ` ${statusGlyphs.passed} `,
+    `etcd snapshot saved (${bytesText(snapshot.bytes)})`,
+    columns,
+    'passed',
+  );
 }
 
 /** The nodes that pull their image, or could not. The line above them counts the others. */
@@ -99,34 +90,11 @@ function pullLines({ screen, run, columns }: Input): readonly Line[] {
   ];
 }
 
-/** Titles of passed checks in columns. */
-function inColumns(texts: readonly string[], columns: number): readonly Line[] {
-  const width = Math.max(0, ...texts.map(displayWidth)) + 4;
-  const across = Math.max(1, Math.floor((columns - 1) / width));
-  return Array.from({ length: Math.ceil(texts.length / across) }, (_, row) =>
-    texts
-      .slice(row * across, (row + 1) * across)
-      .flatMap((text) => [
-        piece(` ${statusGlyphs.passed} `, 'passed'),
-        piece(padEnd(text, width - 3), 'dim'),
-      ]),
-  );
-}
-
-/** From this width on, passed checks are listed by name. */
-const leastForNames = 100;
-
-/** A summary of the checks: passed ones in little space, the others by name. */
+/** A summary of the checks: passed ones as a count, the others by name. */
 function checkLines(checks: readonly RunCheck[], columns: number): readonly Line[] {
   const passed = checks.filter(({ status }) => status === 'passed');
   const others = checks.filter(({ status }) => status !== 'passed' && status !== 'skipped');
-  const named = columns >= leastForNames;
-  const told = named
-    ? inColumns(
-        passed.map(({ title }) => title),
-        columns,
-      )
-    : [lineOf(` ${statusGlyphs.passed} ${counted(passed.length, 'check')} passed`, 'passed')];
+  const told = [lineOf(` ${statusGlyphs.passed} ${counted(passed.length, 'check')} passed`, 'passed')];
   return [
     ...others.flatMap(({ status, title, summary }) =>
       hanging(` ${statusGlyphs[status]} `, `${title}: ${summary}`, columns, status),

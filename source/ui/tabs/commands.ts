@@ -96,9 +96,9 @@ export function readAgain(screen: Screen): void {
   screen.refresh();
 }
 
-/** Shows the log full screen. Leaving it returns to the tab. */
-export function showTabLog(screen: Screen, source: LogSource): void {
-  const tab = shownTab(screen);
+/** Shows the log full screen. Leaving it returns to the tab or page that is open now. */
+export function showTabLog(screen: Screen, source: LogSource, page = topPage(screen)): void {
+  const tab = shownTab(screen) ?? (page && { page });
   closeAllPages(screen);
   screen.view.setState({ pane: 'log' });
   followAgain(screen);
@@ -119,8 +119,7 @@ export function backFromLog(screen: Screen): void {
   leaveLog(screen);
   if (behindLog === null) return;
   screen.view.setState({ pane: 'table' });
-  if (behindLog === 'timeline') {
-    followAgain(screen);
-    openPage(screen, behindLog, pageView(screen, behindLog));
-  } else showTab(screen, behindLog);
+  followAgain(screen);
+  if (typeof behindLog === 'string') showTab(screen, behindLog);
+  else openPage(screen, behindLog.page, pageView(screen, behindLog.page));
 }

@@ -15,7 +15,7 @@ export interface NodeScreenView {
   readonly tab: TabName;
   readonly choices: TabChoices;
   /** The tab or page to return to from a full-screen log. */
-  readonly behindLog: TabName | 'timeline' | null;
+  readonly behindLog: TabName | { readonly page: PageName } | null;
 }
 
 export const initialNodeScreen: NodeScreenView = {

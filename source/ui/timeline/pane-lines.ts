@@ -49,13 +49,13 @@ function blocksOf(entries: readonly TimelineEntry[], now: number, columns: numbe
   });
 }
 
-/** As many entries as fit, oldest first. The ongoing and the gravest ones stay, then the newest. */
+/** As many entries as fit, newest first. The ongoing and the gravest ones stay, then the newest. */
 function fitted(entries: readonly TimelineEntry[], now: number, columns: number, rows: number): Line[] {
   const rank = ({ kind, gravity, isOngoing }: TimelineEntry): number =>
     kind === 'unwatched' ? 3 : ranks[gravity] - (isOngoing ? 3 : 0);
   const best = entries.toSorted((a, b) => rank(a) - rank(b) || b.at - a.at);
   for (let count = Math.min(rows, best.length); count > 0; count--) {
-    const shown = best.slice(0, count).sort((a, b) => a.at - b.at);
+    const shown = best.slice(0, count).sort((a, b) => b.at - a.at);
     const more =
       count < best.length ? [lineOf(`and ${counted(best.length - count, 'more event')}`, 'dim')] : [];
     const lines = [...blocksOf(shown, now, columns).flat(), ...more];

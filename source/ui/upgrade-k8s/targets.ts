@@ -33,7 +33,7 @@ export function kubernetesCells(screen: Screen, goal: string): readonly [string,
     ? `needs Talos ${minorOf(talos.to)}`
     : isPatch
       ? `patch of ${minorOf(goal)}`
-      : 'new minor';
+      : 'newer minor';
   return [`Kubernetes ${goal}`, isRunning(screen, goal) ? 'up to date' : steps, note];
 }
 

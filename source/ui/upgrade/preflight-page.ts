@@ -129,24 +129,54 @@ const widestTitle = 32;
 
 type AnyCheck = Check | PowerCheck;
 
+/** The key of the row that stands for all passed and skipped checks. */
+const foldedKey = 'passed';
+
+/** A check that has passed only because the run will do the work, such as the pull of an image. */
+const isDeferred = (check: AnyCheck): boolean => check.status === 'passed' && 'notes' in check;
+
+/** The pull keeps its row, because its details show the progress. */
+const isFolded = (check: AnyCheck): boolean =>
+  (check.status === 'passed' || check.status === 'skipped') &&
+  !isDeferred(check) &&
+  check.id !== 'image-pulled';
+
+const rowOrder: readonly Check['status'][] = ['blocked', 'warning', 'reading', 'passed', 'skipped'];
+
+/** The checks that have a row of their own, blockers first. */
+const unfolded = (checks: readonly AnyCheck[]): readonly AnyCheck[] =>
+  checks
+    .filter((one) => !isFolded(one))
+    .toSorted((a, b) => rowOrder.indexOf(a.status) - rowOrder.indexOf(b.status));
+
 function rowsOf(checks: readonly AnyCheck[], columns: number): readonly Line[] {
   const width = Math.min(widestTitle, Math.max(0, ...checks.map(({ title }) => displayWidth(title))));
   const hasWord = columns >= leastForStatus;
-  return checks.map(({ status, title, summary, awaits }) => [
-    piece(`${statusGlyphs[status]} ${hasWord ? toWidth(status, statusWidth) + gap : ''}`, status),
-    // The word before it already says "reading".
-    piece(`${toWidth(title, width)}${gap}${(hasWord && awaits) || summary}`),
-  ]);
+  return checks.map((check) => {
+    const { title, summary, awaits } = check;
+    const [status, word] = isDeferred(check) ? (['skipped', 'later'] as const) : [check.status, check.status];
+    return [
+      piece(`${statusGlyphs[status]} ${hasWord ? toWidth(word, statusWidth) + gap : ''}`, status),
+      // The word before it already says "reading".
+      piece(`${toWidth(title, width)}${gap}${(hasWord && awaits) || summary}`),
+    ];
+  });
+}
+
+function foldedText(folded: readonly AnyCheck[]): string {
+  const skipped = folded.filter(({ status }) => status === 'skipped').length;
+  return `${counted(folded.length - skipped, 'check')} passed${skipped === 0 ? '' : `, ${skipped} skipped`}`;
 }
 
 /**
- * The selected check. Until the cursor is moved, that is the first blocker, otherwise the first warning. undefined if
- * the plan has no checks.
+ * The selected check. Until the cursor is moved, that is the first blocker, otherwise the first warning. undefined on
+ * the row of the passed checks.
  */
 function selected<One extends AnyCheck>(screen: Screen, checks: readonly One[]): One | undefined {
   const check = pageView(screen, 'preflight').cursor;
   const first = (wanted: Check['status']) => checks.find(({ status }) => status === wanted);
-  return checks.find(({ id }) => id === check) ?? first('blocked') ?? first('warning') ?? checks[0];
+  if (check === foldedKey) return undefined;
+  return checks.find((one) => one.id === check && !isFolded(one)) ?? first('blocked') ?? first('warning');
 }
 
 export const checkAtCursor = (screen: Screen): AnyCheck | undefined =>
@@ -162,7 +192,7 @@ export const selectedOfKubernetes = (screen: Screen): PowerCheck | undefined =>
 
 /** The next check after the cursor that blocks or warns, wrapping around; undefined if none. */
 export function nextFinding(screen: Screen): AnyCheck | undefined {
-  const checks: readonly AnyCheck[] = wizardPlan(screen).checks;
+  const checks = unfolded(wizardPlan(screen).checks);
   const current = checkAtCursor(screen);
   const at = current ? checks.indexOf(current) : -1;
   const others = [...checks.slice(at + 1), ...checks.slice(0, at)];
@@ -225,12 +255,18 @@ export function preflightContent(screen: Screen, columns: number): PageContent {
   const plan = wizardPlan(screen);
   const check = checkAtCursor(screen);
   const pulls = 'path' in plan ? pullSummary(plan, screen.upgrade.survey.getState()) : null;
+  const all: readonly AnyCheck[] = plan.checks;
+  const [own, folded] = [unfolded(all), all.filter(isFolded)];
   return {
     head: [lineOf(` ${countsText(plan)}`, 'bold'), ...(pulls === null ? [] : [lineOf(` ${pulls}`)])],
-    rows: rowsOf(plan.checks, columns),
-    keys: plan.checks.map(({ id }) => id),
-    ...(check && { initial: check.id }),
-    title: check?.title ?? 'no check',
-    details: check ? detailsOf(screen, check, columns) : [],
+    rows: [...rowsOf(own, columns), lineOf(`${statusGlyphs.passed} ${foldedText(folded)}`, 'passed')],
+    keys: [...own.map(({ id }) => id), foldedKey],
+    initial: check?.id ?? foldedKey,
+    title: check?.title ?? foldedText(folded),
+    details: check
+      ? detailsOf(screen, check, columns)
+      : folded.flatMap(({ status, title, summary }) =>
+          hanging(` ${statusGlyphs[status]} `, `${title}: ${summary}`, columns, 'dim'),
+        ),
   };
 }

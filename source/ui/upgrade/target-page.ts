@@ -127,6 +127,13 @@ function wayText({ steps, problems }: UpgradePath): string {
   return problems.some(({ status }) => status === 'blocked') ? 'no path' : 'up to date';
 }
 
+/** The first suggestion is the nearest one, and every path leads through it. */
+function suggestionNote({ version, note, isNewestStable }: TargetSuggestion, screen: Screen): string {
+  const all = targetsFor(versionsOf(screen), screen.upgrade.releases);
+  const advice = version === all[0]?.version ? [all.length > 1 ? 'recommended first' : 'recommended'] : [];
+  return [note, ...advice, ...(isNewestStable ? [] : ['unsupported'])].join(', ');
+}
+
 function rowTexts({ target, suggestion, kubernetes }: TargetRow, screen: Screen): readonly string[] {
   if (kubernetes === null) return ['another Kubernetes version…'];
   if (kubernetes) return kubernetesCells(screen, kubernetes);
@@ -136,7 +143,7 @@ function rowTexts({ target, suggestion, kubernetes }: TargetRow, screen: Screen)
   return [
     target.image ?? `Talos ${target.version}`,
     wayText(pathTo(screen, target)),
-    suggestion?.note ?? 'given',
+    suggestion ? suggestionNote(suggestion, screen) : 'given',
     release?.etcd ? `etcd ${release.etcd}` : '',
     range ? `for Kubernetes ${range.oldest} to ${range.newest}` : '',
   ];
@@ -146,8 +153,8 @@ const gap = '   ';
 const widestCell = 60;
 /** The cells after these are left out if they do not fit. */
 const keptCells = 3;
-/** The cursor and the box. */
-const marksWidth = 7;
+/** The cursor and the mark of the chosen target. */
+const marksWidth = 5;
 
 function listOf(screen: Screen, columns: number): readonly Line[] {
   const { target: chosen } = screen.view.getState().upgrade.choices;
@@ -161,7 +168,7 @@ function listOf(screen: Screen, columns: number): readonly Line[] {
     const isChosen = upgrade
       ? row.kubernetes === (upgrade.way ?? upgrade).to
       : sameTarget(chosen, row.target);
-    const box = isChosen ? '[x]' : row.target || row.kubernetes ? '[ ]' : '   ';
+    const box = isChosen ? '●' : ' ';
     const cells = isVersionRow(row)
       ? texts.map((text, column) => toWidth(text, widthOf(column)))
       : texts.filter((text) => text !== '');

@@ -23,6 +23,7 @@ const ownBindings: Readonly<Partial<Record<ViewName, readonly Binding[]>>> = {
 
 /** When the footer offers the key of a view although it is not urgent. */
 const offered: Readonly<Partial<Record<ViewName, (screen: Screen) => boolean>>> = {
+  doctor: () => true,
   timeline: isTimelineOffered,
 };
 

@@ -3,11 +3,10 @@ import { serviceLog } from '../../domain/logs/source.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import type { ViewAction } from '../../views/view.ts';
 import { type ViewName, viewOf } from '../../views/views.ts';
-import { changeLog, followAgain } from '../logs/commands.ts';
-import { closeAllPages, openPage } from '../pages/commands.ts';
+import { openPage } from '../pages/commands.ts';
 import type { Screen } from '../screen.ts';
-import { showTabLog as showLogOfTab } from '../tabs/commands.ts';
-import { nodeAtCursor, pageOfView, readingsOf, tableOf, viewInputOf, viewRowAtCursor } from './shown.ts';
+import { showTabLog } from '../tabs/commands.ts';
+import { nodeAtCursor, readingsOf, tableOf, viewInputOf, viewRowAtCursor } from './shown.ts';
 
 /** Opens the page with the cursor on the selected node's row, and reads what it shows. */
 export function openView(screen: Screen, name: ViewName): void {
@@ -57,15 +56,7 @@ export function whyNoLog(screen: Screen, name: ViewName): string | null {
 export function showViewLog(screen: Screen, name: ViewName, service: string): void {
   const address = nodeAtCursor(screen, name);
   if (address === null) return;
-  const source = serviceLog(address, service);
-  if (pageOfView(screen, name) !== name) {
-    showLogOfTab(screen, source);
-    return;
-  }
-  closeAllPages(screen);
-  screen.view.setState({ pane: 'log' });
-  followAgain(screen);
-  changeLog(screen, { picked: [source], isFull: true });
+  showTabLog(screen, serviceLog(address, service));
 }
 
 /** Copies the row as text, in column order. */

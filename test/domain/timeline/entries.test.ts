@@ -253,7 +253,7 @@ describe('what was planned', () => {
       lines([configured(300), spell('intel', 'service', 299.9, 299.5, kubelet), configured(200)], changes),
     ).toEqual([
       'calm [intel] configuration changed, by you',
-      'calm [intel] configuration changed, not from here',
+      'calm [intel] configuration changed outside talos-tui',
       'calm [] etcd snapshot saved',
       'warning [] etcd snapshot failed',
     ]);

@@ -164,7 +164,7 @@ const beginning = (): FakeActions =>
 describe('the keys of the services', () => {
   it.each([
     ['R', 'restart'],
-    ['S', 'start'],
+    ['U', 'start'],
   ])('%s: %s the service under the cursor on the selected node', async (key, verb) => {
     const { app, actions } = await open(beginning());
     await app.press('j\t');
@@ -215,7 +215,7 @@ describe('the keys of the services', () => {
       'R: the talosconfig has os:reader, starting or stopping a service needs os:operator or os:admin',
       clusterOf(homelabNodes, { roles: ['os:reader'] }),
     ],
-    ['S', 'S: no services found yet', clusterOf([homelabNode('ryzen', { services: [] })])],
+    ['U', 'U: no services found yet', clusterOf([homelabNode('ryzen', { services: [] })])],
   ])('%s is refused with the reason: %s', async (key, words, cluster) => {
     const { app, actions } = await open(fakeActions(), cluster);
     await app.press('\t');
@@ -295,7 +295,7 @@ describe('the page of the actions', () => {
     const { app, actions } = await open(beginning());
     await app.press('a');
     expect(focus(app)).toBe('actions');
-    await app.press('\r');
+    await app.press('g\r');
     expect(begun(actions)).toEqual([
       { kind: 'service', verb: 'restart', targets: [{ address: ryzen, service: 'kubelet' }] },
     ]);
@@ -316,7 +316,7 @@ describe('the page of the actions', () => {
 
   it('says why something cannot be done, and stays', async () => {
     const { app, actions } = await open();
-    await app.press('ajj\r');
+    await app.press('agjj\r');
     expect(note(app)).toMatch(/^↵: Talos does not let you stop kubelet through its API/);
     expect(focus(app)).toBe('actions');
     expect(actions.asked).toEqual([]);
@@ -550,19 +550,17 @@ describe('what is told of a step', () => {
     expect(app.logs.at(-1)).toBe('192.168.1.102 kubelet');
   });
 
-  it.each(['l', 'L'])('%s leads to the log of the service, and a back to the request', async (key) => {
+  it.each(['l', 'L'])('%s leads to the log of the service, and Escape back to the request', async (key) => {
     const { app, actions } = await open(fakeActions(requests.failed), homelab);
     await app.press('/ryzen');
     await app.press('\r');
     await app.press('a');
     await app.press(key);
-    expect(focus(app)).toBe('log');
+    expect(focus(app)).toBe('logs');
     expect(app.logs.at(-1)).toBe('192.168.1.102 kubelet');
-    expect(app.screen.view.getState().filter).toBe('');
     expect(actions.asked).toEqual([]);
     app.showLines(serviceLog(intel, 'kubelet'), ['E1123 05:00:00.000000 1 kubelet.go:1] "no"']);
     await app.press(`${escapeKey}`);
-    await app.press('a');
     expect(focus(app)).toBe('action');
   });
 

@@ -30,10 +30,10 @@ describe('the layout', () => {
           isLogFull: fc.boolean(),
         }),
         (some) => {
-          const { notice, page, table, card, log } = layoutScreen(some);
+          const { notice, page, table, graphs, card, log } = layoutScreen(some);
           expect(2 + notice + page).toBe(some.rows);
           // Without a table, the notice is above the pane.
-          expect(table + card + log).toBe(table === 0 ? page : page + notice);
+          expect(table + graphs + card + log).toBe(table === 0 ? page : page + notice);
           expect(Math.min(table, card, log)).toBeGreaterThanOrEqual(0);
           // The pane with the focus is always to be seen.
           expect({ table, services: card, log }[some.pane]).toBeGreaterThan(0);

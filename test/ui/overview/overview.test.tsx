@@ -104,7 +104,6 @@ describe('when something breaks', () => {
     expect(app.lastFrame()).toContain('h doctor');
     app.show(homelab());
     await app.waitFor(/^ ▸ intel +● healthy/m);
-    expect(app.lastFrame()).not.toContain('h doctor');
     expect(app.logs).toEqual(['192.168.1.101 kubelet', '192.168.1.102 etcd']);
   });
 

@@ -44,8 +44,8 @@ it('keeps the gravest events if there is too little room, and counts the others'
     ...[3, 2, 1].map((ago) => entry(ago, `boot ${ago}`)),
   ];
   expect(shown({ entries }, 4).slice(1)).toEqual([
-    '01:00 ✖ intel  stopped',
     '07:00 ● intel  boot 1',
+    '01:00 ✖ intel  stopped',
     'and 2 more events',
   ]);
 });

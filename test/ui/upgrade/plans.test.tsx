@@ -36,10 +36,10 @@ async function openWizard(
 
 it('shows the way from an old release, with Kubernetes in between', async () => {
   const app = await openWizard(aged, 'v1.13.9');
-  expect(app.lastFrame()).toMatch(/▸ \[x\] Talos v1\.13\.9 +10 steps/);
+  expect(app.lastFrame()).toMatch(/▸ ● Talos v1\.13\.9 +10 steps/);
   expect(app.lastFrame()).toMatch(/^ +7 {2}Kubernetes v1\.29\.1 → v1\.30\.5/m);
   await app.press('k');
-  expect(app.lastFrame()).toMatch(/▸ \[ \] Talos v1\.7\.7 +2 steps/);
+  expect(app.lastFrame()).toMatch(/▸ {3}Talos v1\.7\.7 +2 steps/);
   expect(app.lastFrame()).toMatch(/^ 2 {2}Talos v1\.6\.8 → v1\.7\.7: the target/m);
   await app.press('2');
   expect(app.lastFrame()).toContain('v1.6.4 → [v1.6.8] → v1.7.7 → v1.8.4');
@@ -77,11 +77,11 @@ it('has nothing to do at the target', async () => {
   expect(app.lastFrame()).toContain('0 of 3 nodes');
   await app.press('3');
   expect(app.lastFrame()).toMatch(/^ .*, 11 skipped$/m);
-  expect(app.lastFrame()).toMatch(/^ +– skipped +Space +no node to upgrade$/m);
+  expect(app.lastFrame()).toMatch(/^ – Space: no node to upgrade$/m);
 });
 
 it('refuses the way back to an older minor', async () => {
   const app = await openWizard(homelabNodes, 'v1.12.11');
-  expect(app.lastFrame()).toMatch(/\[x\] Talos v1\.12\.11 +no path/);
+  expect(app.lastFrame()).toMatch(/● Talos v1\.12\.11 +no path/);
   expect(app.lastFrame()).toContain('✖ blocked: v1.12.11 is older than the running Talos 1.13');
 });

@@ -298,9 +298,9 @@ describe('the target', () => {
   it('is chosen with Enter, which goes on, or with Space', async () => {
     const { app, chosen } = await open('', none);
     expect(stepsLine(app)).toContain('no target yet');
-    expect(app.lastFrame()).toContain('[ ] Talos v1.13.9');
+    expect(app.lastFrame()).toContain('   Talos v1.13.9');
     await app.press(' ');
-    expect(app.lastFrame()).toContain('[x] Talos v1.13.9');
+    expect(app.lastFrame()).toContain('● Talos v1.13.9');
     expect(stepsLine(app)).toContain('▸1 target');
     await app.press('\r');
     expect(chosen().target).toEqual({ version: 'v1.13.9', image: null });
@@ -320,7 +320,7 @@ describe('the target', () => {
     expect(chosen().target).toEqual(target);
     expect(stepsLine(app)).toContain('▸2 nodes');
     await app.press('1');
-    expect(app.lastFrame()).toMatch(/▸ \[x\]/);
+    expect(app.lastFrame()).toMatch(/▸ ●/);
   });
 
   it.each(['soon', '1.99', ''])('%j is told to be none', async (typed) => {
@@ -665,7 +665,7 @@ describe('the Kubernetes versions', () => {
       everyday: { power },
     });
     await app.press('uKj');
-    expect(app.lastFrame()).toMatch(/▸ \[ \] Kubernetes v1\.35\.\d+ +1 step +new minor/);
+    expect(app.lastFrame()).toMatch(/▸ {3}Kubernetes v1\.35\.\d+ +1 step +newer minor/);
     await app.press('\r');
     const task = { upgrade: { to: expect.stringMatching(/^v1\.35/), drain: false } };
     expect(app.screen.view.getState().power).toMatchObject({ request: { task } });
@@ -690,9 +690,9 @@ describe('the Kubernetes versions', () => {
     const upgrade = fakeUpgrade((chosen) => planFor(homelabNodes, chosen));
     const app = await renderApp(clusterOf(homelabNodes), { columns: 80, rows: 24, upgrade, everyday });
     await app.press('uKj\r4qu');
-    expect(app.lastFrame()).toMatch(/▸1 target[\s\S]*▸ \[ \] Kubernetes v1\.35/);
+    expect(app.lastFrame()).toMatch(/▸1 target[\s\S]*▸ {3}Kubernetes v1\.35/);
     await app.press('\r1');
-    expect(app.lastFrame()).toContain('[x] Kubernetes v1.35');
+    expect(app.lastFrame()).toContain('● Kubernetes v1.35');
     await app.press('g\r');
     expect(app.lastFrame()).toMatch(/upgrade +Talos/);
   });

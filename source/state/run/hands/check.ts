@@ -54,6 +54,9 @@ async function readDefaultVersion(
   updateSurvey(surveyStore, (survey) => withFact(survey, 'defaultVersion', results, now()));
 }
 
+/** Reading changes nothing, so a timeout pauses the run only if it repeats. */
+const maxReadAttempts = 3;
+
 /** Reads the data for checking a step. @returns why that failed; null if it worked. */
 async function readFor(
   options: HandsOptions,
@@ -63,7 +66,11 @@ async function readFor(
   signal: AbortSignal,
 ): Promise<string | null> {
   tell('reading all nodes again');
-  const unread = await readLive(options, signal);
+  let unread = await readLive(options, signal);
+  for (let attempt = 1; unread !== null && attempt < maxReadAttempts && !signal.aborted; attempt++) {
+    tell(`${unread}; trying again`);
+    unread = await readLive(options, signal);
+  }
   if (unread !== null) return unread;
   if (action !== 'upgrade') {
     // Listing every pod takes long in a large cluster, and a node that stays up keeps its pods.

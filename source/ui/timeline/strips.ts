@@ -1,0 +1,76 @@
+import { nodeName } from '../../domain/node.ts';
+import type { TimelineEntry } from '../../domain/timeline/types.ts';
+import { selectNodes } from '../../state/selectors.ts';
+import { displayWidth, toWidth } from '../../text/width.ts';
+import { dayAndMinute } from '../../views/timeline/words.ts';
+import type { Screen } from '../screen.ts';
+import { blank, type Line, piece } from '../text/lines.ts';
+
+/** What a column of a strip shows, the most important first. The glyphs differ, so they work without colours. */
+const marks = {
+  bad: piece('█', 'blocked'),
+  warning: piece('▲', 'warning'),
+  calm: piece('●', 'passed'),
+  unwatched: piece('·', 'dim'),
+  quiet: piece('─', 'passed'),
+} as const;
+type Mark = keyof typeof marks;
+const markOrder = Object.keys(marks) as readonly Mark[];
+
+const hour = 3_600_000;
+const spans = [hour, 6 * hour, 24 * hour, 7 * 24 * hour, 30 * 24 * hour];
+
+/** The shortest span that reaches back to the oldest entry, in ms. */
+export function stripSpan(entries: readonly TimelineEntry[], now: number): number {
+  const age = Math.max(0, ...entries.map(({ at }) => now - at));
+  return spans.find((span) => span >= age) ?? Math.max(...spans);
+}
+
+/** What happened to one node in each column of the time up to `now`. Nothing is known of the time before the first entry. */
+export function stripMarks(
+  entries: readonly TimelineEntry[],
+  address: string,
+  now: number,
+  width: number,
+): readonly Mark[] {
+  const span = stripSpan(entries, now);
+  const columnOf = (at: number): number =>
+    Math.min(width - 1, Math.floor(width - ((now - at) / span) * width));
+  const first = columnOf(Math.min(now, ...entries.map(({ at }) => at)));
+  const strip = Array.from({ length: width }, (_, column): Mark => (column < first ? 'unwatched' : 'quiet'));
+  for (const { kind, gravity, at, endedAt, isOngoing, nodes } of entries) {
+    if (nodes.length > 0 && !nodes.some((node) => node.address === address)) continue;
+    const mark = kind === 'unwatched' ? kind : gravity;
+    const last = columnOf(isOngoing ? now : (endedAt ?? at));
+    for (let column = Math.max(0, columnOf(at)); column <= last; column++) {
+      if (markOrder.indexOf(mark) < markOrder.indexOf(strip[column] ?? 'quiet')) strip[column] = mark;
+    }
+  }
+  return strip;
+}
+
+/** The list needs the lines of a shorter page. */
+const minPageRows = 30;
+const maxNodes = 6;
+const maxNameWidth = 20;
+
+/** A strip of time for each of the marked nodes, or of all, with a time axis below. */
+export function timelineStrips(screen: Screen, columns: number): readonly Line[] {
+  const { entries } = screen.everyday.timeline.getState();
+  const [{ nodes, clock }, { marked }] = [screen.cluster(), screen.view.getState()];
+  const shown = selectNodes(nodes).filter(({ address }) => marked.length === 0 || marked.includes(address));
+  if (screen.layout().page < minPageRows || shown.length > maxNodes || entries.length === 0) return [];
+  const nameWidth = Math.min(maxNameWidth, Math.max(...shown.map((node) => displayWidth(nodeName(node)))));
+  const width = columns - nameWidth - 6;
+  const start = dayAndMinute(clock - stripSpan(entries, clock), clock);
+  const legend = '█ problem  ▲ warning  ● event  · not watched';
+  const axis = `${start}${toWidth(legend, Math.floor((width + legend.length) / 2) - start.length, 'right')}`;
+  return [
+    blank,
+    ...shown.map((node) => [
+      piece(`   ${toWidth(nodeName(node), nameWidth)}  `, 'bold'),
+      ...stripMarks(entries, node.address, clock, width).map((mark) => marks[mark]),
+    ]),
+    [piece(`${' '.repeat(nameWidth + 5)}${toWidth(axis, width - 3)}now`, 'dim')],
+  ];
+}

@@ -1,0 +1,38 @@
+import { expect, it } from 'vitest';
+import type { TimelineEntry } from '../../source/domain/timeline/types.ts';
+import { stripMarks, stripSpan } from '../../source/ui/timeline/strips.ts';
+
+const now = Date.parse('2026-11-23T05:00:00Z');
+const ago = (minutes: number) => now - minutes * 60_000;
+const entry = (from: number, change: Partial<TimelineEntry>): TimelineEntry => ({
+  key: String(from),
+  kind: 'outage',
+  gravity: 'bad',
+  at: ago(from),
+  endedAt: null,
+  isOngoing: false,
+  nodes: [{ name: 'intel', address: 'a' }],
+  text: '',
+  details: [],
+  ...change,
+});
+
+it('draws what happened to a node, and leaves the time that nobody watched empty', () => {
+  const entries = [
+    entry(48, { kind: 'boot', gravity: 'calm', nodes: [] }),
+    entry(38, { kind: 'unwatched', gravity: 'calm', nodes: [], endedAt: ago(22) }),
+    entry(28, {}),
+    entry(8, { gravity: 'warning', isOngoing: true }),
+  ];
+  const letters = (address: string) =>
+    stripMarks(entries, address, now, 12)
+      .map((mark) => mark[0])
+      .join('');
+  expect([letters('a'), letters('b')]).toEqual(['uucquubuqqww', 'uucquuuuqqqq']);
+});
+
+it('reaches back to the oldest entry', () => {
+  expect([59, 61, 2000].map((minutes) => stripSpan([entry(minutes, {})], now) / 3_600_000)).toEqual([
+    1, 6, 168,
+  ]);
+});
