@@ -68,7 +68,7 @@ describe.each(Object.entries(cases))('the wizard: %s', (_, { nodes, checks }) =>
         const upgrade = fakeUpgrade((chosen) => planFor(nodes, chosen, checks));
         const app = await renderApp(clusterOf(nodes), { ...size, upgrade });
         await app.press(`u${pages.indexOf(page) + 1}`);
-        if (page === 'preflight' && checks === blocked) await app.press('G'.padEnd(4, 'k'));
+        if (page === 'preflight' && checks === blocked) await app.press('j');
         return app.lastFrame();
       },
       { inShort: /Talos mixed/ },
