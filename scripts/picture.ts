@@ -1,6 +1,6 @@
 /**
  * Records the pictures in docs/images from the program itself: a practice cluster in a real terminal.
- * Build first. `node scripts/picture.ts [SCENE…]` takes about three minutes for all scenes.
+ * Build first. `node scripts/picture.ts [SCENE…]` takes about five minutes for all scenes.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -62,8 +62,8 @@ async function story(terminal: Terminal): Promise<void> {
 
   const overview = 'Every node on one screen, and what happened while you were away';
   await press(terminal, '', /● healthy$/m, /m1mac .* 11\/11 /, /out of memory/, /log · following/);
-  // The first load figures are averages since boot.
-  await sleep(8000);
+  // The graphs fill within a minute.
+  await sleep(40_000);
   show(overview, 3);
   for (const [key, node] of Object.entries({ G: 'm1mac', k: 'intel' })) {
     await press(terminal, key, new RegExp(`─ ${node} · kubelet log · following`));
@@ -84,7 +84,7 @@ async function story(terminal: Terminal): Promise<void> {
   await terminal.waitFor(/● healthy$/m);
 
   await press(terminal, 'u', /▸ {3}Talos v/);
-  await press(terminal, '\r3', /✔ ready/, /20 passed/);
+  await press(terminal, '\r3', /✔ ready/, /checks passed/);
   show('Press u to upgrade: the whole cluster is checked first', 3);
   await press(terminal, '4', /R start run/);
   await press(terminal, 'R', /Type intel /);
@@ -95,13 +95,19 @@ async function story(terminal: Terminal): Promise<void> {
 
   await press(terminal, '\r', /✔ pull/);
   await press(terminal, 'l', /talosctl says/);
-  const screens = await timeLapse(terminal, /Rolled back/, 16);
+  const screens = await timeLapse(terminal, /Type m1mac /, 16);
   for (const rows of screens) show('The node installs, drains and reboots (time lapse)', 0.35, rows);
   const halfway = screens[Math.floor(screens.length / 2)] ?? [];
   save('upgrade-run.svg', terminalSvg(halfway, 'An upgrade in progress, with a bar for each phase'));
   await sleep(2000);
-  show('The old version came back. talosctl reports success; talos-tui stops and tells you', 6);
-  save('demo.svg', animatedSvg(shots, 'talos-tui finds a failed kubelet, and an upgrade that rolled back'));
+  show('The node is verified before you are asked about the next one', 3);
+  await press(terminal, 'm1mac\r');
+  await terminal.waitFor(/Type ryzen /, { timeoutMs: 300_000 });
+  await sleep(2000);
+  await press(terminal, 'ryzen\r');
+  await terminal.waitFor(/─ summary/, { timeoutMs: 300_000 });
+  show('All three nodes are upgraded, and etcd never lost its quorum', 5);
+  save('demo.svg', animatedSvg(shots, 'talos-tui finds a failed kubelet, and upgrades three nodes'));
 }
 
 async function logs(terminal: Terminal): Promise<void> {
@@ -125,7 +131,7 @@ async function deploy(terminal: Terminal): Promise<void> {
 }
 
 const scenes = [
-  { play: story, rows: 30, args: '--demo --fault upgrade-rolls-back:intel' },
+  { play: story, rows: 30, args: '--demo' },
   { play: logs, rows: 22, args: '--demo' },
   { play: doctor, rows: 16, args: '--demo --fault clock-off:intel --fault disk-full:ryzen' },
   { play: deploy, rows: 20, args: 'deploy --demo=bare 192.168.1.101-103' },

@@ -38,7 +38,7 @@ it.concurrent('what differs is applied from its page: one node with a reboot, on
   });
   const run = drive(lab, lab.open([]));
   const { sees, key } = run;
-  await sees('2 nodes differ from the folder');
+  await sees('2 nodes have config drift');
   key('c');
   await sees('fs.file-max');
   key('/file-max');

@@ -22,7 +22,7 @@ import { clipMiddle } from '../../text/width.ts';
 interface ConfigTexts {
   /** The DRIFT column by address, with null while a node is being compared; null: no column. */
   readonly texts: Readonly<Record<string, string | null>> | null;
-  /** A one-line summary if the column does not fit, e.g. "2 nodes differ from the folder"; null if nothing differs. */
+  /** A one-line summary if the column does not fit, e.g. "2 nodes have config drift"; null if nothing differs. */
   readonly summary: string | null;
 }
 
@@ -35,7 +35,7 @@ function summaryOf(nodes: readonly NodeComparison[]): string | null {
     compared.filter(isMeant).length;
   const differing = count(({ pending, differences }) => pending === null && differences.length > 0);
   const parts = [
-    [differing, differing === 1 ? 'node differs from the folder' : 'nodes differ from the folder'],
+    [differing, differing === 1 ? 'node has config drift' : 'nodes have config drift'],
     [count(({ pending }) => pending === 'staged'), 'staged'],
     [count(({ pending }) => pending === 'trial'), 'on trial'],
   ] as const;

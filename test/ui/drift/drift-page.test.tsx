@@ -347,10 +347,10 @@ describe('the table of nodes', () => {
     expect(wide).toMatch(/DRIFT/);
     expect(wide).toMatch(/ryzen .* 1 difference\b/);
     expect(wide).toMatch(/m1mac .* on trial\b/);
-    expect(wide).not.toContain('nodes differ from the folder');
+    expect(wide).not.toContain('have config drift');
     const narrow = await table(80);
     expect(narrow).not.toContain('DRIFT');
-    expect(narrow).toContain(' 2 nodes differ from the folder, 1 on trial: c lists them');
+    expect(narrow).toContain(' 2 nodes have config drift, 1 on trial: c lists them');
   });
 
   it.each<[string, Partial<DriftState>]>([
