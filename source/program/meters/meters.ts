@@ -22,8 +22,8 @@ export function openMeters(
     return file.load();
   }
   const recorder = startMeterRecorder(store, { ...file, load }, found.settings.poll.resources);
-  const reader = new GaugeReader({ store, client, channel: feed });
   const sampler = startLoadSampler({ store, client, channel: feed });
+  const reader = new GaugeReader({ store, client, channel: feed, isWatched: sampler.isWatched });
   beforeStop(() => {
     reader.stop();
     sampler.stop();
@@ -34,6 +34,9 @@ export function openMeters(
       reader.want(wanted);
       sampler.show(wanted.graphs ?? (wanted.card === null ? [] : [wanted.card]));
     },
-    wake: sampler.wake,
+    wake() {
+      sampler.wake();
+      reader.wake();
+    },
   };
 }

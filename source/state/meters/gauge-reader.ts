@@ -28,6 +28,8 @@ const intervals: Readonly<Record<Gauge, number>> = {
   traffic: 120_000,
   pods: 120_000,
 };
+/** While nobody is looking, the gauges are read at this interval. In ms. */
+const unwatchedMs = 600_000;
 const gauges = Object.keys(intervals) as readonly Gauge[];
 /** What takes one call per node is read for at most this many. */
 const mostNodesAlone = 6;
@@ -53,6 +55,8 @@ interface GaugeReaderOptions {
   readonly store: ClusterStore;
   readonly client: Pick<Client, 'readPart'>;
   readonly channel: Pick<Channel, 'askAll'>;
+  /** Whether somebody is looking at the screen; by default always. */
+  readonly isWatched?: () => boolean;
 }
 
 /** The first CPU figure: from Talos' last sample, which is up to 30 s old, to the kernel's counters. */
@@ -93,6 +97,11 @@ export class GaugeReader {
     this.#timer?.refresh();
     this.#lookSoon();
   };
+
+  /** Reads what has become outdated while nobody was looking. */
+  wake(): void {
+    this.#lookSoon();
+  }
 
   stop(): void {
     this.#abort.abort();
@@ -155,7 +164,8 @@ export class GaugeReader {
   #takeDue(gauge: Gauge, visits: readonly Visit[], isWanted: (visit: Visit) => boolean): readonly Visit[] {
     const now = Date.now();
     // A time too far ahead means that the clock was set back.
-    const isDue = (at = 0): boolean => at <= now || at > now + intervals[gauge];
+    const graceMs = this.#options.isWatched?.() === false ? unwatchedMs - intervals[gauge] : 0;
+    const isDue = (at = 0): boolean => at + graceMs <= now || at > now + intervals[gauge];
     const due = visits.filter(({ dueAt }) => isDue(dueAt[gauge]));
     for (const visit of due) {
       if (isWanted(visit)) visit.dueAt[gauge] = now + intervals[gauge];

@@ -32,6 +32,7 @@ export interface LoadSampler {
   show(addresses: readonly string[]): void;
   /** Somebody has pressed a key. */
   wake(): void;
+  isWatched(): boolean;
   stop(): void;
 }
 
@@ -61,6 +62,7 @@ export function startLoadSampler({ store, client, channel }: LoadSamplerOptions)
 
   const ageOf = (address: string): number =>
     performance.now() - (counters.get(address)?.at ?? Number.NEGATIVE_INFINITY);
+  const isWatched = (): boolean => performance.now() <= attentionEnd;
   const isCurrent = (address: string): boolean => ageOf(address) <= maxCounterAgeMs;
 
   /** @returns whether it has the first counters of a node, which need second ones to give a value */
@@ -85,7 +87,7 @@ export function startLoadSampler({ store, client, channel }: LoadSamplerOptions)
   function tick(): void {
     timer = null;
     const state = store.getState();
-    if (performance.now() > attentionEnd || whyNotAllowed(state, 'read file') !== null) return;
+    if (!isWatched() || whyNotAllowed(state, 'read file') !== null) return;
     const ready = shown.filter((address) => {
       const node = state.nodes.byId[address];
       // The health must not wait for a graph, and the feed reads the memory after it.
@@ -126,6 +128,7 @@ export function startLoadSampler({ store, client, channel }: LoadSamplerOptions)
       attentionEnd = performance.now() + attentionMs;
       if (shown.length > 0) schedule(firstIntervalMs / 2);
     },
+    isWatched,
     stop() {
       abort.abort();
       unsubscribe();

@@ -10,7 +10,8 @@ import { type Figure, figure, percentile } from '../report.ts';
 import { type Ground, serveGround } from '../stand-in/ground.ts';
 
 const runs = 10;
-const settledMs = 75_000;
+/** talos-tui counts as watched for 90 s after its start. One minute is measured within that time, and one after it. */
+const settledMs = 20_000;
 const idleMs = 60_000;
 
 /** One program in its terminal, and how it is seen that it has got somewhere. */
@@ -100,16 +101,21 @@ async function timed({ start, quit, picture, health }: Contender, home: Home) {
   }
 }
 
-/** A minute in which nothing happens. */
+/** Two minutes in which nothing happens: one while somebody looks, and one while nobody does. */
 export async function idle({ start, health }: Pick<Contender, 'start' | 'health'>, home: Home) {
   const terminal = start(home);
   try {
     await terminal.waitFor(health);
     await delay(settledMs);
+    const atStart = treeUsageOf(terminal.pid);
+    await delay(idleMs);
+    const watched = (100 * (treeUsageOf(terminal.pid).cpuMs - atStart.cpuMs)) / idleMs;
+    await delay(settledMs);
     const [before, bytes] = [treeUsageOf(terminal.pid), terminal.bytes()];
     await delay(idleMs);
     const after = treeUsageOf(terminal.pid);
     return {
+      watched,
       share: (100 * (after.cpuMs - before.cpuMs)) / idleMs,
       memoryMb: after.memoryMb,
       bytes: terminal.bytes() - bytes,
@@ -173,7 +179,7 @@ export async function beside(): Promise<readonly Figure[]> {
     const costs = await Promise.all(contenders.map((contender) => idle(contender, home)));
     const figures = contenders.flatMap(({ name }, index) => {
       const goal = (text: string): string => (index === 0 ? `; goal: ${text}` : '');
-      const { share = 0, memoryMb = 0, bytes = 0 } = costs[index] ?? {};
+      const { watched = 0, share = 0, memoryMb = 0, bytes = 0 } = costs[index] ?? {};
       const median = (key: 'first' | 'healthy') =>
         percentile(
           (times[index] ?? []).map((one) => one[key]),
@@ -185,13 +191,19 @@ export async function beside(): Promise<readonly Figure[]> {
           `${name}: health`,
           median('healthy'),
           'ms',
-          name === 'talosctl dashboard' ? 'of one node' : `of all nodes${goal('half of the dashboard’s')}`,
+          name === 'talosctl dashboard' ? 'of one node' : `of all nodes${goal('a third of the dashboard’s')}`,
         ),
         figure(
           `${name}: idle`,
           share,
           '%',
           `of a core, whole process tree${goal('less than the dashboard')}`,
+        ),
+        figure(
+          `${name}: watched`,
+          watched,
+          '%',
+          `of a core, whole process tree${goal('three times the dashboard')}`,
         ),
         figure(`${name}: memory`, memoryMb / 1.024, 'MiB', `whole process tree${goal('150 MiB')}`),
         figure(`${name}: to the terminal`, bytes / 1000, 'kB/min', `at idle${goal('10 kB')}`),

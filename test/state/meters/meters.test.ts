@@ -21,12 +21,17 @@ afterEach(async () => {
   vi.useRealTimers();
 });
 
-function start(options: FeedLabOptions = {}) {
+function start(options: FeedLabOptions = {}, isWatched = () => true) {
   const lab = startLab({ poll: standardPoll, scenario: { life: true }, ...options });
   const saved: Meters[] = [];
   const storage = { load: async () => null, save: async (meters: Meters) => void saved.push(meters) };
   const recorder = startMeterRecorder(lab.store, storage, standardPoll.resources);
-  const reader = new GaugeReader({ store: lab.store, client: createClient(lab.runner), channel: lab.feed });
+  const reader = new GaugeReader({
+    store: lab.store,
+    client: createClient(lab.runner),
+    channel: lab.feed,
+    isWatched,
+  });
   stop = () => {
     lab.feed.stop();
     reader.stop();
@@ -125,6 +130,15 @@ describe('the gauges', () => {
     const since = Date.now();
     await pass(12 * minute);
     expect(lab.calls(since).length).toBeLessThan(1.5 * 12);
+  });
+
+  it('cost less than half a start a minute while nobody is looking', async () => {
+    const since = Date.now() + minute;
+    const lab = start({}, () => Date.now() < since);
+    lab.want({ rows: addresses, card: ryzen });
+    await pass(13 * minute);
+    expect(lab.calls(since).length).toBeLessThan(0.5 * 12);
+    expect(lab.of(ryzen).traffic).not.toBeNull();
   });
 
   it('are not read while they are hidden, and old values go away', async () => {
