@@ -75,6 +75,12 @@ export function installerOf({ repository }: ImageReference): Installer | null {
   return { schematic: last, name, platform, secureBoot: suffix !== undefined, isStock: false };
 }
 
+/** The schematic that a repository is named after, also in a copy such as "registry.lan/talos/ID"; null if there is none. */
+export function schematicIn({ repository }: ImageReference): string | null {
+  const last = repository.split('/').at(-1) ?? '';
+  return schematicPattern.test(last) ? last : null;
+}
+
 /** The location of a factory's images: everything before NAME/SCHEMATIC, e.g. "harbor.lan:8443/talos". */
 export function factoryOf({ registry, repository }: ImageReference): string {
   const path = repository.split('/').slice(0, -2);

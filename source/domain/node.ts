@@ -68,6 +68,10 @@ export interface Extensions {
   /** The Image Factory schematic id; null if the image did not come from the factory. */
   readonly schematic: string | null;
   readonly list: readonly { readonly name: string; readonly version: string }[];
+  /** The text of the schematic, which may contain secrets. It is missing if the node does not report it (before Talos 1.7). */
+  readonly contents?: string;
+  /** The host of the factory that built the image. It is missing if the node does not report it. */
+  readonly factory?: string;
 }
 
 export interface EtcdAlarm {

@@ -62,34 +62,19 @@ function standOf({ failure, exitCode, stderr }: Answer): WithoutCredentials {
 
 const version = /^Server:[\s\S]*?^\s+Tag:\s+(\S+)[\s\S]*?^\s+OS\/Arch:\s+\w+\/(\w+)/m;
 
-const extension = z.object({
-  metadata: z.object({
-    name: resources.text,
-    version: resources.text,
-    author: z.string().nullish(),
-    extraInfo: z.string().nullish(),
-  }),
-});
-
 type Image = Omit<BootedImage, 'platform' | 'isSigned'>;
 
 const noImage: Image = { schematic: null, contents: null, factory: null, extensions: [] };
 
-/** Whether nothing in the text could confuse a terminal. */
-const isHarmless = (contents: string): boolean => !/[^\n\P{C}]/u.test(contents);
-
-/** `get extensionstatuses`: an Image Factory adds one that names the schematic, and since Talos 1.7 has its contents. */
+/** `get extensionstatuses`. The text of the empty schematic is known even if the machine does not report it. */
 const readImage: ResourceReader<Image> = (all) => {
-  const rows = all.map(({ spec }) => extension.parse(spec).metadata);
-  const { list, schematic } = resources.readExtensions(all);
-  const { extraInfo, author } = rows.find(({ name }) => name === 'schematic') ?? {};
-  const isWhole = (text: string): boolean =>
-    createHash('sha256').update(text).digest('hex') === schematic && isHarmless(text);
-  const contents = [extraInfo ?? '', schematicText([])].find(isWhole) ?? null;
+  const { list, schematic, contents: reported, factory = null } = resources.readExtensions(all);
+  const empty = schematicText([]);
+  const contents = reported ?? (resources.isSchematicOf(schematic, empty) ? empty : null);
   return {
     schematic,
     contents,
-    factory: /\(https?:\/\/([\w.:-]+)/.exec(author ?? '')?.[1] ?? null,
+    factory,
     extensions: contents === null ? list.map(({ name }) => `siderolabs/${name}`) : extensionsIn(contents),
   };
 };

@@ -1,4 +1,4 @@
-import { installerOf, parseImage } from '../image-reference.ts';
+import { parseImage, schematicIn } from '../image-reference.ts';
 import { compareConfigurations } from './compare.ts';
 import type { ConfigurationDocument, Difference } from './difference.ts';
 import { factsOf, valueAt } from './facts-of.ts';
@@ -108,7 +108,7 @@ export function wantedBy(folder: readonly ConfigurationDocument[]): RunningVersi
   const tag = installer?.tag ?? '';
   return {
     talos: /^v?\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)\.\d+)?$/.test(tag) ? tag : null,
-    schematic: installer ? (installerOf(installer)?.schematic ?? null) : null,
+    schematic: installer ? schematicIn(installer) : null,
     kubernetes: kubelet?.tag ?? null,
   };
 }

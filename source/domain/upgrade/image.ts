@@ -1,12 +1,5 @@
 import type { ImageReference, Installer, UpgradeTarget } from '../image-reference.ts';
-import {
-  emptySchematic,
-  factoryOf,
-  formatImage,
-  installerOf,
-  parseImage,
-  publicFactory,
-} from '../image-reference.ts';
+import { emptySchematic, formatImage, installerOf, parseImage, schematicIn } from '../image-reference.ts';
 import { lastValue } from '../loaded.ts';
 import { isFrom, isVersion } from '../minors.ts';
 import type { NodeRecord } from '../node.ts';
@@ -14,13 +7,8 @@ import type { ImageChoice, ImageRefusal } from '../preflight/plan.ts';
 import type { NodeSurvey } from '../preflight/survey.ts';
 import { compareVersions } from '../versions.ts';
 import { givenImage } from './custom-image.ts';
-import {
-  factoryImage,
-  pendingImageFact,
-  type RunningImage,
-  runningImage,
-  unknownBoard,
-} from './running-image.ts';
+import { imageAtSource, sourceNotes, sourceRefusal } from './image-source.ts';
+import { pendingImageFact, type RunningImage, runningImage, unknownBoard } from './running-image.ts';
 
 const stockRegistry: ImageReference = {
   registry: 'ghcr.io',
@@ -51,7 +39,8 @@ function wouldTurn({ platform, mayBootUki }: RunningImage, version: string): boo
  */
 function ownBuildReplaced(running: RunningImage, version: string): string | null {
   const { configured, schematic } = running;
-  if (schematic !== null || !configured?.reference || installerOf(configured.reference)) return null;
+  if (schematic !== null || !configured?.reference) return null;
+  if (installerOf(configured.reference) || schematicIn(configured.reference)) return null;
   return isGone(version) || wouldTurn(running, version) ? configured.text : null;
 }
 
@@ -68,7 +57,7 @@ function makeStock(running: RunningImage, version: string): Made {
   const mirror =
     configured === null || installerRegistry(configured.reference) === 'ghcr.io' ? null : configured.text;
   return {
-    image: factoryImage(publicFactory, emptySchematic, running, version),
+    image: imageAtSource(running, emptySchematic, version),
     how: 'empty schematic',
     schematicAfter: emptySchematic,
     notes: [
@@ -96,7 +85,7 @@ function stockImage(
     };
   if (configured === null) return { image: fallBack, notes: [] };
   const { reference, text } = configured;
-  if (reference === null || installerOf(reference)?.schematic) {
+  if (reference === null || schematicIn(reference) !== null) {
     return {
       image: fallBack,
       notes: [`the install image in its configuration, ${text}, is not the running one`],
@@ -112,9 +101,8 @@ function stockImage(
 function madeImage(running: RunningImage, version: string | null): ImageChoice {
   const refusal = obstacle(running, version);
   const made = refusal === null && version !== null ? makeFor(running, version) : null;
-  const refusals = [refusal ?? (made?.image === null ? unnameable(running) : null)].filter(
-    (one) => one !== null,
-  );
+  const ofMade = made && (made.image === null ? unnameable(running) : sourceRefusal(running, made.image));
+  const refusals = [refusal ?? ofMade].filter((one) => one !== null);
   const extensions = running.extensions ?? [];
   const isMade = made !== null && made.image !== null;
   return {
@@ -203,45 +191,12 @@ function unnameable({ schematic, platform }: RunningImage): ImageRefusal {
 
 function makeFor(running: RunningImage, version: string): Made {
   if (running.schematic === null) return makeStock(running, version);
-  const { place, notes } = placeOf(running);
   return {
-    image: factoryImage(place, running.schematic, running, version),
+    image: imageAtSource(running, running.schematic, version),
     how: 'schematic',
     schematicAfter: running.schematic,
-    notes,
+    notes: sourceNotes(running),
   };
-}
-
-/** Where to get the image of the running schematic, with a note if that is uncertain. */
-function placeOf(running: RunningImage): { readonly place: string; readonly notes: readonly string[] } {
-  const { configured, isConfiguredCurrent, factoryHost } = running;
-  if (configured?.reference && isConfiguredCurrent) {
-    return { place: factoryOf(configured.reference), notes: [] };
-  }
-  const place = factoryHost ?? publicFactory;
-  const doubt = doubtOf(running);
-  const notes = doubt === null ? [] : [`${doubt}, so its schematic is pulled from ${place}`];
-  return { place, notes: [...notes, ...keysNote(running)] };
-}
-
-/**
- * Why the install image in the configuration does not show the registry; null if the public factory is the right one.
- */
-function doubtOf({ configured, isConfigurationRead, factoryHost }: RunningImage): string | null {
-  if (!isConfigurationRead)
-    return factoryHost === null ? 'its machine configuration could not be read' : null;
-  if (configured === null) return null;
-  const schematic = configured.reference && installerOf(configured.reference)?.schematic;
-  if (schematic)
-    return `the install image in its configuration has another schematic, ${schematic.slice(0, 8)}`;
-  return `the install image in its configuration, ${configured.text}, is not the running one`;
-}
-
-/** Each factory has its own signing keys. A node only boots images signed with keys it trusts. */
-function keysNote({ secureBoot, factoryHost }: RunningImage): readonly string[] {
-  return secureBoot && factoryHost === null
-    ? [`unknown whether ${publicFactory} signed its current image`]
-    : [];
 }
 
 /**

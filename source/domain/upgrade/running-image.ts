@@ -22,10 +22,8 @@ export interface RunningImage {
   readonly board: string | null;
   /** The install image in the machine configuration, with its text; null if there is none or it was not read. */
   readonly configured: { readonly text: string; readonly reference: ImageReference | null } | null;
-  /** True if the install image has the running schematic: then its registry and variant are reliable. */
-  readonly isConfiguredCurrent: boolean;
   readonly isConfigurationRead: boolean;
-  /** Host of the factory that built it; Talos reports it since 1.14. */
+  /** Host of the factory that built it; null if the node does not report it. */
   readonly factoryHost: string | null;
 }
 
@@ -74,22 +72,19 @@ export function runningImage(node: NodeRecord, survey: NodeSurvey): RunningImage
   const version = info?.talosVersion ?? null;
   const schematic = read?.schematic ?? factory?.id ?? null;
   const configured = configuredImage(configuration?.installImage ?? null);
-  const installer = configured?.reference ? installerOf(configured.reference) : null;
-  const current = schematic !== null && installer?.schematic === schematic ? installer : null;
   return {
     version,
     platform: info?.platform ?? null,
     schematic,
     extensions: read?.list.map((extension) => `${extension.name} ${extension.version}`.trim()) ?? null,
     isOwnBuild: isOwnBuild(read?.list.length ?? 0, schematic),
-    secureBoot: flavour(security?.secureBoot ?? null, current?.secureBoot ?? null),
+    secureBoot: flavour(security?.secureBoot ?? null, schematic, configured?.reference ?? null),
     // Before 1.10 only secure boot used a UKI (documentation of 1.10, "systemd-boot").
     mayBootUki: security?.bootedWithUki ?? isFrom('1.10', version) !== false,
     board: boardOf(lastValue(survey.kernelArguments), version, info?.architecture ?? null),
     configured,
-    isConfiguredCurrent: current !== null,
     isConfigurationRead: configuration !== null,
-    factoryHost: hostWithPort(factory?.apiUrl ?? ''),
+    factoryHost: hostWithPort(factory?.apiUrl ?? '') ?? read?.factory ?? null,
   };
 }
 
@@ -105,7 +100,15 @@ function isOwnBuild(extensions: number, schematic: string | null): boolean {
  * A node installed with the secure boot variant keeps it even if secure boot is off: its disk has that layout, and the
  * other variant lacks files that its boot loader needs (siderolabs/talos#9245).
  */
-function flavour(running: boolean | null, installed: boolean | null): boolean | null {
+function flavour(
+  running: boolean | null,
+  schematic: string | null,
+  installImage: ImageReference | null,
+): boolean | null {
+  const installer = installImage && schematic !== null ? installerOf(installImage) : null;
+  // An upgrade to another schematic leaves the install image as it is, so that still shows the layout of the disk.
+  const installed =
+    installer && (running === false || installer.schematic === schematic) ? installer.secureBoot : null;
   return running === false ? (installed ?? false) : (running ?? installed);
 }
 

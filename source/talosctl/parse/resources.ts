@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { isIP } from 'node:net';
 import parse from 'semver/functions/parse.js';
 import * as z from 'zod';
@@ -119,14 +120,30 @@ export const readEtcdMemberId: ResourceReader<string | null> = (resources) => {
   return resource ? normalizeId(z.object({ memberID: text }).parse(resource.spec).memberID) : null;
 };
 
-const extensionSpec = z.object({ metadata: z.object({ name: text, version: text }) });
+const extensionSpec = z.object({
+  metadata: z.object({
+    name: text,
+    version: text,
+    author: z.string().nullish(),
+    extraInfo: z.string().nullish(),
+  }),
+});
 /** Rows that are no extensions (docs/dev/talos.md, "Reading"). */
 const virtualExtensions = new Set(['schematic', 'modules.dep']);
 
+/** Whether the id is the hash of this text, and nothing in the text could confuse a terminal. */
+export const isSchematicOf = (id: string | null, contents: string): boolean =>
+  createHash('sha256').update(contents).digest('hex') === id && !/[^\n\P{C}]/u.test(contents);
+
+/** An Image Factory adds a row with the id of the schematic, its own address and, since Talos 1.7, the text. */
 export const readExtensions: ResourceReader<Extensions> = (resources) => {
   const rows = resources.map((resource) => extensionSpec.parse(resource.spec).metadata);
+  const { version: schematic = null, author, extraInfo } = rows.find((row) => row.name === 'schematic') ?? {};
+  const factory = /\(https?:\/\/([\w.:-]+)/.exec(author ?? '')?.[1];
   return {
-    schematic: rows.find((row) => row.name === 'schematic')?.version ?? null,
+    schematic,
+    ...(extraInfo && isSchematicOf(schematic, extraInfo) && { contents: extraInfo }),
+    ...(factory && { factory }),
     list: rows
       .filter((row) => !virtualExtensions.has(row.name))
       .map(({ name, version }) => ({ name, version })),

@@ -50,6 +50,24 @@ describe('the image of the running schematic', () => {
       `harbor.lan/metal-installer/${own}:v1.13.9`,
     ],
     [
+      'at a copy that is only named after the schematic',
+      { configured: `registry.lan/talos/${own}:v1.13.3` },
+      'v1.13.9',
+      `registry.lan/talos/${own}:v1.13.9`,
+    ],
+    [
+      'at such a copy after the schematic has changed',
+      { configured: `registry.lan/talos/${other}:v1.13.3` },
+      'v1.13.9',
+      `registry.lan/talos/${own}:v1.13.9`,
+    ],
+    [
+      'at a factory of one’s own after the schematic has changed, with its variant',
+      { configured: `factory.lan/metal-installer-secureboot/${other}:v1.12.0` },
+      'v1.13.9',
+      `factory.lan/metal-installer-secureboot/${own}:v1.13.9`,
+    ],
+    [
       'without a registry',
       { configured: `talos/metal-installer/${own}:v1.9.0` },
       'v1.13.9',
@@ -116,11 +134,6 @@ describe('the image of the running schematic', () => {
 
   it.each<[string, Runs, string]>([
     [
-      'of another schematic',
-      { configured: `factory.lan/metal-installer/${other}:v1.12.0` },
-      'the install image in its configuration has another schematic, 613e1592, so its schematic is pulled from factory.talos.dev',
-    ],
-    [
       'of the stock',
       { configured: 'ghcr.io/siderolabs/installer:v1.9.0' },
       'the install image in its configuration, ghcr.io/siderolabs/installer:v1.9.0, is not the running one, so its schematic is pulled from factory.talos.dev',
@@ -130,23 +143,34 @@ describe('the image of the running schematic', () => {
       { configured: 'no image' },
       'the install image in its configuration, no image, is not the running one, so its schematic is pulled from factory.talos.dev',
     ],
-    [
-      'that was not read',
-      { configured: denied },
-      'its machine configuration could not be read, so its schematic is pulled from factory.talos.dev',
-    ],
   ])('takes the default factory for an install image %s, and says so', (_, runs, note) => {
     const choice = choose(runs, 'v1.13.9');
     expect(choice.image).toBe(`factory.talos.dev/metal-installer/${own}:v1.13.9`);
     expect([choice.notes, choice.refusals]).toEqual([[note], []]);
   });
 
-  it('says that another factory may have signed it', () => {
-    for (const configured of [denied, null]) {
-      expect(choose({ secureBoot: true, configured }, 'v1.13.9').notes).toContain(
-        'unknown whether factory.talos.dev signed its current image',
-      );
-    }
+  it('takes the factory that built the image if the configuration names the public one', () => {
+    const configured = `factory.talos.dev/metal-installer/${own}:v1.14.0`;
+    const runs = { version: 'v1.14.0', configured, factory: { apiUrl: 'https://factory.lan' } };
+    expect(choose(runs, 'v1.14.1').image).toBe(`factory.lan/metal-installer/${own}:v1.14.1`);
+  });
+
+  it.each<[string, Runs, string]>([
+    ['the configuration was not read', { configured: denied }, 'v1.13.9'],
+    ['the install image is in another registry', { configured: 'registry.lan/installer:v1.13.3' }, 'v1.13.9'],
+    ['it is unknown who signed the image', { secureBoot: true }, 'v1.13.9'],
+    [
+      'a mirrored stock image ends',
+      { ...stock, configured: 'registry.lan/siderolabs/installer:v1.13.3' },
+      'v1.14.0',
+    ],
+    [
+      'a stock image has another source',
+      { ...stock, configured: `registry.lan/talos/${own}:v1.13.3` },
+      'v1.13.9',
+    ],
+  ])('asks before it takes a public registry if %s', (_, runs, version) => {
+    expect(choose(runs, version).refusals).toMatchObject([{ key: 'registry', canOverride: true }]);
   });
 
   it('keeps the flavour it was installed with where secure boot is off, or not told', () => {
@@ -290,7 +314,7 @@ describe('the stock image', () => {
       schematicBefore: null,
       schematicAfter: emptySchematic,
       notes,
-      refusals: [],
+      refusals: runs.configured?.toString().startsWith('registry.lan') ? [{ key: 'registry' }] : [],
     });
   });
 });
@@ -448,7 +472,7 @@ describe('an own build without extensions, as far as its name tells', () => {
   it.each([['registry.lan/siderolabs/installer:v1.13.0'], [null], [`factory.lan/installer/${own}:v1.9.0`]])(
     'but %s is none',
     (name) => {
-      expect(choose({ ...stock, configured: name }, 'v1.14.0').refusals).toEqual([]);
+      expect(choose({ ...stock, configured: name }, 'v1.14.0').how).toBe('empty schematic');
     },
   );
 });

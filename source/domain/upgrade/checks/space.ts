@@ -10,6 +10,7 @@ import {
   type Room,
   surveyOf,
 } from '../../preflight/survey.ts';
+import { listed } from '../../words.ts';
 import { answersOf, type CheckRule, conclude, readingText, targetsOf, unreadFindings } from './check.ts';
 
 const megabyte = 1_000_000;
@@ -18,6 +19,11 @@ const gigabyte = 1000 * megabyte;
 const tooLittle = gigabyte;
 /** A boot volume holds kernel and initramfs of two Talos versions (T#12551, "no space left on device"). */
 const smallBootVolume = 300 * megabyte;
+
+/** Talos 1.11 doubled the boot volume to 2000 MiB, because two installations with large extensions did not fit into 1000. */
+const roomyBootVolume = 2 * gigabyte;
+/** These extensions add hundreds of megabytes to each installation. */
+const largeExtension = /nvidia|^kata-containers/;
 
 const tooOldToTell = 'not reported by Talos before 1.8';
 
@@ -87,13 +93,18 @@ function bootFinding(node: NodePlan, volumes: readonly BootVolume[], input: Plan
     const reason = `could not check the boot volume of ${name}: it reports none`;
     return [finding('warning', reason, null, { address })];
   }
-  if (volume.bytes >= smallBootVolume) return [];
-  const reason = `${volume.label} of ${name} is only ${sizeText(volume.bytes)}: kernel and initramfs of two versions may not fit`;
+  const large = (node.image?.extensions ?? [])
+    .map((one) => one.replace(/ .*/, ''))
+    .filter((one) => largeExtension.test(one));
+  if (volume.bytes >= (large.length > 0 ? roomyBootVolume : smallBootVolume)) return [];
+  const what =
+    large.length > 0 ? `two installations with ${listed(large)}` : 'kernel and initramfs of two versions';
+  const reason = `${volume.label} of ${name} is only ${sizeText(volume.bytes)}: ${what} may not fit`;
   const remedy = 'if the upgrade fails with "no space left on device", reset and reinstall the node';
   return [finding('warning', reason, remedy, { address })];
 }
 
-/** Is there space for the image on EPHEMERAL, and for a second Talos on the boot volume? */
+/** Is there space for the image on EPHEMERAL? Of the boot volume Talos only reports the size, because it is not mounted. */
 export const spaceCheck: CheckRule = (input, draft) => {
   const targets = targetsOf(draft);
   const room = answersOf(targets, input, (address) => surveyOf(input.survey, address).ephemeral);
@@ -106,7 +117,7 @@ export const spaceCheck: CheckRule = (input, draft) => {
     {
       id: 'space',
       title: 'Space',
-      passed: 'enough space on EPHEMERAL and the boot volume',
+      passed: 'enough on EPHEMERAL; not measured on the boot volume',
       isNeeded: targets.length > 0,
       findings: [
         ...room.told.flatMap(({ node, value }) => ephemeralFinding(node, value)),

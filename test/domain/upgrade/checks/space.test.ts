@@ -4,7 +4,7 @@ import type { NodePlan } from '../../../../source/domain/preflight/plan.ts';
 import type { BootVolume, NodeSurvey, OwnVolume } from '../../../../source/domain/preflight/survey.ts';
 import { spaceCheck } from '../../../../source/domain/upgrade/checks/space.ts';
 import { homelabNode, ok } from '../../../helpers/nodes.ts';
-import { failedWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
+import { failedWith, imageWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
 
 const GB = 1e9;
 const MB = 1e6;
@@ -79,6 +79,22 @@ describe('the boot volume', () => {
   const grub = ok({ secureBoot: false, bootedWithUki: false });
   const uki = ok({ secureBoot: false, bootedWithUki: true });
   const untold = ok({ secureBoot: false, bootedWithUki: null });
+
+  it('warns if 1000 MiB have to hold large extensions twice', () => {
+    const withExtension = (bytes: number, extension: string) =>
+      said(
+        check(
+          { security: grub, bootVolumes: ok([boot(bytes)]) },
+          { image: imageWith({ extensions: [extension] }) },
+        ),
+      );
+    expect(withExtension(1049 * MB, 'nonfree-kmod-nvidia-lts 580.1')).toEqual([
+      'warning',
+      'warning: BOOT of ryzen is only 1.0 GB: two installations with nonfree-kmod-nvidia-lts may not fit [192.168.1.101]',
+    ]);
+    expect(withExtension(2097 * MB, 'nonfree-kmod-nvidia-lts 580.1')).toEqual(['passed']);
+    expect(withExtension(1049 * MB, 'iscsi-tools v0.2.0')).toEqual(['passed']);
+  });
 
   it.each([
     { name: 'EFI with a UKI', security: uki, volumes: [efi(105 * MB)], label: 'EFI', size: '105 MB' },

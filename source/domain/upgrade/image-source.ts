@@ -1,0 +1,75 @@
+import {
+  factoryOf,
+  formatImage,
+  type ImageReference,
+  installerOf,
+  parseImage,
+  publicFactory,
+  schematicIn,
+} from '../image-reference.ts';
+import type { ImageRefusal } from '../preflight/plan.ts';
+import { factoryImage, type RunningImage } from './running-image.ts';
+
+const isPublic = (reference: ImageReference): boolean =>
+  reference.registry === publicFactory ||
+  (reference.registry === 'ghcr.io' && reference.repository.startsWith('siderolabs/'));
+
+/**
+ * The install image, if it shows where the images of schematics are. Its own schematic may be outdated, because an
+ * upgrade does not change the configuration.
+ */
+function templateOf({ configured, factoryHost }: RunningImage): ImageReference | null {
+  const reference = configured?.reference;
+  if (!reference || schematicIn(reference) === null) return null;
+  // The public factory is no mirror, so it cannot have served an image that another factory built.
+  const isBuiltElsewhere = factoryHost !== null && factoryHost !== publicFactory;
+  return isPublic(reference) && isBuiltElsewhere ? null : reference;
+}
+
+/** The image of a schematic at the source of the running image; null if no valid name results. */
+export function imageAtSource(running: RunningImage, schematic: string, version: string): string | null {
+  const template = templateOf(running);
+  if (template === null)
+    return factoryImage(running.factoryHost ?? publicFactory, schematic, running, version);
+  if (installerOf(template)) return factoryImage(factoryOf(template), schematic, running, version);
+  const repository = template.repository.replace(/[^/]+$/, schematic);
+  return formatImage({ ...template, repository, tag: version, digest: null });
+}
+
+/** Says where a schematic is pulled from if the install image names another source. */
+export function sourceNotes(running: RunningImage): readonly string[] {
+  const { configured, factoryHost } = running;
+  if (configured === null || templateOf(running) !== null) return [];
+  return [
+    `the install image in its configuration, ${configured.text}, is not the running one, so its schematic is pulled from ${factoryHost ?? publicFactory}`,
+  ];
+}
+
+/** Why this registry may not be the source of the running image; null if nothing suggests that. */
+function doubtAbout(running: RunningImage, registry: string | null): string | null {
+  const { configured, isConfigurationRead, secureBoot, factoryHost } = running;
+  if (!isConfigurationRead) return 'its machine configuration could not be read';
+  if (
+    configured?.reference &&
+    !isPublic(configured.reference) &&
+    configured.reference.registry !== registry
+  ) {
+    return `the install image in its configuration is ${configured.text}`;
+  }
+  // Each factory has its own signing keys, and a node only boots images that are signed with keys that it trusts.
+  const isSignerKnown = factoryHost !== null || templateOf(running) !== null;
+  return secureBoot && !isSignerKnown ? 'it is unknown which factory signed its current image' : null;
+}
+
+/** Asks before a node gets an image from a registry that may not be its own. */
+export function sourceRefusal(running: RunningImage, image: string): ImageRefusal | null {
+  const registry = parseImage(image)?.registry ?? null;
+  const doubt = doubtAbout(running, registry);
+  if (doubt === null) return null;
+  return {
+    reason: `would pull from ${registry}, but ${doubt}`,
+    remedy: 'set the image with --image, or put the image that it runs into its machine configuration',
+    canOverride: true,
+    key: 'registry',
+  };
+}
