@@ -8,6 +8,7 @@ export const jsonSamples: Readonly<Record<string, string>> = {
   'etcd snapshot': 'sample.db --demo',
   drift: '--demo',
   'upgrade --dry-run': '--demo --to 1.13 --fault cordoned:intel',
+  extensions: '--demo',
   'apply --dry-run': 'm1mac --demo',
   'reboot --dry-run': 'intel --demo --fault node-refused:m1mac',
 };

@@ -5,6 +5,7 @@ import { completion } from './completion/command.ts';
 import { convert } from './convert/command.ts';
 import { deploy } from './deploy/command.ts';
 import { docs } from './docs/command.ts';
+import { extensions } from './extensions/command.ts';
 import { health } from './health/command.ts';
 import { kubeconfig } from './kubeconfig/command.ts';
 import { logs } from './logs/command.ts';
@@ -32,6 +33,7 @@ export const commands: readonly AnyCommand[] = [
   logs,
   upgrade,
   upgradeKubernetes,
+  extensions,
   kubeconfig,
   support,
   ...nodeChanges,

@@ -73,6 +73,11 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
     ['Print the plan for the latest 1.13 patch', 'talos-tui upgrade --to 1.13 --dry-run'],
     ['Upgrade to v1.13.9, starting with one node', 'talos-tui upgrade --to v1.13.9 --canary intel'],
   ],
+  extensions: [
+    ['Search the Image Factory', 'talos-tui extensions search iscsi'],
+    ['Add what Longhorn needs', 'talos-tui extensions add iscsi-tools util-linux-tools'],
+    ['Print the plan for removing one from a node', 'talos-tui extensions remove i915 -n intel --dry-run'],
+  ],
   'upgrade-k8s': [
     ['Print the plan for the latest patch', 'talos-tui upgrade-k8s --dry-run'],
     ['Upgrade to the next minor version, draining each node', 'talos-tui upgrade-k8s --to 1.35 --drain'],

@@ -194,7 +194,7 @@ const upgrade = z.strictObject({
     ),
   imageFactory: webAddress('https://factory.talos.dev')
     .default('https://factory.talos.dev')
-    .describe('The Image Factory that lists the latest Talos releases.'),
+    .describe('The Image Factory that lists Talos releases and extensions, and builds new schematics.'),
   kubernetesReleases: webAddress('https://dl.k8s.io/release')
     .optional()
     .describe(

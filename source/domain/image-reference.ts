@@ -1,3 +1,5 @@
+import type { SchematicChange } from './schematic-change.ts';
+
 /** The parts of a reference, e.g. "harbor.lan:8443/talos/metal-installer/ID:v1.13.9@sha256:…". */
 export interface ImageReference {
   /** With its port; null if missing (containerd then uses docker.io). */
@@ -96,4 +98,6 @@ export interface UpgradeTarget {
   readonly version: string | null;
   /** An image given by the user (`--image`, config.json); null: derived from what each node runs. */
   readonly image: string | null;
+  /** The new schematics after a change of extensions or kernel arguments. It is never set together with `image`. */
+  readonly schematics?: readonly SchematicChange[] | undefined;
 }

@@ -9,7 +9,7 @@ import { replaceTexts } from './write.ts';
 export interface NewVersion {
   /** With the whole path of the file. */
   readonly place: FolderPlace;
-  /** Both without a "v". */
+  /** Versions without a "v", or the ids of schematics. */
   readonly from: string;
   readonly to: string;
 }
@@ -49,10 +49,12 @@ export async function findEdits(folder: string, versions: readonly NewVersion[])
   async function tryAt(place: FolderPlace, version: NewVersion): Promise<boolean> {
     const lines = await texts.lines(place.file);
     const before = lines[place.line - 1] ?? '';
-    const after = lines.some((line) => line.startsWith('sops:')) ? null : changed(before, version);
-    if (after === null) return false;
     const file = path.relative(folder, place.file);
-    edits.set(`${file}:${place.line}`, { file, line: place.line, before, after });
+    const key = `${file}:${place.line}`;
+    if (lines.some((line) => line.startsWith('sops:')) || changed(before, version) === null) return false;
+    // The line of an image may get both a version and a schematic.
+    const soFar = edits.get(key)?.after ?? before;
+    edits.set(key, { file, line: place.line, before, after: changed(soFar, version) ?? soFar });
     return true;
   }
 

@@ -128,6 +128,7 @@ export function readKubernetes(kubeconfig: string, limits: Limits): Promise<Kube
       ...withVirtualMachines(reportDisruptions(core), instances, running),
       ...(storage.length > 0 && { storage }),
       ...(unchecked.length > 0 && { uncheckedStorage: unchecked }),
+      ...(drivers.length > 0 && { drivers: drivers.map(({ name }) => name) }),
       ...(upgraders.length > 0 && { upgraders }),
       ...(Object.keys(unread).length > 0 && { unread }),
     };

@@ -12,6 +12,7 @@ import type { Settings } from '../config/settings.ts';
 import { hostOf, isAddress } from '../domain/address.ts';
 import type { Failure } from '../domain/failure.ts';
 import { setOwnKeys } from '../domain/own-keys.ts';
+import type { Download } from '../state/releases/read-lists.ts';
 import type { Program } from '../talosctl/commands.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { Faults } from '../ui/screen.ts';
@@ -71,6 +72,8 @@ export interface ClusterSetup {
   readonly practiceFingerprint: ((address: string) => string | null) | null;
   /** The folder with the machine configurations of the practice cluster; null with a real one. */
   readonly practiceConfiguration: string | null;
+  /** The Image Factory of a practice cluster. */
+  readonly practiceFactory?: Download;
   /** The same again, with what the talosconfig has now: it may name another cluster. */
   readonly reopen: () => Promise<ClusterSetup>;
   readonly others: OtherContexts;

@@ -18,6 +18,7 @@ import { openConversions } from './convert/conversion.ts';
 import { changeMuted, openDoctor } from './doctor/doctor.ts';
 import { openDrift } from './drift/drift.ts';
 import type { Engine } from './engine.ts';
+import { imageFactoryOf, openExtensions } from './extensions/extensions.ts';
 import type { ClusterSetup } from './find.ts';
 import { openKubeconfig } from './kubeconfig/kubeconfig.ts';
 import { openMeters } from './meters/meters.ts';
@@ -187,6 +188,7 @@ export function openEveryday(
     meters: openMeters(engine, found),
     drift,
     conversion: openConversions(engine, found, reader),
+    extensions: openExtensions(imageFactoryOf(found)),
     certificate: openCertificate(engine, found),
     contexts: openContexts(engine, found, onContext),
     manifests: createManifestsSource(async (guide) => {

@@ -209,7 +209,15 @@ export interface Fault {
 }
 
 /** One line of actions.jsonl. `at` is in ms since the epoch. */
-export type Action = FaultAction | NodeAction;
+export type Action = FaultAction | NodeAction | SchematicAction;
+
+/** A schematic was posted to the Image Factory. */
+export interface SchematicAction {
+  readonly at: number;
+  readonly node: null;
+  readonly schematic: string;
+  readonly contents: string;
+}
 
 /** What talosctl did to a machine. One that lies in the future is under way in the machine itself. */
 type NodeAction =

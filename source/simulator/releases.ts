@@ -1,10 +1,14 @@
-import type { Action, InstallAction, RebootAction, RebootOutcome } from './faults.ts';
+import type { Action, InstallAction, RebootAction, RebootOutcome, SchematicAction } from './faults.ts';
 import { emptySchematic } from './installation.ts';
 import { type Period, stretches } from './periods.ts';
 import type { SimulatedNode } from './scenario.ts';
+import { extensionsNamedIn } from './schematics.ts';
 
 /** What an installer image brings to a machine. */
-type Release = Pick<SimulatedNode, 'talosVersion' | 'schematic' | 'extensions'>;
+type Release = Pick<SimulatedNode, 'talosVersion' | 'schematic' | 'extensions'> & {
+  /** The text of a schematic that was posted to the factory. */
+  readonly contents?: string;
+};
 
 /** What a machine boots now, what else is on its disk, and the boot loader's default if that is not what runs; null for nothing. */
 export interface Releases {
@@ -30,14 +34,22 @@ export function releasesOf(
     at: from,
     outcome: reboots.findLast(({ at, booting }) => at + booting === from)?.reboot ?? 'well',
   }));
+  const posted = actions.filter((action) => 'contents' in action);
   return [...installs, ...boots]
     .toSorted((a, b) => a.at - b.at)
-    .reduce((now, event) => ('install' in event ? installed(now, event) : booted(now, event)), declared);
+    .reduce(
+      (now, event) => ('install' in event ? installed(now, event, posted) : booted(now, event)),
+      declared,
+    );
 }
 
-function installed(releases: Releases, { install }: InstallAction): Releases {
+function installed(
+  releases: Releases,
+  { install }: InstallAction,
+  posted: readonly SchematicAction[],
+): Releases {
   const { running, before, next } = releases;
-  if (install !== null) return { ...releases, next: releaseOf(install, running) };
+  if (install !== null) return { ...releases, next: releaseOf(install, running, posted) };
   // A rollback makes the other installation the default, which may be the one that runs.
   return next ? { running, before: next, next: null } : { ...releases, next: before };
 }
@@ -52,12 +64,16 @@ function booted(
   return { running: next, before: running, next: null };
 }
 
-/** An image of another schematic keeps the extensions, for nobody knows its own; the stock and the empty one have none. */
-function releaseOf(image: string, running: Release): Release {
+/** An image of an unknown schematic keeps the extensions, for nobody knows its own; the stock and the empty one have none. */
+function releaseOf(image: string, running: Release, posted: readonly SchematicAction[]): Release {
   const schematic = /\/([0-9a-f]{64})[:@]/.exec(image)?.[1] ?? null;
+  const talosVersion = versionOf(image) ?? running.talosVersion;
+  const { contents } = posted.find((one) => one.schematic === schematic) ?? {};
+  if (contents)
+    return { talosVersion, schematic, contents, extensions: extensionsNamedIn(contents, running.extensions) };
   const hasNone = schematic !== running.schematic && (schematic === null || schematic === emptySchematic);
   return {
-    talosVersion: versionOf(image) ?? running.talosVersion,
+    talosVersion,
     schematic,
     extensions: hasNone ? [] : running.extensions,
   };

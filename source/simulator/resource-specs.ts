@@ -1,9 +1,9 @@
-import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { type ConfigurationStanding, configuredWith } from './configurations.ts';
 import { holds } from './faults.ts';
 import { memoryUse, processorTime, reading } from './kernel.ts';
 import type { SimulatedNode } from './scenario.ts';
+import { schematicIdOf, schematicWith } from './schematics.ts';
 import type { Change, NodeState, World } from './world.ts';
 
 /** One resource of a node, before it is printed. */
@@ -154,17 +154,15 @@ export function nodeStatus(state: NodeState): Resource {
   };
 }
 
-/** The file that the factory made the image from, if it has nothing but these extensions. */
-function contentsOf({ extensions, schematic }: NodeState['installed']): string | null {
-  const names = extensions.map(({ name }) => `            - siderolabs/${name}\n`).join('');
-  const list = `customization:\n    systemExtensions:\n        officialExtensions:\n${names}`;
-  const text = names === '' ? 'customization: {}\n' : list;
-  return createHash('sha256').update(text).digest('hex') === schematic ? text : null;
+/** The file that the factory made the image from, if it was posted or has nothing but these extensions. */
+function contentsOf({ installed: { extensions, schematic }, releases }: NodeState): string | null {
+  const text = releases.running.contents ?? schematicWith(extensions);
+  return schematicIdOf(text) === schematic ? text : null;
 }
 
 export function extensionStatuses(state: NodeState): readonly Resource[] {
   const { extensions, schematic } = state.installed;
-  const contents = state.life ? contentsOf(state.installed) : null;
+  const contents = state.life ? contentsOf(state) : null;
   const virtual = {
     ...(contents !== null && { extraInfo: contents }),
     name: 'schematic',

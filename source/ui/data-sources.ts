@@ -1,14 +1,18 @@
 import type { ActionPlan, ActionRequest, ActionState } from '../domain/actions/types.ts';
 import type { Difference } from '../domain/drift/difference.ts';
 import type { DriftState } from '../domain/drift/drift-state.ts';
+import type { Proposal } from '../domain/extensions/proposal.ts';
 import type { Wishes } from '../domain/kubeconfig/types.ts';
 import type { WantedMeters } from '../domain/meters/meters.ts';
+import type { NodeRecord } from '../domain/node.ts';
 import type { PowerPlan, PowerRequest } from '../domain/power/types.ts';
 import type { PlannedCommand } from '../domain/preflight/plan.ts';
+import type { SchematicEdit } from '../domain/schematic-change.ts';
 import type { Timeline } from '../domain/timeline/types.ts';
 import type { RenewalState } from '../state/certificate/renewal.ts';
 import type { ContextsState } from '../state/contexts/context-list.ts';
 import type { DoctorState } from '../state/doctor/doctor.ts';
+import type { ExtensionsDraft } from '../state/extensions/draft.ts';
 import type { KubeconfigState, KubeconfigWritten } from '../state/kubeconfig/kubeconfig.ts';
 import type { NewestBackup } from '../state/recovery/backup.ts';
 import type { Recoveries } from '../state/recovery/recoveries.ts';
@@ -197,6 +201,21 @@ export interface ConversionSource {
   write(): Promise<string>;
 }
 
+/** Changes to extensions and kernel arguments, up to the point where the upgrade wizard takes over. */
+export interface ExtensionsSource extends DataSource<ExtensionsDraft> {
+  /** Reads the factory's list for the Talos version of these nodes. */
+  list(nodes: readonly NodeRecord[]): Promise<void>;
+  /** The edit for a typed name, or what is wrong with it. */
+  typed(edit: SchematicEdit): SchematicEdit | string;
+  mark(edits: readonly SchematicEdit[]): void;
+  /** The new schematics of these nodes; null if that fails or the page was closed. */
+  propose(nodes: readonly NodeRecord[]): Promise<Proposal | null>;
+  /** Registers them at the factory; null if that fails or the page was closed. */
+  send(proposal: Proposal): Promise<Proposal | null>;
+  /** Forgets everything. */
+  close(): void;
+}
+
 export interface EverydaySources {
   readonly actions: ActionsSource;
   readonly power: PowerSource;
@@ -208,6 +227,7 @@ export interface EverydaySources {
   readonly meters: MetersSource;
   readonly drift: DriftSource;
   readonly conversion: ConversionSource;
+  readonly extensions: ExtensionsSource;
   readonly certificate: CertificateSource;
   readonly contexts: ContextsSource;
   readonly editConfiguration: ConfigurationEditor;

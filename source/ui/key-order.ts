@@ -10,7 +10,7 @@ const tableKeys = {
   inspect: ['enter', 'logs', 'health', 'timeline', 'etcd', 'compare', 'log-pane', 'contexts'],
   maintain: [
     ...['actions', 'upgrade', 'reboot', 'backup', 'apply', 'edit', 'cordon', 'drain', 'kubeconfig'],
-    ...['support', 'renew-certificate', 'shutdown', 'rollback', 'restore', 'replace', 'reset'],
+    ...['extensions', 'support', 'renew-certificate', 'shutdown', 'rollback', 'restore', 'replace', 'reset'],
   ],
   general: ['palette', 'filter', 'sort', ' ', 'tab', 'copy', 'faults', 'quit'],
 };

@@ -2,6 +2,7 @@ import { contextsView } from './contexts.ts';
 import { doctorView } from './doctor.ts';
 import { driftView } from './drift/drift.ts';
 import { etcdView } from './etcd.ts';
+import { extensionsView } from './extensions.ts';
 import { timelineView } from './timeline/timeline.ts';
 import type { View } from './view.ts';
 
@@ -11,6 +12,7 @@ export const views = {
   timeline: timelineView,
   etcd: etcdView,
   drift: driftView,
+  extensions: extensionsView,
   contexts: contextsView,
 } as const;
 

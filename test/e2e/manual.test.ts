@@ -14,7 +14,9 @@ function runsUnattended(args: readonly string[]): boolean {
   const [command = ''] = args;
   // They need a jump host or secrets of the reader's own, or never exit.
   if (command === 'talosconfig' || args.includes('--jump') || args.includes('-f')) return false;
-  return !asking.includes(command) || args.includes('--dry-run') || args.includes('--yes');
+  const asks =
+    asking.includes(command) || (command === 'extensions' && ['add', 'remove'].includes(args[1] ?? ''));
+  return !asks || args.includes('--dry-run') || args.includes('--yes');
 }
 
 /** The examples that find something wrong on purpose, and so exit with 1. */

@@ -35,7 +35,7 @@ function commandsOf({ stdout }: Ended): string {
 const lastLine = ({ stdout }: Ended): string => stdout.trimEnd().split('\n').at(-1) ?? '';
 
 /** Reads that need os:admin, or one node a call, and change nothing either. */
-const harmless = /^(read \/proc\/|kubeconfig --merge=false --force (-|\/dev\/fd\/3) )/;
+const harmless = /^(read \/(proc|sys)\/|kubeconfig --merge=false --force (-|\/dev\/fd\/3) )/;
 
 function expectOnlyReads({ calls, pids }: TalosctlProgram): void {
   const acting = calls().filter((call) => {
@@ -47,6 +47,7 @@ function expectOnlyReads({ calls, pids }: TalosctlProgram): void {
   expect(pids().filter(isRunning)).toEqual([]);
 }
 
+// The recorded nodes use Secure Boot, and nothing shows which factory signed their image, so the check of the images asks.
 describe.concurrent('a dry run on recordings', () => {
   async function replayed(place: string, ...args: readonly string[]) {
     const sandbox = openSandbox();
@@ -88,7 +89,7 @@ describe.concurrent('a dry run on recordings', () => {
       # while ryzen is down: etcd 2/3, can lose 0; 2 of 3 control planes
       talosctl upgrade --image factory.talos.dev/metal-installer-secureboot/b8e8fbbe…:v1.13.14 --progress plain --drain=false -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
-      ✔ ready: 18 passed, 5 warnings
+      ✖ blocked by: Images
       "
     `);
   });
@@ -128,7 +129,7 @@ describe.concurrent('a dry run on recordings', () => {
       # while ryzen is down: etcd 2/3, can lose 0; 2 of 3 control planes
       talosctl upgrade --image factory.talos.dev/installer-secureboot/b8e8fbbe…:v1.9.6 --wait --timeout 30m -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
-      ✔ ready for step 1 of 5: 18 passed, 5 warnings; then plan the next 4 steps
+      ✖ blocked by: Images
       "
     `);
   });
@@ -173,7 +174,7 @@ describe.concurrent('a dry run on recordings', () => {
       # while ryzen is down: etcd 2/3, can lose 0; 2 of 3 control planes
       talosctl upgrade --image factory.talos.dev/installer-secureboot/b8e8fbbe…:v1.6.8 --preserve --wait --timeout 30m -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
-      ✔ ready for step 1 of 10: 16 passed, 7 warnings; then plan the next 9 steps
+      ✖ blocked by: Images
       "
     `);
   });
@@ -181,7 +182,7 @@ describe.concurrent('a dry run on recordings', () => {
   it('with a lost member', async ({ expect }) => {
     const ended = await replayed('v1.13.3/no-quorum', '--to', '1.13');
     expect(ended.exitCode).toBe(1);
-    expect(lastLine(ended)).toMatchInlineSnapshot(`"✖ blocked by: Nodes, Endpoints, etcd, Quorum"`);
+    expect(lastLine(ended)).toMatchInlineSnapshot(`"✖ blocked by: Nodes, Endpoints, etcd, Quorum, Images"`);
   });
 });
 
@@ -250,9 +251,9 @@ describe.concurrent('a dry run on the practice clusters', () => {
     expect(ended).toMatchObject({ exitCode: 0, stderr: '' });
     expect(commandsOf(ended).match(/^talosctl upgrade .*$/gm)).toMatchInlineSnapshot(`
       [
-        "talosctl upgrade --image factory.talos.dev/installer/19ff0c3d…:v1.6.8 --preserve --wait --timeout 30m -e OTHER -n 192.168.7.12 --talosconfig FILE --context aged",
+        "talosctl upgrade --image factory.talos.dev/installer/2d61dd07…:v1.6.8 --preserve --wait --timeout 30m -e OTHER -n 192.168.7.12 --talosconfig FILE --context aged",
         "talosctl upgrade --image ghcr.io/siderolabs/installer:v1.6.8 --preserve --wait --timeout 30m -e OTHER -n 192.168.7.13 --talosconfig FILE --context aged",
-        "talosctl upgrade --image factory.talos.dev/installer/c9078f94…:v1.6.8 --preserve --wait --timeout 30m -e OTHER -n 192.168.7.11 --talosconfig FILE --context aged",
+        "talosctl upgrade --image factory.talos.dev/installer/613e1592…:v1.6.8 --preserve --wait --timeout 30m -e OTHER -n 192.168.7.11 --talosconfig FILE --context aged",
       ]
     `);
   });

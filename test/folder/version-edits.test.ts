@@ -136,3 +136,13 @@ it('keeps the line ends of a file', async () => {
   }
   rmSync(folder, { recursive: true });
 });
+
+it('after a change of extensions, the image gets the new schematic together with the new version', async () => {
+  const { top, text } = open('whole-configurations');
+  const before = text('ryzen.yaml');
+  const changed = (yaml: string) => yaml.replace(/\/[0-9a-f]{64}:v[\d.]+/, `/${'ab'.repeat(32)}:v1.13.14`);
+  const found = await find(top, (node) => (node === 'ryzen' ? changed(before) : text(`${node}.yaml`)));
+  if (typeof found === 'string') throw new Error(found);
+  expect(await writeEdits(found)).toEqual(['ryzen.yaml']);
+  expect(text('ryzen.yaml')).toBe(changed(before));
+});

@@ -1,3 +1,4 @@
+import { openExtensions } from '../../source/program/extensions/extensions.ts';
 import { nothingExamined } from '../../source/state/doctor/doctor.ts';
 import { createRecoveries } from '../../source/state/recovery/recoveries.ts';
 import { noReadings } from '../../source/state/tabs/tab-store.ts';
@@ -42,6 +43,10 @@ export function fakeEveryday(given: Partial<EverydaySources> = {}): EverydaySour
       stop: () => {},
       mute: unexpected('mute'),
     },
+    extensions: openExtensions({
+      url: 'https://factory.talos.dev',
+      download: unexpected('a request to the factory'),
+    }),
     timeline: { getState: () => noTimeline, subscribe: () => () => {}, again: () => {} },
     files: {
       snapshotPath: () => '/state/snapshots/etcd.db',

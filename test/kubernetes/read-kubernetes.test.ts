@@ -90,6 +90,7 @@ describe('what is read of Kubernetes', () => {
     const answer = await read(kubeconfigOf({ server: `https://127.0.0.1:${port}` }));
     expect(answer).toEqual({
       nodes: [{ name: 'ryzen', cordoned: false, ready: false }],
+      drivers: ['ryzen'],
       evictable: { ryzen: 1 },
       blocked: [],
     });

@@ -49,7 +49,7 @@ function planObject({ plan, isAnswered }: PlanOutcome, heading: Heading, release
     cluster: { name: clusterName, context: identity.context, practice: isPractice, answers: isAnswered },
     releasesDate: releases.date,
     verdict: plan.verdict,
-    target: plan.target,
+    target: { version: plan.target.version, image: plan.target.image },
     path: { steps: path.steps, problems: path.problems.map(findingObject) },
     step,
     nodes: nodes.map((node) => nodeObject(node, identity)),
@@ -72,7 +72,8 @@ export function planJson(
   outcome: PlanOutcome,
   heading: Heading,
   releases: ReleaseTable,
+  more: object = {},
 ): { text: string; exitCode: number } {
-  const object = planObject(outcome, heading, releases);
+  const object = { ...planObject(outcome, heading, releases), ...more };
   return { text: `${JSON.stringify(object, null, 2)}\n`, exitCode: exitCodeOf(outcome) };
 }

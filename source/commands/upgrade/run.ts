@@ -62,7 +62,17 @@ export function tellWaiting(survey: SurveySource, say: (text: string) => void): 
 /** `talosctl health` alone waits for up to 60 s where something is not well. */
 const surveyDeadlineMs = 180_000;
 
+/** What another command makes of the choices, and what it prints before the plan or adds to the JSON. */
+export interface Adjusted {
+  readonly choices: Choices;
+  readonly lines: readonly string[];
+  readonly json: object;
+}
+
+type Adjust = (found: ClusterSetup, engine: Engine, choices: Choices) => Promise<Adjusted>;
+
 interface Job {
+  readonly adjust?: Adjust | undefined;
   readonly upgrade: WantedUpgrade;
   readonly found: ClusterSetup;
   readonly target: UpgradeTarget;
@@ -94,11 +104,12 @@ function withTarget(job: Job, state: ClusterState): Job {
   return { ...job, target: { version, image: null } };
 }
 
-async function readPlan(asked: Job, engine: Engine): Promise<PlanOutcome> {
+async function readPlan(asked: Job, engine: Engine): Promise<PlanOutcome & Partial<Adjusted>> {
   const { store, survey, surveyStore } = engine;
   const isSettled = await whenWhole(engine, settleDeadlineMs);
   // Refuses unknown node names before the long wait.
-  choose(asked, store.getState());
+  const typed = choose(asked, store.getState());
+  const adjusted = await asked.adjust?.(asked.found, engine, typed);
   survey.start();
   const stopTelling = process.stderr.isTTY ? tellWaiting(surveyStore, warn) : () => {};
   const isSurveyed = await whenSurveyed(survey, surveyDeadlineMs);
@@ -107,11 +118,10 @@ async function readPlan(asked: Job, engine: Engine): Promise<PlanOutcome> {
   const state = store.getState();
   // Newer releases may have arrived in the meantime.
   const { target } = readTarget(asked.upgrade, asked.found.settings.upgrade, asked.releases);
-  const job = withTarget({ ...asked, target }, state);
-  const choices = choose(job, state);
-  const known = withOwnCordons(surveyStore.getState(), job.found.stateFolder);
-  const input = planInput(state, known, choices, job.releases, Date.now());
-  return { plan: makePlan(input), isAnswered: isAnswered(state) };
+  const choices = adjusted?.choices ?? choose(withTarget({ ...asked, target }, state), state);
+  const known = withOwnCordons(surveyStore.getState(), asked.found.stateFolder);
+  const input = planInput(state, known, choices, asked.releases, Date.now());
+  return { ...adjusted, plan: makePlan(input), isAnswered: isAnswered(state) };
 }
 
 function headingOf({ way, faults }: ClusterSetup, state: ClusterState): Heading {
@@ -129,7 +139,9 @@ async function planned(job: Job, isJson: boolean, shutdown: Shutdown): Promise<O
     warn('reading the cluster; this takes up to a few minutes if something does not respond');
   const outcome = await readPlan(job, engine);
   const heading = headingOf(job.found, engine.store.getState());
-  return isJson ? planJson(outcome, heading, job.releases) : planText(outcome, heading);
+  if (isJson) return planJson(outcome, heading, job.releases, outcome.json);
+  const { text, exitCode } = planText(outcome, heading);
+  return { text: outcome.lines ? [...outcome.lines, '', text].join('\n') : text, exitCode };
 }
 
 /** What to plan. @throws AppError `configuration` if that is unclear. */
@@ -160,9 +172,10 @@ export async function runUpgrade(
   program: ProgramOptions,
   upgrade: WantedUpgrade,
   shutdown: Shutdown,
+  adjust?: Adjust,
 ): Promise<void> {
   checkTyped(upgrade);
   await withCluster(program, shutdown, async (found) =>
-    planned(await jobOf(upgrade, found), program.json, shutdown),
+    planned({ ...(await jobOf(upgrade, found)), adjust }, program.json, shutdown),
   );
 }

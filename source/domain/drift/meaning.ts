@@ -203,8 +203,12 @@ export function meaningOf(difference: Difference, talosVersion: string | null): 
 
 const withoutV = (value: unknown): string => versionIn(value).replace(/^v/, '');
 
-/** The versions of both sides, without a "v", where the folder was left behind by an upgrade; else null. */
+/** Schematics have no order, so only the user knows which side is outdated. */
+export const isOtherSchematic = ({ kind, path }: Difference): boolean =>
+  kind === 'running' && path[0] === 'schematic';
+
+/** The versions of both sides, without a "v", or their schematics, if an upgrade may have left the folder behind; else null. */
 export const leftBehind = (difference: Difference): { readonly from: string; readonly to: string } | null =>
-  behindOf(difference) === 'folder'
+  behindOf(difference) === 'folder' || isOtherSchematic(difference)
     ? { from: withoutV(difference.folder), to: withoutV(difference.node) }
     : null;

@@ -3,6 +3,7 @@ import type { Failure } from '../failure.ts';
 import type { UpgradeTarget } from '../image-reference.ts';
 import type { NodeRecord, Role } from '../node.ts';
 import type { ReleaseTable } from '../releases.ts';
+import type { SchematicEdit } from '../schematic-change.ts';
 import type { Survey } from './survey.ts';
 
 export type Order = 'controlplanes-first' | 'workers-first';
@@ -108,7 +109,9 @@ export interface ImageChoice {
   /** Names with versions, e.g. "amd-ucode 20251125". */
   readonly extensions: readonly string[];
   /** What happens to them. */
-  readonly extensionsAfter: 'kept' | 'dropped' | 'unknown' | 'none';
+  readonly extensionsAfter: 'kept' | 'changed' | 'dropped' | 'unknown' | 'none';
+  /** What the user changes in its schematic; missing if nothing. */
+  readonly edits?: readonly SchematicEdit[];
   /** Additional information, one sentence each. */
   readonly notes: readonly string[];
   readonly refusals: readonly ImageRefusal[];
@@ -207,6 +210,7 @@ export const checkIds = [
   'drain',
   'storage',
   'images',
+  'extensions',
   'image-pulled',
   'boot-loader',
   'space',

@@ -36,8 +36,10 @@ export interface MachineConfiguration {
   readonly virtualAddresses: readonly string[];
   /** kube-proxy runs in the mode `ipvs`; true or missing. The control planes tell it for all nodes. */
   readonly usesIpvs?: boolean;
-  /** The node loads the kernel module ip_vs itself; true or missing. */
-  readonly loadsIpvs?: boolean;
+  /** The kernel modules that it loads; missing if there are none. */
+  readonly kernelModules?: readonly string[];
+  /** The names of its ExtensionServiceConfig documents; missing if there are none. */
+  readonly serviceConfigs?: readonly string[];
   /** Its settings for containerd that Talos 1.15 no longer supports; missing if there are none. */
   readonly oldContainerd?: readonly string[];
   /** The Kubernetes components of this node at its next boot, with the tag of their image; null where none is set. */
@@ -183,6 +185,8 @@ export interface KubernetesReport {
   readonly storage?: readonly StorageReading[];
   /** Missing if there is none, or if `unread` has `drivers`. */
   readonly uncheckedStorage?: readonly UncheckedStorage[];
+  /** The names of the CSI drivers; missing if there are none, or if `unread` has them. */
+  readonly drivers?: readonly string[];
   /** Missing if there are none, or if `unread` has them. */
   readonly virtualMachines?: readonly VirtualMachine[];
   /** Missing if there are none, or if `unread` has them. */

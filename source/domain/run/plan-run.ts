@@ -7,6 +7,7 @@ import type { PowerPlan } from '../power/types.ts';
 import type { NodePlan, Plan, PlanInput, TalosStep } from '../preflight/plan.ts';
 import type { Survey } from '../preflight/survey.ts';
 import { type ReleaseTable, releaseOf } from '../releases.ts';
+import { extensionsAfterEdits } from '../schematic-change.ts';
 import {
   goesBack,
   type KubernetesPart,
@@ -64,7 +65,9 @@ function runNodeOf({ image, command, from, to, ...node }: NodePlan, input: PlanI
     toVersion: to,
     image: image.image,
     schematic: image.schematicAfter,
-    extensions: image.extensionsAfter === 'kept' ? extensionNames(address, input) : [],
+    extensions: ['kept', 'changed'].includes(image.extensionsAfter)
+      ? extensionsAfterEdits(extensionNames(address, input), image.edits ?? [])
+      : [],
     command,
     confirmation,
   };

@@ -71,7 +71,7 @@ function narrowed(run: RunState, turn: Turn, input: PlanInput): PlanInput {
     survey: surveyFor(run, node, input, isCordonLeft),
     choices: {
       ...choices,
-      target: { version: step?.to ?? null, image: choices.target.image },
+      target: { ...choices.target, version: step?.to ?? null },
       sequence: [node.address],
       leftOut: others.map(({ address }) => address),
       canary: null,
@@ -138,7 +138,7 @@ function checksOfRest(run: RunState, input: PlanInput): readonly RunCheck[] {
     return makePowerPlan(input, { task, addresses: rest, overrides: [] }, goneOf(run, input.etcd)).checks;
   }
   const leftOut = input.nodes.map(({ address }) => address).filter((address) => !rest.includes(address));
-  const target = { version: step?.to ?? null, image: choices.target.image };
+  const target = { ...choices.target, version: step?.to ?? null };
   return makePlan({ ...input, choices: { ...choices, target, sequence: rest, leftOut } }).checks;
 }
 

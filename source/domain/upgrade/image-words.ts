@@ -1,4 +1,5 @@
 import type { ImageChoice } from '../preflight/plan.ts';
+import { editsText, extensionsAfterEdits } from '../schematic-change.ts';
 
 const hows: Readonly<Record<ImageChoice['how'], string>> = {
   given: 'set by hand',
@@ -10,18 +11,21 @@ const hows: Readonly<Record<ImageChoice['how'], string>> = {
 
 const fates: Readonly<Record<ImageChoice['extensionsAfter'], string>> = {
   kept: 'kept',
+  changed: 'changed',
   dropped: 'dropped',
   unknown: 'unknown whether the image has them',
   none: 'none',
 };
 
 /** The origin of the image, as text. */
-export function howText({ image, how }: ImageChoice): string {
+export function howText({ image, how, edits }: ImageChoice): string {
+  if (image !== null && edits) return `its schematic with your change: ${editsText(edits)}`;
   return hows[image === null ? 'none' : how];
 }
 
 /** E.g. "i915 20251125: kept". */
-export function extensionsText({ extensions, extensionsAfter }: ImageChoice): string {
+export function extensionsText({ extensions, extensionsAfter, edits }: ImageChoice): string {
+  if (edits) return `afterwards ${extensionsAfterEdits(extensions, edits).join(', ') || 'none'}`;
   return extensions.length === 0 ? 'none' : `${extensions.join(', ')}: ${fates[extensionsAfter]}`;
 }
 

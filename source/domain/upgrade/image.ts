@@ -5,6 +5,7 @@ import { isFrom, isVersion } from '../minors.ts';
 import type { NodeRecord } from '../node.ts';
 import type { ImageChoice, ImageRefusal } from '../preflight/plan.ts';
 import type { NodeSurvey } from '../preflight/survey.ts';
+import { changeFor, type SchematicChange } from '../schematic-change.ts';
 import { compareVersions } from '../versions.ts';
 import { givenImage } from './custom-image.ts';
 import { imageAtSource, sourceNotes, sourceRefusal } from './image-source.ts';
@@ -117,6 +118,27 @@ function madeImage(running: RunningImage, version: string | null): ImageChoice {
   };
 }
 
+/** The image of the node's schematic with the user's edits. */
+function editedImage(
+  running: RunningImage,
+  version: string | null,
+  changes: readonly SchematicChange[],
+): ImageChoice {
+  const change = changeFor(changes, running.schematic);
+  const kept = madeImage(running, version);
+  if (kept.image === null || change?.edits.length === 0) return kept;
+  if (change === null) {
+    const reason = 'the contents of its schematic are unknown, so they cannot be changed';
+    return { ...unreadChoice(running, []), refusals: [refusal(reason, `exclude it, or ${giveImage}`)] };
+  }
+  return {
+    ...madeImage({ ...running, schematic: change.to }, version),
+    schematicBefore: running.schematic,
+    extensionsAfter: 'changed',
+    edits: change.edits,
+  };
+}
+
 const giveImage = 'set the image with --image';
 
 function refusal(reason: string, remedy: string): ImageRefusal {
@@ -214,11 +236,13 @@ export function chooseImage(input: {
   readonly version: string | null;
   readonly given: string | null;
   readonly targetVersion: string | null;
+  readonly schematics?: UpgradeTarget['schematics'];
 }): ImageChoice {
-  const { node, survey, version, given, targetVersion } = input;
+  const { node, survey, version, given, targetVersion, schematics } = input;
   const running = runningImage(node, survey);
   const pending = pendingImageFact(node, survey);
-  if (pending !== null) return unreadChoice(running, `reading ${pending}`);
+  if (pending !== null) return unreadChoice(running, [`reading ${pending}`]);
+  if (schematics) return editedImage(running, version, schematics);
   // No image helps there, and the reason is the same.
   const isUseless = running.platform === 'container';
   return given === null || isUseless
@@ -226,7 +250,7 @@ export function chooseImage(input: {
     : givenImage(running, version, targetVersion, given);
 }
 
-function unreadChoice({ schematic, extensions }: RunningImage, note: string): ImageChoice {
+function unreadChoice({ schematic, extensions }: RunningImage, notes: readonly string[]): ImageChoice {
   return {
     image: null,
     how: 'none',
@@ -234,13 +258,13 @@ function unreadChoice({ schematic, extensions }: RunningImage, note: string): Im
     schematicAfter: null,
     extensions: extensions ?? [],
     extensionsAfter: 'unknown',
-    notes: [note],
+    notes,
     refusals: [],
   };
 }
 
 /**
- * Whether a node already runs the result of the step: the same version and, if an image was given, also the same
+ * Whether a node already runs the result of the step: the same version and, if an image or edits were given, also the same
  * schematic and secure boot variant. null if unknown.
  *
  * @param stepVersion - the version after this step
@@ -255,6 +279,7 @@ export function isAtTarget(input: {
   const version = lastValue(node.facts.version)?.talosVersion ?? null;
   if (version === null || !isVersion(version)) return null;
   if (compareVersions(version, stepVersion) !== 0) return false;
+  if (target.schematics) return hasEdits(runningImage(node, survey), target.schematics);
   if (target.image === null) return true;
   const reference = parseImage(target.image);
   if (reference === null) return null;
@@ -262,6 +287,13 @@ export function isAtTarget(input: {
   const { tag } = reference;
   if (tag !== null && isVersion(tag) && compareVersions(tag, stepVersion) !== 0) return true;
   return runsInstaller(runningImage(node, survey), installerOf(reference));
+}
+
+function hasEdits(
+  { schematic, extensions, isOwnBuild }: RunningImage,
+  changes: readonly SchematicChange[],
+): boolean | null {
+  return extensions === null ? null : !isOwnBuild && changeFor(changes, schematic)?.edits.length === 0;
 }
 
 /** The name of a custom image does not show its content. */

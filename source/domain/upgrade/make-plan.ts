@@ -153,6 +153,7 @@ function upgradedNode(input: PlanInput, step: TalosStep, node: NodeRecord, place
     version: step.to,
     given: choices.target.image,
     targetVersion: targetVersionOf(choices.target),
+    schematics: choices.target.schematics,
   });
   const command = image.image === null ? null : upgradeOf(input, node, image.image);
   const member = { role: roleOfNode(node), memberId: memberOn(node, etcd) };
@@ -221,7 +222,7 @@ export function makePlan(input: PlanInput): Plan {
   const nodes = planNodes(input, step, { step: next, version: next?.to ?? targetVersionOf(target) });
   const checks = rules
     .map((rule) => rule(input, { path, step, nodes }))
-    .filter(({ id, status }) => id !== 'api-servers' || status !== 'skipped')
+    .filter(({ id, status }) => !['api-servers', 'extensions'].includes(id) || status !== 'skipped')
     .filter(({ id, findings }) => id !== 'storage' || isStorageCheckShown(input, findings));
   const steps = plannedSteps(input, path, step, nodes);
   return { target, path, step, nodes, checks, steps, verdict: verdictOf(path, nodes, checks) };

@@ -62,7 +62,7 @@ function reinstallation(
 ): readonly PathStep[] {
   const { target } = input.choices;
   const isNeeded = nodes.some((node) => {
-    if (target.image === null || talosVersionOf(node) !== version) return false;
+    if ((target.image === null && !target.schematics) || talosVersionOf(node) !== version) return false;
     return (
       isAtTarget({ node, survey: surveyOf(input.survey, node.address), target, stepVersion: version }) ===
       false

@@ -3,6 +3,7 @@ import { practiceKeys } from '../../config/load.ts';
 import { expandPath, type Places } from '../../config/paths.ts';
 import { resolveSettings } from '../../config/resolve.ts';
 import type { Settings } from '../../config/settings.ts';
+import { answerAsFactory } from '../../simulator/factory.ts';
 import { readScenario } from '../../simulator/folder.ts';
 import { neighbourMarks } from '../../simulator/practice.ts';
 import { timelineFolder } from '../../state/timeline/note-files.ts';
@@ -85,6 +86,7 @@ export async function findPractice(
       practiceFingerprint: practice.fingerprint,
       // A folder of the user's own takes its place: config.json counts for nothing here, so it was typed.
       practiceConfiguration: settings.configDirectory === null ? configuration : null,
+      practiceFactory: async (url, _redirects, body) => answerAsFactory(practice.directory, url, body),
       reopen: () => open(context),
       others: {
         async look(other) {

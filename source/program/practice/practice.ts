@@ -21,6 +21,7 @@ import {
   type Scenario,
   upgradedScenario,
 } from '../../simulator/practice.ts';
+import { withHashedSchematics } from '../../simulator/schematics.ts';
 import type { Program } from '../../talosctl/commands.ts';
 import { guardFolder } from '../../talosctl/guard.ts';
 import { openServingProgram } from '../../talosctl/serving-program.ts';
@@ -63,7 +64,7 @@ interface OpenPractice {
 }
 
 async function scenarioOf(demo: Demo): Promise<Scenario> {
-  if (typeof demo === 'string') return scenarios[demo](Date.now());
+  if (typeof demo === 'string') return withHashedSchematics(scenarios[demo](Date.now()));
   return ownScenario(await readOwnCluster(demo.snapshot), Date.now());
 }
 

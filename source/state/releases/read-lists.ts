@@ -28,12 +28,19 @@ export interface ImageFactory {
 }
 
 /** Only the factory that was configured is asked, so no redirect is followed. */
-export async function askFactory(
+export const askFactoryForText = (
   { url, download }: ImageFactory,
   path: string,
   body?: string,
+): ReturnType<Download> => download(at(url, path), 0, body);
+
+/** The same for a response in JSON. */
+export async function askFactory(
+  factory: ImageFactory,
+  path: string,
+  body?: string,
 ): Promise<{ readonly value: unknown } | Problem> {
-  const answer = await download(at(url, path), 0, body);
+  const answer = await askFactoryForText(factory, path, body);
   if ('problem' in answer) return answer;
   try {
     return { value: JSON.parse(answer.text) };

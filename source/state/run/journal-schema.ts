@@ -39,8 +39,18 @@ const step = z.object({
   etcd: z.object({ from: text, to: text }).nullable(),
 });
 
+const schematicChange = z.object({
+  from: maybe.text,
+  to: text,
+  edits: z.array(z.object({ kind: z.enum(['extension', 'argument']), name: text, isAdded: z.boolean() })),
+});
+
 const choices = z.object({
-  target: z.object({ version: maybe.text, image: maybe.text }),
+  target: z.object({
+    version: maybe.text,
+    image: maybe.text,
+    schematics: z.array(schematicChange).optional(),
+  }),
   order: z.enum(['controlplanes-first', 'workers-first']),
   sequence: texts,
   leftOut: texts,

@@ -89,19 +89,20 @@ function virtualAddressesOf(main: z.infer<typeof v1alpha1>, others: readonly z.i
   return [...new Set(addresses)];
 }
 
-/** Whether kube-proxy uses IPVS, and whether the node loads what it needs for that. */
-function ipvsOf(
+/** The kernel modules and extension services that it sets up, and whether kube-proxy uses IPVS, which needs a module. */
+function modulesOf(
   { machine, cluster }: z.infer<typeof v1alpha1>,
   others: readonly z.infer<typeof document>[],
-): Pick<MachineConfiguration, 'usesIpvs' | 'loadsIpvs'> {
+): Pick<MachineConfiguration, 'usesIpvs' | 'kernelModules' | 'serviceConfigs'> {
   const { mode } = kubernetesProxy.parse(others.find(({ kind }) => kind === 'KubeProxyConfig') ?? {});
-  const modules = [
-    ...(machine?.kernel?.modules ?? []),
-    ...others.filter(({ kind }) => kind === 'KernelModuleConfig'),
-  ];
+  const ofKind = (wanted: string) => others.filter(({ kind }) => kind === wanted);
+  const modules = [...(machine?.kernel?.modules ?? []), ...ofKind('KernelModuleConfig')];
+  const kernelModules = modules.flatMap(({ name }) => shown(name) ?? []);
+  const serviceConfigs = ofKind('ExtensionServiceConfig').flatMap(({ name }) => shown(name) ?? []);
   return {
     ...((mode ?? cluster?.proxy?.mode) === 'ipvs' && { usesIpvs: true }),
-    ...(modules.some(({ name }) => name === 'ip_vs') && { loadsIpvs: true }),
+    ...(kernelModules.length > 0 && { kernelModules }),
+    ...(serviceConfigs.length > 0 && { serviceConfigs }),
   };
 }
 
@@ -159,7 +160,7 @@ function readSpec(documents: readonly unknown[]): MachineConfiguration {
     ...(apiServerPort ? { apiServerPort } : {}),
     virtualAddresses: virtualAddressesOf(main, others),
     ...(type ? { kubernetesImages: imageTagsIn(asDocuments(others), role) } : {}),
-    ...ipvsOf(main, others),
+    ...modulesOf(main, others),
     ...containerdOf(
       main,
       documents.filter((_, index) => others[index]?.kind === 'CRICustomizationConfig'),

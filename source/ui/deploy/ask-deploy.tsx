@@ -48,6 +48,7 @@ function withoutCluster({ releases }: DeploySource) {
     meters: { want: ignore, wake: ignore },
     drift: still({ folder: { kind: 'none' }, nodes: {} }),
     conversion: still(),
+    extensions: still(),
     certificate: still(),
     contexts: still(),
     manifests: still({ lines: [], work: null, question: null, end: null }),

@@ -2,7 +2,7 @@ import { isOfUpgrade } from '../../domain/apply/differences.ts';
 import { assignmentLines, howToReassign } from '../../domain/drift/assignment.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { firstLabel } from '../../domain/drift/match-nodes.ts';
-import { behindOf, leftBehind } from '../../domain/drift/meaning.ts';
+import { behindOf, isOtherSchematic, leftBehind } from '../../domain/drift/meaning.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { changesKubernetes } from '../../domain/upgrade-k8s/images.ts';
 import { memoize } from '../../state/selectors.ts';
@@ -135,7 +135,7 @@ export async function openVersions(screen: Screen): Promise<void> {
 function versionDetails({ edits }: DriftState): readonly Detail[] {
   const say = (text: string, tone: Detail['tone'] = 'plain'): Detail => ({ label: null, text, tone });
   return [
-    say('These lines get the running versions. Nothing else in the files changes.'),
+    say('These lines get what the nodes run. Nothing else in the files changes.'),
     ...(edits?.edits ?? []).flatMap(({ file, line, before, after }) => [
       say(''),
       say(`${sanitizeLine(file)}:${line}`, 'bold'),
@@ -167,6 +167,8 @@ function howToFix({ difference }: Extract<DriftRow['finding'], { kind: 'differen
   const apply = userKey('apply', 'A');
   if (behindOf(difference) === 'folder')
     return `press ${userKey('write-versions', 'v')} to write the newer version into the folder; you see the line first`;
+  if (isOtherSchematic(difference))
+    return `press ${userKey('write-versions', 'v')} to write the running schematic into the folder; or ${apply}, then ${userKey('upgrade', 'u')}, to install that of the folder`;
   if (isOfUpgrade(difference))
     return `press ${apply}, then ${userKey('upgrade', 'u')}, to upgrade to the image that the folder names`;
   if (difference.folder === undefined && changesKubernetes(difference))

@@ -19,6 +19,7 @@ export function useEveryday({
   drift,
   contexts,
   certificate,
+  extensions,
 }: EverydaySources): void {
   useSyncExternalStore(actions.subscribe, actions.getState);
   useSyncExternalStore(doctor.subscribe, doctor.getState);
@@ -28,6 +29,7 @@ export function useEveryday({
   useSyncExternalStore(drift.subscribe, drift.getState);
   useSyncExternalStore(contexts.subscribe, contexts.getState);
   useSyncExternalStore(certificate.subscribe, certificate.getState);
+  useSyncExternalStore(extensions.subscribe, extensions.getState);
   useSyncExternalStore(files.support.subscribe, files.support.getState);
 }
 

@@ -8,6 +8,7 @@ import { filesPage } from '../deploy/files-page.ts';
 import { machinesPage } from '../deploy/machines-page.ts';
 import { runPage } from '../deploy/run-page.ts';
 import { driftPage } from '../drift/drift-page.ts';
+import { extensionsPage } from '../extensions/extensions-page.ts';
 import { kubeconfigPage } from '../kubeconfig/kubeconfig-page.ts';
 import { palettePage } from '../palette/palette-page.ts';
 import { powerPage } from '../power/power-page.ts';
@@ -38,6 +39,7 @@ export const pages: Readonly<Record<PageName, PageDefinition>> = {
   kubeconfig: kubeconfigPage,
   support: supportPage,
   drift: driftPage,
+  extensions: extensionsPage,
   certificate: certificatePage,
   contexts: contextsPage,
   manifests: manifestsPage,

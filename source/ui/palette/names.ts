@@ -15,6 +15,7 @@ const ofBindings: Readonly<Record<string, EntryNames>> = {
   'table compare': ['drift', 'diff', 'compare'],
   'table contexts': ['contexts', 'ctx', 'context', 'clusters', 'use-context'],
   'table upgrade': ['upgrade', 'update', 'upgrade-k8s'],
+  'table extensions': ['extensions', 'extension', 'schematic', 'kernel arguments', 'drivers'],
   'table reboot': ['reboot', 'powercycle', 'restart node'],
   'table backup': ['backup', 'back up', 'etcd snapshot'],
   'table restore': ['restore', 'recover', 'etcd restore'],

@@ -92,6 +92,10 @@ export function openAsked(screen: Screen, asked: () => Promise<Choices>): void {
 export function leaveWizard(screen: Screen): void {
   if (isWizardOpen(screen.view.getState())) return;
   forgetKubernetes(screen);
+  // A later upgrade must not bring a change of extensions that the user has left.
+  if (upgradeViewOf(screen).choices.target.schematics) {
+    changeUpgrade(screen, { choices: screen.upgrade.defaults, page: 'target', planPage: 'target' });
+  }
   const { pulls } = screen.upgrade.survey.getState();
   const isPulling = Object.values(pulls).some(({ pull }) => pull.state === 'pulling');
   screen.upgrade.stop();
@@ -119,10 +123,12 @@ export function whyNoFinding(screen: Screen): string | null {
   return nextFinding(screen) ? null : 'no other blockers or warnings';
 }
 
-/** Sets a new target. Overrides for the old one may no longer apply. */
-export function chooseTarget(screen: Screen, target: UpgradeTarget): void {
+/** Sets a new target. A change of extensions stays unless it is an image. Overrides for the old one may no longer apply. */
+export function chooseTarget(screen: Screen, chosen: UpgradeTarget): void {
   forgetKubernetes(screen);
   const { choices } = upgradeViewOf(screen);
+  const { schematics } = choices.target;
+  const target = schematics && chosen.image === null ? { ...chosen, schematics } : chosen;
   const isOther = target.version !== choices.target.version || target.image !== choices.target.image;
   changeChoices(screen, isOther ? { target, overrides: [] } : { target });
   changePage(screen, 'target', { cursor: null });

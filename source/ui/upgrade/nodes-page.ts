@@ -1,5 +1,6 @@
 import { installerOf, parseImage } from '../../domain/image-reference.ts';
 import type { ImageChoice, NodePart, NodePlan, Plan } from '../../domain/preflight/plan.ts';
+import { editsText } from '../../domain/schematic-change.ts';
 import { extensionsText, howText, schematicChange } from '../../domain/upgrade/image-words.ts';
 import { allOf, counted } from '../../domain/words.ts';
 import { displayWidth } from '../../text/width.ts';
@@ -170,6 +171,9 @@ function headOf(screen: Screen, plan: Plan, columns: number): readonly Line[] {
   const { order, sequence, canary } = screen.view.getState().upgrade.choices;
   const upgraded = plan.nodes.filter(({ part }) => part === 'upgrade').length;
   const all = plan.nodes.length;
+  const changes = new Set(
+    plan.nodes.flatMap(({ image }) => image?.edits ?? []).map((one) => editsText([one])),
+  );
   const words = [
     upgraded === all ? allOf(all, 'node') : `${upgraded} of ${counted(all, 'node')}`,
     ...(upgraded > 1 ? ['one at a time'] : []),
@@ -179,6 +183,7 @@ function headOf(screen: Screen, plan: Plan, columns: number): readonly Line[] {
   ];
   return [
     ...stepLines(plan.path, plan.step, columns),
+    ...(changes.size > 0 ? labelled('change', [...changes].join(', '), columns, 'bold') : []),
     ...labelled('order', all === 1 ? 'the only node' : words.join(' · '), columns),
   ];
 }

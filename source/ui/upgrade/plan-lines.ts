@@ -59,6 +59,7 @@ const whys: Readonly<Record<TalosStep['why'], string>> = {
 /** @param isOnly - the path has no other step, so its end needs no explanation */
 function stepText(step: PathStep, isOnly = false): string {
   if (step.kind === 'kubernetes') return `Kubernetes ${step.from} → ${step.to}: ${step.why}`;
+  if (step.from === step.to) return `Talos ${step.to} again, with another image`;
   const etcd = step.etcd === null ? '' : `; etcd ${step.etcd.from} → ${step.etcd.to}`;
   const why = isDowngrade(step) ? ': a downgrade' : isOnly ? '' : `: ${whys[step.why]}`;
   return `Talos ${step.from} → ${step.to}${why}${etcd}`;

@@ -121,10 +121,11 @@ function pathTo(screen: Screen, target: UpgradeTarget): UpgradePath {
   return upgradePath(nodes, nodes, target.version, screen.upgrade.releases);
 }
 
-function wayText({ steps, problems }: UpgradePath): string {
+function wayText({ steps, problems }: UpgradePath, { schematics }: UpgradeTarget): string {
   if (steps.some((step) => step.kind === 'talos' && isDowngrade(step))) return 'downgrade';
   if (steps.length > 0) return counted(steps.length, 'step');
-  return problems.some(({ status }) => status === 'blocked') ? 'no path' : 'up to date';
+  if (problems.some(({ status }) => status === 'blocked')) return 'no path';
+  return schematics ? 'same version' : 'up to date';
 }
 
 /** The first suggestion is the nearest one, and every path leads through it. */
@@ -142,7 +143,7 @@ function rowTexts({ target, suggestion, kubernetes }: TargetRow, screen: Screen)
   const range = release?.kubernetesRange;
   return [
     target.image ?? `Talos ${target.version}`,
-    wayText(pathTo(screen, target)),
+    wayText(pathTo(screen, target), target),
     suggestion ? suggestionNote(suggestion, screen) : 'given',
     release?.etcd ? `etcd ${release.etcd}` : '',
     range ? `for Kubernetes ${range.oldest} to ${range.newest}` : '',
@@ -239,7 +240,9 @@ function detailsOf(screen: Screen, row: TargetRow | undefined, columns: number):
   return [
     ...image,
     ...path.problems.flatMap((one) => findingLines(one, null, columns)),
-    ...pathLines(path, columns),
+    ...(row.target.schematics && path.steps.length === 0
+      ? hanging(' ', 'Only the extensions or kernel arguments change.', columns)
+      : pathLines(path, columns)),
     ...(path.steps.length > 1 ? [[piece(' You plan and run one step at a time.', 'dim')]] : []),
   ];
 }

@@ -3,6 +3,7 @@ import type { Binding } from '../binding.ts';
 import { contextsBindings } from '../contexts/contexts-page.ts';
 import { doctorBindings } from '../doctor/bindings.ts';
 import { driftBindings } from '../drift/bindings.ts';
+import { extensionsBindings } from '../extensions/extensions-page.ts';
 import { openFilterField, pageView } from '../pages/commands.ts';
 import { snapshotBinding } from '../recovery/snapshot.ts';
 import type { Screen } from '../screen.ts';
@@ -18,6 +19,7 @@ const ownBindings: Readonly<Partial<Record<ViewName, readonly Binding[]>>> = {
   timeline: timelineBindings,
   etcd: [snapshotBinding],
   drift: driftBindings,
+  extensions: extensionsBindings,
   contexts: contextsBindings,
 };
 

@@ -34,6 +34,12 @@ const readings: Readonly<Partial<Record<ViewName, (screen: Screen) => OwnReading
     open: timeline.again,
     refresh: timeline.again,
   }),
+  extensions: ({ everyday: { extensions }, refresh }) => ({
+    getState: extensions.getState,
+    open: refresh,
+    refresh,
+    close: extensions.close,
+  }),
   contexts: ({ everyday: { contexts } }) => ({
     getState: contexts.getState,
     open: contexts.start,

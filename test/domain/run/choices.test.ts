@@ -193,6 +193,23 @@ describe('choicesOf a failure', () => {
     expect(choicesOf(run.state())).toEqual(choices);
   });
 
+  it('offers a rollback if a new schematic of the same version does not work, and verifies it by the schematic', () => {
+    const nodes = nodesOfLab.map((node) => ({ ...node, toVersion: node.fromVersion, schematic: 'bbbb' }));
+    const broken = { ...rolledBack, schematic: 'bbbb', stage: 'booting', ready: false } as const;
+    const run = working((late) => {
+      late.end(exit(1), 'yes');
+      late.see(broken);
+      late.timeIsUp();
+    }, runPlan({ nodes }));
+    expect(choicesOf(run.state())).toEqual(['watch', 'rollback', 'skip', 'abort']);
+    run.choose('rollback');
+    run.toQuestion({ schematic: 'bbbb', bootId: 'boot-2', bootMarker: 'marker-2' });
+    run.confirm();
+    run.end(exit(0), 'not known');
+    run.see({ ...unchanged, schematic: 'bbbb', bootId: 'boot-3', bootMarker: 'marker-3' });
+    expect(run.state().nodes[0]?.condition).toBe('not as planned');
+  });
+
   it('offers no retry once the node is upgraded after all: it is looked at again', () => {
     const run = working((late) => {
       late.end(exit(1), 'yes');

@@ -43,7 +43,9 @@ describe('a plan with everything fine', () => {
   });
 
   it('has every check, in order', () => {
-    expect(plan.checks.map(({ id }) => id)).toEqual(checkIds.filter((id) => id !== 'storage'));
+    expect(plan.checks.map(({ id }) => id)).toEqual(
+      checkIds.filter((id) => id !== 'storage' && id !== 'extensions'),
+    );
   });
 
   it('takes the etcd leader last', () => {

@@ -148,7 +148,7 @@ name: not-an-address
     const old = 'machine: {kernel: {modules: [{name: ip_vs}]}}\ncluster: {proxy: {mode: ipvs}}';
     const documents = 'kind: KubeProxyConfig\nmode: ipvs\n---\nkind: KernelModuleConfig\nname: ip_vs';
     for (const text of [old, documents]) {
-      expect(one(quoted(text))).toMatchObject({ usesIpvs: true, loadsIpvs: true });
+      expect(one(quoted(text))).toMatchObject({ usesIpvs: true, kernelModules: ['ip_vs'] });
     }
   });
 

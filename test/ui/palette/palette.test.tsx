@@ -259,6 +259,7 @@ it('reaches every command by its name: its page, the action on the selected row,
     logs: sources
     upgrade: target
     upgrade-k8s: target
+    extensions: extensions
     kubeconfig: kubeconfig
     support: B in table
     reboot: R in table

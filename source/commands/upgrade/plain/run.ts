@@ -1,16 +1,25 @@
+import type { Choices } from '../../../domain/preflight/plan.ts';
 import { nextOf } from '../../../domain/run/report.ts';
 import type { ClusterSetup } from '../../../program/find.ts';
 import type { ProgramOptions, WantedUpgrade } from '../../../program/program-options.ts';
 import type { Shutdown } from '../../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../../text/errors.ts';
-import { openTalk } from '../../run/talk.ts';
+import { openTalk, type PlainSession } from '../../run/talk.ts';
 import { hasUpgraded, updateFolder } from '../../run/update-folder.ts';
 import { findPlainly } from '../../shared/print.ts';
 import { finishManifests } from '../../upgrade-k8s/manifests.ts';
 import { upgradePlainly } from './upgrade-plainly.ts';
 
+/** Lets another command change the choices before anything is planned. A number ends the program with that exit code. */
+type Prepare = (found: ClusterSetup, talk: PlainSession, choices: Choices) => Promise<Choices | number>;
+
 /** @returns the exit code. @throws AppError where nothing can be planned. */
-async function upgradeFound(found: ClusterSetup, typed: WantedUpgrade, shutdown: Shutdown): Promise<number> {
+async function upgradeFound(
+  found: ClusterSetup,
+  typed: WantedUpgrade,
+  shutdown: Shutdown,
+  prepare?: Prepare,
+): Promise<number> {
   const talk = openTalk(found, typed, shutdown);
   const { engine, opened, dialogue } = talk;
   const { store, feed } = engine;
@@ -22,6 +31,7 @@ async function upgradeFound(found: ClusterSetup, typed: WantedUpgrade, shutdown:
     cluster: store,
     refresh: feed.refresh,
     now: Date.now,
+    prepare: prepare && ((choices) => prepare(found, talk, choices)),
   });
   const view = opened.upgrade.run.getState();
   if (!hasUpgraded(view)) return exitCode;
@@ -41,12 +51,13 @@ export async function runPlain(
   program: ProgramOptions,
   upgrade: WantedUpgrade,
   shutdown: Shutdown,
+  prepare?: Prepare,
 ): Promise<void> {
   const { found, missing } = await findPlainly(program, shutdown);
   const end = (exitCode: number, message: string | null): void =>
     shutdown.begin({ kind: 'quit', exitCode, message });
   try {
-    end(missing ? exitCodes.nothingRead : await upgradeFound(found, upgrade, shutdown), null);
+    end(missing ? exitCodes.nothingRead : await upgradeFound(found, upgrade, shutdown, prepare), null);
   } catch (error) {
     if (!(error instanceof AppError)) throw error;
     // End the child processes first.

@@ -74,6 +74,8 @@ export interface PlainOptions extends Planning {
   /** True if the command line names nodes: those are meant, whatever run is found unfinished. */
   readonly isNamed?: boolean;
   readonly now: () => number;
+  /** Changes the choices before a new run is planned. A number is the exit code, and nothing is planned. */
+  readonly prepare?: ((choices: Choices) => Promise<Choices | number>) | undefined;
 }
 
 function nodeLines({ cluster }: Planning): readonly string[] {
@@ -160,8 +162,10 @@ export async function upgradePlainly(options: PlainOptions): Promise<number> {
   return planAndRun(options, others);
 }
 
-async function planAndRun(options: PlainOptions, choices: Choices): Promise<number> {
-  const { dialogue, upgrade, now } = options;
+async function planAndRun(options: PlainOptions, given: Choices): Promise<number> {
+  const { dialogue, upgrade, now, prepare } = options;
+  const choices = prepare ? await prepare(given) : given;
+  if (typeof choices === 'number') return choices;
   upgrade.start();
   return (await planRun(options, choices)) ? finishRun(upgrade, dialogue, now) : exitCodes.notHealthy;
 }

@@ -1,5 +1,6 @@
 import { compareMinors, minorOf } from '../../minors.ts';
 import type { TalosStep } from '../../preflight/plan.ts';
+import { extensionName } from '../../schematic-change.ts';
 import {
   ailmentsOf,
   cordonReasons,
@@ -157,8 +158,10 @@ function versionFaults({ version }: Expected, now: Observation): readonly string
 }
 
 function systemFaults(expected: Expected, now: Observation): readonly string[] {
-  const { extensions } = now;
-  const missing = extensions ? expected.extensions.filter((name) => !extensions.includes(name)) : [];
+  const extensions = now.extensions?.map(extensionName);
+  const missing = extensions
+    ? expected.extensions.filter((name) => !extensions.includes(extensionName(name)))
+    : [];
   return [
     ...(isOtherSchematic(expected, now)
       ? [`its schematic is ${now.schematic}, not ${expected.schematic}`]
@@ -208,6 +211,8 @@ function verdictOfRollback(node: RunNode, verdict: StepVerdict, now: Observation
   const { condition, reasons } = verdict;
   switch (condition) {
     case 'upgraded':
+      if (hasOnlyNewSchematic(node, now))
+        return { ...verdict, condition: 'not as planned', reasons: ['still runs the new schematic'] };
       if (otherDefault(now) !== null)
         return { ...verdict, condition: 'not as planned', reasons: defaultReasons(now) };
       return {
@@ -229,10 +234,18 @@ function verdictOfRollback(node: RunNode, verdict: StepVerdict, now: Observation
 
 const isNewStillDefault = ({ node, own }: Turn): boolean => otherDefault(own.seen) === node.toVersion;
 
+/** After an upgrade to the same version, only the schematic shows that the new installation runs. */
+const hasOnlyNewSchematic = (node: RunNode, seen: Observation | null): boolean =>
+  node.fromVersion === node.toVersion && node.schematic !== null && seen?.schematic === node.schematic;
+
+const runsNewSchematic = ({ node, own }: Turn): boolean =>
+  hasOnlyNewSchematic(node, own.seen) && own.before?.schematic !== node.schematic;
+
 /** An upgrade would only install the system that is already running. */
-function runsNewSystem({ node, own }: Turn): boolean {
+function runsNewSystem(turn: Turn): boolean {
+  const { node, own } = turn;
   const runsTarget = own.seen?.version === node.toVersion && node.fromVersion !== node.toVersion;
-  return runsTarget && own.condition !== 'not as planned';
+  return (runsTarget || runsNewSchematic(turn)) && own.condition !== 'not as planned';
 }
 
 /**
@@ -242,7 +255,8 @@ function runsNewSystem({ node, own }: Turn): boolean {
 function mayRollBack(state: RunState, turn: Turn): boolean {
   if (isNewStillDefault(turn)) return true;
   const { node, own } = turn;
-  const runsNew = own.seen?.version === node.toVersion && node.fromVersion !== node.toVersion;
+  const runsNew =
+    (own.seen?.version === node.toVersion && node.fromVersion !== node.toVersion) || runsNewSchematic(turn);
   return runsNew && own.condition !== 'rolled back' && (node.role === 'worker' || isOldEtcdAround(state));
 }
 

@@ -83,7 +83,7 @@ function boardFinding({ name, address, from, to, image }: NodePlan, survey: Node
 /** From 1.15 on Talos loads the modules of IPVS only if told to (its release notes). */
 function ipvsFinding({ name, address, from, to }: NodePlan, { survey }: PlanInput): readonly Finding[] {
   const configurations = Object.values(survey.nodes).map(({ configuration }) => lastValue(configuration));
-  const isLoaded = lastValue(surveyOf(survey, address).configuration)?.loadsIpvs ?? false;
+  const isLoaded = lastValue(surveyOf(survey, address).configuration)?.kernelModules?.includes('ip_vs');
   const isAffected = isFrom('1.15', from) === false && isFrom('1.15', to) === true;
   if (!isAffected || isLoaded || !configurations.some((one) => one?.usesIpvs)) return [];
   const reason = `kube-proxy uses IPVS, but Talos ${to} does not load its kernel modules on ${name}: Services would fail`;

@@ -25,7 +25,7 @@ const short = (schematic: string | null): string => schematic?.slice(0, 12) ?? '
 function changesOf(choice: ImageChoice): readonly string[] {
   const { schematicBefore, schematicAfter, extensions, extensionsAfter } = choice;
   const changes: string[] = [];
-  if (schematicBefore !== schematicAfter) {
+  if (schematicBefore !== schematicAfter && !choice.edits) {
     changes.push(`its schematic changes: ${short(schematicBefore)} → ${short(schematicAfter)}`);
   }
   if (extensionsAfter === 'unknown') {
@@ -105,7 +105,9 @@ export const imagesCheck: CheckRule = (input, draft) => {
     {
       id: 'images',
       title: 'Images',
-      passed: `${all}: schematic and extensions are kept`,
+      passed: targets.some(({ image }) => image?.edits)
+        ? `${all}: everything but your change is kept`
+        : `${all}: schematic and extensions are kept`,
       isNeeded: targets.length > 0,
       findings: [
         ...known.flatMap(refusalFindings),

@@ -9,6 +9,7 @@ import { answersOf, type CheckRule, conclude, type Draft, factsAt, readingText }
 import { cordonsCheck, drainCheck } from './drain.ts';
 import { clusterEndpointCheck, endpointCheck } from './endpoint.ts';
 import { etcdCheck, etcdVersionCheck } from './etcd.ts';
+import { extensionsCheck } from './extensions.ts';
 import { healthCheck } from './health.ts';
 import { imagePulledCheck, imagesCheck } from './images.ts';
 import { kubernetesCheck, kubernetesRangeCheck } from './kubernetes.ts';
@@ -75,6 +76,7 @@ export const rules: readonly CheckRule[] = [
   drainCheck,
   storageCheck,
   imagesCheck,
+  extensionsCheck,
   imagePulledCheck,
   bootLoaderCheck,
   spaceCheck,

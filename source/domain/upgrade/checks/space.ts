@@ -10,6 +10,7 @@ import {
   type Room,
   surveyOf,
 } from '../../preflight/survey.ts';
+import { extensionsAfterEdits } from '../../schematic-change.ts';
 import { listed } from '../../words.ts';
 import { answersOf, type CheckRule, conclude, readingText, targetsOf, unreadFindings } from './check.ts';
 
@@ -93,9 +94,8 @@ function bootFinding(node: NodePlan, volumes: readonly BootVolume[], input: Plan
     const reason = `could not check the boot volume of ${name}: it reports none`;
     return [finding('warning', reason, null, { address })];
   }
-  const large = (node.image?.extensions ?? [])
-    .map((one) => one.replace(/ .*/, ''))
-    .filter((one) => largeExtension.test(one));
+  const { extensions = [], edits = [] } = node.image ?? {};
+  const large = extensionsAfterEdits(extensions, edits).filter((one) => largeExtension.test(one));
   if (volume.bytes >= (large.length > 0 ? roomyBootVolume : smallBootVolume)) return [];
   const what =
     large.length > 0 ? `two installations with ${listed(large)}` : 'kernel and initramfs of two versions';

@@ -149,7 +149,7 @@ it('warns that Talos 1.15 does not load the modules of IPVS, unless the node doe
   expect(check({ configuration: ok(ipvs) }, step).summary).toBe(
     'kube-proxy uses IPVS, but Talos v1.15.0 does not load its kernel modules on ryzen: Services would fail',
   );
-  expect(check({ configuration: ok({ ...ipvs, loadsIpvs: true }) }, step).status).toBe('passed');
+  expect(check({ configuration: ok({ ...ipvs, kernelModules: ['ip_vs'] }) }, step).status).toBe('passed');
   expect(check({ configuration: ok(ipvs) }, { from: 'v1.13.9', to: 'v1.14.8' }).status).toBe('passed');
 });
 

@@ -1,0 +1,155 @@
+import { shownSchematic } from '../../domain/extensions/edit-schematic.ts';
+import {
+  changedSchematics,
+  choicesFor,
+  type Proposal,
+  proposalLines,
+  sendingNotice,
+  versionLines,
+  withoutFactoryNotice,
+} from '../../domain/extensions/proposal.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import type { NodeRecord } from '../../domain/node.ts';
+import type { Choices } from '../../domain/preflight/plan.ts';
+import type { SchematicEdit } from '../../domain/schematic-change.ts';
+import { type Engine, whenWhole } from '../../program/engine.ts';
+import { imageFactoryOf, typedEdit } from '../../program/extensions/extensions.ts';
+import type { ClusterSetup } from '../../program/find.ts';
+import type { ProgramOptions } from '../../program/program-options.ts';
+import { settleDeadlineMs } from '../../program/upgrade/choices.ts';
+import { newestVersion, propose, readOfficial, sendProposal } from '../../state/extensions/factory.ts';
+import type { ImageFactory } from '../../state/releases/read-lists.ts';
+import { selectNodes } from '../../state/selectors.ts';
+import type { Shutdown } from '../../terminal/shutdown.ts';
+import { AppError, exitCodes } from '../../text/errors.ts';
+import type { PlainSession } from '../run/talk.ts';
+import { warn } from '../shared/print.ts';
+import { option } from '../shared/question.ts';
+import { runPlain } from '../upgrade/plain/run.ts';
+import { type Adjusted, runUpgrade } from '../upgrade/run.ts';
+import type { ExtensionsRequest } from './command.ts';
+
+/** Looks the typed names up on the nodes and in the factory's list. @throws AppError `configuration` for an unknown name */
+async function editsOf(
+  factory: ImageFactory,
+  typed: readonly SchematicEdit[],
+  nodes: readonly NodeRecord[],
+  version: string | null,
+): Promise<readonly SchematicEdit[]> {
+  const installed = nodes
+    .flatMap(({ facts }) => lastValue(facts.extensions)?.list ?? [])
+    .map(({ name }) => `siderolabs/${name}`);
+  const needsList = (edit: SchematicEdit): boolean =>
+    edit.kind === 'extension' && (edit.isAdded || typeof typedEdit(edit, installed) === 'string');
+  const official = typed.some(needsList) ? await readOfficial(factory, version) : [];
+  if ('problem' in official) warn(`${official.problem}; the names are not checked`);
+  const names = 'problem' in official ? null : official.map(({ name }) => name);
+  return typed.map((one) => {
+    const edit = typedEdit(one, needsList(one) ? names : installed);
+    if (typeof edit !== 'string') return edit;
+    throw new AppError(
+      'configuration',
+      edit,
+      one.kind === 'extension' ? 'run: talos-tui extensions search' : null,
+    );
+  });
+}
+
+/** The new schematics of the chosen nodes, and the version to install; that is null if it stays. */
+async function proposalFor(
+  request: ExtensionsRequest,
+  found: ClusterSetup,
+  engine: Engine,
+  choices: Choices,
+) {
+  await whenWhole(engine, settleDeadlineMs);
+  const factory = imageFactoryOf(found);
+  const nodes = selectNodes(engine.store.getState().nodes).filter(
+    ({ address }) => !choices.leftOut.includes(address),
+  );
+  // A target in config.json is meant for upgrades.
+  const version = request.to === null ? null : choices.target.version;
+  const edits = await editsOf(factory, request.edits, nodes, version ?? newestVersion(nodes));
+  const proposal = await propose(factory, nodes, edits);
+  if ('problem' in proposal) throw new AppError('unavailable', proposal.problem);
+  return { factory, proposal, version, notes: version === null ? versionLines(proposal) : [] };
+}
+
+const schematicsJson = ({ schematics }: Proposal) =>
+  schematics.map(({ nodes, from, to, edits, text }) => ({
+    nodes,
+    from,
+    to,
+    edits,
+    text: `${shownSchematic(text).join('\n')}\n`,
+  }));
+
+async function forDryRun(
+  request: ExtensionsRequest,
+  found: ClusterSetup,
+  engine: Engine,
+  given: Choices,
+): Promise<Adjusted> {
+  const { proposal, version, notes } = await proposalFor(request, found, engine, given);
+  const notice =
+    changedSchematics(proposal).length > 0
+      ? [sendingNotice(proposal), 'A dry run sends nothing, so these images may not exist yet.']
+      : [];
+  return {
+    choices: choicesFor(proposal, given, version),
+    lines: [...proposalLines(proposal, true), ...notice, ...notes],
+    json: { schematics: schematicsJson(proposal) },
+  };
+}
+
+/** Shows the new schematics and registers them. @returns the choices for the wizard, or the exit code if it is not needed */
+async function forRun(
+  request: ExtensionsRequest,
+  found: ClusterSetup,
+  { engine, dialogue }: PlainSession,
+  given: Choices,
+): Promise<Choices | number> {
+  if (engine.store.getState().readOnly) throw new AppError('configuration', 'this context is read-only');
+  const { factory, proposal, version, notes } = await proposalFor(request, found, engine, given);
+  const agrees = async (label: string, text: readonly string[]): Promise<boolean> => {
+    const options = [option(label), option('quit')];
+    const answer = await dialogue.ask({
+      key: label,
+      text,
+      typed: null,
+      options,
+      other: null,
+      isByLabel: true,
+    });
+    return answer.kind === 'option' && answer.index === 0;
+  };
+  await dialogue.say(proposalLines(proposal, false));
+  if (changedSchematics(proposal).length === 0) {
+    if (proposal.problems.length > 0) return exitCodes.notHealthy;
+    return version === null ? exitCodes.healthy : choicesFor(proposal, given, version);
+  }
+  if (!(await agrees('send', [...notes, sendingNotice(proposal)]))) return exitCodes.notHealthy;
+  const sent = await sendProposal(factory, proposal);
+  if (!('problem' in sent)) return choicesFor(sent, given, version);
+  const text = [sent.problem, ...proposalLines(proposal, true), withoutFactoryNotice];
+  return (await agrees('continue', text)) ? choicesFor(proposal, given, version) : exitCodes.notHealthy;
+}
+
+/** Adds or removes extensions with the upgrade wizard, or prints its plan. */
+export function changeExtensions(
+  program: ProgramOptions,
+  request: ExtensionsRequest,
+  shutdown: Shutdown,
+): Promise<void> {
+  const upgrade = {
+    to: request.to,
+    image: null,
+    nodes: request.nodes,
+    leaveOut: [],
+    canary: null,
+    order: null,
+  };
+  return request.dryRun
+    ? runUpgrade(program, upgrade, shutdown, (...rest) => forDryRun(request, ...rest))
+    : runPlain(program, upgrade, shutdown, (...rest) => forRun(request, ...rest));
+}

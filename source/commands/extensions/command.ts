@@ -1,0 +1,77 @@
+import type { SchematicEdit } from '../../domain/schematic-change.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import { defineCommand, type SharedValues, type Values } from '../command.ts';
+import { listOf, needsTerminal, usage } from '../usage.ts';
+
+const options = {
+  'kernel-arg': {
+    type: 'string',
+    multiple: true,
+    value: 'ARG',
+    help: 'add or remove this kernel argument; repeatable',
+  },
+  to: {
+    type: 'string',
+    value: 'VERSION',
+    help: 'also upgrade to this Talos version; default: the running one',
+  },
+  'dry-run': { type: 'boolean', help: 'only print the new schematics and the plan; sends no schematic' },
+} as const;
+
+export interface ExtensionsRequest {
+  readonly nodes: readonly string[];
+  /** The words to search the factory's list for; null if it is not searched. */
+  readonly search: readonly string[] | null;
+  /** With the names as they were typed. If there are none, the command only prints. */
+  readonly edits: readonly SchematicEdit[];
+  readonly to: string | null;
+  readonly dryRun: boolean;
+}
+
+const verbs = ['add', 'remove', 'search'];
+
+function read(
+  values: Values<typeof options> & SharedValues,
+  [verb, ...names]: readonly string[],
+): ExtensionsRequest {
+  const { 'kernel-arg': kernelArguments = [], to = null, 'dry-run': dryRun = false } = values;
+  const request = { nodes: listOf(values.nodes) ?? [], search: null, edits: [], to, dryRun };
+  if (verb !== undefined && !verbs.includes(verb)) {
+    throw usage(
+      `extensions takes add, remove or search, not ${JSON.stringify(sanitizeLine(verb))}; give nodes with --nodes`,
+    );
+  }
+  if (verb === undefined || verb === 'search') {
+    const given = Object.keys(options).find((name) => Object.hasOwn(values, name));
+    if (given) throw usage(`--${given} works only with extensions add and extensions remove`);
+    return { ...request, search: verb ? names : null };
+  }
+  const isAdded = verb === 'add';
+  const edits = [
+    ...(listOf(names) ?? []).map((name) => ({ kind: 'extension' as const, name, isAdded })),
+    ...kernelArguments.map((name) => ({ kind: 'argument' as const, name, isAdded })),
+  ];
+  if (edits.length === 0) throw usage(`extensions ${verb} needs a name or --kernel-arg`);
+  if (values.json && !dryRun) throw usage('--json works only with --dry-run');
+  return { ...request, edits };
+}
+
+export const extensions = defineCommand({
+  name: 'extensions',
+  group: 'cluster',
+  words: '[add|remove|search] [NAME…]',
+  choices: verbs,
+  summary: 'list, add or remove system extensions',
+  details:
+    'Without add or remove, it lists the extensions and kernel arguments of each node; search lists those of the Image Factory.\nA change is an upgrade to a new image: each node reboots after you confirm it. Use --nodes to change only some nodes.\nSee also: talos-tui docs upgrade',
+  options,
+  checksAllNodes: true,
+  read,
+  async run(program, request, shutdown) {
+    if (request.edits.length === 0)
+      return (await import('./list.ts')).listExtensions(program, request, shutdown);
+    if (!request.dryRun)
+      needsTerminal('changing extensions needs a terminal; --dry-run prints the plan without one');
+    return (await import('./change.ts')).changeExtensions(program, request, shutdown);
+  },
+});

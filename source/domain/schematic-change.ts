@@ -1,0 +1,77 @@
+/** One change to a schematic. */
+export interface SchematicEdit {
+  readonly kind: 'extension' | 'argument';
+  /** An extension as the factory lists it, e.g. "siderolabs/iscsi-tools", or a kernel argument. */
+  readonly name: string;
+  readonly isAdded: boolean;
+}
+
+/** The schematic that replaces another one. Its text is left out, because that may contain secrets and a run stores this. */
+export interface SchematicChange {
+  /** null for the stock image. */
+  readonly from: string | null;
+  readonly to: string;
+  /** Only the edits that change this schematic. */
+  readonly edits: readonly SchematicEdit[];
+}
+
+/** The change for a node that runs this schematic. It has no edits if the node has already got the result. */
+export function changeFor(
+  changes: readonly SchematicChange[],
+  schematic: string | null,
+): SchematicChange | null {
+  const isResult = schematic !== null && changes.some(({ to }) => to === schematic);
+  return (
+    changes.find(({ from }) => from === schematic) ??
+    (isResult ? { from: schematic, to: schematic, edits: [] } : null)
+  );
+}
+
+/** Older names that nodes report and the factory still accepts (siderolabs/image-factory, ExtensionNameAlias). */
+const renamed: ReadonlyMap<string, string> = new Map([
+  ['amdgpu-firmware', 'amdgpu'],
+  ['gasket', 'gasket-driver'],
+  ['i915-ucode', 'i915'],
+  ['nonfree-kmod-nvidia', 'nonfree-kmod-nvidia-lts'],
+  ['nvidia-container-toolkit', 'nvidia-container-toolkit-lts'],
+  ['nvidia-fabricmanager', 'nvidia-fabricmanager-lts'],
+  ['nvidia-open-gpu-kernel-modules', 'nvidia-open-gpu-kernel-modules-lts'],
+  ['talos-vmtoolsd', 'vmtoolsd-guest-agent'],
+  ['usb-modem', 'usb-modem-drivers'],
+  ['v4l-uvc', 'v4l-uvc-drivers'],
+  ['xe-guest-utilities', 'xen-guest-agent'],
+]);
+
+/** The one name of an extension, whether it comes from a node, a schematic or the factory's list. */
+export function extensionName(name: string): string {
+  const short = name.replace(/^siderolabs\//, '').replace('fabric-manager', 'fabricmanager');
+  return renamed.get(short) ?? short;
+}
+
+/** The names of the extensions that these edits add, or of those that they remove. */
+export const editedExtensions = (edits: readonly SchematicEdit[], isAdded: boolean): readonly string[] =>
+  edits
+    .filter((one) => one.kind === 'extension' && one.isAdded === isAdded)
+    .map(({ name }) => extensionName(name));
+
+/** The extensions of a node after these edits. A name may be followed by its version. */
+export function extensionsAfterEdits(
+  extensions: readonly string[],
+  edits: readonly SchematicEdit[],
+): readonly string[] {
+  const removed = editedExtensions(edits, false);
+  const names = extensions.map((one) => one.replace(/ .*/, ''));
+  return [
+    ...names.filter((name) => !removed.includes(extensionName(name))),
+    ...editedExtensions(edits, true),
+  ];
+}
+
+/** E.g. "add iscsi-tools, remove the kernel argument nomodeset". */
+export const editsText = (edits: readonly SchematicEdit[]): string =>
+  edits
+    .map(({ kind, name, isAdded }) => {
+      const what = kind === 'extension' ? extensionName(name) : `the kernel argument ${name}`;
+      return `${isAdded ? 'add' : 'remove'} ${what}`;
+    })
+    .join(', ');

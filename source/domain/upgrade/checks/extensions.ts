@@ -1,0 +1,115 @@
+import { lastValue } from '../../loaded.ts';
+import { finding, overridable } from '../../preflight/finding.ts';
+import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
+import { type MachineConfiguration, surveyOf } from '../../preflight/survey.ts';
+import { editedExtensions, editsText, extensionName, extensionsAfterEdits } from '../../schematic-change.ts';
+import { listed } from '../../words.ts';
+import { extensionNeeds, neededByStorage } from '../extension-needs.ts';
+import { answersOf, type CheckRule, conclude, readingText, targetsOf } from './check.ts';
+
+const editsOf = ({ image }: NodePlan) => image?.edits ?? [];
+
+/** What an extension lacks on this node after the change. @param configuration - null if it could not be read */
+function needFindings(
+  node: NodePlan,
+  extension: string,
+  configuration: MachineConfiguration | null,
+): readonly Finding[] {
+  const { serviceConfig, modules = [], waits, device } = extensionNeeds.get(extension) ?? {};
+  const { name, address } = node;
+  const loaded = (configuration?.kernelModules ?? []).map((one) => one.replaceAll('-', '_'));
+  const missing = modules.filter((one) => !loaded.includes(one));
+  const fix = (what: string) => `first add ${what} to its machine configuration, and apply that`;
+  const findings: Finding[] = [];
+  if (serviceConfig && !configuration?.serviceConfigs?.includes(serviceConfig)) {
+    const reason = `${name} would not finish booting: ${extension} waits for an ExtensionServiceConfig named ${serviceConfig}`;
+    findings.push(overridable(`${extension}/config`, reason, fix('that document'), node));
+  }
+  if (missing.length > 0) {
+    const lack = `${extension} needs the kernel ${missing.length === 1 ? 'module' : 'modules'} ${missing.join(', ')}`;
+    const remedy = fix(missing.length === 1 ? 'the module' : 'the modules');
+    findings.push(
+      waits
+        ? overridable(`${extension}/modules`, `${name} would not finish booting: ${lack}`, remedy, node)
+        : finding('warning', `${name}: ${lack}`, remedy, { address }),
+    );
+  }
+  if (device) {
+    const reason = `${name} may not finish booting: ${extension} needs ${device}`;
+    findings.push(finding('warning', reason, 'exclude the node if that is not so', { address }));
+  }
+  return findings;
+}
+
+/** An extension that would be left without its driver, because it is new or because the driver is removed. */
+function partnerFindings(node: NodePlan): readonly Finding[] {
+  const edits = editsOf(node);
+  const after = extensionsAfterEdits(node.image?.extensions ?? [], edits).map(extensionName);
+  const edited = [...editedExtensions(edits, true), ...editedExtensions(edits, false)];
+  return after.flatMap((extension) => {
+    const { oneOf } = extensionNeeds.get(extension) ?? {};
+    if (!oneOf || oneOf.some((one) => after.includes(one))) return [];
+    if (![extension, ...oneOf].some((one) => edited.includes(one))) return [];
+    const reason = `${node.name} would not finish booting: ${extension} needs ${oneOf.join(' or ')}`;
+    return [overridable(`${extension}/driver`, reason, 'add or remove them together', node)];
+  });
+}
+
+const removedOfStorage = (node: NodePlan): readonly string[] =>
+  editedExtensions(editsOf(node), false).filter((name) => neededByStorage.has(name));
+
+function storageFindings(node: NodePlan, { survey }: PlanInput): readonly Finding[] {
+  const report = lastValue(survey.cluster.kubernetes);
+  return removedOfStorage(node).flatMap((extension) => {
+    const isUser = (id: string) => neededByStorage.get(extension)?.test(id) === true;
+    const systems = (report?.storage ?? []).filter(({ id }) => isUser(id)).map(({ title }) => title);
+    const users = systems.length > 0 ? systems : (report?.drivers ?? []).filter(isUser);
+    if (users.length > 0) {
+      const reason = `${node.name} would lose ${extension}, which the storage needs: ${listed(users)}`;
+      return [overridable(`${extension}/storage`, reason, 'keep the extension', node)];
+    }
+    if (report && !report.unread?.drivers) return [];
+    const reason = `unknown whether the storage needs ${extension} on ${node.name}: its drivers could not be read`;
+    return [overridable(`${extension}/storage-unknown`, reason, 'check again', node)];
+  });
+}
+
+/** GRUB takes its kernel arguments from the machine configuration, unless that tells it otherwise. */
+function argumentFindings(node: NodePlan, { survey }: PlanInput): readonly Finding[] {
+  const { security, configuration } = surveyOf(survey, node.address);
+  const { bootedWithUki, secureBoot } = lastValue(security) ?? {};
+  const usesImage = bootedWithUki || secureBoot || lastValue(configuration)?.grubUsesImageArguments;
+  if (usesImage || !editsOf(node).some(({ kind }) => kind === 'argument')) return [];
+  const reason = `${node.name} would ignore the kernel arguments of its image, unless it boots with systemd-boot`;
+  const fix = 'first set grubUseUKICmdline: true (Talos 1.12 and newer), or use extraKernelArgs instead';
+  return [overridable('arguments', reason, fix, node)];
+}
+
+/** Does each node have what its new extensions need, and can the cluster do without the removed ones? */
+export const extensionsCheck: CheckRule = (input, draft) => {
+  const targets = targetsOf(draft).filter((node) => editsOf(node).length > 0);
+  const configurationOf = (address: string) => surveyOf(input.survey, address).configuration;
+  const removing = targets.filter((node) => removedOfStorage(node).length > 0);
+  const storage = answersOf(removing, input, () => input.survey.cluster.kubernetes);
+  // A node only has edits once its configuration was read or has failed.
+  const findings = targets.flatMap((node) => [
+    ...editedExtensions(editsOf(node), true).flatMap((extension) =>
+      needFindings(node, extension, lastValue(configurationOf(node.address))),
+    ),
+    ...partnerFindings(node),
+    ...(storage.reading.includes(node) ? [] : storageFindings(node, input)),
+    ...argumentFindings(node, input),
+  ]);
+  const changes = new Set(targets.flatMap(editsOf).map((edit) => editsText([edit])));
+  return conclude(
+    {
+      id: 'extensions',
+      title: 'Extensions',
+      passed: `${[...changes].join(', ')}: no known obstacle`,
+      isNeeded: targets.length > 0,
+      findings,
+      reading: readingText('the storage', storage.reading),
+    },
+    input,
+  );
+};

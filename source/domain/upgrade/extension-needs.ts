@@ -1,0 +1,58 @@
+/** What an extension needs besides being in the image. The facts are from the services and READMEs of siderolabs/extensions. */
+export interface ExtensionNeeds {
+  /** The name of the ExtensionServiceConfig that its service waits for. */
+  readonly serviceConfig?: string;
+  readonly modules?: readonly string[];
+  /** One of these extensions must be there, too. */
+  readonly oneOf?: readonly string[];
+  /** Its service waits for the modules or the other extension, so the boot does not finish without them. */
+  readonly waits?: true;
+  /** Its service waits for a device that we cannot check. */
+  readonly device?: string;
+}
+
+const nvidiaModules = ['nvidia', 'nvidia_uvm', 'nvidia_drm', 'nvidia_modeset'];
+
+const ofNvidia = (branch: string): readonly (readonly [string, ExtensionNeeds])[] => {
+  const oneOf = [`nonfree-kmod-nvidia-${branch}`, `nvidia-open-gpu-kernel-modules-${branch}`];
+  const ofService = { modules: nvidiaModules, oneOf, waits: true } as const;
+  return [
+    ...oneOf.map((driver) => [driver, { modules: nvidiaModules }] as const),
+    [`nvidia-container-toolkit-${branch}`, { ...ofService, device: 'an NVIDIA GPU' }],
+    [`nvidia-fabricmanager-${branch}`, ofService],
+  ];
+};
+
+const configured = [
+  'bird2',
+  'cloudflared',
+  'lldpd',
+  'nebula',
+  'netbird',
+  'newt',
+  'nut-client',
+  'tailscale',
+  'zerotier',
+];
+
+export const extensionNeeds: ReadonlyMap<string, ExtensionNeeds> = new Map<string, ExtensionNeeds>([
+  ...configured.map((name) => [name, { serviceConfig: name }] as const),
+  ...['btrfs', 'drbd', 'thunderbolt'].map((name) => [name, { modules: [name] }] as const),
+  ...ofNvidia('lts'),
+  ...ofNvidia('production'),
+  ['binfmt-misc', { modules: ['binfmt_misc'] }],
+  ['multipath-tools', { serviceConfig: 'multipathd', modules: ['dm_multipath'] }],
+  ['zfs', { modules: ['zfs'], waits: true }],
+  ['qemu-guest-agent', { device: 'a virtual machine whose QEMU guest agent option is on' }],
+  ['hyperv-guest-agent', { modules: ['hv_utils'], device: 'a Hyper-V virtual machine' }],
+]);
+
+/** By extension, the CSI drivers and storage systems that cannot attach volumes without it. */
+export const neededByStorage: ReadonlyMap<string, RegExp> = new Map([
+  ['iscsi-tools', /longhorn|iscsi|synology|truenas|democratic-csi|qnap|^jiva\.|^cstor\./],
+  ['util-linux-tools', /longhorn/],
+  ['trident-iscsi-tools', /trident/],
+  ['drbd', /linstor/],
+  ['zfs', /^zfs\./],
+  ['px-fuse', /portworx|^pxd\./],
+]);

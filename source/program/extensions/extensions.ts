@@ -1,0 +1,91 @@
+import { didYouMean } from '../../config/names.ts';
+import { isPlainArgument } from '../../domain/extensions/edit-schematic.ts';
+import { extensionName, type SchematicEdit } from '../../domain/schematic-change.ts';
+import { createDraftStore, emptyDraft } from '../../state/extensions/draft.ts';
+import {
+  isExtensionName,
+  newestVersion,
+  propose,
+  readOfficial,
+  sendProposal,
+} from '../../state/extensions/factory.ts';
+import type { Download, ImageFactory } from '../../state/releases/read-lists.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import type { ExtensionsSource } from '../../ui/data-sources.ts';
+import type { ClusterSetup } from '../find.ts';
+
+const factoryTimeoutMs = 15_000;
+
+const download: Download = async (...request) =>
+  (await import('../releases/download.ts')).downloader(process.env, factoryTimeoutMs)(...request);
+
+/** The configured Image Factory. A practice cluster has its own, and sends nothing. */
+export const imageFactoryOf = ({
+  settings,
+  practiceFactory,
+}: Pick<ClusterSetup, 'settings' | 'practiceFactory'>): ImageFactory => ({
+  url: settings.upgrade.imageFactory,
+  download: practiceFactory ?? download,
+});
+
+/**
+ * The edit for a typed name, or what is wrong with it.
+ *
+ * @param known - the extensions to choose from; null if the factory's list is unknown, so that any valid name is accepted
+ */
+export function typedEdit(typed: SchematicEdit, known: readonly string[] | null): SchematicEdit | string {
+  const quoted = JSON.stringify(sanitizeLine(typed.name));
+  if (typed.kind === 'argument') {
+    return !typed.isAdded || isPlainArgument(typed.name)
+      ? typed
+      : 'give one kernel argument without spaces or quotes, e.g. intel_iommu=on';
+  }
+  const full = typed.name.includes('/') ? typed.name : `siderolabs/${typed.name}`;
+  if (known === null)
+    return isExtensionName(full) ? { ...typed, name: full } : `${quoted} is not the name of an extension`;
+  const short = extensionName(full);
+  const name = known.find((one) => one === full) ?? known.find((one) => extensionName(one) === short);
+  if (name !== undefined) return { ...typed, name };
+  const names = known.map(extensionName);
+  const meant = didYouMean(short, names) ?? names.find((one) => one.includes(short));
+  return `unknown extension ${quoted}${meant ? `; did you mean ${meant}?` : ''}`;
+}
+
+/** The data source of the page of the extensions. */
+export function openExtensions(factory: ImageFactory): ExtensionsSource {
+  const store = createDraftStore();
+  let latest = 0;
+
+  /** @returns null if the request failed, or if the user has left or asked for something else since */
+  async function ask<T extends object>(
+    request: Promise<T | { readonly problem: string }>,
+  ): Promise<T | null> {
+    const own = ++latest;
+    store.setState({ isAsking: true, problem: null });
+    const result = await request;
+    if (own !== latest) return null;
+    store.setState({ isAsking: false, problem: 'problem' in result ? result.problem : null });
+    return 'problem' in result ? null : result;
+  }
+
+  return {
+    getState: store.getState,
+    subscribe: store.subscribe,
+    async list(nodes) {
+      const official = await ask(readOfficial(factory, newestVersion(nodes)));
+      if (official) store.setState({ official });
+    },
+    typed: (edit) => typedEdit(edit, store.getState().official?.map(({ name }) => name) ?? null),
+    mark: (edits) => store.setState({ edits, problem: null }),
+    async propose(nodes) {
+      const proposal = await ask(propose(factory, nodes, store.getState().edits));
+      store.setState({ proposal });
+      return proposal;
+    },
+    send: (proposal) => ask(sendProposal(factory, proposal)),
+    close() {
+      latest++;
+      store.setState(emptyDraft);
+    },
+  };
+}

@@ -1,0 +1,21 @@
+import { appendAction } from './folder.ts';
+import { officialExtensions, schematicIdOf } from './schematics.ts';
+
+/** Answers a request as an Image Factory does, without a network. The nodes can then install the schematics that were posted. */
+export function answerAsFactory(
+  directory: string,
+  url: string,
+  body?: string,
+): { readonly text: string } | { readonly problem: string } {
+  if (url.endsWith('/extensions/official')) {
+    const list = officialExtensions.map(({ name, description }) => ({
+      name: `siderolabs/${name}`,
+      description,
+    }));
+    return { text: JSON.stringify(list) };
+  }
+  if (!url.endsWith('/schematics') || body === undefined) return { problem: 'HTTP status 404' };
+  const id = schematicIdOf(body);
+  appendAction(directory, { at: Date.now(), node: null, schematic: id, contents: body });
+  return { text: JSON.stringify({ id, schematic: body }) };
+}

@@ -1,0 +1,146 @@
+import { createHash } from 'node:crypto';
+import * as z from 'zod';
+import { schematicText } from '../../domain/deploy/extensions.ts';
+import { editSchematic } from '../../domain/extensions/edit-schematic.ts';
+import {
+  changedSchematics,
+  type NewSchematic,
+  type OfficialExtension,
+  type Proposal,
+} from '../../domain/extensions/proposal.ts';
+import { emptySchematic, publicFactory } from '../../domain/image-reference.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { isVersion } from '../../domain/minors.ts';
+import { type Extensions, type NodeRecord, nodeName } from '../../domain/node.ts';
+import { talosVersionOf } from '../../domain/node-facts.ts';
+import type { SchematicEdit } from '../../domain/schematic-change.ts';
+import { compareVersions } from '../../domain/versions.ts';
+import { listed } from '../../domain/words.ts';
+import { isSchematicOf } from '../../talosctl/parse/resources.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import { askFactory, askFactoryForText, type ImageFactory } from '../releases/read-lists.ts';
+
+interface Problem {
+  readonly problem: string;
+}
+
+const noVersion: Problem = { problem: 'no node has reported its Talos version' };
+
+const hostOf = ({ url }: ImageFactory): string => new URL(url).host;
+
+/** A name goes into a schematic as it is, so it must need no quotes. */
+export const isExtensionName = (text: string): boolean => /^[a-z\d][\w.-]*\/[a-z\d][\w.-]*$/.test(text);
+
+const officialList = z
+  .array(z.object({ name: z.string().refine(isExtensionName), description: z.string().nullish() }))
+  .min(1);
+
+/** The newest Talos version that these nodes run; null if none reports one. */
+export const newestVersion = (nodes: readonly NodeRecord[]): string | null =>
+  nodes
+    .flatMap((node) => talosVersionOf(node) ?? [])
+    .filter(isVersion)
+    .toSorted(compareVersions)
+    .at(-1) ?? null;
+
+/** The extensions that the factory has for this Talos version, by name. */
+export async function readOfficial(
+  factory: ImageFactory,
+  version: string | null,
+): Promise<readonly OfficialExtension[] | Problem> {
+  if (version === null) return noVersion;
+  const answer = await askFactory(factory, `version/${version}/extensions/official`);
+  const list = 'value' in answer ? officialList.safeParse(answer.value).data : undefined;
+  if (!list) {
+    const why = 'problem' in answer ? answer.problem : 'the response is not a list of extensions';
+    return { problem: `${hostOf(factory)} did not list the extensions of Talos ${version}: ${why}` };
+  }
+  return list
+    .map(({ name, description }) => ({ name, description: sanitizeLine(description ?? '').slice(0, 500) }))
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+/** The text of a running schematic: from the node, from its list of extensions if that gives the same id, or from the factory. */
+async function contentsOf(
+  factory: ImageFactory,
+  { schematic, list, contents }: Extensions,
+): Promise<string | Problem> {
+  if (schematic === null || schematic === emptySchematic) {
+    return list.length === 0 ? schematicText([]) : { problem: 'it runs a custom image' };
+  }
+  const known = contents ?? schematicText(list.map(({ name }) => `siderolabs/${name}`));
+  if (isSchematicOf(schematic, known)) return known;
+  const answer = await askFactoryForText(factory, `schematics/${encodeURIComponent(schematic)}`);
+  if ('text' in answer && isSchematicOf(schematic, answer.text)) return answer.text;
+  const why = 'problem' in answer ? answer.problem : 'the response does not match the id';
+  return { problem: `neither the node nor ${hostOf(factory)} shows its schematic: ${why}` };
+}
+
+async function newSchematic(
+  factory: ImageFactory,
+  nodes: readonly NodeRecord[],
+  wanted: readonly SchematicEdit[],
+): Promise<NewSchematic | string> {
+  const names = nodes.map(nodeName);
+  const all = nodes.flatMap(({ facts }) => lastValue(facts.extensions) ?? []);
+  const running = all.find(({ contents }) => contents !== undefined) ?? all[0];
+  if (!running) return `${listed(names)} cannot be changed: its extensions could not be read`;
+  const contents = await contentsOf(factory, running);
+  if (typeof contents !== 'string') return `${listed(names)} cannot be changed: ${contents.problem}`;
+  const { text, edits } = editSchematic(contents, wanted);
+  const builtBy =
+    all.find((one) => one.factory && one.factory !== publicFactory)?.factory ?? running.factory ?? null;
+  const to = createHash('sha256').update(text).digest('hex');
+  return { nodes: names, from: running.schematic, to, edits, text, builtBy };
+}
+
+/** The new schematic of each node. It sends none of them. */
+export async function propose(
+  factory: ImageFactory,
+  nodes: readonly NodeRecord[],
+  edits: readonly SchematicEdit[],
+): Promise<Proposal | Problem> {
+  const version = newestVersion(nodes);
+  if (version === null) return noVersion;
+  const groups = Map.groupBy(nodes, ({ facts }) => {
+    const read = lastValue(facts.extensions);
+    return `${read?.schematic} ${read?.list.length === 0}`;
+  });
+  const results = await Promise.all([...groups.values()].map((group) => newSchematic(factory, group, edits)));
+  return {
+    factory: hostOf(factory),
+    version,
+    older: nodes.filter((node) => (talosVersionOf(node) ?? version) !== version).map(nodeName),
+    schematics: results.filter((one) => typeof one !== 'string'),
+    problems: results.filter((one) => typeof one === 'string'),
+  };
+}
+
+const created = z.object({ id: z.string(), schematic: z.string().optional() });
+const withoutLayout = (text: string): string => text.replaceAll(/[\s'"]/g, '');
+
+/** A factory may lay the text out differently, which gives another id. Any other difference is refused. */
+async function register(factory: ImageFactory, one: NewSchematic): Promise<NewSchematic | Problem> {
+  const host = hostOf(factory);
+  if (host === publicFactory && (one.builtBy ?? host) !== host) {
+    return {
+      problem: `${one.builtBy} built the image of ${listed(one.nodes)}, so its schematic is not sent to ${host}; set upgrade.imageFactory in config.json`,
+    };
+  }
+  const answer = await askFactory(factory, 'schematics', one.text);
+  if ('problem' in answer) return { problem: `${host} did not accept the schematic: ${answer.problem}` };
+  const { id = '', schematic: text = one.text } = created.safeParse(answer.value).data ?? {};
+  const isSame = isSchematicOf(id, text) && withoutLayout(text) === withoutLayout(one.text);
+  return isSame ? { ...one, to: id, text } : { problem: `${host} did not return the id of the schematic` };
+}
+
+/** Registers the new schematics, because a factory only builds images of those that it knows. */
+export async function sendProposal(factory: ImageFactory, proposal: Proposal): Promise<Proposal | Problem> {
+  const registered = new Map<NewSchematic, NewSchematic>();
+  for (const one of changedSchematics(proposal)) {
+    const result = await register(factory, one);
+    if ('problem' in result) return result;
+    registered.set(one, result);
+  }
+  return { ...proposal, schematics: proposal.schematics.map((one) => registered.get(one) ?? one) };
+}

@@ -1,0 +1,197 @@
+import {
+  changedSchematics,
+  choicesFor,
+  type Proposal,
+  proposalLines,
+  sendingNotice,
+  versionLines,
+  withoutFactoryNotice,
+} from '../../domain/extensions/proposal.ts';
+import type { SchematicEdit } from '../../domain/schematic-change.ts';
+import { type ExtensionRow, extensionKey, nodesInView } from '../../views/extensions.ts';
+import type { Detail } from '../../views/sheet.ts';
+import { type Binding, planned } from '../binding.ts';
+import {
+  changePage,
+  closePageField,
+  fieldByKind,
+  keepField,
+  openPageField,
+  pageView,
+} from '../pages/commands.ts';
+import { confirmField } from '../pages/confirm-field.ts';
+import type { FieldDefinition, PageField } from '../pages/page.ts';
+import { isRunUnderWay } from '../run/page-view.ts';
+import type { Screen } from '../screen.ts';
+import { openAnew } from '../upgrade/commands.ts';
+import { changeUpgrade, readOnly } from '../upgrade/upgrade-view.ts';
+import { tableOf, viewInputOf, viewRowAtCursor } from '../views/shown.ts';
+import { viewPage } from '../views/view-page.ts';
+
+const page = 'extensions';
+/** With a ticket, the keys that type nothing scroll the text of a question. */
+const scrolls = 1;
+
+const draftOf = (screen: Screen) => screen.everyday.extensions.getState();
+const nodesOf = (screen: Screen) => nodesInView(viewInputOf(screen, page));
+const rowAtCursor = (screen: Screen) => viewRowAtCursor(screen, page) as ExtensionRow | undefined;
+
+/** Replaces the mark of a row, and selects that row. @param isAdded - null clears the mark */
+function mark(
+  screen: Screen,
+  { kind, name }: Pick<SchematicEdit, 'kind' | 'name'>,
+  isAdded: boolean | null,
+): void {
+  const cursor = extensionKey({ kind, name });
+  const others = draftOf(screen).edits.filter((one) => extensionKey(one) !== cursor);
+  screen.everyday.extensions.mark(isAdded === null ? others : [...others, { kind, name, isAdded }]);
+  changePage(screen, page, { cursor, filter: '', field: null });
+}
+
+/** Goes from adding to removing to no mark, and skips what would change no node. */
+function toggle(screen: Screen, row: ExtensionRow): void {
+  const marks = [
+    ...(row.on.length < nodesOf(screen).length ? [true] : []),
+    ...(row.on.length > 0 ? [false] : []),
+  ];
+  mark(screen, row, marks[row.edit ? marks.indexOf(row.edit.isAdded) + 1 : 0] ?? null);
+}
+
+function addTyped(screen: Screen, field: PageField, kind: SchematicEdit['kind']): void {
+  const edit = screen.everyday.extensions.typed({ kind, name: field.state.text.trim(), isAdded: true });
+  if (typeof edit === 'string') keepField(screen, page, field, edit);
+  else mark(screen, edit, true);
+}
+
+const searchField: FieldDefinition = {
+  label: () => ' add the extension:',
+  hint: () => 'type to search · ↑ ↓ select',
+  typed(screen, { state }) {
+    changePage(screen, page, { filter: state.text });
+    // The words may also be in the description of another extension.
+    const named = tableOf(screen, page).rows.find(({ cells }) => cells[0]?.startsWith(state.text));
+    changePage(screen, page, { cursor: named?.key ?? null });
+  },
+  submit(screen, field) {
+    const row = rowAtCursor(screen);
+    if (draftOf(screen).isAsking) keepField(screen, page, field, 'still loading the list');
+    else if (row) mark(screen, row, true);
+    else addTyped(screen, field, 'extension');
+  },
+  cancelled: (screen) => changePage(screen, page, { filter: '' }),
+  confirms: () => false,
+  movesRows: true,
+};
+
+const argumentField: FieldDefinition = {
+  label: () => ' add the kernel argument:',
+  hint: () => 'e.g. intel_iommu=on',
+  submit: (screen, field) => addTyped(screen, field, 'argument'),
+  confirms: () => false,
+};
+
+function openWizardFor(screen: Screen, proposal: Proposal): void {
+  const { nodes, cluster } = viewInputOf(screen, page);
+  const leftOut = cluster.nodes.ids.filter((address) => !nodes.includes(address));
+  const choices = choicesFor(proposal, { ...screen.upgrade.defaults, leftOut }, null);
+  // The report of an earlier run would open instead of the plan.
+  screen.upgrade.run.dismiss();
+  changeUpgrade(screen, { choices, page: 'nodes', planPage: 'nodes', unknownNodes: null });
+  openAnew(screen);
+}
+
+async function send(screen: Screen, proposal: Proposal): Promise<void> {
+  const sent = await screen.everyday.extensions.send(proposal);
+  if (sent) openWizardFor(screen, sent);
+  else if (draftOf(screen).problem !== null) openPageField(screen, page, 'offline', '', scrolls);
+}
+
+const questionField = confirmField(page, {
+  ask: (_, { kind }) => ({
+    word: 'y',
+    purpose: kind === 'send' ? 'send them and plan the run' : 'plan the run anyway',
+  }),
+  hint: () => 'Esc cancels',
+  confirmed(screen, { kind }) {
+    const { proposal } = draftOf(screen);
+    closePageField(screen, page);
+    if (proposal && kind === 'send') void send(screen, proposal);
+    else if (proposal) openWizardFor(screen, proposal);
+  },
+});
+
+async function review(screen: Screen): Promise<void> {
+  const proposal = await screen.everyday.extensions.propose(nodesOf(screen));
+  if (proposal === null) return;
+  if (changedSchematics(proposal).length > 0) openPageField(screen, page, 'send', '', scrolls);
+  else screen.tell(proposal.problems[0] ?? 'the nodes already have this; nothing to change');
+}
+
+function questionDetails(screen: Screen): readonly Detail[] | null {
+  const kind = pageView(screen, page).field?.kind;
+  const { proposal } = draftOf(screen);
+  if (proposal === null || (kind !== 'send' && kind !== 'offline')) return null;
+  const notices =
+    kind === 'send' ? [sendingNotice(proposal), ...versionLines(proposal)] : [withoutFactoryNotice];
+  return [
+    ...notices.map((text): Detail => ({ label: null, text, tone: 'warning' })),
+    ...['', ...proposalLines(proposal, kind === 'offline')].map((text) => ({ label: null, text })),
+  ];
+}
+
+/** The extensions and kernel arguments of all nodes, side by side. */
+export const extensionsPage = viewPage(page, {
+  instead: questionDetails,
+  field: fieldByKind({ search: searchField, argument: argumentField }, questionField),
+});
+
+/** Marks must not change while their schematics are on the way to the factory. */
+const whyNoMark = (screen: Screen): string | null =>
+  readOnly(screen) ?? (draftOf(screen).isAsking ? 'waiting for the Image Factory' : null);
+
+function whyNoReview(screen: Screen): string | null {
+  if (isRunUnderWay(screen.upgrade.run.getState())) return 'a run is in progress';
+  return whyNoMark(screen) ?? (draftOf(screen).edits.length > 0 ? null : 'first mark what to add or remove');
+}
+
+export const extensionsBindings: readonly Binding[] = [
+  {
+    keys: ['enter'],
+    focus: [page],
+    footer: 'continue',
+    description: 'show the new schematics, then plan the upgrade to them',
+    unavailable: whyNoReview,
+    run: (screen) => void review(screen),
+  },
+  {
+    name: 'add-extension',
+    keys: ['a', '/'],
+    focus: [page],
+    footer: 'add',
+    description: 'add an extension; searches the list of the Image Factory',
+    unavailable: whyNoMark,
+    run(screen) {
+      if (draftOf(screen).official === null) void screen.everyday.extensions.list(nodesOf(screen));
+      openPageField(screen, page, 'search');
+    },
+  },
+  {
+    keys: [' '],
+    focus: [page],
+    footer: 'add/remove',
+    description: 'mark the selected row to add or remove it',
+    ...planned((screen) => {
+      const row = rowAtCursor(screen);
+      return whyNoMark(screen) ?? (row ? () => toggle(screen, row) : 'no row selected');
+    }),
+  },
+  {
+    name: 'add-kernel-argument',
+    keys: ['K'],
+    focus: [page],
+    footer: 'kernel argument',
+    description: 'add a kernel argument',
+    unavailable: whyNoMark,
+    run: (screen) => openPageField(screen, page, 'argument'),
+  },
+];

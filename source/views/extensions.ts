@@ -1,0 +1,183 @@
+import { argumentsIn } from '../domain/extensions/edit-schematic.ts';
+import { emptySchematic } from '../domain/image-reference.ts';
+import { lastValue } from '../domain/loaded.ts';
+import { type NodeRecord, nodeName } from '../domain/node.ts';
+import { userKey } from '../domain/own-keys.ts';
+import { editsText, extensionName, type SchematicEdit } from '../domain/schematic-change.ts';
+import { counted, listed } from '../domain/words.ts';
+import type { ExtensionsDraft } from '../state/extensions/draft.ts';
+import { selectNodes } from '../state/selectors.ts';
+import { exitCodes } from '../text/errors.ts';
+import type { Detail, Section, SheetRow } from './sheet.ts';
+import type { Report, View, ViewInput } from './view.ts';
+
+type Input = ViewInput<ExtensionsDraft>;
+
+/** An extension or a kernel argument that a node has or could have. */
+export interface ExtensionRow extends Pick<SchematicEdit, 'kind' | 'name'> {
+  readonly key: string;
+  readonly description: string;
+  /** The nodes that have it. */
+  readonly on: readonly NodeRecord[];
+  /** What the user has marked; null for nothing. */
+  readonly edit: SchematicEdit | null;
+}
+
+const shortName = ({ kind, name }: Pick<SchematicEdit, 'kind' | 'name'>): string =>
+  kind === 'extension' ? extensionName(name) : name;
+
+export const extensionKey = (one: Pick<SchematicEdit, 'kind' | 'name'>): string =>
+  `${one.kind} ${shortName(one)}`;
+
+export const nodesInView = ({ cluster, nodes }: ViewInput<unknown>): readonly NodeRecord[] =>
+  selectNodes(cluster.nodes).filter(({ address }) => nodes.includes(address));
+
+/** The names of this kind on a node; null if they are unknown. */
+function namesOn({ facts }: NodeRecord, kind: SchematicEdit['kind']): readonly string[] | null {
+  const read = lastValue(facts.extensions);
+  if (read === null) return null;
+  if (kind === 'extension') return read.list.map(({ name }) => `siderolabs/${name}`);
+  if (read.contents !== undefined) return argumentsIn(read.contents);
+  return read.schematic === null || read.schematic === emptySchematic ? [] : null;
+}
+
+/** What the nodes have or the user has marked, then the rest of the factory's list. */
+function rowsOf(input: Input): readonly ExtensionRow[] {
+  const { edits, official } = input.own;
+  const installed = nodesInView(input).flatMap((node) =>
+    (['extension', 'argument'] as const).flatMap((kind) =>
+      (namesOn(node, kind) ?? []).map((name) => ({ kind, name, node })),
+    ),
+  );
+  const byKey = Map.groupBy(installed, extensionKey);
+  const listedByKey = new Map(
+    (official ?? []).map((one) => [extensionKey({ ...one, kind: 'extension' }), one]),
+  );
+  const own = [...installed, ...edits].toSorted(
+    (a, b) => b.kind.localeCompare(a.kind) || a.name.localeCompare(b.name),
+  );
+  const all = [...own, ...(official ?? []).map(({ name }) => ({ kind: 'extension' as const, name }))];
+  return [...new Map(all.map((one) => [extensionKey(one), one]))].map(([key, { kind, name }]) => ({
+    key,
+    kind,
+    name,
+    description: kind === 'argument' ? 'kernel argument' : (listedByKey.get(key)?.description ?? ''),
+    on: (byKey.get(key) ?? []).map(({ node }) => node),
+    edit: edits.find((edit) => extensionKey(edit) === key) ?? null,
+  }));
+}
+
+/** With more nodes than this, those with the same schematic share a column. */
+const maxSingleColumns = 5;
+
+function columnsOf(nodes: readonly NodeRecord[]): readonly (readonly NodeRecord[])[] {
+  const keyOf = ({ address, facts }: NodeRecord): string => {
+    const read = lastValue(facts.extensions);
+    return nodes.length <= maxSingleColumns
+      ? address
+      : `${read?.schematic} ${read?.list.map(({ name }) => name)}`;
+  };
+  return [...Map.groupBy(nodes, keyOf).values()];
+}
+
+function cellOf({ kind, on, edit }: ExtensionRow, [node]: readonly NodeRecord[]): string {
+  if (!node || namesOn(node, kind) === null) return '?';
+  const isThere = on.includes(node);
+  if (edit && edit.isAdded !== isThere) return edit.isAdded ? '+ add' : '- remove';
+  return isThere ? '✔' : '–';
+}
+
+function detailsOf({ description, on, kind, key }: ExtensionRow): readonly Detail[] {
+  const versionOn = ({ facts }: NodeRecord) =>
+    lastValue(facts.extensions)?.list.find(({ name }) => extensionKey({ kind, name }) === key)?.version ?? '';
+  const places = [...Map.groupBy(on, versionOn)].map(
+    ([version, nodes]) => `${listed(nodes.map(nodeName))}${version && ` (${version})`}`,
+  );
+  return [
+    ...(description === '' ? [] : [{ label: 'what', text: description }]),
+    { label: 'installed on', text: places.join('; ') || 'no node' },
+  ];
+}
+
+function tableOf(input: Input): Section {
+  const groups = columnsOf(nodesInView(input));
+  const titleOf = ([first, ...others]: readonly NodeRecord[]): string =>
+    `${first ? nodeName(first) : ''}${others.length > 0 ? ` +${others.length}` : ''}`;
+  const rowOf = (row: ExtensionRow): SheetRow => ({
+    key: row.key,
+    cells: [shortName(row), ...groups.map((group) => cellOf(row, group)), row.description],
+    tone: row.edit ? 'warning' : 'plain',
+    details: () => detailsOf(row),
+  });
+  const rows = rowsOf(input);
+  const columns: Section['columns'] = [
+    { title: 'NAME', most: 42, isName: true },
+    ...groups.map((group, at) => ({ title: titleOf(group), most: 18, dropOrder: at + 1 })),
+    {
+      title: rows.some(({ description }) => description !== '') ? 'DESCRIPTION' : '',
+      grows: true,
+      least: 11,
+      dropOrder: groups.length + 1,
+    },
+  ];
+  return { key: 'extensions', columns, rows: rows.map(rowOf), none: 'no extensions or kernel arguments' };
+}
+
+function remarkOf({ isAsking, problem, edits }: ExtensionsDraft): Detail {
+  if (isAsking) return { label: null, text: '… waiting for the Image Factory', tone: 'dim' };
+  if (problem !== null) return { label: null, text: `✖ ${problem}`, tone: 'bad' };
+  if (edits.length > 0)
+    return { label: null, text: `marked: ${editsText(edits)} · ↵ shows the new schematics` };
+  const text =
+    'A schematic lists the extensions and kernel arguments of an image. To change it, a node installs a new image and reboots.';
+  return { label: null, text, tone: 'dim' };
+}
+
+const unreadOf = (input: Input): readonly NodeRecord[] =>
+  nodesInView(input).filter((node) => namesOn(node, 'extension') === null);
+
+export const extensionsView: View<ExtensionRow, ExtensionsDraft> & Report<ExtensionsDraft> = {
+  title: 'Extensions',
+  key: 'I',
+  keyName: 'extensions',
+  yields: true,
+  description: 'manage extensions; also shows and changes kernel arguments',
+  refresh: 'refresh now',
+  rows: rowsOf,
+  keyOf: ({ key }) => key,
+  nodesOf: () => [],
+  titleOf: shortName,
+  table: tableOf,
+  verdict: ({ nodes, cluster }) => ({
+    text: counted(nodes.length, nodes.length < cluster.nodes.ids.length ? 'marked node' : 'node'),
+    gravity: 'plain',
+  }),
+  remarks: ({ own }) => [remarkOf(own)],
+  none: 'no extensions or kernel arguments',
+  waiting(input) {
+    const unread = unreadOf(input).map(nodeName);
+    const text =
+      unread.length > 0
+        ? `Waiting for ${listed(unread)}.`
+        : `No node has an extension. Press ${userKey('add-extension', 'a')} to add one.`;
+    return [{ label: null, text }];
+  },
+  actions: [],
+  head: () => [],
+  sections: (input) => [tableOf(input)],
+  warnings: (input) => unreadOf(input).map((node) => `the extensions of ${nodeName(node)} could not be read`),
+  json: (input) => ({
+    nodes: nodesInView(input).map((node) => ({
+      address: node.address,
+      name: nodeName(node),
+      schematic: lastValue(node.facts.extensions)?.schematic ?? null,
+      extensions: lastValue(node.facts.extensions)?.list ?? null,
+      kernelArguments: namesOn(node, 'argument'),
+    })),
+  }),
+  exitCode(input) {
+    const unread = unreadOf(input).length;
+    if (unread === input.nodes.length) return exitCodes.nothingRead;
+    return unread > 0 ? exitCodes.notHealthy : exitCodes.healthy;
+  },
+};

@@ -1,0 +1,81 @@
+import { createHash } from 'node:crypto';
+import { expect, it } from 'vitest';
+import {
+  argumentsIn,
+  editSchematic,
+  isPlainArgument,
+  shownSchematic,
+} from '../../../source/domain/extensions/edit-schematic.ts';
+import { addArgument, addExtension, removed } from '../../helpers/extensions.ts';
+
+const empty = 'customization: {}\n';
+const idOf = (text: string) => createHash('sha256').update(text).digest('hex');
+
+const board = `overlay:
+    image: siderolabs/sbc-raspberrypi
+    name: rpi_generic
+customization:
+    embeddedMachineConfiguration: |
+        apiVersion: v1alpha1
+
+        content: very private
+    extraKernelArgs:
+        - net.ifnames=0
+        - siderolink.api=https://omni.example:8090?jointoken=abcdefgh12345678
+    meta:
+        - key: 12
+          value: rack 1
+    systemExtensions:
+        officialExtensions:
+            - siderolabs/i915-ucode
+    bootloader: sd-boot
+`;
+
+it('gives the ids that the public factory has for these extensions, in whatever order they are typed', () => {
+  const [iscsi, tools] = [addExtension('iscsi-tools'), addExtension('util-linux-tools')];
+  expect(idOf(editSchematic(empty, [tools]).text)).toBe(
+    '70d243b7e2cbe699e4db5e73356a2add6b4bb8e34eadba9db22c823110e79099',
+  );
+  expect(idOf(editSchematic(empty, [tools, iscsi]).text)).toBe(
+    '613e1592b2da41ae5e265e8789429f22e121aab91cb4deb6bc3c0b6262961245',
+  );
+});
+
+it('changes only the lines of the edits', () => {
+  expect(editSchematic(board, [addExtension('zfs'), addArgument('-console')]).text).toBe(
+    board
+      .replace('    meta:', '        - -console\n    meta:')
+      .replace('    bootloader', '            - siderolabs/zfs\n    bootloader'),
+  );
+});
+
+it.each([empty, board, `overlay:\n    image: a\n    name: b\n${empty}`])(
+  'returns to the same text once the edits are undone: %#',
+  (text) => {
+    const edits = [addExtension('zfs'), addArgument('intel_iommu=on')];
+    const added = editSchematic(text, edits).text;
+    expect(added.indexOf('intel_iommu=on')).toBeLessThan(added.indexOf('systemExtensions'));
+    expect(editSchematic(added, edits.map(removed)).text).toBe(text);
+  },
+);
+
+it('leaves out edits that change nothing, also under an older name', () => {
+  const edits = [addExtension('i915'), addArgument('net.ifnames=0'), removed(addExtension('zfs'))];
+  expect(editSchematic(board, edits)).toEqual({ text: board, edits: [] });
+  expect(editSchematic(board, [removed(addExtension('i915'))]).text).not.toContain('systemExtensions');
+});
+
+it('shows and reports no secret, and still removes an argument that has one', () => {
+  const [, hidden = ''] = argumentsIn(board);
+  const { edits } = editSchematic(empty, [
+    addArgument('siderolink.api=https://omni.example?jointoken=abcdefgh12345678'),
+  ]);
+  expect(JSON.stringify([hidden, edits, shownSchematic(board)])).not.toMatch(/abcdefgh|very private/);
+  expect(shownSchematic(board)).toContain('        - net.ifnames=0');
+  expect(argumentsIn(editSchematic(board, [removed(addArgument(hidden))]).text)).toEqual(['net.ifnames=0']);
+});
+
+it('takes only kernel arguments that need no quotes', () => {
+  expect(['console=ttyS0,115200', '-console', 'pci=1:2'].filter(isPlainArgument)).toHaveLength(3);
+  expect(['', 'a b', 'a\n    meta:', 'off', '1', 'a:', 'a="b"'].filter(isPlainArgument)).toEqual([]);
+});

@@ -1,0 +1,127 @@
+import { describe, expect, it } from 'vitest';
+import { lastValue, loading } from '../../../../source/domain/loaded.ts';
+import type {
+  ClusterSurvey,
+  KubernetesReport,
+  MachineConfiguration,
+  NodeSurvey,
+} from '../../../../source/domain/preflight/survey.ts';
+import { runPlanOf } from '../../../../source/domain/run/plan-run.ts';
+import type { SchematicEdit } from '../../../../source/domain/schematic-change.ts';
+import { extensionsCheck } from '../../../../source/domain/upgrade/checks/extensions.ts';
+import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
+import { addArgument, addExtension, removed } from '../../../helpers/extensions.ts';
+import { homelabNode, ok, schematic } from '../../../helpers/nodes.ts';
+import { makeChoices } from '../../../helpers/plans.ts';
+import { failedWith, imageWith, makeDraft, makeInput, readNode, surveyWith } from './homelab.ts';
+
+const configured = (more: Partial<MachineConfiguration>): Partial<NodeSurvey> => ({
+  configuration: ok({ ...(lastValue(readNode.configuration) as MachineConfiguration), ...more }),
+});
+const kubernetes = (more: Partial<KubernetesReport>): Partial<ClusterSurvey> => ({
+  kubernetes: ok({ nodes: [], evictable: {}, blocked: [], ...more }),
+});
+
+/** The status of the check, then the keys of its blockers. */
+function check(
+  edits: readonly SchematicEdit[],
+  node: Partial<NodeSurvey> = {},
+  cluster: Partial<ClusterSurvey> = {},
+  extensions: readonly string[] = [],
+) {
+  const input = makeInput({ nodes: [homelabNode('ryzen')], survey: surveyWith(node, cluster) });
+  const { status, findings } = extensionsCheck(
+    input,
+    makeDraft(input, () => ({ image: imageWith({ edits, extensions }) })),
+  );
+  return [status, ...findings.flatMap(({ key }) => key ?? [])];
+}
+
+describe('what an extension needs', () => {
+  it('is its own ExtensionServiceConfig', () => {
+    const edits = [addExtension('tailscale')];
+    expect(check(edits, configured({ serviceConfigs: ['nut-client'] }))).toEqual([
+      'blocked',
+      'tailscale/config',
+    ]);
+    expect(check(edits, configured({ serviceConfigs: ['tailscale'] }))).toEqual(['passed']);
+  });
+
+  it('is a kernel module, which only blocks if the boot would wait for it', () => {
+    expect(check([addExtension('zfs')])).toEqual(['blocked', 'zfs/modules']);
+    expect(check([addExtension('btrfs')])).toEqual(['warning']);
+    expect(check([addExtension('binfmt-misc')], configured({ kernelModules: ['binfmt-misc'] }))).toEqual([
+      'passed',
+    ]);
+  });
+
+  it('is its driver, also when that is removed', () => {
+    const [toolkit, driver] = ['nvidia-container-toolkit-lts', 'nonfree-kmod-nvidia-lts'] as const;
+    const node = configured({ kernelModules: ['nvidia', 'nvidia_uvm', 'nvidia_drm', 'nvidia_modeset'] });
+    expect(check([addExtension(toolkit)], node)).toEqual(['blocked', `${toolkit}/driver`]);
+    expect(check([addExtension(toolkit), addExtension(driver)], node)).toEqual(['warning']);
+    expect(check([removed(addExtension(driver))], node, {}, [`${toolkit} 1`, `${driver} 1`])).toEqual([
+      'blocked',
+      `${toolkit}/driver`,
+    ]);
+  });
+});
+
+it('blocks the removal of what the storage needs, and while that is unknown', () => {
+  const removal = (cluster: Partial<ClusterSurvey>) =>
+    check([removed(addExtension('iscsi-tools'))], {}, cluster);
+  const storage = [{ id: 'longhorn', title: 'Longhorn', problem: 'forbidden' }];
+  expect(removal(kubernetes({ storage }))).toEqual(['blocked', 'iscsi-tools/storage']);
+  expect(removal(kubernetes({ drivers: ['csi.san.synology.com'] }))).toEqual([
+    'blocked',
+    'iscsi-tools/storage',
+  ]);
+  expect(removal(kubernetes({ drivers: ['nfs.csi.k8s.io'] }))).toEqual(['passed']);
+  expect(removal({ kubernetes: failedWith('refused') })).toEqual(['blocked', 'iscsi-tools/storage-unknown']);
+  expect(removal({ kubernetes: loading })).toEqual(['reading']);
+});
+
+it('blocks kernel arguments that GRUB would ignore', () => {
+  const [edits, security] = [[addArgument('nomodeset')], ok({ secureBoot: false, bootedWithUki: false })];
+  expect(check(edits, { security })).toEqual(['blocked', 'arguments']);
+  expect(check(edits, { security, ...configured({ grubUsesImageArguments: true }) })).toEqual(['passed']);
+  expect(check(edits)).toEqual(['passed']);
+});
+
+describe('a plan with a changed schematic', () => {
+  const next = 'ab'.repeat(32);
+  const edits = [addExtension('iscsi-tools')];
+  function planned(from: string, to: string, version = 'v1.13.1', node: Partial<NodeSurvey> = {}) {
+    const target = { version, image: null, schematics: [{ from, to, edits }] };
+    const input = makeInput({ choices: makeChoices({ target }), survey: surveyWith(node) });
+    return { input, plan: makePlan(input) };
+  }
+
+  it.each(['v1.13.1', 'v1.13.9'])('goes to %s, and its run verifies the extension', (version) => {
+    const { input, plan } = planned(schematic, next, version);
+    expect(runPlanOf(plan, input, { soak: 0, gateCommand: null, gateRetries: 0 })?.nodes[0]).toMatchObject({
+      image: `factory.talos.dev/metal-installer/${next}:${version}`,
+      schematic: next,
+      extensions: ['amd-ucode', 'iscsi-tools'],
+    });
+  });
+
+  it('keeps the registry and Secure Boot', () => {
+    const node = {
+      ...configured({ installImage: `factory.lan/metal-installer-secureboot/${schematic}:v1.13.1` }),
+      security: ok({ secureBoot: true, bootedWithUki: true }),
+    };
+    expect(planned(schematic, next, 'v1.13.1', node).plan.nodes[0]?.image?.image).toBe(
+      `factory.lan/metal-installer-secureboot/${next}:v1.13.1`,
+    );
+  });
+
+  it('has nothing to do for nodes that run the result', () => {
+    expect(planned(next, schematic).plan.verdict).toBe('nothing to do');
+  });
+
+  it('is blocked by a node that runs an unknown schematic', () => {
+    const { plan } = planned(next, 'cd'.repeat(32));
+    expect([plan.verdict, plan.nodes[0]?.command]).toEqual(['blocked', null]);
+  });
+});
