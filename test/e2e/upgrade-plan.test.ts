@@ -47,7 +47,6 @@ function expectOnlyReads({ calls, pids }: TalosctlProgram): void {
   expect(pids().filter(isRunning)).toEqual([]);
 }
 
-// The recorded nodes use Secure Boot, and nothing shows which factory signed their image, so the check of the images asks.
 describe.concurrent('a dry run on recordings', () => {
   async function replayed(place: string, ...args: readonly string[]) {
     const sandbox = openSandbox();
@@ -89,7 +88,7 @@ describe.concurrent('a dry run on recordings', () => {
       # while ryzen is down: etcd 2/3, can lose 0; 2 of 3 control planes
       talosctl upgrade --image factory.talos.dev/metal-installer-secureboot/b8e8fbbe…:v1.13.14 --progress plain --drain=false -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
-      ✖ blocked by: Images
+      ✔ ready: 18 passed, 5 warnings
       "
     `);
   });
@@ -129,7 +128,7 @@ describe.concurrent('a dry run on recordings', () => {
       # while ryzen is down: etcd 2/3, can lose 0; 2 of 3 control planes
       talosctl upgrade --image factory.talos.dev/installer-secureboot/b8e8fbbe…:v1.9.6 --wait --timeout 30m -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
-      ✖ blocked by: Images
+      ✔ ready for step 1 of 5: 18 passed, 5 warnings; then plan the next 4 steps
       "
     `);
   });
@@ -174,7 +173,7 @@ describe.concurrent('a dry run on recordings', () => {
       # while ryzen is down: etcd 2/3, can lose 0; 2 of 3 control planes
       talosctl upgrade --image factory.talos.dev/installer-secureboot/b8e8fbbe…:v1.6.8 --preserve --wait --timeout 30m -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
-      ✖ blocked by: Images
+      ✔ ready for step 1 of 10: 16 passed, 7 warnings; then plan the next 9 steps
       "
     `);
   });
@@ -182,7 +181,7 @@ describe.concurrent('a dry run on recordings', () => {
   it('with a lost member', async ({ expect }) => {
     const ended = await replayed('v1.13.3/no-quorum', '--to', '1.13');
     expect(ended.exitCode).toBe(1);
-    expect(lastLine(ended)).toMatchInlineSnapshot(`"✖ blocked by: Nodes, Endpoints, etcd, Quorum, Images"`);
+    expect(lastLine(ended)).toMatchInlineSnapshot(`"✖ blocked by: Nodes, Endpoints, etcd, Quorum"`);
   });
 });
 

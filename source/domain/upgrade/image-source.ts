@@ -36,18 +36,23 @@ export function imageAtSource(running: RunningImage, schematic: string, version:
   return formatImage({ ...template, repository, tag: version, digest: null });
 }
 
+/** Each factory has its own signing keys, and a node only boots images that are signed with keys that it trusts. */
+const isSignerUnknown = (running: RunningImage): boolean =>
+  running.secureBoot === true && running.factoryHost === null && templateOf(running) === null;
+
 /** Says where a schematic is pulled from if the install image names another source. */
 export function sourceNotes(running: RunningImage): readonly string[] {
   const { configured, factoryHost } = running;
   if (configured === null || templateOf(running) !== null) return [];
   return [
     `the install image in its configuration, ${configured.text}, is not the running one, so its schematic is pulled from ${factoryHost ?? publicFactory}`,
+    ...(isSignerUnknown(running) ? [`unknown whether ${publicFactory} signed its current image`] : []),
   ];
 }
 
 /** Why this registry may not be the source of the running image; null if nothing suggests that. */
 function doubtAbout(running: RunningImage, registry: string | null): string | null {
-  const { configured, isConfigurationRead, secureBoot, factoryHost } = running;
+  const { configured, isConfigurationRead } = running;
   if (!isConfigurationRead) return 'its machine configuration could not be read';
   if (
     configured?.reference &&
@@ -56,9 +61,10 @@ function doubtAbout(running: RunningImage, registry: string | null): string | nu
   ) {
     return `the install image in its configuration is ${configured.text}`;
   }
-  // Each factory has its own signing keys, and a node only boots images that are signed with keys that it trusts.
-  const isSignerKnown = factoryHost !== null || templateOf(running) !== null;
-  return secureBoot && !isSignerKnown ? 'it is unknown which factory signed its current image' : null;
+  // A configuration that names Sidero Labs' own registry gives no sign of another source, so that only gets a note.
+  return isSignerUnknown(running) && !configured?.reference
+    ? 'it is unknown which factory signed its current image'
+    : null;
 }
 
 /** Asks before a node gets an image from a registry that may not be its own. */

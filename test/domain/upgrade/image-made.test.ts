@@ -149,6 +149,17 @@ describe('the image of the running schematic', () => {
     expect([choice.notes, choice.refusals]).toEqual([[note], []]);
   });
 
+  it('says that another factory may have signed it if the configuration names the stock image', () => {
+    const { notes, refusals } = choose(
+      { secureBoot: true, configured: 'ghcr.io/siderolabs/installer:v1.9.0' },
+      'v1.13.9',
+    );
+    expect([notes.at(-1), refusals]).toEqual([
+      'unknown whether factory.talos.dev signed its current image',
+      [],
+    ]);
+  });
+
   it('takes the factory that built the image if the configuration names the public one', () => {
     const configured = `factory.talos.dev/metal-installer/${own}:v1.14.0`;
     const runs = { version: 'v1.14.0', configured, factory: { apiUrl: 'https://factory.lan' } };
