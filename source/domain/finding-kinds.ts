@@ -8,7 +8,7 @@ export interface FindingKind<Name extends string = string> {
    */
   readonly health: Exclude<Health, 'healthy'> | 'apart' | 'notice';
   /**
-   * `guard`: a check of its own decides, by what is left without the node. `block`: it blocks an upgrade, and other plans
+   * `guard`: a check of its own decides, e.g. by what is left without the node. `block`: it blocks an upgrade, and other plans
    * warn, because a reboot or a reset may be the cure.
    */
   readonly beforeDown: 'guard' | 'block' | 'warn' | 'ignore';
@@ -58,11 +58,11 @@ const controlPlane = [...etcd, 'static-pods', 'api-down'] as const;
 const table = {
   talosconfig: row('unknown', 'guard', 'ignore', 'ignore', lasting),
   access: row('unknown', 'guard', 'wait', 'ignore'),
-  'other-secrets': row('unhealthy', 'block', 'wait', 'pause', { causes: noAccess }),
-  maintenance: row('degraded', 'block', 'wait', 'pause', { causes: noAccess }),
-  stuck: row('degraded', 'block', 'wait', 'pause'),
+  'other-secrets': row('unhealthy', 'guard', 'wait', 'pause', { causes: noAccess }),
+  maintenance: row('degraded', 'guard', 'wait', 'pause', { causes: noAccess }),
+  stuck: row('degraded', 'guard', 'wait', 'pause'),
   'etcd-leftover': row('degraded', 'guard', 'ignore', 'ignore'),
-  'not-responding': row('unhealthy', 'block', 'wait', 'pause', {
+  'not-responding': row('unhealthy', 'guard', 'wait', 'pause', {
     causes: [...noAccess, 'stuck', 'etcd-leftover'],
   }),
   reboots: row('degraded', 'warn', 'ignore', 'ignore', lasting),
@@ -183,11 +183,11 @@ const table = {
     causes: [...basics, ...controlPlane, 'network-pod', 'mtu'],
     normalWhile: 'booting',
   }),
-  cni: row('degraded', 'block', 'wait', 'ignore', {
+  cni: row('degraded', 'guard', 'wait', 'ignore', {
     causes: ['address-overlap', 'controller', 'image-pull', ...controlPlane, 'network-pod'],
     normalWhile: 'joining',
   }),
-  kubernetes: row('degraded', 'block', 'wait', 'ignore', {
+  kubernetes: row('degraded', 'guard', 'wait', 'ignore', {
     causes: [
       ...away,
       ...basics,
@@ -272,3 +272,10 @@ export const isProblem = ({ name, gravity }: Classified): boolean =>
 
 /** An application fails, and the cluster may be fine. */
 export const isApart = ({ name }: Pick<Classified, 'name'>): boolean => findingKinds[name].health === 'apart';
+
+/** The best health that a cluster with this finding can have. A mere warning makes it degraded. */
+export function healthWith({ name, gravity }: Classified): Health {
+  const { health } = findingKinds[name];
+  if (gravity === 'notice' || health === 'notice' || health === 'apart') return 'healthy';
+  return gravity === 'warning' && name !== 'unknown' ? 'degraded' : health;
+}

@@ -175,7 +175,7 @@ export function openEveryday(
       getState: doctor.store.getState,
       subscribe: doctor.store.subscribe,
       start: doctor.start,
-      stop: doctor.stop,
+      stop: doctor.close,
       mute: (id) => changeMuted(doctor, engine, found, id),
     },
     timeline: {

@@ -1,3 +1,4 @@
+import type { DoctorFinding } from '../domain/doctor/finding.ts';
 import type { EtcdMember } from '../domain/etcd.ts';
 import type { Failure } from '../domain/failure.ts';
 import type { Member, Nodes } from '../domain/inventory.ts';
@@ -50,6 +51,8 @@ export interface ClusterState {
   readonly releases?: ReleaseTable;
   /** `doctor.muted`, and the IDs of single muted findings. */
   readonly muted?: readonly string[];
+  /** The problems that only the doctor has read; missing until it has run. */
+  readonly diagnosed?: readonly DoctorFinding[];
   /** True in the live view until the API servers have been read once. */
   readonly isCheckingApi?: boolean;
   /** When each node last answered anything, in ms since the epoch, by address. */

@@ -5,7 +5,6 @@ import { isApiDown } from '../domain/api-server.ts';
 import { type EtcdSummary, summarizeEtcd } from '../domain/etcd.ts';
 import { type MemberView, memberViews } from '../domain/etcd-members.ts';
 import { assessCluster } from '../domain/health/cluster.ts';
-import { unavailableDamages, withUnavailableData } from '../domain/health/data.ts';
 import type { HealthVerdict } from '../domain/health.ts';
 import { assessNode } from '../domain/health.ts';
 import { whyIncomplete, whyUncertain } from '../domain/incomplete-list.ts';
@@ -13,7 +12,7 @@ import { errorOf, type Loaded, lastValue, loading, withError } from '../domain/l
 import { type NodeRecord, nodeName } from '../domain/node.ts';
 import { isForeignEndpoint } from '../domain/own-endpoint.ts';
 import type { Remains, Removal } from '../domain/recovery/replacement.ts';
-import type { Damage, StorageReading } from '../domain/storage/types.ts';
+import type { StorageReading } from '../domain/storage/types.ts';
 import { compareVersions } from '../domain/versions.ts';
 import type { ClusterState } from './cluster.ts';
 
@@ -83,19 +82,11 @@ export function selectStorage({ storage, kubernetesNodes }: ClusterState): Loade
   return storage ?? (error && error.kind !== 'permission' ? withError(loading, error, 0) : loading);
 }
 
-/** The data that could not be used at the last reading, unless the user has muted that. */
-export const selectUnavailable = ({ storage = loading, muted = [] }: ClusterState): readonly Damage[] =>
-  muted.includes('data-unavailable') ? [] : unavailableDamages(storage);
-
-/** The cluster's health apart from its data. */
+/** The health of the machines, etcd and the API servers. findings.ts adds the other problems. */
 export function selectMachinesVerdict(state: ClusterState): HealthVerdict {
   const verdict = clusterVerdictOf(state.nodes)(selectEtcd(state));
   return state.isCheckingApi && verdict.health === 'healthy' ? stillChecking : verdict;
 }
-
-export const selectClusterVerdict: (state: ClusterState) => HealthVerdict = memoize((state) =>
-  withUnavailableData(selectMachinesVerdict(state), selectUnavailable(state)),
-);
 
 function distinctVersions(versions: readonly (string | null)[]): readonly string[] {
   const known = [...new Set(versions.filter((version) => version !== null))];

@@ -15,9 +15,9 @@ import type { ReleaseNotice } from '../domain/releases/notices.ts';
 import { storageProblem } from '../domain/storage/obstacles.ts';
 import type { Damage } from '../domain/storage/types.ts';
 import type { ClusterState } from './cluster.ts';
+import { selectClusterVerdict } from './findings.ts';
 import { selectReleaseNotices } from './release-notices.ts';
 import {
-  selectClusterVerdict,
   selectEtcd,
   selectKubernetesVersions,
   selectNodes,

@@ -67,7 +67,7 @@ export interface PowerSource {
   begin(request: PowerRequest): string | null;
 }
 
-/** What the doctor reads beyond the live view, only while its page is open. */
+/** What the doctor reads beyond the live view, while its page is open or it has found a problem. */
 export interface DoctorSource extends DataSource<DoctorState> {
   /** Reads now, then from time to time. */
   start(): void;

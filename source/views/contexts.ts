@@ -6,13 +6,8 @@ import { nodeName } from '../domain/node.ts';
 import { listed } from '../domain/words.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { ContextsState } from '../state/contexts/context-list.ts';
-import {
-  selectClusterVerdict,
-  selectEtcd,
-  selectNodes,
-  selectTalosVersions,
-  selectUnavailable,
-} from '../state/selectors.ts';
+import { selectClusterVerdict, selectOtherReasons } from '../state/findings.ts';
+import { selectEtcd, selectNodes, selectTalosVersions } from '../state/selectors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { Detail, SheetRow, SheetTone } from './sheet.ts';
 import type { View } from './view.ts';
@@ -21,14 +16,14 @@ import { unknown } from './words.ts';
 const mostReasons = 5;
 const mostNodes = 20;
 
-/** The problems of etcd and the data, then the first one of each node, in a few words. */
+/** The problems of etcd and the whole cluster, then the first one of each node, in a few words. */
 function problemsOf(cluster: ClusterState): readonly string[] {
   const ofNodes = selectNodes(cluster.nodes).flatMap((node) => {
     const [first] = nodeAssessment(node).reasons;
     return first ? `${nodeName(node)}: ${first.short}` : [];
   });
-  const ofData = selectUnavailable(cluster).map(({ message }) => message);
-  const known = [...assessEtcd(selectEtcd(cluster)).reasons, ...ofData, ...ofNodes];
+  const others = selectOtherReasons(cluster);
+  const known = [...assessEtcd(selectEtcd(cluster)).reasons, ...others, ...ofNodes];
   const all = known.length > 0 ? known : selectClusterVerdict(cluster).reasons;
   const more = all.length > mostReasons ? [`and ${all.length - mostReasons} more`] : [];
   return [...all.slice(0, mostReasons), ...more];

@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { lastValue } from '../../source/domain/loaded.ts';
 import { type Fault, homelab } from '../../source/simulator/practice.ts';
-import { selectClusterVerdict, selectEtcd, selectVerdict } from '../../source/state/selectors.ts';
+import { selectClusterVerdict } from '../../source/state/findings.ts';
+import { selectEtcd, selectVerdict } from '../../source/state/selectors.ts';
 import { isSettled } from '../../source/state/settled.ts';
 import type { Answer, Call } from '../../source/talosctl/runner.ts';
 import { addresses, type FeedLab, standardPoll, startLab } from '../helpers/feed-lab.ts';

@@ -91,26 +91,27 @@ describe('the doctor', () => {
 describe('the live view and snapshots', () => {
   const cluster = withStorage(longhornWith(degraded, faulted));
 
-  it('name only unavailable data, unless it is muted', () => {
+  it('name unavailable data first, unless it is muted', () => {
     expect(noticeOf(cluster, ['a warning'], null)).toContain(`▲ ${faulted.message}`);
-    expect(noticeOf({ ...cluster, muted: ['data-unavailable'] }, [], null)).toBeNull();
+    expect(noticeOf({ ...cluster, muted: ['data-unavailable'] }, [], null)).toBe(`▲ ${degraded.message}`);
     expect(doctorView.isWanted?.(cluster)).toBe(true);
     const { text } = tableOutput(cluster, readAt);
     expect(text).toContain(faulted.message);
-    expect(text).not.toContain(degraded.message);
+    expect(text).toContain(`▲ ${degraded.message}`);
   });
 
-  it('are unhealthy only with unavailable data', () => {
+  it('are unhealthy only with unavailable data, and degraded with copies that nothing rebuilds', () => {
     const healthOf = (state: typeof cluster) => {
       const { text, exitCode } = jsonOutput(state, readAt);
       return [JSON.parse(text).cluster.health, exitCode, tableOutput(state, readAt).exitCode];
     };
     expect(healthOf(cluster)).toEqual(['unhealthy', 1, 1]);
     expect(tableOutput(cluster, readAt).text).toMatch(/✖ unhealthy\n/);
+    expect(healthOf(withStorage(longhornWith(degraded)))).toEqual(['degraded', 1, 1]);
     for (const state of [
-      withStorage(longhornWith(degraded)),
+      withStorage(longhornWith({ ...degraded, isRebuilding: true })),
       withStorage(unreadable),
-      { ...cluster, muted: ['data-unavailable'] as const },
+      { ...cluster, muted: ['data-unavailable', 'data-degraded'] },
     ]) {
       expect(healthOf(state)).toEqual(['healthy', 0, 0]);
     }

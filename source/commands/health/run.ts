@@ -5,7 +5,8 @@ import { lastValue } from '../../domain/loaded.ts';
 import type { Engine } from '../../program/engine.ts';
 import { openHealth } from '../../program/health/health.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
-import { selectTalosChecks } from '../../state/health/select-checks.ts';
+import { selectUnavailable } from '../../state/findings.ts';
+import { otherProblemChecks, selectTalosChecks } from '../../state/health/select-checks.ts';
 import { selectNodeNames, selectNodes, selectStorage } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
@@ -49,8 +50,12 @@ interface Job {
 async function check({ engine, talosOnly, say }: Job): Promise<HealthOutcome> {
   const state = engine.store.getState();
   const nameOf = selectNodeNames(state);
-  const isMuted = state.muted?.includes('data-unavailable') ?? false;
-  const talos = [...selectTalosChecks(state), ...storageHealthChecks(selectStorage(state), isMuted)];
+  const isMuted = selectUnavailable(state).length === 0;
+  const talos = [
+    ...selectTalosChecks(state),
+    ...storageHealthChecks(selectStorage(state), isMuted),
+    ...otherProblemChecks(state),
+  ];
   const cluster = lastValue(state.clusterName) ?? state.context;
   say?.([`Talos checks of ${cluster}`, ...talos.flatMap((one) => checkLines(one, nameOf))]);
   const outcome = { cluster, context: state.context, isAnswered: isAnswered(state), talos, talosctl: null };

@@ -5,6 +5,7 @@ import { lastValue } from '../../domain/loaded.ts';
 import { beginCluster } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { ClusterState } from '../../state/cluster.ts';
+import { problemText, selectOtherProblems, selectUnavailable } from '../../state/findings.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import {
   selectEtcd,
@@ -12,7 +13,6 @@ import {
   selectMachinesVerdict,
   selectNodes,
   selectStorage,
-  selectUnavailable,
   selectWhyUncertain,
 } from '../../state/selectors.ts';
 import { isNothingRead, snapshotOf } from '../../state/snapshot.ts';
@@ -66,6 +66,7 @@ export function tableOutput(state: ClusterState, now: number): Output {
   const incomplete = selectWhyUncertain(state);
   const data = [
     ...selectUnavailable(state).map(({ message }) => `✖ ${message}`),
+    ...selectOtherProblems(state).map((one) => `▲ ${problemText(state, one)}`),
     ...unknownStorage(selectStorage(state)).map((reason) => `○ ${reason}`),
   ];
   const due = releaseLines(selectReleaseNotices(state));

@@ -81,7 +81,7 @@ export interface ExaminedCluster extends Access {
 }
 
 /** What the doctor sees beyond the diagnostics tab, too. */
-const checksOfPatient = (
+export const checksOfPatient = (
   patient: Patient,
   nodes: readonly NodeRecord[],
   ownChanges: readonly PastChange[],
@@ -199,6 +199,8 @@ export interface Diagnosis {
   /** The problems, the root cause first and applications last: see `traceCauses`. */
   readonly groups: readonly FindingGroup[];
   readonly notices: readonly FindingGroup[];
+  /** The problems and their effects, one for each node. */
+  readonly problems: readonly DoctorFinding[];
   /** How many findings the user has accepted, by name. */
   readonly muted: Readonly<Partial<Record<FindingName, number>>>;
   /** Names of machines that start or restart: what they still wait for is no problem. */
@@ -294,6 +296,12 @@ function splitMuted(findings: readonly DoctorFinding[], muted: readonly string[]
   };
 }
 
+/** The problems alone, without their evidence and grouping. */
+export const listProblems = (cluster: ExaminedCluster, muted: readonly string[]): readonly Trouble[] =>
+  splitMuted(currentFindings(cluster, findingsOf(checksOfCluster(cluster))).left, muted).open.filter(
+    includesProblem,
+  );
+
 /**
  * What is wrong with the cluster, causes first.
  *
@@ -312,6 +320,7 @@ export function diagnose(cluster: ExaminedCluster, muted: readonly string[]): Di
       [],
       cluster,
     ),
+    problems: open.flatMap(({ cause, follows }) => [cause, ...follows]).filter(isProblem),
     muted: counts,
     starting: starting.map(nodeName),
     recovering: all.filter(isRecovering).map(({ text }) => text),

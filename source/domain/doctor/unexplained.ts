@@ -16,6 +16,8 @@ interface LiveView {
   readonly etcd: EtcdSummary;
   /** The list of Node objects. */
   readonly machines: Loaded<unknown>;
+  /** The doctor's own request to Kubernetes. */
+  readonly warnings: Loaded<unknown>;
 }
 
 export const tryAgain =
@@ -109,7 +111,7 @@ function ofEtcd(view: LiveView, planes: readonly NodeRecord[], found: readonly D
   return [finding];
 }
 
-function ofApi({ nodes, etcd, machines }: LiveView, planes: readonly NodeRecord[]): readonly DoctorFinding[] {
+function ofApi({ nodes, etcd, machines, warnings }: LiveView, planes: readonly NodeRecord[]): readonly DoctorFinding[] {
   const common = {
     name: 'api-down',
     key: 'api-down',
@@ -124,7 +126,8 @@ function ofApi({ nodes, etcd, machines }: LiveView, planes: readonly NodeRecord[
   const error = errorOf(machines);
   // A timeout proves nothing: many firewalls let only the Talos API through.
   if (error?.kind !== 'refused' && error?.kind !== 'unavailable') return [];
-  if (planes.every(isSilent)) return [];
+  // The live view lists the nodes too rarely for one failure to count.
+  if (planes.every(isSilent) || warnings.status === 'loading') return [];
   return [
     {
       ...common,

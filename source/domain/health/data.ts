@@ -1,4 +1,3 @@
-import type { HealthVerdict } from '../health.ts';
 import { errorOf, type Loaded, lastValue } from '../loaded.ts';
 import { storageProblem, unreadableObstacle } from '../storage/obstacles.ts';
 import type { Damage, StorageReading } from '../storage/types.ts';
@@ -13,12 +12,6 @@ const damagesIn = (storage: Storage): readonly Damage[] =>
 /** The data that could not be used at the last reading. */
 export const unavailableDamages = (storage: Storage): readonly Damage[] =>
   damagesIn(storage).filter(({ gravity }) => gravity === 'unavailable');
-
-/** Unavailable data makes the cluster unhealthy, even if every machine is healthy. */
-export function withUnavailableData(verdict: HealthVerdict, unavailable: readonly Damage[]): HealthVerdict {
-  if (unavailable.length === 0) return verdict;
-  return { health: 'unhealthy', reasons: [...verdict.reasons, ...unavailable.map(({ message }) => message)] };
-}
 
 /** One sentence for each system whose state is unknown, or one for all if the last reading failed. */
 export function unknownStorage(storage: Storage): readonly string[] {

@@ -1,9 +1,11 @@
 import { apiServerCheck } from '../doctor/api-server.ts';
 import type { DoctorCheck, DoctorFinding } from '../doctor/finding.ts';
-import { clockFindings, contactCheck, examineStage as stageOf } from '../doctor/machine.ts';
+import { examineKubernetes } from '../doctor/kubernetes.ts';
+import { clockFindings, contactCheck, examineStage } from '../doctor/machine.ts';
 import { liveView } from '../doctor/patient.ts';
-import { examineServices as servicesOf } from '../doctor/services.ts';
+import { examineServices } from '../doctor/services.ts';
 import type { Failure } from '../failure.ts';
+import { isProblem } from '../finding-kinds.ts';
 import { isDown, serviceReason } from '../health.ts';
 import { lastValue } from '../loaded.ts';
 import { isSilent, type NodeRecord, nodeName } from '../node.ts';
@@ -99,9 +101,12 @@ export const stageCheck = (nodes: readonly NodeRecord[], now: number): HealthChe
     title: 'machines are ready',
     passed: `${nodes.length} of ${nodes.length}`,
     look(node) {
-      const stage = stageOf(liveView(node, now));
+      const stage = examineStage(liveView(node, now));
       const findings = [...stage.findings, ...clockFindings(node)];
-      return [{ ...stage, findings: findings.length === 0 ? notReady(node) : findings }];
+      const own = findings.length === 0 ? notReady(node) : findings;
+      // Talos usually says so itself.
+      const unready = examineKubernetes(liveView(node, now)).findings.filter(isProblem);
+      return [{ ...stage, findings: own.length === 0 ? unready : own }];
     },
   });
 
@@ -112,10 +117,11 @@ export const servicesCheck = (nodes: readonly NodeRecord[], now: number): Health
     title: 'services are up',
     passed: `on ${counted(nodes.length, 'node')}`,
     look(node) {
-      const check = servicesOf(liveView(node, now));
+      const check = examineServices(liveView(node, now));
+      const problems = check.findings.filter(isProblem);
       const down = (lastValue(node.facts.services) ?? []).filter(isDown);
       // With the whole reason, because there are no details.
-      const findings = check.findings.map((one, at) => ({
+      const findings = problems.map((one, at) => ({
         ...one,
         text: down[at] ? serviceReason(down[at]) : one.text,
       }));

@@ -5,9 +5,10 @@ import { isControlPlane, leaderAddressOf, talosVersionOf } from '../node-facts.t
 import { userKey } from '../own-keys.ts';
 import { apiServersPassed, checkApiServers, onlyServingAddress } from '../preflight/api-servers.ts';
 import { meanwhile } from '../preflight/availability.ts';
-import { finding, withOverrides } from '../preflight/finding.ts';
+import { checkFrom, finding } from '../preflight/finding.ts';
 import type { CheckStatus, Finding, NodePlan, PlanInput } from '../preflight/plan.ts';
 import { commandOn, programFor } from '../preflight/planned-commands.ts';
+import { problemFindings } from '../preflight/problems.ts';
 import { isStorageCheckShown } from '../preflight/storage.ts';
 import { surveyOf } from '../preflight/survey.ts';
 import { overdueFindings } from '../upgrade/checks/nodes.ts';
@@ -53,7 +54,6 @@ import {
   type PowerCheck,
   type PowerCheckId,
   type PowerNode,
-  type PowerOverride,
   type PowerPlan,
   type PowerRequest,
   type PowerTask,
@@ -202,33 +202,6 @@ const only: Partial<Record<PowerCheckId, readonly PowerTask['kind'][]>> = {
   configuration: ['apply', 'rollback'],
 };
 
-function conclude(
-  id: PowerCheckId,
-  found: readonly Finding[],
-  overrides: readonly PowerOverride[],
-  reading: string | null,
-  passed: string,
-): PowerCheck {
-  const findings = withOverrides(id, found, overrides);
-  const blocking = findings.find((one) => one.status === 'blocked' && !one.isOverridden);
-  const status = statusOf(blocking !== undefined, reading !== null, findings.length > 0);
-  const summary = status === 'reading' ? `reading ${reading}` : ((blocking ?? findings[0])?.reason ?? passed);
-  return {
-    id,
-    title: titles[id],
-    status,
-    summary,
-    findings,
-    ...(status === 'reading' && reading !== null && { awaits: reading }),
-  };
-}
-
-function statusOf(isBlocked: boolean, isReading: boolean, hasFindings: boolean): CheckStatus {
-  if (isBlocked) return 'blocked';
-  if (isReading) return 'reading';
-  return hasFindings ? 'warning' : 'passed';
-}
-
 /** The node in the form that the upgrade rules expect. */
 function asPlanned({ address, name, role, version, command, place, meanwhile: up }: PowerNode): NodePlan {
   const shared = { address, name, role, from: version, to: version, image: null, command, place };
@@ -299,6 +272,8 @@ function checksOf(
   const all = <T>(find: (one: Going) => readonly T[]): readonly T[] => going.flatMap(find);
   const stopping = stoppingServers(input, task, going, gone);
   const apiServers = checkApiServers(input, stopping);
+  // A node that goes down may do so because of its problems.
+  const others = input.nodes.filter((node) => !records.includes(node));
   const found: Readonly<Record<PowerCheckId, readonly Finding[]>> = {
     session: sessionFindings(input, task),
     nodes: [
@@ -308,6 +283,9 @@ function checksOf(
       ...down.flatMap((one) => platformFindings(downTask, one)),
       ...all((one) => (overdue.has(one.record.address) ? [] : nodeFindings(input, task, one))),
       ...overdueFindings(nodes.filter(({ address }) => overdue.has(address)).map(asPlanned)),
+      ...(down.length === 0
+        ? []
+        : problemFindings(input, { nodes: others, canBlock: false, checksApiServers: stopping.length > 0 })),
     ],
     endpoint: [
       ...all((one) => endpointFindings(input, task, one)),
@@ -339,7 +317,12 @@ function checksOf(
     .filter((id) => id !== 'api-servers' || stopping.length > 0)
     .filter((id) => id !== 'storage' || isStorageCheckShown(input, found.storage));
   const passed = passedWords(input, going);
-  return ids.map((id) => conclude(id, found[id], overrides, reading[id] ?? null, passed[id]));
+  return ids.map((id) =>
+    checkFrom(
+      { id, title: titles[id], passed: passed[id], findings: found[id], reading: reading[id] ?? null },
+      overrides,
+    ),
+  );
 }
 
 function verdictOf(

@@ -1,4 +1,4 @@
-import type { Finding, OverrideOf } from './plan.ts';
+import type { Check, CheckStatus, Finding, OverrideOf } from './plan.ts';
 
 /** A finding about a node or, without an address, about the cluster. A blocker with a `key` can be overridden. */
 export function finding(
@@ -35,7 +35,7 @@ export function overridable(
 }
 
 /** The findings of a check, marked if one of the overrides covers them. */
-export function withOverrides<Id extends string>(
+function withOverrides<Id extends string>(
   check: Id,
   findings: readonly Finding[],
   overrides: readonly OverrideOf<Id, string | null>[],
@@ -47,6 +47,50 @@ export function withOverrides<Id extends string>(
       found.canOverride &&
       own.some(({ address, key }) => address === found.address && (key === undefined || key === found.key)),
   }));
+}
+
+/** The result of a rule. */
+export interface CheckFindings<Id> {
+  readonly id: Id;
+  readonly title: string;
+  /** One line to show if the check passes. */
+  readonly passed: string;
+  readonly findings: readonly Finding[];
+  /** What is still being read, e.g. "the machine configuration of intel"; null if nothing is. */
+  readonly reading?: string | null;
+  /** False if there is nothing to check. */
+  readonly isNeeded?: boolean;
+  /** The text for that case. */
+  readonly skipped?: string;
+}
+
+function statusOf(findings: readonly Finding[], isReading: boolean, isNeeded: boolean): CheckStatus {
+  if (findings.some(({ status, isOverridden }) => status === 'blocked' && !isOverridden)) return 'blocked';
+  if (isReading) return 'reading';
+  if (findings.length > 0) return 'warning';
+  return isNeeded ? 'passed' : 'skipped';
+}
+
+/** Builds the check from its findings. It can block before everything is read, but only passes afterwards. */
+export function checkFrom<Id extends string>(
+  found: CheckFindings<Id>,
+  overrides: readonly OverrideOf<Id, string | null>[],
+): Omit<Check, 'id'> & { readonly id: Id } {
+  const { id, title, passed, reading = null, isNeeded = true, skipped = 'no node to upgrade' } = found;
+  const findings = withOverrides(id, found.findings, overrides);
+  const status = statusOf(findings, reading !== null, isNeeded);
+  const [first] = findings.filter((one) => one.status === 'blocked' && !one.isOverridden);
+  const named = first ?? findings[0];
+  const standing = status === 'skipped' ? skipped : passed;
+  const summary = status === 'reading' ? `reading ${reading}` : (named?.reason ?? standing);
+  return {
+    id,
+    title,
+    status,
+    summary,
+    findings,
+    ...(status === 'reading' && reading !== null && { awaits: reading }),
+  };
 }
 
 /** The blockers that can still be overridden. Those with the same node and key count as one. */

@@ -1,3 +1,4 @@
+import type { DoctorFinding } from '../doctor/finding.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import type { Failure } from '../failure.ts';
 import type { UpgradeTarget } from '../image-reference.ts';
@@ -63,6 +64,8 @@ export interface PlanInput {
   readonly production: boolean;
   /** A failure that prevents every read; null if there is none. */
   readonly trouble: Failure | null;
+  /** The problems that the header knows. Missing: only those of each machine count. */
+  readonly problems?: readonly DoctorFinding[];
   readonly survey: Survey;
   readonly releases: ReleaseTable;
   readonly choices: Choices;

@@ -122,6 +122,16 @@ export interface NotedWorkloads {
   readonly ready: readonly (WorkloadId & { readonly restarts: number })[];
   /** These did not work before either, so they do not count. */
   readonly broken: readonly WorkloadId[];
+  /** Missing in the journals of older versions. */
+  readonly faults?: NotedFaults | undefined;
+}
+
+/** What the doctor saw on a node before it went down. */
+export interface NotedFaults {
+  /** The commands of the checks that could be read. Only these are compared. */
+  readonly read: readonly string[];
+  /** The keys of their findings. */
+  readonly found: readonly string[];
 }
 
 /** The same workloads after the reboot. */

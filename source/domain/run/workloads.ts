@@ -203,7 +203,7 @@ export function regressionsOf(
 }
 
 /** How long the workloads of a running node may take to become ready. A GPU plugin or a new image takes minutes. In ms. */
-const startLimitMs = 5 * 60_000;
+export const workloadStartMs = 5 * 60_000;
 
 /** What is kept from one observation of a rebooted node to the next. Times are in ms since the epoch. */
 export interface WorkloadTimer {
@@ -241,7 +241,7 @@ export function judgeWorkloads(
   const regressions = [...regressionsOf(noted, reading, isReconfigured), ...restarted];
   // Until its kubelet reports, Kubernetes still lists the pods as they were before the reboot.
   if (regressions.length > 0 || runningSince === null || node.kubernetesReady === false) {
-    const isLate = runningSince !== null && at - runningSince >= startLimitMs;
+    const isLate = runningSince !== null && at - runningSince >= workloadStartMs;
     const isBroken = isRunning && regressions.some(({ isFinal }) => isFinal || isLate);
     const problems = isRunning ? regressions.map(({ text }) => text) : [];
     return {

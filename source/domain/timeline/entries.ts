@@ -46,6 +46,7 @@ const flickerMs = 15_000;
 
 const spellWords = {
   service: { kind: 'service', gravity: 'warning', log: null },
+  problem: { kind: 'problem', gravity: 'warning', log: 'kubelet' },
   member: { kind: 'etcd', gravity: 'warning', log: 'etcd', text: 'etcd member unhealthy' },
   quorum: { kind: 'etcd', gravity: 'bad', log: null, text: 'etcd had no quorum' },
   unreachable: { kind: 'outage', gravity: 'warning', log: null, text: 'cluster unreachable from here' },
@@ -61,7 +62,7 @@ function spellDraft(
 ): EntryDraft {
   const { details, ...times } = timesOfSpell(spell, spans, now);
   const words = spellWords[what];
-  const name = 'text' in words ? words.text : `${spell.subject} failed`;
+  const name = 'text' in words ? words.text : what === 'problem' ? spell.reason : `${spell.subject} failed`;
   const lasting = what === 'quorum' && times.isOngoing ? 'etcd has no quorum' : name;
   const text =
     spell.times > 1 && (what === 'service' || !times.isOngoing)
@@ -74,7 +75,7 @@ function spellDraft(
     gravity: words.gravity,
     nodes: entryNodes(machine),
     text,
-    details: [...(spell.reason === '' ? [] : [spell.reason]), ...details],
+    details: [...(spell.reason === '' || spell.reason === name ? [] : [spell.reason]), ...details],
     ...(machine && {
       log: { id: words.log ?? spell.subject, at: spell.at, isBeforeBoot: false },
       series: { name: `${name} ${times.isOngoing}`, withinMs: minute, text: () => name },
@@ -94,7 +95,9 @@ function spellDrafts(
   { machine, notes }: { machine: NotedMachine | null; notes: MachineNotes['notes'] },
   context: TimelineContext,
 ) {
-  const spells = notesOf(notes, 'spell').filter((spell) => spell.what === what && !isStarting(spell));
+  const spells = notesOf(notes, 'spell').filter(
+    (spell) => spell.what === what && !isStarting(spell) && (machine !== null || spell.machine === null),
+  );
   const boots = notesOf(notes, 'boot').map(({ at }) => at);
   return [...Map.groupBy(spells, ({ subject }) => subject).values()]
     .flatMap((same) => joinSpells(same, recoveryMs, context.spans, boots))
@@ -219,7 +222,11 @@ export function timelineEntries(input: TimelineInput): readonly TimelineEntry[] 
   );
 
   const away = absences.flatMap((one) => absenceDraft(one, context) ?? []).sort((a, b) => a.at - b.at);
-  const [withOwn, unexplained] = absorb(away, [...ofAll('service'), ...ofAll('member')], isOwnPart);
+  const [withOwn, unexplained] = absorb(
+    away,
+    [...ofAll('service'), ...ofAll('member'), ...ofAll('problem')],
+    isOwnPart,
+  );
   const [ordered, left] = absorb(commands, unexplained, isOwnPart);
   const [services, members] = absorb(
     left.filter(({ kind }) => kind === 'service'),
@@ -239,6 +246,8 @@ export function timelineEntries(input: TimelineInput): readonly TimelineEntry[] 
     ...others,
     ...ordered,
     ...services,
+    ...left.filter(({ kind }) => kind === 'problem'),
+    ...ofCluster('problem'),
     ...lone,
     ...machines.flatMap((machine) => machineDrafts(machine, context)),
     ...memberDrafts(notes, context),

@@ -20,9 +20,17 @@ export const machineKey = (machine: NotedMachine | null): string => machine?.id 
 
 /**
  * What can last for a while. `leaving`: the machine says that it is going down. `member`: its etcd member is not healthy.
- * `quorum` and `unreachable` are about the whole cluster.
+ * `quorum` and `unreachable` are about the whole cluster. `problem`: any other problem of a machine or the cluster.
  */
-export const spellKinds = ['silent', 'leaving', 'service', 'member', 'quorum', 'unreachable'] as const;
+export const spellKinds = [
+  'silent',
+  'leaving',
+  'service',
+  'member',
+  'quorum',
+  'unreachable',
+  'problem',
+] as const;
 
 /** What is stored: only what was seen or read, never a conclusion. Times are by our clock, in ms since the epoch. */
 export type TimelineNote =
@@ -38,7 +46,7 @@ export type TimelineNote =
       readonly kind: 'spell';
       readonly machine: NotedMachine | null;
       readonly what: (typeof spellKinds)[number];
-      /** The id of the service, or the stage of a machine that is leaving; otherwise empty. */
+      /** The id of the service, the stage of a machine that is leaving, or the key of a problem; otherwise empty. */
       readonly subject: string;
       /** For people: the error. */
       readonly reason: string;

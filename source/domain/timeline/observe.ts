@@ -1,6 +1,7 @@
 import { bootTime } from '../age.ts';
 import type { EtcdMember, EtcdSummary } from '../etcd.ts';
 import type { Failure } from '../failure.ts';
+import type { FindingName } from '../finding-kinds.ts';
 import { hasServiceFailed, isOfTheView, lastEventOf } from '../health.ts';
 import { lastValue } from '../loaded.ts';
 import { bootMarkerOf, isSilent, type NodeRecord } from '../node.ts';
@@ -17,6 +18,15 @@ export interface ClusterMoment {
   readonly members: readonly EtcdMember[] | null;
   /** Why nothing can be read; null if something can. */
   readonly problem: Failure | null;
+  /** The root causes among the problems of the live view. */
+  readonly causes?: readonly Cause[];
+}
+
+interface Cause {
+  readonly name: FindingName;
+  readonly key: string;
+  readonly node: string | null;
+  readonly text: string;
 }
 
 type Spell = NoteOf<'spell'>;
@@ -40,9 +50,7 @@ const spellKey = ({ machine, what, subject }: Condition): string => `${machine?.
 /** What must be known to say that a spell has begun or ended. */
 function topicOf({ machine, what }: Pick<Spell, 'machine' | 'what'>): string {
   if (what === 'member' || what === 'quorum') return 'etcd';
-  return what === 'unreachable'
-    ? 'cluster'
-    : `${what === 'service' ? 'services' : 'contact'} ${machine?.address}`;
+  return machine === null ? 'cluster' : `${what === 'service' ? 'services' : 'contact'} ${machine?.address}`;
 }
 
 const isAnswering = ({ contact }: NodeRecord): boolean => contact.state === 'answering';
@@ -80,7 +88,35 @@ function conditionsOfNode(node: NodeRecord): readonly Condition[] {
     }));
 }
 
-function conditionsIn({ nodes, etcd, problem }: ClusterMoment): readonly Condition[] {
+/** These have spells of their own, or are about this computer. */
+const notedOtherwise: readonly FindingName[] = [
+  'talosconfig',
+  'access',
+  'unknown',
+  'unexplained',
+  'not-responding',
+  'stuck',
+  'etcd-member',
+  'etcd-quorum',
+];
+
+const problemConditions = (
+  causes: readonly Cause[],
+  nodes: readonly NodeRecord[],
+  noted: readonly Condition[],
+): readonly Condition[] =>
+  causes
+    .filter(({ name }) => !notedOtherwise.includes(name))
+    .filter(
+      ({ key, node }) =>
+        !noted.some((one) => one.machine?.address === node && key === `service:${one.subject}`),
+    )
+    .map(({ key, node, text }) => {
+      const record = nodes.find(({ address }) => address === node);
+      return { machine: record ? notedMachine(record) : null, what: 'problem', subject: key, reason: text };
+    });
+
+function conditionsIn({ nodes, etcd, problem, causes = [] }: ClusterMoment): readonly Condition[] {
   if (problem !== null) return [{ machine: null, what: 'unreachable', subject: '', reason: problem.message }];
   const members = (etcd.members ?? []).flatMap(({ healthy, learner, name, address, reason }): Condition[] => {
     if (healthy || learner) return [];
@@ -89,7 +125,13 @@ function conditionsIn({ nodes, etcd, problem }: ClusterMoment): readonly Conditi
     return [{ machine, what: 'member', subject: '', reason: reason ?? '' }];
   });
   const quorum: Condition = { machine: null, what: 'quorum', subject: '', reason: '' };
-  return [...nodes.flatMap(conditionsOfNode), ...members, ...(etcd.quorum?.held === false ? [quorum] : [])];
+  const ofNodes = nodes.flatMap(conditionsOfNode);
+  return [
+    ...ofNodes,
+    ...members,
+    ...problemConditions(causes, nodes, ofNodes),
+    ...(etcd.quorum?.held === false ? [quorum] : []),
+  ];
 }
 
 /**

@@ -30,6 +30,7 @@ export type TimelineKind =
   | 'outage'
   | 'boot'
   | 'service'
+  | 'problem'
   | 'upgrade'
   | 'configuration'
   | 'etcd'

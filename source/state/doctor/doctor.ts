@@ -17,6 +17,7 @@ import { isSettled, whenSettled } from '../settled.ts';
 import type { ClusterStore } from '../store.ts';
 import { readTabs } from '../tabs/read-tabs.ts';
 import { noReadings, type TabsState } from '../tabs/tab-store.ts';
+import { publishProblems } from './publish.ts';
 import { readWitnesses, withoutOldLogs } from './read-witnesses.ts';
 import { diagnosisOf, logsWanted, patientsOf } from './select-diagnosis.ts';
 import { fewNodes, firstPass, secondPass, type Wanted, wantedLog } from './wanted-parts.ts';
@@ -48,6 +49,8 @@ export interface Doctor {
   readonly store: DoctorStore;
   /** Reads now and from time to time, until it is stopped. */
   start(): void;
+  /** Its page closes. It keeps reading, less often, until the problems that only it can see are gone. */
+  close(): void;
   stop(): void;
   /** Reads everything once. */
   read(signal: AbortSignal): Promise<void>;
@@ -75,7 +78,7 @@ export interface DoctorOptions {
 }
 
 /** In ms. What the live view shows is always current. */
-const everyMs = 60_000;
+const everyMs = { open: 60_000, closed: 120_000 };
 
 /** In ms; after that, those that respond are read. */
 const firstWordMs = 10_000;
@@ -126,7 +129,6 @@ async function lookAtSilent(
 export function createDoctor(options: DoctorOptions): Doctor {
   const { cluster, client, askAll, readWarnings, toFailure, muted, now } = options;
   const store = createStore<DoctorState>()(() => ({ ...nothingExamined, muted }));
-  let running: AbortController | null = null;
 
   async function readPart([part, isAsked = () => true, word]: Wanted, signal: AbortSignal): Promise<void> {
     const all = selectNodes(cluster.getState().nodes);
@@ -206,27 +208,56 @@ export function createDoctor(options: DoctorOptions): Doctor {
     store.setState({ reading: null, ...(isWhole && { readAt: now() }) });
   }
 
-  async function keepReading(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      await read(signal);
-      await pause(everyMs, signal);
-    }
-  }
+  return {
+    store,
+    read: (signal) => read(signal, options.checkApiServers),
+    ...scheduleReadings(cluster, store, read),
+  };
+}
+
+function scheduleReadings(
+  cluster: ClusterStore,
+  store: DoctorStore,
+  read: Doctor['read'],
+): Pick<Doctor, 'start' | 'close' | 'stop'> {
+  let running: AbortController | null = null;
+  let stopPublishing: (() => void) | null = null;
+  let isOpen = false;
 
   function stop(): void {
     running?.abort();
     running = null;
+    stopPublishing?.();
+    stopPublishing = null;
     store.setState({ reading: null });
   }
 
+  function stopIfUnneeded(): void {
+    if (!isOpen && !cluster.getState().diagnosed?.length) stop();
+  }
+
+  async function keepReading(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      await read(signal);
+      if (!signal.aborted) stopIfUnneeded();
+      await pause(isOpen ? everyMs.open : everyMs.closed, signal);
+    }
+  }
+
   return {
-    store,
-    read: (signal) => read(signal, options.checkApiServers),
     stop,
     start() {
-      stop();
+      isOpen = true;
+      running?.abort();
       running = new AbortController();
+      stopPublishing ??= publishProblems(cluster, store);
       void keepReading(running.signal);
+    },
+    close() {
+      isOpen = false;
+      // This also publishes what a reading in progress has found so far.
+      store.setState({ reading: null });
+      stopIfUnneeded();
     },
   };
 }

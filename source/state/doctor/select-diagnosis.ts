@@ -1,61 +1,39 @@
-import { hostOf } from '../../domain/address.ts';
 import { type Diagnosis, diagnose } from '../../domain/doctor/diagnose.ts';
 import { findingsOf } from '../../domain/doctor/finding.ts';
 import { logsOfRunning } from '../../domain/doctor/log-storm.ts';
 import type { Patient } from '../../domain/doctor/patient.ts';
 import { type LogToRead, logsToRead } from '../../domain/doctor/witness.ts';
 import { placeChanges } from '../../domain/history.ts';
-import { type Loaded, lastValue, loading } from '../../domain/loaded.ts';
+import type { Loaded } from '../../domain/loaded.ts';
 import type { ClusterState } from '../cluster.ts';
-import { memoize, selectEtcd, selectMembers, selectNodes } from '../selectors.ts';
-import { noReadings, readingOf } from '../tabs/tab-store.ts';
+import { liveCluster } from '../findings.ts';
+import { memoize, selectNodes } from '../selectors.ts';
+import { noReadings, readingOf, type TabsState } from '../tabs/tab-store.ts';
 import type { DoctorState } from './doctor.ts';
+
+/** What was read of one machine. A part of this name has the value of this name. */
+export const examOf =
+  (read: TabsState = noReadings): Patient['exam'] =>
+  (part, word) =>
+    readingOf(read, part, word === undefined ? [] : [word]).loaded as Loaded<never>;
 
 /** Every machine, with what the live view and the doctor know of it. */
 export function patientsOf(cluster: ClusterState, { nodes, strangers }: DoctorState): readonly Patient[] {
-  const members = new Map(selectMembers(cluster).map((member) => [member.address, member]));
-  const etcd = selectEtcd(cluster);
-  // Of a machine with two names, the first one counts.
-  const objects = new Map(
-    (lastValue(cluster.kubernetesNodes) ?? [])
-      .toReversed()
-      .flatMap((one) => one.addresses.map((address) => [hostOf(address), one] as const)),
-  );
-  return selectNodes(cluster.nodes).map((node) => {
-    const read = nodes.get(node.address) ?? noReadings;
-    const stranger = strangers[node.address];
-    const object = objects.get(hostOf(node.address));
+  return liveCluster(cluster).patients.map((patient) => {
+    const stranger = strangers[patient.node.address];
     return {
-      node,
-      now: cluster.clock,
-      // A part of this name has the value of this name.
-      exam: (part, word) => readingOf(read, part, word === undefined ? [] : [word]).loaded as Loaded<never>,
-      member: members.get(node.address),
-      etcd,
-      ...(object && { object }),
+      ...patient,
+      exam: examOf(nodes.get(patient.node.address)),
       ...(stranger && { withoutCredentials: stranger }),
-    } satisfies Patient;
+    };
   });
 }
 
 function diagnoseAnew(cluster: ClusterState, read: DoctorState): Diagnosis {
-  return diagnose(
-    {
-      now: cluster.clock,
-      trouble: cluster.trouble,
-      certificateNotAfter: cluster.certificateNotAfter,
-      patients: patientsOf(cluster, read),
-      etcd: selectEtcd(cluster),
-      etcdMembers: lastValue(cluster.etcdMembers) ?? [],
-      machines: cluster.kubernetesNodes,
-      warnings: read.warnings,
-      storage: cluster.storage ?? loading,
-      changes: placeChanges(read.changes, selectNodes(cluster.nodes)),
-      wayBack: read.wayBack,
-      stops: read.stops,
-    },
-    read.muted,
-  );
+  const { warnings, wayBack, stops, muted } = read;
+  const changes = placeChanges(read.changes, selectNodes(cluster.nodes));
+  const patients = patientsOf(cluster, read);
+  return diagnose({ ...liveCluster(cluster), patients, warnings, changes, wayBack, stops }, muted);
 }
 
 const byState = memoize((cluster: ClusterState) =>

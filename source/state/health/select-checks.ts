@@ -1,6 +1,8 @@
+import { remedyOf } from '../../domain/doctor/finding.ts';
 import { talosChecks } from '../../domain/health/talos-checks.ts';
-import type { HealthCheck } from '../../domain/health/types.ts';
+import { concludeCheck, type HealthCheck, healthFinding } from '../../domain/health/types.ts';
 import type { ClusterState } from '../cluster.ts';
+import { problemText, selectOtherProblems } from '../findings.ts';
 import { memoizeSteady, selectEtcd, selectNodes } from '../selectors.ts';
 
 /** The cluster's health as Talos reports it, from the current data. */
@@ -13,3 +15,12 @@ export const selectTalosChecks: (state: ClusterState) => readonly HealthCheck[] 
     certificateNotAfter: state.certificateNotAfter,
   }),
 );
+
+/** Only if there is a problem that no other check reports. */
+export function otherProblemChecks(state: ClusterState): readonly HealthCheck[] {
+  const findings = selectOtherProblems(state).map((one) =>
+    healthFinding('failed', problemText(state, one), null, remedyOf(one)),
+  );
+  const titles = { id: 'problems', title: 'nothing else is wrong', passed: '' };
+  return findings.length === 0 ? [] : [concludeCheck({ ...titles, findings, reading: null })];
+}

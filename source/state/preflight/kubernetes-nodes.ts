@@ -1,5 +1,6 @@
 import type { Failure } from '../../domain/failure.ts';
 import type { KubernetesMachine } from '../../domain/kubernetes-nodes.ts';
+import { lastValue } from '../../domain/loaded.ts';
 import { triesUntilUnhealthy } from '../../domain/node.ts';
 import { AppError } from '../../text/errors.ts';
 import type { ClusterState } from '../cluster.ts';
@@ -110,7 +111,11 @@ export function createKubernetesNodes(options: KubernetesNodesOptions): Kubernet
   function plan(): void {
     clearTimeout(timer);
     isLost = hasLost(cluster.getState());
-    timer = setTimeout(() => void again(), isLost ? lostIntervalMs : intervalMs);
+    // The header shows these problems, so it must also learn soon that they are over.
+    const hasProblem = lastValue(cluster.getState().kubernetesNodes)?.some(
+      ({ problems = [], uninitializedSince }) => problems.length > 0 || uninitializedSince !== undefined,
+    );
+    timer = setTimeout(() => void again(), isLost || hasProblem ? lostIntervalMs : intervalMs);
   }
 
   return {

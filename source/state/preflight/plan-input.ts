@@ -6,6 +6,7 @@ import type { Survey } from '../../domain/preflight/survey.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import { withoutOwnCordons } from '../../domain/run/cordons.ts';
 import type { ClusterState } from '../cluster.ts';
+import { selectProblems } from '../findings.ts';
 import { selectEtcd, selectNodes } from '../selectors.ts';
 import { applyContacts } from '../updates.ts';
 
@@ -53,6 +54,7 @@ export function planInput(
     readOnly: cluster.readOnly,
     production: cluster.production,
     trouble: cluster.trouble,
+    problems: selectProblems(state),
     survey,
     releases,
     choices,

@@ -149,6 +149,7 @@ const before = z.object({
       extensions: texts.nullable(),
       ready: z.array(workload.extend({ restarts: z.number() })),
       broken: z.array(workload),
+      faults: z.object({ read: texts, found: texts }).optional(),
     })
     .optional(),
   onlyCopies: texts.optional(),

@@ -16,6 +16,7 @@ import {
 import type { Timeline } from '../../domain/timeline/types.ts';
 import { selectLooks } from '../changes/tell-changes.ts';
 import type { ClusterState } from '../cluster.ts';
+import { selectLiveProblems } from '../findings.ts';
 import { selectEtcd, selectNodes } from '../selectors.ts';
 import { isSettled } from '../settled.ts';
 import type { ClusterStore } from '../store.ts';
@@ -60,6 +61,7 @@ const sightOf = (state: ClusterState, at: number): ClusterMoment => ({
   etcd: selectEtcd(state),
   members: state.etcdMembers.status === 'ok' ? state.etcdMembers.value : null,
   problem: state.trouble,
+  causes: selectLiveProblems(state).map(({ cause }) => cause),
 });
 
 /**

@@ -1,7 +1,7 @@
 import { Box, Text } from 'ink';
 import type { ReactElement } from 'react';
 import { keyLabel } from '../../domain/own-keys.ts';
-import { selectClusterVerdict } from '../../state/selectors.ts';
+import { selectClusterVerdict } from '../../state/findings.ts';
 import { clip, displayWidth } from '../../text/width.ts';
 import type { Binding } from '../binding.ts';
 import { type OpenField, openFieldOf } from '../handle-key.ts';

@@ -6,11 +6,11 @@ import { isOfTheView } from '../../domain/health.ts';
 import { nodeName } from '../../domain/node.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import type { ClusterState } from '../../state/cluster.ts';
+import { selectOtherReasons, selectUnavailable } from '../../state/findings.ts';
 import {
   selectEtcd,
   selectIsVirtual,
   selectNodes,
-  selectUnavailable,
   selectVerdict,
   selectWhyIncomplete,
 } from '../../state/selectors.ts';
@@ -44,11 +44,14 @@ function unwellNode({ nodes }: ClusterState, hiddenBy: HiddenBy): string | null 
   return `▲ ${nodeName(first)} is unhealthy${more}${remedy}`;
 }
 
-function unavailableData(state: ClusterState): string | null {
-  const [first, ...others] = selectUnavailable(state);
+/** An unhealthy node that is off-screen comes first, unless data is unavailable. */
+function otherProblem(state: ClusterState, hiddenBy: HiddenBy): string | null {
+  const unwell = selectUnavailable(state).length > 0 ? null : unwellNode(state, hiddenBy);
+  if (unwell !== null) return unwell;
+  const [first, ...others] = selectOtherReasons(state);
   if (!first) return null;
   const more = others.length > 0 ? `, and ${others.length} more` : '';
-  return `▲ ${first.message}${more}`;
+  return `▲ ${first}${more}`;
 }
 
 /** Without the jump host, no node can be reached. */
@@ -92,7 +95,7 @@ export function noticeOf(
   if (unfinished !== null) return `▲ ${unfinished}`;
   const reasons = etcdReasons(selectEtcd(state));
   if (reasons.length > 0 && !isPlanned) return `▲ ${reasons.join(' · ')}`;
-  const unwell = unavailableData(state) ?? unwellNode(state, isPlanned ? null : hiddenBy);
+  const unwell = otherProblem(state, isPlanned ? null : hiddenBy);
   if (unwell !== null) return unwell;
   return warnings[0] ? `! ${warnings[0]}` : tipOf(state);
 }

@@ -5,10 +5,10 @@ import { lastValue } from '../../domain/loaded.ts';
 import { isDue, type ReleaseNotice, releaseMarks } from '../../domain/releases/notices.ts';
 import { counted } from '../../domain/words.ts';
 import type { ClusterState, Jump } from '../../state/cluster.ts';
+import { selectClusterVerdict } from '../../state/findings.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import {
   memoizeSteady,
-  selectClusterVerdict,
   selectEtcd,
   selectIsVirtual,
   selectKubernetesVersions,

@@ -5,6 +5,7 @@ import type { DoctorCheck, DoctorFinding } from '../../domain/doctor/finding.ts'
 import { byGravity, commandsOf, evidenceFor, findingsOf, readerOf } from '../../domain/doctor/finding.ts';
 import { isSilent } from '../../domain/node.ts';
 import { counted } from '../../domain/words.ts';
+import { selectProblems } from '../../state/findings.ts';
 import { selectEtcd, selectMembers } from '../../state/selectors.ts';
 import { gravestSign, signOf } from '../finding-signs.ts';
 import type { Detail, Opens, SheetRow } from '../sheet.ts';
@@ -13,7 +14,7 @@ import { want, wantedKey } from './wanted.ts';
 
 const parts = ['diagnostics', 'mounts', 'volumes', 'links', 'timeStatus', 'timeCheck'] as const;
 
-const checksOf = ({ node, cluster, now, read }: TabInput): readonly DoctorCheck[] => [
+const ownChecks = ({ node, cluster, now, read }: TabInput): readonly DoctorCheck[] => [
   ...checksOfNode({
     node,
     now,
@@ -24,6 +25,20 @@ const checksOf = ({ node, cluster, now, read }: TabInput): readonly DoctorCheck[
   }),
   ...apiServerCheck({ node }),
 ];
+
+/** With what only the whole cluster or the doctor's page shows about this machine. */
+function checksOf(input: TabInput): readonly DoctorCheck[] {
+  const checks = ownChecks(input);
+  const known = new Set(findingsOf(checks).map(({ key }) => key));
+  const findings = selectProblems(input.cluster).filter(
+    ({ node, key, name }) => node === input.node.address && !known.has(key) && name !== 'unknown',
+  );
+  const more = { name: 'doctor', command: '', state: 'read', fine: null, error: null, findings } as const;
+  return findings.length === 0 ? checks : [...checks, more];
+}
+
+const commandText = (command = ''): string =>
+  command === '' || command.startsWith('kubectl') ? command : `talosctl ${command}`;
 
 /** Conditions that another finding describes better. */
 const saidBetter: Readonly<Record<string, string>> = {
@@ -69,7 +84,7 @@ function findingRow(found: DoctorFinding, now: number): SheetRow {
   const { glyph, tone } = signOf(found);
   return {
     key: `problem:${key}`,
-    cells: [`${glyph} ${text}`, opensText(opens), `talosctl ${command}`],
+    cells: [`${glyph} ${text}`, opensText(opens), commandText(command)],
     tone,
     opens,
     details: () => [{ label: null, text: `${glyph} ${text}`, tone }, ...findingDetails(found, now)],
@@ -101,11 +116,19 @@ function checkRow(check: DoctorCheck, input: TabInput): SheetRow {
   const text = `${glyph} ${result}`;
   return {
     key: `check:${name}`,
-    cells: [name, text, `talosctl ${command}`],
+    cells: [name, text, commandText(command)],
     ...(tone === undefined ? {} : { tone }),
     details: () => [
       { label: 'result', text, ...(tone === undefined ? {} : { tone }) },
-      { label: 'read from', text: readerOf({ command, node: input.node.address }) ?? '', kind: 'value' },
+      ...(command === ''
+        ? []
+        : [
+            {
+              label: 'read from',
+              text: readerOf({ command, node: input.node.address }) ?? '',
+              kind: 'value',
+            } as const,
+          ]),
     ],
   };
 }
@@ -177,7 +200,7 @@ export const diagnosticsTab: TabDefinition = {
         text,
         next,
         details: evidence.map((one) => one.text),
-        readFrom: command,
+        readFrom: command ?? '',
       })),
       checks: checks.map((check) => ({
         name: check.name,

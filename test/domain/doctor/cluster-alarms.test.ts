@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
-import { selectClusterVerdict } from '../../../source/state/selectors.ts';
+import { selectClusterVerdict } from '../../../source/state/findings.ts';
 import { readErrorsCell } from '../../../source/talosctl/parse/etcd.ts';
 import { etcdView } from '../../../source/views/etcd.ts';
 import { clusterOf } from '../../helpers/cluster.ts';

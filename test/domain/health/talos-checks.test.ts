@@ -48,10 +48,16 @@ describe('the checks of Talos alone', () => {
     ]);
   });
 
-  it('do not look at Kubernetes', () => {
-    const kubernetes = { name: 'ryzen', ready: false, cordoned: true };
-    const state = clusterOf([homelabNode('ryzen', { kubernetes }), ...homelabNodes.slice(1)]);
-    expect(shown(state)).toEqual(shown(clusterOf(homelabNodes)));
+  it('count a node that Talos sees as not Ready, but no cordon', () => {
+    const withRyzen = (ready: boolean) =>
+      shown(
+        clusterOf([
+          homelabNode('ryzen', { kubernetes: { name: 'ryzen', ready, cordoned: true } }),
+          ...homelabNodes.slice(1),
+        ]),
+      );
+    expect(withRyzen(true)).toEqual(shown(clusterOf(homelabNodes)));
+    expect(withRyzen(false)).toContain('failed: machines are ready: ryzen: not ready in Kubernetes');
   });
 
   it('name the service that has failed, and lead to its log', () => {

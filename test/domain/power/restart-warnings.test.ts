@@ -71,13 +71,13 @@ const task = {
   upgrade: { to: 'v1.34.3' },
 } as const;
 
-it('an upgrade of Kubernetes warns of a failed service, and a reboot does not', () => {
+it('an upgrade of Kubernetes warns of a failed service, and a reboot only of those on other nodes', () => {
   const services = [{ id: 'kubelet', state: 'Failed', health: '?', message: '', changedAt: null }] as const;
   const input = makeInput({ nodes: controlPlanes(3, { services }) });
   const saidOf = (task: PowerTask) =>
     said(makePowerPlan(input, { task, addresses: [address], overrides: [] }));
   expect(saidOf(task)).toMatch(/warning: cp-2: kubelet failed/);
-  expect(saidOf(reboot)).not.toMatch(/kubelet failed/);
+  expect(saidOf(reboot).match(/cp-\d(?=: kubelet failed)/g)).toEqual(['cp-1', 'cp-3']);
 });
 
 it('an upgrade of Kubernetes says that a virtual IP refuses kubectl for a while', () => {

@@ -1,6 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import { createDoctor } from '../../../source/state/doctor/doctor.ts';
+import { createDoctor, type DoctorOptions } from '../../../source/state/doctor/doctor.ts';
+import { selectClusterVerdict } from '../../../source/state/findings.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { readingOf } from '../../../source/state/tabs/tab-store.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -9,26 +10,30 @@ import { workers } from '../../helpers/plans.ts';
 
 afterEach(() => vi.useRealTimers());
 
-/** Reads once; no machine says anything beyond the live view. */
+/** No machine says anything beyond the live view. */
+const silentMachines: Omit<DoctorOptions, 'cluster'> = {
+  client: { readPart: () => Promise.reject(new Error('not used')) },
+  askAll: async (nodes) => ({
+    values: new Map(),
+    errors: new Map(nodes.map((node) => [node, { ...timeout, connection: false, answered: true }])),
+    endpointFailure: null,
+    endpointAnswered: true,
+    durationMs: 1,
+  }),
+  look: async () => 'silent',
+  readWarnings: async () => [],
+  readChanges: () => [],
+  readWayBack: async () => null,
+  toFailure: () => timeout,
+  muted: [],
+  now: () => readAt,
+};
+
 async function readOnce(cluster: ClusterState) {
   vi.useFakeTimers();
   const doctor = createDoctor({
     cluster: createClusterStore(cluster),
-    client: { readPart: () => Promise.reject(new Error('not used')) },
-    askAll: async (nodes) => ({
-      values: new Map(),
-      errors: new Map(nodes.map((node) => [node, { ...timeout, connection: false, answered: true }])),
-      endpointFailure: null,
-      endpointAnswered: true,
-      durationMs: 1,
-    }),
-    look: async () => 'silent',
-    readWarnings: async () => [],
-    readChanges: () => [],
-    readWayBack: async () => null,
-    toFailure: () => timeout,
-    muted: [],
-    now: () => readAt,
+    ...silentMachines,
   });
   const read = doctor.read(new AbortController().signal);
   await vi.advanceTimersByTimeAsync(60_000);
@@ -74,4 +79,38 @@ it("reads machined's log of a container only while it boots", async () => {
     (one) => readingOf(one, 'serviceLog', ['machined']).loaded.status !== 'loading',
   );
   expect(asked.map(({ address }) => address)).toEqual([nodes[0]?.address]);
+});
+
+it('keeps a problem in the header after its page has closed, and stops reading once it is gone', async () => {
+  vi.useFakeTimers();
+  const cluster = createClusterStore(clusterOf(homelabNodes, { members: ok([]) }));
+  const warning = {
+    namespace: 'a',
+    object: 'ReplicaSet/web',
+    reason: '',
+    message: 'violates PodSecurity',
+    at: readAt,
+  };
+  let [warnings, readings] = [[warning], 0];
+  const doctor = createDoctor({
+    ...silentMachines,
+    cluster,
+    async readWarnings() {
+      readings += 1;
+      return warnings;
+    },
+  });
+  const healthAfter = async (ms: number) => {
+    await vi.advanceTimersByTimeAsync(ms);
+    return selectClusterVerdict(cluster.getState()).health;
+  };
+  doctor.start();
+  expect(await healthAfter(1000)).toBe('degraded');
+  doctor.close();
+  expect(await healthAfter(300_000)).toBe('degraded');
+  warnings = [];
+  expect(await healthAfter(120_000)).toBe('healthy');
+  const before = readings;
+  await healthAfter(600_000);
+  expect(readings).toBe(before);
 });

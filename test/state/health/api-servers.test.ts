@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Readyz } from '../../../source/domain/upgrade-k8s/serving.ts';
+import { selectClusterVerdict } from '../../../source/state/findings.ts';
 import { watchApiServers } from '../../../source/state/health/api-servers.ts';
-import { selectClusterVerdict } from '../../../source/state/selectors.ts';
 import { whenSettled } from '../../../source/state/settled.ts';
 import { createClient } from '../../../source/talosctl/client.ts';
 import { startLab } from '../../helpers/feed-lab.ts';

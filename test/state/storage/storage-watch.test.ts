@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { StorageReading } from '../../../source/domain/storage/types.ts';
-import { selectUnavailable } from '../../../source/state/selectors.ts';
+import { selectUnavailable } from '../../../source/state/findings.ts';
 import { watchStorage } from '../../../source/state/storage/storage-watch.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { AppError } from '../../../source/text/errors.ts';

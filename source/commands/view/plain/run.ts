@@ -7,8 +7,9 @@ import { showReleases } from '../../../program/releases/show-releases.ts';
 import { openTimeline } from '../../../program/timeline/timeline.ts';
 import { selectLooks, tellChanges } from '../../../state/changes/tell-changes.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
+import { problemText, selectOtherProblems, selectUnavailable } from '../../../state/findings.ts';
 import { selectReleaseNotices } from '../../../state/release-notices.ts';
-import { selectUnavailable, selectWhyIncomplete } from '../../../state/selectors.ts';
+import { selectWhyIncomplete } from '../../../state/selectors.ts';
 import { whenSettled } from '../../../state/settled.ts';
 import type { Shutdown } from '../../../terminal/shutdown.ts';
 import { exitCodes } from '../../../text/errors.ts';
@@ -52,6 +53,7 @@ export function summaryLines(state: ClusterState): readonly string[] {
     headerTexts(state).join(', '),
     ...troubleLines(looks),
     ...dataLines(null, state),
+    ...selectOtherProblems(state).map((one) => problemText(state, one)),
     ...releaseLines(selectReleaseNotices(state)),
     ...(incomplete === null ? [] : [`nodes may be missing: ${incomplete}`]),
     'Changes follow. Ctrl+C quits.',

@@ -1,11 +1,10 @@
 import { errorOf, type Loaded, lastValue } from '../../loaded.ts';
 import { isFrom } from '../../minors.ts';
 import { type Facts, isSilent, type NodeRecord, newNode } from '../../node.ts';
-import { finding, withOverrides } from '../../preflight/finding.ts';
+import { type CheckFindings, checkFrom, finding } from '../../preflight/finding.ts';
 import type {
   Check,
   CheckId,
-  CheckStatus,
   Finding,
   NodePlan,
   PlanInput,
@@ -25,46 +24,8 @@ export interface Draft {
 /** A check is a pure function. */
 export type CheckRule = (input: PlanInput, draft: Draft) => Check;
 
-/** The result of a rule. */
-export interface CheckFindings {
-  readonly id: CheckId;
-  readonly title: string;
-  /** One line to show if the check passes. */
-  readonly passed: string;
-  readonly findings: readonly Finding[];
-  /** What is still being read, e.g. "the machine configuration of intel"; null if nothing is. */
-  readonly reading?: string | null;
-  /** False if there is nothing to check. */
-  readonly isNeeded?: boolean;
-  /** The text for that case. */
-  readonly skipped?: string;
-}
-
-function statusOf(findings: readonly Finding[], isReading: boolean, isNeeded: boolean): CheckStatus {
-  if (findings.some(({ status, isOverridden }) => status === 'blocked' && !isOverridden)) return 'blocked';
-  if (isReading) return 'reading';
-  if (findings.length > 0) return 'warning';
-  return isNeeded ? 'passed' : 'skipped';
-}
-
-/** Builds the check from its findings. It can block before everything is read, but only passes afterwards. */
-export function conclude(found: CheckFindings, input: PlanInput): Check {
-  const { id, title, passed, reading = null, isNeeded = true, skipped = 'no node to upgrade' } = found;
-  const findings = withOverrides(id, found.findings, input.choices.overrides);
-  const status = statusOf(findings, reading !== null, isNeeded);
-  const [first] = findings.filter((one) => one.status === 'blocked' && !one.isOverridden);
-  const named = first ?? findings[0];
-  const standing = status === 'skipped' ? skipped : passed;
-  const summary = status === 'reading' ? `reading ${reading}` : (named?.reason ?? standing);
-  return {
-    id,
-    title,
-    status,
-    summary,
-    findings,
-    ...(status === 'reading' && reading !== null && { awaits: reading }),
-  };
-}
+export const conclude = (found: CheckFindings<CheckId>, input: PlanInput): Check =>
+  checkFrom(found, input.choices.overrides);
 
 const unread = newNode('', []).facts;
 

@@ -2,6 +2,7 @@ import { kubectlLine } from '../../command-line.ts';
 import { errorOf, lastValue } from '../../loaded.ts';
 import { podPlaces } from '../../preflight/disruptions.ts';
 import { heldEvictions, slowPodFindings } from '../../preflight/evictions.ts';
+import type { CheckFindings } from '../../preflight/finding.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
 import type { KubernetesReport } from '../../preflight/survey.ts';
@@ -9,7 +10,6 @@ import { unreadMachineFindings, virtualMachineFindings } from '../../preflight/v
 import { counted } from '../../words.ts';
 import {
   answersOf,
-  type CheckFindings,
   type CheckRule,
   conclude,
   type Draft,
@@ -196,7 +196,7 @@ function nodeFindings(node: NodePlan, input: PlanInput, report: KubernetesReport
   ];
 }
 
-function find(input: PlanInput, draft: Draft): Omit<CheckFindings, 'id' | 'title'> {
+function find(input: PlanInput, draft: Draft): Omit<CheckFindings<'drain'>, 'id' | 'title'> {
   const targets = targetsOf(draft);
   if (targets.length === 0) return { passed: '', findings: [], isNeeded: false };
   if (input.nodes.length === 1) {

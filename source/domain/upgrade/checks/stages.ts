@@ -1,5 +1,4 @@
 import { timeSince } from '../../age.ts';
-import { clockFindings, examineStage } from '../../doctor/machine.ts';
 import { liveView } from '../../doctor/patient.ts';
 import { examineServices } from '../../doctor/services.ts';
 import { installerOf, parseImage } from '../../image-reference.ts';
@@ -7,9 +6,10 @@ import { lastValue } from '../../loaded.ts';
 import { isVersion } from '../../minors.ts';
 import type { NodeRecord } from '../../node.ts';
 import { bootedAt, freshBoot, isOnTheWay, notByWaiting, stuckOf } from '../../on-the-way.ts';
-import { finding, overridable } from '../../preflight/finding.ts';
+import { finding } from '../../preflight/finding.ts';
 import { pendingFindings } from '../../preflight/pending.ts';
 import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
+import { problemFindings } from '../../preflight/problems.ts';
 import { surveyOf } from '../../preflight/survey.ts';
 import { upgraderFindings } from '../../preflight/upgraders.ts';
 import { compareVersions } from '../../versions.ts';
@@ -37,23 +37,15 @@ export const serviceWarnings = (node: NodeRecord, name: string, now: number): re
     finding('warning', `${name}: ${text}`, next, { address: node.address }),
   );
 
-/** What the doctor finds on a machine: what keeps it from being ready blocks, a service that is not up only warns. */
-function findingsFor({ name, address }: NodePlan, { nodes, now }: PlanInput): readonly Finding[] {
+/** A machine that is not running blocks, unless it is stuck: an upgrade may be the cure. */
+function notRunning({ name, address }: NodePlan, { nodes, now }: PlanInput): readonly Finding[] {
   const node = nodes.find((one) => one.address === address);
   if (!node) return [];
   const stuck = stuckFinding(node, name, now);
   if (stuck) return [stuck];
   const stage = lastValue(node.facts.machineStatus)?.stage ?? 'running';
-  if (stage !== 'running') {
-    return [finding('blocked', `${name} is in stage ${stage}`, 'wait until it is running', { address })];
-  }
-  const unready = examineStage(liveView(node, now)).findings.map(({ key, text, next }) =>
-    overridable(key, `${name}: ${text}`, next, { name, address }),
-  );
-  const clock = clockFindings(node).map(({ text, next }) =>
-    finding('warning', `${name}: ${text}`, next, { address }),
-  );
-  return [...unready, ...serviceWarnings(node, name, now), ...clock];
+  if (stage === 'running') return [];
+  return [finding('blocked', `${name} is in stage ${stage}`, 'wait until it is running', { address })];
 }
 
 export const stagesCheck: CheckRule = (input, draft) => {
@@ -68,7 +60,12 @@ export const stagesCheck: CheckRule = (input, draft) => {
   );
   const findings = [
     // A silent node may stay in its last stage for long. The check `nodes` reports the silence.
-    ...notSilent(draft.nodes, input).flatMap((node) => findingsFor(node, input)),
+    ...notSilent(draft.nodes, input).flatMap((node) => notRunning(node, input)),
+    ...problemFindings(input, {
+      nodes: draft.nodes.flatMap(({ address }) => input.nodes.find((one) => one.address === address) ?? []),
+      canBlock: true,
+      checksApiServers: targets.some(({ role }) => role !== 'worker') && input.etcd.memberCount !== 1,
+    }),
     ...unreadFindings('the stage', stages.unread),
     ...unreadFindings('the services', services.unread),
     ...targets.flatMap((node) => pendingFindings(input.survey, node)),

@@ -1,3 +1,5 @@
+import { isContainer } from '../../../domain/node-facts.ts';
+import { judgeFaults, noteFaults } from '../../../domain/run/faults.ts';
 import { hasRebooted } from '../../../domain/run/health.ts';
 import { taskAt, turnOf } from '../../../domain/run/turn.ts';
 import type { Asked, NotedWorkloads, Observation, RunNode, RunState } from '../../../domain/run/types.ts';
@@ -7,10 +9,12 @@ import {
   noteWorkloads,
   regressionsOf,
   workloadReadingOf,
+  workloadStartMs,
 } from '../../../domain/run/workloads.ts';
 import type { ControlPlanes } from '../../upgrade-k8s/control-planes.ts';
 import type { HandsOptions } from '../hands.ts';
 import { nameInKubernetes } from './cordon.ts';
+import { examineNode } from './examine-node.ts';
 import type { KubernetesReader } from './kubernetes-reader.ts';
 
 /** Makes sure that what worked on a node before its reboot works afterwards. */
@@ -73,16 +77,40 @@ export function createWorkloadWatch(
       .map(({ text }) => `${name}: ${text}`);
   }
 
+  /** The machine is only examined once its workloads are steady, because a device or a volume may need as long. */
+  async function withFaults(
+    { address }: RunNode,
+    { faults }: NotedWorkloads,
+    { report, timer }: ReturnType<typeof judgeWorkloads>,
+    signal: AbortSignal,
+  ) {
+    if (!faults || report.state !== 'steady') return report;
+    const patient = await examineNode(options, address, signal);
+    const isLate = options.now() - (timer.runningSince ?? 0) >= workloadStartMs;
+    return patient ? judgeFaults(faults, patient, isLate) : report;
+  }
+
   return {
     async note(run, node, found, signal) {
       const { starts = 0, before } = turnOf(run)?.own ?? {};
-      const reading = await read(node, undefined, signal);
-      const workloads = noteWorkloads(reading, starts > 0 ? before?.workloads : undefined);
+      const earlier = starts > 0 ? before?.workloads : undefined;
+      const [reading, patient] = await Promise.all([
+        read(node, undefined, signal),
+        // What a failed try has broken must be gone after its repair.
+        earlier ? null : examineNode(options, node.address, signal),
+      ]);
+      const faults = patient ? noteFaults(patient) : earlier?.faults;
+      const workloads = { ...noteWorkloads(reading, earlier), ...(faults && { faults }) };
       // The checks have their own warning if Kubernetes cannot be read at all.
       const isWarned = options.surveyStore.getState().cluster.kubernetes.status !== 'ok';
       const warnings = Object.entries(reading.unread)
         .filter(([kind]) => kind !== 'DaemonSet pod' || (!isWarned && reading.kubernetesName !== null))
         .map(([kind, reason]) => `the ${kind}s of ${node.name} will not be verified: ${reason}`);
+      if (patient && !faults?.read.includes('dmesg') && !isContainer(patient.node)) {
+        warnings.push(
+          `the kernel log of ${node.name} cannot be read, so new errors in it will not be noticed`,
+        );
+      }
       last = { step: '', timer: newWorkloadTimer };
       return { ...found, before: { ...found.before, workloads }, warnings: [...found.warnings, ...warnings] };
     },
@@ -102,7 +130,8 @@ export function createWorkloadWatch(
       const [at, steadyMs, isReconfigured] = [options.now(), options.steadyMs, task?.kind === 'apply'];
       const judged = judgeWorkloads({ noted, reading, isReconfigured, node: seen, at, steadyMs }, timer);
       last = { step, timer: judged.timer };
-      return { ...seen, workloads: judged.report };
+      const report = await withFaults(node, noted, judged, signal);
+      return signal.aborted ? seen : { ...seen, workloads: report };
     },
     async regressions(run, signal) {
       const verified = run.nodes.flatMap(({ state, before }, index) =>

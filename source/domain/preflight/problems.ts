@@ -1,0 +1,64 @@
+import { apiServerKey } from '../doctor/api-server.ts';
+import { checksOfNode } from '../doctor/diagnose.ts';
+import { type DoctorFinding, findingsOf } from '../doctor/finding.ts';
+import { liveView } from '../doctor/patient.ts';
+import { findingKinds, isProblem } from '../finding-kinds.ts';
+import { lastValue } from '../loaded.ts';
+import { isSilent, type NodeRecord, nodeName } from '../node.ts';
+import { finding, overridable } from './finding.ts';
+import type { Finding, PlanInput } from './plan.ts';
+
+const isRunning = (node: NodeRecord): boolean =>
+  !isSilent(node) && (lastValue(node.facts.machineStatus)?.stage ?? 'running') === 'running';
+
+/** Unlike the doctor, a plan also counts what is muted or normal after a boot on a machine. */
+function problemsOn(node: NodeRecord, { now, etcd, problems = [] }: PlanInput): readonly DoctorFinding[] {
+  const own = findingsOf(checksOfNode({ ...liveView(node, now), member: undefined, etcd })).filter(isProblem);
+  const isNew = (one: DoctorFinding): boolean =>
+    one.node === node.address && !own.some(({ key }) => key === one.key);
+  return [...own, ...problems.filter(isNew)];
+}
+
+interface Question {
+  /** The nodes whose problems count. Those of the whole cluster always do. */
+  readonly nodes: readonly NodeRecord[];
+  /** Only an upgrade is blocked by problems that have no check of their own. */
+  readonly canBlock: boolean;
+  /** The plan has the check of the API servers, which names those that are down. */
+  readonly checksApiServers: boolean;
+}
+
+/** What the known problems mean for a plan that takes nodes down, by the table of their kinds. */
+export function problemFindings(
+  input: PlanInput,
+  { nodes, canBlock, checksApiServers }: Question,
+): readonly Finding[] {
+  function judge({ name, key, text, next }: DoctorFinding, node: NodeRecord | null): readonly Finding[] {
+    const { beforeDown } = findingKinds[name];
+    if (beforeDown === 'guard' || beforeDown === 'ignore' || (key === apiServerKey && checksApiServers))
+      return [];
+    if (node === null) return [finding('warning', text, next)];
+    const about = { name: nodeName(node), address: node.address };
+    const reason = `${about.name}: ${text}`;
+    return [
+      beforeDown === 'block' && canBlock
+        ? overridable(key, reason, next, about)
+        : finding('warning', reason, next, about),
+    ];
+  }
+  // What else such a machine lacks follows from its stage. An upgrade has its own rule for it.
+  const notRunning = (canBlock ? [] : nodes)
+    .filter((node) => !isSilent(node) && !isRunning(node))
+    .flatMap((node) =>
+      problemsOn(node, input)
+        .slice(0, 1)
+        .map(({ text, next }) =>
+          finding('warning', `${nodeName(node)}: ${text}`, next, { address: node.address }),
+        ),
+    );
+  return [
+    ...notRunning,
+    ...nodes.filter(isRunning).flatMap((node) => problemsOn(node, input).flatMap((one) => judge(one, node))),
+    ...(input.problems ?? []).flatMap((one) => (one.node === null ? judge(one, null) : [])),
+  ];
+}

@@ -1,0 +1,51 @@
+import { checksOfPatient } from '../doctor/diagnose.ts';
+import type { DoctorCheck, DoctorFinding } from '../doctor/finding.ts';
+import type { Patient } from '../doctor/patient.ts';
+import { findingKinds, isProblem } from '../finding-kinds.ts';
+import { bootedAt } from '../on-the-way.ts';
+import type { NotedFaults, WorkloadReport } from './types.ts';
+
+/** What the doctor's rules need to find the kinds that stop a run. */
+export const faultParts = ['kernelLog', 'volumes', 'links', 'wantedLinks', 'diskHealth'] as const;
+/** These tell a disk from a pod's volume. They are only read if the kernel names a disk. */
+export const diskDetailParts = ['disks', 'systemDisk', 'mounts'] as const;
+
+const commands = ['dmesg', 'get volumestatus', 'get links', 'get smartstatuses'];
+
+const checksOf = (patient: Patient): readonly DoctorCheck[] =>
+  checksOfPatient(patient, [patient.node], []).filter(({ command }) => commands.includes(command));
+
+const idOf = ({ key, subject = '' }: DoctorFinding): string => `${key} ${subject}`.trim();
+
+const stopsRun = ({ name }: DoctorFinding): boolean => findingKinds[name].afterStep === 'stop';
+
+/** What is wrong with a machine before it goes down, and so is not the result of the step. */
+export function noteFaults(patient: Patient): NotedFaults {
+  // Judged as of its boot, nothing in its log is too old: the next boot will probably log it again.
+  const checks = [patient, { ...patient, now: bootedAt(patient.node) ?? patient.now }].flatMap(checksOf);
+  return {
+    read: [...new Set(checks.filter(({ state }) => state === 'read').map(({ command }) => command))],
+    found: [...new Set(checks.flatMap(({ findings }) => findings.filter(stopsRun).map(idOf)))],
+  };
+}
+
+/**
+ * The report on a rebooted machine whose workloads are steady: it is not done if it has a fault that it did not have before.
+ *
+ * @param isLate - the time for a volume or a link to come up is over
+ */
+export function judgeFaults(noted: NotedFaults, patient: Patient, isLate: boolean): WorkloadReport {
+  const checks = checksOf(patient).filter(({ command }) => noted.read.includes(command));
+  const faults = checks
+    .flatMap(({ findings }) => findings)
+    .filter((one) => isProblem(one) && stopsRun(one) && !noted.found.includes(idOf(one)));
+  // After a rollback, Talos may be too old for a check.
+  const unread = checks.flatMap(({ command, error }) =>
+    error === null || error.kind === 'unimplemented' ? [] : `talosctl ${command} failed: ${error.message}`,
+  );
+  const problems = [...faults.map(({ text }) => `new since its reboot: ${text}`), ...new Set(unread)];
+  if (problems.length === 0) return { state: 'steady', problems };
+  // What the kernel has logged does not go away.
+  const isFinal = isLate || faults.some(({ opens }) => 'log' in opens);
+  return { state: isFinal ? 'broken' : 'starting', problems };
+}

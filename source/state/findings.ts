@@ -1,0 +1,122 @@
+import { hostOf } from '../domain/address.ts';
+import type { Trouble } from '../domain/doctor/causes.ts';
+import { type ExaminedCluster, listProblems } from '../domain/doctor/diagnose.ts';
+import type { DoctorFinding } from '../domain/doctor/finding.ts';
+import type { Patient } from '../domain/doctor/patient.ts';
+import { healthWith } from '../domain/finding-kinds.ts';
+import { unavailableDamages } from '../domain/health/data.ts';
+import { type HealthVerdict, worst } from '../domain/health.ts';
+import { lastValue, loading } from '../domain/loaded.ts';
+import type { Damage } from '../domain/storage/types.ts';
+import type { ClusterState } from './cluster.ts';
+import {
+  memoize,
+  selectEtcd,
+  selectMachinesVerdict,
+  selectMembers,
+  selectNodeNames,
+  selectNodes,
+  selectVerdict,
+} from './selectors.ts';
+
+/** What the live view knows, in the form that the doctor's rules take. The doctor adds what it has read itself. */
+export function liveCluster(cluster: ClusterState): ExaminedCluster {
+  const members = new Map(selectMembers(cluster).map((member) => [member.address, member]));
+  const etcd = selectEtcd(cluster);
+  // Of a machine with two names, the first one counts.
+  const objects = new Map(
+    (lastValue(cluster.kubernetesNodes) ?? [])
+      .toReversed()
+      .flatMap((one) => one.addresses.map((address) => [hostOf(address), one] as const)),
+  );
+  const patients = selectNodes(cluster.nodes).map((node): Patient => {
+    const object = objects.get(hostOf(node.address));
+    const member = members.get(node.address);
+    return { node, now: cluster.clock, exam: () => loading, member, etcd, ...(object && { object }) };
+  });
+  return {
+    now: cluster.clock,
+    trouble: cluster.trouble,
+    certificateNotAfter: cluster.certificateNotAfter,
+    patients,
+    etcd,
+    etcdMembers: lastValue(cluster.etcdMembers) ?? [],
+    machines: cluster.kubernetesNodes,
+    warnings: loading,
+    storage: cluster.storage ?? loading,
+    changes: [],
+    wayBack: null,
+  };
+}
+
+let last: { readonly from: readonly unknown[]; readonly problems: readonly Trouble[] } | null = null;
+
+/** The problems that the doctor would find without reading anything, each with its effects. */
+export const selectLiveProblems = memoize((state: ClusterState): readonly Trouble[] => {
+  // Most changes of the state are graphs and response times, and the rules take long with many nodes.
+  const { nodes, etcdMembers, kubernetesNodes, storage, trouble, certificateNotAfter, clock, muted } = state;
+  const from = [nodes, etcdMembers, kubernetesNodes, storage, trouble, certificateNotAfter, clock, muted];
+  if (!last?.from.every((one, at) => one === from[at])) {
+    last = { from, problems: listProblems(liveCluster(state), muted ?? []) };
+  }
+  return last.problems;
+});
+
+const placeOf = ({ key, node }: DoctorFinding): string => `${key} ${node}`;
+
+const liveList = (state: ClusterState): readonly DoctorFinding[] =>
+  selectLiveProblems(state).flatMap(({ cause, follows }) => [cause, ...follows]);
+
+/** Those of these problems that the live view cannot see itself. */
+export function beyondLiveView(
+  state: ClusterState,
+  problems: readonly DoctorFinding[],
+): readonly DoctorFinding[] {
+  const live = new Set(liveList(state).map(placeOf));
+  return problems.filter((one) => !live.has(placeOf(one)));
+}
+
+/** Every known problem of the cluster. The header, `health`, the diagnostics tab and the plans are views of this list. */
+export const selectProblems = memoize((state: ClusterState): readonly DoctorFinding[] =>
+  [...beyondLiveView(state, state.diagnosed ?? []), ...liveList(state)].filter(
+    (one) => healthWith(one) !== 'healthy',
+  ),
+);
+
+/** The data that could not be used at the last reading, unless the user has muted that. */
+export const selectUnavailable = (state: ClusterState): readonly Damage[] =>
+  selectProblems(state).some(({ name }) => name === 'data-unavailable')
+    ? unavailableDamages(state.storage ?? loading)
+    : [];
+
+/** The problems that the rows of the nodes, etcd and the unavailable data do not show. While those are not healthy, their reasons come first. */
+export const selectOtherProblems = memoize((state: ClusterState): readonly DoctorFinding[] => {
+  const isShown = ({ node }: DoctorFinding): boolean => {
+    const record = node === null ? undefined : state.nodes.byId[node];
+    return (record ? selectVerdict(record) : selectMachinesVerdict(state)).health !== 'healthy';
+  };
+  return selectProblems(state).filter(
+    (one) => one.name !== 'data-unavailable' && one.name !== 'unknown' && !isShown(one),
+  );
+});
+
+/** E.g. "intel: memory is nearly full". */
+export const problemText = (state: ClusterState, { node, text }: DoctorFinding): string =>
+  node === null ? text : `${selectNodeNames(state)(node)}: ${text}`;
+
+/** What is wrong beyond the machines and etcd, one sentence each. */
+export const selectOtherReasons = (state: ClusterState): readonly string[] => [
+  ...selectUnavailable(state).map(({ message }) => message),
+  ...selectOtherProblems(state).map((one) => problemText(state, one)),
+];
+
+export const selectClusterVerdict = memoize((state: ClusterState): HealthVerdict => {
+  const machines = selectMachinesVerdict(state);
+  const others = selectOtherReasons(state);
+  if (others.length === 0) return machines;
+  const ofData = selectUnavailable(state).map(() => 'unhealthy' as const);
+  return {
+    health: worst([machines.health, ...ofData, ...selectOtherProblems(state).map(healthWith)]),
+    reasons: [...machines.reasons, ...others],
+  };
+});

@@ -1,0 +1,31 @@
+import { namesDisks } from '../../../domain/doctor/kernel-disks.ts';
+import type { Patient } from '../../../domain/doctor/patient.ts';
+import { lastValue } from '../../../domain/loaded.ts';
+import { diskDetailParts, faultParts } from '../../../domain/run/faults.ts';
+import type { PartName } from '../../../talosctl/tabs/parts.ts';
+import { examOf } from '../../doctor/select-diagnosis.ts';
+import { selectEtcd } from '../../selectors.ts';
+import { readTabs } from '../../tabs/read-tabs.ts';
+import type { HandsOptions } from '../hands.ts';
+
+/** Reads the kernel log, the volumes and the links of one node for the doctor's rules; null if the node is unknown. */
+export async function examineNode(
+  { cluster, client, feed, now }: Pick<HandsOptions, 'cluster' | 'client' | 'feed' | 'now'>,
+  address: string,
+  signal: AbortSignal,
+): Promise<Patient | null> {
+  const state = cluster.getState();
+  const node = state.nodes.byId[address];
+  if (!node) return null;
+  const read = (parts: readonly PartName[], before?: Parameters<typeof readTabs>[3]) =>
+    readTabs(
+      [node],
+      parts.map((part) => ({ part, words: [] })),
+      { client, askAll: feed.askAll, signal, now },
+      before,
+    );
+  const first = await read(faultParts);
+  const hasDiskErrors = namesDisks(lastValue(examOf(first.get(address))('kernelLog')) ?? []);
+  const all = hasDiskErrors ? await read(diskDetailParts, first) : first;
+  return { node, now: now(), exam: examOf(all.get(address)), member: undefined, etcd: selectEtcd(state) };
+}

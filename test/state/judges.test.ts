@@ -1,0 +1,299 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { createStore } from 'zustand/vanilla';
+import type { DoctorFinding } from '../../source/domain/doctor/finding.ts';
+import type { Exam } from '../../source/domain/doctor/patient.ts';
+import { type FindingName, findingKinds, healthWith } from '../../source/domain/finding-kinds.ts';
+import { gravityOf } from '../../source/domain/health.ts';
+import { lastValue } from '../../source/domain/loaded.ts';
+import { bootMarkerOf, type NodeRecord, nodeName } from '../../source/domain/node.ts';
+import { makePowerPlan } from '../../source/domain/power/make-power-plan.ts';
+import type { Finding } from '../../source/domain/preflight/plan.ts';
+import { disturbancesOf, lookOf } from '../../source/domain/run/disturbances.ts';
+import { judgeFaults, noteFaults } from '../../source/domain/run/faults.ts';
+import { ailmentsOf, observationOf } from '../../source/domain/run/health.ts';
+import { noteWorkloads, regressionsOf, workloadReadingOf } from '../../source/domain/run/workloads.ts';
+import { watchSpells } from '../../source/domain/timeline/observe.ts';
+import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
+import type { ClusterState } from '../../source/state/cluster.ts';
+import { publishProblems } from '../../source/state/doctor/publish.ts';
+import { diagnosisOf, patientsOf } from '../../source/state/doctor/select-diagnosis.ts';
+import { selectClusterVerdict, selectLiveProblems, selectProblems } from '../../source/state/findings.ts';
+import { otherProblemChecks, selectTalosChecks } from '../../source/state/health/select-checks.ts';
+import { selectEtcd, selectNodes } from '../../source/state/selectors.ts';
+import { doctorReport } from '../../source/views/doctor.ts';
+import { diagnosticsTab } from '../../source/views/tabs/diagnostics-tab.ts';
+import { clusterOf } from '../helpers/cluster.ts';
+import { addresses, doctorInput } from '../helpers/doctor.ts';
+import { ago, every, iso } from '../helpers/doctor-findings.ts';
+import {
+  etcdStatusOf,
+  type FactOverrides,
+  failingContact,
+  homelabNode,
+  ok,
+  readAt,
+} from '../helpers/nodes.ts';
+import { makeInput } from '../helpers/plans.ts';
+
+const names = ['ryzen', 'intel', 'm1mac'] as const;
+type Name = (typeof names)[number];
+
+interface Fault {
+  /** The kind that the doctor must find; null for what is only a notice. */
+  readonly kind: FindingName | null;
+  readonly facts?: (name: Name) => FactOverrides;
+  readonly record?: Partial<NodeRecord>;
+  /** Only the doctor reads this. */
+  readonly exam?: Partial<Exam>;
+}
+
+const failed = (id: string) => () => ({
+  services: [{ id, state: 'Failed', health: '?', message: 'exit code 1', changedAt: ago(60) } as const],
+});
+const status = (more: object) => (name: Name) => ({
+  machineStatus: {
+    stage: 'running',
+    ready: false,
+    unmetConditions: [],
+    bootMarker: bootMarkerOf(homelabNode(name)),
+    ...more,
+  },
+});
+const kernel = (text: string, times = 1) => ({
+  kernelLog: every(1, times).map((at) => `kern: err: [${iso(at)}]: ${text}`),
+});
+const noStatus = {
+  status: 'failed',
+  at: readAt,
+  error: { kind: 'refused', message: 'refused', hint: null },
+} as const;
+
+const faults: readonly Fault[] = [
+  { kind: 'not-responding', facts: () => ({ etcdStatus: noStatus }), record: { contact: failingContact(3) } },
+  { kind: 'stuck', facts: status({ stage: 'rebooting', changedAt: ago(60) }) },
+  { kind: 'condition', facts: status({ unmetConditions: [{ name: 'time', reason: 'not synced' }] }) },
+  { kind: 'stage', facts: status({}) },
+  { kind: 'service', facts: failed('kubelet') },
+  { kind: 'extension', facts: failed('ext-iscsid') },
+  { kind: 'kubernetes', facts: (name) => ({ kubernetes: { name, ready: false, cordoned: false } }) },
+  { kind: 'static-pods', record: { apiServer: { kind: 'restarting', exitCode: 1 } } },
+  { kind: 'clock', record: { clockDifferenceMs: 3_600_000 } },
+  { kind: 'memory', facts: () => ({ memory: { usedBytes: 99e8, totalBytes: 1e10 } }) },
+  { kind: 'etcd-member', facts: () => ({ etcdStatus: noStatus }) },
+  { kind: 'etcd-join', facts: (name) => ({ etcdStatus: { ...etcdStatusOf(name), learner: true } }) },
+  {
+    kind: 'etcd-alarm',
+    facts: (name) => ({
+      etcdStatus: {
+        ...etcdStatusOf(name),
+        alarms: [{ memberId: etcdStatusOf(name).memberId, alarm: 'NOSPACE' }],
+      },
+    }),
+  },
+  { kind: 'driver', exam: kernel('amdgpu 0000:03:00.0: amdgpu: Fatal error during GPU init') },
+  { kind: 'disk', exam: kernel('I/O error, dev sda, sector 263176 op 0x1:(WRITE)') },
+  { kind: 'file-system', exam: kernel('XFS (sda1): Filesystem has been shut down') },
+  { kind: 'network-card', exam: kernel('igc 0000:01:00.0 enp1s0: NIC Link is Down', 4) },
+  { kind: 'kernel', exam: kernel('BUG: kernel NULL pointer dereference, address: 08') },
+  {
+    kind: 'volume',
+    exam: { volumes: [{ name: 'u-data', phase: 'failed', error: 'no disk', changedAt: null }] as never },
+  },
+  { kind: 'dns', exam: { nameServers: [{ address: '192.168.1.1:53', isHealthy: false }] } },
+  { kind: 'diagnostic', exam: { diagnostics: [{ id: 'other', message: 'something is odd', details: [] }] } },
+  { kind: null, exam: kernel('frob0: queue overrun', 8) },
+  { kind: null, facts: (name) => ({ kubernetes: { name, ready: true, cordoned: true } }) },
+  { kind: null },
+];
+
+/** The cluster after the doctor has read it, with at most one fault on each node. */
+function examined(faultOf: Partial<Record<Name, Fault>>) {
+  const nodes = names.map((name) => homelabNode(name, faultOf[name]?.facts?.(name), faultOf[name]?.record));
+  const read = Object.fromEntries(names.map((name) => [name, { kernelLog: [], ...faultOf[name]?.exam }]));
+  const { cluster, own } = doctorInput({ cluster: clusterOf(nodes), read });
+  const [live, doctor] = [createStore(() => cluster), createStore(() => own)];
+  const stop = publishProblems(live, doctor);
+  doctor.setState({ readAt });
+  return { cluster: live.getState(), own, live, stop };
+}
+
+type Examined = ReturnType<typeof examined>;
+const healthy = examined({});
+const recordOf = (cluster: ClusterState, name: Name) =>
+  cluster.nodes.byId[addresses[name]] ?? expect.unreachable();
+
+/** What the upgrade, and a reboot of another node, say about this node. */
+function plans({ cluster }: Examined, name: Name) {
+  const nodes = selectNodes(cluster.nodes);
+  const base = makeInput({ nodes, problems: selectProblems(cluster) });
+  const report = lastValue(base.survey.cluster.kubernetes) ?? expect.unreachable();
+  const apiServers = ok(
+    nodes.map(
+      (one) =>
+        ({
+          name: nodeName(one),
+          address: one.address,
+          state: one.apiServer ? 'down' : 'serving',
+          reason: 'x',
+        }) as const,
+    ),
+  );
+  const kubernetes = ok({
+    ...report,
+    nodes: nodes.flatMap(({ facts }) => lastValue(facts.kubernetes) ?? []),
+  });
+  const input = {
+    ...base,
+    survey: { ...base.survey, cluster: { ...base.survey.cluster, apiServers, kubernetes } },
+  };
+  const other = addresses[name === 'ryzen' ? 'intel' : 'ryzen'];
+  const reboot = makePowerPlan(input, {
+    task: { kind: 'reboot', mode: 'default', drain: true },
+    addresses: [other],
+    overrides: [],
+  });
+  const about = ({ checks }: { readonly checks: readonly { readonly findings: readonly Finding[] }[] }) =>
+    checks
+      .flatMap(({ findings }) => findings)
+      .filter(({ reason }) => reason.includes(name) || reason.includes('quorum'));
+  return { upgrade: about(makePlan(input)), reboot: about(reboot) };
+}
+
+/** Why the node would not be verified after its step. */
+function verdictOn({ cluster, own }: Examined, name: Name): readonly string[] {
+  const [record, index] = [recordOf(cluster, name), names.indexOf(name)];
+  const { machineStatus, services, kubernetes } = record.facts;
+  const member = selectEtcd(cluster).members?.find(({ address }) => address === record.address);
+  const told = {
+    machineStatus: lastValue(machineStatus) ?? undefined,
+    services: lastValue(services) ?? undefined,
+    kubernetes: lastValue(kubernetes),
+  };
+  const seen = observationOf({ ...told, member: member?.healthy && !member.learner ? 'healthy' : 'behind' });
+  const readingOf = (one: NodeRecord) =>
+    workloadReadingOf({
+      record: one,
+      kubernetesName: name,
+      pods: { workloads: [], deletedDaemonSets: [] },
+      staticPods: [],
+      server: (one.apiServer ? { kind: 'down', why: 'x' } : { kind: 'serving' }) as never,
+    });
+  const [before, after] = [patientsOf(healthy.cluster, healthy.own)[index], patientsOf(cluster, own)[index]];
+  if (!before || !after) return expect.unreachable();
+  return [
+    ...ailmentsOf({ cordoned: false }, { isMember: true }, seen),
+    ...regressionsOf(noteWorkloads(readingOf(before.node)), readingOf(record), false).map(({ text }) => text),
+    ...judgeFaults(noteFaults(before), after, true).problems,
+  ];
+}
+
+function pausesRun({ cluster }: Examined): boolean {
+  const look = (state: ClusterState) => lookOf(selectNodes(state.nodes), selectEtcd(state));
+  return disturbancesOf(look(healthy.cluster), look(cluster), null).length > 0;
+}
+
+function tabOf({ cluster }: Examined, name: Name): string {
+  const read = () => ({ loaded: { status: 'loading' } });
+  return JSON.stringify(
+    diagnosticsTab.json?.({ node: recordOf(cluster, name), cluster, now: readAt, read } as never),
+  );
+}
+
+function expectNamed(now: Examined, name: Name, problem: DoctorFinding): void {
+  const { cluster } = now;
+  const row = findingKinds[problem.name];
+  const header = selectClusterVerdict(cluster);
+  expect(gravityOf(header.health), 'header').toBeGreaterThanOrEqual(
+    Math.min(gravityOf(healthWith(problem)), gravityOf('degraded')),
+  );
+  expect(header.reasons.join(), 'header').toContain(name);
+  const checks = [...selectTalosChecks(cluster), ...otherProblemChecks(cluster)];
+  expect(checks.flatMap(({ findings }) => findings.map(({ reason }) => reason)).join(), 'health').toContain(
+    name,
+  );
+  expect(tabOf(now, name), 'diagnostics').toContain(`"id":"${problem.key}"`);
+
+  const { upgrade, reboot } = plans(now, name);
+  if (row.beforeDown !== 'ignore') expect([upgrade.length, reboot.length], 'plans').not.toContain(0);
+  if (row.beforeDown === 'block')
+    expect(
+      upgrade.map(({ status }) => status),
+      'upgrade',
+    ).toContain('blocked');
+  if (row.afterStep !== 'ignore') expect(verdictOn(now, name), 'verdict').not.toEqual([]);
+  if (row.duringRun === 'pause')
+    expect(pausesRun(now) || names.some((one) => recordOf(cluster, one).contact.failures > 0), 'pause').toBe(
+      true,
+    );
+}
+
+const problemOn = ({ cluster, own }: Examined, name: Name, kind: FindingName) =>
+  diagnosisOf(cluster, own).problems.find((one) => one.name === kind && one.node === addresses[name]);
+
+it.each(faults.flatMap((fault) => (fault.kind ? [[fault.kind, fault] as const] : [])))(
+  '%s alone gets exactly what its row says',
+  (kind, fault) => {
+    const now = examined({ intel: fault });
+    expectNamed(
+      now,
+      'intel',
+      problemOn(now, 'intel', kind) ?? expect.unreachable('the doctor does not find it'),
+    );
+    const row = findingKinds[kind];
+    expect(verdictOn(now, 'intel').length > 0).toBe(row.afterStep !== 'ignore');
+    expect(pausesRun(now)).toBe(row.duringRun === 'pause');
+    if (row.beforeDown === 'warn')
+      expect(plans(now, 'intel').upgrade.map(({ status }) => status)).not.toContain('blocked');
+    if (fault.exam) return;
+    const { cluster } = now;
+    const causes = selectLiveProblems(cluster).map(({ cause }) => cause);
+    const moment = {
+      at: readAt,
+      nodes: selectNodes(cluster.nodes),
+      etcd: selectEtcd(cluster),
+      members: null,
+      problem: null,
+      causes,
+    };
+    expect(watchSpells(null, moment).watching.open.size, 'timeline').toBeGreaterThan(0);
+  },
+);
+
+it('for random faults, every judge names each problem or its row says "ignore", and the header agrees with the exit code', () => {
+  const fault = fc.constantFrom(...faults);
+  fc.assert(
+    fc.property(fc.record({ ryzen: fault, intel: fault, m1mac: fault }, { requiredKeys: [] }), (faultOf) => {
+      const now = examined(faultOf);
+      const kinds = names.flatMap((name) =>
+        faultOf[name]?.kind ? [[name, faultOf[name].kind] as const] : [],
+      );
+      const exitCode = doctorReport.exitCode({ ...now, nodes: [], now: readAt });
+      expect([exitCode === 0, selectClusterVerdict(now.cluster).health === 'healthy']).toEqual([
+        kinds.length === 0,
+        kinds.length === 0,
+      ]);
+      // Without a quorum, the single members are no longer judged.
+      if (selectEtcd(now.cluster).quorum?.held !== true) return;
+      for (const [name, kind] of kinds) {
+        const problem = problemOn(now, name, kind);
+        // Two clocks that agree outvote the third.
+        if (kind !== 'clock' || problem)
+          expectNamed(now, name, problem ?? expect.unreachable(`no ${kind} on ${name}`));
+      }
+    }),
+    { numRuns: 200 },
+  );
+});
+
+it('the header forgets what only the doctor has read once nobody refreshes it', () => {
+  const { live, stop } = examined({
+    intel: { kind: 'disk', exam: kernel('I/O error, dev sda, sector 1 op 0x1:(WRITE)') },
+  });
+  expect(selectClusterVerdict(live.getState())).toEqual({
+    health: 'unhealthy',
+    reasons: ['intel: disk sda has I/O errors'],
+  });
+  stop();
+  expect(selectClusterVerdict(live.getState()).health).toBe('healthy');
+});
