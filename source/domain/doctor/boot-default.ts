@@ -4,7 +4,7 @@ import { installationsOf, nextBootOf } from '../installations.ts';
 import { lastValue } from '../loaded.ts';
 import { talosVersionOf } from '../node-facts.ts';
 import { bootedAt } from '../on-the-way.ts';
-import type { DoctorCheck, DoctorFinding } from './finding.ts';
+import { checkIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import type { Patient } from './patient.ts';
 
 /**
@@ -43,12 +43,5 @@ export function bootDefaultCheck({ node, exam }: Patient, own: readonly PastChan
       { label: 'default version', text: version },
     ],
   };
-  return {
-    name: 'boot loader',
-    command: 'get bootedentry',
-    state: 'read',
-    fine: null,
-    error: null,
-    findings: [finding],
-  };
+  return checkIfFound('boot loader', 'get bootedentry', [finding])[0] ?? null;
 }

@@ -4,7 +4,7 @@ import { lastValue } from '../loaded.ts';
 import { readLine } from '../logs/line.ts';
 import { isSilent, nodeName } from '../node.ts';
 import { listed } from '../words.ts';
-import { type DoctorCheck, type DoctorFinding, toOurClock } from './finding.ts';
+import { checkIfFound, type DoctorCheck, type DoctorFinding, toOurClock } from './finding.ts';
 import type { Patient } from './patient.ts';
 import { cleanLine } from './witness-line.ts';
 
@@ -232,6 +232,5 @@ export function settingsChecks(patients: readonly Patient[]): readonly DoctorChe
   const findings = [wrongEndpoints, otherClusterIds, sameNodeNames, sameAddresses].flatMap((find) =>
     find(patients),
   );
-  if (findings.length === 0) return [];
-  return [{ name: 'settings', command: '', state: 'read', fine: null, error: null, findings }];
+  return checkIfFound('settings', '', findings);
 }

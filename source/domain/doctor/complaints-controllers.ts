@@ -4,11 +4,9 @@ import { lastValue } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { quoteTalos, type Streak, streakOf, type TalosMessage } from './complaint-log.ts';
-import type { DoctorFinding } from './finding.ts';
+import type { NodeFinding } from './finding.ts';
 import type { Patient } from './patient.ts';
-import { kindOfMessage, recurrenceOf } from './recurring.ts';
-
-type Found = Omit<DoctorFinding, 'node'>;
+import { kindOfMessage } from './recurring.ts';
 
 const minute = 60_000;
 const leastFailures = 4;
@@ -45,9 +43,6 @@ const isOfApi = (one: TalosMessage): boolean =>
 const isTolerated = ({ controller, text }: TalosMessage): boolean =>
   !/^(?:controller failed|campaign failure)$/.test(text) && /^(?:network|time)\./.test(controller ?? '');
 
-const isAskingInVain = (one: TalosMessage): boolean =>
-  isTolerated(one) && /^(?:time\.|network\.(?:Operator|DNS))/.test(one.controller ?? '');
-
 /** These prepare etcd, the kubelet and the static pods. */
 const isEssential = ({ controller }: TalosMessage): boolean =>
   /^(?:k8s\.(?!Node(?:Apply|Label|Taint|Annotation))|etcd\.|secrets\.|cri\.)/.test(controller ?? '');
@@ -68,7 +63,7 @@ const isFresh = ({ node, now }: Patient): boolean => now - (bootedAt(node) ?? 0)
 /** A longer error is only quoted as evidence. */
 const longestInHeadline = 100;
 
-function controllerFinding(last: TalosMessage, since: number, does: string, node: NodeRecord): Found {
+function controllerFinding(last: TalosMessage, since: number, does: string, node: NodeRecord): NodeFinding {
   const quote = quoteTalos(last);
   const isShort = quote.length <= longestInHeadline;
   // Without its link, address or route, a machine reaches neither its name servers nor its time servers.
@@ -91,7 +86,7 @@ function controllerFinding(last: TalosMessage, since: number, does: string, node
   };
 }
 
-function ownFindings(messages: readonly TalosMessage[], patient: Patient): readonly Found[] {
+function ownFindings(messages: readonly TalosMessage[], patient: Patient): readonly NodeFinding[] {
   const { node, now } = patient;
   const isIll = signsOf(node).length > 0;
   const leastMs = (isFresh(patient) ? 3 : isIll ? 1 : 2) * minute;
@@ -111,31 +106,8 @@ function ownFindings(messages: readonly TalosMessage[], patient: Patient): reado
   });
 }
 
-/** The kernel log has no levels, so there the words have to tell. */
-const isWarning = (one: TalosMessage): boolean =>
-  isComplaint(one) ||
-  (one.controller !== null &&
-    !isReadElsewhere(one) &&
-    (one.level === null ? /\b(?:skipp|ignor|please|overlap|conflict)/.test(one.text) : one.level >= 3));
-
-/** Warnings that keep coming, however slowly. */
-function slowFindings(messages: readonly TalosMessage[], { node, now }: Patient): readonly Found[] {
-  const warnings = messages.filter((one) => isWarning(one) && !isOfApi(one) && !isAskingInVain(one));
-  const kinds = Map.groupBy(warnings, (one) => `${one.controller} ${kindOfMessage(one.text + one.error)}`);
-  return [...kinds.values()].flatMap((same) => {
-    const times = same.map(({ at }) => at);
-    const [series, last] = [recurrenceOf(times, now, 90 * minute), same.at(-1)];
-    if (!last || !series || series.times.length < 5 || series.lastsMs < 5 * minute) return [];
-    return {
-      ...controllerFinding(last, series.since, 'keeps warning', node),
-      gravity: 'notice',
-      isAlone: true,
-    };
-  });
-}
-
 /** Talos stays with a time server that responds. It reports its clock as synchronised for ever after the first response. */
-function timeFindings(messages: readonly TalosMessage[], { exam, now }: Patient): readonly Found[] {
+function timeFindings(messages: readonly TalosMessage[], { exam, now }: Patient): readonly NodeFinding[] {
   const errors = messages.filter(
     ({ controller, error }) => controller === 'time.SyncController' && error !== '',
   );
@@ -160,7 +132,7 @@ function timeFindings(messages: readonly TalosMessage[], { exam, now }: Patient)
 const apiAwayMs = 4 * minute;
 
 /** One finding for all controllers that cannot reach Kubernetes. */
-function apiFindings(messages: readonly TalosMessage[], patient: Patient): readonly Found[] {
+function apiFindings(messages: readonly TalosMessage[], patient: Patient): readonly NodeFinding[] {
   const failed = messages.filter((one) => isComplaint(one) && isOfApi(one));
   const byHost = Map.groupBy(failed, ({ error }) => unanswered.exec(error)?.[1] ?? '');
   const lasting = [...byHost].flatMap(([host, all]): readonly (Streak & { host: string })[] => {
@@ -204,8 +176,13 @@ function apiFindings(messages: readonly TalosMessage[], patient: Patient): reado
 }
 
 /** Controllers of Talos that fail again and again, whichever they are. */
-export function controllerFindings(messages: readonly TalosMessage[], patient: Patient): readonly Found[] {
-  const own = [ownFindings, slowFindings].flatMap((find) => find(messages, patient));
-  const once = own.filter(({ key }, index) => own.findIndex((one) => one.key === key) === index);
-  return [...once, ...timeFindings(messages, patient), ...apiFindings(messages, patient)];
+export function controllerFindings(
+  messages: readonly TalosMessage[],
+  patient: Patient,
+): readonly NodeFinding[] {
+  return [
+    ...ownFindings(messages, patient),
+    ...timeFindings(messages, patient),
+    ...apiFindings(messages, patient),
+  ];
 }

@@ -5,12 +5,11 @@ import { isContainer } from '../node-facts.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { cleanError, quoteTalos, streakOf, type TalosMessage, talosMessagesOf } from './complaint-log.ts';
 import { controllerFindings, soundsBad } from './complaints-controllers.ts';
-import { checkOf, type DoctorCheck, type DoctorFinding } from './finding.ts';
+import { checkOf, type DoctorCheck, type DoctorFinding, type NodeFinding } from './finding.ts';
 import { kernelErrorsBefore } from './kernel.ts';
 import type { Patient } from './patient.ts';
 import { kindOfMessage } from './recurring.ts';
 
-type Found = Omit<DoctorFinding, 'node'>;
 type Messages = readonly TalosMessage[];
 
 const minute = 60_000;
@@ -33,7 +32,7 @@ const installerStarts = /^starting (?:upgrade|installation)|running Talos instal
 const newSequence = /^\w+ sequence: \d+ phase|^starting (?:upgrade|installation)/;
 
 /** The failure of the last thing that Talos set out to do: a boot, an installation, an upgrade, a reset. */
-function taskFindings(messages: Messages, patient: Patient): readonly Found[] {
+function taskFindings(messages: Messages, patient: Patient): readonly NodeFinding[] {
   const own = messages.slice(messages.findLastIndex(({ text }) => newSequence.test(text)) + 1);
   const matchOf = ({ text }: TalosMessage) =>
     failedTask.exec(text) ?? pausedTask.exec(text) ?? failedInstaller.exec(text) ?? failedSequence.exec(text);
@@ -71,7 +70,7 @@ function taskFindings(messages: Messages, patient: Patient): readonly Found[] {
 }
 
 /** `talosctl bootstrap` succeeds before the machine has opened the snapshot. */
-function restoreFindings(patient: Patient): readonly Found[] {
+function restoreFindings(patient: Patient): readonly NodeFinding[] {
   const etcd = servicesOf(patient).find(({ id, state }) => id === 'etcd' && state === 'Failed');
   const error = /error recovering from the snapshot: (.*)/s.exec(etcd?.message ?? '')?.[1];
   if (!etcd || error === undefined) return [];
@@ -101,10 +100,10 @@ const pullAdvice =
   'Check that the tag exists, and that the machine reaches the registry: gateway, name servers, mirror, credentials.';
 
 /** Talos retries for 20 minutes, while the service only says that it is preparing. It logs each distinct error once. */
-function pullFindings(messages: Messages, patient: Patient): readonly Found[] {
+function pullFindings(messages: Messages, patient: Patient): readonly NodeFinding[] {
   const { node, now } = patient;
   const preparing = servicesOf(patient).filter(({ state }) => state === 'Preparing');
-  return preparing.flatMap(({ id, changedAt }): readonly Found[] => {
+  return preparing.flatMap(({ id, changedAt }): readonly NodeFinding[] => {
     const since = messages.filter(({ at }) => at > (changedAt ?? now) - minute);
     // etcd only tries to join once it has its image.
     const pulled = id === 'etcd' ? since.findLastIndex(({ text }) => text.includes('waiting to join')) : -1;
@@ -131,7 +130,7 @@ function pullFindings(messages: Messages, patient: Patient): readonly Found[] {
 }
 
 /** The installer has its image once it starts. A successful upgrade ends with a reboot, which clears the log. */
-function installerFindings(messages: Messages, patient: Patient): readonly Found[] {
+function installerFindings(messages: Messages, patient: Patient): readonly NodeFinding[] {
   const started = messages.findLastIndex(({ text }) => installerStarts.test(text));
   const failures = messages.slice(started + 1).filter((one) => /installer/.test(imageIn(one) ?? ''));
   // A mirror that lacks the image is no failure.
@@ -166,7 +165,7 @@ const unanswered = {
 } as const;
 
 /** Any other error that Talos keeps repeating. Services and pulls have their own findings. */
-function retryFindings(messages: Messages, patient: Patient): readonly Found[] {
+function retryFindings(messages: Messages, patient: Patient): readonly NodeFinding[] {
   const errors = messages.filter(
     (one) =>
       soundsBad.test(`${one.text} ${one.error}`) &&
@@ -174,7 +173,7 @@ function retryFindings(messages: Messages, patient: Patient): readonly Found[] {
       imageIn(one) === undefined,
   );
   const kinds = Map.groupBy(errors, ({ text }) => kindOfMessage(text));
-  return [...kinds].flatMap(([kind, all]): readonly Found[] => {
+  return [...kinds].flatMap(([kind, all]): readonly NodeFinding[] => {
     const streak = streakOf(all, patient.now);
     if (!streak || streak.count < 5 || streak.lastsMs < 5 * minute) return [];
     return [

@@ -11,7 +11,7 @@ import { clusterAlarmChecks, clusterEtcdCheck, quorumAdvice } from './etcd.ts';
 import { etcdDataFindings } from './etcd-data.ts';
 import { etcdEntries, fullMemberId } from './etcd-log.ts';
 import { peerFindings } from './etcd-peers.ts';
-import type { DoctorCheck, DoctorFinding } from './finding.ts';
+import { checkIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import type { Patient } from './patient.ts';
 
 const opens = { tab: 'etcd' } as const;
@@ -171,20 +171,14 @@ export function etcdClusterChecks(
   members: readonly EtcdMember[],
 ): readonly DoctorCheck[] {
   const planes = patients.filter(({ node }) => roleOfNode(node) !== 'worker');
-  const checkWith = (
-    name: string,
-    command: string,
-    findings: readonly DoctorFinding[],
-  ): readonly DoctorCheck[] =>
-    findings.length === 0 ? [] : [{ name, command, state: 'read', fine: null, error: null, findings }];
   return [
     quorumCheck(planes, etcd),
     ...clusterAlarmChecks(etcd),
-    ...checkWith('etcd members', 'etcd members', [
+    ...checkIfFound('etcd members', 'etcd members', [
       ...twoClusters(planes, members),
       ...leftovers(planes, members),
       ...onVirtualAddress(planes, members),
     ]),
-    ...checkWith('etcd logs', 'logs etcd', [...etcdDataFindings(planes), ...peerFindings(planes)]),
+    ...checkIfFound('etcd logs', 'logs etcd', [...etcdDataFindings(planes), ...peerFindings(planes)]),
   ];
 }

@@ -1,6 +1,7 @@
 import { hostOf } from '../address.ts';
 import { lastValue } from '../loaded.ts';
 import { toOurClock } from './finding.ts';
+import { oncePerLog } from './kernel-log.ts';
 import type { Patient } from './patient.ts';
 
 /** A line of etcd's log. Only a panic is not JSON; then the whole line is its message. */
@@ -46,15 +47,13 @@ function entryOf(line: string): EtcdEntry {
   };
 }
 
-/** Several rules read each log, on every change of the live view. */
-const parsed = new WeakMap<readonly string[], readonly EtcdEntry[]>();
+const entriesIn = oncePerLog((lines: readonly string[]) => lines.map(entryOf));
 
 /** The end of its etcd log, oldest first; empty if that was not read. */
 export function etcdEntries({ node, exam }: Pick<Patient, 'node' | 'exam'>): readonly EtcdEntry[] {
   const lines = lastValue(exam('etcdLog'));
   if (lines === null) return [];
-  const entries = parsed.get(lines) ?? lines.map(entryOf);
-  parsed.set(lines, entries);
+  const entries = entriesIn(lines);
   return node.clockDifferenceMs === 0
     ? entries
     : entries.map((entry) => ({ ...entry, at: toOurClock(node, entry.at) }));

@@ -13,7 +13,7 @@ import {
 import type { Failure } from '../failure.ts';
 import { type HealthReason, healthReason } from '../health.ts';
 import { listed } from '../words.ts';
-import type { DoctorCheck, DoctorFinding } from './finding.ts';
+import { checkIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 
 const opens = { tab: 'etcd' } as const;
 
@@ -187,6 +187,5 @@ export function clusterAlarmChecks(etcd: EtcdSummary): readonly DoctorCheck[] {
       }),
     );
   if (isCorruptEverywhere(etcd)) findings.unshift(corruptionOfAll());
-  if (findings.length === 0) return [];
-  return [{ name: 'etcd alarms', command: 'etcd status', state: 'read', fine: null, error: null, findings }];
+  return checkIfFound('etcd alarms', 'etcd status', findings);
 }

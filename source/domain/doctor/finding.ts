@@ -79,6 +79,9 @@ export interface DoctorFinding {
   readonly command?: string;
 }
 
+/** A finding before it gets its node. */
+export type NodeFinding = Omit<DoctorFinding, 'node'>;
+
 /** What to do, as it follows a sentence: "…; wait until it catches up". Checks before an action say it so. */
 export function remedyOf({ next, run }: Pick<DoctorFinding, 'next' | 'run'>): string {
   const words = next.replace(/^(?!Talos|Kubernetes)[A-Z]/, (first) => first.toLowerCase()).replace(/\.$/, '');
@@ -127,6 +130,14 @@ export interface DoctorCheck {
   readonly findings: readonly DoctorFinding[];
 }
 
+/** A check that is only listed if it has found something. */
+export const checkIfFound = (
+  name: string,
+  command: string,
+  findings: readonly DoctorFinding[],
+): readonly DoctorCheck[] =>
+  findings.length === 0 ? [] : [{ name, command, state: 'read', fine: null, error: null, findings }];
+
 /** All that the checks have found, each with the command of its check. */
 export const findingsOf = (checks: readonly DoctorCheck[]): readonly DoctorFinding[] =>
   checks.flatMap(({ command, findings }) =>
@@ -136,7 +147,7 @@ export const findingsOf = (checks: readonly DoctorCheck[]): readonly DoctorFindi
 interface Reading<T> extends Pick<DoctorCheck, 'name' | 'command'> {
   readonly loaded: Loaded<T>;
   /** What is wrong with the value. */
-  findings(value: T): readonly Omit<DoctorFinding, 'node'>[];
+  findings(value: T): readonly NodeFinding[];
   fine(value: T): string;
 }
 

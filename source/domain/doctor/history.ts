@@ -5,7 +5,7 @@ import { identityOf } from '../machine.ts';
 import { isSilent, nodeName } from '../node.ts';
 import { bootedAt } from '../on-the-way.ts';
 import { compareVersions } from '../versions.ts';
-import type { DoctorCheck, DoctorFinding } from './finding.ts';
+import { checkIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import { isEnding } from './machine.ts';
 import { type Patient, silentSince } from './patient.ts';
 
@@ -94,14 +94,7 @@ export function removedCheck(
     opens: { tab: 'overview' },
     since: last.at,
   };
-  return {
-    name: 'Talos API',
-    command: 'version',
-    state: 'read',
-    fine: null,
-    error: null,
-    findings: [finding],
-  };
+  return checkIfFound('Talos API', 'version', [finding])[0] ?? null;
 }
 
 /** These decide which Talos a machine runs. */
@@ -131,26 +124,17 @@ export function versionCheck({ node }: Patient, own: readonly PastChange[]): Doc
     // One that has failed before the restart, e.g. without its image, has nothing to do with a later one.
     (last.end === 'failed' ? startedAt - last.at < hour : isSameMachine || startedAt - last.at < 24 * hour) &&
     compareVersions(version, target) < 0;
-  return {
-    name: 'Talos version',
-    command: 'version',
-    state: version === null ? 'reading' : 'read',
-    fine: version,
-    error: null,
-    findings: !isOld
-      ? []
-      : [
-          {
-            name: 'old-version',
-            key: 'old-version',
-            node: node.address,
-            gravity: 'bad',
-            text: `came back with ${version} after its upgrade to ${target}`,
-            next: 'Watch its console while you upgrade it again: the new system did not start. Check image, schematic and UEFI settings.',
-            fix: { does: 'upgrade' },
-            opens: { tab: 'events' },
-            since: startedAt,
-          },
-        ],
+  const finding: DoctorFinding = {
+    name: 'old-version',
+    key: 'old-version',
+    node: node.address,
+    gravity: 'bad',
+    text: `came back with ${version} after its upgrade to ${target}`,
+    next: 'Watch its console while you upgrade it again: the new system did not start. Check image, schematic and UEFI settings.',
+    fix: { does: 'upgrade' },
+    opens: { tab: 'events' },
+    since: startedAt,
   };
+  const check = { name: 'Talos version', command: 'version', fine: version, error: null };
+  return { ...check, state: version === null ? 'reading' : 'read', findings: isOld ? [finding] : [] };
 }

@@ -239,15 +239,4 @@ export const kernelComplaints: readonly KernelComplaint[] = [
     text: (program) => `${program} crashed`,
     next: `${newerKernel} "invalid opcode" means that the CPU type is too old. If several programs crash, test the memory.`,
   },
-  {
-    name: 'application',
-    key: 'segfault',
-    words: /^(?:traps: )?(\S+)\[\d+\]:? (?:segfault at|trap |general protection)/,
-    times: 10,
-    problemTimes: Infinity,
-    minutes: 30,
-    isAlone: true,
-    text: (program) => `the program ${program} keeps crashing`,
-    next: 'Check the library that the message names. "invalid opcode" means that the CPU type is too old.',
-  },
 ];

@@ -1,6 +1,6 @@
+import type { NodeFinding } from './finding.ts';
 import { diskEvidence, diskFinder, diskTitle, type NamedDisk } from './kernel-devices.ts';
 import {
-  type KernelFinding,
   type KernelMessage,
   kernelMessagesOf,
   occasionsOf,
@@ -80,11 +80,7 @@ const after = (messages: readonly DiskMessage[], ...ends: DiskEvent[]): readonly
 const day = 24 * 60;
 
 /** Volumes come and go, and print errors when they do: only one that still fails, or is still mounted, is a problem. */
-function volumeFinding(
-  volume: NamedDisk,
-  all: readonly DiskMessage[],
-  patient: Patient,
-): KernelFinding | null {
+function volumeFinding(volume: NamedDisk, all: readonly DiskMessage[], patient: Patient): NodeFinding | null {
   const open = after(all, 'mounted', 'unmounted');
   const isAttached = volume.disk !== undefined || volume.isMounted;
   const broken = isAttached ? only(open, 'stopped', 'corrupt') : [];
@@ -114,7 +110,7 @@ const advice = {
     'Back up what is still readable, and check the disk and the memory. Then repair the file system while it is unmounted (xfs_repair, e2fsck).',
 };
 
-interface DiskVerdict extends Pick<KernelFinding, 'name' | 'text' | 'next'> {
+interface DiskVerdict extends Pick<NodeFinding, 'name' | 'text' | 'next'> {
   /** The messages that prove it. */
   readonly proof: readonly DiskMessage[];
   readonly isOver?: true;
@@ -177,7 +173,7 @@ function faultVerdict(disk: NamedDisk, all: readonly DiskMessage[], patient: Pat
     : null;
 }
 
-function diskFinding(disk: NamedDisk, all: readonly DiskMessage[], patient: Patient): KernelFinding | null {
+function diskFinding(disk: NamedDisk, all: readonly DiskMessage[], patient: Patient): NodeFinding | null {
   const verdict = lastingVerdict(disk, all, patient) ?? faultVerdict(disk, all, patient);
   if (verdict === null) return null;
   const { proof, isOver, ...words } = verdict;
@@ -198,7 +194,7 @@ function diskFinding(disk: NamedDisk, all: readonly DiskMessage[], patient: Pati
 export function kernelDiskFindings(
   messages: readonly KernelMessage[],
   patient: Patient,
-): readonly KernelFinding[] {
+): readonly NodeFinding[] {
   const told = diskMessagesOf(messages);
   if (told.length === 0) return [];
   const diskOf = diskFinder(patient, messages);

@@ -2,7 +2,7 @@ import { lastValue } from '../loaded.ts';
 import type { Level } from '../logs/level.ts';
 import { readLine } from '../logs/line.ts';
 import { isContainer } from '../node-facts.ts';
-import { type DoctorFinding, toOurClock } from './finding.ts';
+import { type NodeFinding, toOurClock } from './finding.ts';
 import type { Patient } from './patient.ts';
 
 /** A line that the kernel wrote itself. Talos writes to the same log with the facility `user`. */
@@ -15,14 +15,15 @@ export interface KernelMessage {
   readonly isOfBoot: boolean;
 }
 
-export type KernelFinding = Omit<DoctorFinding, 'node'>;
-
 /** Makes `read` run once for each log: the doctor judges the same log again whenever the live view changes. */
-export function oncePerLog<Log extends object, T>(read: (log: Log) => T): (log: Log) => T {
-  const known = new WeakMap<Log, T>();
+export function oncePerLog<Log extends readonly unknown[], T>(read: (log: Log) => T): (log: Log) => T {
+  const known = new WeakMap<readonly unknown[], T>();
+  // A log that was not read is a new empty list each time.
+  const empty: readonly unknown[] = [];
   return (log) => {
-    const value = known.get(log) ?? read(log);
-    known.set(log, value);
+    const key = log.length === 0 ? empty : log;
+    const value = known.get(key) ?? read(log);
+    known.set(key, value);
     return value;
   };
 }
@@ -97,7 +98,7 @@ export function quoteKernel(
   messages: readonly KernelMessage[],
   { node }: Pick<Patient, 'node'>,
   first: readonly KernelMessage[] = [],
-): Required<Pick<KernelFinding, 'since' | 'evidence' | 'opens' | 'witness'>> {
+): Required<Pick<NodeFinding, 'since' | 'evidence' | 'opens' | 'witness'>> {
   const patterns = Map.groupBy(new Set([...first, ...messages]), kernelPatternOf);
   return {
     since: toOurClock(node, messages[0]?.at),

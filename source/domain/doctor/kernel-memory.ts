@@ -1,12 +1,6 @@
 import { listed } from '../words.ts';
-import {
-  type KernelFinding,
-  type KernelMessage,
-  occasionsOf,
-  ofLastMinutes,
-  oncePerLog,
-  quoteKernel,
-} from './kernel-log.ts';
+import type { NodeFinding } from './finding.ts';
+import { type KernelMessage, occasionsOf, ofLastMinutes, oncePerLog, quoteKernel } from './kernel-log.ts';
 import type { Patient } from './patient.ts';
 
 interface MemoryKill extends KernelMessage {
@@ -63,10 +57,10 @@ const ofApplication = { name: 'application', gravity: 'warning', isAlone: true }
 export function kernelMemoryFindings(
   messages: readonly KernelMessage[],
   patient: Patient,
-): readonly KernelFinding[] {
+): readonly NodeFinding[] {
   const recent = ofLastMinutes(killsOf(messages), 6 * 60, patient);
   const groups = Map.groupBy(recent, ({ limit, process }) => (limit === 'pod' ? `pod:${process}` : limit));
-  return [...groups].flatMap(([key, kills]): readonly KernelFinding[] => {
+  return [...groups].flatMap(([key, kills]): readonly NodeFinding[] => {
     const { limit = 'pod', process = '' } = kills[0] ?? {};
     const isNeeded = limit !== 'pod' || ofCluster.test(process);
     const lately = ofLastMinutes(kills, 30, patient);

@@ -2,12 +2,11 @@ import { signsOf } from '../health.ts';
 import { lastValue } from '../loaded.ts';
 import { isContainer } from '../node-facts.ts';
 import { isLinkUp } from '../tabs/network.ts';
-import { checkOf, type DoctorCheck } from './finding.ts';
+import { checkOf, type DoctorCheck, type NodeFinding } from './finding.ts';
 import { isHarmlessIn } from './harmless.ts';
 import { type KernelComplaint, kernelComplaints } from './kernel-complaints.ts';
 import { isAboutDisk, kernelDiskFindings } from './kernel-disks.ts';
 import {
-  type KernelFinding,
   type KernelMessage,
   kernelMessagesBefore,
   kernelMessagesOf,
@@ -51,7 +50,7 @@ const sortMessages = oncePerLog((messages: readonly KernelMessage[]) => {
 
 const hasSigns = ({ node }: Patient): boolean => signsOf(node).length > 0;
 
-function knownFinding(key: string, all: readonly KnownMessage[], patient: Patient): readonly KernelFinding[] {
+function knownFinding(key: string, all: readonly KnownMessage[], patient: Patient): readonly NodeFinding[] {
   const [first] = all;
   if (!first) return [];
   const { name, times, problemTimes = times, minutes, lingers, isAlone, text, next } = first.complaint;
@@ -93,7 +92,7 @@ const headlineOf = (text: string): string =>
 function stormFindings(
   patterns: Iterable<readonly KernelMessage[]>,
   patient: Patient,
-): readonly KernelFinding[] {
+): readonly NodeFinding[] {
   const storms = [...patterns]
     .filter((same) => isStorm(same, patient))
     .map(lastEpisode)
@@ -124,7 +123,7 @@ const networkFirmware =
   /(?:Direct firmware load for|load firmware file) "?((?:bnx2x?|qed|cxgb\d|rtl_nic|tigon|intel\/ice)\/[^\s"]+)/;
 
 /** Healthy machines lack firmware for much that they don't use: it only matters if a configured link is not up. */
-function firmwareFindings(messages: readonly KernelMessage[], patient: Patient): readonly KernelFinding[] {
+function firmwareFindings(messages: readonly KernelMessage[], patient: Patient): readonly NodeFinding[] {
   const links = lastValue(patient.exam('links'));
   const isUp = (wanted: string): boolean | undefined =>
     links?.some((link) => [link.name, ...(link.otherNames ?? [])].includes(wanted) && isLinkUp(link));
@@ -162,7 +161,7 @@ const failedDriversIn = oncePerLog((messages: readonly KernelMessage[]) => {
 });
 
 /** A device whose driver gave up stays unusable until the next boot, while everything else looks healthy. */
-const driverFindings = (messages: readonly KernelMessage[], patient: Patient): readonly KernelFinding[] =>
+const driverFindings = (messages: readonly KernelMessage[], patient: Patient): readonly NodeFinding[] =>
   [...failedDriversIn(messages)]
     .filter(([driver]) => !dispensable.test(driver))
     .map(([driver, failures]) => {
@@ -182,7 +181,7 @@ const driverFindings = (messages: readonly KernelMessage[], patient: Patient): r
       };
     });
 
-function kernelFindings(lines: readonly string[], patient: Patient): readonly KernelFinding[] {
+function kernelFindings(lines: readonly string[], patient: Patient): readonly NodeFinding[] {
   const messages = kernelMessagesOf(lines);
   const { known, unknown } = sortMessages(messages);
   return [
@@ -196,7 +195,7 @@ function kernelFindings(lines: readonly string[], patient: Patient): readonly Ke
 }
 
 /** A program only learns an error number, and the kernel logs why. @param at - by our clock */
-export function kernelErrorsBefore(at: number, patient: Patient): NonNullable<KernelFinding['evidence']> {
+export function kernelErrorsBefore(at: number, patient: Patient): NonNullable<NodeFinding['evidence']> {
   const errors = kernelMessagesBefore(at, 10_000, patient).filter(
     (one) => one.level >= error && !isKernelNoise(one),
   );

@@ -7,12 +7,17 @@ import { type KubernetesNode, type NodeRecord, nodeName } from '../node.ts';
 import { kubernetesVersionOf } from '../node-facts.ts';
 import { type Diagnostic, documentationOf } from '../tabs/diagnostics.ts';
 import { counted } from '../words.ts';
-import { checkOf, type DoctorCheck, type DoctorFinding, type FindingPlace, toOurClock } from './finding.ts';
+import {
+  checkOf,
+  type DoctorCheck,
+  type DoctorFinding,
+  type FindingPlace,
+  type NodeFinding,
+  toOurClock,
+} from './finding.ts';
 import { notReadySince, type Patient } from './patient.ts';
 import type { PodFailure } from './pod-failure.ts';
 import { cleanLine, cleanMessage } from './witness-line.ts';
-
-type Found = Omit<DoctorFinding, 'node'>;
 
 /** The kubelet's own words while no network for pods is installed. */
 const withoutNetwork = /cni plugin not initialized|NetworkPluginNotReady/;
@@ -25,7 +30,7 @@ const cannotReport =
 const hangs = /deadline exceeded|Client\.Timeout|use of closed network connection/;
 
 /** A restart only helps a kubelet that waits on dead connections to an API server that serves others. */
-function cutOff(line: string, { object }: Asked): Pick<Found, 'text' | 'next' | 'fix'> {
+function cutOff(line: string, { object }: Asked): Pick<NodeFinding, 'text' | 'next' | 'fix'> {
   const text = 'not ready in Kubernetes: the kubelet cannot report to the API server';
   return object !== undefined && hangs.test(line)
     ? {
@@ -39,7 +44,7 @@ function cutOff(line: string, { object }: Asked): Pick<Found, 'text' | 'next' | 
       };
 }
 
-function readyFinding(patient: Asked): Found {
+function readyFinding(patient: Asked): NodeFinding {
   const since = notReadySince(patient);
   const log = lastValue(patient.exam('kubeletLog')) ?? [];
   const line = log.findLast((one) => withoutNetwork.test(one) || cannotReport.test(one));
@@ -68,9 +73,9 @@ function readyFinding(patient: Asked): Found {
   };
 }
 
-function nodeFindings(patient: Asked, told: KubernetesNode | null): readonly Found[] {
+function nodeFindings(patient: Asked, told: KubernetesNode | null): readonly NodeFinding[] {
   if (told === null) return [];
-  const cordoned: Found = {
+  const cordoned: NodeFinding = {
     name: 'cordon',
     key: 'cordon',
     gravity: 'notice',
@@ -137,7 +142,7 @@ const knownDiagnostics = (): Readonly<
   },
 });
 
-function diagnosticFinding(diagnostic: Diagnostic, node: NodeRecord): Found {
+function diagnosticFinding(diagnostic: Diagnostic, node: NodeRecord): NodeFinding {
   const { id, message, details, since } = diagnostic;
   const known = knownDiagnostics()[id];
   const documentation = documentationOf(diagnostic);

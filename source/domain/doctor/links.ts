@@ -3,22 +3,20 @@ import { freshBoot } from '../on-the-way.ts';
 import { isLinkUp, isVirtualLink, type Link } from '../tabs/network.ts';
 import { listed } from '../words.ts';
 import { quoteTalos, talosMessagesOf } from './complaint-log.ts';
-import { checkOf, type DoctorCheck, type DoctorFinding } from './finding.ts';
+import { checkOf, type DoctorCheck, type NodeFinding } from './finding.ts';
 import { isStarting } from './machine.ts';
 import type { Patient, WantedLink } from './patient.ts';
 import { recurrenceOf } from './recurring.ts';
-
-type Found = Omit<DoctorFinding, 'node'>;
 
 const opens = { tab: 'network' } as const;
 
 const isPort = (link: Link): boolean => !isVirtualLink(link) && link.kind === '';
 
 /** A spare port has no cable, but it has no address either. Auto-negotiation that fails ends in half duplex. */
-function portFindings(links: readonly Link[], { exam }: Patient): readonly Found[] {
+function portFindings(links: readonly Link[], { exam }: Patient): readonly NodeFinding[] {
   const addresses = (lastValue(exam('addresses')) ?? []).filter(({ scope }) => scope === 'global');
   const common = { name: 'network-card', gravity: 'warning', isAlone: true, opens } as const;
-  return links.filter(isPort).flatMap((link): readonly Found[] => {
+  return links.filter(isPort).flatMap((link): readonly NodeFinding[] => {
     const { name, duplex, speedMegabits } = link;
     const own = addresses.find((one) => one.link === name);
     if (own && isLinkUp(link) === false) {
@@ -35,11 +33,11 @@ function portFindings(links: readonly Link[], { exam }: Patient): readonly Found
 }
 
 /** A port may have no cable, but a bond member should have one. */
-function bondFindings(links: readonly Link[]): readonly Found[] {
+function bondFindings(links: readonly Link[]): readonly NodeFinding[] {
   const nameOf = new Map(links.filter(({ kind }) => kind === 'bond').map(({ index, name }) => [index, name]));
   return links
     .filter((link) => link.masterIndex !== null && isLinkUp(link) === false)
-    .flatMap(({ name, masterIndex }): readonly Found[] => {
+    .flatMap(({ name, masterIndex }): readonly NodeFinding[] => {
       const bond = nameOf.get(masterIndex);
       if (bond === undefined) return [];
       const text = `${name} is down; ${bond} runs without it`;
@@ -52,7 +50,7 @@ function bondFindings(links: readonly Link[]): readonly Found[] {
 const vxlanBytes = 50;
 
 /** Before Talos 1.14, Flannel takes its MTU from the physical link, even if its packets go through KubeSpan. */
-function mtuFindings(links: readonly Link[]): readonly Found[] {
+function mtuFindings(links: readonly Link[]): readonly NodeFinding[] {
   const outer = links.find(({ name }) => name === 'kubespan')?.mtu;
   const overlay = links.find(({ name }) => name === 'flannel.1' || name === 'vxlan.calico');
   if (!outer || !overlay?.mtu || overlay.mtu + vxlanBytes <= outer) return [];
@@ -70,7 +68,7 @@ function mtuFindings(links: readonly Link[]): readonly Found[] {
 }
 
 /** Links that the configuration names, but the machine does not have: mostly renamed by a new kernel. */
-function missingLinks(links: readonly Link[], wanted: readonly WantedLink[]): readonly Found[] {
+function missingLinks(links: readonly Link[], wanted: readonly WantedLink[]): readonly NodeFinding[] {
   const known = new Set(links.flatMap(({ name, otherNames = [] }) => [name, ...otherNames]));
   const physical = links.filter(isPort).map(({ name }) => name);
   return wanted
@@ -90,13 +88,13 @@ function missingLinks(links: readonly Link[], wanted: readonly WantedLink[]): re
  * A spare port asks in vain for ever. But a link with an address had a lease, and loses it at the next boot, and a VLAN or
  * a tunnel only asks because its configuration says so.
  */
-function leaseFindings(links: readonly Link[], patient: Patient): readonly Found[] {
+function leaseFindings(links: readonly Link[], patient: Patient): readonly NodeFinding[] {
   // If the server ignores a renewal, Talos asks again by broadcast (siderolabs/talos#12883).
   const failures = talosMessagesOf(patient).filter(
     ({ text, error }) =>
       text.endsWith('request/renew failed') && !error.startsWith('got an error while processing'),
   );
-  return [...Map.groupBy(failures, ({ link }) => link)].flatMap(([name, all]): readonly Found[] => {
+  return [...Map.groupBy(failures, ({ link }) => link)].flatMap(([name, all]): readonly NodeFinding[] => {
     const [series, last] = [
       recurrenceOf(
         all.map(({ at }) => at),

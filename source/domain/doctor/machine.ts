@@ -9,18 +9,17 @@ import { isMemoryFull } from '../tabs/diagnostics.ts';
 import { isClockOff, type TimeCheck, timeCheckText } from '../tabs/overview.ts';
 import { counted, listed } from '../words.ts';
 import type { DoctorCheck, DoctorFinding, FindingPlace } from './finding.ts';
-import { checkOf } from './finding.ts';
+import { checkOf, type NodeFinding } from './finding.ts';
 import { lacksAddress, type MemoryAction, type Patient, silentSince } from './patient.ts';
 import { stuckBoot, stuckEnding } from './stuck.ts';
 
-type Found = Omit<DoctorFinding, 'node'>;
 type Machine = Pick<Patient, 'node' | 'now' | 'exam' | 'object'>;
 
 const minute = 60_000;
 
 /** What a machine that refuses the talosconfig, or says nothing, is without credentials. */
 const strangers: Partial<
-  Record<NonNullable<Patient['withoutCredentials']>, Pick<Found, 'name' | 'text' | 'next'>>
+  Record<NonNullable<Patient['withoutCredentials']>, Pick<NodeFinding, 'name' | 'text' | 'next'>>
 > = {
   answers: {
     name: 'maintenance',
@@ -125,7 +124,7 @@ const endings = ['rebooting', 'shutting down', 'resetting', 'upgrading'];
 export const isEnding = ({ facts }: NodeRecord): boolean =>
   endings.includes(lastValue(facts.machineStatus)?.stage ?? '');
 
-function conditionFinding(name: string, reason: string, { object }: Machine): Found {
+function conditionFinding(name: string, reason: string, { object }: Machine): NodeFinding {
   const isOnlyTalos = name === 'nodeReady' && object?.ready === true;
   const usual = reason === 'waiting on: connectivity' ? noRoute : (conditions[name] ?? eventsTell);
   const [next, opens] = isOnlyTalos ? staleNodeStatus : usual;
@@ -140,8 +139,8 @@ function conditionFinding(name: string, reason: string, { object }: Machine): Fo
   };
 }
 
-function stageFindings(patient: Machine): readonly Found[] {
-  return signsOf(patient.node).flatMap((sign): readonly Found[] => {
+function stageFindings(patient: Machine): readonly NodeFinding[] {
+  return signsOf(patient.node).flatMap((sign): readonly NodeFinding[] => {
     if (sign.kind === 'condition') return [conditionFinding(sign.name, sign.reason, patient)];
     if (sign.kind !== 'stage' && sign.kind !== 'not ready') return [];
     const [next, opens] = eventsTell;
@@ -184,7 +183,7 @@ export const memoryCheck = ({ node }: Patient): DoctorCheck =>
 /** Older ones have passed. */
 const recentMs = 6 * 60 * minute;
 
-function memoryFindings(actions: readonly MemoryAction[], now: number): readonly Found[] {
+function memoryFindings(actions: readonly MemoryAction[], now: number): readonly NodeFinding[] {
   const recent = actions.filter(({ at }) => at !== null && now - at < recentMs);
   const names = [...new Set(recent.flatMap(({ processes }) => processes))];
   if (recent.length === 0) return [];
@@ -216,24 +215,26 @@ export const outOfMemoryCheck = ({ node, now, exam }: Patient): DoctorCheck =>
     fine: () => 'no process was killed',
   });
 
-const clockNext = 'etcd and certificates need synchronised clocks. Check that it can reach its time servers.';
+const clockProblem = {
+  name: 'clock',
+  key: 'clock:off',
+  gravity: 'warning',
+  next: 'etcd and certificates need synchronised clocks. Check that it can reach its time servers.',
+  opens: { tab: 'network' },
+} as const;
+
+const unsynchronised: NodeFinding = {
+  ...clockProblem,
+  key: 'clock:sync',
+  text: 'its clock is not synchronised',
+  next: 'Check that it can reach its time servers. The network tab lists them.',
+};
 
 /** The distance from the other machines, which is known without asking a time server. */
 export function clockFindings(node: NodeRecord): readonly DoctorFinding[] {
   const offset = clockOffset(node);
   if (offset === null) return [];
-  const text = `its clock is ${offset}`;
-  return [
-    {
-      name: 'clock',
-      key: 'clock:off',
-      node: node.address,
-      gravity: 'bad',
-      text,
-      next: clockNext,
-      opens: { tab: 'network' },
-    },
-  ];
+  return [{ ...clockProblem, node: node.address, gravity: 'bad', text: `its clock is ${offset}` }];
 }
 
 /** Two looks at the time: whether it is synchronised, and how far it is off. */
@@ -249,19 +250,7 @@ export function clockChecks({ node, exam }: Patient): readonly DoctorCheck[] {
     name: 'time',
     command: 'get timestatus',
     loaded: sync,
-    findings: ({ synced, syncDisabled }) =>
-      synced || syncDisabled || isMeasured
-        ? []
-        : [
-            {
-              name: 'clock',
-              key: 'clock:sync',
-              gravity: 'warning',
-              text: 'its clock is not synchronised',
-              next: 'Check that it can reach its time servers. The network tab lists them.',
-              opens: { tab: 'network' },
-            },
-          ],
+    findings: ({ synced, syncDisabled }) => (synced || syncDisabled || isMeasured ? [] : [unsynchronised]),
     fine: ({ syncDisabled }) => (syncDisabled ? 'disabled in the machine configuration' : 'synchronised'),
   });
   // The distance is known also if the rest cannot be read.
@@ -274,16 +263,7 @@ export function clockChecks({ node, exam }: Patient): readonly DoctorCheck[] {
     loaded: asked,
     findings: (check) =>
       isClockOff(check) && off.length === 0
-        ? [
-            {
-              name: 'clock',
-              key: 'clock:off',
-              gravity: 'warning',
-              text: `its clock is ${timeCheckText(check)}`,
-              next: clockNext,
-              opens: { tab: 'network' },
-            },
-          ]
+        ? [{ ...clockProblem, text: `its clock is ${timeCheckText(check)}` }]
         : [],
     fine: timeCheckText,
   });

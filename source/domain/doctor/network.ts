@@ -4,15 +4,13 @@ import { hostnameOf, isSilent, type NodeRecord, roleOfNode } from '../node.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { counted, listed } from '../words.ts';
 import { quoteTalos, talosMessagesOf } from './complaint-log.ts';
-import type { DoctorCheck, DoctorFinding } from './finding.ts';
-import { checkOf, toOurClock } from './finding.ts';
+import type { DoctorCheck } from './finding.ts';
+import { checkOf, type NodeFinding, toOurClock } from './finding.ts';
 import type { KubeSpanPeer, NameServer, Patient } from './patient.ts';
-
-type Found = Omit<DoctorFinding, 'node'>;
 
 const opens = { tab: 'network' } as const;
 
-function nameServerFindings(servers: readonly NameServer[], node: NodeRecord): readonly Found[] {
+function nameServerFindings(servers: readonly NameServer[], node: NodeRecord): readonly NodeFinding[] {
   const ill = servers.filter(({ isHealthy }) => !isHealthy).map(({ address }) => address);
   // With one that works, names resolve.
   if (ill.length === 0 || ill.length < servers.length) return [];

@@ -5,14 +5,13 @@ import type { Service } from '../node.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { whyTalosDoesNot } from '../service-verbs.ts';
 import { saidBefore, talosMessagesOf } from './complaint-log.ts';
-import { checkOf, type DoctorCheck, type DoctorFinding, type FindingPlace, type Witness } from './finding.ts';
+import { checkOf, type DoctorCheck, type FindingPlace, type NodeFinding, type Witness } from './finding.ts';
 import type { Patient } from './patient.ts';
 import type { Recurrence } from './recurring.ts';
 import { flappingOf, isExit, orderlyLoopOf, type RestartLoop, restartLoopOf } from './service-loop.ts';
 import { adviceForWait } from './service-waits.ts';
 import { lastWords } from './witness-words.ts';
 
-type Found = Omit<DoctorFinding, 'node'>;
 type Machine = Pick<Patient, 'node' | 'now' | 'exam' | 'changes'>;
 
 interface Reason {
@@ -88,7 +87,7 @@ const lastRunOf = (name: string, exit: string, wasKilled: boolean): readonly Wit
     : [{ kind: 'service', name, hasExited: true, ...(wasKilled && { wasKilled }) }];
 
 /** Talos restarts it every few seconds, so another restart is no cure. */
-function exitFinding(service: Service, loop: RestartLoop | null): Found {
+function exitFinding(service: Service, loop: RestartLoop | null): NodeFinding {
   const { id, changedAt } = service;
   const { message } = loop ?? service;
   const exit = exitOf(message);
@@ -117,7 +116,7 @@ function exitFinding(service: Service, loop: RestartLoop | null): Found {
 }
 
 /** For a service that is not up and has not exited. Talos restarts only the kubelet and extensions on request. */
-function adviceFor(service: Service, services: readonly Service[]): Pick<Found, 'next' | 'fix'> {
+function adviceFor(service: Service, services: readonly Service[]): Pick<NodeFinding, 'next' | 'fix'> {
   const { id, state, message } = service;
   if (state === 'Waiting') return adviceForWait(service, services);
   if (state === 'Stopping')
@@ -157,7 +156,7 @@ function adviceFor(service: Service, services: readonly Service[]): Pick<Found, 
       };
 }
 
-function downFinding(service: Service, { node, exam }: Machine): Found {
+function downFinding(service: Service, { node, exam }: Machine): NodeFinding {
   const { id, state, message, changedAt } = service;
   const known = reasons.find(({ words }) => words.test(message));
   // After a restart, the last event is the start, and the failing health check makes no new one.
@@ -178,7 +177,7 @@ function downFinding(service: Service, { node, exam }: Machine): Found {
   };
 }
 
-function orderlyFinding({ id }: Service, { times, since }: Recurrence, machine: Machine): Found {
+function orderlyFinding({ id }: Service, { times, since }: Recurrence, machine: Machine): NodeFinding {
   const quotes = saidBefore(talosMessagesOf(machine), times);
   return {
     name: isExtension(id) ? 'extension' : 'service',
@@ -198,7 +197,7 @@ function orderlyFinding({ id }: Service, { times, since }: Recurrence, machine: 
   };
 }
 
-function flappingFindings(service: Service, machine: Machine): readonly Found[] {
+function flappingFindings(service: Service, machine: Machine): readonly NodeFinding[] {
   const { id } = service;
   const flaps = service.state === 'Running' ? flappingOf(service, machine) : null;
   if (!flaps) return [];
@@ -218,7 +217,7 @@ function flappingFindings(service: Service, machine: Machine): readonly Found[] 
 }
 
 /** An extension that only has one job finishes during the boot. One that finishes later was stopped, and stays so. */
-function stoppedFindings({ id, state, changedAt }: Service, { node, now }: Machine): readonly Found[] {
+function stoppedFindings({ id, state, changedAt }: Service, { node, now }: Machine): readonly NodeFinding[] {
   const isRunning = lastValue(node.facts.machineStatus)?.stage === 'running';
   if (!isExtension(id) || state !== 'Finished' || changedAt === null || !isRunning) return [];
   if (changedAt - (bootedAt(node) ?? changedAt) < freshBoot || now - changedAt < 60_000) return [];
@@ -236,7 +235,7 @@ function stoppedFindings({ id, state, changedAt }: Service, { node, now }: Machi
   ];
 }
 
-function serviceFindings(service: Service, machine: Machine): readonly Found[] {
+function serviceFindings(service: Service, machine: Machine): readonly NodeFinding[] {
   const loop = restartLoopOf(service, machine);
   if (loop || isExit(service)) return [exitFinding(service, loop)];
   const orderly = orderlyLoopOf(service, machine);

@@ -6,7 +6,7 @@ import { type Container, isRunning, type StaticPod } from '../tabs/containers.ts
 import { counted } from '../words.ts';
 import { apiServerCheck, apiServerKey } from './api-server.ts';
 import { quoteTalos, talosMessagesOf } from './complaint-log.ts';
-import { checkOf, type DoctorCheck, type DoctorFinding, toOurClock } from './finding.ts';
+import { checkOf, type DoctorCheck, type DoctorFinding, type NodeFinding, toOurClock } from './finding.ts';
 import type { Patient } from './patient.ts';
 import {
   aboutPod,
@@ -17,8 +17,6 @@ import {
   type PodFailure,
   restartsOften,
 } from './pod-failure.ts';
-
-type Found = Omit<DoctorFinding, 'node'>;
 
 /** "kube-apiserver" of "kube-system/kube-apiserver-ryzen"; undefined if the pod is no part of the control plane. */
 export const componentOf = (id: string): string | undefined =>
@@ -38,7 +36,7 @@ function podFinding(
   pod: PodFailure & Partial<StaticPod>,
   patient: Patient,
   containers: readonly Container[],
-): Found {
+): NodeFinding {
   const { node, now } = patient;
   const { id, phase, unmet = [], changedAt, lastExit, running, isReady } = pod;
   const container = componentOf(id);
@@ -64,7 +62,7 @@ function podFinding(
   };
 }
 
-const none: Found = {
+const none: NodeFinding = {
   name: 'static-pods',
   key: 'static-pods',
   gravity: 'bad',
@@ -81,7 +79,7 @@ const none: Found = {
 };
 
 /** Talos withdraws the static pods whenever etcd is unhealthy, and logs that. */
-function withRemoval(patient: Patient): Found {
+function withRemoval(patient: Patient): NodeFinding {
   const messages = talosMessagesOf(patient);
   const last = messages.findLast(
     ({ controller, level }) => controller === 'k8s.StaticPodServerController' && level !== 1,
@@ -101,7 +99,7 @@ function withRemoval(patient: Patient): Found {
 }
 
 /** The kubelet reports no pods while no API server authorises Talos. The list of containers still has them. */
-function unreported(patient: Patient, containers: readonly Container[]): readonly Found[] {
+function unreported(patient: Patient, containers: readonly Container[]): readonly NodeFinding[] {
   const own = containers.filter(({ id }) => componentOf(id) !== undefined);
   if (own.length > 0) return exitedPods(own).map((pod) => podFinding(pod, patient, own));
   return patient.exam('pods').status === 'failed' ? [] : [withRemoval(patient)];
@@ -136,7 +134,7 @@ export function staticPodsCheck(patient: Patient): readonly DoctorCheck[] {
     findings: check.findings.map((one) => withPod(one, patient, containers)),
   }));
   const isServerKnown = server.some(({ findings }) => findings.length > 0);
-  function findings(pods: readonly StaticPod[]): readonly Found[] {
+  function findings(pods: readonly StaticPod[]): readonly NodeFinding[] {
     const failing = pods.filter((pod) => pod.isReady === false || isInLoop(pod, { node, now }));
     const found =
       pods.length === 0

@@ -6,7 +6,7 @@ import { lastValue } from '../loaded.ts';
 import { failedBootAdvice, nextTimeAdvice } from '../timeline/absence-entries.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
 import { counted } from '../words.ts';
-import type { DoctorCheck, DoctorFinding } from './finding.ts';
+import { checkIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import { kernelMessagesBefore } from './kernel-log.ts';
 import type { PodWarning } from './kubernetes.ts';
 import type { Patient } from './patient.ts';
@@ -55,17 +55,7 @@ export function stopsCheck(patient: Patient, boots: readonly KnownBoot[] = []): 
     cause === 'failed' ? cause : 'stopped',
   );
   const findings = [...failedBootFindings(patient, failed), ...stopFindings(patient, stopped)];
-  if (findings.length === 0) return [];
-  return [
-    {
-      name: 'earlier boots',
-      command: 'read /var/log/kernel.log',
-      state: 'read',
-      fine: null,
-      error: null,
-      findings,
-    },
-  ];
+  return checkIfFound('earlier boots', 'read /var/log/kernel.log', findings);
 }
 
 function stopFindings({ node, now }: Patient, boots: readonly KnownBoot[]): readonly DoctorFinding[] {

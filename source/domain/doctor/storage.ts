@@ -4,12 +4,10 @@ import { type FileSystem, fileSystemsOf } from '../file-systems.ts';
 import { errorOf, lastValue } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
 import { counted } from '../words.ts';
-import { checkOf, type DoctorCheck, type DoctorFinding, toOurClock } from './finding.ts';
+import { checkOf, type DoctorCheck, type NodeFinding, toOurClock } from './finding.ts';
 import { diskEvidence, diskFinder, diskTitle, systemVolumes } from './kernel-devices.ts';
 import { isEnding } from './machine.ts';
 import type { Patient } from './patient.ts';
-
-type Found = Omit<DoctorFinding, 'node'>;
 
 const sizeText = (bytes: number | null): string => (bytes === null ? '–' : bytesText(bytes));
 
@@ -17,7 +15,7 @@ const sizeText = (bytes: number | null): string => (bytes === null ? '–' : byt
 const ofPods = '/var/lib/kubelet/';
 const ofUser = '/var/mnt/';
 
-function fullFindings(fileSystem: FileSystem): readonly Found[] {
+function fullFindings(fileSystem: FileSystem): readonly NodeFinding[] {
   const { fullness, places, usedPercent, availableBytes, totalBytes } = fileSystem;
   const [place = ''] = places;
   const isOfPod = place.startsWith(ofPods);
@@ -74,7 +72,7 @@ const volumeAdvice: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
-function volumeFinding({ name, phase, error, changedAt }: VolumeStatus, node: NodeRecord): Found {
+function volumeFinding({ name, phase, error, changedAt }: VolumeStatus, node: NodeRecord): NodeFinding {
   const hasFailed = phase === 'failed' || error !== null;
   // The boot waits for the partitions of machine.disks, which are named after their device.
   const holdsBoot = name.startsWith('/dev/') && lastValue(node.facts.machineStatus)?.stage === 'booting';
@@ -114,7 +112,7 @@ export function diskHealthChecks(patient: Patient): readonly DoctorCheck[] {
   const loaded = patient.exam('diskHealth');
   // Before Talos 1.15 there is nothing to read.
   if (errorOf(loaded)?.kind === 'unimplemented') return [];
-  const failing = ({ id, message }: DiskHealth): Found => {
+  const failing = ({ id, message }: DiskHealth): NodeFinding => {
     const disk = diskFinder(patient, [])(id);
     return {
       name: 'disk',

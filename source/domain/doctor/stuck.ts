@@ -4,12 +4,11 @@ import { readLine } from '../logs/line.ts';
 import { isFrom } from '../minors.ts';
 import { freshBoot } from '../on-the-way.ts';
 import { cleanError, talosMessagesOf } from './complaint-log.ts';
-import { type DoctorFinding, toOurClock } from './finding.ts';
+import { type NodeFinding, toOurClock } from './finding.ts';
 import { oncePerLog } from './kernel-log.ts';
 import type { Patient } from './patient.ts';
 import { cleanLine } from './witness-line.ts';
 
-type Found = Omit<DoctorFinding, 'node'>;
 type Machine = Pick<Patient, 'node' | 'now' | 'exam'>;
 
 /** A step of a boot, reboot, upgrade or reset that Talos has begun and not finished. */
@@ -41,7 +40,7 @@ function lastPhaseAt(log: readonly string[]): number | null {
   return phase && /(?:reboot|shutdown) sequence: \d/.test(sequence) ? readLine(phase, 0).time : null;
 }
 
-function evidenceOf(task: OpenTask | null, { node, exam }: Machine): NonNullable<Found['evidence']> {
+function evidenceOf(task: OpenTask | null, { node, exam }: Machine): NonNullable<NodeFinding['evidence']> {
   const log = lastValue(exam('kernelLog')) ?? [];
   const from = toOurClock(node, task?.startedAt) ?? Number.POSITIVE_INFINITY;
   // What the task waits for is done by a controller of the volumes.
@@ -75,7 +74,11 @@ const hintFor = (task: OpenTask | null): string =>
   hints.find(([name]) => name.test(task?.name ?? ''))?.[1] ??
   'Check its kernel log or its console for what it is waiting for.';
 
-function adviceFor({ node }: Machine, stage: string, task: OpenTask | null): Pick<Found, 'next' | 'run'> {
+function adviceFor(
+  { node }: Machine,
+  stage: string,
+  task: OpenTask | null,
+): Pick<NodeFinding, 'next' | 'run'> {
   if (writesDisk.test(task?.name ?? '')) {
     return {
       next: 'It is writing to its disk, which can take a long time. Watch its kernel log, and keep it powered on.',
@@ -97,7 +100,7 @@ function adviceFor({ node }: Machine, stage: string, task: OpenTask | null): Pic
 const stuckAfterMs = 10 * 60_000;
 
 /** For a machine on its way down: nothing has moved for long, mostly because a volume cannot be unmounted. */
-export function stuckEnding(machine: Machine): Found | null {
+export function stuckEnding(machine: Machine): NodeFinding | null {
   const { node, now, exam } = machine;
   const { stage = '', changedAt } = lastValue(node.facts.machineStatus) ?? {};
   const log = lastValue(exam('kernelLog')) ?? [];
@@ -125,7 +128,7 @@ export function stuckEnding(machine: Machine): Found | null {
 }
 
 /** A boot that does not get past one task. It usually waits for something that is a finding itself. */
-export function stuckBoot(machine: Machine): Found | null {
+export function stuckBoot(machine: Machine): NodeFinding | null {
   const { node, now, exam } = machine;
   if (lastValue(node.facts.machineStatus)?.stage !== 'booting') return null;
   const log = lastValue(exam('kernelLog')) ?? [];

@@ -1,6 +1,6 @@
 import { kubernetesNameOf } from '../kubernetes-nodes.ts';
 import { type Loaded, lastValue } from '../loaded.ts';
-import type { DoctorCheck, DoctorFinding } from './finding.ts';
+import { checkIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import type { PodWarning } from './kubernetes.ts';
 import type { Patient } from './patient.ts';
 import {
@@ -113,10 +113,7 @@ export function systemPodChecks(
     const reported = (byNode.get(kubernetesNameOf(node) ?? '') ?? []).flatMap((one) =>
       failingOf(one, all, now),
     );
-    const findings = findingsOfNode(patient, reported);
-    if (findings.length === 0 || node.contact.state !== 'answering') return [];
-    return [
-      { name: 'system pods', command: 'containers -k', state: 'read', fine: null, error: null, findings },
-    ];
+    const findings = node.contact.state === 'answering' ? findingsOfNode(patient, reported) : [];
+    return checkIfFound('system pods', 'containers -k', findings);
   });
 }

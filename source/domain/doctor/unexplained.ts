@@ -111,7 +111,10 @@ function ofEtcd(view: LiveView, planes: readonly NodeRecord[], found: readonly D
   return [finding];
 }
 
-function ofApi({ nodes, etcd, machines, warnings }: LiveView, planes: readonly NodeRecord[]): readonly DoctorFinding[] {
+function ofApi(
+  { nodes, etcd, machines, warnings }: LiveView,
+  planes: readonly NodeRecord[],
+): readonly DoctorFinding[] {
   const common = {
     name: 'api-down',
     key: 'api-down',

@@ -152,7 +152,6 @@ describe('the kernel complains', () => {
       'drops packets: its neighbour (ARP) table is full',
       [line('info', 1, 'neighbour: arp_cache: neighbor table overflow!')],
     ],
-    ['the program php keeps crashing', repeated(12, 'info', 'php[812]: segfault at 0 ip 1 sp 2 error 4')],
     ['containerd crashed', [line('info', 1, 'containerd[812]: segfault at 0 ip 1 sp 2 error 4')]],
     [
       'the kernel keeps reporting: DMAR: DRHD: handling fault',

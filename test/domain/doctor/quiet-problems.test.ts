@@ -73,12 +73,6 @@ describe('the logs of a node that looks healthy', () => {
     expect(noticesOf({ read: { ryzen: { kernelLog } } })).toMatchObject([{ name: 'dns' }]);
   });
 
-  it('show a warning that repeats slowly, until it stops', () => {
-    const warned = (times: number[]) => noticesOf({ read: { ryzen: { kernelLog: times.map(warning) } } });
-    expect(warned(every(30, 6, 20))[0]?.text).toContain(skipped);
-    expect(warned(every(30, 6, 200))).toEqual([]);
-  });
-
   it('show an installer that could not be pulled, for a while', () => {
     const failed =
       'retrying error: failed to pull image "example.com/installer:v1.13.4": TLS handshake timeout';
