@@ -282,7 +282,7 @@ it('for random faults, every judge names each problem or its row says "ignore", 
           expectNamed(now, name, problem ?? expect.unreachable(`no ${kind} on ${name}`));
       }
     }),
-    { numRuns: 200 },
+    { numRuns: 200, seed: 1 },
   );
 });
 

@@ -34,10 +34,10 @@ export function etcdFindings(input: PlanInput, { record, loss }: Going, isLast: 
   ];
 }
 
-/** An alarm stops all writes, and so a drain. It does not block, because a reboot or a new quota may be its cure. */
-export const alarmFindings = ({ etcd }: PlanInput): readonly Finding[] =>
+/** An alarm stops all writes, and so a drain; a learner has no vote. Neither blocks, because a reboot may be the cure. */
+export const etcdWarnings = ({ etcd }: PlanInput): readonly Finding[] =>
   etcdTroubles(etcd)
-    .filter(({ name }) => name === 'etcd-alarm')
+    .filter(({ name }) => name !== 'etcd-member')
     .map((trouble) => finding('warning', trouble.sentence, remedyOf(trouble)));
 
 /** Whether the other members keep quorum. */

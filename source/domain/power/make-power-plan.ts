@@ -23,8 +23,8 @@ import {
   unreadChange,
 } from './apply.ts';
 import {
-  alarmFindings,
   etcdFindings,
+  etcdWarnings,
   kubeletDrainFindings,
   kubernetesFindings,
   quorumFindings,
@@ -293,7 +293,7 @@ function checksOf(
       ...(restartsApi(task, going) ? virtualIpFindings(input) : []),
     ],
     etcd: isEtcdRead
-      ? [...all((one) => etcdFindings(input, one, isLast(one.record))), ...alarmFindings(input)]
+      ? [...all((one) => etcdFindings(input, one, isLast(one.record))), ...etcdWarnings(input)]
       : [],
     quorum: isEtcdRead ? all((one) => quorumFindings(input, task, one, isLast(one.record))) : [],
     'api-servers': apiServers.findings,

@@ -225,7 +225,8 @@ export function timelineEntries(input: TimelineInput): readonly TimelineEntry[] 
   const [withOwn, unexplained] = absorb(
     away,
     [...ofAll('service'), ...ofAll('member'), ...ofAll('problem')],
-    isOwnPart,
+    // What a boot excuses is not noted as a problem, so a later one is news.
+    (part, whole) => isOwnPart(part, whole) && (part.kind !== 'problem' || part.at <= endOf(whole, now)),
   );
   const [ordered, left] = absorb(commands, unexplained, isOwnPart);
   const [services, members] = absorb(

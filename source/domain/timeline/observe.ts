@@ -2,7 +2,7 @@ import { bootTime } from '../age.ts';
 import type { EtcdMember, EtcdSummary } from '../etcd.ts';
 import type { Failure } from '../failure.ts';
 import type { FindingName } from '../finding-kinds.ts';
-import { hasServiceFailed, isOfTheView, lastEventOf } from '../health.ts';
+import { hasServiceFailed, isOfTheView, lastEventOf, nodeAssessment } from '../health.ts';
 import { lastValue } from '../loaded.ts';
 import { bootMarkerOf, isSilent, type NodeRecord } from '../node.ts';
 import { kubernetesVersionOf, leaderAddressOf, talosVersionOf } from '../node-facts.ts';
@@ -116,7 +116,23 @@ const problemConditions = (
       return { machine: record ? notedMachine(record) : null, what: 'problem', subject: key, reason: text };
     });
 
-function conditionsIn({ nodes, etcd, problem, causes = [] }: ClusterMoment): readonly Condition[] {
+/** The topic of a machine that was seen healthy in its current boot. */
+const healthyTopic = (node: NodeRecord): string => `healthy ${node.address} ${bootMarkerOf(node)}`;
+
+/** The doctor excuses a NotReady node for minutes after its boot. But once it was healthy, its boot is over. */
+function withRelapses({ nodes, causes = [] }: ClusterMoment, known: ReadonlySet<string>): readonly Cause[] {
+  const relapsed = nodes
+    .filter((node) => known.has(healthyTopic(node)) && lastValue(node.facts.kubernetes)?.ready === false)
+    .filter(({ facts }) => lastValue(facts.machineStatus)?.stage === 'running')
+    .filter(({ address }) => !causes.some(({ node }) => node === address));
+  const notReady = { name: 'kubernetes', key: 'kubernetes', text: 'not ready in Kubernetes' } as const;
+  return [...causes, ...relapsed.filter(isAnswering).map(({ address }) => ({ ...notReady, node: address }))];
+}
+
+function conditionsIn(
+  { nodes, etcd, problem }: ClusterMoment,
+  causes: readonly Cause[],
+): readonly Condition[] {
   if (problem !== null) return [{ machine: null, what: 'unreachable', subject: '', reason: problem.message }];
   const members = (etcd.members ?? []).flatMap(({ healthy, learner, name, address, reason }): Condition[] => {
     if (healthy || learner) return [];
@@ -151,11 +167,15 @@ export function watchSpells(
     .filter((node) => sight.problem === null && !isAnswering(node) && !isSilent(node))
     .flatMap(({ address }) => [`contact ${address}`, `services ${address}`])
     .filter((topic) => before?.known.has(topic));
+  const healthy = sight.nodes
+    .filter((node) => before?.known.has(healthyTopic(node)) || nodeAssessment(node).health === 'healthy')
+    .map(healthyTopic);
+  const conditions = conditionsIn(sight, withRelapses(sight, new Set(healthy)));
   const open = new Map<string, Spell>();
   for (const [key, spell] of before?.open ?? []) {
     if (doubted.includes(topicOf(spell))) open.set(key, { ...spell, until: at });
   }
-  for (const { since, ...condition } of conditionsIn(sight).filter((one) => topics.has(topicOf(one)))) {
+  for (const { since, ...condition } of conditions.filter((one) => topics.has(topicOf(one)))) {
     const sawStart = before?.known.has(topicOf(condition)) ?? false;
     const start = Math.min(at, Math.max(since ?? at, sawStart ? at - watchGapMs : 0));
     const begun: Spell = { kind: 'spell', ...condition, at: start, until: at, sawStart, sawEnd: false };
@@ -165,7 +185,7 @@ export function watchSpells(
     .filter(([key]) => !open.has(key))
     .map(([, spell]) => (topics.has(topicOf(spell)) ? { ...spell, until: at, sawEnd: true } : spell));
   const watch = { kind: 'watch', at: before?.watch.at ?? at, until: at } as const;
-  return { watching: { watch, open, known: new Set([...topics, ...doubted]) }, ended };
+  return { watching: { watch, open, known: new Set([...topics, ...doubted, ...healthy]) }, ended };
 }
 
 /** The age of a service is accurate to a few seconds. In ms. */

@@ -1,0 +1,47 @@
+import { expect, it } from 'vitest';
+import { timelineEntries } from '../../../source/domain/timeline/entries.ts';
+import type { TimelineNote } from '../../../source/domain/timeline/notes.ts';
+import { type Watching, watchSpells } from '../../../source/domain/timeline/observe.ts';
+import { selectLiveProblems } from '../../../source/state/findings.ts';
+import { selectEtcd, selectNodes } from '../../../source/state/selectors.ts';
+import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { iso } from '../../helpers/doctor-findings.ts';
+import { homelabNode, readAt } from '../../helpers/nodes.ts';
+
+/** The entries after one look every 30 s at a node that booted so many minutes ago. */
+function entriesAfter(minutes: number, ...readiness: boolean[]): readonly string[] {
+  const machineStatus = { stage: 'running', ready: true, unmetConditions: [], bootMarker: iso(minutes) };
+  const notes: TimelineNote[] = [];
+  let watching: Watching | null = null;
+  for (const [index, ready] of readiness.entries()) {
+    const ryzen = homelabNode('ryzen', {
+      machineStatus,
+      kubernetes: { name: 'ryzen', ready, cordoned: false },
+    });
+    const state = clusterOf([ryzen, ...homelabNodes.slice(1)]);
+    const causes = selectLiveProblems(state).map(({ cause }) => cause);
+    const moment = {
+      nodes: selectNodes(state.nodes),
+      etcd: selectEtcd(state),
+      members: null,
+      problem: null,
+      causes,
+    };
+    const next = watchSpells(watching, { ...moment, at: readAt + index * 30_000 });
+    watching = next.watching;
+    notes.push(...next.ended);
+  }
+  const entries = timelineEntries({ notes, nodes: homelabNodes, changes: [], now: readAt + 120_000 });
+  return entries.map(({ kind, nodes, text }) => `${kind} ${nodes[0]?.name}: ${text}`);
+}
+
+const entry = 'problem ryzen: not ready in Kubernetes for 30 s';
+
+it('has a node that was NotReady', () => {
+  expect(entriesAfter(900, true, false, true)).toEqual([entry]);
+});
+
+it('leaves out the NotReady of a boot, but not one after the node was healthy', () => {
+  expect(entriesAfter(1, false, false, true)).toEqual([]);
+  expect(entriesAfter(1, true, false, true)).toEqual([entry]);
+});
