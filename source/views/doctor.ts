@@ -118,8 +118,8 @@ function shownDetails(row: DoctorRow, input: Input): readonly Detail[] {
   return [...detailsOf(row, input), ...(all === listed(row.nodes) ? [] : [{ label: 'nodes', text: all }])];
 }
 
-const columns: readonly SheetColumn[] = [
-  { title: 'PROBLEM', grows: true, least: 40 },
+const columnsFor = (rows: readonly DoctorRow[]): readonly SheetColumn[] => [
+  { title: rows[0]?.finding.gravity === 'notice' ? 'NOTICE' : 'PROBLEM', grows: true, least: 40 },
   { title: 'SINCE', align: 'right', dropOrder: 1 },
 ];
 
@@ -148,7 +148,7 @@ function table(input: Input, rows: readonly DoctorRow[], details: typeof details
   return {
     key: 'troubles',
     title: null,
-    columns: isDated ? columns : columns.slice(0, 1),
+    columns: columnsFor(rows).slice(0, isDated ? 2 : 1),
     rows: rows.map((row) => {
       const shown = sheetRow(row, input, details);
       return isDated ? shown : { ...shown, cells: shown.cells.slice(0, 1) };
