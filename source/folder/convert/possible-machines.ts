@@ -1,6 +1,7 @@
 import type { ConvertedMachine } from '../../domain/convert/plan.ts';
 import { factsOf, valueAt } from '../../domain/drift/facts-of.ts';
 import { isFields } from '../../domain/fields.ts';
+import { roleInPath } from '../heap/assign.ts';
 import { type PatchFile, patchesFor } from '../patches.ts';
 import type { RunningNode } from '../running.ts';
 import { lastOldContract } from './generated-base.ts';
@@ -19,7 +20,12 @@ function isPossible(node: RunningNode, patches: readonly PatchFile[]): boolean {
   const own = patchesFor(patches, node);
   const stated = own.map(({ documents }) => factsOf(documents).role).findLast(Boolean);
   if (stated) return stated === node.role;
-  return node.role === 'controlplane' || !own.some(isNotForWorkers);
+  if (own.some(isNotForWorkers)) return node.role === 'controlplane';
+  // A patch with a host name is for that host, and its path may still show the role.
+  const named = own.flatMap(({ file, target }) =>
+    typeof target === 'object' ? (roleInPath(file) ?? []) : [],
+  );
+  return named.length === 0 || named.some((role) => role === node.role);
 }
 
 /**

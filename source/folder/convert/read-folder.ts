@@ -3,7 +3,7 @@ import { valuesByPlace } from '../../domain/convert/doubts.ts';
 import type { ConvertedMachine, PlannedFile } from '../../domain/convert/plan.ts';
 import { assignmentLines, isGuessed, type PatchAnswers } from '../../domain/drift/assignment.ts';
 import type { FolderConfiguration, FolderMistake } from '../../domain/drift/drift-state.ts';
-import { valueAt } from '../../domain/drift/facts-of.ts';
+import { factsOf, valueAt } from '../../domain/drift/facts-of.ts';
 import { type MatchedNode, matchNodes } from '../../domain/drift/match-nodes.ts';
 import { compareVersions } from '../../domain/versions.ts';
 import { whyFixed } from '../../talosctl/parse/converted-text.ts';
@@ -12,7 +12,7 @@ import { AppError } from '../../text/errors.ts';
 import type { FormNode } from '../forms/form.ts';
 import { readForm, readFormFiles } from '../forms/registry.ts';
 import { contractOf } from '../given.ts';
-import { isWidened, readPatchFolder } from '../heap/read-heap.ts';
+import { readPatchFolder, widened } from '../heap/read-heap.ts';
 import { acceptedBundle, bundleIn } from '../joining-secrets.ts';
 import { listFiles } from '../list-files.ts';
 import { likelyTarget, patchesFor } from '../patches.ts';
@@ -108,9 +108,9 @@ const nodesOf = (entries: readonly FolderConfiguration[], version: string): read
     version,
   }));
 
-/** Patches beside complete configurations. Nobody knows who uses those with other names: they count for all. */
-function isPatchFor({ file }: ReadFile, node: ConvertedNode): boolean {
-  const target = likelyTarget(file) ?? 'all';
+/** Patches beside complete configurations. Nobody knows who uses those with other names: they count for all of their type. */
+function isPatchFor(patch: ReadFile, node: ConvertedNode): boolean {
+  const target = likelyTarget(patch.file) ?? (isGood(patch) ? factsOf(patch.documents).role : null) ?? 'all';
   return typeof target === 'object'
     ? isRunningNodeCalled(node, target.node)
     : target === 'all' || target === node.role;
@@ -161,13 +161,11 @@ async function contractFor(plain: PlainFolder, { nodes, ask, tools }: ReadOption
 }
 
 function guessesIn(
-  { assignments, written }: PlainFolder,
+  { assignments, written, patches }: PlainFolder,
   contract: string,
   { nodes }: ReadOptions,
 ): readonly string[] {
-  const guessed = (assignments?.patches ?? [])
-    .filter(isGuessed)
-    .map((one) => (isWidened(one) ? ({ ...one, nodes: 'all', by: { kind: 'nothing' } } as const) : one));
+  const guessed = (assignments?.patches ?? []).filter(isGuessed).map((one) => widened(one, patches));
   const created = `the cluster was created with Talos ${contract} (talosVersion in cluster.yaml sets this)`;
   return [...(isAlone(nodes) && !written.talosVersion ? [created] : []), ...assignmentLines(guessed)];
 }
@@ -225,6 +223,22 @@ function reportedBy({ name, addresses, role, isForRole }: FormNode, { nodes }: R
 }
 
 /**
+ * Files that SOPS has encrypted as a whole, keys included. Such a file may be a kubeconfig just as well, so beside readable
+ * configurations it only counts if it is named like one.
+ */
+function sealedAmong(files: readonly ReadFile[], hasOthers: boolean): readonly FolderMistake[] {
+  const isSealed = ({ documents }: GoodFile): boolean =>
+    documents.some(({ value }) => Object.keys(value).sort().join() === 'data,sops');
+  return files
+    .filter((one) => isGood(one) && isSealed(one) && (!hasOthers || likelyTarget(one.file) !== null))
+    .map(({ file }) => ({
+      file,
+      line: null,
+      reason: 'not read, because SOPS has encrypted it as a whole; decrypt it first',
+    }));
+}
+
+/**
  * The files of a folder, and which of them are merged for which machine.
  *
  * @throws AppError if there is nothing to convert, and what the file system says
@@ -244,5 +258,7 @@ export async function readSourceFolder(folder: string, options: ReadOptions): Pr
   };
   const plain = await readPatchFolder(folder, files, list.mistakes, { ...known, isCautious: true }, signal);
   const source = await (plain ? readPlain(plain, options) : readWhole(files, options));
-  return { ...source, mistakes: [...list.mistakes, ...source.mistakes] };
+  const isRead = ({ path, documents }: SourceFile): boolean => path !== null && documents.some(isOfTalos);
+  const sealed = sealedAmong(files, source.files.some(isRead));
+  return { ...source, mistakes: [...list.mistakes, ...source.mistakes, ...sealed] };
 }

@@ -135,6 +135,12 @@ const isOfOneMachine = ({ file, documents }: Patch): boolean =>
       (/^(?:nodes?|hosts?|machines)$/.test(all[at - 1] ?? '') && groupCalled(step) === null),
   );
 
+/** The role in the path of a patch, as in controlplane.yaml, workers/a.yaml or cp1.yaml; null if it has none. */
+export const roleInPath = (file: string): Role | null =>
+  stepsOf(file)
+    .map((step) => groupCalled(step.replace(/[-_]?\d+$/, '')))
+    .findLast((group) => group === 'controlplane' || group === 'worker') ?? null;
+
 function byRole(patch: Patch): Found | null {
   const { role } = factsOf(patch.documents);
   if (role) return found(role, 'type');

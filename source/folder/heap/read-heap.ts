@@ -2,6 +2,7 @@ import path from 'node:path';
 import { type Assignment, isGuessed, type PatchAnswers } from '../../domain/drift/assignment.ts';
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
 import type { FolderMistake } from '../../domain/drift/drift-state.ts';
+import { factsOf } from '../../domain/drift/facts-of.ts';
 import { isFields } from '../../domain/fields.ts';
 import { listFiles } from '../list-files.ts';
 import { mayHavePatches, type PatchFile, patchTargetOf } from '../patches.ts';
@@ -46,15 +47,21 @@ export function patchesAmong(files: readonly ReadFile[]): readonly ReadFile[] {
 }
 
 export interface HeapOptions extends Pick<RunningCluster, 'nodes' | 'askAll'> {
-  /** A patch that is only guessed to be for some nodes counts for all, unless the nodes show who has it. */
+  /** A patch that is only guessed to be for some nodes counts for all of its type, unless the nodes show who has it. */
   readonly isCautious?: boolean;
   /** What config.json says about this folder. */
   readonly answers: PatchAnswers;
 }
 
-/** Whether a cautious reader gives the patch to all nodes. */
-export const isWidened = (one: Assignment): boolean =>
-  isGuessed(one) && one.by.kind !== 'nodes' && one.nodes !== 'controlplane';
+/** The nodes to which a cautious reader gives a patch: if they are only guessed, all that fit its machine.type. */
+export function widened(
+  one: Assignment,
+  patches: readonly Pick<PatchFile, 'file' | 'documents'>[],
+): Assignment {
+  if (!isGuessed(one) || one.by.kind === 'nodes' || one.nodes === 'controlplane') return one;
+  const { role } = factsOf(patches.find(({ file }) => file === one.file)?.documents ?? []);
+  return { ...one, nodes: role ?? 'all', by: { kind: 'nothing' } };
+}
 
 /** Patches that are not called *.yaml. */
 async function otherPatches(folder: string, signal: AbortSignal): Promise<readonly ReadFile[]> {
@@ -121,8 +128,7 @@ export async function readPatchFolder(
   const assigned = await assignAll(folder, read, options, signal);
   const patches = assigned.flatMap((assignment, rank): readonly PatchFile[] => {
     const { file } = assignment;
-    const isWide = options.isCautious && isWidened(assignment);
-    const nodes = isWide ? 'all' : assignment.nodes;
+    const { nodes } = options.isCautious ? widened(assignment, read) : assignment;
     const targets = typeof nodes === 'string' ? [nodes] : nodes.map((node) => ({ node }));
     return read
       .filter((one) => one.file === file)

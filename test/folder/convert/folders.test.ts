@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { afterEach, describe, expect, it } from 'vitest';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { Conversion } from '../../../source/domain/convert/conversion.ts';
 import { convertFolder } from '../../../source/folder/convert/convert-folder.ts';
 import { olderTalosctl } from '../../../source/folder/convert/other-users.ts';
@@ -9,6 +10,7 @@ import {
   type ConvertedNode,
   type ReadOptions,
   readSourceFolder,
+  type SourceFolder,
 } from '../../../source/folder/convert/read-folder.ts';
 import { uncommitted, writeChanges } from '../../../source/folder/write.ts';
 import { type RunProgram, runProgram } from '../../../source/talosctl/child.ts';
@@ -17,7 +19,10 @@ import { answer } from '../../helpers/fake-runner.ts';
 import { copyOf } from '../../helpers/folders.ts';
 
 let copy: ReturnType<typeof copyOf> | null = null;
-afterEach(() => copy?.remove());
+afterEach(() => {
+  copy?.remove();
+  copy = null;
+});
 
 /** A talosctl that generates what the real one did, and takes every configuration without a typo. */
 const run: RunProgram = async ({ arguments: words }) => {
@@ -334,5 +339,52 @@ describe('writing', () => {
     const changes = files.flatMap(({ change }) => change ?? []);
     await expect(writeChanges(changes, [])).rejects.toThrow('ryzen.yaml has changed since it was read');
     expect(copy.text('intel.yaml')).not.toContain('kind: SysctlConfig');
+  });
+});
+
+describe('a folder without its cluster', () => {
+  async function offline(files: Readonly<Record<string, string>>) {
+    const top = mkdtempSync(join(tmpdir(), 'folder-'));
+    onTestFinished(() => rmSync(top, { recursive: true }));
+    for (const [file, text] of Object.entries(files)) {
+      mkdirSync(dirname(join(top, file)), { recursive: true });
+      writeFileSync(join(top, file), text);
+    }
+    const ask = async () => ({ why: 'not asked' });
+    return readSourceFolder(top, { nodes: { version: 'v1.14.0' }, ask, tools: { talosctl, run, signal } });
+  }
+  const rolesOf = ({ machines }: SourceFolder, file: string) =>
+    machines.filter(({ files }) => files.includes(file)).map(({ role }) => role);
+
+  it('gives a file that names its type only to that type', async () => {
+    const read = await offline({
+      'nodes/a.yaml': 'machine: {type: controlplane}\n',
+      'nodes/b.yaml': 'machine: {type: worker}\n',
+    });
+    expect([rolesOf(read, 'nodes/a.yaml'), rolesOf(read, 'nodes/b.yaml')]).toEqual([
+      ['controlplane'],
+      ['worker'],
+    ]);
+  });
+
+  it.each(['patches/controlplane.yaml', 'cp1.yaml'])(
+    'takes the role of a host from the path %s',
+    async (file) => {
+      const read = await offline({ [file]: 'machine: {network: {hostname: one}}\n' });
+      expect(rolesOf(read, file)).toEqual(['controlplane']);
+    },
+  );
+
+  it('names files that are encrypted as a whole, unless they are likely something else', async () => {
+    const sealed = '{"data": "ENC[AES256_GCM,data:AAAA]", "sops": {"version": "3.9.0"}}\n';
+    const files = {
+      'secrets.yaml': 'certs: {}\ntrustdinfo: {}\nsops: {}\n',
+      'one.yaml': sealed,
+      'worker.yaml': sealed,
+    };
+    const unread = async (more = {}) =>
+      (await offline({ ...files, ...more })).mistakes.map(({ file }) => file);
+    expect(await unread()).toEqual(['one.yaml', 'worker.yaml']);
+    expect(await unread({ 'patches/all.yaml': 'machine: {sysctls: {a: b}}\n' })).toEqual(['worker.yaml']);
   });
 });
