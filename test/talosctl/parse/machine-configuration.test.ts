@@ -152,6 +152,14 @@ name: not-an-address
     }
   });
 
+  it('names the services of extensions that have a configuration, and keeps none of it', () => {
+    const read = one(
+      quoted('kind: ExtensionServiceConfig\nname: tailscale\nenvironment: [TS_AUTHKEY=private]'),
+    );
+    expect(read).toMatchObject({ serviceConfigs: ['tailscale'] });
+    expect(JSON.stringify(read)).not.toContain('private');
+  });
+
   it('names the settings for containerd that Talos 1.15 no longer supports, in both forms', () => {
     const settings = [
       '[metrics]',
