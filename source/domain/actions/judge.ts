@@ -70,6 +70,9 @@ export const logHint = (): string => `press ${userKey('service-log', 'l')} for i
 /** A service without a health check counts as healthy after running this long, in ms. */
 const quietMs = 5000;
 
+/** These have a health check, so an unknown health means that its first result is still missing. */
+const alwaysChecked: readonly string[] = ['etcd', 'kubelet'];
+
 /** Talos reports ages in whole seconds. In ms. */
 const toleranceMs = 1500;
 
@@ -127,7 +130,7 @@ function running(service: Service, verb: ServiceVerb, looked: Looked): Judgement
     return notYet(`${id} is running; unknown whether it was restarted`);
   }
   if (health === 'OK') return so(wellWords(service, verb, looked));
-  if (health === '?' && looked.heldMs >= quietMs) return so(wellWords(service, verb, looked));
+  if (health === '?' && !alwaysChecked.includes(id) && looked.heldMs >= quietMs) return so(wellWords(service, verb, looked));
   return notYet(health === '?' ? `${eventText(service)}; its health is still unknown` : eventText(service));
 }
 

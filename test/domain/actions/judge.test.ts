@@ -71,17 +71,13 @@ describe('a service', () => {
     );
   });
 
-  it('without a health check: only after a while', () => {
+  it('not before its first health check, however long that takes', () => {
     const unknown = { health: '?', message: 'Started task kubelet' } as const;
     expect(ofKubelet('start', unknown)).toEqual({
       is: 'not yet',
       words: 'Running: Started task kubelet; its health is still unknown',
     });
-    expect(ofKubelet('start', unknown, { heldMs: 4999 }).is).toBe('not yet');
-    expect(ofKubelet('start', unknown, { heldMs: 5000 })).toEqual({
-      is: 'so',
-      words: 'kubelet is running (no health check)',
-    });
+    expect(ofKubelet('start', unknown, { heldMs: 60_000 }).is).toBe('not yet');
   });
 
   it('on its way: its last event', () => {
