@@ -114,9 +114,9 @@ cordon | o | table | yields
 drain | O | table | yields
 delete-node | D | table
 - | space | services
-restart-service | R T | services
-start-service | U | services
-stop-service | x | services
+restart-service | R T | services | yields
+start-service | U | services | yields
+stop-service | x | services | yields
 - | enter | actions
 confirm | c | action
 - | enter | action
@@ -316,9 +316,9 @@ quit | q | table services log
 - | ctrl+z | table services log logs line dialog faults rehearsal actions action power doctor timeline etcd drift extensions contexts recovery-plan recovery kubeconfig support certificate manifests palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run sources quit
 redraw | ctrl+l | table services log logs line dialog faults rehearsal actions action power doctor timeline etcd drift extensions contexts recovery-plan recovery kubeconfig support certificate manifests palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run sources quit
 - | enter | node-overview node-processes node-etcd node-network node-configuration node-images node-events node-security etcd | yields
-- | T | actions
-start-service | U | actions
-stop-service | x | actions
+- | T | actions | yields
+start-service | U | actions | yields
+stop-service | x | actions | yields
 etcd | e | actions
 backup | b | actions | yields
 restore | V | actions | yields

@@ -22,8 +22,9 @@ import type { ImageFactory } from '../../state/releases/read-lists.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
 import type { PlainSession } from '../run/talk.ts';
-import { warn } from '../shared/print.ts';
+import { warn, written } from '../shared/print.ts';
 import { option } from '../shared/question.ts';
 import { runPlain } from '../upgrade/plain/run.ts';
 import { type Adjusted, runUpgrade } from '../upgrade/run.ts';
@@ -131,8 +132,17 @@ async function forRun(
   if (!(await agrees('send', [...notes, sendingNotice(proposal)]))) return exitCodes.notHealthy;
   const sent = await sendProposal(factory, proposal);
   if (!('problem' in sent)) return choicesFor(sent, given, version);
-  const text = [sent.problem, ...proposalLines(proposal, true), withoutFactoryNotice];
-  return (await agrees('continue', text)) ? choicesFor(proposal, given, version) : exitCodes.notHealthy;
+  await dialogue.say([sent.problem]);
+  // The dialogue would drop the indentation, which the YAML needs.
+  await written(
+    process.stdout,
+    `${proposalLines(proposal, true)
+      .map((line) => line.replace(/\S.*/s, (text) => sanitizeLine(text)))
+      .join('\n')}\n`,
+  );
+  return (await agrees('continue', [withoutFactoryNotice]))
+    ? choicesFor(proposal, given, version)
+    : exitCodes.notHealthy;
 }
 
 /** Adds or removes extensions with the upgrade wizard, or prints its plan. */

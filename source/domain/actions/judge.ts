@@ -130,7 +130,8 @@ function running(service: Service, verb: ServiceVerb, looked: Looked): Judgement
     return notYet(`${id} is running; unknown whether it was restarted`);
   }
   if (health === 'OK') return so(wellWords(service, verb, looked));
-  if (health === '?' && !alwaysChecked.includes(id) && looked.heldMs >= quietMs) return so(wellWords(service, verb, looked));
+  if (health === '?' && !alwaysChecked.includes(id) && looked.heldMs >= quietMs)
+    return so(wellWords(service, verb, looked));
   return notYet(health === '?' ? `${eventText(service)}; its health is still unknown` : eventText(service));
 }
 

@@ -25,11 +25,11 @@ export function findSuccessor(
   const own = containerParts(followed);
   const rank = ({ id, isRunning }: ListedContainer): number => {
     const { pod, container } = containerParts(id);
-    if (id === followed || container !== own.container) return 0;
+    const isSamePod = pod === own.pod;
     // A container in a crash loop may have exited again before it is first listed.
-    if (pod === own.pod) return isRunning ? 4 : known.has(id) ? 0 : 3;
-    if (known.has(id) || workloadOf(pod) !== workloadOf(own.pod)) return 0;
-    return isRunning ? 2 : 1;
+    const isNew = id !== followed && (!known.has(id) || (isSamePod && isRunning));
+    const isAlike = container === own.container && workloadOf(pod) === workloadOf(own.pod);
+    return isNew && isAlike ? 1 + 2 * Number(isSamePod) + Number(isRunning) : 0;
   };
   const [best] = listed.filter((one) => rank(one) > 0).toSorted((a, b) => rank(b) - rank(a));
   return best?.id ?? null;

@@ -130,6 +130,7 @@ function onServices(keys: readonly Key[], verb: ServiceVerb): Binding {
     name: `${verb}-service`,
     keys,
     focus: ['services'],
+    yields: true,
     footer: verb,
     isOfRow: true,
     description: `${verb} the service, or all marked ones on all marked nodes; asks before each`,
