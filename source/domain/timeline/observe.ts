@@ -261,6 +261,10 @@ export function standingFacts(sight: ClusterMoment, notes: readonly TimelineNote
   const { of } = notesByMachine(notes, sight.nodes);
   return [
     ...sight.nodes.flatMap((node) => factsOfNode(node, of(node), sight.at)),
-    ...factsOfEtcd(sight, notes),
+    // A note from the future, after this clock was set back, would stay the latest one and cause a new note at each look.
+    ...factsOfEtcd(
+      sight,
+      notes.filter(({ at }) => at <= sight.at + watchGapMs),
+    ),
   ];
 }

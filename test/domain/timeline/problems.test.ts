@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { timelineEntries } from '../../../source/domain/timeline/entries.ts';
 import type { TimelineNote } from '../../../source/domain/timeline/notes.ts';
-import { type Watching, watchSpells } from '../../../source/domain/timeline/observe.ts';
+import { standingFacts, type Watching, watchSpells } from '../../../source/domain/timeline/observe.ts';
 import { selectLiveProblems } from '../../../source/state/findings.ts';
 import { selectEtcd, selectNodes } from '../../../source/state/selectors.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -44,4 +44,14 @@ it('has a node that was NotReady', () => {
 it('leaves out the NotReady of a boot, but not one after the node was healthy', () => {
   expect(entriesAfter(1, false, false, true)).toEqual([]);
   expect(entriesAfter(1, true, false, true)).toEqual([entry]);
+});
+
+it('notes the etcd leader once, even if another one was noted before the clock was set back', () => {
+  const state = clusterOf(homelabNodes);
+  const moment = { nodes: homelabNodes, etcd: selectEtcd(state), members: null, problem: null };
+  const machine = { id: null, name: 'other', address: '192.168.1.9' };
+  const future: TimelineNote = { kind: 'leader', machine, at: readAt + 7_200_000 };
+  const first = standingFacts({ ...moment, at: readAt }, [future]);
+  const second = standingFacts({ ...moment, at: readAt + 1000 }, [future, ...first]);
+  expect(second.find(({ kind }) => kind === 'leader')?.at).toBe(readAt);
 });
