@@ -1,6 +1,7 @@
 import { hostOf } from '../domain/address.ts';
 import type { Trouble } from '../domain/doctor/causes.ts';
 import { type ExaminedCluster, listProblems } from '../domain/doctor/diagnose.ts';
+import { etcdTroubles } from '../domain/doctor/etcd.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
 import type { Patient } from '../domain/doctor/patient.ts';
 import { healthWith } from '../domain/finding-kinds.ts';
@@ -91,7 +92,9 @@ export const selectUnavailable = (state: ClusterState): readonly Damage[] =>
 
 /** The problems that the rows of the nodes, etcd and the unavailable data do not show. While those are not healthy, their reasons come first. */
 export const selectOtherProblems = memoize((state: ClusterState): readonly DoctorFinding[] => {
-  const isShown = ({ node }: DoctorFinding): boolean => {
+  const ofEtcd = new Set<string>(etcdTroubles(selectEtcd(state)).map(({ name }) => name));
+  const isShown = ({ name, node }: DoctorFinding): boolean => {
+    if (ofEtcd.has(name)) return true;
     const record = node === null ? undefined : state.nodes.byId[node];
     return (record ? selectVerdict(record) : selectMachinesVerdict(state)).health !== 'healthy';
   };

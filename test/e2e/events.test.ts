@@ -212,8 +212,8 @@ describe.concurrent('where nothing changes', () => {
       await whenReadAgain(lab.talosctl, 2);
       return terminal.bytes() - before;
     }
-    // The graphs advance once a minute, which can fall into one of the two periods.
-    expect([await bytesOfTwoReadings(), await bytesOfTwoReadings()]).toContain(0);
+    // The graphs move with each sample for 90 s after the start, and later only with each new sample of Talos.
+    await vi.waitFor(async () => expect(await bytesOfTwoReadings()).toBe(0), { timeout: 200_000 });
     expect(logPane(terminal)?.title).toBe('ryzen · kubelet log · following');
     await quit(terminal);
   });

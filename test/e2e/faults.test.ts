@@ -239,11 +239,13 @@ describe.concurrent('with a real cluster', () => {
     // So high that all of the help is in view.
     const terminal = openLab().view({ columns: 150, rows: 400 });
     await waitForScreen(terminal, /m1mac .*● healthy/);
+    // Until etcd is read, the help quotes a command with the path of the practice cluster.
+    await terminal.waitFor('etcd 3/3');
     terminal.write('FG');
     await terminal.waitFor(() => selectedNode(terminal) === 'm1mac');
     terminal.write('?a');
     await terminal.waitFor(/^ {2}Ctrl\+Z +suspend/m);
-    expect(terminal.text()).not.toMatch(/practice|^ {2}F |break something/m);
+    expect(terminal.screen().filter((line) => /practice|^ {2}F |break something/.test(line))).toEqual([]);
     terminal.write('q');
     await terminal.waitFor(() => selectedNode(terminal) === 'm1mac');
     await quit(terminal);

@@ -257,7 +257,7 @@ describe('the wizard of an upgrade, as things happen', () => {
     await terminal.waitFor('▸2 nodes');
     await when(terminal, nodeRows, ['1 m1mac', '2 ryzen', '– intel']);
     terminal.write('3');
-    await terminal.waitFor(/(✔ passed |▲ warning) {2}Drain/);
+    await terminal.waitFor(/✔ \d+ checks passed/);
     terminal.write('\x1b');
     await terminal.waitFor(/^ ▸ ryzen /m);
     await quit(terminal);
@@ -377,7 +377,7 @@ it('the secrets of the cluster are nowhere to be seen, whatever breaks', async (
   await terminal.waitFor('▸1 target');
   terminal.write('\r3');
   await when(terminal, verdict, '✔ ready');
-  await terminal.waitFor(/passed {3}Drain/);
+  await terminal.waitFor(/✔ \d+ checks passed/);
   const readings = (): number =>
     lab.talosctl.calls().filter((call) => call.startsWith('get machineconfig ')).length;
   for (const fault of ['api-down', 'garbage', 'half']) {

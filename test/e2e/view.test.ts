@@ -42,7 +42,7 @@ describe.concurrent.each(sizes)('at %i×%i', (columns, rows) => {
     for (const [index, name] of ['ryzen', 'intel', 'm1mac'].entries()) {
       expect(screen[2 + index]).toMatch(new RegExp(`^ ${index === 0 ? '▸' : ' '} ${name} .*● healthy`));
     }
-    expect(screen.at(-1)).toMatch(/↵ open +\/ filter .*q quit/);
+    expect(screen.at(-1)).toMatch(/↵ open .*u upgrade .*q quit/);
     for (const line of screen) expect(displayWidth(line)).toBeLessThanOrEqual(columns);
     // Its columns stand below their headings.
     const at = screen[1]?.indexOf('HEALTH') ?? -1;

@@ -143,16 +143,19 @@ function subjectOf({ task, step, clusterName, nodes }: Task) {
 
 const capital = (noun: string): string => `${noun.charAt(0).toUpperCase()}${noun.slice(1)}`;
 
+const versionsText = ({ from, to }: { readonly from: string; readonly to: string }): string =>
+  from === to ? `${to}, new image` : `${from} → ${to}`;
+
 /** E.g. "Upgrade of homelab: v1.13.1 → v1.13.3", or "Reboot of intel in homelab". */
 export function taskTitle(task: Task): string {
   const { noun, target } = subjectOf(task);
-  return `${capital(noun)} of ${target}${task.step ? `: ${task.step.from} → ${task.step.to}` : ''}`;
+  return `${capital(noun)} of ${target}${task.step ? `: ${versionsText(task.step)}` : ''}`;
 }
 
 /** The title, shortened for an upgrade of Talos: "Upgrade homelab v1.13.1 → v1.13.3". */
 export function taskHeading(task: Task): string {
   const { noun, target } = subjectOf(task);
-  return task.step ? `${capital(noun)} ${target} ${task.step.from} → ${task.step.to}` : taskTitle(task);
+  return task.step ? `${capital(noun)} ${target} ${versionsText(task.step)}` : taskTitle(task);
 }
 
 /** E.g. "an upgrade of homelab to v1.13.3", or "a reboot of 2 nodes in homelab". */

@@ -3,7 +3,7 @@ import { lastValue } from '../../domain/loaded.ts';
 import { metersOf } from '../../domain/meters/meters.ts';
 import { withLoadSample } from '../../domain/meters/recent.ts';
 import { withGauges } from '../../domain/meters/record.ts';
-import type { CpuSample } from '../../domain/node.ts';
+import type { CpuSample, NodeRecord } from '../../domain/node.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import { memoryPercent } from '../../domain/steady.ts';
 import type { Client } from '../../talosctl/client.ts';
@@ -35,6 +35,9 @@ export interface LoadSampler {
   isWatched(): boolean;
   stop(): void;
 }
+
+/** Talos counts its CPU samples, so the same version means that there is no new one. */
+const versionOf = (node: NodeRecord | undefined): number | undefined => node && lastValue(node.facts.cpu)?.version;
 
 function withLoad(state: ClusterState, address: string, cpu: number): ClusterState {
   const node = state.nodes.byId[address];
@@ -112,7 +115,7 @@ export function startLoadSampler({ store, client, channel }: LoadSamplerOptions)
     for (const address of shown) {
       const [node, old] = [nodes.byId[address], before.nodes.byId[address]];
       const isSampled = isCurrent(address) && counters.get(address)?.sample !== null;
-      if (node?.facts.cpu === old?.facts.cpu || isSampled) continue;
+      if (versionOf(node) === versionOf(old) || isSampled) continue;
       const percent = node?.cpuPercent ?? null;
       // Other subscribers get this change first.
       if (percent !== null) queueMicrotask(() => update(store, (state) => withLoad(state, address, percent)));

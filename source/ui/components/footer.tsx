@@ -17,8 +17,8 @@ import { type Focus, focusOf } from '../view-state.ts';
 import { Pieces } from './lines.tsx';
 import { TextField } from './text-field.tsx';
 
-/** Help, the way out, the other panes, the list of all actions, the upgrade and the doctor get space first, in this order. */
-const first = [['help'], ['quit', 'back', 'q'], ['tab'], ['palette'], ['upgrade'], ['doctor']];
+/** Help, the way out, the other panes, the list of all actions and the upgrade get space first, in this order. */
+const first = [['help'], ['quit', 'back', 'q'], ['tab'], ['palette'], ['upgrade']];
 const gap = '   ';
 
 interface Item {
