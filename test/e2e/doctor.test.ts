@@ -62,7 +62,8 @@ it('the page does not restart a service that crashes, and leads to its log', asy
   await terminal.waitFor(/only you can do this/);
   terminal.write('\r');
   await terminal.waitFor(/intel · kubelet/);
-  // It leaves the whole log first.
+  terminal.write('q');
+  await terminal.waitFor(/▸ ▲ intel: kubelet/);
   terminal.write('q');
   await terminal.waitFor(/^ ▸ intel +▲/m);
   await quit(terminal);

@@ -65,7 +65,7 @@ describe.concurrent('services', () => {
     terminal.write('R');
     await terminal.waitFor(/R: Talos does not let you restart apid through its API/);
     terminal.write('a');
-    await terminal.waitFor(/^ {3}t {2}service +restart apid +– Talos does not let/m);
+    await terminal.waitFor(/^ {3}T {2}service +restart apid +– Talos does not let/m);
     terminal.write('q');
     await terminal.waitFor(/^ ▸ apid /m);
     expect(lab.talosctl.calls().filter((call) => call.includes('restart'))).toEqual([]);
@@ -84,11 +84,8 @@ describe.concurrent('services', () => {
     await terminal.waitFor(/✖ kubelet failed: .*press l for its log/);
     terminal.write('l');
     await terminal.waitFor(/▸ intel · kubelet log/);
-    await terminal.waitFor('restart kubelet is still open; to return, press Esc, then a');
-    terminal.write('\x1b');
-    await terminal.waitFor(/─ intel · kubelet log/);
     lab.practice.clearFaults();
-    terminal.write('a');
+    terminal.write('\x1b');
     await terminal.waitFor('r retry; checks and asks again');
     terminal.write('r');
     await confirm(terminal, 'intel');
