@@ -8,7 +8,7 @@ it.concurrent('tells the night on the first screen, and leads to the last lines 
   const terminal = openProgram(openSandbox(), ['--demo'], { columns: 120, rows: 40 });
   await terminal.waitFor(/▲ m1mac +out of memory:[\s\S]*default\/web/);
   expect(terminal.text()).toMatch(
-    /since you last looked[\s\S]*not watched for 9 h[\s\S]*● ryzen +configuration changed[\s\S]*✖ intel +down for up to 4 min/,
+    /since you last looked[\s\S]*✖ intel +down for up to 4 min[\s\S]*● ryzen +configuration changed[\s\S]*not watched for 9 h/,
   );
   terminal.write('t');
   await terminal.waitFor(/3 events since you last looked/);

@@ -37,7 +37,8 @@ export interface LoadSampler {
 }
 
 /** Talos counts its CPU samples, so the same version means that there is no new one. */
-const versionOf = (node: NodeRecord | undefined): number | undefined => node && lastValue(node.facts.cpu)?.version;
+const versionOf = (node: NodeRecord | undefined): number | undefined =>
+  node && lastValue(node.facts.cpu)?.version;
 
 function withLoad(state: ClusterState, address: string, cpu: number): ClusterState {
   const node = state.nodes.byId[address];
