@@ -51,7 +51,7 @@ const elsewhere: Readonly<Record<string, string>> = {
   rollback: nodeKey('Z'),
   reset: nodeKey('W'),
   wipe: nodeKey('W'),
-  start: 'start talos-tui, press Tab to go to the services, then S',
+  start: 'start talos-tui, press Tab to go to the services, then U',
   stop: 'start talos-tui, press Tab to go to the services, then x',
   contexts: ours('--context NAME'),
   ...Object.fromEntries(

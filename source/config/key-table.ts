@@ -235,9 +235,9 @@ quit | q | deploy-machines deploy-choices deploy-files deploy-run
 - | 0 | node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security
 - | enter | node-services
 logs | L | node-services
-restart-service | R | node-services
-start-service | S | node-services
-stop-service | x | node-services
+restart-service | R | node-services | yields
+start-service | U | node-services | yields
+stop-service | x | node-services | yields
 usage | enter u | node-disks
 sort | s | node-containers
 namespace | n | node-images

@@ -114,7 +114,7 @@ describe('keys', () => {
   });
 
   it('open and close the help', async () => {
-    const { lastFrame, press } = await renderApp(healthy);
+    const { lastFrame, press } = await renderApp(healthy, { columns: 120, rows: 50 });
     await press('?a');
     expect(lastFrame()).toContain('open the selected node');
     expect(lastFrame()).toContain('not now: nothing to clear');

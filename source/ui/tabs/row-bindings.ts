@@ -30,6 +30,7 @@ const addressOf = (screen: Screen): string => screen.view.getState().node.addres
 function order(key: string, verb: ServiceVerb): Binding {
   return {
     name: `${verb}-service`,
+    yields: true,
     keys: [key],
     focus: ['node-services'],
     footer: verb,
@@ -57,7 +58,7 @@ export const servicesBindings: readonly Binding[] = [
     ...toService((screen, service) => showTabLog(screen, serviceLog(addressOf(screen), service))),
   },
   order('R', 'restart'),
-  order('S', 'start'),
+  order('U', 'start'),
   order('x', 'stop'),
 ];
 

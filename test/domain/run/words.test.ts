@@ -105,7 +105,7 @@ describe('conditions', () => {
     expect(conditionWords('rolled back', m1mac, { isPostCheckPassed: true })).toEqual({
       heading: 'Rolled back to v1.13.1: the new system did not boot.',
       explanation: expect.stringMatching(
-        /^Unknown which one .* talosctl reported success, which is wrong\.$/,
+        /^It is unknown which version .* talosctl reported success, which is wrong\.$/,
       ),
     });
   });

@@ -428,7 +428,7 @@ function refusals({ overrides }: Choices): readonly Check[] {
 describe('the preflight', () => {
   it('counts how the checks stand, and begins with what blocks', async () => {
     const { app } = await open('3', { checks: refusals });
-    expect(app.lastFrame()).toContain('21 passed, 1 blocked');
+    expect(app.lastFrame()).toContain('22 passed, 1 blocked');
     expect(app.lastFrame()).toMatch(/^ ▸ ✖ blocked +images/m);
     expect(app.lastFrame()).toContain('✖ blocked: intel: extensions would be gone');
     await app.press('j');
@@ -447,7 +447,7 @@ describe('the preflight', () => {
     await app.press('!');
     expect(footer(app)).toContain('Type m1mac to override it:');
     await app.press('m1mac\r');
-    expect(app.lastFrame()).toContain('21 passed, 1 warning, 2 overridden');
+    expect(app.lastFrame()).toContain('22 passed, 1 warning, 2 overridden');
     await app.press('!');
     expect(footer(app)).toContain('this check cannot be overridden');
     await app.press('x');
@@ -568,11 +568,11 @@ describe('the preflight', () => {
     const { app, upgrade } = await open('3', {
       checks: (_, { pulls }) => (pulls.done ? checksWith() : checksWith(check('health', [], 'the health'))),
     });
-    expect(app.lastFrame()).toContain('21 passed, 1 reading');
+    expect(app.lastFrame()).toContain('22 passed, 1 reading');
     expect(stepsLine(app)).toContain('… reading');
     upgrade.survey.setState({ pulls: { done: { image, pull: { state: 'pulled' } } } });
     await app.press('');
-    expect(app.lastFrame()).toContain('22 passed');
+    expect(app.lastFrame()).toContain('23 passed');
     expect(stepsLine(app)).toContain('✔ ready');
   });
 });
@@ -581,7 +581,7 @@ describe('the commands', () => {
   it('stand in order, with what stays up', async () => {
     const { app } = await open('4', { rows: 60, columns: 200 });
     const frame = app.lastFrame();
-    expect(frame).toContain('✔ ready: 22 passed');
+    expect(frame).toContain('✔ ready: 23 passed');
     const order = [
       'Before the first node',
       'etcd snapshot etcd-',
@@ -616,7 +616,7 @@ describe('the commands', () => {
       .replace(/^copy /, '')
       .trimEnd()
       .split('\n');
-    expect(lines[0]).toBe('# upgrade to v1.13.9: ✔ ready: 22 passed');
+    expect(lines[0]).toBe('# upgrade to v1.13.9: ✔ ready: 23 passed');
     const commands = lines.filter((line) => line !== '' && !line.startsWith('#'));
     expect(commands).toHaveLength(7);
     for (const command of commands)
