@@ -41,6 +41,13 @@ async function toggleKubelet(terminal: Terminal, mark: 'x' | ' '): Promise<void>
   await press(terminal, escapeKey, /HEALTH/);
 }
 
+/** Enter comes on its own, because a name that arrives together with it counts as pasted. */
+async function confirm(terminal: Terminal, name: string): Promise<void> {
+  await press(terminal, name, new RegExp(`Type ${name} .*: ${name}`));
+  await sleep(1000);
+  terminal.write('\r');
+}
+
 /** The doctor has read everything. */
 const diagnosed = /^(?![\s\S]*reading )/;
 
@@ -101,10 +108,10 @@ async function story(terminal: Terminal): Promise<void> {
   save('upgrade-run.svg', terminalSvg(halfway, 'An upgrade in progress, with a bar for each phase'));
   await sleep(2000);
   show('The node is verified before you are asked about the next one', 3);
-  await press(terminal, 'm1mac\r');
+  await confirm(terminal, 'm1mac');
   await terminal.waitFor(/Type ryzen /, { timeoutMs: 300_000 });
   await sleep(2000);
-  await press(terminal, 'ryzen\r');
+  await confirm(terminal, 'ryzen');
   await terminal.waitFor(/─ summary/, { timeoutMs: 300_000 });
   show('All three nodes are upgraded, and etcd never lost its quorum', 5);
   save('demo.svg', animatedSvg(shots, 'talos-tui finds a failed kubelet, and upgrades three nodes'));
