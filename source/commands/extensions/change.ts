@@ -1,3 +1,4 @@
+import { talosTuiLine } from '../../domain/command-line.ts';
 import { shownSchematic } from '../../domain/extensions/edit-schematic.ts';
 import {
   changedSchematics,
@@ -51,7 +52,7 @@ async function editsOf(
     throw new AppError(
       'configuration',
       edit,
-      one.kind === 'extension' ? 'run: talos-tui extensions search' : null,
+      one.kind === 'extension' ? `run: ${talosTuiLine('extensions', 'search')}` : null,
     );
   });
 }

@@ -48,7 +48,7 @@ function rolledBack({ fromVersion, toVersion }: RunNode, { action, installed, se
   }
   return [
     `${heading}.`,
-    'It is unknown which version the next boot starts. If somebody chose the old one in the boot menu, run talosctl rollback to make it the default.',
+    'It is unknown which version the next boot starts. If somebody chose the old one in the boot menu, a rollback makes it the default.',
   ];
 }
 
