@@ -15,11 +15,14 @@ const withoutDevtools: Plugin = {
   },
 };
 
-/** An `import` of it asks for all that it exports, and with that loads Node's whole HTTP client; a `require` does not. */
-const requiredHttp: Plugin = {
-  name: 'required-http',
+/**
+ * An `import` of a Node module evaluates all of its lazy exports, which loads the HTTP client, Web Crypto and more. That
+ * costs 30 ms before the first picture; a `require` costs nothing.
+ */
+const requiredBuiltins: Plugin = {
+  name: 'required-builtins',
   setup({ onResolve, onLoad }) {
-    onResolve({ filter: /^node:https?$/ }, ({ path, kind }) =>
+    onResolve({ filter: /^node:/ }, ({ path, kind }) =>
       kind === 'require-call' ? { path, external: true } : { path, namespace: 'required' },
     );
     onLoad({ filter: /.*/, namespace: 'required' }, ({ path }) => ({
@@ -68,7 +71,7 @@ const options = {
   banner: {
     js: "import { createRequire as createRequireOfBundle } from 'node:module';const require = createRequireOfBundle(import.meta.url);",
   },
-  plugins: [withoutDevtools, requiredHttp, lateStringWidth, keptTexts, keptCleanTexts],
+  plugins: [withoutDevtools, requiredBuiltins, lateStringWidth, keptTexts, keptCleanTexts],
 } satisfies BuildOptions;
 
 // Executables and packages for a release stay.

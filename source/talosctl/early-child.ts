@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { PassThrough } from 'node:stream';
 import type { Child, Outcome } from './child.ts';
 import { guardGroup } from './guard.ts';
 
@@ -40,8 +41,10 @@ export const asSent = { TALOSCTL_RAW_OUTPUT: 'true' } as const;
 /**
  * Starts a talosctl that only reads, before execa and the rest of the program are loaded. Whoever starts the same
  * command first gets this child instead (child.ts).
+ *
+ * @returns its standard output, once it has ended
  */
-export function startEarly(file: string, args: readonly string[]): void {
+export function startEarly(file: string, args: readonly string[]): Promise<string> {
   const env = { ...process.env, ...asSent, ...forShortCall };
   const child = privately(() =>
     spawn(file, args, { detached: true, stdio: ['ignore', 'pipe', 'pipe'], env }),
@@ -52,8 +55,13 @@ export function startEarly(file: string, args: readonly string[]): void {
     );
     child.once('close', (exitCode, signal) => resolve({ exitCode, signal, code: null }));
   });
-  const { pid, stdout, stderr } = child;
+  const { pid } = child;
+  // Node discards the unread output of a child that ends, and this one may end before it is taken.
+  const [stdout, stderr] = [child.stdout.pipe(new PassThrough()), child.stderr.pipe(new PassThrough())];
+  const pieces: Buffer[] = [];
+  child.stdout.on('data', (piece: Buffer) => pieces.push(piece));
   early = { command: commandOf(file, args), child: { pid, stdout, stderr, ended }, forget: guardGroup(pid) };
+  return ended.then(() => Buffer.concat(pieces).toString());
 }
 
 /** The early child, if this is its command; once. */

@@ -1,13 +1,18 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { userPlaces } from '../../config/paths.ts';
 import type { Flags } from '../../config/settings.ts';
 import { readLastStart } from '../../program/last-start.ts';
 import { startEarly } from '../../talosctl/early-child.ts';
+import { readFirstStates } from '../../talosctl/parse/json-stream.ts';
 import { entering, hideCursor } from '../../terminal/painter/ink-writes.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { type FirstPicture, firstPicture } from '../../ui/first-picture.ts';
 import type { ViewTerminal } from './terminal.ts';
 
 type Shown = Pick<FirstPicture, 'context' | 'nodes' | 'remembered' | 'states'>;
+
+/** Loading blocks the event loop, so it waits this long for the nodes to say how they are. In ms. */
+export const maxStateWaitMs = 150;
 
 /** Shows the nodes before the screen is loaded. It takes the place of the picture before. */
 export function drawPicture({ terminal, colours }: ViewTerminal, shown: Shown): void {
@@ -20,15 +25,17 @@ export function drawPicture({ terminal, colours }: ViewTerminal, shown: Shown): 
 
 /**
  * Does what the last start with the same flags did first, before anything is loaded that reads the configuration: shows
- * the nodes, and asks how they are. If the configuration says something else, nothing of it is used.
+ * the nodes and how they are. If the configuration says something else, the engine uses nothing of it.
  *
  * @param take - takes the terminal, if there was a last start
  */
-export function giveHeadStart(flags: Flags, take: () => ViewTerminal): ViewTerminal | null {
+export async function giveHeadStart(flags: Flags, take: () => ViewTerminal): Promise<ViewTerminal | null> {
   const last = readLastStart(userPlaces(), flags);
   if (!last) return null;
-  startEarly(last.file, last.args);
+  const answer = startEarly(last.file, last.args);
   const taken = take();
   drawPicture(taken, { ...last, states: new Map() });
+  const states = readFirstStates(await Promise.race([answer, delay(maxStateWaitMs, '')]));
+  if (states.size > 0) drawPicture(taken, { ...last, states });
   return taken;
 }

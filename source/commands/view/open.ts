@@ -16,6 +16,6 @@ export async function openLiveView(
   // At once, so that the terminal does not echo keys into the first frame.
   stdin.setRawMode(true);
   const take = () => takeTerminal(program.framesPerSecond, shutdown);
-  const taken = first === null && program.demo === null ? giveHeadStart(program.flags, take) : null;
+  const taken = first === null && program.demo === null ? await giveHeadStart(program.flags, take) : null;
   return (await import('./run.ts')).runScreen(program, first, shutdown, taken);
 }

@@ -16,7 +16,7 @@ import { AppError, exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { StartedScreen } from '../../ui/start.tsx';
 import type { NotifyOptions } from '../shared/notify.ts';
-import { drawPicture } from './head-start.ts';
+import { drawPicture, maxStateWaitMs } from './head-start.ts';
 import type { ViewTerminal } from './terminal.ts';
 
 interface Notified extends Pick<NotifyOptions, 'run' | 'actions'> {
@@ -50,9 +50,6 @@ async function notifyUser(
   startNotifying(options, shutdown);
 }
 
-/** So long the rest of the program is not loaded, if the nodes have not said yet how they are. In ms. */
-const patienceMs = 150;
-
 interface Meanwhile {
   readonly asked: FirstAsked | null;
   readonly remembered: RememberedNodes;
@@ -77,7 +74,8 @@ async function showMeanwhile({ settings }: ClusterSetup, meanwhile: Meanwhile): 
     const states = readFirstStates(answer?.stdout ?? '');
     if (states.size > 0 && !isOver) drawPicture(taken, { ...picture, states });
   };
-  await Promise.race([drawStates(), delay(patienceMs)]);
+  // The head start has waited already.
+  await Promise.race([drawStates(), delay(isDrawn ? 0 : maxStateWaitMs)]);
   return () => {
     isOver = true;
   };
