@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, lstatSync, mkdtempSync, readdirSync } from 'node:fs';
 import path from 'node:path';
@@ -14,6 +15,8 @@ export interface SshTarget {
   readonly controlPath: string;
   /** Only use the shared connection: a separate login was refused, and is not tried again. */
   readonly isOnlyShared?: boolean;
+  /** Options that undo the user's settings for a tunnel; see `findOverrides`. */
+  readonly overrides?: readonly string[];
 }
 
 /**
@@ -43,16 +46,45 @@ const destinationOf = ({ destination, port }: SshTarget['host']): readonly strin
   destination,
 ];
 
+/** What a Host for tunnels may set, as `ssh -G` prints it, and the option that undoes it. With them, no command of ours would run. */
+const tunnelSettings = [
+  [/^sessiontype (?!default$)/m, 'SessionType=default'],
+  [/^stdinnull yes$/m, 'StdinNull=no'],
+  [/^forkafterauthentication yes$/m, 'ForkAfterAuthentication=no'],
+] as const;
+
+/** `ssh -G` connects to nothing, but it runs the user's `Match exec` commands. In ms. */
+const configurationTimeoutMs = 5000;
+
+/** OpenSSH before 8.7 rejects these options, so each is passed only if the user's configuration needs it. */
+export function findOverrides(host: SshTarget['host']): readonly string[] {
+  const { stdout } = spawnSync('ssh', ['-G', ...destinationOf(host)], {
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'ignore'],
+    timeout: configurationTimeoutMs,
+  });
+  // A missing ssh has no output, and is reported by the first connection.
+  return tunnelSettings.filter(([pattern]) => pattern.test(stdout ?? '')).map(([, option]) => option);
+}
+
+/** `-N` and `-W` set the session type themselves, and ssh refuses a second one. */
+const withoutSession = (overrides: readonly string[]): readonly string[] =>
+  overrides.filter((option) => !option.startsWith('SessionType='));
+
 /**
  * The arguments of the ssh that all others share; a command line follows.
  *
  * @param isAsking - it may ask on the terminal for a password, a passphrase or trust in a new host
  */
-export function masterArguments({ host, controlPath }: SshTarget, isAsking: boolean): readonly string[] {
+export function masterArguments(
+  { host, controlPath, overrides = [] }: SshTarget,
+  isAsking: boolean,
+): readonly string[] {
   const own = isAsking ? [] : ['BatchMode=yes', 'LogLevel=ERROR'];
   return [
     ...asOptions([
       ...settings,
+      ...overrides,
       ...own,
       'ControlMaster=yes',
       'ControlPersist=no',
@@ -66,10 +98,17 @@ export function masterArguments({ host, controlPath }: SshTarget, isAsking: bool
 const idleSeconds = 60;
 
 /** Like `masterArguments`, for a connection without commands. It goes into the background once connected. */
-export function bareArguments({ host, controlPath }: SshTarget, isAsking: boolean): readonly string[] {
+export function bareArguments(
+  { host, controlPath, overrides = [] }: SshTarget,
+  isAsking: boolean,
+): readonly string[] {
   const own = isAsking ? [] : ['BatchMode=yes', 'LogLevel=ERROR'];
   const shared = ['ControlMaster=yes', `ControlPersist=${idleSeconds}`, `ControlPath=${controlPath}`];
-  return [...asOptions([...settings, ...own, ...shared]), '-N', ...destinationOf(host)];
+  return [
+    ...asOptions([...settings, ...withoutSession(overrides), ...own, ...shared]),
+    '-N',
+    ...destinationOf(host),
+  ];
 }
 
 /** Ends the background connection: at once, or as soon as nobody uses it. */
@@ -84,21 +123,29 @@ export function controlArguments(
  * The arguments of another session on it; a command line follows. Without the shared connection, it opens its
  * own.
  */
-export function sessionArguments({ host, controlPath, isOnlyShared = false }: SshTarget): readonly string[] {
+export function sessionArguments({
+  host,
+  controlPath,
+  isOnlyShared = false,
+  overrides = [],
+}: SshTarget): readonly string[] {
   const own = ['BatchMode=yes', 'LogLevel=ERROR', 'ControlMaster=no', `ControlPath=${controlPath}`];
   const noOther = isOnlyShared ? ['ProxyCommand=false'] : [];
-  return [...asOptions([...settings, ...own, ...noOther]), ...destinationOf(host)];
+  return [...asOptions([...settings, ...overrides, ...own, ...noOther]), ...destinationOf(host)];
 }
 
 /**
  * The arguments of a connection from there to this address, on standard input and output. @param to -
  * "host:port"
  */
-export function throughArguments({ host, controlPath }: SshTarget, to: string): readonly string[] {
+export function throughArguments(
+  { host, controlPath, overrides = [] }: SshTarget,
+  to: string,
+): readonly string[] {
   const own = ['BatchMode=yes', 'LogLevel=ERROR', 'ControlMaster=no', `ControlPath=${controlPath}`];
   // `-W` is a forwarding itself.
   const options = settings.filter((option) => !option.startsWith('ClearAllForwardings'));
-  return [...asOptions([...options, ...own]), '-W', to, ...destinationOf(host)];
+  return [...asOptions([...options, ...withoutSession(overrides), ...own]), '-W', to, ...destinationOf(host)];
 }
 
 /** What mkdtemp adds, in characters. */

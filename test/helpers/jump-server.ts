@@ -113,6 +113,10 @@ export async function openJumpServer(): Promise<JumpServer> {
     IdentitiesOnly: 'yes',
     UserKnownHostsFile: at('known'),
     GlobalKnownHostsFile: '/dev/null',
+    // A Host that was written for tunnels has these, and talos-tui must undo them.
+    SessionType: 'none',
+    StdinNull: 'yes',
+    ForkAfterAuthentication: 'yes',
   };
   const options = Object.entries(client).map(([name, value]) => `  ${name} ${value}`);
   writeFileSync(at('ssh_config'), `Host jump\n${options.join('\n')}\n`);

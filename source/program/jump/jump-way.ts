@@ -5,7 +5,13 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { JumpSettings, Settings } from '../../config/settings.ts';
 import { dialThrough, openConnectProxy } from '../../jump/dial.ts';
-import { type Carried, controlPathIn, makeControlFolder, type SshTarget } from '../../jump/jump-host.ts';
+import {
+  type Carried,
+  controlPathIn,
+  findOverrides,
+  makeControlFolder,
+  type SshTarget,
+} from '../../jump/jump-host.ts';
 import { createLink, type SshLink } from '../../jump/link.ts';
 import { createRunnerThere } from '../../jump/runner-there.ts';
 import { workerLine } from '../../jump/scripts.ts';
@@ -40,7 +46,7 @@ export function prepareLink({ destination, port, mode, mayForward }: JumpSetting
   const host = { destination, port };
   const folder = makeControlFolder(socketsFolder(), host);
   guardFolder(folder);
-  const wire = { host, controlPath: controlPathIn(folder) };
+  const wire = { host, controlPath: controlPathIn(folder), overrides: findOverrides(host) };
   const link = createLink(wire, mode === 'remote' && !mayForward);
   const remove = (): void => rmSync(folder, { recursive: true, force: true });
   // Ctrl+C at the password prompt ends the program before there is anything to close.
