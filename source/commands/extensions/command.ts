@@ -16,6 +16,7 @@ const options = {
     help: 'also upgrade to this Talos version; default: the running one',
   },
   'dry-run': { type: 'boolean', help: 'only print the new schematics and the plan; sends no schematic' },
+  plain: { type: 'boolean', help: 'has no effect: extensions always prints lines' },
 } as const;
 
 export interface ExtensionsRequest {
@@ -42,7 +43,7 @@ function read(
     );
   }
   if (verb === undefined || verb === 'search') {
-    const given = Object.keys(options).find((name) => Object.hasOwn(values, name));
+    const given = Object.keys(options).find((name) => name !== 'plain' && Object.hasOwn(values, name));
     if (given) throw usage(`--${given} works only with extensions add and extensions remove`);
     return { ...request, search: verb ? names : null };
   }
