@@ -7,6 +7,7 @@ import { choicesPage } from '../deploy/choices-page.ts';
 import { filesPage } from '../deploy/files-page.ts';
 import { machinesPage } from '../deploy/machines-page.ts';
 import { runPage } from '../deploy/run-page.ts';
+import { evidenceLogLines } from '../doctor/evidence-log.ts';
 import { driftPage } from '../drift/drift-page.ts';
 import { extensionsPage } from '../extensions/extensions-page.ts';
 import { kubeconfigPage } from '../kubeconfig/kubeconfig-page.ts';
@@ -32,6 +33,7 @@ export const pages: Readonly<Record<PageName, PageDefinition>> = {
     ViewName,
     PageDefinition
   >),
+  doctor: viewPage('doctor', { filler: evidenceLogLines }),
   timeline: viewPage('timeline', { head: timelineStrips }),
   etcd: viewPage('etcd', { head: newestLines, progress: snapshotLines, field: snapshotField }),
   'recovery-plan': recoveryPlanPage,

@@ -4,6 +4,7 @@ import type { Detail } from '../../views/sheet.ts';
 import type { ViewVerdict } from '../../views/view.ts';
 import { type ViewName, viewOf } from '../../views/views.ts';
 import { clusterTitle } from '../format/header.ts';
+import { shareOf } from '../format/layout.ts';
 import { filterField, pageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
@@ -33,6 +34,8 @@ interface Extras extends Pick<PageDefinition, 'field'> {
   progress?(screen: Screen, columns: number): readonly Line[];
   /** Below them: what its own keys would do. */
   outlook?(screen: Screen, columns: number): readonly Line[];
+  /** At the end: at most `rows` lines, which the rest of the page has left empty. */
+  filler?(screen: Screen, columns: number, rows: number): readonly Line[];
 }
 
 function titleLines(screen: Screen, name: ViewName, columns: number): readonly Line[] {
@@ -122,7 +125,7 @@ function contentOf(screen: Screen, name: ViewName, extras: Extras, columns: numb
   const title = selected?.title ?? view.titleOf(row);
   // The row and the rule both cut a long title.
   const isCut = displayWidth(title) > columns - 4 && told.every(({ text }) => !text.includes(title));
-  return {
+  const content = {
     head: [...head, [rowIndent, ...titles]],
     gapAfter: head.length,
     rows,
@@ -137,6 +140,15 @@ function contentOf(screen: Screen, name: ViewName, extras: Extras, columns: numb
       ...(view.actions.length === 0 ? [] : [blank, ...actionLines(screen, name, columns)]),
     ],
   };
+  return withFiller(screen, content, extras, columns);
+}
+
+function withFiller(screen: Screen, content: PageContent, { filler }: Extras, columns: number): PageContent {
+  if (!filler) return content;
+  const spare = shareOf({ ...content, cursor: 0 }, screen.layout().page);
+  // A longer text would take its lines from the list.
+  const rest = spare.rows < content.rows.length ? 0 : spare.details - content.details.length;
+  return { ...content, details: [...content.details, ...filler(screen, columns, rest)] };
 }
 
 /** The page of any view. */

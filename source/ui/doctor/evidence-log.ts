@@ -1,0 +1,81 @@
+import type { DoctorFinding } from '../../domain/doctor/finding.ts';
+import type { Patient } from '../../domain/doctor/patient.ts';
+import { cleanLine, quoteOf, readWitnessLine } from '../../domain/doctor/witness-line.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { levelLetters } from '../../domain/logs/level.ts';
+import { clockText } from '../../domain/logs/times.ts';
+import { examOf } from '../../state/doctor/select-diagnosis.ts';
+import { clip } from '../../text/width.ts';
+import type { DoctorRow } from '../../views/doctor.ts';
+import type { Screen } from '../screen.ts';
+import { blank, type Line, lineOf, piece } from '../text/lines.ts';
+import { nodeAtCursor, viewRowAtCursor } from '../views/shown.ts';
+
+/** Fewer lines of a log say no more than the quote above them. */
+const minLines = 4;
+/** The blank line and the heading. */
+const headingRows = 2;
+/** A kernel log can be long, and every line that is searched must be parsed. */
+const maxSearchedLines = 2000;
+
+interface ReadLog {
+  readonly name: string;
+  readonly lines: readonly string[];
+}
+
+/** The logs that the finding names and the doctor has already read, the most telling first. */
+function listLogs({ witness = [], opens }: DoctorFinding, exam: Patient['exam']): readonly ReadLog[] {
+  const named = witness.filter(({ about }) => about === undefined);
+  const opened = 'log' in opens ? [{ kind: 'service', name: opens.log }] : [];
+  return [...named, ...opened].flatMap(({ kind, name }) => {
+    const own = name === 'kernel' ? 'kernelLog' : name === 'etcd' ? 'etcdLog' : null;
+    const read = exam(kind === 'service' ? 'serviceLog' : 'containerLog', name);
+    const lines = lastValue(read) ?? (own && lastValue(exam(own)));
+    return lines?.length ? [{ name, lines }] : [];
+  });
+}
+
+/** Every key draws the page again, so the lines of a reading are parsed only once. */
+const cleanLines = new WeakMap<readonly string[], readonly string[]>();
+
+/** The index of the last line that the finding quotes; -1 if it quotes none. */
+function findQuotedLine({ evidence = [] }: DoctorFinding, lines: readonly string[]): number {
+  const first = lines.length - maxSearchedLines;
+  const texts = cleanLines.get(lines) ?? lines.map((line, at) => (at < first ? '' : cleanLine(line)));
+  cleanLines.set(lines, texts);
+  return texts.findLastIndex((text) => text !== '' && evidence.some((one) => one.text.includes(text)));
+}
+
+/** The selected finding's log around the quoted line, or else its end, in at most `rows` lines. */
+export function evidenceLogLines(screen: Screen, columns: number, rows: number): readonly Line[] {
+  const row = viewRowAtCursor(screen, 'doctor') as DoctorRow | undefined;
+  const count = rows - headingRows;
+  if (!row || count < minLines) return [];
+  const { finding } = row;
+  const address = finding.node ?? nodeAtCursor(screen, 'doctor');
+  if (address === null) return [];
+  const logs = listLogs(finding, examOf(screen.everyday.doctor.getState().nodes.get(address))).map((log) => ({
+    ...log,
+    quoted: findQuotedLine(finding, log.lines),
+  }));
+  const log = logs.find(({ quoted }) => quoted >= 0) ?? logs[0];
+  if (!log) return [];
+  const { name, lines, quoted } = log;
+  // What led to the error matters more than what followed it.
+  const end = quoted < 0 ? lines.length : Math.max(count, quoted + 1 + Math.floor(count / 4));
+  const start = Math.max(0, Math.min(end, lines.length) - count);
+  const { clock } = screen.cluster();
+  const heading = `${screen.nodeName(address)} · ${name} log, ${quoted < 0 ? 'last lines' : 'around the quoted line'}`;
+  return [
+    blank,
+    lineOf(clip(` ${heading}`, columns), 'bold'),
+    ...lines.slice(start, end).map((text, at) => {
+      const line = readWitnessLine(text, clock);
+      const isQuoted = start + at === quoted;
+      const head = ` ${isQuoted ? '→' : ' '} ${clockText(line.time, 'local', clock)} `;
+      const tone = line.level >= 4 ? 'blocked' : line.level === 3 ? 'warning' : isQuoted ? 'bold' : 'dim';
+      const body = clip(`${levelLetters[line.level]} ${quoteOf(line)}`, columns - head.length - 1);
+      return [piece(head, isQuoted ? 'bold' : 'dim'), piece(body, tone)];
+    }),
+  ];
+}
