@@ -51,7 +51,7 @@ export async function typeName(terminal: Terminal, name: string): Promise<void> 
 }
 
 export interface PaneOnScreen {
-  /** Without its rule, as in "▸ ryzen · kubelet log · following". */
+  /** Without its rule and the note that it shows only warnings, as in "▸ ryzen · kubelet log · following". */
   readonly title: string;
   /** Down to the last one that is not empty. */
   readonly lines: readonly string[];
@@ -65,7 +65,7 @@ export function logPane(terminal: Terminal): PaneOnScreen | null {
   const rule = screen[row] ?? '';
   const lines = screen.slice(row + 1, -1).map((line) => line.trim());
   const length = lines.findLastIndex((line) => line !== '') + 1;
-  return { title: rule.replace(/^─+ | [─┴]+$/g, ''), lines: lines.slice(0, length) };
+  return { title: rule.replace(/^─+ | [─┴]+$| · warnings only \(.*\)/g, ''), lines: lines.slice(0, length) };
 }
 
 /** The newest line of the log that is shown; null while there is none. */

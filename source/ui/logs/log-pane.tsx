@@ -16,6 +16,13 @@ import { type LogView, samePlace } from './log-view.ts';
 import { isBetween, rangeEnds } from './range.ts';
 import type { LogPage } from './reader.ts';
 import { emptyText, logTitle, noLogText, silenceText, troubleText } from './title.ts';
+import {
+  isLogUntouched,
+  isServiceBroken,
+  noWarningsText,
+  warningLevel,
+  warningsOnlyText,
+} from './warnings-view.ts';
 import { logFormat, windowSize } from './window.ts';
 
 interface LinesProps {
@@ -87,18 +94,32 @@ interface LogPaneProps extends PaneProps {
 export const LogPane = memo(function LogPane({ columns, rows, focused, joint }: LogPaneProps): ReactElement {
   const reader = useReader();
   const log = useLog();
-  const view = useView((state) => state.log);
+  const chosen = useView((state) => state.log);
+  const isUntouched = useView(isLogUntouched);
+  const isBroken = useCluster(({ nodes }) =>
+    log.sources.some(({ source }) => isServiceBroken(nodes.byId[source.address], source.name)),
+  );
+  const isWarningsOnly = isUntouched && !isBroken && log.sources.length > 0;
+  const view = useMemo(
+    () => (isWarningsOnly ? { ...chosen, level: warningLevel } : chosen),
+    [chosen, isWarningsOnly],
+  );
   const clock = useCluster((state) => state.clock);
   const nodeNames = useCluster(selectNodeNames);
   const silence = useCluster((state) => silenceText(log.sources, state.nodes));
   const trouble = troubleText(log.sources, nodeNames);
   const format = logFormat(log, view, { columns, rows }, { nodeNames, clock });
   const page = reader.page(view, windowSize(format));
+  const passed = reader.passed(view);
+  const filterLabel = isWarningsOnly ? warningsOnlyText() : null;
+  const placeholder = (): string =>
+    (isWarningsOnly ? noWarningsText(reader, passed?.progress ?? 1) : null) ??
+    emptyText(log, isWarningsOnly && passed?.progress === 1 ? null : passed, reader.hidesRequests(view));
   return (
     <Box flexDirection="column" height={rows} overflow="hidden">
       {rows < least.withTitle ? null : (
         <Rule
-          title={logTitle(log, view, reader, page, { nodeNames, columns: columns - 6, silence })}
+          title={logTitle(log, view, reader, page, { nodeNames, columns: columns - 6, silence, filterLabel })}
           columns={columns}
           focused={focused}
           joint={joint}
@@ -107,10 +128,7 @@ export const LogPane = memo(function LogPane({ columns, rows, focused, joint }: 
       {log.sources.length === 0 ? (
         <NoLog columns={columns} rows={Math.max(1, rows - 1)} />
       ) : page.places.length === 0 ? (
-        <PaneLines
-          lines={[lineOf(emptyText(log, reader.passed(view), reader.hidesRequests(view)), 'dim')]}
-          columns={columns}
-        />
+        <PaneLines lines={[lineOf(placeholder(), 'dim')]} columns={columns} />
       ) : (
         <Lines page={page} format={format} view={view} focused={focused} />
       )}

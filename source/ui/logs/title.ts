@@ -99,6 +99,8 @@ interface TitleOptions {
   readonly columns: number;
   /** From `silenceText`. */
   readonly silence?: string | null;
+  /** Replaces the text of a filter that the user has not set. */
+  readonly filterLabel?: string | null;
 }
 
 /**
@@ -110,7 +112,7 @@ export function logTitle(
   view: LogView,
   reader: LogReader,
   { cursor, unseen }: LogPage,
-  { nodeNames, columns, silence = null }: TitleOptions,
+  { nodeNames, columns, silence = null, filterLabel = null }: TitleOptions,
 ): string {
   const name = describeSources(
     sources.map(({ source }) => source),
@@ -122,7 +124,7 @@ export function logTitle(
     [
       cursor || view.pause ? paused : (silence ?? statusOf(sources, nodeNames)),
       searchText(view, reader.hits(view), typedWidth),
-      filterText(view, reader.passed(view), typedWidth),
+      filterLabel ?? filterText(view, reader.passed(view), typedWidth),
       reader.hidesRequests(view) ? `API requests hidden (${rawKey()})` : null,
       view.rangeFrom ? `${chosenText(reader, view)} selected` : null,
       view.marks.length > 0 ? `${keptMarks(reader.archive, view).length} marked` : null,

@@ -1,9 +1,10 @@
-import { gravityOf, hasServiceFailed } from '../../domain/health.ts';
+import { gravityOf } from '../../domain/health.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { type LogSource, serviceLog } from '../../domain/logs/source.ts';
-import { isSilent, type NodeRecord, roleOfNode, type Service } from '../../domain/node.ts';
+import { isSilent, type NodeRecord, roleOfNode } from '../../domain/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectVerdict } from '../../state/selectors.ts';
+import { isBrokenService } from '../logs/warnings-view.ts';
 import { addressesOf, shownNodes } from '../rows.ts';
 import { cursorIndex, focusOf, type ViewState, type ViewStore } from '../view-state.ts';
 
@@ -18,12 +19,9 @@ function worstOf(shown: readonly NodeRecord[], selected: string | null): NodeRec
   return worst && badness(worst) > 0 ? worst : null;
 }
 
-/** Not one that is only waiting or starting: during a boot, the log would change every second. */
-const isBroken = (service: Service): boolean => hasServiceFailed(service) || service.health === 'Fail';
-
 /** The log to switch to; null if the one that is shown matters too, or the user has chosen or paused it. */
 function logThatMatters(node: NodeRecord, { service, shownLog, log }: ViewState): LogSource | null {
-  const broken = (lastValue(node.facts.services) ?? []).filter(isBroken);
+  const broken = (lastValue(node.facts.services) ?? []).filter(isBrokenService);
   const [first] = broken;
   if (!first || service !== null || log.picked || log.pause) return null;
   const isShown = shownLog?.address === node.address && broken.some(({ id }) => id === shownLog.name);
