@@ -38,6 +38,7 @@ import { orderServices } from './services.ts';
 import type { ClusterSource, LogsSource } from './stores.tsx';
 import { wantedTab } from './tabs/tab-state.ts';
 import { openAsked } from './upgrade/commands.ts';
+import { recheckBlockers } from './upgrade/recheck-blockers.ts';
 import { createPlanReader, goToPage } from './upgrade/upgrade-view.ts';
 import {
   createViewStore,
@@ -338,6 +339,7 @@ export function makeScreen(options: ScreenOptions): Screen {
     nextTheme: options.nextTheme,
   };
   fadeNotes(screen);
+  recheckBlockers(screen);
   const guard = followChanges(screen, options);
   const questions = deploy ? followDeployment(screen, deploy) : followRecovery(screen);
   openAtStart(screen);

@@ -1,0 +1,34 @@
+import { powerNow } from '../power/plan.ts';
+import type { Screen } from '../screen.ts';
+import { wizardPlan } from '../upgrade-k8s/chosen.ts';
+import type { ViewState } from '../view-state.ts';
+
+/** A refresh starts a dozen talosctl, so the pause doubles while the plan stays blocked. In ms. */
+const pauseMs = { first: 15_000, max: 120_000 };
+
+const planPages: readonly string[] = ['plan', 'preflight', 'commands', 'power'];
+
+const findPlanPage = ({ pages }: ViewState) => pages.findLast((page) => planPages.includes(page));
+
+/** Reads the data of a plan again while a check blocks it, so that a blocker clears once its cause is gone. */
+export function recheckBlockers(screen: Screen): void {
+  let cancel: (() => void) | null = null;
+
+  function wait(ms: number): void {
+    cancel = screen.later(ms, () => {
+      const isPower = findPlanPage(screen.view.getState()) === 'power';
+      const plan = isPower ? powerNow(screen)?.plan : wizardPlan(screen);
+      const isBlocked = plan?.checks.some(({ status }) => status === 'blocked') ?? false;
+      wait(isBlocked ? Math.min(pauseMs.max, 2 * ms) : pauseMs.first);
+      // The live view refreshes its own values.
+      if (isBlocked) screen.upgrade.refresh();
+    });
+  }
+
+  screen.view.subscribe((view) => {
+    if (findPlanPage(view) === undefined) {
+      cancel?.();
+      cancel = null;
+    } else if (cancel === null) wait(pauseMs.first);
+  });
+}
