@@ -8,6 +8,7 @@ import { changePage, openPage, pageView } from '../pages/commands.ts';
 import type { PageField } from '../pages/page.ts';
 import { isRunUnderWay, runOf } from '../run/page-view.ts';
 import type { Screen } from '../screen.ts';
+import { listUnfolded } from '../text/check-lines.ts';
 import { chooseTarget, openWizard } from '../upgrade/commands.ts';
 import { whyNotReady } from '../upgrade/plan-lines.ts';
 import { goToPage, isWizardOpen } from '../upgrade/upgrade-view.ts';
@@ -163,7 +164,7 @@ export async function copyPower(screen: Screen): Promise<void> {
 function nextFinding(screen: Screen): string | null {
   const plan = powerNow(screen)?.plan;
   if (!plan || plan.verdict === 'nothing to do') return null;
-  const { checks } = plan;
+  const checks = listUnfolded(plan.checks);
   const { cursor } = pageView(screen, 'power');
   const at = checks.findIndex(({ id }) => `check ${id}` === cursor);
   const others = [...checks.slice(at + 1), ...checks.slice(0, Math.max(0, at))];

@@ -8,6 +8,7 @@ import { fieldByKind, pageView } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import type { Screen } from '../screen.ts';
+import { foldedText, formatChecks } from '../text/check-lines.ts';
 import { exactCommandLines, quieted } from '../text/commands.ts';
 import { hanging, type Line, labelled, paragraphs, piece, statusGlyphs } from '../text/lines.ts';
 import { findingLines } from '../upgrade/plan-lines.ts';
@@ -109,6 +110,8 @@ export function rowDetails(screen: Screen, now: PowerNow, row: PowerRow, columns
       return nodeLines(screen, now.plan, row.node, columns);
     case 'check':
       return checkLines(screen, row.check, columns);
+    case 'folded':
+      return formatChecks(row.checks, columns);
     case 'afterwards':
       return hanging(' ', row.sentence, columns);
   }
@@ -124,6 +127,8 @@ function rowTitle({ request: { task } }: PowerNow, row: PowerRow): string {
       return row.node.name === row.node.address ? row.node.name : `${row.node.name} · ${row.node.address}`;
     case 'check':
       return row.check.title;
+    case 'folded':
+      return foldedText(row.checks);
     case 'afterwards':
       return 'to do afterwards';
   }

@@ -1,11 +1,12 @@
 import type { PowerCheck, PowerNode, PowerPlan } from '../../domain/power/types.ts';
-import { counted } from '../../domain/words.ts';
 import { memoize } from '../../state/selectors.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
 import { fitNames, roleText } from '../format/cells.ts';
 import { pageView } from '../pages/commands.ts';
 import type { Screen } from '../screen.ts';
+import { formatCheckRows, formatFoldedRow, isFolded, listUnfolded } from '../text/check-lines.ts';
 import { type Line, piece, statusGlyphs } from '../text/lines.ts';
+import { standingOf } from '../upgrade/plan-lines.ts';
 import { optionsOf, type PowerOption } from './options.ts';
 import { findingsAbout, type PowerNow } from './plan.ts';
 import { storyOf } from './tasks.ts';
@@ -15,19 +16,18 @@ export type PowerRow = { readonly key: string; readonly line: Line } & (
   | { readonly kind: 'option'; readonly option: PowerOption }
   | { readonly kind: 'node'; readonly node: PowerNode }
   | { readonly kind: 'check'; readonly check: PowerCheck }
+  | { readonly kind: 'folded'; readonly checks: readonly PowerCheck[] }
   | { readonly kind: 'afterwards'; readonly sentence: string }
 );
 
 const gap = '  ';
-const widest = { name: 20, title: 32 };
-const statusWidth = 7;
+const maxNameWidth = 20;
 /** On narrower screens, the role of a node is hidden to show what happens to it. */
 const roleFrom = 80;
 /** More nodes would push the checks off the screen, so they follow them. */
 const mostNodesFirst = 5;
 
-const widthOf = (texts: readonly string[], most = Number.POSITIVE_INFINITY): number =>
-  Math.min(most, Math.max(0, ...texts.map(displayWidth)));
+const widthOf = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
 
 function storyRow({ request, abilities }: PowerNow): PowerRow {
   const { short, isForGood } = storyOf(request.task, abilities);
@@ -45,13 +45,9 @@ function optionRows({ request, abilities }: PowerNow): readonly PowerRow[] {
   }));
 }
 
-/** E.g. "✖ 1 blocked", "▲ 2 warnings". */
 function standing(plan: PowerPlan, address: string): Line {
-  const findings = findingsAbout(plan, address);
-  const blocked = findings.filter(({ status, isOverridden }) => status === 'blocked' && !isOverridden).length;
-  if (blocked > 0) return [piece(`${statusGlyphs.blocked} ${blocked} blocked${gap}`, 'blocked')];
-  if (findings.length === 0) return [];
-  return [piece(`${statusGlyphs.warning} ${counted(findings.length, 'warning')}${gap}`, 'warning')];
+  const { text, tone } = standingOf(findingsAbout(plan, address));
+  return text === '' ? [] : [piece(`${text}${gap}`, tone)];
 }
 
 /** Changes of a configuration end without a full stop. */
@@ -68,7 +64,7 @@ function nodeRows({ plan, request }: PowerNow, columns: number): readonly PowerR
   // Other tasks do much the same to every node, and the first row says what.
   const isApply = request.task.kind === 'apply';
   const { nodes } = plan;
-  const names = fitNames(nodes, widest.name);
+  const names = fitNames(nodes, maxNameWidth);
   const width = widthOf(names);
   const roleWidth = columns < roleFrom ? 0 : widthOf(nodes.map(({ role }) => roleText(role)));
   const digits = String(nodes.length).length;
@@ -93,22 +89,17 @@ function nodeRows({ plan, request }: PowerNow, columns: number): readonly PowerR
 const countedTitle = ({ title, findings: { length } }: PowerCheck): string =>
   length > 1 ? `${title} (${length})` : title;
 
-function checkRows({ plan: { checks } }: PowerNow): readonly PowerRow[] {
-  const width = widthOf(checks.map(countedTitle), widest.title);
-  return checks.map((check) => {
-    const { id, status, summary, awaits } = check;
-    // The words before it already say "reading", and maybe what.
-    const text = awaits === check.title ? '' : (awaits ?? summary);
-    return {
-      key: `check ${id}`,
-      kind: 'check',
-      check,
-      line: [
-        piece(`${statusGlyphs[status]} ${toWidth(status, statusWidth)}`, status),
-        piece(`${gap}${toWidth(countedTitle(check), width)}${gap}${text}`),
-      ],
-    };
-  });
+function checkRows({ plan: { checks } }: PowerNow, columns: number): readonly PowerRow[] {
+  const [own, folded] = [listUnfolded(checks), checks.filter(isFolded)];
+  const titled = own.map((check) => ({ ...check, title: countedTitle(check) }));
+  const lines = formatCheckRows(titled, columns);
+  const passed: PowerRow = { key: 'passed', kind: 'folded', checks: folded, line: formatFoldedRow(folded) };
+  return [
+    ...own.map(
+      (check, at): PowerRow => ({ key: `check ${check.id}`, kind: 'check', check, line: lines[at] ?? [] }),
+    ),
+    ...(folded.length === 0 ? [] : [passed]),
+  ];
 }
 
 function afterwardsRows({ plan: { afterwards } }: PowerNow): readonly PowerRow[] {
@@ -125,6 +116,7 @@ const groupWords: Readonly<Record<PowerRow['kind'], string>> = {
   option: 'options',
   node: 'nodes',
   check: 'checks',
+  folded: 'checks',
   afterwards: 'after',
 };
 const groupWidth = Math.max(...Object.values(groupWords).map(displayWidth));
@@ -132,7 +124,8 @@ const groupWidth = Math.max(...Object.values(groupWords).map(displayWidth));
 /** Adds the name of each group before its first row. */
 function inGroups(rows: readonly PowerRow[]): readonly PowerRow[] {
   return rows.map((row, index) => {
-    const word = rows[index - 1]?.kind === row.kind ? '' : groupWords[row.kind];
+    const before = rows[index - 1];
+    const word = before && groupWords[before.kind] === groupWords[row.kind] ? '' : groupWords[row.kind];
     return { ...row, line: [piece(`${toWidth(word, groupWidth)}${gap}`, 'dim'), ...row.line] };
   });
 }
@@ -140,7 +133,7 @@ function inGroups(rows: readonly PowerRow[]): readonly PowerRow[] {
 function makeRows(now: PowerNow, columns: number): readonly PowerRow[] {
   // Another option may still bring a change.
   if (now.plan.verdict === 'nothing to do') return inGroups(optionRows(now));
-  const [nodes, checks] = [nodeRows(now, columns), checkRows(now)];
+  const [nodes, checks] = [nodeRows(now, columns), checkRows(now, columns)];
   return inGroups([
     storyRow(now),
     ...optionRows(now),

@@ -15,13 +15,22 @@ import {
   phaseWords,
 } from '../../domain/run/words.ts';
 import { obstacleSummary } from '../../domain/storage/obstacles.ts';
-import { counted } from '../../domain/words.ts';
 import type { FollowedStep, RunProgress } from '../../state/run/run-view.ts';
 import { someOf } from '../../text/width.ts';
 import { clockTime } from '../../views/words.ts';
 import type { Screen } from '../screen.ts';
+import { formatChecks, formatFoldedRow } from '../text/check-lines.ts';
 import { exactCommandLines } from '../text/commands.ts';
-import { blank, hanging, type Line, lineOf, type Piece, paragraphs, statusGlyphs } from '../text/lines.ts';
+import {
+  blank,
+  hanging,
+  type Line,
+  lineOf,
+  type Piece,
+  paragraphs,
+  piece,
+  statusGlyphs,
+} from '../text/lines.ts';
 import { nextKeyLines } from '../text/summary.ts';
 import { whyNoChange } from './commands.ts';
 import { endedRunLines } from './end-lines.ts';
@@ -94,13 +103,8 @@ function pullLines({ screen, run, columns }: Input): readonly Line[] {
 function checkLines(checks: readonly RunCheck[], columns: number): readonly Line[] {
   const passed = checks.filter(({ status }) => status === 'passed');
   const others = checks.filter(({ status }) => status !== 'passed' && status !== 'skipped');
-  const told = [lineOf(` ${statusGlyphs.passed} ${counted(passed.length, 'check')} passed`, 'passed')];
-  return [
-    ...others.flatMap(({ status, title, summary }) =>
-      hanging(` ${statusGlyphs[status]} `, `${title}: ${summary}`, columns, status),
-    ),
-    ...(passed.length === 0 ? [] : told),
-  ];
+  const folded = passed.length === 0 ? [] : [[piece(' '), ...formatFoldedRow(passed)]];
+  return [...formatChecks(others, columns), ...folded];
 }
 
 function activityLines({ run, columns }: BodyInput): readonly Line[] {

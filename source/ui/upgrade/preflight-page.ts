@@ -4,13 +4,20 @@ import { nextBlockers } from '../../domain/preflight/finding.ts';
 import type { Check, Finding, NodePlan, Plan, PlannedCommand } from '../../domain/preflight/plan.ts';
 import type { Pull, Survey } from '../../domain/preflight/survey.ts';
 import { counted } from '../../domain/words.ts';
-import { displayWidth, toWidth } from '../../text/width.ts';
 import { pageView } from '../pages/commands.ts';
 import type { PageContent } from '../pages/page.ts';
 import { overrideWords } from '../power/override.ts';
 import type { Screen } from '../screen.ts';
+import {
+  foldedText,
+  formatCheckRows,
+  formatChecks,
+  formatFoldedRow,
+  isFolded,
+  listUnfolded,
+} from '../text/check-lines.ts';
 import { plannedStepLines } from '../text/commands.ts';
-import { blank, hanging, type Line, lineOf, piece, statusGlyphs, type Tone } from '../text/lines.ts';
+import { blank, hanging, type Line, lineOf, statusGlyphs, type Tone } from '../text/lines.ts';
 import { chosenKubernetes, wizardPlan } from '../upgrade-k8s/chosen.ts';
 import { countsText, findingLines } from './plan-lines.ts';
 
@@ -121,52 +128,10 @@ export function pullContent(screen: Screen, columns: number): PageContent {
   };
 }
 
-const statusWidth = 7;
-/** On narrower screens the summary needs the room, and the glyph says the same. */
-const leastForStatus = 100;
-const gap = '  ';
-const widestTitle = 32;
-
 type AnyCheck = Check | PowerCheck;
 
 /** The key of the row that stands for all passed and skipped checks. */
 const foldedKey = 'passed';
-
-/** A check that has passed only because the run will do the work, such as the pull of an image. */
-const isDeferred = (check: AnyCheck): boolean => check.status === 'passed' && 'notes' in check;
-
-/** The pull keeps its row, because its details show the progress. */
-const isFolded = (check: AnyCheck): boolean =>
-  (check.status === 'passed' || check.status === 'skipped') &&
-  !isDeferred(check) &&
-  check.id !== 'image-pulled';
-
-const rowOrder: readonly Check['status'][] = ['blocked', 'warning', 'reading', 'passed', 'skipped'];
-
-/** The checks that have a row of their own, blockers first. */
-const unfolded = (checks: readonly AnyCheck[]): readonly AnyCheck[] =>
-  checks
-    .filter((one) => !isFolded(one))
-    .toSorted((a, b) => rowOrder.indexOf(a.status) - rowOrder.indexOf(b.status));
-
-function rowsOf(checks: readonly AnyCheck[], columns: number): readonly Line[] {
-  const width = Math.min(widestTitle, Math.max(0, ...checks.map(({ title }) => displayWidth(title))));
-  const hasWord = columns >= leastForStatus;
-  return checks.map((check) => {
-    const { title, summary, awaits } = check;
-    const [status, word] = isDeferred(check) ? (['skipped', 'later'] as const) : [check.status, check.status];
-    return [
-      piece(`${statusGlyphs[status]} ${hasWord ? toWidth(word, statusWidth) + gap : ''}`, status),
-      // The word before it already says "reading".
-      piece(`${toWidth(title, width)}${gap}${(hasWord && awaits) || summary}`),
-    ];
-  });
-}
-
-function foldedText(folded: readonly AnyCheck[]): string {
-  const skipped = folded.filter(({ status }) => status === 'skipped').length;
-  return `${counted(folded.length - skipped, 'check')} passed${skipped === 0 ? '' : `, ${skipped} skipped`}`;
-}
 
 /**
  * The selected check. Until the cursor is moved, that is the first blocker, otherwise the first warning. undefined on
@@ -192,7 +157,7 @@ export const selectedOfKubernetes = (screen: Screen): PowerCheck | undefined =>
 
 /** The next check after the cursor that blocks or warns, wrapping around; undefined if none. */
 export function nextFinding(screen: Screen): AnyCheck | undefined {
-  const checks = unfolded(wizardPlan(screen).checks);
+  const checks = listUnfolded<AnyCheck>(wizardPlan(screen).checks);
   const current = checkAtCursor(screen);
   const at = current ? checks.indexOf(current) : -1;
   const others = [...checks.slice(at + 1), ...checks.slice(0, at)];
@@ -256,17 +221,13 @@ export function preflightContent(screen: Screen, columns: number): PageContent {
   const check = checkAtCursor(screen);
   const pulls = 'path' in plan ? pullSummary(plan, screen.upgrade.survey.getState()) : null;
   const all: readonly AnyCheck[] = plan.checks;
-  const [own, folded] = [unfolded(all), all.filter(isFolded)];
+  const [own, folded] = [listUnfolded(all), all.filter(isFolded)];
   return {
     head: [lineOf(` ${countsText(plan)}`, 'bold'), ...(pulls === null ? [] : [lineOf(` ${pulls}`)])],
-    rows: [...rowsOf(own, columns), lineOf(`${statusGlyphs.passed} ${foldedText(folded)}`, 'passed')],
+    rows: [...formatCheckRows(own, columns), formatFoldedRow(folded)],
     keys: [...own.map(({ id }) => id), foldedKey],
     initial: check?.id ?? foldedKey,
     title: check?.title ?? foldedText(folded),
-    details: check
-      ? detailsOf(screen, check, columns)
-      : folded.flatMap(({ status, title, summary }) =>
-          hanging(` ${statusGlyphs[status]} `, `${title}: ${summary}`, columns, 'dim'),
-        ),
+    details: check ? detailsOf(screen, check, columns) : formatChecks(folded, columns),
   };
 }

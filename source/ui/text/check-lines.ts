@@ -1,0 +1,72 @@
+import type { CheckStatus } from '../../domain/preflight/plan.ts';
+import { counted } from '../../domain/words.ts';
+import { displayWidth, toWidth } from '../../text/width.ts';
+import { hanging, type Line, lineOf, piece, statusGlyphs } from './lines.ts';
+
+/** What the checks of the wizard, of the other plans and of a run have in common. */
+interface ShownCheck {
+  readonly id: string;
+  readonly title: string;
+  readonly status: CheckStatus;
+  readonly summary: string;
+  readonly awaits?: string | null | undefined;
+}
+
+const statusWidth = 7;
+/** On narrower screens the summary needs the room, and the glyph says the same. */
+const minColumnsForStatus = 100;
+const gap = '  ';
+const maxTitleWidth = 32;
+const rowOrder: readonly CheckStatus[] = ['blocked', 'warning', 'reading', 'passed', 'skipped'];
+
+/** A check that has passed only because the run will do the work, such as the pull of an image. */
+const isDeferred = (check: ShownCheck): boolean => check.status === 'passed' && 'notes' in check;
+
+/** The pull keeps its row, because its details show the progress. */
+export const isFolded = (check: ShownCheck): boolean =>
+  (check.status === 'passed' || check.status === 'skipped') &&
+  !isDeferred(check) &&
+  check.id !== 'image-pulled';
+
+/** The checks that have a row of their own, blockers first. */
+export const listUnfolded = <One extends ShownCheck>(checks: readonly One[]): readonly One[] =>
+  checks
+    .filter((one) => !isFolded(one))
+    .toSorted((a, b) => rowOrder.indexOf(a.status) - rowOrder.indexOf(b.status));
+
+/** One row for each check, with aligned titles. */
+export function formatCheckRows(checks: readonly ShownCheck[], columns: number): readonly Line[] {
+  const width = Math.min(maxTitleWidth, Math.max(0, ...checks.map(({ title }) => displayWidth(title))));
+  const hasWord = columns >= minColumnsForStatus;
+  return checks.map((check) => {
+    const { title, summary, awaits } = check;
+    const [status, word] = isDeferred(check) ? (['skipped', 'later'] as const) : [check.status, check.status];
+    // The word before the title already says "reading", and the title may say what.
+    const text = hasWord && awaits ? (awaits === title ? '' : awaits) : summary;
+    return [
+      piece(`${statusGlyphs[status]} ${hasWord ? toWidth(word, statusWidth) + gap : ''}`, status),
+      piece(`${toWidth(title, width)}${gap}${text}`),
+    ];
+  });
+}
+
+/** E.g. "19 checks passed, 2 skipped". */
+export function foldedText(folded: readonly ShownCheck[]): string {
+  const skipped = folded.filter(({ status }) => status === 'skipped').length;
+  return `${counted(folded.length - skipped, 'check')} passed${skipped === 0 ? '' : `, ${skipped} skipped`}`;
+}
+
+export const formatFoldedRow = (folded: readonly ShownCheck[]): Line =>
+  lineOf(`${statusGlyphs.passed} ${foldedText(folded)}`, 'passed');
+
+/** Each check as a wrapped sentence. Folded ones are dim. */
+export const formatChecks = (checks: readonly ShownCheck[], columns: number): readonly Line[] =>
+  checks.flatMap((check) => {
+    const { status, title, summary } = check;
+    return hanging(
+      ` ${statusGlyphs[status]} `,
+      `${title}: ${summary}`,
+      columns,
+      isFolded(check) ? 'dim' : status,
+    );
+  });
