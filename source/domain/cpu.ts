@@ -7,7 +7,7 @@ import type { CpuSample } from './node.ts';
  * as after a reboot.
  */
 export function cpuPercent(before: CpuSample | null, now: CpuSample): number | null {
-  if (!before || before.version === now.version) return null;
+  if (!before || (now.version !== undefined && before.version === now.version)) return null;
   const total = now.totalSeconds - before.totalSeconds;
   const busy = now.busySeconds - before.busySeconds;
   if (total <= 0 || busy < 0) return null;

@@ -105,7 +105,8 @@ export interface EtcdStatus {
 
 /** CPU seconds since boot, from `get cpustat`; Talos refreshes them every 30 s and counts in `version`. */
 export interface CpuSample {
-  readonly version: number;
+  /** The kernel's own counters in /proc/stat have none. */
+  readonly version?: number;
   readonly busySeconds: number;
   /** When the node wrote them, by its own clock, in ms since the epoch; null if not reported. */
   readonly writtenAt?: number | null;

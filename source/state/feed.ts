@@ -58,6 +58,8 @@ export interface Feed {
   start(): void;
   /** Then refreshes it regularly. */
   keepUp(): void;
+  /** While nobody is looking, a machine that joins is found only by the poll of the members. */
+  setWatched(isWatched: boolean): void;
   /** Reads everything again, now. */
   refresh(): void;
   /**
@@ -253,6 +255,7 @@ export function createFeed(options: FeedOptions): Feed {
       // Nodes that the user named stay the only ones.
       if (!options.fixedNodes) membersWatch.start();
     },
+    setWatched: membersWatch.setWatched,
     refresh,
     readNow: createReadNow({ ...parts, store: options.store }),
     note: parts.facts.note,

@@ -8,6 +8,8 @@ const firstMs = 15_000;
 /** A machine that joins is listed several times while it boots. In ms. */
 const settleMs = 2000;
 const pauseMs = 15_000;
+/** Somebody who only passes through the window starts no process. In ms. */
+const resumeMs = 2000;
 /** After a stream that has said nothing: this role may not read it, or this talosctl does not know it. In ms. */
 const refusedPauseMs = 600_000;
 
@@ -18,13 +20,17 @@ interface MembersWatchOptions {
   readonly onChange: () => void;
 }
 
-/** One `talosctl get members --watch`, so that a machine that joins is seen at once, without a poll. */
+/**
+ * One `talosctl get members --watch`, so that a machine that joins is seen at once. The process takes 13 MiB, so it runs
+ * only while somebody is looking. A new stream begins with the whole list, which catches up on the pause.
+ */
 export function createMembersWatch({ store, channel, onChange }: MembersWatchOptions) {
   let open: { readonly node: string; readonly abort: AbortController } | null = null;
   let waiting: NodeJS.Timeout | undefined;
   let telling: NodeJS.Timeout | null = null;
   let unsubscribe = (): void => {};
-  let isStopped = false;
+  let isStopped = true;
+  let isWatched = true;
 
   /** A control plane: it has the whole list. */
   const teller = (): string | undefined =>
@@ -50,7 +56,7 @@ export function createMembersWatch({ store, channel, onChange }: MembersWatchOpt
       },
     });
     open = null;
-    if (!isStopped) later(hasSpoken || abort.signal.aborted ? pauseMs : refusedPauseMs);
+    if (!isStopped && isWatched) later(hasSpoken || abort.signal.aborted ? pauseMs : refusedPauseMs);
   }
 
   function later(ms: number): void {
@@ -64,11 +70,18 @@ export function createMembersWatch({ store, channel, onChange }: MembersWatchOpt
 
   return {
     start(): void {
+      isStopped = false;
       later(firstMs);
       // It would never end if its machine has lost its power.
       unsubscribe = store.subscribe(({ nodes }) => {
         if (open && nodes.byId[open.node]?.contact.state !== 'answering') open.abort.abort();
       });
+    },
+    setWatched(value: boolean): void {
+      isWatched = value;
+      clearTimeout(waiting);
+      if (!isWatched) open?.abort.abort();
+      else if (!isStopped && !open) later(resumeMs);
     },
     stop(): void {
       isStopped = true;

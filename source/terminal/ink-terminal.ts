@@ -15,7 +15,7 @@ import {
 
 /** The terminal as Ink sees it: it draws frames and reads keys; what is written and asked is no matter of its own. */
 export interface InkTerminal
-  extends Pick<Input, 'stdin' | 'listenToMouse' | 'lend' | 'close'>,
+  extends Pick<Input, 'stdin' | 'listenToMouse' | 'listenToFocus' | 'lend' | 'close'>,
     Pick<Painter, 'stdout' | 'forget' | 'repaint' | 'leave'> {
   /** How long new data waits for the next paint; there is no use in drawing it more often. */
   readonly paintIntervalMs: PaintPace['intervalMs'];
@@ -109,6 +109,7 @@ export function openInkTerminal(options: InkTerminalOptions): InkTerminal {
       return next;
     },
     listenToMouse: input.listenToMouse,
+    listenToFocus: input.listenToFocus,
     lend: input.lend,
     close: input.close,
   };

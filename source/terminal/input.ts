@@ -1,4 +1,5 @@
 import type { ReadStream, WriteStream } from 'node:tty';
+import { startFocusReports, stopFocusReports } from './focus.ts';
 import { type MouseEvent, mouseEventOf, startMouse, stopMouse } from './mouse.ts';
 import { standIn, type TerminalOutput } from './output.ts';
 import type { Questions } from './questions.ts';
@@ -8,6 +9,7 @@ interface Reports {
   /** The answer to OSC 11, e.g. "rgb:1e1e/1e1e/1e1e". */
   readonly background: (colour: string) => void;
   readonly mouse: (event: MouseEvent) => void;
+  readonly focus: (hasFocus: boolean) => void;
   /** The answer to CSI 5 n. */
   readonly status: () => void;
   /** The answer to DECRQM 2026, a digit. */
@@ -25,6 +27,7 @@ const report = new RegExp(
     /\x1b\[M[\s\S]{3}/,
     /\x1b?\[\?2026;(?<mode>\d)\$y/,
     /\x1b?(?<status>\[[03]n)/,
+    /\x1b\[(?<focus>[IO])/,
   ]
     .map(({ source }) => source)
     .join('|'),
@@ -38,13 +41,16 @@ const begun = /\x1b(?:\](?:1(?:1(?:;[^\x07\x1b]*\x1b?)?)?)?|\[(?:<[\d;]*|M[\s\S]
 export function createReportReader(reports: Reports): (piece: string) => string {
   let held = '';
   let isPasting = false;
+  let endedInEscape = false;
 
-  const tell = ({ colour, mouse, mode, status }: Readonly<Record<string, string | undefined>>): void => {
+  const tell = (groups: Readonly<Record<string, string | undefined>>): void => {
+    const { colour, mouse, mode, status, focus } = groups;
     const event = mouse === undefined ? null : mouseEventOf(mouse);
     if (colour !== undefined) reports.background(colour);
     if (event) reports.mouse(event);
     if (mode !== undefined) reports.synchronized(mode);
     if (status !== undefined) reports.status();
+    if (focus !== undefined) reports.focus(focus === 'I');
   };
 
   const keysIn = (text: string, isLast: boolean): string => {
@@ -57,7 +63,10 @@ export function createReportReader(reports: Reports): (piece: string) => string 
   };
 
   return (piece) => {
-    const parts = (held + piece).split(pasteMarks);
+    // People type "[I" too, so it is a focus report only right after an escape character that came alone.
+    const isCutFocus = endedInEscape && !isPasting && /^\[[IO]/.test(piece);
+    const parts = ((isCutFocus ? '\x1b' : held) + piece).split(pasteMarks);
+    endedInEscape = piece.endsWith('\x1b');
     held = '';
     return parts
       .map((part, index) => {
@@ -77,6 +86,8 @@ export interface Input {
   readonly listensSince: () => number;
   /** Who gets the events of the mouse; null: nobody, and the terminal keeps them. */
   listenToMouse(listener: MouseListener | null): void;
+  /** Who is told when the terminal gains or loses the focus; null: nobody. */
+  listenToFocus(listener: FocusListener | null): void;
   /**
    * Lends the terminal to another program, or to the shell: nothing is asked meanwhile, and it begins when no answer of
    * the terminal is on its way, because the other program would take it for keys.
@@ -90,6 +101,7 @@ export interface Input {
 }
 
 type MouseListener = (event: MouseEvent) => void;
+type FocusListener = Reports['focus'];
 
 interface InputOptions {
   readonly stdin: ReadStream;
@@ -103,6 +115,11 @@ interface InputOptions {
 
 export function openInput({ stdin, stdout, output, questions, reports, onUsed }: InputOptions): Input {
   let onMouse: MouseListener | null = null;
+  let onFocus: FocusListener | null = null;
+  let reportsFocus = false;
+  /** True from the first step of lending or closing the terminal. */
+  let isLeaving = false;
+  let hasAnswered = false;
   let listensSince = Number.POSITIVE_INFINITY;
   /** True while another program has the terminal, and once it is closed. */
   let isGivenAway = false;
@@ -112,9 +129,21 @@ export function openInput({ stdin, stdout, output, questions, reports, onUsed }:
   let isAwaiting = false;
   let closed: Promise<void> | null = null;
 
+  /** Only a terminal that answers can confirm at the end that no report is on its way, so others are not asked for any. */
+  const askForFocus = (): void => {
+    if (reportsFocus || isLeaving || !hasAnswered || !onFocus) return;
+    reportsFocus = true;
+    stdout.write(startFocusReports);
+  };
+
   const readReports = createReportReader({
     ...reports,
-    status: questions.answered,
+    status() {
+      questions.answered();
+      hasAnswered = true;
+      askForFocus();
+    },
+    focus: (hasFocus) => onFocus?.(hasFocus),
     mouse(event) {
       onUsed();
       onMouse?.(event);
@@ -153,8 +182,10 @@ export function openInput({ stdin, stdout, output, questions, reports, onUsed }:
 
   /** Resolves when nothing that the terminal reports is on its way any more. */
   const fallSilent = async (): Promise<void> => {
+    const stop = (onMouse ? stopMouse : '') + (reportsFocus ? stopFocusReports : '');
+    [isLeaving, reportsFocus] = [true, false];
     // A terminal that takes nothing answers nothing.
-    if (onMouse) stdout.write(stopMouse + (output.isDrained() ? questions.last() : ''));
+    if (stop !== '') stdout.write(stop + (output.isDrained() ? questions.last() : ''));
     if (!questions.areOpen()) return;
     isAwaiting = true;
     if (!isRead) stdin.on('readable', readInstead);
@@ -171,6 +202,10 @@ export function openInput({ stdin, stdout, output, questions, reports, onUsed }:
       onMouse = listener;
       if (isRead) stdout.write(listener ? startMouse : stopMouse);
     },
+    listenToFocus(listener) {
+      onFocus = listener;
+      askForFocus();
+    },
     async lend(run) {
       await fallSilent();
       isGivenAway = true;
@@ -178,7 +213,9 @@ export function openInput({ stdin, stdout, output, questions, reports, onUsed }:
         return await run();
       } finally {
         isGivenAway = false;
+        isLeaving = closed !== null;
         questions.resume();
+        askForFocus();
       }
     },
     close() {

@@ -1,5 +1,6 @@
 import { writeSync } from 'node:fs';
 import process from 'node:process';
+import { stopFocusReports } from './focus.ts';
 import { stopMouse } from './mouse.ts';
 
 /** Restores the terminal's normal state without Ink, if Ink could not do it or has no time. */
@@ -7,6 +8,7 @@ const restoreSequence = [
   '\x1b[?2026l', // an update that was cut off is shown
   '\x1b[?2004l', // no bracketed paste
   stopMouse,
+  stopFocusReports,
   '\x1b[r', // nor a scroll of some rows
   '\x1b[0m',
   '\x1b[?1049l', // the primary screen

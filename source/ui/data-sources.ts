@@ -157,6 +157,8 @@ export interface MetersSource {
   want(wanted: WantedMeters): void;
   /** Somebody is looking, so the graphs are sampled every few seconds for a while. */
   wake(): void;
+  /** The terminal has gained the focus, which counts as looking, or lost it. */
+  setFocus(hasFocus: boolean): void;
 }
 
 /** The client certificate of the talosconfig in use. */

@@ -132,16 +132,16 @@ function openGates(options: StartOptions) {
   const tabs = paced(options.everyday.tabs);
   const drift = paced(options.everyday.drift);
   const gates = { cluster, log, survey, run, actions, doctor, timeline, support, tabs, drift };
+  function endRest(isFull = isLogFull): void {
+    const wasResting = isLogResting();
+    [usedAt, isLogFull] = [performance.now(), isFull];
+    if (wasResting) log.hurry();
+  }
   return {
     ...gates,
+    endRest,
     /** Keys change the view, and end the log's rest. */
-    follow(view: Screen['view']) {
-      view.subscribe((state) => {
-        const wasResting = isLogResting();
-        [usedAt, isLogFull] = [performance.now(), state.log.isFull];
-        if (wasResting) log.hurry();
-      });
-    },
+    follow: (view: Screen['view']) => void view.subscribe((state) => endRest(state.log.isFull)),
     close() {
       for (const gate of Object.values(gates)) gate.close();
     },
@@ -255,6 +255,10 @@ export function startScreen(options: StartOptions): StartedScreen {
     terminal.repaint();
   };
   const stopMouse = followMouse(screen, terminal, options.mouse);
+  terminal.listenToFocus((hasFocus) => {
+    everyday.meters.setFocus(hasFocus);
+    if (hasFocus) gates.endRest();
+  });
   const stopWatching = onResized(terminal.forget, repaint);
   // The first frame shows the nodes, because it must not wait for a page.
   setTimeout(() => isOpen && reopenPage(screen, { page, node }, cluster.subscribe), firstFrameMs);
@@ -266,6 +270,7 @@ export function startScreen(options: StartOptions): StartedScreen {
       isOpen = false;
       pasteGuard.stop();
       stopMouse();
+      terminal.listenToFocus(null);
       stopWatching();
       suspension?.close();
       gates.close();

@@ -206,14 +206,13 @@ describe.concurrent('where nothing changes', () => {
     // Rates come last, because each needs two readings.
     await terminal.waitFor(/bit\/s/);
     await terminal.waitFor(/\d\.\d % +\d+ MB/);
-    await whenReadAgain(lab.talosctl, 1);
-    async function bytesOfTwoReadings(): Promise<number> {
-      const before = terminal.bytes();
-      await whenReadAgain(lab.talosctl, 2);
-      return terminal.bytes() - before;
-    }
-    // The graphs move with each sample for 90 s after the start, and later only with each new sample of Talos.
-    await vi.waitFor(async () => expect(await bytesOfTwoReadings()).toBe(0), { timeout: 200_000 });
+    // The graphs move with each sample while somebody is looking.
+    await terminal.waitFor(() => terminal.reportsFocus());
+    terminal.write('\x1b[O');
+    await whenReadAgain(lab.talosctl, 2);
+    const before = terminal.bytes();
+    await whenReadAgain(lab.talosctl, 2);
+    expect(terminal.bytes() - before).toBe(0);
     expect(logPane(terminal)?.title).toBe('ryzen · kubelet log · following');
     await quit(terminal);
   });

@@ -117,7 +117,7 @@ export function fakeEveryday(given: Partial<EverydaySources> = {}): EverydaySour
       stop: () => {},
       open: unexpected('open a context'),
     },
-    meters: { want: () => {}, wake: () => {} },
+    meters: { want: () => {}, wake: () => {}, setFocus: () => {} },
     manifests: createManifestsSource(async () => 'current', Date.now),
     editConfiguration: { edit: unexpected('edit a configuration') },
     ...given,

@@ -128,6 +128,11 @@ export class Terminal {
     return this.#screen.takesPaste();
   }
 
+  /** Whether the program asked to be told about the focus. */
+  reportsFocus(): boolean {
+    return this.#screen.reportsFocus();
+  }
+
   /** What the program wants to know of the mouse. */
   mouse(): string {
     return this.#screen.mouse();

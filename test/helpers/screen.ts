@@ -130,6 +130,10 @@ export class Screen {
     return this.#xterm.modes.bracketedPasteMode;
   }
 
+  reportsFocus(): boolean {
+    return this.#xterm.modes.sendFocusMode;
+  }
+
   /** "none", or which events of the mouse are reported. */
   mouse(): string {
     return this.#xterm.modes.mouseTrackingMode;

@@ -57,3 +57,15 @@ it('listens to another control plane where the first one falls silent, and to no
   await pass(minute);
   expect(fixed.members()).toEqual([]);
 });
+
+it('ends the stream while nobody is looking, and starts another one afterwards', async () => {
+  const { follow, members } = createStreams();
+  lab = startLab({ poll: standardPoll, follow });
+  await pass(minute);
+  lab.feed.setWatched(false);
+  await pass(minute);
+  expect(members().map(({ signal }) => signal.aborted)).toEqual([true]);
+  lab.feed.setWatched(true);
+  await pass(3000);
+  expect(members().map(({ signal }) => signal.aborted)).toEqual([true, false]);
+});

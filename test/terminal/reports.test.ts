@@ -10,6 +10,7 @@ function read(pieces: readonly string[]) {
   const reader = createReportReader({
     background: (colour) => colours.push(colour),
     mouse: (event) => events.push(event),
+    focus: (hasFocus) => answers.push(hasFocus ? 'focus' : 'blur'),
     status: () => answers.push('status'),
     synchronized: (mode) => answers.push(mode),
   });
@@ -38,6 +39,22 @@ describe('the background', () => {
     const { keys, colours } = read([`j${answer.slice(0, at)}`, `${answer.slice(at)}k`]);
     expect(colours).toEqual(['rgb:1e1e/1e1e/1e1e']);
     expect(keys).toEqual(keysOfCut(at));
+  });
+});
+
+describe('the focus', () => {
+  it('is taken out from between the keys', () => {
+    expect(read(['j\x1b[Ok\x1b[I'])).toMatchObject({ keys: ['jk'], answers: ['blur', 'focus'] });
+  });
+
+  it.each([1, 2])('is understood if it is cut after %i characters', (at) => {
+    const pieces = [`j${'\x1b[O'.slice(0, at)}`, `${'\x1b[O'.slice(at)}k`];
+    expect(read(pieces)).toMatchObject({ keys: keysOfCut(at), answers: ['blur'] });
+  });
+
+  it('is not confused with typed or pasted text', () => {
+    const pieces = ['[INFO]', '\x1b[200~\x1b[I\x1b[201~'];
+    expect(read(pieces)).toMatchObject({ keys: pieces, answers: [] });
   });
 });
 

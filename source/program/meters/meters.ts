@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Meters } from '../../domain/meters/meters.ts';
+import { startAttention } from '../../state/attention.ts';
 import { GaugeReader } from '../../state/meters/gauge-reader.ts';
 import { startLoadSampler } from '../../state/meters/load-sampler.ts';
 import { startMeterRecorder } from '../../state/meters/meter-recorder.ts';
@@ -22,9 +23,17 @@ export function openMeters(
     return file.load();
   }
   const recorder = startMeterRecorder(store, { ...file, load }, found.settings.poll.resources);
-  const sampler = startLoadSampler({ store, client, channel: feed });
-  const reader = new GaugeReader({ store, client, channel: feed, isWatched: sampler.isWatched });
+  const attention = startAttention((isWatched) => {
+    feed.setWatched(isWatched);
+    if (!isWatched) return;
+    sampler.wake();
+    reader.wake();
+  });
+  const options = { store, client, channel: feed, isWatched: attention.isWatched };
+  const sampler = startLoadSampler(options);
+  const reader = new GaugeReader(options);
   beforeStop(() => {
+    attention.stop();
     reader.stop();
     sampler.stop();
     return recorder.stop();
@@ -34,9 +43,7 @@ export function openMeters(
       reader.want(wanted);
       sampler.show(wanted.graphs ?? (wanted.card === null ? [] : [wanted.card]));
     },
-    wake() {
-      sampler.wake();
-      reader.wake();
-    },
+    wake: attention.wake,
+    setFocus: attention.setFocus,
   };
 }

@@ -1,11 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import pLimit from 'p-limit';
-import { cpuPercent } from '../../domain/cpu.ts';
-import { lastValue } from '../../domain/loaded.ts';
 import { diskMeterOf, type TrafficSample, trafficMeterOf } from '../../domain/meters/gauges.ts';
 import { type Gauges, metersOf, noGauges, type WantedMeters } from '../../domain/meters/meters.ts';
 import { withGauges } from '../../domain/meters/record.ts';
-import { bootMarkerOf, type CpuSample, isSilent, type NodeRecord } from '../../domain/node.ts';
+import { bootMarkerOf, isSilent, type NodeRecord } from '../../domain/node.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import { type ContainerUse, containerShares } from '../../domain/tabs/containers.ts';
 import { byLoad, podUses } from '../../domain/tabs/pods.ts';
@@ -32,9 +30,9 @@ const intervals: Readonly<Record<Gauge, number>> = {
 const unwatchedMs = 600_000;
 const gauges = Object.keys(intervals) as readonly Gauge[];
 /** What takes one call per node is read for at most this many. */
-const mostNodesAlone = 6;
+export const mostNodesAlone = 6;
 const callsAtOnce = 3;
-/** The wait for the selection to rest, and for the CPU counters to move. In ms. */
+/** The wait for the selection to rest. In ms. */
 const settleMs = 700;
 /** The time between the first two readings of counters. In ms. */
 const firstRateMs = 1500;
@@ -45,7 +43,6 @@ interface Visit {
   readonly bootMarker: string | null;
   /** When each gauge is outdated, in ms since the epoch; missing if it has no value. */
   readonly dueAt: Partial<Record<Gauge, number>>;
-  hasAskedCpu?: boolean;
   sensor?: Sensor | 'none';
   counters?: TrafficSample | null;
   pods?: { readonly uses: readonly ContainerUse[]; readonly at: number } | null;
@@ -59,20 +56,11 @@ interface GaugeReaderOptions {
   readonly isWatched?: () => boolean;
 }
 
-/** The first CPU figure: from Talos' last sample, which is up to 30 s old, to the kernel's counters. */
-function withFirstCpu(state: ClusterState, address: string, now: CpuSample): ClusterState {
-  const node = state.nodes.byId[address];
-  const percent = node?.cpuPercent === null ? cpuPercent(lastValue(node.facts.cpu), now) : null;
-  if (!node || percent === null) return state;
-  const next = { ...node, cpuPercent: percent, shown: { ...node.shown, cpuPercent: percent } };
-  return { ...state, nodes: { ...state.nodes, byId: { ...state.nodes.byId, [address]: next } } };
-}
-
 /** CPU is among the last values that the live view reads of a node, and the health must not wait for a gauge. */
-const isReady = ({ contact, facts }: NodeRecord): boolean =>
+export const isReadyForGauges = ({ contact, facts }: NodeRecord): boolean =>
   contact.state === 'answering' && facts.cpu.status !== 'loading';
 
-/** Reads /var, temperatures, network rates and the busiest pods while they are on the screen, and the first CPU figure. */
+/** Reads /var, temperatures, network rates and the busiest pods while they are on the screen. */
 export class GaugeReader {
   readonly #options: GaugeReaderOptions;
   readonly #visits = new Map<string, Visit>();
@@ -126,7 +114,7 @@ export class GaugeReader {
     const state = this.#options.store.getState();
     this.#forgetVisits(state);
     const visits = selectNodes(state.nodes)
-      .filter(isReady)
+      .filter(isReadyForGauges)
       .map((node) => this.#visitOf(node));
     const { rows, card } = this.#wanted;
     const mayRead = whyNotAllowed(state, 'read file') === null;
@@ -134,7 +122,6 @@ export class GaugeReader {
     const isCard = ({ address }: Visit): boolean => mayRead && address === card;
     const isSmall = mayRead && state.nodes.ids.length <= mostNodesAlone;
 
-    for (const visit of visits) if (isSmall || isCard(visit)) void this.#readFirstCpu(visit);
     void this.#readDisks(this.#takeDue('disk', visits, isShown));
     for (const visit of this.#takeDue('traffic', visits, isCard)) void this.#readTraffic(visit);
     const hasPods = ({ address }: Visit): boolean => address === card && this.#wanted.hasPods === true;
@@ -213,15 +200,6 @@ export class GaugeReader {
       if (value !== undefined) return { value };
       return reading?.errors.get(address)?.answered ? 'refused' : 'failed';
     };
-  }
-
-  async #readFirstCpu(visit: Visit): Promise<void> {
-    const { store } = this.#options;
-    if (visit.hasAskedCpu || store.getState().nodes.byId[visit.address]?.cpuPercent !== null) return;
-    visit.hasAskedCpu = true;
-    const sample = await this.#readerOf(visit)('kernelCpu');
-    if (typeof sample !== 'string')
-      update(store, (state) => withFirstCpu(state, visit.address, sample.value));
   }
 
   async #readDisks(visits: readonly Visit[]): Promise<void> {

@@ -10,10 +10,9 @@ import type { Client } from '../../talosctl/client.ts';
 import type { Channel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
 import { type ClusterStore, update } from '../store.ts';
+import { isReadyForGauges, mostNodesAlone } from './gauge-reader.ts';
 import { selectMeters } from './select-meters.ts';
 
-/** Somebody counts as looking for this long after the start or a key. */
-const attentionMs = 90_000;
 /** `talosctl read` takes one node, so the nodes on the screen take turns. */
 const intervalMs = 3000;
 /** A node that has just appeared is read this often until it has a value. */
@@ -25,20 +24,29 @@ interface LoadSamplerOptions {
   readonly store: ClusterStore;
   readonly client: Pick<Client, 'readPart'>;
   readonly channel: Pick<Channel, 'askAll'>;
+  readonly isWatched: () => boolean;
 }
 
 export interface LoadSampler {
   /** Names the nodes whose graphs are on the screen. */
   show(addresses: readonly string[]): void;
-  /** Somebody has pressed a key. */
+  /** Somebody is looking again. */
   wake(): void;
-  isWatched(): boolean;
   stop(): void;
 }
 
 /** Talos counts its CPU samples, so the same version means that there is no new one. */
 const versionOf = (node: NodeRecord | undefined): number | undefined =>
   node && lastValue(node.facts.cpu)?.version;
+
+/** The first CPU figure spans the time from Talos' last sample, which is up to 30 s old, to the kernel's counters. */
+function withFirstCpu(state: ClusterState, address: string, now: CpuSample): ClusterState {
+  const node = state.nodes.byId[address];
+  const percent = node?.cpuPercent === null ? cpuPercent(lastValue(node.facts.cpu), now) : null;
+  if (!node || percent === null) return state;
+  const next = { ...node, cpuPercent: percent, shown: { ...node.shown, cpuPercent: percent } };
+  return { ...state, nodes: { ...state.nodes, byId: { ...state.nodes.byId, [address]: next } } };
+}
 
 function withLoad(state: ClusterState, address: string, cpu: number): ClusterState {
   const node = state.nodes.byId[address];
@@ -53,20 +61,18 @@ function withLoad(state: ClusterState, address: string, cpu: number): ClusterSta
 }
 
 /**
- * Feeds the graphs of the last minutes. Talos refreshes its own CPU counters only every 30 s, so this reads the kernel's
+ * Feeds the graphs of the last minutes, and the first CPU figure of the table. Talos refreshes its own CPU counters only every 30 s, so this reads the kernel's
  * while somebody is looking. At other times it reads nothing, and continues the graphs with the values of the feed.
  */
-export function startLoadSampler({ store, client, channel }: LoadSamplerOptions): LoadSampler {
+export function startLoadSampler({ store, client, channel, isWatched }: LoadSamplerOptions): LoadSampler {
   const abort = new AbortController();
   const counters = new Map<string, { readonly sample: CpuSample | null; readonly at: number }>();
   const reading = new Set<string>();
   let shown: readonly string[] = [];
-  let attentionEnd = performance.now() + attentionMs;
   let timer: NodeJS.Timeout | null = null;
 
   const ageOf = (address: string): number =>
     performance.now() - (counters.get(address)?.at ?? Number.NEGATIVE_INFINITY);
-  const isWatched = (): boolean => performance.now() <= attentionEnd;
   const isCurrent = (address: string): boolean => ageOf(address) <= maxCounterAgeMs;
 
   /** @returns whether it has the first counters of a node, which need second ones to give a value */
@@ -81,22 +87,26 @@ export function startLoadSampler({ store, client, channel }: LoadSamplerOptions)
     const now = (values.get(address) as CpuSample | undefined) ?? null;
     const wasCurrent = isCurrent(address);
     const percent = now && wasCurrent ? cpuPercent(counters.get(address)?.sample ?? null, now) : null;
-    // The kernel's counters have no version, but two of them are never the same reading.
-    counters.set(address, { sample: now && { ...now, version: -1 }, at: performance.now() });
-    if (percent !== null && !abort.signal.aborted)
-      update(store, (state) => withLoad(state, address, percent));
-    return now !== null && !wasCurrent;
+    counters.set(address, { sample: now, at: performance.now() });
+    if (now === null || abort.signal.aborted) return false;
+    update(store, (state) => withFirstCpu(state, address, now));
+    if (percent !== null) update(store, (state) => withLoad(state, address, percent));
+    return !wasCurrent;
   }
 
   function tick(): void {
     timer = null;
     const state = store.getState();
     if (!isWatched() || whyNotAllowed(state, 'read file') !== null) return;
-    const ready = shown.filter((address) => {
-      const node = state.nodes.byId[address];
-      // The health must not wait for a graph, and the feed reads the memory after it.
-      return node?.contact.state === 'answering' && node.facts.memory.status !== 'loading';
-    });
+    const { ids, byId } = state.nodes;
+    const isReady = (address: string): boolean =>
+      byId[address] !== undefined && isReadyForGauges(byId[address]);
+    // In a small cluster, nodes without a graph are read once, for their figure in the table.
+    const unread = (ids.length <= mostNodesAlone ? ids : []).filter(
+      (address) => !shown.includes(address) && !counters.has(address) && !reading.has(address),
+    );
+    for (const address of unread.filter(isReady)) void sample(address);
+    const ready = shown.filter(isReady);
     const idle = ready.filter((address) => !reading.has(address));
     const fresh = idle.filter((address) => !isCurrent(address));
     const due = fresh.length > 0 ? fresh : idle.toSorted((a, b) => ageOf(b) - ageOf(a)).slice(0, 1);
@@ -105,7 +115,7 @@ export function startLoadSampler({ store, client, channel }: LoadSamplerOptions)
         if (isFirst) setTimeout(() => abort.signal.aborted || sample(address), firstIntervalMs).unref();
       });
     }
-    if (shown.length > 0) schedule(ready.length > 0 ? intervalMs : firstIntervalMs / 2);
+    schedule(ready.length > 0 ? intervalMs : firstIntervalMs / 2);
   }
 
   function schedule(ms: number): void {
@@ -123,16 +133,13 @@ export function startLoadSampler({ store, client, channel }: LoadSamplerOptions)
     }
   });
 
+  const wake = (): void => schedule(firstIntervalMs / 2);
+  wake();
   return {
     show(addresses) {
       shown = addresses;
-      if (shown.length > 0) schedule(firstIntervalMs / 2);
     },
-    wake() {
-      attentionEnd = performance.now() + attentionMs;
-      if (shown.length > 0) schedule(firstIntervalMs / 2);
-    },
-    isWatched,
+    wake,
     stop() {
       abort.abort();
       unsubscribe();

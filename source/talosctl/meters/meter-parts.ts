@@ -14,8 +14,7 @@ export function readKernelCpu(text: string): CpuSample {
   const seconds = fields.split(' ').map((ticks) => Number(ticks) / ticksPerSecond);
   const [, , , idle = 0, iowait = 0] = seconds;
   const totalSeconds = seconds.reduce((sum, part) => sum + part, 0);
-  // No resource has this version, so it never counts as the same reading.
-  return { version: 0, totalSeconds, busySeconds: totalSeconds - idle - iowait };
+  return { totalSeconds, busySeconds: totalSeconds - idle - iowait };
 }
 
 /** Both need os:admin, like all files. */

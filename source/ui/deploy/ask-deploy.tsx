@@ -45,7 +45,7 @@ function withoutCluster({ releases }: DeploySource) {
     files: still(null, { kubeconfig: still(), support: still() }),
     recovery: still({ draft: null, session: null }),
     tabs: still(null, { want: ignore }),
-    meters: { want: ignore, wake: ignore },
+    meters: { want: ignore, wake: ignore, setFocus: ignore },
     drift: still({ folder: { kind: 'none' }, nodes: {} }),
     conversion: still(),
     extensions: still(),

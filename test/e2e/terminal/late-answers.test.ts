@@ -94,11 +94,16 @@ ${readTyped('the pager')}
   await whenHealthy(terminal);
   terminal.write('l');
   await terminal.waitFor(/log · following/);
+  await terminal.waitFor(() => terminal.reportsFocus());
+  // The focus report is still on its way when the pager is asked for.
   terminal.write('p');
+  terminal.write('\x1b[O');
   await terminal.waitFor(() => !terminal.isAlternateScreen());
+  expect(terminal.reportsFocus()).toBe(false);
   await expectOnlyTyped(terminal, 'the pager');
   terminal.write('\r');
   await terminal.waitFor(() => terminal.isAlternateScreen() && terminal.mouse() === 'drag');
+  await terminal.waitFor(() => terminal.reportsFocus());
   // The terminal is given back and taken again at once; keys still arrive.
   for (const pid of childrenOf(terminal.pid)) process.kill(pid, 'SIGCONT');
   await untilAnswered();

@@ -1,7 +1,8 @@
-import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { cpuFigure, largeGraphOf, type Meters, metersOf } from '../../../source/domain/meters/meters.ts';
 import { awayMark, unmeasuredMark } from '../../../source/domain/meters/series.ts';
 import { fleetScenario } from '../../../source/simulator/clusters.ts';
+import { startAttention } from '../../../source/state/attention.ts';
 import { GaugeReader } from '../../../source/state/meters/gauge-reader.ts';
 import { startLoadSampler } from '../../../source/state/meters/load-sampler.ts';
 import { startMeterRecorder } from '../../../source/state/meters/meter-recorder.ts';
@@ -26,13 +27,13 @@ function start(options: FeedLabOptions = {}, isWatched = () => true) {
   const saved: Meters[] = [];
   const storage = { load: async () => null, save: async (meters: Meters) => void saved.push(meters) };
   const recorder = startMeterRecorder(lab.store, storage, standardPoll.resources);
-  const reader = new GaugeReader({
-    store: lab.store,
-    client: createClient(lab.runner),
-    channel: lab.feed,
-    isWatched,
-  });
+  const parts = { store: lab.store, client: createClient(lab.runner), channel: lab.feed };
+  const reader = new GaugeReader({ ...parts, isWatched });
+  const attention = startAttention(() => sampler.wake());
+  const sampler = startLoadSampler({ ...parts, isWatched: attention.isWatched });
   stop = () => {
+    attention.stop();
+    sampler.stop();
     lab.feed.stop();
     reader.stop();
     return recorder.stop();
@@ -43,6 +44,10 @@ function start(options: FeedLabOptions = {}, isWatched = () => true) {
     saved,
     of,
     want: reader.want,
+    attention,
+    sampler,
+    columns: (address: string) =>
+      largeGraphOf(selectMeters(lab.state()), address, 'cpu', 55).values.filter((one) => one !== null).length,
     /** The last minutes: `x` was measured, `-` the node was down, a space is unmeasured. */
     marks: (address: string, minutes: number, name: 'cpu' | 'memory' = 'cpu') =>
       [...of(address)[name].subarray(-minutes)]
@@ -170,21 +175,8 @@ describe('the gauges', () => {
 });
 
 describe('the recent load', () => {
-  function startSampled(options: FeedLabOptions = {}) {
-    const lab = start(options);
-    const sampler = startLoadSampler({
-      store: lab.store,
-      client: createClient(lab.runner),
-      channel: lab.feed,
-    });
-    onTestFinished(sampler.stop);
-    const columns = (address: string) =>
-      largeGraphOf(selectMeters(lab.state()), address, 'cpu', 55).values.filter((one) => one !== null).length;
-    return { ...lab, sampler, columns };
-  }
-
   it('has a value within five seconds, and fills the graphs of three nodes within a minute', async () => {
-    const lab = startSampled();
+    const lab = start();
     lab.sampler.show(addresses);
     await pass(5000);
     expect(Math.min(...addresses.map(lab.columns))).toBeGreaterThan(0);
@@ -194,15 +186,33 @@ describe('the recent load', () => {
   });
 
   it('costs nothing while nobody looks, goes on without a gap, and is sampled again after a key', async () => {
-    const lab = startSampled();
+    const lab = start();
     lab.sampler.show([ryzen]);
     await pass(2 * minute);
     const since = Date.now();
     await pass(7 * minute);
     expect(lab.calls(since)).toEqual([]);
     expect(lab.columns(ryzen)).toBe(55);
-    lab.sampler.wake();
+    lab.attention.wake();
     await pass(5000);
     expect(Date.now() / 1000 - (lab.of(ryzen).recent?.second ?? 0)).toBeLessThan(5);
+  });
+
+  it('is sampled for five minutes after the terminal gains the focus, and not once it has lost it', async () => {
+    const lab = start();
+    lab.sampler.show([ryzen]);
+    async function countCalls(ms: number): Promise<number> {
+      const since = Date.now();
+      await pass(ms);
+      return lab.calls(since).length;
+    }
+    await pass(10_000);
+    lab.attention.setFocus(false);
+    expect(await countCalls(minute)).toBe(0);
+    lab.attention.setFocus(true);
+    lab.attention.wake();
+    await pass(4 * minute);
+    expect(await countCalls(minute + 1000)).toBeGreaterThan(15);
+    expect(await countCalls(minute)).toBe(0);
   });
 });
