@@ -126,6 +126,8 @@ describe.concurrent('a talosconfig that is replaced', () => {
     const terminal = lab.view(wide);
     await whenHealthy(terminal);
     await whenLogShown(terminal, 'ryzen · kubelet log · following');
+    // The log of a chosen service is shown whole.
+    terminal.write('\tkj\t\t');
     const first = via(terminal);
     const others = addresses.filter((address) => address !== first);
 

@@ -200,6 +200,7 @@ describe.concurrent('the log page', () => {
     const lab = openLab({ scenario: { life: true }, faults: ['garbage'] });
     const terminal = lab.view(size);
     await terminal.waitFor(/^─ .* log · following/m);
+    terminal.write('l');
     await terminal.waitFor('日本語');
     await terminal.waitFor(/owned|alt screen/);
     const rows = terminal.screen();

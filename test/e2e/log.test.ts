@@ -77,6 +77,9 @@ describe.concurrent('the log pane', () => {
     await whenHealthy(terminal);
     terminal.write('G');
     await whenLogShown(terminal, 'm1mac · kubelet log · following');
+    // The log of a chosen service is shown whole.
+    terminal.write('\tkj\t\t');
+    await terminal.waitFor(() => !terminal.text().includes('warnings only'));
     lab.fault('node-down:m1mac');
     await terminal.waitFor(() => logPane(terminal)?.title === 'm1mac · kubelet log · retrying');
     const isAway = (line = ''): boolean => line === '✖ no response from 192.168.1.103; trying again';

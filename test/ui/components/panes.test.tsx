@@ -53,7 +53,7 @@ it('lines of a log draw the log again, and neither the table nor the services', 
   );
   drawn.length = 0;
   const source = serviceLog('192.168.1.101', 'kubelet');
-  appendLines(archive, source, ['a new line']);
+  appendLines(archive, source, ['W1123 04:00:00.000000    2089 kubelet.go:1] a new line']);
   log.setState({ version: archive.version, sources: [{ source, status: 'following', error: null }] });
   await frame.waitFor('a new line');
   expect(drawn).toEqual(['log']);
