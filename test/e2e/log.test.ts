@@ -80,6 +80,7 @@ describe.concurrent('the log pane', () => {
     // The log of a chosen service is shown whole.
     terminal.write('\tkj\t\t');
     await terminal.waitFor(() => !terminal.text().includes('warnings only'));
+    await terminal.waitFor(() => linesOf(terminal).length > 8);
     lab.fault('node-down:m1mac');
     await terminal.waitFor(() => logPane(terminal)?.title === 'm1mac · kubelet log · retrying');
     const isAway = (line = ''): boolean => line === '✖ no response from 192.168.1.103; trying again';

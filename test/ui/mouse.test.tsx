@@ -138,7 +138,10 @@ describe('the wheel', () => {
 
   it('scrolls a log at once, and back to its end it follows again', async () => {
     const { app, turn } = await openMouse(size);
-    const lines = Array.from({ length: 100 }, (_, at) => `line ${String(at + 1).padStart(3, '0')}`);
+    const lines = Array.from(
+      { length: 100 },
+      (_, at) => `W1123 04:00:00.000000    2089 kubelet.go:1] line ${String(at + 1).padStart(3, '0')}`,
+    );
     app.showLines(serviceLog('192.168.1.101', 'kubelet'), lines);
     await app.waitFor('line 100');
     await turn('wheel up', 'line 100');
