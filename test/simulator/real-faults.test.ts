@@ -173,11 +173,12 @@ const comparisons: Readonly<Record<string, (name: string) => Promise<void>>> = {
 describe('the practice cluster with a fault is like real machines', () => {
   it.each(Object.entries(comparisons))('%s', (name, compare) => compare(name));
 
-  it('leaves out only the recordings that real-machines.test.ts, real-phases.test.ts and boot-entries.test.ts compare', () => {
+  it('leaves out only the recordings that other tests compare', () => {
     expect(realScenarios().filter((name) => !(name in comparisons))).toEqual([
       'real-healthy',
       'real-no-quorum',
       'real-starting',
+      'real-vm-bootstrap-late',
       'real-vm-commands',
       'real-vm-old-entry-chosen',
       'real-worker-without-power',

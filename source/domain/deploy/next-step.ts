@@ -105,9 +105,9 @@ export const situationWords: Readonly<Record<Situation, SituationWords>> = {
 
 /**
  * The state of etcd on a control plane; null for a worker or if unknown. `waiting`: for the bootstrap or the other members; `learner`: it
- * has joined them, and does not count for quorum yet.
+ * has joined them, and does not count for quorum yet; `timed out`: it has stopped waiting, and accepts a bootstrap but joins nobody.
  */
-export type EtcdStanding = 'waiting' | 'learner' | 'running' | null;
+export type EtcdStanding = 'waiting' | 'timed out' | 'learner' | 'running' | null;
 
 /** A machine of the deployment, as it is now. */
 export interface DeployedMachine {
@@ -176,7 +176,7 @@ function aboutEtcd(
   if (bootstrap !== null && now - bootstrap.at < bootstrapMs) {
     return { kind: 'wait', words: 'etcd is starting; this takes about a minute', isEtcdStarting: true };
   }
-  const ready = planes.filter(({ etcd }) => etcd === 'waiting');
+  const ready = planes.filter(({ etcd }) => etcd === 'waiting' || etcd === 'timed out');
   // Each may have started a cluster without saying so: another one would start a second cluster.
   const ordered = bootstrap ? [bootstrap.address, ...(bootstrap.earlier ?? [])] : [];
   const told = all.filter(({ address }) => ordered.includes(address));
@@ -210,6 +210,8 @@ export function nextStep(all: readonly DeployedMachine[], history: DeployHistory
   // One broken machine does not stop the others.
   if (step !== null && (step.kind !== 'wait' || !stuck)) return step;
   if (stuck) return { kind: 'stuck', address: stuck.address };
+  const timedOut = machines.find(({ etcd }) => etcd === 'timed out');
+  if (timedOut) return { kind: 'stuck', address: timedOut.address };
   const late = machines.filter(({ situation, isReady }) => situation !== 'member' || !isReady);
   if (late.length > 0) return { kind: 'wait', words: `Waiting for ${names(late)}` };
   const learners = machines.filter(({ etcd }) => etcd === 'learner');

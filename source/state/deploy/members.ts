@@ -1,5 +1,6 @@
 import type { StoreApi } from 'zustand/vanilla';
 import { isAlike } from '../../domain/address.ts';
+import { hasGivenUpJoining } from '../../domain/bootstrap.ts';
 import {
   type EtcdStanding,
   type Situation,
@@ -62,6 +63,7 @@ const responses: Partial<Record<FailureKind, WithTalosconfig>> = {
 function etcdOf(services: readonly Service[] | undefined): EtcdStanding {
   const etcd = services?.find(({ id }) => id === 'etcd');
   if (!etcd) return null;
+  if (hasGivenUpJoining(etcd)) return 'timed out';
   return etcd.state === 'Running' ? 'running' : etcd.state === 'Preparing' ? 'waiting' : null;
 }
 

@@ -71,6 +71,17 @@ function stuckLines(
 ): readonly Line[] {
   const situation = seen[address]?.situation;
   const text = (words: string): readonly Line[] => hanging(' ', words, columns);
+  const heading = hanging(' ▲ ', `${hostname} needs attention.`, columns, 'warning');
+  if (record && situation === 'member' && seen[address]?.member?.etcd === 'timed out') {
+    return [
+      ...heading,
+      ...text(
+        `etcd on ${hostname} stopped trying to join after 30 minutes. To make it try again, reboot it in another terminal:`,
+      ),
+      blank,
+      ...exactCommandLines(deployCommand(record, address, 'reboot', '--wait=false'), columns),
+    ];
+  }
   const isBack = situation === 'returned';
   const machine = machines[address];
   const next = isBack
@@ -78,7 +89,7 @@ function stuckLines(
     : `This continues as soon as ${hostname} responds.`;
   const canExclude = record?.machines.some((one) => one.address !== address && !one.isLeftOut);
   return [
-    ...hanging(' ▲ ', `${hostname} needs attention.`, columns, 'warning'),
+    ...heading,
     ...text(situation ? situationWords[situation].long : ''),
     ...(isBack && machine && diskMark !== null && !hasDisk(machine, diskMark)
       ? hanging(' ▲ ', goneWords(hostname), columns, 'warning')

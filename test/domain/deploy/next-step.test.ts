@@ -33,6 +33,16 @@ describe('the next step', () => {
     });
   });
 
+  it('bootstraps a control plane that has stopped waiting, and then names those that no longer join', () => {
+    const [a, b] = [machine('a', { etcd: 'timed out' }), machine('b', { etcd: 'timed out' })];
+    expect(nextStep([a, b], fresh, now)).toMatchObject({ kind: 'bootstrap', address: 'a', silent: [] });
+    const told = { ...fresh, bootstrap: { address: 'a', at: now } };
+    expect(nextStep([a, b], told, now + 1000)).toMatchObject({ kind: 'wait', isEtcdStarting: true });
+    const running = machine('a', { etcd: 'running' });
+    expect(nextStep([running, b], told, now + 1000)).toEqual({ kind: 'stuck', address: 'b' });
+    expect(nextStep([b], { ...fresh, isAddition: true }, now)).toEqual({ kind: 'stuck', address: 'b' });
+  });
+
   it('never orders the bootstrap of a second machine, unless the user has left out the first', () => {
     const told = { ...fresh, bootstrap: { address: 'a', at: now } };
     const later = now + 10 * 60_000;
