@@ -2,10 +2,10 @@ import { timeSince } from '../age.ts';
 import { type MemberCondition, memberIdOf } from '../etcd.ts';
 import { lastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
+import { kubernetesName } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { lostReplicas } from '../preflight/replicas.ts';
 import { quorumOf } from '../quorum.ts';
-import { kubernetesName } from '../upgrade/checks/kubernetes.ts';
 import { stillChecking } from './dead-machine.ts';
 import {
   actionStep,

@@ -1,98 +1,31 @@
-import { etcdTroubles, etcdUnknown } from '../doctor/etcd.ts';
-import { remedyOf } from '../doctor/finding.ts';
 import type { Failure } from '../failure.ts';
 import { errorOf, lastValue } from '../loaded.ts';
 import { nodeName } from '../node.ts';
 import type { StoppingServer } from '../preflight/api-servers.ts';
-import { type EtcdAgainst, etcdAgainst, etcdUnknownKey } from '../preflight/etcd.ts';
+import { etcdAgainst } from '../preflight/etcd.ts';
 import { heldEvictions } from '../preflight/evictions.ts';
 import { finding } from '../preflight/finding.ts';
+import { foundOn, kubernetesName, stuckFindings } from '../preflight/kubernetes-state.ts';
 import type { Finding, PlanInput } from '../preflight/plan.ts';
 import type { KubernetesReport } from '../preflight/survey.ts';
 import { whyNotAllowed } from '../roles.ts';
-import { stuckFindings } from '../upgrade/checks/drain.ts';
-import { foundOn, kubernetesName } from '../upgrade/checks/kubernetes.ts';
 import { counted, listed } from '../words.ts';
 import { staysUp, stopsApiServer } from './apply.ts';
 import { drainOf, drainsItself, type Going, type Gone, losesMember } from './going-down.ts';
 import { drainsForKubelet } from './outages.ts';
 import { type PowerTask, wipesEphemeral, wipesTalos } from './types.ts';
 
-/** Etcd members that are unhealthy or unknown. */
-export function etcdFindings(input: PlanInput, { record, loss }: Going, isLast: boolean): readonly Finding[] {
-  const { unknown, ill } = etcdAgainst(input.etcd, loss);
-  // The run already took all the others down: no member is left to report, and there is no quorum to protect.
-  const isAlone = isLast && loss.down.length > 0 && unknown !== null;
-  const status = loss.role === 'worker' || isAlone ? 'warning' : 'blocked';
-  const remedy = etcdUnknown(input.etcd)?.hint ?? 'get every etcd member healthy first';
-  const { address } = record;
-  return [
-    ...(unknown === null ? [] : [finding(status, unknown, remedy, { address, key: etcdUnknownKey })]),
-    ...ill.map(({ id, sentence }) =>
-      finding(status, sentence, remedy, { address, key: `etcd-member/${id}` }),
-    ),
-  ];
-}
-
-/** An alarm stops all writes, and so a drain; a learner has no vote. Neither blocks, because a reboot may be the cure. */
-export const etcdWarnings = ({ etcd }: PlanInput): readonly Finding[] =>
-  etcdTroubles(etcd)
-    .filter(({ name }) => name !== 'etcd-member')
-    .map((trouble) => finding('warning', trouble.sentence, remedyOf(trouble)));
-
-/** Whether the other members keep quorum. */
-export function quorumFindings(
+/** Says what a warning of the quorum rule means for this task. */
+export function describeQuorumWarning(
   input: PlanInput,
   task: PowerTask,
-  { record, loss, endsCluster }: Going,
-  isLast: boolean,
+  { record: { address }, endsCluster }: Going,
+  warning: string,
 ): readonly Finding[] {
-  const { address } = record;
-  const { unknown, ill, breaks, warnings } = etcdAgainst(input.etcd, loss);
-  const isWipedOut = endsCluster && task.kind === 'reset' && wipesEphemeral(task) && warnings.length > 0;
-  const ofLoss = isWipedOut ? ['the only etcd member, so all etcd data is permanently lost'] : warnings;
-  const told = staysUp(input, task, address) ? [] : ofLoss;
-  if (task.kind === 'reset' && task.graceful && isLast && loss.role !== 'worker') {
-    const reason = `${loss.name} is the last control plane, so its member cannot leave etcd`;
-    return [finding('blocked', reason, 'turn off graceful; the cluster is lost then', { address })];
-  }
-  return [
-    ...keptFindings(task, { breaks, unknown, isLast, address, remedy: quorumRemedy(ill, loss.down) }),
-    ...told.map((reason) => finding('warning', reason, null, { address })),
-  ];
-}
-
-/** How to get quorum without this node. Depends on why the other members do not have it. */
-function quorumRemedy(ill: EtcdAgainst['ill'], down: readonly string[]): string {
-  const first =
-    ill.length > 0
-      ? 'bring the other members back'
-      : down.length > 0
-        ? 'leave more control planes running'
-        : 'add a third control plane';
-  return `${first} first, or confirm that etcd loses quorum`;
-}
-
-/** Whether quorum would be lost. If no other member is up, there is none to keep. */
-function keptFindings(
-  task: PowerTask,
-  against: Pick<EtcdAgainst, 'breaks' | 'unknown'> & {
-    readonly isLast: boolean;
-    readonly address: string;
-    readonly remedy: string;
-  },
-): readonly Finding[] {
-  const { breaks, unknown, isLast, address, remedy } = against;
-  if (breaks === null && unknown === null) return [];
-  if (isLast && losesMember(task)) {
-    return [
-      finding('warning', 'no other etcd member is up, so there is no quorum to keep', null, { address }),
-    ];
-  }
-  if (breaks === null) {
-    return [finding('warning', 'unknown whether etcd keeps quorum', null, { address })];
-  }
-  return [finding('blocked', breaks, remedy, { address, key: 'break-quorum' })];
+  if (staysUp(input, task, address)) return [];
+  const isWipedOut = endsCluster && task.kind === 'reset' && wipesEphemeral(task);
+  const reason = isWipedOut ? 'the only etcd member, so all etcd data is permanently lost' : warning;
+  return [finding('warning', reason, null, { address })];
 }
 
 /** The API servers that the task stops. Without quorum none of them serves, and the etcd checks already say that. */

@@ -1,21 +1,22 @@
-import { talosctlLine } from '../command-line.ts';
+import { liveView } from '../doctor/patient.ts';
+import { examineServices } from '../doctor/services.ts';
 import { errorOf, lastValue } from '../loaded.ts';
 import { isFrom, minorAfter, minorOf } from '../minors.ts';
 import { isSilent, type NodeRecord } from '../node.ts';
 import { isContainer, talosVersionOf } from '../node-facts.ts';
-import { isOnTheWay } from '../on-the-way.ts';
+import type { NodeLabel } from '../preflight/answers.ts';
+import { checkClusterEndpoint, listClusterEndpoints } from '../preflight/check-endpoints.ts';
+import { checkStage } from '../preflight/check-nodes.ts';
 import { configurationAgainst } from '../preflight/documents.ts';
-import { endpointFor, virtualHosts } from '../preflight/endpoint.ts';
+import { virtualHosts } from '../preflight/endpoint.ts';
 import { finding } from '../preflight/finding.ts';
 import { nextBootFindings, rollbackTarget } from '../preflight/next-boot.ts';
 import { pendingOrUnknown } from '../preflight/pending.ts';
-import type { Finding, NodePlan, PlanInput } from '../preflight/plan.ts';
+import type { Finding, PlanInput } from '../preflight/plan.ts';
 import { programFor } from '../preflight/planned-commands.ts';
+import { repairPolicy } from '../preflight/policy.ts';
 import { surveyOf } from '../preflight/survey.ts';
 import { whyNotAllowed } from '../roles.ts';
-import { endpointOwners } from '../upgrade/checks/endpoint.ts';
-import { twiceNamed, virtualName } from '../upgrade/checks/nodes.ts';
-import { serviceWarnings, stuckFinding } from '../upgrade/checks/stages.ts';
 import { defaultChanges, pinImages } from '../upgrade-k8s/talos-default.ts';
 import { listed } from '../words.ts';
 import { rebootOfStaged, staysUp } from './apply.ts';
@@ -32,21 +33,6 @@ export function sessionFindings(input: PlanInput, { kind }: PowerTask): readonly
   ];
 }
 
-/** Nodes whose name another machine also has. */
-export function nameFindings({ nodes, survey }: PlanInput, going: readonly Going[]): readonly Finding[] {
-  const virtual = virtualHosts(survey);
-  const identities = new Set(going.map(({ record }) => lastValue(record.facts.identity)));
-  return [
-    ...twiceNamed(nodes.filter(({ facts }) => identities.has(lastValue(facts.identity)))),
-    ...going.flatMap(({ record, name }) => virtualName(virtual, { address: record.address, name }) ?? []),
-  ];
-}
-
-/** True if the version may just not have been read yet. */
-export function isVersionOpen(record: Going['record']): boolean {
-  return record.facts.version.status === 'loading' && !isSilent(record);
-}
-
 /** Whether the node next boots with whatever is on its disk. A run that applies a configuration knows what that is. */
 export function bootsFromDisk(task: PowerTask): boolean {
   if (task.kind === 'apply' || task === rebootOfStaged) return false;
@@ -59,20 +45,19 @@ export function bootsDefault(input: PlanInput, task: PowerTask, address: string)
   return task.kind !== 'reset' || !wipesTalos(task);
 }
 
-/** An unhealthy node may be taken down: reboots exist for that. A silent one cannot receive the command. */
+/** Warnings of services that are not up. */
+const serviceWarnings = (node: NodeRecord, name: string, now: number): readonly Finding[] =>
+  examineServices(liveView(node, now)).findings.map(({ text, next }) =>
+    finding('warning', `${name}: ${text}`, next, { address: node.address }),
+  );
+
+/** What only this task needs of a node that responds. An unhealthy node may be taken down: reboots exist for that. */
 export function nodeFindings(input: PlanInput, task: PowerTask, { record, name }: Going): readonly Finding[] {
-  const about = { address: record.address };
-  if (isSilent(record)) {
-    const remedy = 'power-cycle it, or check its console';
-    return [finding('blocked', `${name} is not responding, so it cannot take commands`, remedy, about)];
-  }
+  if (isSilent(record)) return [];
   const version = talosVersionOf(record);
   return [
-    ...stageFindings(input, record, name),
+    ...checkStage(record, input.now, repairPolicy),
     ...(task.kind === 'apply' && task.upgrade ? serviceWarnings(record, name, input.now) : []),
-    ...(version === null && !isVersionOpen(record)
-      ? [finding('blocked', `the Talos version of ${name} is unknown`, null, about)]
-      : []),
     ...modeFindings(input, task, { name, version, address: record.address }),
     ...(task.kind === 'rollback' ? rollbackFindings(input, record, name) : []),
     ...(bootsDefault(input, task, record.address) ? nextBootFindings(input, record, name) : []),
@@ -96,17 +81,6 @@ export function platformFindings({ kind }: PowerCommandTask, { record, name }: G
   const reason = `${name} runs in a container, which cannot be ${participles[kind]} through Talos`;
   const remedy = 'use Docker, or whatever runs the container';
   return [finding('blocked', reason, remedy, { address: record.address })];
-}
-
-/** Waiting helps only if the stage may pass. */
-function stageFindings({ now }: PlanInput, record: NodeRecord, name: string): readonly Finding[] {
-  const { address, facts } = record;
-  const stage = lastValue(facts.machineStatus)?.stage ?? null;
-  if (stage === null || !isOnTheWay(stage)) return [];
-  const stuck = stuckFinding(record, name, now);
-  if (stuck) return [stuck];
-  const remedy = 'wait until it is running, or find out who is working on it';
-  return [finding('blocked', `${name} is ${stage}`, remedy, { address, key: `stage/${stage}` })];
 }
 
 function modeFindings(
@@ -172,17 +146,15 @@ export function documentFindings(input: PlanInput, { record, name }: Going): rea
 export function clusterEndpointFindings(
   input: PlanInput,
   task: PowerTask,
-  nodes: readonly NodePlan[],
+  nodes: readonly NodeLabel[],
 ): readonly Finding[] {
   const isWiped = task.kind === 'reset' && wipesState(task);
   const remedy = isWiped
     ? 'first set cluster.controlPlane.endpoint on all nodes to another control plane, a virtual IP or a load balancer'
-    : 'if that matters, use a virtual IP or load balancer as the cluster endpoint';
-  const after = isWiped ? 'fails until the endpoint is changed' : `fails ${untilBack(task)}`;
-  return endpointOwners(nodes, input).map(({ host, owner: { name, address } }) =>
-    finding('warning', `the cluster endpoint ${host} is ${name}, so kubectl ${after}`, remedy, {
-      address,
-    }),
+    : undefined;
+  const until = isWiped ? 'until the endpoint is changed' : untilBack(task);
+  return listClusterEndpoints(input, nodes).flatMap(
+    (host) => checkClusterEndpoint(input, host, nodes, until, remedy) ?? [],
   );
 }
 
@@ -202,35 +174,4 @@ export function virtualIpFindings({ survey }: PlanInput): readonly Finding[] {
 function untilBack(task: PowerTask): string {
   const isOff = task.kind === 'shutdown' || (task.kind === 'reset' && !task.reboot);
   return isOff ? 'until it is powered on again' : 'while it is down';
-}
-
-/** Whether an endpoint reaches the node, also while it is down. */
-export function endpointFindings(
-  input: PlanInput,
-  task: PowerTask,
-  { record, name }: Going,
-): readonly Finding[] {
-  const { address } = record;
-  const { endpoint, kind } = endpointFor(address, input);
-  if (endpoint === null) {
-    const reason = `no working endpoint reaches ${name}`;
-    return [
-      finding(
-        'blocked',
-        reason,
-        `add another control plane as an endpoint: ${talosctlLine('config', 'endpoint', 'ADDRESS…')}`,
-        { address },
-      ),
-    ];
-  }
-  if (kind === 'another node' || kind === 'tunnel' || staysUp(input, task, address)) return [];
-  const reason = `the endpoint ${endpoint} may go down with ${name}`;
-  return [
-    finding(
-      'warning',
-      reason,
-      `add the other control planes as endpoints: ${talosctlLine('config', 'endpoint', 'ADDRESS…')}`,
-      { address },
-    ),
-  ];
 }

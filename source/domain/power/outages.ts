@@ -1,12 +1,12 @@
 import { lastValue } from '../loaded.ts';
 import { slowPodFindings } from '../preflight/evictions.ts';
 import { finding } from '../preflight/finding.ts';
+import { kubernetesName } from '../preflight/kubernetes-state.ts';
 import type { Finding, PlanInput } from '../preflight/plan.ts';
 import { lostReplicas } from '../preflight/replicas.ts';
 import { type Outage, outageFindings } from '../preflight/storage.ts';
 import { upgraderFindings } from '../preflight/upgraders.ts';
 import { unreadMachineFindings, virtualMachineFindings } from '../preflight/virtual-machines.ts';
-import { kubernetesName } from '../upgrade/checks/kubernetes.ts';
 import { isDrainedFor, partsIn } from '../upgrade-k8s/images.ts';
 import { changeOn, rebootOfStaged, staysUp } from './apply.ts';
 import { drainOf, drainsItself, type Going } from './going-down.ts';

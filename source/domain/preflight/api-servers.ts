@@ -2,7 +2,8 @@ import { talosTuiLine } from '../command-line.ts';
 import { errorOf, lastValue } from '../loaded.ts';
 import { listed } from '../words.ts';
 import { finding } from './finding.ts';
-import type { Finding, PlanInput } from './plan.ts';
+import type { PlanInput } from './plan.ts';
+import type { RuleResult } from './policy.ts';
 import type { ApiServer } from './survey.ts';
 
 /** The key of the blocker, by which it is overridden. */
@@ -49,16 +50,10 @@ export function onlyServingAddress({ survey }: PlanInput): string | null {
   return servers.length > 1 && others.length === 0 ? (first?.address ?? null) : null;
 }
 
-/** What a plan's check of the API servers has found, and what it still reads. */
-interface ApiServerCheck {
-  readonly findings: readonly Finding[];
-  readonly reading: string | null;
-}
-
 export const apiServersPassed = 'another API server keeps serving';
 
 /** The same rule for every plan that stops an API server. */
-export function checkApiServers(input: PlanInput, nodes: readonly StoppingServer[]): ApiServerCheck {
+export function checkApiServers(input: PlanInput, nodes: readonly StoppingServer[]): RuleResult {
   const { apiServers } = input.survey.cluster;
   if (nodes.length === 0) return { findings: [], reading: null };
   if (apiServers.status === 'loading' && input.trouble === null) {

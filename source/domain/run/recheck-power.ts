@@ -2,20 +2,20 @@ import { lastValue } from '../loaded.ts';
 import { isFrom, minorOf } from '../minors.ts';
 import { type NodeRecord, type Role, roleOfNode } from '../node.ts';
 import { memberOn, talosVersionOf } from '../node-facts.ts';
-import { isOnTheWay, stuckOf } from '../on-the-way.ts';
 import { rebootOfStaged } from '../power/apply.ts';
 import { makePowerPlan } from '../power/make-power-plan.ts';
 import type { PowerCheck } from '../power/types.ts';
 import { meanwhile } from '../preflight/availability.ts';
+import { checkEndpoints } from '../preflight/check-endpoints.ts';
+import { checkStage } from '../preflight/check-nodes.ts';
 import { configurationAgainst } from '../preflight/documents.ts';
-import { endpointFor } from '../preflight/endpoint.ts';
 import { type EtcdAgainst, etcdAgainst } from '../preflight/etcd.ts';
 import { defaultVersionOf } from '../preflight/next-boot.ts';
 import { pendingOrUnknown } from '../preflight/pending.ts';
 import type { Finding, PlanInput } from '../preflight/plan.ts';
 import { commandOn, programFor } from '../preflight/planned-commands.ts';
+import { repairPolicy } from '../preflight/policy.ts';
 import { surveyOf } from '../preflight/survey.ts';
-import { stuckFinding } from '../upgrade/checks/stages.ts';
 import { defaultChanges, pinImages } from '../upgrade-k8s/talos-default.ts';
 import { beforeOf, cordonOf } from './cordons.ts';
 import { apiServerAgainst, goneOf } from './etcd.ts';
@@ -30,12 +30,6 @@ export const isWarning = ({ status, isOverridden }: Finding): boolean => status 
 /** With its remedy. */
 export const sentence = ({ reason, remedy }: Finding): string =>
   remedy === null ? reason : `${reason}; ${remedy}`;
-
-/** It may have gone down since the plan, which only reports nodes that have been down for longer. */
-function isSilent(record: NodeRecord | undefined, findings: readonly Finding[]): boolean {
-  const isTold = findings.some(({ status, canOverride }) => status === 'blocked' && !canOverride);
-  return record?.contact.state === 'failing' && !isTold;
-}
 
 /** Which configuration a reboot brings, where one was applied. */
 function configurationAfter({ nodes, at }: RunState, task: RunTask, action: Action): readonly string[] {
@@ -85,7 +79,6 @@ export function recheckPower(
   const isLastNow = planned?.confirmation === 'cluster' && node.confirmation !== 'cluster';
   return {
     blocked: [
-      ...(isSilent(record, findings) ? [`${node.name} is not responding`] : []),
       ...findings.filter((one) => !isWarning(one)).map(sentence),
       ...new Set(reading.filter((one) => !isUnknown(one)).map(({ summary }) => `still ${summary}`)),
       ...(isLastNow ? [`${node.name} is now the last control plane; abort the run and make a new plan`] : []),
@@ -153,18 +146,22 @@ function sessionAgainst({ readOnly, trouble }: PlanInput): readonly string[] {
   return [...(readOnly ? ['this session is read-only'] : []), ...(trouble ? [trouble.message] : [])];
 }
 
+const runNodeRules = ({ record, node, input }: Restarted): readonly Finding[] => [
+  ...checkStage(record, input.now, repairPolicy),
+  ...checkEndpoints(input, [node], repairPolicy).findings,
+];
+
 /** A rollback is allowed in stage `booting`, because a node stuck there needs one. */
-function nodeAgainst({ record, node, input }: Restarted, action: Restart): readonly string[] {
-  const { name, address } = node;
-  if (record.contact.state !== 'answering') return [`${name} is not responding`];
-  const stage = lastValue(record.facts.machineStatus)?.stage ?? null;
-  const isStuck = stuckOf(record, input.now) !== null || (action === 'rollback' && stage === 'booting');
+function nodeAgainst(restarted: Restarted, action: Restart): readonly string[] {
+  const { record, node, input } = restarted;
+  if (record.contact.state !== 'answering') return [`${node.name} is not responding`];
+  const { reading } = checkEndpoints(input, [node], repairPolicy);
   return [
-    ...(stage !== null && isOnTheWay(stage) && !isStuck
-      ? [`${name} is ${stage}; wait until it is running`]
-      : []),
-    ...(talosVersionOf(record) === null ? [`the Talos version of ${name} is unknown`] : []),
-    ...(endpointFor(address, input).endpoint === null ? [`no endpoint reaches ${name}`] : []),
+    ...runNodeRules(restarted)
+      .filter((one) => !isWarning(one) && !(action === 'rollback' && one.key === 'stage/booting'))
+      .map(sentence),
+    ...(reading === null ? [] : [`still reading ${reading}`]),
+    ...(talosVersionOf(record) === null ? [`the Talos version of ${node.name} is unknown`] : []),
   ];
 }
 
@@ -230,7 +227,6 @@ function foundFor(restarted: Restarted, action: Restart, ofEtcd: readonly string
   const command = commandOn(input, record, commandFor(restarted, action));
   if (!before || !command) return null;
   const goingDown = { role, memberId: before.memberId, address: record.address };
-  const stuck = stuckFinding(record, node.name, input.now);
   return {
     before,
     command,
@@ -238,11 +234,12 @@ function foundFor(restarted: Restarted, action: Restart, ofEtcd: readonly string
     // Nothing is drained, so no pods move.
     meanwhile: meanwhile(input.etcd, goingDown, input.nodes, null),
     warnings: [
-      ...(stuck ? [stuck.reason] : []),
+      ...runNodeRules(restarted)
+        .filter(isWarning)
+        .map(({ reason }) => reason),
       ...pendingOrUnknown(input.survey, node).map(({ reason }) => reason),
       ...ofEtcd,
       ...wayBackWarnings(restarted, action),
-      ...endpointWarnings(node, input),
       'the node is not drained; its remaining pods stop with it, and disruption budgets are ignored',
     ],
   };
@@ -261,10 +258,4 @@ function wayBackWarnings(restarted: Restarted, action: Restart): readonly string
   if (action === 'rollback') return kubernetesAfterRollback(restarted).map(({ message }) => message);
   const check = restarted.plan.checks.find(({ id }) => id === 'etcd-version');
   return check?.findings.map(({ reason }) => reason) ?? [];
-}
-
-function endpointWarnings({ name, address }: RunNode, input: PlanInput): readonly string[] {
-  const { endpoint, kind } = endpointFor(address, input);
-  const isSafe = kind === 'another node' || kind === 'tunnel' || kind === 'none';
-  return isSafe ? [] : [`the endpoint ${endpoint} may go down with ${name}`];
 }

@@ -1,12 +1,12 @@
 import { lastValue } from '../loaded.ts';
 import { isVersion } from '../minors.ts';
-import { type NodeRecord, nodeName, type Role, roleOfNode } from '../node.ts';
+import { type NodeRecord, nodeName, roleOfNode } from '../node.ts';
 import { leaderAddressOf, memberOn, talosVersionOf } from '../node-facts.ts';
 import { onlyServingAddress } from '../preflight/api-servers.ts';
 import { meanwhile } from '../preflight/availability.ts';
+import { orderNodes } from '../preflight/order.ts';
 import type {
   Check,
-  Choices,
   NodePart,
   NodePlan,
   Plan,
@@ -22,66 +22,6 @@ import { rules } from './checks/rules.ts';
 import { chooseImage, isAtTarget } from './image.ts';
 import { isDowngrade } from './path.ts';
 import { currentStep, nextTalosStep, pathFor, targetVersionOf } from './targets.ts';
-
-interface OrderQuestion {
-  /** Nodes to upgrade, as listed. */
-  readonly nodes: readonly NodeRecord[];
-  /** The etcd leader's node; null if unknown. */
-  readonly leaderAddress: string | null;
-  /** The node with the only API server that serves, if the others are down. */
-  readonly lastServerAddress?: string | null;
-  readonly choices: Pick<Choices, 'order' | 'sequence' | 'canary'>;
-}
-
-interface Place {
-  readonly address: string;
-  /** Why it has this place, e.g. "etcd leader, last of the control planes"; null if there is no reason. */
-  readonly place: string | null;
-}
-
-const addressesOf = (nodes: readonly NodeRecord[]) => nodes.map(({ address }) => address);
-
-/** Control planes as listed, with one of them moved to the end. */
-function controlPlanes(nodes: readonly NodeRecord[], last: string | null): readonly string[] {
-  const addresses = addressesOf(nodes.filter((node) => roleOfNode(node) === 'controlplane'));
-  return [...addresses.filter((one) => one !== last), ...addresses.filter((one) => one === last)];
-}
-
-/** By role. Nodes with an unknown role come last, because they may be control planes. */
-function byRole({ nodes, leaderAddress, lastServerAddress, choices }: OrderQuestion): readonly string[] {
-  const ofRole = (role: Role | null) => addressesOf(nodes.filter((node) => roleOfNode(node) === role));
-  const [first, workers] = [controlPlanes(nodes, lastServerAddress ?? leaderAddress), ofRole('worker')];
-  const known = choices.order === 'controlplanes-first' ? [...first, ...workers] : [...workers, ...first];
-  return [...known, ...ofRole(null)];
-}
-
-/** Moves these addresses to the front, if present; the rest keeps its order. */
-function moved(addresses: readonly string[], first: readonly string[]): readonly string[] {
-  const present = [...new Set(first)].filter((address) => addresses.includes(address));
-  return [...present, ...addresses.filter((address) => !present.includes(address))];
-}
-
-/**
- * The upgrade order: first the canary, then the user's own sequence, then the others by role. The etcd leader is the
- * last control plane, because each leader change costs an election. The only API server that serves comes even later.
- */
-export function orderNodes(question: OrderQuestion): readonly Place[] {
-  const { nodes, leaderAddress, lastServerAddress, choices } = question;
-  const canary = choices.canary === null ? [] : [choices.canary];
-  const computed = moved(byRole(question), canary);
-  const addresses = moved(moved(computed, choices.sequence), canary);
-  const several = controlPlanes(nodes, leaderAddress).length > 1;
-  const ordinal = new Map(computed.map((address, index) => [address, index]));
-  return addresses.map((address, index): Place => {
-    const isLeader = address === leaderAddress && several;
-    const leader = isLeader ? ['etcd leader'] : [];
-    if (address === choices.canary) return { address, place: ['canary', ...leader].join(', ') };
-    if (ordinal.get(address) !== index) return { address, place: [...leader, 'moved by hand'].join(', ') };
-    if (address === lastServerAddress) return { address, place: 'has the last serving API server' };
-    if (isLeader && lastServerAddress) return { address, place: 'etcd leader' };
-    return { address, place: isLeader ? 'etcd leader, last of the control planes' : null };
-  });
-}
 
 /** What to compare nodes with. */
 interface Goal {

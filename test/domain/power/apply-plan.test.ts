@@ -26,7 +26,7 @@ it.each([
   [
     'staged',
     [
-      'the endpoint 10.0.0.1 may go down with cp-1',
+      'cp-1 is the only control plane and the only endpoint, so the cluster is not visible while it is down',
       'the only etcd member, so etcd and Kubernetes are down until it is back',
     ],
   ],

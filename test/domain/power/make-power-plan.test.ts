@@ -244,7 +244,7 @@ describe('what nobody can do', () => {
     const plan = planOf(reboot, ['10.0.0.2', '10.9.9.9'], { nodes: dead(controlPlanes(3), 1) });
     expect(check(plan, 'nodes').findings.map(({ reason }) => reason)).toEqual([
       '10.9.9.9 is no longer a node of this cluster',
-      'cp-2 is not responding, so it cannot take commands',
+      expect.stringMatching(/^cp-2 has not responded for .*: no route to host$/),
     ]);
   });
 
@@ -526,7 +526,7 @@ describe('the node that the cluster endpoint leads to', () => {
   ])('%o', (task, words) => {
     expect(endpointOf(task)).toMatchObject({
       status: 'warning',
-      summary: `the cluster endpoint 10.0.0.2 is cp-2, so ${words}`,
+      summary: `cp-2 is the cluster endpoint: ${words}`,
     });
   });
 
@@ -550,7 +550,7 @@ it('waits for the version of a node that is still being read: nothing stands aga
   const unread = { ...second, facts: { ...second.facts, version: { status: 'loading' } as const } };
   const plan = planOf(reboot, [second.address], { nodes: [first, unread, third] });
   expect(plan.verdict).toBe('reading');
-  expect(check(plan, 'nodes')).toMatchObject({ status: 'reading', summary: 'reading the version of cp-2' });
+  expect(check(plan, 'nodes')).toMatchObject({ status: 'reading', summary: 'reading cp-2' });
 });
 
 it('waits while Kubernetes is being asked, and goes on without it', () => {

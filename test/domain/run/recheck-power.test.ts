@@ -100,7 +100,7 @@ describe('what was not read yet has not passed', () => {
         : node,
     );
     const scene = { task: reboot, addresses: ['10.0.0.2'], began: { nodes: controlPlanes(3) }, name: 'cp-2' };
-    expect(recheckOf({ ...scene, now: { nodes } }).blocked).toEqual(['cp-2 is not responding']);
+    expect(recheckOf({ ...scene, now: { nodes } }).blocked).toEqual(['still reading cp-2']);
   });
 });
 

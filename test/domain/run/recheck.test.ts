@@ -227,7 +227,7 @@ describe('recheck of another try', () => {
     const status = { stage: 'rebooting', ready: false, unmetConditions: [], bootMarker: null };
     const onTheWay = withFacts(1, { machineStatus: status });
     const { blocked } = recheckOf({ began, now: { nodes: onTheWay }, states: again });
-    expect(blocked.join('\n')).toContain('cp-2 is in stage rebooting');
+    expect(blocked.join('\n')).toContain('cp-2 is rebooting; wait');
   });
 });
 
@@ -325,13 +325,15 @@ describe('recheck of a reboot', () => {
           machineStatus: { stage: 'rebooting', ready: false, unmetConditions: [], bootMarker: null },
         }),
       },
-      ['cp-2 is rebooting; wait until it is running'],
+      ['cp-2 is rebooting; wait until it is running, or find out who is working on it'],
     ],
     ['it has gone', { nodes: controlPlanes(1) }, ['cp-2 is no longer a node of this cluster']],
     [
       'no endpoint reaches it',
       { nodes: controlPlanes(3), endpoints: [], endpoint: null },
-      ['no endpoint reaches cp-2'],
+      [
+        'no endpoint reaches cp-2; add another control plane as an endpoint: talosctl config endpoint ADDRESS…',
+      ],
     ],
   ] satisfies readonly (readonly [string, InputOptions, readonly string[]])[])(
     'where %s',
@@ -347,7 +349,7 @@ describe('recheck of a reboot', () => {
     expect(found?.warnings).toEqual(
       expect.arrayContaining([
         'the only etcd member, so etcd and Kubernetes are down until it is back',
-        'the endpoint 10.0.0.1 may go down with cp-1',
+        'cp-1 is the only control plane and the only endpoint, so the cluster is not visible while it is down',
       ]),
     );
   });

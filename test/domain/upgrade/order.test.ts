@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Role } from '../../../source/domain/node.ts';
+import { orderNodes } from '../../../source/domain/preflight/order.ts';
 import type { Choices } from '../../../source/domain/preflight/plan.ts';
-import { orderNodes } from '../../../source/domain/upgrade/make-plan.ts';
 import { denied, makeNode } from '../../helpers/nodes.ts';
 
 /** c1 is a control plane, w1 a worker, u1 a node of which the role is not known. */

@@ -1,18 +1,11 @@
 import { lastValue } from '../../loaded.ts';
 import { isFrom } from '../../minors.ts';
+import { answersOf, readingText, unreadFindings } from '../../preflight/answers.ts';
 import { finding } from '../../preflight/finding.ts';
 import { nextBootFindings } from '../../preflight/next-boot.ts';
 import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type NodeSurvey, surveyOf } from '../../preflight/survey.ts';
-import {
-  answersOf,
-  type CheckRule,
-  conclude,
-  drainModeOf,
-  readingText,
-  targetsOf,
-  unreadFindings,
-} from './check.ts';
+import { type CheckRule, conclude, drainModeOf, targetsOf } from './check.ts';
 
 const what = 'the boot loader';
 const boardArgument = 'talos.board=';

@@ -1,17 +1,8 @@
-import { errorOf, type Loaded, lastValue } from '../../loaded.ts';
 import { isFrom } from '../../minors.ts';
-import { type Facts, isSilent, type NodeRecord, newNode } from '../../node.ts';
-import { type CheckFindings, checkFrom, finding } from '../../preflight/finding.ts';
-import type {
-  Check,
-  CheckId,
-  Finding,
-  NodePlan,
-  PlanInput,
-  TalosStep,
-  UpgradePath,
-} from '../../preflight/plan.ts';
-import { listed } from '../../words.ts';
+import { memberOn } from '../../node-facts.ts';
+import { type CheckFindings, checkFrom } from '../../preflight/finding.ts';
+import type { Check, CheckId, NodePlan, PlanInput, TalosStep, UpgradePath } from '../../preflight/plan.ts';
+import type { DownNode } from '../../preflight/policy.ts';
 
 /** Input for the checks besides the cluster: the step, and the plan for each node. */
 export interface Draft {
@@ -27,23 +18,6 @@ export type CheckRule = (input: PlanInput, draft: Draft) => Check;
 export const conclude = (found: CheckFindings<CheckId>, input: PlanInput): Check =>
   checkFrom(found, input.choices.overrides);
 
-const unread = newNode('', []).facts;
-
-function factsNow(node: NodeRecord): Facts {
-  const { machineStatus, services } = node.facts;
-  return {
-    ...node.facts,
-    machineStatus: asOfNow(node, machineStatus),
-    services: asOfNow(node, services),
-  };
-}
-
-/** Looks up a node's values in the live view. For a silent node, stage and services are outdated, so leave them out. */
-export function factsAt({ nodes }: PlanInput): (address: string) => Facts {
-  const byAddress = new Map(nodes.map((node) => [node.address, factsNow(node)]));
-  return (address) => byAddress.get(address) ?? unread;
-}
-
 /**
  * Who drains a node: talosctl (Talos 1.13 and newer), the node itself (older Talos, or an older talosctl), or nobody.
  */
@@ -56,104 +30,17 @@ export function drainModeOf({ command, from }: NodePlan): DrainMode {
   return command.command.some((word) => word.startsWith('--drain')) ? 'talosctl' : 'node';
 }
 
-interface Unread {
-  readonly node: NodePlan;
-  readonly reason: string;
-}
-
-/**
- * The results of reading the same value from several nodes. If only the latest read failed, a node is in both `told`
- * and `unread`.
- */
-export interface Answers<T> {
-  readonly told: readonly { readonly node: NodePlan; readonly value: T }[];
-  readonly reading: readonly NodePlan[];
-  readonly unread: readonly Unread[];
-}
-
-/** Values from before a node went silent are not reliable. */
-export function asOfNow<T>(node: NodeRecord, loaded: Loaded<T>): Loaded<T> {
-  const { error } = node.contact;
-  if (loaded.status !== 'ok' || !isSilent(node) || !error) return loaded;
-  return { ...loaded, status: 'stale', error };
-}
-
-/** Nodes that respond or failed only once. Their last values count. */
-export function notSilent(nodes: readonly NodePlan[], input: PlanInput): readonly NodePlan[] {
-  const addresses = new Set(input.nodes.filter(isSilent).map(({ address }) => address));
-  return nodes.filter(({ address }) => !addresses.has(address));
+/** Lists the nodes to upgrade with their etcd members. Each is back before the next one goes down. */
+export function listDownNodes({ nodes, etcd }: PlanInput, draft: Draft): readonly (NodePlan & DownNode)[] {
+  return targetsOf(draft).map((node) => {
+    const { name, role, address } = node;
+    const record = role === 'worker' ? undefined : nodes.find((one) => one.address === address);
+    const memberId = record ? memberOn(record, etcd) : null;
+    return { ...node, loss: { name, role, memberId, leaves: false, down: [], left: [] } };
+  });
 }
 
 /** Nodes to upgrade in this step, in order. */
 export function targetsOf({ nodes }: Draft): readonly NodePlan[] {
   return nodes.filter(({ part }) => part === 'upgrade');
-}
-
-/** E.g. "intel, ryzen". */
-export function namesOf(nodes: readonly NodePlan[]): string {
-  return listed(nodes.map(({ name }) => name));
-}
-
-/** One finding for all these nodes, with an address if it is only one; none for an empty list. */
-export function forAll(nodes: readonly NodePlan[], make: (names: string) => Finding): readonly Finding[] {
-  const [first, ...others] = nodes;
-  if (!first) return [];
-  const concerns = nodes.map(({ address }) => address);
-  return [{ ...make(namesOf(nodes)), address: others.length === 0 ? first.address : null, concerns }];
-}
-
-/** Why a value was not read; null if it was, or still may be. */
-function reasonOf(loaded: Loaded<unknown>, address: string, { trouble, nodes }: PlanInput): string | null {
-  const error = errorOf(loaded);
-  const node = nodes.find((one) => one.address === address);
-  // The check `nodes` already blocks and explains it.
-  if (node && isSilent(node) && trouble === null && (error || loaded.status === 'loading'))
-    return 'not responding';
-  if (error) return error.message;
-  return loaded.status === 'loading' ? (trouble?.message ?? null) : null;
-}
-
-/**
- * Groups nodes by the result of a read.
- * @param pick - the value for the node with this address
- */
-export function answersOf<T>(
-  nodes: readonly NodePlan[],
-  input: PlanInput,
-  pick: (address: string) => Loaded<T>,
-): Answers<T> {
-  const asked = nodes.map((node) => {
-    const loaded = pick(node.address);
-    return { node, loaded, reason: reasonOf(loaded, node.address, input) };
-  });
-  return {
-    // The value itself can be null, so check the status.
-    told: asked
-      .filter(({ loaded }) => loaded.status === 'ok' || loaded.status === 'stale')
-      .map(({ node, loaded }) => ({ node, value: lastValue(loaded) as T })),
-    reading: asked
-      .filter(({ loaded, reason }) => loaded.status === 'loading' && reason === null)
-      .map(({ node }) => node),
-    unread: asked.flatMap(({ node, reason }) => (reason === null ? [] : [{ node, reason }])),
-  };
-}
-
-/**
- * One warning for each reason why something could not be read.
- * @param what - e.g. "the free space"
- */
-export function unreadFindings(what: string, unread: readonly Unread[]): readonly Finding[] {
-  const reasons = [...new Set(unread.map(({ reason }) => reason))];
-  return reasons.flatMap((reason) => {
-    // Several reads of one node can fail for the same reason.
-    const nodes = new Set(unread.filter((one) => one.reason === reason).map(({ node }) => node));
-    return forAll([...nodes], (names) =>
-      finding('warning', `could not check ${what} of ${names}: ${reason}`, null),
-    );
-  });
-}
-
-/** What is being read, e.g. "the free space of intel"; null if nothing is. */
-export function readingText(what: string, reading: readonly NodePlan[]): string | null {
-  return reading.length === 0 ? null : `${what} of ${namesOf(reading)}`;
 }

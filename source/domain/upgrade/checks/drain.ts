@@ -1,25 +1,15 @@
 import { kubectlLine } from '../../command-line.ts';
 import { errorOf, lastValue } from '../../loaded.ts';
-import { podPlaces } from '../../preflight/disruptions.ts';
+import { answersOf, forAll, readingText, unreadFindings } from '../../preflight/answers.ts';
 import { heldEvictions, slowPodFindings } from '../../preflight/evictions.ts';
 import type { CheckFindings } from '../../preflight/finding.ts';
 import { finding } from '../../preflight/finding.ts';
+import { foundOn, kubernetesName, kubernetesOf, stuckFindings } from '../../preflight/kubernetes-state.ts';
 import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
 import type { KubernetesReport } from '../../preflight/survey.ts';
 import { unreadMachineFindings, virtualMachineFindings } from '../../preflight/virtual-machines.ts';
 import { counted } from '../../words.ts';
-import {
-  answersOf,
-  type CheckRule,
-  conclude,
-  type Draft,
-  drainModeOf,
-  forAll,
-  readingText,
-  targetsOf,
-  unreadFindings,
-} from './check.ts';
-import { foundOn, kubernetesName, kubernetesOf } from './kubernetes.ts';
+import { type CheckRule, conclude, type Draft, drainModeOf, targetsOf } from './check.ts';
 
 const what = 'the cordon';
 
@@ -143,28 +133,6 @@ function blockedFindings(
 function isUnregistered(input: PlanInput, { address }: NodePlan): boolean {
   const told = kubernetesOf(input, address);
   return told.status === 'ok' && told.value === null;
-}
-
-/** Pods that no other node can take. They wait until this one is back. */
-export function stuckFindings(
-  report: KubernetesReport,
-  { name, address, kubernetes }: Readonly<Record<'name' | 'address' | 'kubernetes', string>>,
-): readonly Finding[] {
-  const { stuck } = podPlaces(report, kubernetes);
-  if (stuck === 0) return [];
-  const isAlone = report.nodes.length === 1;
-  const why = isAlone
-    ? 'there is no other node'
-    : 'every other node is cordoned, not Ready, tainted or not selected';
-  const way = isAlone ? '' : '; if that matters, uncordon a node, or change a toleration or node selector';
-  return [
-    finding(
-      'warning',
-      `${counted(stuck, 'pod')} on ${name} cannot run elsewhere: ${why}`,
-      `${stuck === 1 ? 'it is' : 'they are'} down until ${name} is back${way}`,
-      { address },
-    ),
-  ];
 }
 
 function nodeFindings(node: NodePlan, input: PlanInput, report: KubernetesReport): readonly Finding[] {

@@ -1,37 +1,19 @@
-import { clusterEtcdCheck, etcdTroubles, etcdUnknown } from '../../doctor/etcd.ts';
-import { remedyOf } from '../../doctor/finding.ts';
+import { namesOf } from '../../preflight/answers.ts';
+import { checkEtcdMembers } from '../../preflight/check-etcd.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { Finding, NodePlan, PlanInput, TalosStep } from '../../preflight/plan.ts';
+import { upgradePolicy } from '../../preflight/policy.ts';
 import { releaseOf } from '../../releases.ts';
-import { type CheckRule, conclude, type Draft, namesOf, targetsOf } from './check.ts';
-
-/** The finding blocks control planes. Workers are only blocked if etcd itself is at risk. */
-type Gravity = 'warning' | 'blocked';
-
-function gravityOf(draft: Draft): Gravity {
-  return targetsOf(draft).every(({ role }) => role === 'worker') ? 'warning' : 'blocked';
-}
-
-/** What the doctor finds. What is unknown blocks, too, and so does an alarm, whoever is upgraded. */
-function findingsFor({ etcd }: PlanInput, draft: Draft): readonly Finding[] {
-  const unknown = etcdUnknown(etcd);
-  const troubles = etcdTroubles(etcd).map(({ name, sentence, member, ...trouble }) => {
-    const about = member.address === null ? {} : { address: member.address };
-    return finding(name === 'etcd-alarm' ? 'blocked' : gravityOf(draft), sentence, remedyOf(trouble), about);
-  });
-  return [...(unknown ? [finding('blocked', unknown.message, unknown.hint)] : []), ...troubles];
-}
+import { type CheckRule, conclude, type Draft, listDownNodes, targetsOf } from './check.ts';
 
 export const etcdCheck: CheckRule = (input, draft) => {
   const total = input.etcd.members?.length ?? 0;
-  const isReading = clusterEtcdCheck(input.etcd).state === 'reading';
   return conclude(
     {
       id: 'etcd',
       title: 'etcd',
       passed: `etcd ${total}/${total} started, healthy and in sync; no alarms or learners`,
-      findings: isReading ? [] : findingsFor(input, draft),
-      reading: isReading ? 'etcd status and members' : null,
+      ...checkEtcdMembers(input.etcd, listDownNodes(input, draft), upgradePolicy),
     },
     input,
   );

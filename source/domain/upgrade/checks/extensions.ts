@@ -1,11 +1,12 @@
 import { lastValue } from '../../loaded.ts';
+import { answersOf, readingText } from '../../preflight/answers.ts';
 import { finding, overridable } from '../../preflight/finding.ts';
 import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type MachineConfiguration, surveyOf } from '../../preflight/survey.ts';
 import { editedExtensions, editsText, extensionName, extensionsAfterEdits } from '../../schematic-change.ts';
 import { listed } from '../../words.ts';
 import { extensionNeeds, neededByStorage } from '../extension-needs.ts';
-import { answersOf, type CheckRule, conclude, readingText, targetsOf } from './check.ts';
+import { type CheckRule, conclude, targetsOf } from './check.ts';
 
 const editsOf = ({ image }: NodePlan) => image?.edits ?? [];
 

@@ -1,8 +1,8 @@
 import { talosctlSteps } from '../../health/talosctl-steps.ts';
 import { errorOf, lastValue } from '../../loaded.ts';
 import { finding } from '../../preflight/finding.ts';
+import { foundOn } from '../../preflight/kubernetes-state.ts';
 import { type CheckRule, conclude } from './check.ts';
-import { foundOn } from './kubernetes.ts';
 
 const remedy = 'look into what it reports; this check never blocks';
 

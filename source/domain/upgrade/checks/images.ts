@@ -1,21 +1,19 @@
 import { parseImage } from '../../image-reference.ts';
 import { type Loaded, lastValue, loading } from '../../loaded.ts';
+import {
+  type Answers,
+  answersOf,
+  forAll,
+  namesOf,
+  readingText,
+  unreadFindings,
+} from '../../preflight/answers.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { Finding, ImageChoice, NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type Pull, surveyOf } from '../../preflight/survey.ts';
 import { allOf, counted } from '../../words.ts';
 import { pendingImageFact, staleImageFacts } from '../running-image.ts';
-import {
-  type Answers,
-  answersOf,
-  type CheckRule,
-  conclude,
-  forAll,
-  namesOf,
-  readingText,
-  targetsOf,
-  unreadFindings,
-} from './check.ts';
+import { type CheckRule, conclude, targetsOf } from './check.ts';
 
 const what = 'the data that determines the image';
 

@@ -1,62 +1,21 @@
 import { kubectlLine, talosctlLine, talosTuiLine } from '../../command-line.ts';
 import { remedyOf } from '../../doctor/finding.ts';
-import { examineKubernetes as diagnose, formerNames } from '../../doctor/kubernetes.ts';
-import { liveView } from '../../doctor/patient.ts';
-import { type Loaded, lastValue, loading } from '../../loaded.ts';
+import { formerNames } from '../../doctor/kubernetes.ts';
+import { lastValue } from '../../loaded.ts';
 import { compareMinors, minorOf } from '../../minors.ts';
-import type { KubernetesNode } from '../../node.ts';
 import { kubernetesVersionOf } from '../../node-facts.ts';
+import { answersOf, factsAt, forAll, readingText, unreadFindings } from '../../preflight/answers.ts';
 import { stuckAt } from '../../preflight/availability.ts';
 import { finding, overridable } from '../../preflight/finding.ts';
+import { foundOn, kubernetesName, kubernetesOf } from '../../preflight/kubernetes-state.ts';
 import type { Finding, KubernetesStep, NodePlan, PlanInput, TalosStep } from '../../preflight/plan.ts';
 import { surveyOf } from '../../preflight/survey.ts';
 import { type MinorRange, releaseOf } from '../../releases.ts';
 import { defaultChanges, pinImages } from '../../upgrade-k8s/talos-default.ts';
 import { listed as listedNames } from '../../words.ts';
-import {
-  answersOf,
-  asOfNow,
-  type CheckRule,
-  conclude,
-  type Draft,
-  factsAt,
-  forAll,
-  readingText,
-  targetsOf,
-  unreadFindings,
-} from './check.ts';
+import { type CheckRule, conclude, type Draft, targetsOf } from './check.ts';
 
 const what = 'the Kubernetes state';
-
-/** The node's own view of its Kubernetes Node object. */
-export function kubernetesOf({ nodes }: PlanInput, address: string): Loaded<KubernetesNode | null> {
-  const node = nodes.find((candidate) => candidate.address === address);
-  return node ? asOfNow(node, node.facts.kubernetes) : loading;
-}
-
-/** The node's name in Kubernetes, otherwise its own. */
-export function kubernetesName(
-  input: PlanInput,
-  node: { readonly address: string; readonly name: string },
-): string {
-  return lastValue(kubernetesOf(input, node.address))?.name ?? node.name;
-}
-
-/** Nodes on which the doctor finds this, or the Kubernetes API, which may know it earlier. */
-export function foundOn<T extends Pick<NodePlan, 'address' | 'name'>>(
-  nodes: readonly T[],
-  what: 'kubernetes' | 'cordon',
-  input: PlanInput,
-): readonly T[] {
-  const listed = lastValue(input.survey.cluster.kubernetes)?.nodes ?? [];
-  const isSo = ({ ready, cordoned }: (typeof listed)[number]) => (what === 'cordon' ? cordoned : !ready);
-  const names = new Set(listed.filter(isSo).map(({ name }) => name));
-  const found = input.nodes
-    .flatMap((node) => diagnose(liveView(node, input.now)).findings)
-    .filter(({ name }) => name === what);
-  const addresses = new Set(found.map(({ node }) => node));
-  return nodes.filter((node) => addresses.has(node.address) || names.has(kubernetesName(input, node)));
-}
 
 /** Can be overridden: without a CNI no node is ever Ready. If the machine is stuck, that is the cause. */
 function notReadyFinding(input: PlanInput, node: NodePlan): Finding {

@@ -1,13 +1,11 @@
 import { talosctlLine } from '../../command-line.ts';
-import { clusterEtcdCheck, etcdUnknown } from '../../doctor/etcd.ts';
-import { remedyOf } from '../../doctor/finding.ts';
-import type { EtcdSummary } from '../../etcd.ts';
-import { leaderAddressOf, memberOn } from '../../node-facts.ts';
-import { etcdAgainst } from '../../preflight/etcd.ts';
+import { leaderAddressOf } from '../../node-facts.ts';
+import { checkQuorum } from '../../preflight/check-etcd.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
+import { upgradePolicy } from '../../preflight/policy.ts';
 import { counted } from '../../words.ts';
-import { type CheckRule, conclude, type Draft, drainModeOf, forAll, targetsOf } from './check.ts';
+import { type CheckRule, conclude, type Draft, drainModeOf, listDownNodes, targetsOf } from './check.ts';
 
 /**
  * talosctl 1.13 and newer drains only if told to. An older Talos always drains itself, even if no node can take its
@@ -17,46 +15,6 @@ function onlyMemberRemedy(node: NodePlan): string {
   const drain =
     drainModeOf(node) === 'node' ? 'the node drains itself for up to 5 minutes' : 'nothing is drained';
   return `an etcd snapshot is taken first, ${drain}, and you confirm by typing its name`;
-}
-
-function quorumRemedy({ members }: EtcdSummary): string {
-  const isPair = members?.length === 2 && members.every(({ healthy, learner }) => healthy && !learner);
-  return isPair
-    ? 'add a third control plane, or remove one of the two'
-    : 'get every etcd member healthy and voting first';
-}
-
-/** The rule for a reboot. In addition, the node's own member must be known, because it has to come back. */
-function findingOf({ etcd, nodes }: PlanInput, node: NodePlan): Finding | null {
-  const { name, role, address } = node;
-  const record = nodes.find((one) => one.address === address);
-  const memberId = record && role !== 'worker' ? memberOn(record, etcd) : null;
-  const loss = { name, role, memberId, leaves: false, down: [], left: [] };
-  const { unknown, breaks, warnings } = etcdAgainst(etcd, loss);
-  if (unknown !== null) return finding('blocked', unknown, etcdUnknown(etcd)?.hint ?? null);
-  const [lost] = clusterEtcdCheck(etcd).findings;
-  if (lost) return finding('blocked', lost.text, remedyOf(lost));
-  if (breaks !== null) return finding('blocked', breaks, quorumRemedy(etcd));
-  if (role !== 'worker' && !etcd.members?.some(({ id }) => id === memberId)) {
-    const remedy = `check its etcd: ${talosctlLine('etcd', 'status')}, ${talosctlLine('service', 'etcd')}`;
-    return finding('blocked', `${name}: its etcd member is unknown`, remedy);
-  }
-  const [only] = warnings;
-  return only === undefined ? null : finding('warning', `${name}: ${only}`, onlyMemberRemedy(node));
-}
-
-/** One finding for all nodes with the same reason: what blocks one worker blocks all. */
-function refusals(input: PlanInput, draft: Draft): readonly Finding[] {
-  const against = targetsOf(draft).flatMap((node) => {
-    const found = findingOf(input, node);
-    return found === null ? [] : [{ node, found }];
-  });
-  return [...Map.groupBy(against, ({ found }) => found.reason).values()].flatMap((same) =>
-    forAll(
-      same.map(({ node }) => node),
-      () => same[0]?.found as Finding,
-    ),
-  );
 }
 
 /** Each leader change needs an election, during which etcd accepts no writes. One is enough. */
@@ -90,14 +48,19 @@ function passedText({ etcd }: PlanInput, draft: Draft): string {
 }
 
 export const quorumCheck: CheckRule = (input, draft) => {
-  const isPending = clusterEtcdCheck(input.etcd).state === 'reading';
+  const { findings, reading } = checkQuorum(
+    input.etcd,
+    listDownNodes(input, draft),
+    upgradePolicy,
+    (node, text) => [finding('warning', `${node.name}: ${text}`, onlyMemberRemedy(node))],
+  );
   return conclude(
     {
       id: 'quorum',
       title: 'Quorum',
       passed: passedText(input, draft),
-      findings: isPending ? [] : [...refusals(input, draft), ...leaderFindings(input, draft)],
-      reading: isPending ? 'etcd status' : null,
+      findings: reading === null ? [...findings, ...leaderFindings(input, draft)] : [],
+      reading,
       isNeeded: targetsOf(draft).length > 0,
     },
     input,

@@ -1,11 +1,12 @@
 import { compareMinors, minorDistance, minorOf } from '../../minors.ts';
+import { answersOf, factsAt, readingText } from '../../preflight/answers.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { Finding } from '../../preflight/plan.ts';
 import { accessCheck, talosctlCheck } from './access.ts';
 import { lastApiServerCheck } from './api-servers.ts';
 import { bootLoaderCheck } from './boot-loader.ts';
 import { certificateCheck } from './certificate.ts';
-import { answersOf, type CheckRule, conclude, type Draft, factsAt, readingText } from './check.ts';
+import { type CheckRule, conclude, type Draft } from './check.ts';
 import { cordonsCheck, drainCheck } from './drain.ts';
 import { clusterEndpointCheck, endpointCheck } from './endpoint.ts';
 import { etcdCheck, etcdVersionCheck } from './etcd.ts';

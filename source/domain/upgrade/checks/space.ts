@@ -1,6 +1,7 @@
 import { fullnessOf } from '../../file-systems.ts';
 import { lastValue } from '../../loaded.ts';
 import { isFrom } from '../../minors.ts';
+import { answersOf, readingText, unreadFindings } from '../../preflight/answers.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
 import {
@@ -12,7 +13,7 @@ import {
 } from '../../preflight/survey.ts';
 import { extensionsAfterEdits } from '../../schematic-change.ts';
 import { listed } from '../../words.ts';
-import { answersOf, type CheckRule, conclude, readingText, targetsOf, unreadFindings } from './check.ts';
+import { type CheckRule, conclude, targetsOf } from './check.ts';
 
 const megabyte = 1_000_000;
 const gigabyte = 1000 * megabyte;

@@ -1,52 +1,20 @@
 import { timeSince } from '../../age.ts';
-import { liveView } from '../../doctor/patient.ts';
-import { examineServices } from '../../doctor/services.ts';
 import { installerOf, parseImage } from '../../image-reference.ts';
 import { lastValue } from '../../loaded.ts';
 import { isVersion } from '../../minors.ts';
 import type { NodeRecord } from '../../node.ts';
-import { bootedAt, freshBoot, isOnTheWay, notByWaiting, stuckOf } from '../../on-the-way.ts';
+import { bootedAt, freshBoot, isOnTheWay, stuckOf } from '../../on-the-way.ts';
+import { answersOf, factsAt, notSilent, readingText, unreadFindings } from '../../preflight/answers.ts';
+import { checkStage } from '../../preflight/check-nodes.ts';
 import { finding } from '../../preflight/finding.ts';
 import { pendingFindings } from '../../preflight/pending.ts';
 import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
+import { upgradePolicy } from '../../preflight/policy.ts';
 import { problemFindings } from '../../preflight/problems.ts';
 import { surveyOf } from '../../preflight/survey.ts';
 import { upgraderFindings } from '../../preflight/upgraders.ts';
 import { compareVersions } from '../../versions.ts';
-import {
-  answersOf,
-  type CheckRule,
-  conclude,
-  factsAt,
-  notSilent,
-  readingText,
-  targetsOf,
-  unreadFindings,
-} from './check.ts';
-
-/** A machine that never gets beyond `booting`: nothing has to wait for it. */
-export function stuckFinding(node: NodeRecord, name: string, now: number): Finding | null {
-  const stuck = stuckOf(node, now);
-  const about = { address: node.address };
-  return stuck === null ? null : finding('warning', `${name} is stuck: ${stuck}`, notByWaiting, about);
-}
-
-/** Warnings of services that are not up. */
-export const serviceWarnings = (node: NodeRecord, name: string, now: number): readonly Finding[] =>
-  examineServices(liveView(node, now)).findings.map(({ text, next }) =>
-    finding('warning', `${name}: ${text}`, next, { address: node.address }),
-  );
-
-/** A machine that is not running blocks, unless it is stuck: an upgrade may be the cure. */
-function notRunning({ name, address }: NodePlan, { nodes, now }: PlanInput): readonly Finding[] {
-  const node = nodes.find((one) => one.address === address);
-  if (!node) return [];
-  const stuck = stuckFinding(node, name, now);
-  if (stuck) return [stuck];
-  const stage = lastValue(node.facts.machineStatus)?.stage ?? 'running';
-  if (stage === 'running') return [];
-  return [finding('blocked', `${name} is in stage ${stage}`, 'wait until it is running', { address })];
-}
+import { type CheckRule, conclude, targetsOf } from './check.ts';
 
 export const stagesCheck: CheckRule = (input, draft) => {
   const factsOf = factsAt(input);
@@ -58,11 +26,13 @@ export const stagesCheck: CheckRule = (input, draft) => {
     input,
     (address) => surveyOf(input.survey, address).configuration,
   );
+  const records = draft.nodes.flatMap(
+    ({ address }) => input.nodes.find((one) => one.address === address) ?? [],
+  );
   const findings = [
-    // A silent node may stay in its last stage for long. The check `nodes` reports the silence.
-    ...notSilent(draft.nodes, input).flatMap((node) => notRunning(node, input)),
+    ...records.flatMap((node) => checkStage(node, input.now, upgradePolicy)),
     ...problemFindings(input, {
-      nodes: draft.nodes.flatMap(({ address }) => input.nodes.find((one) => one.address === address) ?? []),
+      nodes: records,
       canBlock: true,
       checksApiServers: targets.some(({ role }) => role !== 'worker') && input.etcd.memberCount !== 1,
     }),

@@ -1,6 +1,6 @@
+import { kubernetesName } from '../../preflight/kubernetes-state.ts';
 import { outageFindings, storagePassed } from '../../preflight/storage.ts';
 import { type CheckRule, conclude, drainModeOf, targetsOf } from './check.ts';
-import { kubernetesName } from './kubernetes.ts';
 
 /** Does the data stay available while each node is down? */
 export const storageCheck: CheckRule = (input, draft) => {

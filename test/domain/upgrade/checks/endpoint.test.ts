@@ -27,7 +27,7 @@ it('blocks where a node is its own only endpoint, with the remedy', () => {
   const result = check(through('192.168.1.101'));
   expect(said(result)).toEqual([
     'blocked',
-    'blocked: the only endpoint for ryzen is the node itself, which goes down during the upgrade [192.168.1.101]',
+    'blocked: the only endpoint for ryzen is the node itself, which goes down [192.168.1.101]',
   ]);
   expect(result.findings[0]?.remedy).toBe(addAnother);
 });
@@ -62,7 +62,7 @@ it('warns for the only control plane: there is no other', () => {
 it('blocks a control plane behind a virtual IP of the configuration, and can be overridden', () => {
   const rest = { survey: surveyWith({ configuration: withVip }), ...through('192.168.1.50') };
   const reason = (name: string, address: string) =>
-    `blocked (overridable): the endpoint 192.168.1.50 is a virtual IP that ${name} may hold; it will move to another node during the upgrade [${address}]`;
+    `blocked (overridable): the endpoint 192.168.1.50 is a virtual IP that ${name} may hold; it will move to another node [${address}]`;
   expect(said(check(rest))).toEqual([
     'blocked',
     reason('ryzen', '192.168.1.101'),
@@ -84,14 +84,14 @@ it('only warns a worker behind it', () => {
   const draft = makeDraft(input, (node) => (node === workerNode ? {} : { part: 'at target' }));
   expect(said(endpointCheck(input, draft))).toEqual([
     'warning',
-    'warning: w1: the endpoint 192.168.1.50 is a virtual IP, a load balancer or an unknown node: the connection may drop during the upgrade [192.168.1.110]',
+    'warning: w1: the endpoint 192.168.1.50 is a virtual IP, a load balancer or an unknown node: the connection may drop [192.168.1.110]',
   ]);
 });
 
 it('warns for an address that no machine has', () => {
   expect(said(check(through('10.0.0.9')))).toEqual([
     'warning',
-    'warning: ryzen, intel, m1mac: the endpoint 10.0.0.9 is a virtual IP, a load balancer or an unknown node: the connection may drop during the upgrade',
+    'warning: ryzen, intel, m1mac: the endpoint 10.0.0.9 is a virtual IP, a load balancer or an unknown node: the connection may drop',
   ]);
 });
 

@@ -49,7 +49,10 @@ describe('stages', () => {
     (stage) => {
       const bootMarker = new Date(readAt - 60_000).toISOString();
       const check = stagesCheck({ machineStatus: status({ stage, ready: false, bootMarker }) });
-      expect(check).toMatchObject({ status: 'blocked', summary: `m1mac is in stage ${stage}` });
+      expect(check).toMatchObject({
+        status: 'blocked',
+        summary: expect.stringMatching(`^m1mac is (in stage )?${stage}$`),
+      });
       expect(check.findings[0]?.canOverride).toBe(false);
     },
   );

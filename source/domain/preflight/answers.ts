@@ -1,0 +1,121 @@
+import { errorOf, type Loaded, lastValue } from '../loaded.ts';
+import { type Facts, isSilent, type NodeRecord, newNode } from '../node.ts';
+import { listed } from '../words.ts';
+import { finding } from './finding.ts';
+import type { Finding, NodePlan, PlanInput } from './plan.ts';
+
+export type NodeLabel = Pick<NodePlan, 'address' | 'name'>;
+
+const unread = newNode('', []).facts;
+
+function factsNow(node: NodeRecord): Facts {
+  const { machineStatus, services } = node.facts;
+  return {
+    ...node.facts,
+    machineStatus: asOfNow(node, machineStatus),
+    services: asOfNow(node, services),
+  };
+}
+
+/** Looks up a node's values in the live view. For a silent node, stage and services are outdated, so leave them out. */
+export function factsAt({ nodes }: PlanInput): (address: string) => Facts {
+  const byAddress = new Map(nodes.map((node) => [node.address, factsNow(node)]));
+  return (address) => byAddress.get(address) ?? unread;
+}
+
+interface Unread {
+  readonly node: NodeLabel;
+  readonly reason: string;
+}
+
+/**
+ * The results of reading the same value from several nodes. If only the latest read failed, a node is in both `told`
+ * and `unread`.
+ */
+export interface Answers<T, N = NodePlan> {
+  readonly told: readonly { readonly node: N; readonly value: T }[];
+  readonly reading: readonly N[];
+  readonly unread: readonly Unread[];
+}
+
+/** Values from before a node went silent are not reliable. */
+export function asOfNow<T>(node: NodeRecord, loaded: Loaded<T>): Loaded<T> {
+  const { error } = node.contact;
+  if (loaded.status !== 'ok' || !isSilent(node) || !error) return loaded;
+  return { ...loaded, status: 'stale', error };
+}
+
+/** Nodes that respond or failed only once. Their last values count. */
+export function notSilent(nodes: readonly NodePlan[], input: PlanInput): readonly NodePlan[] {
+  const addresses = new Set(input.nodes.filter(isSilent).map(({ address }) => address));
+  return nodes.filter(({ address }) => !addresses.has(address));
+}
+
+/** E.g. "intel, ryzen". */
+export function namesOf(nodes: readonly NodeLabel[]): string {
+  return listed(nodes.map(({ name }) => name));
+}
+
+/** One finding for all these nodes, with an address if it is only one; none for an empty list. */
+export function forAll(nodes: readonly NodeLabel[], make: (names: string) => Finding): readonly Finding[] {
+  const [first, ...others] = nodes;
+  if (!first) return [];
+  const concerns = nodes.map(({ address }) => address);
+  return [{ ...make(namesOf(nodes)), address: others.length === 0 ? first.address : null, concerns }];
+}
+
+/** Why a value was not read; null if it was, or still may be. */
+function reasonOf(loaded: Loaded<unknown>, address: string, { trouble, nodes }: PlanInput): string | null {
+  const error = errorOf(loaded);
+  const node = nodes.find((one) => one.address === address);
+  // The check `nodes` already blocks and explains it.
+  if (node && isSilent(node) && trouble === null && (error || loaded.status === 'loading'))
+    return 'not responding';
+  if (error) return error.message;
+  return loaded.status === 'loading' ? (trouble?.message ?? null) : null;
+}
+
+/**
+ * Groups nodes by the result of a read.
+ * @param pick - the value for the node with this address
+ */
+export function answersOf<T, N extends NodeLabel = NodePlan>(
+  nodes: readonly N[],
+  input: PlanInput,
+  pick: (address: string) => Loaded<T>,
+): Answers<T, N> {
+  const asked = nodes.map((node) => {
+    const loaded = pick(node.address);
+    return { node, loaded, reason: reasonOf(loaded, node.address, input) };
+  });
+  return {
+    // The value itself can be null, so check the status.
+    told: asked
+      .filter(({ loaded }) => loaded.status === 'ok' || loaded.status === 'stale')
+      .map(({ node, loaded }) => ({ node, value: lastValue(loaded) as T })),
+    reading: asked
+      .filter(({ loaded, reason }) => loaded.status === 'loading' && reason === null)
+      .map(({ node }) => node),
+    unread: asked.flatMap(({ node, reason }) => (reason === null ? [] : [{ node, reason }])),
+  };
+}
+
+/**
+ * One warning for each reason why something could not be read.
+ * @param what - e.g. "the free space"
+ */
+export function unreadFindings(what: string, unread: readonly Unread[]): readonly Finding[] {
+  const reasons = [...new Set(unread.map(({ reason }) => reason))];
+  return reasons.flatMap((reason) => {
+    // Several reads of one node can fail for the same reason.
+    const nodes = new Set(unread.filter((one) => one.reason === reason).map(({ node }) => node));
+    return forAll([...nodes], (names) =>
+      finding('warning', `could not check ${what} of ${names}: ${reason}`, null),
+    );
+  });
+}
+
+/** What is being read, e.g. "the free space of intel"; null if nothing is. */
+export function readingText(what: string, reading: readonly NodeLabel[]): string | null {
+  return reading.length === 0 ? null : `${what} of ${namesOf(reading)}`;
+}

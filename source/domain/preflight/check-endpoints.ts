@@ -1,0 +1,159 @@
+import { hostOf } from '../address.ts';
+import { talosctlLine } from '../command-line.ts';
+import { lastValue } from '../loaded.ts';
+import { nodeName, roleOfNode } from '../node.ts';
+import { answersOf, forAll, type NodeLabel, readingText, unreadFindings } from './answers.ts';
+import { endpointFor, undecidedEndpoints, virtualHosts } from './endpoint.ts';
+import { finding } from './finding.ts';
+import type { Finding, NodePlan, PlanInput } from './plan.ts';
+import type { DownPolicy, RuleResult } from './policy.ts';
+import { surveyOf } from './survey.ts';
+
+interface RoutedNode extends Pick<NodePlan, 'address' | 'name' | 'role'> {
+  /** It only gets a new configuration, so any endpoint that reaches it will do. */
+  readonly staysUp?: boolean;
+}
+
+interface Route extends RoutedNode, ReturnType<typeof endpointFor> {}
+
+const addAnother = (): string =>
+  `add another control plane as an endpoint: ${talosctlLine('config', 'endpoint', 'ADDRESS…')}`;
+
+const virtualIps = 'the virtual IPs in the machine configuration';
+
+/** Nodes without a route, or with one that goes down with the node. */
+function lostFindings(routes: readonly Route[], isSingle: boolean, policy: DownPolicy): readonly Finding[] {
+  const none = routes.filter(({ kind }) => kind === 'none');
+  const itself = routes.filter(({ kind }) => kind === 'the node itself');
+  return [
+    ...forAll(none, (names) => finding('blocked', `no endpoint reaches ${names}`, addAnother())),
+    ...forAll(itself, (names) =>
+      isSingle
+        ? finding(
+            'warning',
+            `${names} is the only control plane and the only endpoint, so the cluster is not visible while it is down`,
+            null,
+          )
+        : finding(
+            policy.needsOtherEndpoint ? 'blocked' : 'warning',
+            `the only endpoint for ${names} is the node itself, which goes down`,
+            addAnother(),
+          ),
+    ),
+  ];
+}
+
+/** A virtual IP moves when its holder goes down, and talosctl then fails or hangs (T#14041, T#11830). */
+function heldFindings(routes: readonly Route[], isSingle: boolean, policy: DownPolicy): readonly Finding[] {
+  return routes.map(({ name, address, endpoint }) =>
+    finding(
+      policy.needsOtherEndpoint ? 'blocked' : 'warning',
+      `the endpoint ${endpoint} is a virtual IP that ${name} may hold; it will move to another node`,
+      isSingle
+        ? `use the node's own address as the endpoint: ${talosctlLine('config', 'endpoint', address)}`
+        : addAnother(),
+      { address, key: `virtual-ip/${endpoint}` },
+    ),
+  );
+}
+
+function doubtfulFindings(routes: readonly Route[], words: string): readonly Finding[] {
+  return [...Map.groupBy(routes, ({ endpoint }) => endpoint)].flatMap(([endpoint, same]) =>
+    forAll(same, (names) => finding('warning', `${names}: the endpoint ${endpoint} ${words}`, addAnother())),
+  );
+}
+
+/**
+ * Machine configurations that could still show that an endpoint is a virtual IP. Its holder announces it as one of its
+ * own addresses, so only an address that the user gave for a node is certainly not virtual.
+ */
+function virtualReadings(routes: readonly Route[], controlPlanes: readonly NodeLabel[], input: PlanInput) {
+  const named = new Set(input.nodes.map(({ address }) => hostOf(address)));
+  const unsure = routes.filter(
+    ({ endpoint, kind }) =>
+      (kind === 'another node' || kind === 'virtual') && !named.has(hostOf(endpoint ?? '')),
+  );
+  const { reading, unread } = answersOf(
+    unsure.length > 0 ? controlPlanes : [],
+    input,
+    (address) => surveyOf(input.survey, address).configuration,
+  );
+  // Endpoints known to be virtual already have a finding.
+  return { reading, unread: unsure.some(({ kind }) => kind === 'another node') ? unread : [] };
+}
+
+/** Checks that an endpoint reaches each node, and stays up while the node is down. */
+export function checkEndpoints(
+  input: PlanInput,
+  nodes: readonly RoutedNode[],
+  policy: DownPolicy,
+): RuleResult {
+  const routes = nodes
+    .map((node): Route => ({ ...node, ...endpointFor(node.address, input) }))
+    .filter(({ kind, staysUp }) => kind === 'none' || !staysUp);
+  const controlPlanes = input.nodes
+    .filter((node) => roleOfNode(node) !== 'worker')
+    .map((node) => ({ address: node.address, name: nodeName(node) }));
+  const isSingle = controlPlanes.length === 1;
+  const virtual = routes.filter(({ kind }) => kind === 'virtual');
+  const vips = virtualHosts(input.survey);
+  const isHeld = ({ role, endpoint }: Route) => role !== 'worker' && vips.has(hostOf(endpoint ?? ''));
+  // A plan only waits for what could block it.
+  const { reading, unread } = virtualReadings(policy.needsOtherEndpoint ? routes : [], controlPlanes, input);
+  const lost = routes.filter(({ kind }) => kind === 'none' || kind === 'the node itself');
+  const blocking = lost.filter(({ kind }) => kind === 'none' || policy.needsOtherEndpoint);
+  const undecided = new Set(blocking.flatMap(({ address }) => undecidedEndpoints(address, input)));
+  return {
+    findings: [
+      ...(undecided.size > 0 ? [] : lostFindings(lost, isSingle, policy)),
+      ...heldFindings(virtual.filter(isHeld), isSingle, policy),
+      ...doubtfulFindings(
+        virtual.filter((route) => !isHeld(route)),
+        'is a virtual IP, a load balancer or an unknown node: the connection may drop',
+      ),
+      ...doubtfulFindings(
+        routes.filter(({ kind }) => kind === 'host name'),
+        'is a host name; unknown whether it points to the node itself',
+      ),
+      ...unreadFindings(virtualIps, unread),
+    ],
+    reading:
+      readingText(
+        'the role',
+        controlPlanes.filter(({ address }) => undecided.has(address)),
+      ) ?? readingText(virtualIps, reading),
+  };
+}
+
+/** All addresses and names of a node. */
+function hostsOf({ address, name }: NodeLabel, { nodes, memberAddresses }: PlanInput): ReadonlySet<string> {
+  const node = nodes.find((candidate) => candidate.address === address);
+  const own = [address, name, ...(node?.announced.addresses ?? [])].map(hostOf);
+  const machine = memberAddresses.filter((addresses) => addresses.some((one) => own.includes(hostOf(one))));
+  return new Set([...own, ...machine.flat().map(hostOf)]);
+}
+
+/** Lists the hosts of the cluster endpoint in the configurations of these nodes, without duplicates. */
+export function listClusterEndpoints({ survey }: PlanInput, nodes: readonly NodeLabel[]): readonly string[] {
+  const endpoints = nodes.flatMap(
+    ({ address }) => lastValue(surveyOf(survey, address).configuration)?.clusterEndpoint || [],
+  );
+  return [...new Set(endpoints.map(hostOf))];
+}
+
+/**
+ * Warns if one of the nodes that go down is this cluster endpoint.
+ *
+ * @param until - says how long kubectl fails
+ */
+export function checkClusterEndpoint(
+  input: PlanInput,
+  host: string,
+  nodes: readonly NodeLabel[],
+  until = 'while it is down',
+  remedy = 'if that matters, use a virtual IP or load balancer as the cluster endpoint',
+): Finding | null {
+  const owner = nodes.find((node) => hostsOf(node, input).has(host));
+  if (!owner) return null;
+  return finding('warning', `${owner.name} is the cluster endpoint: kubectl fails ${until}`, remedy, owner);
+}

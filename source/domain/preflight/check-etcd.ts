@@ -1,0 +1,144 @@
+import { talosctlLine } from '../command-line.ts';
+import { clusterEtcdCheck, etcdTroubles, etcdUnknown } from '../doctor/etcd.ts';
+import { remedyOf } from '../doctor/finding.ts';
+import type { EtcdSummary } from '../etcd.ts';
+import { forAll } from './answers.ts';
+import { etcdAgainst, etcdUnknownKey } from './etcd.ts';
+import { finding } from './finding.ts';
+import type { Finding } from './plan.ts';
+import type { DownNode, DownPolicy, RuleResult } from './policy.ts';
+
+const stillReading: RuleResult = { findings: [], reading: 'etcd status and members' };
+
+const isReading = ({ isPending, list }: EtcdSummary): boolean => isPending || list === 'loading';
+
+interface EtcdProblem {
+  readonly kind: keyof DownPolicy['etcd'];
+  readonly reason: string;
+  readonly remedy: string | null;
+  /** It is missing if the state of etcd is unknown. */
+  readonly member?: { readonly id: string; readonly address: string | null };
+}
+
+function listEtcdProblems(etcd: EtcdSummary): readonly EtcdProblem[] {
+  const unknown = etcdUnknown(etcd);
+  return [
+    ...(unknown ? [{ kind: 'unknown', reason: unknown.message, remedy: unknown.hint } as const] : []),
+    ...etcdTroubles(etcd).map((one) => ({
+      kind: one.name,
+      reason: one.sentence,
+      remedy: remedyOf(one),
+      member: one.member,
+    })),
+  ];
+}
+
+function findOverridable(
+  etcd: EtcdSummary,
+  { reason, remedy, member }: EtcdProblem,
+  { address, loss, isLast }: DownNode,
+): readonly Finding[] {
+  if (member) {
+    const isAtRisk = etcdAgainst(etcd, loss).ill.some(({ id }) => id === member.id);
+    return isAtRisk ? [finding('blocked', reason, remedy, { address, key: `etcd-member/${member.id}` })] : [];
+  }
+  // Once the run has taken all the others down, no member is left to report, and there is no quorum to protect.
+  const isHarmless = loss.role === 'worker' || (isLast === true && loss.down.length > 0);
+  return [finding(isHarmless ? 'warning' : 'blocked', reason, remedy, { address, key: etcdUnknownKey })];
+}
+
+/** Checks for members that are unknown, unhealthy or learners, and for alarms. */
+export function checkEtcdMembers(
+  etcd: EtcdSummary,
+  nodes: readonly DownNode[],
+  policy: DownPolicy,
+): RuleResult {
+  if (isReading(etcd)) return stillReading;
+  const hasControlPlane = nodes.some(({ loss }) => loss.role !== 'worker');
+  const findings = listEtcdProblems(etcd).flatMap((problem) => {
+    const { kind, reason, remedy, member } = problem;
+    const effect = policy.etcd[kind];
+    if (effect === 'override') return nodes.flatMap((node) => findOverridable(etcd, problem, node));
+    const blocks = effect === 'block' || (effect === 'block control planes' && hasControlPlane);
+    const about = member?.address ? { address: member.address } : {};
+    return [finding(blocks ? 'blocked' : 'warning', reason, remedy, about)];
+  });
+  return { findings, reading: null };
+}
+
+/** The remedy depends on why the other members have no quorum. */
+function chooseQuorumRemedy(etcd: EtcdSummary, { loss }: DownNode, policy: DownPolicy): string {
+  const alternative = policy.canOverrideQuorum ? ', or confirm that etcd loses quorum' : '';
+  if (etcdAgainst(etcd, loss).ill.length > 0) return `bring the other members back first${alternative}`;
+  if (loss.down.length > 0) return `leave more control planes running first${alternative}`;
+  if (etcd.members?.some(({ healthy, learner }) => learner || !healthy)) {
+    return `get every etcd member healthy and voting first${alternative}`;
+  }
+  return `add a third control plane${alternative ? ` first${alternative}` : ', or remove one of the two'}`;
+}
+
+/** The last control plane has no quorum to keep. Returns null for any other node, and if it is the only member. */
+function judgeLastMember(
+  etcd: EtcdSummary,
+  { address, name, loss, isLast, losesMember }: DownNode,
+): Finding | null {
+  if (!isLast) return null;
+  if (loss.leaves && loss.role !== 'worker') {
+    const reason = `${name} is the last control plane, so its member cannot leave etcd`;
+    return finding('blocked', reason, 'turn off graceful; the cluster is lost then', { address });
+  }
+  const { unknown, breaks } = etcdAgainst(etcd, loss);
+  if (!losesMember || (unknown ?? breaks) === null) return null;
+  return finding('warning', 'no other etcd member is up, so there is no quorum to keep', null, { address });
+}
+
+function findQuorumRisk(etcd: EtcdSummary, node: DownNode, policy: DownPolicy): Finding | null {
+  const { address, name, loss } = node;
+  const { unknown, breaks } = etcdAgainst(etcd, loss);
+  const isMember = loss.role !== 'worker';
+  if (unknown !== null) {
+    // The check of the members already asks for an override.
+    return policy.etcd.unknown === 'override'
+      ? finding('warning', 'unknown whether etcd keeps quorum', null, { address })
+      : finding('blocked', unknown, etcdUnknown(etcd)?.hint ?? null);
+  }
+  const [lost] = policy.needsWorkingNode ? clusterEtcdCheck(etcd).findings : [];
+  if (lost) return finding('blocked', lost.text, remedyOf(lost));
+  if (breaks !== null) {
+    const key = policy.canOverrideQuorum ? 'break-quorum' : undefined;
+    return finding('blocked', breaks, chooseQuorumRemedy(etcd, node, policy), { address, key });
+  }
+  if (policy.needsWorkingNode && isMember && !etcd.members?.some(({ id }) => id === loss.memberId)) {
+    const remedy = `check its etcd: ${talosctlLine('etcd', 'status')}, ${talosctlLine('service', 'etcd')}`;
+    return finding('blocked', `${name}: its etcd member is unknown`, remedy);
+  }
+  return null;
+}
+
+/**
+ * Checks that the other members keep quorum while each node is down.
+ *
+ * @param warn - says what the task makes of a warning, e.g. that the node has the only member
+ */
+export function checkQuorum<N extends DownNode>(
+  etcd: EtcdSummary,
+  nodes: readonly N[],
+  policy: DownPolicy,
+  warn: (node: N, warning: string) => readonly Finding[],
+): RuleResult {
+  if (isReading(etcd)) return stillReading;
+  const all = nodes.flatMap((node) => {
+    const risk = judgeLastMember(etcd, node) ?? findQuorumRisk(etcd, node, policy);
+    const warnings = risk ? [] : etcdAgainst(etcd, node.loss).warnings.flatMap((one) => warn(node, one));
+    return (risk ? [risk] : warnings).map((found) => ({ node, found }));
+  });
+  // What blocks one worker blocks all, so it is said once, unless each needs its own override.
+  const groups = Map.groupBy(all, ({ found }) => (found.canOverride ? found : found.reason));
+  const findings = [...groups.values()].flatMap((same) =>
+    forAll(
+      same.map(({ node }) => node),
+      () => same[0]?.found as Finding,
+    ),
+  );
+  return { findings, reading: null };
+}

@@ -1,0 +1,153 @@
+import { hostOf } from '../address.ts';
+import { timeSince } from '../age.ts';
+import { talosctlLine } from '../command-line.ts';
+import { errorOf, lastValue } from '../loaded.ts';
+import { isVersion } from '../minors.ts';
+import { isSilent, type NodeRecord, nodeName, roleOfNode } from '../node.ts';
+import { talosVersionOf } from '../node-facts.ts';
+import { isOnTheWay, notByWaiting, stuckOf } from '../on-the-way.ts';
+import { forAll, type NodeLabel } from './answers.ts';
+import { virtualHosts } from './endpoint.ts';
+import { finding } from './finding.ts';
+import type { Finding, NodePart, PlanInput } from './plan.ts';
+import type { DownPolicy, RuleResult } from './policy.ts';
+
+/** Whether a node responds: no problem, a finding, too early to say, or overdue without a failure. */
+export type NodeOutcome = Finding | 'reading' | 'overdue' | null;
+
+interface CheckedNode {
+  readonly record: NodeRecord;
+  /** An upgrade also checks the nodes that stay up. Other plans have no parts, because they only check those that go down. */
+  readonly part?: NodePart;
+}
+
+function chooseSilenceRemedy(isWorker: boolean, part: NodePart | undefined): string {
+  if (part === undefined) return 'power-cycle it, or check its console';
+  if (!isWorker) return 'bring it back or remove it from the cluster first';
+  return part === 'upgrade'
+    ? 'bring it back, remove it from the cluster, or exclude it'
+    : 'bring it back or remove it from the cluster, or type its name to continue without it';
+}
+
+/** A single failure may be a lost packet, and the node will be tried again. */
+function silenceOf({ record, part }: CheckedNode, now: number): NodeOutcome {
+  const { contact, address } = record;
+  if (contact.state === 'answering') return null;
+  if (!isSilent(record)) return 'reading';
+  const since = contact.since === null ? '' : ` for ${timeSince(contact.since, now)}`;
+  const why = contact.error ? `: ${contact.error.message}` : '';
+  // A silent worker does not affect quorum. A node that goes down must take the command.
+  const isWorker = roleOfNode(record) === 'worker';
+  const canOverride = isWorker && part !== undefined && part !== 'upgrade';
+  if (contact.isPending && !canOverride) return 'overdue';
+  const reason = `${nodeName(record)} has not responded${since}${why}`;
+  const about = { address, key: canOverride ? 'not-responding' : undefined };
+  return finding('blocked', reason, chooseSilenceRemedy(isWorker, part), about);
+}
+
+function versionOf({ record, part }: CheckedNode, policy: DownPolicy): NodeOutcome {
+  const { address, facts } = record;
+  const [name, version, error] = [nodeName(record), talosVersionOf(record), errorOf(facts.version)];
+  if (version !== null && (isVersion(version) || !policy.needsWorkingNode)) {
+    if (!error) return null;
+    // The last known version proves nothing: the node responds, but may have been upgraded since.
+    const reason = `${name} last reported ${version}, but its version cannot be read now: ${error.message}`;
+    return finding('warning', reason, `run: ${talosctlLine('version', '-n', address)}`, { address });
+  }
+  if (facts.version.status === 'loading') return 'reading';
+  const why = version === null ? (error?.message ?? 'it reports none') : `it reports ${version}`;
+  const isLeftOut = part === 'left out';
+  return finding(
+    isLeftOut ? 'warning' : 'blocked',
+    `the Talos version of ${name} is unknown: ${why}`,
+    isLeftOut ? null : 'exclude the node, or find out why it does not report it',
+    { address },
+  );
+}
+
+/** The quorum rule depends on the role. If a plan continues without it, the node counts as a control plane. */
+function roleOf(record: NodeRecord, policy: DownPolicy): NodeOutcome {
+  const { address, facts } = record;
+  if (roleOfNode(record) !== null || !policy.needsWorkingNode) return null;
+  if (facts.machineType.status === 'loading') return 'reading';
+  const why = errorOf(facts.machineType)?.message ?? 'it does not report its type';
+  return finding('blocked', `unknown whether ${nodeName(record)} is a control plane: ${why}`, null, {
+    address,
+  });
+}
+
+/** A virtual IP belongs to its current holder: when that goes down, the next command reaches another machine. */
+function virtualName(virtual: ReadonlySet<string>, { address, name }: NodeLabel): Finding | null {
+  if (!virtual.has(hostOf(address))) return null;
+  const reason = `${name} is listed by the virtual IP ${address}, which moves to another node when it goes down`;
+  return finding('blocked', reason, `use its own address: ${talosctlLine('config', 'node', 'ADDRESS…')}`, {
+    address,
+  });
+}
+
+/** A machine listed twice would go down twice, and would count as its own replacement. */
+function twiceNamed(nodes: readonly NodeRecord[]): readonly Finding[] {
+  const answering = nodes.filter(({ contact }) => contact.state === 'answering');
+  const machines = Map.groupBy(answering, ({ facts }) => lastValue(facts.identity));
+  return [...machines].flatMap(([identity, names]) => {
+    if (identity === null || names.length < 2) return [];
+    const addresses = names.map(({ address }) => address).join(' and ');
+    const remedy = `list it only once: ${talosctlLine('config', 'node', 'ADDRESS…')}, or the nodes in config.json`;
+    return [finding('blocked', `${addresses} are the same machine`, remedy)];
+  });
+}
+
+/**
+ * Checks that each node responds, and is the machine that it seems to be. Only its first problem is reported.
+ *
+ * @param checkMore - a rule of the task, for the nodes that have no other problem
+ */
+export function checkNodes(
+  input: PlanInput,
+  nodes: readonly CheckedNode[],
+  policy: DownPolicy,
+  checkMore: (node: CheckedNode) => NodeOutcome = () => null,
+): RuleResult {
+  const virtual = virtualHosts(input.survey);
+  const results = nodes.map((node) => {
+    const named = { address: node.record.address, name: nodeName(node.record) };
+    const outcome =
+      silenceOf(node, input.now) ??
+      virtualName(virtual, named) ??
+      versionOf(node, policy) ??
+      roleOf(node.record, policy) ??
+      checkMore(node);
+    return { ...named, outcome };
+  });
+  const identities = new Set(nodes.map(({ record }) => lastValue(record.facts.identity)));
+  const waiting = results.filter(({ outcome }) => outcome === 'reading').map(({ name }) => name);
+  return {
+    findings: [
+      ...twiceNamed(input.nodes.filter(({ facts }) => identities.has(lastValue(facts.identity)))),
+      ...results.flatMap(({ outcome }) => (outcome === null || typeof outcome === 'string' ? [] : [outcome])),
+      // Nodes whose requests are only pending block too, but nothing is known to be wrong with them.
+      ...forAll(
+        results.filter(({ outcome }) => outcome === 'overdue'),
+        (names) =>
+          finding('blocked', `still reading ${names}: no response yet`, 'wait; this check updates by itself'),
+      ),
+    ],
+    reading:
+      waiting.length === 0 ? null : waiting.length <= 4 ? waiting.join(', ') : `${waiting.length} nodes`,
+  };
+}
+
+/** A machine that is changing its stage blocks. One that never gets beyond `booting` only warns, because the task may be the cure. */
+export function checkStage(record: NodeRecord, now: number, policy: DownPolicy): readonly Finding[] {
+  const { address, facts } = record;
+  const name = nodeName(record);
+  const stage = lastValue(facts.machineStatus)?.stage ?? 'running';
+  // A silent node may stay in its last stage for long, and `checkNodes` reports the silence.
+  if (stage === 'running' || isSilent(record)) return [];
+  const stuck = stuckOf(record, now);
+  if (stuck !== null) return [finding('warning', `${name} is stuck: ${stuck}`, notByWaiting, { address })];
+  if (!isOnTheWay(stage) && !policy.needsWorkingNode) return [];
+  const reason = `${name} is ${isOnTheWay(stage) ? stage : `in stage ${stage}`}`;
+  const about = { address, key: policy.needsWorkingNode ? undefined : `stage/${stage}` };
+  return [finding('blocked', reason, 'wait until it is running, or find out who is working on it', about)];
+}

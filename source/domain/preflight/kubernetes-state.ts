@@ -1,0 +1,62 @@
+import { examineKubernetes } from '../doctor/kubernetes.ts';
+import { liveView } from '../doctor/patient.ts';
+import { type Loaded, lastValue, loading } from '../loaded.ts';
+import type { KubernetesNode } from '../node.ts';
+import { counted } from '../words.ts';
+import { asOfNow } from './answers.ts';
+import { podPlaces } from './disruptions.ts';
+import { finding } from './finding.ts';
+import type { Finding, NodePlan, PlanInput } from './plan.ts';
+import type { KubernetesReport } from './survey.ts';
+
+/** The node's own view of its Kubernetes Node object. */
+export function kubernetesOf({ nodes }: PlanInput, address: string): Loaded<KubernetesNode | null> {
+  const node = nodes.find((candidate) => candidate.address === address);
+  return node ? asOfNow(node, node.facts.kubernetes) : loading;
+}
+
+/** The node's name in Kubernetes, otherwise its own. */
+export function kubernetesName(
+  input: PlanInput,
+  node: { readonly address: string; readonly name: string },
+): string {
+  return lastValue(kubernetesOf(input, node.address))?.name ?? node.name;
+}
+
+/** Nodes on which the doctor finds this, or the Kubernetes API, which may know it earlier. */
+export function foundOn<T extends Pick<NodePlan, 'address' | 'name'>>(
+  nodes: readonly T[],
+  what: 'kubernetes' | 'cordon',
+  input: PlanInput,
+): readonly T[] {
+  const listed = lastValue(input.survey.cluster.kubernetes)?.nodes ?? [];
+  const isSo = ({ ready, cordoned }: (typeof listed)[number]) => (what === 'cordon' ? cordoned : !ready);
+  const names = new Set(listed.filter(isSo).map(({ name }) => name));
+  const found = input.nodes
+    .flatMap((node) => examineKubernetes(liveView(node, input.now)).findings)
+    .filter(({ name }) => name === what);
+  const addresses = new Set(found.map(({ node }) => node));
+  return nodes.filter((node) => addresses.has(node.address) || names.has(kubernetesName(input, node)));
+}
+
+/** Pods that no other node can take. They wait until this one is back. */
+export function stuckFindings(
+  report: KubernetesReport,
+  { name, address, kubernetes }: Readonly<Record<'name' | 'address' | 'kubernetes', string>>,
+): readonly Finding[] {
+  const { stuck } = podPlaces(report, kubernetes);
+  if (stuck === 0) return [];
+  const isAlone = report.nodes.length === 1;
+  const why = isAlone
+    ? 'there is no other node'
+    : 'every other node is cordoned, not Ready, tainted or not selected';
+  const way = isAlone ? '' : '; if that matters, uncordon a node, or change a toleration or node selector';
+  return [
+    finding(
+      'warning',
+      `${counted(stuck, 'pod')} on ${name} cannot run elsewhere: ${why}`,
+      `${stuck === 1 ? 'it is' : 'they are'} down until ${name} is back${way}`,
+      { address },
+    ),
+  ];
+}
