@@ -12,22 +12,26 @@ import { upgradePolicy } from '../../preflight/policy.ts';
 import { surveyOf } from '../../preflight/survey.ts';
 import { type CheckRule, conclude, targetsOf } from './check.ts';
 
-function passedText(input: PlanInput, targets: readonly NodePlan[]): string {
+/** Only the user can know where a tunnel ends. */
+function tunnelFindings(input: PlanInput, targets: readonly NodePlan[]): readonly Finding[] {
   const tunnelled = targets.filter(({ address }) => endpointFor(address, input).kind === 'tunnel');
-  if (tunnelled.length === 0) return 'every node can be reached through another one';
-  return `${namesOf(tunnelled)} through a tunnel: make sure it does not end at the node itself`;
+  if (tunnelled.length === 0) return [];
+  const reason = `${namesOf(tunnelled)}: the endpoint is a tunnel`;
+  return [finding('warning', reason, 'make sure that it does not end at the node itself')];
 }
 
 /** Is there an endpoint for each node that stays up while the node is down? */
 export const endpointCheck: CheckRule = (input, draft) => {
   const targets = targetsOf(draft);
+  const shared = checkEndpoints(input, targets, upgradePolicy);
   return conclude(
     {
       id: 'endpoint',
       title: 'Endpoints',
-      passed: passedText(input, targets),
+      passed: 'every node can be reached through another one',
       isNeeded: targets.length > 0,
-      ...checkEndpoints(input, targets, upgradePolicy),
+      ...shared,
+      findings: [...shared.findings, ...tunnelFindings(input, targets)],
     },
     input,
   );

@@ -123,14 +123,14 @@ it('does not believe an announced address before the configurations were read: i
   ]);
 });
 
-it('warns for a name, and passes a tunnel with a word', () => {
+it('warns for a name, and for a tunnel', () => {
   expect(said(check(through('talos.example.com')))).toEqual([
     'warning',
     'warning: ryzen, intel, m1mac: the endpoint talos.example.com is a host name; unknown whether it points to the node itself',
   ]);
   expect(check(through('127.0.0.1:50001'))).toMatchObject({
-    status: 'passed',
-    summary: 'ryzen, intel, m1mac through a tunnel: make sure it does not end at the node itself',
+    status: 'warning',
+    findings: [{ reason: 'ryzen, intel, m1mac: the endpoint is a tunnel' }],
   });
 });
 
