@@ -45,7 +45,9 @@ export function clipboardSequence(
     return { sequence, note: 'to tmux, which needs `set -g set-clipboard on`' };
   }
   if (environment.STY || terminal.startsWith('screen')) {
-    return { sequence: throughScreen(sequence), note: 'to the clipboard, through GNU screen' };
+    // Over SSH, tmux can look the same. It drops a long wrapped copy, and GNU screen prints a long plain one.
+    const hint = environment.STY ? '' : ' (in tmux, set TERM=tmux-256color)';
+    return { sequence: throughScreen(sequence), note: `to the clipboard, through GNU screen${hint}` };
   }
   return { sequence, note: 'to the clipboard' };
 }

@@ -47,6 +47,7 @@ describe('OSC 52', () => {
       expect(Math.max(...pieces.map((piece) => piece.length))).toBeLessThan(256);
       expect(pieces.join('')).toBe(clipboardSequence(long, { TERM: 'xterm' }).sequence);
       expect(note).toContain('GNU screen');
+      expect(note?.includes('TERM=tmux')).toBe(!('STY' in environment));
     },
   );
 
