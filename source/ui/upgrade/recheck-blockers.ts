@@ -8,7 +8,11 @@ const pauseMs = { first: 15_000, max: 120_000 };
 
 const planPages: readonly string[] = ['plan', 'preflight', 'commands', 'power'];
 
-const findPlanPage = ({ pages }: ViewState) => pages.findLast((page) => planPages.includes(page));
+/** A refresh must not disturb a run on top of the plan, nor an override that is being typed. */
+function findPlanPage({ pages, pageViews }: ViewState): string | undefined {
+  const page = pages.at(-1);
+  return page !== undefined && planPages.includes(page) && !pageViews[page]?.field ? page : undefined;
+}
 
 /** Reads the data of a plan again while a check blocks it, so that a blocker clears once its cause is gone. */
 export function recheckBlockers(screen: Screen): void {

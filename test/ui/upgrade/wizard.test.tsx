@@ -556,6 +556,25 @@ describe('the preflight', () => {
     expect(app.asked).toEqual(['refresh', 'refresh']);
   });
 
+  it('reads again by itself, ever more slowly, only while a check blocks and the page is open', async () => {
+    const { app, upgrade } = await open('3', { checks: refusals });
+    const refreshes = () => upgrade.asked.filter((call) => call === 'refresh').length;
+    for (const [ms, count] of [
+      [15_000, 1],
+      [15_000, 1],
+      [15_000, 2],
+    ] as const) {
+      await app.elapse(ms);
+      expect(refreshes()).toBe(count);
+    }
+    await app.press('1');
+    await app.elapse(120_000);
+    expect(refreshes()).toBe(2);
+    const ready = await open('3');
+    await ready.app.elapse(120_000);
+    expect(ready.upgrade.asked).toEqual(['start']);
+  });
+
   it('changes nothing where the context is read-only, and says so', async () => {
     const { app, upgrade } = await open('3P', { checks: refusals, readOnly: true });
     expect(footer(app)).toContain('P: this context is read-only');
