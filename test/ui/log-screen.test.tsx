@@ -650,3 +650,18 @@ describe('a log that is opened at a moment', () => {
     expect(log(app).picked).toMatchObject([{ kind: 'earlier-boot', moment: { at: 1 } }]);
   });
 });
+
+it('shows only warnings on the first screen, and every line once the user turns to the log', async () => {
+  const app = await renderApp(homelab, { columns: 120, rows: 40 });
+  const line = (level: string, text: string) =>
+    `${level}1123 04:00:01.000000    2089 kubelet.go:163] "${text}"`;
+  app.showLines(kubelet, [line('I', 'chatter')]);
+  await app.press('');
+  expect(app.lastFrame()).toContain('No warnings or errors since');
+  app.showLines(kubelet, [line('W', 'slow-disk')]);
+  await app.press('');
+  const shown = () => ['chatter', 'slow-disk'].filter((text) => app.lastFrame().includes(text));
+  expect(shown()).toEqual(['slow-disk']);
+  await app.press('l');
+  expect(shown()).toEqual(['chatter', 'slow-disk']);
+});
