@@ -26,7 +26,7 @@ const joined = (...words: readonly (string | null | undefined | false)[]): strin
 
 /** Memory is sold by powers of two. */
 const memoryText = ({ memoryBytes }: BareMachine): string =>
-  memoryBytes === null ? '' : `${Math.round(memoryBytes / 2 ** 30)} GB`;
+  memoryBytes === null ? '' : `${Math.round(memoryBytes / 2 ** 30)} GiB`;
 
 /** E.g. "Dell OptiPlex 7050". Some products repeat their manufacturer. */
 function makeOf({ system }: BareMachine): string {
@@ -34,7 +34,7 @@ function makeOf({ system }: BareMachine): string {
   return product.startsWith(maker) ? product : `${maker} ${product}`.trim();
 }
 
-/** E.g. "4 cores, 16 GB, Dell OptiPlex 7050". The figures come first, because a narrow screen cuts the end. */
+/** E.g. "4 cores, 16 GiB, Dell OptiPlex 7050". The figures come first, because a narrow screen cuts the end. */
 function machineText(machine: BareMachine): string {
   const cores = machine.processors.reduce((sum, one) => sum + (one.cores ?? 0), 0);
   return joined(cores > 0 && counted(cores, 'core'), memoryText(machine), makeOf(machine));
