@@ -71,14 +71,13 @@ const table = {
   'file-system': row('unhealthy', 'warn', 'stop', 'ignore', { causes: ['disk'] }),
   'network-card': row('degraded', 'warn', 'stop', 'ignore'),
   'address-overlap': row('degraded', 'warn', 'ignore', 'ignore'),
-  clock: row('degraded', 'warn', 'ignore', 'ignore', { causes: ['network-card', 'link', 'dns', 'dhcp'] }),
+  clock: row('degraded', 'warn', 'ignore', 'ignore', { causes: ['network-card', 'link', 'dns'] }),
   'disk-full': row('degraded', 'warn', 'ignore', 'ignore', lasting),
   volume: row('degraded', 'warn', 'stop', 'ignore', { causes: ['stuck', ...disks, 'disk-full'] }),
   link: row('degraded', 'warn', 'stop', 'ignore', { causes: ['network-card'], ...lasting }),
   bond: row('degraded', 'warn', 'stop', 'ignore', { causes: ['network-card'], ...lasting }),
-  dhcp: notice,
   dns: row('degraded', 'warn', 'ignore', 'ignore', {
-    causes: ['network-card', 'address-overlap', 'link', 'dhcp'],
+    causes: ['network-card', 'address-overlap', 'link'],
     normalWhile: 'booting',
     ...lasting,
   }),
@@ -151,8 +150,9 @@ const table = {
     normalWhile: 'booting',
   }),
   mtu: notice,
-  flannel: row('degraded', 'warn', 'ignore', 'ignore', lasting),
-  // No rule finds it any more. The name is still valid in config.json.
+  // No rule finds these three any more. The names are still valid in config.json.
+  dhcp: notice,
+  flannel: notice,
   'load-balancer': notice,
   'static-pods': row('degraded', 'warn', 'wait', 'ignore', {
     causes: [...start, ...etcd, 'service', 'etcd-slow'],

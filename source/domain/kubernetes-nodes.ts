@@ -12,10 +12,6 @@ export interface KubernetesMachine {
   readonly addresses: readonly string[];
   /** Since when it is Ready, or is not, in ms since the epoch; null or missing if not reported. */
   readonly changedAt?: number | null;
-  /** Since when it has waited for a cloud controller; missing if it does not. */
-  readonly uninitializedSince?: number;
-  /** Where Flannel on other nodes sends the packets for its pods. */
-  readonly flannelAddress?: string;
   /** Conditions such as DiskPressure that hold now; missing if there are none. */
   readonly problems?: readonly {
     readonly type: string;

@@ -90,40 +90,32 @@ export const nodeSchema = z
 /** Those of the kubelet, the CNI and node-problem-detector. Other conditions may be good news. */
 const badCondition = /^(?:(?:Disk|Memory|PID)Pressure|NetworkUnavailable|KernelDeadlock|ReadonlyFilesystem)$/;
 
-const uninitializedTaint = 'node.cloudprovider.kubernetes.io/uninitialized';
 const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
 
 /** The same item, for what it says of the machine. */
 export const machineSchema = z
   .object({
-    metadata: z.object({ name: word, labels: record, annotations: record, creationTimestamp: text }),
-    spec: z.object({ taints }).nullish(),
+    metadata: z.object({ name: word, labels: record }),
     status: z.object({ conditions, addresses: internalAddresses }).nullish(),
   })
-  .transform(
-    ({ metadata: { name, labels, annotations, creationTimestamp }, spec, status }): KubernetesMachine => {
-      const isUninitialized = spec?.taints.some(({ key }) => key === uninitializedTaint);
-      const flannelAddress = annotations['flannel.alpha.coreos.com/public-ip'];
-      const changedAt = readyChangedAt(status?.conditions ?? []);
-      const problems = (status?.conditions ?? [])
-        .filter((one) => one.status === 'True' && badCondition.test(one.type))
-        .map((one) => ({
-          type: one.type,
-          message: one.message ?? '',
-          since: momentOf(one.lastTransitionTime),
-        }));
-      return {
-        name,
-        role: Object.hasOwn(labels, controlPlaneLabel) ? 'controlplane' : 'worker',
-        ready: isReady(status?.conditions ?? []),
-        addresses: status?.addresses ?? [],
-        ...(changedAt === null ? {} : { changedAt }),
-        ...(problems.length > 0 && { problems }),
-        ...(isUninitialized && { uninitializedSince: momentOf(creationTimestamp) ?? 0 }),
-        ...(flannelAddress && { flannelAddress: sanitizeLine(flannelAddress) }),
-      };
-    },
-  );
+  .transform(({ metadata: { name, labels }, status }): KubernetesMachine => {
+    const changedAt = readyChangedAt(status?.conditions ?? []);
+    const problems = (status?.conditions ?? [])
+      .filter((one) => one.status === 'True' && badCondition.test(one.type))
+      .map((one) => ({
+        type: one.type,
+        message: one.message ?? '',
+        since: momentOf(one.lastTransitionTime),
+      }));
+    return {
+      name,
+      role: Object.hasOwn(labels, controlPlaneLabel) ? 'controlplane' : 'worker',
+      ready: isReady(status?.conditions ?? []),
+      addresses: status?.addresses ?? [],
+      ...(changedAt === null ? {} : { changedAt }),
+      ...(problems.length > 0 && { problems }),
+    };
+  });
 
 export const owners = list(z.object({ kind: word, controller: z.boolean().nullish() }));
 

@@ -37,9 +37,8 @@ describe('the doctor reads', () => {
     expect(readFrom('sharedAddresses')).toEqual([{ address: '192.168.1.100', link: 'enp1s0' }]);
   });
 
-  it('the cluster endpoint and the subnets, without the machine config', () => {
+  it('the cluster endpoint, without the machine config', () => {
     expect(readFrom('clusterEndpoint')).toBe('192.168.1.100:6443');
-    expect(readFrom('clusterSubnets')).toEqual(['10.244.0.0/16', '10.96.0.0/12']);
   });
 
   it('when configurations were changed, and nothing else of them', () => {

@@ -130,17 +130,6 @@ describe('causes', () => {
   });
 });
 
-it('shows a difference only with a problem that it can explain', () => {
-  const differences = (problem: Partial<Exam>) => {
-    const read = each((name) =>
-      name === 'ryzen' ? { ...problem, timeServers: ['a'] } : { timeServers: ['b'] },
-    );
-    return groupsOf({ read })[0]?.cause.evidence?.filter(({ label }) => label === 'differs');
-  };
-  expect(differences({ timeStatus: { synced: false, syncDisabled: false } })).toHaveLength(1);
-  expect(differences(failing('no such file'))).toEqual([]);
-});
-
 it('has one line for a change on all nodes, and offers to undo it only if the problem began soon after', () => {
   const { cluster, own } = doctorInput({ read: each(() => ({ configurationAt: ago(50) })) });
   const before = (since: number) =>

@@ -5,7 +5,6 @@ import { readHead } from '../logs/line.ts';
 import { isContainer } from '../node-facts.ts';
 import { oncePerLog } from './kernel-log.ts';
 import type { Patient } from './patient.ts';
-import { kindOfMessage } from './recurring.ts';
 import { quoteOf } from './witness-line.ts';
 
 /** One entry that Talos itself logged. */
@@ -19,8 +18,6 @@ export interface TalosMessage {
   readonly text: string;
   /** The field `error`; empty if it has none. */
   readonly error: string;
-  /** The field `link`, if it has one. */
-  readonly link?: string;
 }
 
 /** In a container, the time is repeated after the tag. */
@@ -30,17 +27,11 @@ const ofRuntime = /^\d{4}-\S+\s+(DEBUG|INFO|WARN|ERROR)\s+(.*)/;
 const untagged = /^(?:user: +\w+: \[\S+\]:|\s)(.*)/;
 
 /** Not parsed as JSON, because the kernel cuts long lines. */
-function fieldsOf(words: string): Pick<TalosMessage, 'controller' | 'text' | 'error' | 'link'> {
+function fieldsOf(words: string): Pick<TalosMessage, 'controller' | 'text' | 'error'> {
   const controller = /"controller": ?"([\w.]+)/.exec(words)?.[1] ?? null;
   if (controller === null && !words.includes('{"component":')) return { controller, text: words, error: '' };
   const error = /"error": ?"((?:[^"\\]|\\.)*)/.exec(words)?.[1] ?? '';
-  const link = /"link": ?"([^"]+)"/.exec(words)?.[1];
-  return {
-    controller,
-    text: words.split(/\s\{"/, 1)[0] ?? '',
-    error: unescaped(error),
-    ...(link && { link }),
-  };
+  return { controller, text: words.split(/\s\{"/, 1)[0] ?? '', error: unescaped(error) };
 }
 
 /** In the log of machined, the error of a task has a line of its own, with nothing before it. */
@@ -122,21 +113,4 @@ export function streakOf(messages: readonly TalosMessage[], now: number): Streak
     if (since - at >= sameEntryMs) [since, count] = [at, count + 1];
   }
   return { since, last, count, lastsMs: last.at - since };
-}
-
-/** What Talos said just before several of these moments: warnings first, then what it said most often. */
-export function saidBefore(messages: readonly TalosMessage[], times: readonly number[]): readonly string[] {
-  const near = messages.filter(
-    ({ at, level, text }) =>
-      level !== 1 &&
-      !text.startsWith('service[') &&
-      times.some((time) => time - at < 15_000 && at - time < 2000),
-  );
-  const warns = (same: readonly TalosMessage[]): number =>
-    Number(same.some(({ level }) => (level ?? 0) >= 3));
-  return [...Map.groupBy(near, ({ text }) => kindOfMessage(text)).values()]
-    .filter((same) => (same.at(-1)?.at ?? 0) - (same[0]?.at ?? 0) > 15_000)
-    .toSorted((a, b) => warns(b) - warns(a) || b.length - a.length)
-    .slice(0, 3)
-    .flatMap((same) => same.slice(-1).map(quoteTalos));
 }

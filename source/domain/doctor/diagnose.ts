@@ -11,7 +11,7 @@ import { type Access, examineAccess, examineCertificate, issuerIn } from './acce
 import { bootDefaultCheck } from './boot-default.ts';
 import { includesProblem, mayExplain, type Trouble, traceCauses } from './causes.ts';
 import { changesBefore, type Happening } from './changes-before.ts';
-import { differenceTeller, settingsChecks } from './compare.ts';
+import { settingsChecks } from './compare.ts';
 import { complaintsCheck, withComplaints } from './complaints.ts';
 import { dataChecks } from './data.ts';
 import { etcdClusterChecks } from './etcd-cluster.ts';
@@ -20,7 +20,6 @@ import { bootstrapCheck, memberChecks } from './etcd-member.ts';
 import { slowEtcdCheck } from './etcd-speed.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
 import { findingsOf, isFailure } from './finding.ts';
-import { flannelFindings } from './flannel.ts';
 import { removedCheck, shutDown, versionCheck } from './history.ts';
 import { kernelChecks } from './kernel.ts';
 import {
@@ -37,7 +36,7 @@ import { logStorms } from './log-storm.ts';
 import { clockChecks, contactCheck, examineStage, memoryCheck, outOfMemoryCheck } from './machine.ts';
 import { isMuted, muteIdOf } from './mute.ts';
 import { kubeSpanCheck, nameServersCheck, virtualAddressCheck } from './network.ts';
-import { cloudFindings, conditionFindings, lostNodeFindings } from './node-objects.ts';
+import { conditionFindings, lostNodeFindings } from './node-objects.ts';
 import type { Patient } from './patient.ts';
 import { joined, sameProblems } from './same-problem.ts';
 import { examineServices } from './services.ts';
@@ -131,9 +130,7 @@ function checksOfObjects({
   return [
     withMore(nodeObjectsCheck(machines, patients), [
       ...patients.flatMap(conditionFindings),
-      ...patients.flatMap(cloudFindings),
       ...lostNodeFindings(objects, patients, now),
-      ...flannelFindings(patients),
     ]),
     withMore(podsCheck(warnings, now), [
       ...stuckPodFindings(events, away, now),
@@ -231,7 +228,6 @@ function groupsOf(
   const namesOf = (findings: readonly DoctorFinding[]): readonly string[] => [
     ...new Set(findings.flatMap(({ node }) => (node === null ? [] : nameOf(node)))),
   ];
-  const withDifferences = differenceTeller(cluster.patients);
   const followsOf = new Map(troubles.map(({ cause, follows }) => [cause, follows]));
   const about = (same: readonly DoctorFinding[]) => ({
     nodes: namesOf(same),
@@ -251,7 +247,7 @@ function groupsOf(
       );
     const quoted = [...new Set(quotes)].slice(0, maxNoticesQuoted).map((text) => ({ label: 'notice', text }));
     const explains = !isProblem(cause) && follows.some(isProblem);
-    const shown = withDifferences(explains ? { ...cause, gravity: 'warning' } : cause, addresses);
+    const shown: DoctorFinding = explains ? { ...cause, gravity: 'warning' } : cause;
     return {
       key: JSON.stringify([name, key, text]),
       cause: quoted.length === 0 ? shown : { ...shown, evidence: [...(shown.evidence ?? []), ...quoted] },

@@ -139,31 +139,6 @@ function leftovers(planes: readonly Patient[], members: readonly EtcdMember[]): 
   });
 }
 
-/** The virtual IP moves, and the member then cannot be reached. It also needs etcd, so it is missing after a power cut. */
-function onVirtualAddress(
-  planes: readonly Patient[],
-  members: readonly EtcdMember[],
-): readonly DoctorFinding[] {
-  const shared = planes.flatMap(({ exam }) => lastValue(exam('sharedAddresses')) ?? []);
-  return members.flatMap(({ id, hostname, hosts }): readonly DoctorFinding[] => {
-    const isShared = (host: string): boolean =>
-      shared.some(({ address }) => hostOf(address) === hostOf(host));
-    if (hosts.length === 0 || !hosts.every(isShared)) return [];
-    return [
-      {
-        name: 'etcd-peers',
-        key: `etcd:virtual-ip:${id}`,
-        node: null,
-        gravity: 'warning',
-        isAlone: true,
-        text: `etcd member ${hostname} advertises the virtual IP ${listed(hosts)} as its own address`,
-        next: 'Set cluster.etcd.advertisedSubnets so that it leaves out the virtual IP.',
-        opens,
-      },
-    ];
-  });
-}
-
 /** What only shows when the control planes are compared. */
 export function etcdClusterChecks(
   patients: readonly Patient[],
@@ -177,7 +152,6 @@ export function etcdClusterChecks(
     ...checkIfFound('etcd members', 'etcd members', [
       ...twoClusters(planes, members),
       ...leftovers(planes, members),
-      ...onVirtualAddress(planes, members),
     ]),
     ...checkIfFound('etcd logs', 'logs etcd', [...etcdDataFindings(planes), ...peerFindings(planes)]),
   ];

@@ -7,7 +7,6 @@ import { hasServiceFailed } from '../health.ts';
 import { errorOf, lastValue } from '../loaded.ts';
 import { isSilent, roleOfNode } from '../node.ts';
 import { listed } from '../words.ts';
-import { talosMessagesOf } from './complaint-log.ts';
 import { alarmTrouble, learnerTrouble, type MemberTrouble, memberIllness } from './etcd.ts';
 import { foreignData } from './etcd-data.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
@@ -36,28 +35,6 @@ function preparesSince(patient: Patient): number | null {
 /** An etcd with data starts sooner. */
 const startsWithinMs = 2 * 60_000;
 
-/** The address of the cluster endpoint if no machine has it. A virtual IP only appears after the bootstrap. */
-function absentEndpoint(patient: Patient): string | undefined {
-  if (lastValue(patient.exam('sharedAddresses'))?.length !== 0) return undefined;
-  return talosMessagesOf(patient)
-    .filter(({ at }) => patient.now - at < 5 * 60_000)
-    .map(({ error }) => /dial tcp (\S+):6443: connect: no route to host/.exec(error)?.[1])
-    .findLast(Boolean);
-}
-
-/** A wrong address is easier to correct before etcd and Kubernetes use it. */
-function bootstrapAdvice(first: Patient): Pick<DoctorFinding, 'next' | 'run'> {
-  const absent = absentEndpoint(first);
-  return absent === undefined
-    ? {
-        next: 'If the cluster is new, run this once, on one control plane. If it had data before, restore a snapshot instead.',
-        run: talosctlLine('-n', first.node.address, 'bootstrap'),
-      }
-    : {
-        next: `Do not bootstrap yet: nothing responds at ${absent}, the cluster endpoint. Check the machine's address and cluster.controlPlane.endpoint first.`,
-      };
-}
-
 /** No control plane has data of etcd: each waits for the others to have some. */
 export function bootstrapCheck(patients: readonly Patient[]): DoctorCheck {
   const planes = patients.filter(({ node }) => roleOfNode(node) === 'controlplane');
@@ -80,7 +57,8 @@ export function bootstrapCheck(patients: readonly Patient[]): DoctorCheck {
             node: null,
             gravity: 'bad',
             text: 'etcd has not started on any control plane: a new cluster waits for its bootstrap',
-            ...bootstrapAdvice(first),
+            next: 'If the cluster is new, run this once, on one control plane. If it had data before, restore a snapshot instead.',
+            run: talosctlLine('-n', first.node.address, 'bootstrap'),
             opens,
             since: since || null,
           },

@@ -1,7 +1,5 @@
 import { signsOf } from '../health.ts';
-import { lastValue } from '../loaded.ts';
 import { isContainer } from '../node-facts.ts';
-import { isLinkUp } from '../tabs/network.ts';
 import { checkOf, type DoctorCheck, type NodeFinding } from './finding.ts';
 import { isHarmlessIn } from './harmless.ts';
 import { type KernelComplaint, kernelComplaints } from './kernel-complaints.ts';
@@ -119,32 +117,6 @@ function stormFindings(
   ];
 }
 
-const networkFirmware =
-  /(?:Direct firmware load for|load firmware file) "?((?:bnx2x?|qed|cxgb\d|rtl_nic|tigon|intel\/ice)\/[^\s"]+)/;
-
-/** Healthy machines lack firmware for much that they don't use: it only matters if a configured link is not up. */
-function firmwareFindings(messages: readonly KernelMessage[], patient: Patient): readonly NodeFinding[] {
-  const links = lastValue(patient.exam('links'));
-  const isUp = (wanted: string): boolean | undefined =>
-    links?.some((link) => [link.name, ...(link.otherNames ?? [])].includes(wanted) && isLinkUp(link));
-  const down = lastValue(patient.exam('wantedLinks'))?.find(
-    ({ name, isPhysical, layer }) => isPhysical && layer === 'configuration' && isUp(name) === false,
-  );
-  const missing = down ? messages.filter(({ text }) => networkFirmware.test(text)) : [];
-  const file = networkFirmware.exec(missing[0]?.text ?? '')?.[1];
-  if (!down || file === undefined) return [];
-  return [
-    {
-      name: 'network-card',
-      key: 'kernel:firmware',
-      gravity: 'warning',
-      text: `${down.name} is not up, and a network card lacks its firmware ${file}`,
-      next: 'Upgrade to an image with the system extension that has this firmware.',
-      ...quoteKernel(missing, patient),
-    },
-  ];
-}
-
 /** The driver and the address of a PCI device. */
 const ofDevice = /^([\w-]+):? (\w{4}:\w\w:\w\w\.\d): /;
 /** `dev_err_probe` prints "error -ENODEV: " before the reason. */
@@ -188,7 +160,6 @@ function kernelFindings(lines: readonly string[], patient: Patient): readonly No
     ...kernelDiskFindings(messages, patient),
     ...kernelMemoryFindings(messages, patient),
     ...[...known].flatMap(([key, all]) => knownFinding(key, all, patient)),
-    ...firmwareFindings(messages, patient),
     ...driverFindings(messages, patient),
     ...stormFindings(unknown.values(), patient),
   ];

@@ -1,12 +1,8 @@
 import { lastValue } from '../loaded.ts';
-import { freshBoot } from '../on-the-way.ts';
 import { isLinkUp, isVirtualLink, type Link } from '../tabs/network.ts';
 import { listed } from '../words.ts';
-import { quoteTalos, talosMessagesOf } from './complaint-log.ts';
 import { checkOf, type DoctorCheck, type NodeFinding } from './finding.ts';
-import { isStarting } from './machine.ts';
 import type { Patient, WantedLink } from './patient.ts';
-import { recurrenceOf } from './recurring.ts';
 
 const opens = { tab: 'network' } as const;
 
@@ -84,52 +80,6 @@ function missingLinks(links: readonly Link[], wanted: readonly WantedLink[]): re
     }));
 }
 
-/**
- * A spare port asks in vain for ever. But a link with an address had a lease, and loses it at the next boot, and a VLAN or
- * a tunnel only asks because its configuration says so.
- */
-function leaseFindings(links: readonly Link[], patient: Patient): readonly NodeFinding[] {
-  // If the server ignores a renewal, Talos asks again by broadcast (siderolabs/talos#12883).
-  const failures = talosMessagesOf(patient).filter(
-    ({ text, error }) =>
-      text.endsWith('request/renew failed') && !error.startsWith('got an error while processing'),
-  );
-  return [...Map.groupBy(failures, ({ link }) => link)].flatMap(([name, all]): readonly NodeFinding[] => {
-    const [series, last] = [
-      recurrenceOf(
-        all.map(({ at }) => at),
-        patient.now,
-        30 * 60_000,
-      ),
-      all.at(-1),
-    ];
-    const addresses = lastValue(patient.exam('addresses'));
-    const own = addresses?.find(
-      ({ link, family, scope }) => link === name && family === 'inet4' && scope === 'global',
-    );
-    if (!addresses || !last || !series || series.times.length < 4) return [];
-    const isSpare =
-      !links.some((link) => link.name === name && !isPort(link)) &&
-      !last.error.includes('error writing packet');
-    if (own ? series.lastsMs < freshBoot : isSpare || isStarting(patient)) return [];
-    return [
-      {
-        name: 'dhcp',
-        key: `dhcp:${name}`,
-        gravity: 'notice',
-        isAlone: true,
-        text: `DHCP keeps failing on ${name}, which has ${own ? `the address ${own.address}` : 'no address'}`,
-        next: own
-          ? 'Check the DHCP server before you reboot this machine. If the address is static, turn DHCP off for this link.'
-          : 'If it needs no address, turn DHCP off for it in the machine config. Otherwise check its parent link and the switch port.',
-        opens,
-        since: series.since,
-        evidence: [{ label: 'Talos log', text: quoteTalos(last) }],
-      },
-    ];
-  });
-}
-
 export const linksCheck = (patient: Patient): DoctorCheck =>
   checkOf(patient.node, {
     name: 'links',
@@ -140,7 +90,6 @@ export const linksCheck = (patient: Patient): DoctorCheck =>
       ...bondFindings(links),
       ...portFindings(links, patient),
       ...mtuFindings(links),
-      ...leaseFindings(links, patient),
     ],
     fine: (links) => `${links.filter((link) => !isVirtualLink(link) && isLinkUp(link)).length} up`,
   });

@@ -28,24 +28,6 @@ export const conditionFindings = ({ node, object }: Patient): readonly DoctorFin
     evidence: message === '' ? [] : [{ label: type, text: message }],
   }));
 
-/** With an external cloud provider, a Node is Ready but takes no pods until the cloud controller has lifted its taint. */
-export function cloudFindings({ node, object, now }: Patient): readonly DoctorFinding[] {
-  const since = object?.uninitializedSince;
-  if (since === undefined || now - since < 10 * minute || isSilent(node)) return [];
-  return [
-    {
-      name: 'node-condition',
-      key: 'node-condition:uninitialized',
-      node: node.address,
-      gravity: 'warning',
-      text: 'takes no pods, because no cloud controller has initialized its Node',
-      next: 'Check the log of the cloud controller manager. If you run none, turn off cluster.externalCloudProvider.',
-      opens: { tab: 'overview' },
-      since: since || null,
-    },
-  ];
-}
-
 /** Nodes that are not Ready and have no machine in the list. Discovery forgets a dead machine after 30 minutes. */
 export function lostNodeFindings(
   machines: readonly KubernetesMachine[],

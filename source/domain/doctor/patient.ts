@@ -10,7 +10,7 @@ import type { WithoutCredentials } from '../machine.ts';
 import type { NodeRecord } from '../node.ts';
 import type { Container, StaticPod } from '../tabs/containers.ts';
 import type { Diagnostic } from '../tabs/diagnostics.ts';
-import type { Link, Resolvers, TimeServers } from '../tabs/network.ts';
+import type { Link } from '../tabs/network.ts';
 import type { TimeCheck, TimeStatus } from '../tabs/overview.ts';
 
 /** `get kubespanpeerstatuses`. */
@@ -85,15 +85,10 @@ export interface Exam {
   readonly sharedAddresses: readonly SharedAddress[];
   /** Host and port of the Kubernetes API in its configuration; null if it has none. */
   readonly clusterEndpoint: string | null;
-  readonly clusterId: string;
   /** The entry of systemd-boot that it runs; null with another boot loader. */
   readonly bootedEntry: string | null;
   /** The Talos version of the default entry. */
   readonly defaultVersion: string;
-  /** Those of pods and of services. */
-  readonly clusterSubnets: readonly string[];
-  readonly resolvers: Resolvers;
-  readonly timeServers: TimeServers;
   /** When the configuration was changed last, by its own clock. */
   readonly configurationAt: number | null;
   /** The last lines of these logs, oldest first. */

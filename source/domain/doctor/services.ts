@@ -2,9 +2,7 @@ import type { FindingName } from '../finding-kinds.ts';
 import { countServices, hasServiceFailed, isDown, lastEventOf, serviceReason } from '../health.ts';
 import { lastValue } from '../loaded.ts';
 import type { Service } from '../node.ts';
-import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { whyTalosDoesNot } from '../service-verbs.ts';
-import { saidBefore, talosMessagesOf } from './complaint-log.ts';
 import { checkOf, type DoctorCheck, type FindingPlace, type NodeFinding, type Witness } from './finding.ts';
 import type { Patient } from './patient.ts';
 import type { Recurrence } from './recurring.ts';
@@ -177,8 +175,7 @@ function downFinding(service: Service, { node, exam }: Machine): NodeFinding {
   };
 }
 
-function orderlyFinding({ id }: Service, { times, since }: Recurrence, machine: Machine): NodeFinding {
-  const quotes = saidBefore(talosMessagesOf(machine), times);
+function orderlyFinding({ id }: Service, { times, since }: Recurrence): NodeFinding {
   return {
     name: isExtension(id) ? 'extension' : 'service',
     key: `service:${id}`,
@@ -190,10 +187,7 @@ function orderlyFinding({ id }: Service, { times, since }: Recurrence, machine: 
     // Reading it also shows which restarts were requested.
     witness: [{ kind: 'service', name: 'machined', about: `service[${id}](Failed)` }],
     since,
-    evidence: [
-      ...quotes.map((text) => ({ label: 'Talos log', text })),
-      { label: 'restarted', text: `at least ${times.length} times` },
-    ],
+    evidence: [{ label: 'restarted', text: `at least ${times.length} times` }],
   };
 }
 
@@ -216,32 +210,13 @@ function flappingFindings(service: Service, machine: Machine): readonly NodeFind
   ];
 }
 
-/** An extension that only has one job finishes during the boot. One that finishes later was stopped, and stays so. */
-function stoppedFindings({ id, state, changedAt }: Service, { node, now }: Machine): readonly NodeFinding[] {
-  const isRunning = lastValue(node.facts.machineStatus)?.stage === 'running';
-  if (!isExtension(id) || state !== 'Finished' || changedAt === null || !isRunning) return [];
-  if (changedAt - (bootedAt(node) ?? changedAt) < freshBoot || now - changedAt < 60_000) return [];
-  return [
-    {
-      name: 'extension',
-      key: `service:${id}`,
-      gravity: 'notice',
-      isAlone: true,
-      text: `${id} has stopped, and Talos does not start it again`,
-      next: 'If you did not stop it on purpose, start it in the services tab.',
-      opens: { log: id },
-      since: changedAt,
-    },
-  ];
-}
-
 function serviceFindings(service: Service, machine: Machine): readonly NodeFinding[] {
   const loop = restartLoopOf(service, machine);
   if (loop || isExit(service)) return [exitFinding(service, loop)];
   const orderly = orderlyLoopOf(service, machine);
-  if (orderly) return [orderlyFinding(service, orderly, machine)];
+  if (orderly) return [orderlyFinding(service, orderly)];
   if (isDown(service)) return [downFinding(service, machine)];
-  return [...flappingFindings(service, machine), ...stoppedFindings(service, machine)];
+  return flappingFindings(service, machine);
 }
 
 export const examineServices = (machine: Machine): DoctorCheck =>

@@ -5,7 +5,6 @@ import { bootedAt } from '../on-the-way.ts';
 import { type Container, isRunning, type StaticPod } from '../tabs/containers.ts';
 import { counted } from '../words.ts';
 import { apiServerCheck, apiServerKey } from './api-server.ts';
-import { quoteTalos, talosMessagesOf } from './complaint-log.ts';
 import { checkOf, type DoctorCheck, type DoctorFinding, type NodeFinding, toOurClock } from './finding.ts';
 import type { Patient } from './patient.ts';
 import {
@@ -78,31 +77,11 @@ const none: NodeFinding = {
   ],
 };
 
-/** Talos withdraws the static pods whenever etcd is unhealthy, and logs that. */
-function withRemoval(patient: Patient): NodeFinding {
-  const messages = talosMessagesOf(patient);
-  const last = messages.findLast(
-    ({ controller, level }) => controller === 'k8s.StaticPodServerController' && level !== 1,
-  );
-  if (!last?.text.startsWith('removed')) return none;
-  const exits = messages.filter(
-    ({ at, text }) => Math.abs(at - last.at) < 30_000 && /^service\[.*going to restart/.test(text),
-  );
-  // The runtime takes the other services with it.
-  const exit = exits.find(({ text }) => text.startsWith('service[cri]')) ?? exits[0];
-  return {
-    ...none,
-    since: last.at,
-    witness: [],
-    evidence: [...(exit ? [exit] : []), last].map((one) => ({ label: 'Talos log', text: quoteTalos(one) })),
-  };
-}
-
 /** The kubelet reports no pods while no API server authorises Talos. The list of containers still has them. */
 function unreported(patient: Patient, containers: readonly Container[]): readonly NodeFinding[] {
   const own = containers.filter(({ id }) => componentOf(id) !== undefined);
   if (own.length > 0) return exitedPods(own).map((pod) => podFinding(pod, patient, own));
-  return patient.exam('pods').status === 'failed' ? [] : [withRemoval(patient)];
+  return patient.exam('pods').status === 'failed' ? [] : [none];
 }
 
 /** What the live view knows of the API server, with its exit and its logs. */
@@ -115,7 +94,7 @@ function withPod(finding: DoctorFinding, patient: Patient, containers: readonly 
   if (!pod) {
     const hasNone = patient.exam('pods').status === 'ok' && !containers.some(({ id }) => componentOf(id));
     // Then there is no log of the API server to check.
-    return hasNone ? { ...finding, ...withRemoval(patient), key: finding.key } : finding;
+    return hasNone ? { ...finding, ...none, key: finding.key } : finding;
   }
   const isUp = containers.some((one) => one.isInPod && isServer(one) && isRunning(one));
   const hasCrashed = patient.node.apiServer?.kind !== 'not serving' || !isUp;

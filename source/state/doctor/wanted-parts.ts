@@ -76,7 +76,6 @@ const wanted: readonly Wanted[] = [
   ['sharedAddresses', isControlPlane],
   ['addresses', isCompared],
   ['clusterEndpoint', isCompared],
-  ['clusterId', isCompared],
   ['nameServers'],
   ['kubeSpanPeers', (node, { all }) => all.length <= fewNodes || isControlPlane(node)],
   ['memoryActions'],
@@ -89,14 +88,10 @@ const wanted: readonly Wanted[] = [
   ['timeCheck', (_, { read }) => lastValue(readingOf(read, 'timeStatus').loaded)?.synced === false],
 ];
 
-/** The second pass for comparisons. Most settings are only evidence, so they are not read while nothing is wrong. */
-function wantedToCompare(patients: readonly Patient[], isAnyIll: boolean): readonly Wanted[] {
+/** The log shows whether an endpoint that differs from the others works. */
+function wantedToCompare(patients: readonly Patient[]): Wanted {
   const odd = withOtherEndpoint(patients);
-  const settings = isAnyIll ? (['clusterSubnets', 'resolvers', 'timeServers'] as const) : [];
-  return [
-    ['serviceLog', ({ address }) => odd.has(address), 'controller-runtime'],
-    ...settings.map((part): Wanted => [part, isCompared]),
-  ];
+  return ['serviceLog', ({ address }) => odd.has(address), 'controller-runtime'];
 }
 
 /** talosctl reads a file from only one node at a time, so a large cluster is only asked where there is a problem. */
@@ -133,7 +128,7 @@ export const secondPass = (patients: readonly Patient[], ill: ReadonlySet<string
       word,
     ],
   ),
-  ...wantedToCompare(patients, ill.size > 0),
+  wantedToCompare(patients),
   ...wantedDefaults(patients, ill),
 ];
 

@@ -113,7 +113,7 @@ export function createKubernetesNodes(options: KubernetesNodesOptions): Kubernet
     isLost = hasLost(cluster.getState());
     // The header shows these problems, so it must also learn soon that they are over.
     const hasProblem = lastValue(cluster.getState().kubernetesNodes)?.some(
-      ({ problems = [], uninitializedSince }) => problems.length > 0 || uninitializedSince !== undefined,
+      ({ problems = [] }) => problems.length > 0,
     );
     timer = setTimeout(() => void again(), isLost || hasProblem ? lostIntervalMs : intervalMs);
   }

@@ -12,7 +12,6 @@ import { sanitizeMessage } from '../../text/sanitize.ts';
 import { readBootedEntry } from '../parse/boot-entries.ts';
 import { messageText, type ResourceReader, text } from '../parse/resources.ts';
 import { readServiceEvents } from '../parse/services.ts';
-import { readClusterId } from '../parse/upgrade-resources.ts';
 import { type Parser, sortByNode } from '../parsers.ts';
 import { proxied, resource } from '../reading.ts';
 import { defaultVersionReader } from '../survey-client.ts';
@@ -76,12 +75,6 @@ const readClusterEndpoint: ResourceReader<string | null> = (resources) => {
   return first ? `${first.host.includes(':') ? `[${first.host}]` : first.host}:${first.port}` : null;
 };
 
-const nodeIp = z.object({ excludeSubnets: z.array(text).nullish() });
-
-/** The kubelet may not take an address of pods or services, or a virtual IP, which has no prefix length (k8s/nodeip_config.go). */
-const readClusterSubnets: ResourceReader<readonly string[]> = (resources) =>
-  resources.flatMap(({ spec }) => nodeIp.parse(spec).excludeSubnets ?? []).filter((one) => one.includes('/'));
-
 /** The last lines of a log, by node: "192.168.1.101: LINE". */
 export const parseLogLines: Parser<readonly string[]> = (stdout, asked, answered) => {
   const pieces = stdout.split('\n').flatMap((line) => {
@@ -135,10 +128,8 @@ export const doctorParts = {
   wantedLinks: readPart(resource('linkspecs', readWantedLinks, 'null-when-none')),
   sharedAddresses: readPart(resource('operatorspecs', readSharedAddresses, 'null-when-none')),
   clusterEndpoint: readPart(resource('kubeprismendpoints', readClusterEndpoint, 'null-when-none')),
-  clusterId: readPart(resource('info', readClusterId)),
   bootedEntry: readPart(resource('bootedentry', readBootedEntry, 'null-when-none'), { since: '1.11' }),
   defaultVersion: readPart(defaultVersionReader),
-  clusterSubnets: readPart(resource('nodeipconfigs', readClusterSubnets, 'null-when-none')),
   configurationAt: readPart({
     command: configurationDate,
     fan: 'sequential',

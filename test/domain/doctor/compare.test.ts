@@ -244,13 +244,8 @@ describe('a setting in which one node differs', () => {
     clusterEndpoint: name === 'intel' ? '192.168.1.99:6443' : '192.168.1.100:6443',
   }));
 
-  it('is no problem alone, but evidence on a node that has one', () => {
+  it('is no problem alone', () => {
     expect(keysOf({ read: endpoints })).toEqual([]);
-    const cluster = clusterOf([ryzen, leaderless('intel'), m1mac]);
-    expect(causesOf({ cluster, read: endpoints })[0]?.evidence).toContainEqual({
-      label: 'differs',
-      text: 'cluster endpoint: 192.168.1.99:6443; 2 other nodes have 192.168.1.100:6443',
-    });
   });
 
   it('is a problem if the other endpoint fails', () => {
@@ -263,10 +258,7 @@ describe('a setting in which one node differs', () => {
     ]);
   });
 
-  it('is a problem if it is the cluster ID, or the name of another machine', () => {
-    expect(keysOf({ read: each((name) => ({ clusterId: name === 'intel' ? 'b' : 'a' })) })).toEqual([
-      'setting:cluster',
-    ]);
+  it('is a problem if it is the name of another machine', () => {
     const twin = makeNode('192.168.1.104', {
       machineType: 'worker',
       identity: 'twin',

@@ -212,17 +212,6 @@ describe('the kernel complains', () => {
     const [first] = findingsIn([5000, 9, 6, 3].map((ago) => line('info', ago, down)));
     expect(first?.cause.since).toBe(readAt - 9 * 60_000);
   });
-
-  it('missing firmware matters only if a configured link is not up', () => {
-    const log = [
-      line('warning', 900, 'bnx2 0000:01:00.0: Direct firmware load for bnx2/mips.fw failed with error -2'),
-    ];
-    const wantedLinks = [{ name: 'eno1', isPhysical: true, layer: 'configuration' }];
-    expect(textsOf(log)).toEqual([]);
-    expect(textsOf(log, { wantedLinks })).toEqual([
-      'eno1 is not up, and a network card lacks its firmware bnx2/mips.fw',
-    ]);
-  });
 });
 
 describe('the noise of healthy machines is no problem', () => {

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { readLinks } from '../../../source/talosctl/parse/network.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
-import { addresses } from '../../helpers/doctor.ts';
 import { causesOf, every, iso, noticesOf, talos } from '../../helpers/doctor-findings.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 
@@ -31,22 +30,6 @@ it('a virtual IP that the platform keeps refusing is a notice', () => {
   const failed = 'campaign failure {"controller": "network.OperatorSpecController", "error": "IP not found"}';
   const kernelLog = every(0.5, 8).map((at) => talos(at, failed));
   expect(noticesOf({ read: { ryzen: { kernelLog } } })[0]?.text).toContain('IP not found');
-});
-
-it('DHCP that fails on a link without an address is a notice, unless that is a spare port', () => {
-  const failed = 'DHCP request/renew failed {"controller": "network.OperatorSpecController", "link": "x"}';
-  const keysOf = (kind: string) => {
-    const links = readLinks([{ metadata: { id: 'x' }, spec: { kind } }] as never);
-    const kernelLog = every(0.2, 5).map((at) => talos(at, failed));
-    return noticesOf({ read: { ryzen: { links, kernelLog, addresses: [] } } }).map(({ key }) => key);
-  };
-  expect([keysOf('vlan'), keysOf('')]).toEqual([['dhcp:x'], []]);
-});
-
-it('an etcd member that advertises the virtual IP is a problem', () => {
-  const shared = { address: addresses.ryzen, link: 'eth0' };
-  const keys = causesOf({ read: { ryzen: { sharedAddresses: [shared] } } }).map(({ text }) => text);
-  expect(keys).toEqual([`etcd member ryzen advertises the virtual IP ${addresses.ryzen} as its own address`]);
 });
 
 it('an overlay network that does not fit into KubeSpan is a notice', () => {

@@ -5,7 +5,7 @@ import { processesOf } from '../../../source/domain/tabs/container-status.ts';
 import { machineSchema } from '../../../source/kubernetes/schemas.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses } from '../../helpers/doctor.ts';
-import { ago, causesOf, every, iso, minute, noticesOf } from '../../helpers/doctor-findings.ts';
+import { ago, causesOf, every, minute, noticesOf } from '../../helpers/doctor-findings.ts';
 import { ok } from '../../helpers/nodes.ts';
 
 describe('pods', () => {
@@ -166,19 +166,6 @@ describe('Node objects', () => {
     expect(namesOf(machineSchema.parse({ metadata: { name: 'ryzen' }, status }))).toEqual([
       'node-condition:DiskPressure',
     ]);
-  });
-
-  it('show a node that no cloud controller initializes', () => {
-    const spec = { taints: [{ key: 'node.cloudprovider.kubernetes.io/uninitialized' }] };
-    const status = {
-      conditions: [{ type: 'Ready', status: 'True' }],
-      addresses: [{ type: 'InternalIP', address: addresses.ryzen }],
-    };
-    const created = (minutes: number) =>
-      namesOf(
-        machineSchema.parse({ metadata: { name: 'ryzen', creationTimestamp: iso(minutes) }, spec, status }),
-      );
-    expect([created(30), created(2)]).toEqual([['node-condition:uninitialized'], []]);
   });
 
   it('show a machine that discovery has forgotten', () => {

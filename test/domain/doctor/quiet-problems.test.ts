@@ -19,10 +19,9 @@ describe('the logs of a node that looks healthy', () => {
     return causesOf({ cluster, read: { ryzen: { kernelLog } } });
   };
 
-  it('show orderly restarts, with what Talos said before them', () => {
+  it('show orderly restarts', () => {
     const [found] = stopped(every(1, 6));
     expect(found).toMatchObject({ key: 'service:kubelet', hasFailed: true, since: ago(6) });
-    expect(found?.evidence?.[0]?.text).toBe(skipped);
     expect([...stopped(every(1, 3)), ...stopped(every(1, 6, 20))]).toEqual([]);
   });
 
@@ -278,18 +277,6 @@ describe('a driver that gave up during the boot', () => {
   });
 });
 
-it('static pods that Talos withdrew are shown with the exit before it', () => {
-  const kernelLog = [
-    talos(20, 'service[cri](Waiting): Error running Process, going to restart forever: signal: hangup'),
-    talos(20, 'removed static pod {"controller": "k8s.StaticPodServerController"}'),
-  ];
-  const [found] = causesOf({ read: { ryzen: { kernelLog, staticPods: [], pods: [] } } });
-  expect(found).toMatchObject({
-    since: ago(20),
-    evidence: [{ text: expect.stringContaining('hangup') }, { text: 'removed static pod' }],
-  });
-});
-
 it('a closed volume is a problem, except on the way to a reboot', () => {
   const keysAt = (stage: string) => {
     const machineStatus = { stage, ready: true, unmetConditions: [], bootMarker: iso(900) };
@@ -354,15 +341,6 @@ it('an unknown kernel warning is a notice on a healthy node once it has come 30 
   const keysOf = (count: number) =>
     noticesOf({ read: { ryzen: { kernelLog: every(0.5, count).map(line) } } }).map(({ key }) => key);
   expect([keysOf(30), keysOf(29)]).toEqual([['kernel:storm'], []]);
-});
-
-it('an extension service that was stopped is a notice, unlike one that finished at the boot', () => {
-  const finished = (changedAt: number) => {
-    const service = { id: 'ext-frr', state: 'Finished', health: '?', message: '', changedAt } as const;
-    const cluster = clusterOf([homelabNode('ryzen', { services: [service] }), ...homelabNodes.slice(1)]);
-    return noticesOf({ cluster }).map(({ key }) => key);
-  };
-  expect([finished(ago(10)), finished(0)]).toEqual([['service:ext-frr'], []]);
 });
 
 it('a disk that keeps resetting is a problem, unlike volumes that are attached', () => {

@@ -1,10 +1,7 @@
-import { describe, expect, it } from 'vitest';
-import { machineSchema } from '../../../source/kubernetes/schemas.ts';
+import { expect, it } from 'vitest';
 import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
-import { readLinks } from '../../../source/talosctl/parse/network.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
-import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
-import { noticesOf } from '../../helpers/doctor-findings.ts';
+import { type Case, doctorInput } from '../../helpers/doctor.ts';
 import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';
 
 const iso = (minutes: number): string => new Date(readAt - minutes * 60_000).toISOString();
@@ -22,53 +19,6 @@ function diagnosed(wanted: Case) {
 }
 
 const causesOf = (wanted: Case) => diagnosed(wanted).groups.map(({ cause }) => cause);
-
-/** The three nodes, each with this metadata in its Node object. */
-function withNodes(metadataOf: (name: string, address: string) => object) {
-  const machines = Object.entries(addresses).map(([name, address]) =>
-    machineSchema.parse({
-      metadata: { name, ...metadataOf(name, address) },
-      status: {
-        conditions: [{ type: 'Ready', status: 'True' }],
-        addresses: [{ type: 'InternalIP', address }],
-      },
-    }),
-  );
-  return { ...clusterOf(homelabNodes), kubernetesNodes: ok(machines) };
-}
-
-it('DHCP that keeps failing is a notice on a link that has an address', () => {
-  const failing = (link: string, minutes: number) => {
-    const fields = { controller: 'network.OperatorSpecController', error: 'no offer', link };
-    const own = { address: '192.168.1.101/24', link: 'eth0', family: 'inet4', scope: 'global', flags: [] };
-    const kernelLog = repeated(minutes, 'DHCP request/renew failed', fields);
-    return noticesOf({ read: { ryzen: { kernelLog, addresses: [own] } } });
-  };
-  expect(failing('eth0', 20)).toMatchObject([{ key: 'dhcp:eth0' }]);
-  expect([...failing('eth1', 20), ...failing('eth0', 3)]).toEqual([]);
-});
-
-describe('the address of Flannel', () => {
-  function blamed(addressOf: (name: string, address: string) => string, link = 'flannel.1') {
-    const cluster = withNodes((name, address) => ({
-      annotations: { 'flannel.alpha.coreos.com/public-ip': addressOf(name, address) },
-    }));
-    const exam = { links: readLinks([{ metadata: { id: link }, spec: {} }] as never) };
-    return diagnosed({ cluster, read: { ryzen: exam, intel: exam, m1mac: exam } }).groups.flatMap(
-      ({ nodes }) => nodes,
-    );
-  }
-
-  it('is a problem if nodes share it, but not if one only uses another link', () => {
-    expect(blamed(() => '10.0.2.15')).toHaveLength(3);
-    expect(blamed((name, address) => (name === 'intel' ? '192.168.1.100' : address))).toEqual([]);
-  });
-
-  it('may be in another network on all nodes, or left over from an earlier CNI', () => {
-    expect(blamed((_, address) => address.replace('192.168', '10.9'))).toEqual([]);
-    expect(blamed(() => '10.0.2.15', 'cilium_host')).toEqual([]);
-  });
-});
 
 it('a virtual IP that nobody has is shown with the reason of the election winner', () => {
   const fields = { controller: 'network.OperatorSpecController', error: 'error assigning floating IP' };

@@ -380,20 +380,6 @@ describe('no harmful advice', () => {
       etcdStatus: { status: 'failed', at: readAt, error: { kind: 'other', message: 'x', hint: null } },
     });
     expect(causesOf({ cluster: clusterOf([node]) })).toContain('bootstrap');
-    const error = 'dial tcp 10.0.0.9:6443: connect: no route to host';
-    const failed = `controller failed {"controller": "k8s.EndpointController", "error": "${error}"}`;
-    const kernelLog = [`user: warning: [${new Date(readAt).toISOString()}]: [talos] ${failed}`];
-    const commandWith = (sharedAddresses: { address: string; link: string }[]) => {
-      const input = doctorInput({
-        cluster: clusterOf([node]),
-        read: { ryzen: { kernelLog, sharedAddresses } },
-      });
-      return diagnosisOf(input.cluster, input.own).groups.find(({ cause }) => cause.key === 'bootstrap')
-        ?.cause.run;
-    };
-    // Nobody has the endpoint's address, which is only normal for a virtual IP.
-    expect(commandWith([])).toBeUndefined();
-    expect(commandWith([{ address: '10.0.0.9', link: 'eth0' }])).toContain('bootstrap');
   });
 
   it('a certificate without the address does not prove other secrets', () => {
