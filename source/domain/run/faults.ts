@@ -1,7 +1,9 @@
 import { checksOfPatient } from '../doctor/diagnose.ts';
-import type { DoctorCheck, DoctorFinding } from '../doctor/finding.ts';
+import { type DoctorCheck, type DoctorFinding, toOurClock } from '../doctor/finding.ts';
+import { kernelMessagesOf } from '../doctor/kernel-log.ts';
 import type { Patient } from '../doctor/patient.ts';
 import { findingKinds, isProblem } from '../finding-kinds.ts';
+import { lastValue } from '../loaded.ts';
 import { bootedAt } from '../on-the-way.ts';
 import type { NotedFaults, WorkloadReport } from './types.ts';
 
@@ -19,6 +21,21 @@ const idOf = ({ key, subject = '' }: DoctorFinding): string => `${key} ${subject
 
 const stopsRun = ({ name }: DoctorFinding): boolean => findingKinds[name].afterStep === 'stop';
 
+const kernelLogOf = ({ exam }: Patient): readonly string[] => lastValue(exam('kernelLog')) ?? [];
+
+const lastBootMessage = (patient: Patient) =>
+  kernelMessagesOf(kernelLogOf(patient)).findLast(({ isOfBoot }) => isOfBoot);
+
+/**
+ * Whether the kernel may have logged this once at every boot. A failing disk or link keeps logging, so even a wrapped log
+ * would have shown it, and an oops is too grave to pass.
+ */
+function isBootError({ name, since, cannotBeMuted }: DoctorFinding, patient: Patient): boolean {
+  const bootEnd = toOurClock(patient.node, lastBootMessage(patient)?.at);
+  const isLoggedOnce = ['driver', 'hardware', 'kernel'].includes(name) && !cannotBeMuted;
+  return isLoggedOnce && since != null && bootEnd != null && since <= bootEnd;
+}
+
 /** What is wrong with a machine before it goes down, and so is not the result of the step. */
 export function noteFaults(patient: Patient): NotedFaults {
   // Judged as of its boot, nothing in its log is too old: the next boot will probably log it again.
@@ -26,6 +43,7 @@ export function noteFaults(patient: Patient): NotedFaults {
   return {
     read: [...new Set(checks.filter(({ state }) => state === 'read').map(({ command }) => command))],
     found: [...new Set(checks.flatMap(({ findings }) => findings.filter(stopsRun).map(idOf)))],
+    ...(kernelLogOf(patient).length > 0 && !lastBootMessage(patient) && { isLogWrapped: true }),
   };
 }
 
@@ -38,7 +56,8 @@ export function judgeFaults(noted: NotedFaults, patient: Patient, isLate: boolea
   const checks = checksOf(patient).filter(({ command }) => noted.read.includes(command));
   const faults = checks
     .flatMap(({ findings }) => findings)
-    .filter((one) => isProblem(one) && stopsRun(one) && !noted.found.includes(idOf(one)));
+    .filter((one) => isProblem(one) && stopsRun(one) && !noted.found.includes(idOf(one)))
+    .filter((one) => !(noted.isLogWrapped && isBootError(one, patient)));
   // After a rollback, Talos may be too old for a check.
   const unread = checks.flatMap(({ command, error }) =>
     error === null || error.kind === 'unimplemented' ? [] : `talosctl ${command} failed: ${error.message}`,

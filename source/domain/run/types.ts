@@ -132,6 +132,8 @@ export interface NotedFaults {
   readonly read: readonly string[];
   /** The keys of their findings. */
   readonly found: readonly string[];
+  /** The kernel log no longer had the boot, so the errors of the next boot cannot be compared. */
+  readonly isLogWrapped?: boolean | undefined;
 }
 
 /** The same workloads after the reboot. */

@@ -149,7 +149,7 @@ const before = z.object({
       extensions: texts.nullable(),
       ready: z.array(workload.extend({ restarts: z.number() })),
       broken: z.array(workload),
-      faults: z.object({ read: texts, found: texts }).optional(),
+      faults: z.object({ read: texts, found: texts, isLogWrapped: z.boolean().optional() }).optional(),
     })
     .optional(),
   onlyCopies: texts.optional(),

@@ -34,6 +34,21 @@ it('what the node had before does not count, even if it was logged too long ago 
   }
 });
 
+it('an error of the boot is not new if the log had lost the boot before', () => {
+  const boot = `kern: notice: [${iso(5)}]: Linux version 6.18.29-talos`;
+  const rebooted = (minutes: number, text: string) =>
+    ryzen({ kernelLog: [boot, `kern: err: [${iso(minutes)}]: ${text}`] });
+  const wrapped = noteFaults(logged(120, 'something else'));
+  const whole = noteFaults(ryzen({ kernelLog: [boot] }));
+  expect(judgeFaults(wrapped, rebooted(4.9, gaveUp), true).state).toBe('steady');
+  expect(judgeFaults(whole, rebooted(4.9, gaveUp), true).state).toBe('broken');
+  expect(judgeFaults(wrapped, rebooted(1, gaveUp), true).state).toBe('broken');
+  for (const line of [diskError, 'BUG: kernel NULL pointer dereference, address: 08'])
+    expect(judgeFaults(wrapped, rebooted(4.9, line), true)).toEqual(
+      judgeFaults(whole, rebooted(4.9, line), true),
+    );
+});
+
 it('a notice does not count', () => {
   expect(judgeFaults(clean, logged(1, 'watchdog: BUG: soft lockup - CPU#1 stuck for 26s!'), true).state).toBe(
     'steady',
