@@ -65,7 +65,7 @@ const table = {
   'not-responding': row('unhealthy', 'guard', 'wait', 'pause', {
     causes: [...noAccess, 'stuck', 'etcd-leftover'],
   }),
-  reboots: row('degraded', 'warn', 'ignore', 'ignore', lasting),
+  reboots: row('degraded', 'warn', 'ignore', 'pause', lasting),
   hardware: row('degraded', 'warn', 'stop', 'ignore'),
   disk: row('unhealthy', 'warn', 'stop', 'ignore'),
   'file-system': row('unhealthy', 'warn', 'stop', 'ignore', { causes: ['disk'] }),
@@ -247,7 +247,7 @@ const table = {
   }),
   unexplained: row('degraded', 'guard', 'wait', 'ignore'),
   application: row('apart', 'ignore', 'ignore', 'ignore'),
-  cordon: notice,
+  cordon: row('notice', 'ignore', 'ignore', 'pause'),
   withdrawn: notice,
   unsupported: notice,
   behind: notice,

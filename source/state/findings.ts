@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { hostOf } from '../domain/address.ts';
 import type { Trouble } from '../domain/doctor/causes.ts';
 import { type ExaminedCluster, listProblems } from '../domain/doctor/diagnose.ts';
@@ -8,7 +9,9 @@ import { healthWith } from '../domain/finding-kinds.ts';
 import { unavailableDamages } from '../domain/health/data.ts';
 import { type HealthVerdict, worst } from '../domain/health.ts';
 import { lastValue, loading } from '../domain/loaded.ts';
+import type { NodeRecord } from '../domain/node.ts';
 import type { Damage } from '../domain/storage/types.ts';
+import { isMemoryFull } from '../domain/tabs/diagnostics.ts';
 import type { ClusterState } from './cluster.ts';
 import {
   memoize,
@@ -50,18 +53,27 @@ export function liveCluster(cluster: ClusterState): ExaminedCluster {
   };
 }
 
+/** A node without its load samples. The rules only look at memory that is full, and at readings that failed. */
+const withoutLoad = memoize(({ facts: { cpu, memory, ...facts }, ...node }: NodeRecord) => {
+  const isFine = memory.status === 'ok' && !isMemoryFull(memory.value.usedBytes, memory.value.totalBytes);
+  return [{ ...node, cpuPercent: null, shown: null }, facts, cpu.status, isFine || memory];
+});
+
 let last: { readonly from: readonly unknown[]; readonly problems: readonly Trouble[] } | null = null;
 
 /** The problems that the doctor would find without reading anything, each with its effects. */
-export const selectLiveProblems = memoize((state: ClusterState): readonly Trouble[] => {
-  // Most changes of the state are graphs and response times, and the rules take long with many nodes.
-  const { nodes, etcdMembers, kubernetesNodes, storage, trouble, certificateNotAfter, clock, muted } = state;
+export function selectLiveProblems(state: ClusterState): readonly Trouble[] {
+  // Most changes of the state are load samples and response times, and the rules take long with many nodes.
+  const { etcdMembers, kubernetesNodes, storage, trouble, certificateNotAfter, clock, muted } = state;
+  const nodes = selectNodes(state.nodes).map(withoutLoad);
   const from = [nodes, etcdMembers, kubernetesNodes, storage, trouble, certificateNotAfter, clock, muted];
-  if (!last?.from.every((one, at) => one === from[at])) {
-    last = { from, problems: listProblems(liveCluster(state), muted ?? []) };
-  }
-  return last.problems;
-});
+  const problems =
+    last && isDeepStrictEqual(last.from, from)
+      ? last.problems
+      : listProblems(liveCluster(state), muted ?? []);
+  last = { from, problems };
+  return problems;
+}
 
 const placeOf = ({ key, node }: DoctorFinding): string => `${key} ${node}`;
 

@@ -231,6 +231,27 @@ function expectNamed(now: Examined, name: Name, problem: DoctorFinding): void {
 const problemOn = ({ cluster, own }: Examined, name: Name, kind: FindingName) =>
   diagnosisOf(cluster, own).problems.find((one) => one.name === kind && one.node === addresses[name]);
 
+it.each([
+  ['cordon', (name: Name) => ({ kubernetes: { name, ready: true, cordoned: true } })],
+  ['reboots', status({ ready: true, bootMarker: iso(1) })],
+] as const)('%s pauses a run, as its row says', (kind, facts) => {
+  expect([pausesRun(examined({ intel: { kind, facts } })), findingKinds[kind].duringRun]).toEqual([
+    true,
+    'pause',
+  ]);
+});
+
+it('the rules do not run again for a load sample, unless it shows full memory', () => {
+  const problemsAt = (usedBytes: number) => {
+    const facts = () => ({ memory: { usedBytes, totalBytes: 1e10 } });
+    return selectLiveProblems(
+      examined({ intel: { kind: null, facts, record: { cpuPercent: usedBytes / 1e8 } } }).cluster,
+    );
+  };
+  expect(problemsAt(2e9)).toBe(problemsAt(3e9));
+  expect(problemsAt(99e8)).toMatchObject([{ cause: { name: 'memory' } }]);
+});
+
 it.each(faults.flatMap((fault) => (fault.kind ? [[fault.kind, fault] as const] : [])))(
   '%s alone gets exactly what its row says',
   (kind, fault) => {
