@@ -118,6 +118,13 @@ const isDuring = (part: TimelineEntry, whole: TimelineEntry, now: number): boole
 const isOnNodeOf = (part: TimelineEntry, whole: TimelineEntry): boolean =>
   whole.nodes.some(({ address }) => address === part.nodes[0]?.address);
 
+/** A service that fails for a minute, well after the machine is back, is not just starting. But etcd waits for its peers. */
+const isLaterFailure = (part: TimelineEntry, whole: TimelineEntry, now: number): boolean =>
+  part.kind === 'service' &&
+  part.log?.id !== 'etcd' &&
+  part.at - endOf(whole, now) > minute / 2 &&
+  endOf(part, now) - part.at >= minute;
+
 /** An election belongs to the start or the end of an incident, not to all the days that it may last. */
 const isAtEdgeOf = (part: TimelineEntry, whole: TimelineEntry, now: number): boolean =>
   isDuring(part, whole, now) &&
@@ -226,7 +233,10 @@ export function timelineEntries(input: TimelineInput): readonly TimelineEntry[] 
     away,
     [...ofAll('service'), ...ofAll('member'), ...ofAll('problem')],
     // What a boot excuses is not noted as a problem, so a later one is news.
-    (part, whole) => isOwnPart(part, whole) && (part.kind !== 'problem' || part.at <= endOf(whole, now)),
+    (part, whole) =>
+      isOwnPart(part, whole) &&
+      !isLaterFailure(part, whole, now) &&
+      (part.kind !== 'problem' || part.at <= endOf(whole, now)),
   );
   const [ordered, left] = absorb(commands, unexplained, isOwnPart);
   const [services, members] = absorb(

@@ -106,6 +106,12 @@ describe('a machine that was away', () => {
     expect(entries([...crash, ...second]).map(({ key }) => key)).toEqual([ongoing?.key]);
   });
 
+  it('leaves a service that fails soon after the boot its own entry, except etcd', () => {
+    const linesOf = (subject: string) =>
+      lines([...crash, spell('intel', 'service', 295, 293, { subject })]).slice(1);
+    expect([linesOf('cri'), linesOf('etcd')]).toEqual([['warning [intel] cri failed for 2 min'], []]);
+  });
+
   it('leaves a service that stays broken its own entry', () => {
     expect(lines([...crash, spell('intel', 'service', 295, 0, { subject: 'cri' })])[1]).toBe(
       'warning [intel] cri failed',
