@@ -11,6 +11,7 @@ import {
 } from '../domain/doctor/finding.ts';
 import { isAwaited } from '../domain/doctor/unexplained.ts';
 import { type FindingName, isApart } from '../domain/finding-kinds.ts';
+import { userKey } from '../domain/own-keys.ts';
 import { isDue, releaseMarks } from '../domain/releases/notices.ts';
 import { counted, listed } from '../domain/words.ts';
 import type { DoctorState } from '../state/doctor/doctor.ts';
@@ -112,10 +113,13 @@ function detailsOf({ finding, group, isCause }: DoctorRow, input: Input): readon
   ];
 }
 
-/** With all its nodes, if its row only counts some. */
+/** With the key that restarts its service, and with all its nodes if its row only counts some. */
 function shownDetails(row: DoctorRow, input: Input): readonly Detail[] {
   const all = row.nodes.join(', ');
-  return [...detailsOf(row, input), ...(all === listed(row.nodes) ? [] : [{ label: 'nodes', text: all }])];
+  const { fix } = row.finding;
+  const press = fix?.does === 'restart' ? ` Press ${userKey('fix', 'f')} to restart ${fix.service}.` : '';
+  const details = detailsOf({ ...row, finding: { ...row.finding, next: row.finding.next + press } }, input);
+  return [...details, ...(all === listed(row.nodes) ? [] : [{ label: 'nodes', text: all }])];
 }
 
 const columnsFor = (rows: readonly DoctorRow[]): readonly SheetColumn[] => [
@@ -389,7 +393,7 @@ export const doctorReport: Report<DoctorState> = {
     const { nodes, names } = checked(input);
     return [
       ...rowsOf(input, 'notices').map(noticeLine),
-      `checked: ${nodes}: ${names.join(', ')}`,
+      `checked: ${nodes}: ${input.listsChecks ? names.join(', ') : `${counted(names.length, 'check')} (--checks lists them)`}`,
       ...[...stillOpen(input), ...scope(input)].map(({ label, text }) => `${label}: ${text}`),
       ...releaseLines(selectReleaseNotices(input.cluster)),
     ];

@@ -16,6 +16,8 @@ export interface ViewInput<Own = null> {
   readonly nodes: readonly string[];
   /** In ms since the epoch; on the screen the coarse clock. */
   readonly now: number;
+  /** `doctor --checks`: the report names its checks instead of counting them. */
+  readonly listsChecks?: boolean;
 }
 
 /** A part of what a command prints. */

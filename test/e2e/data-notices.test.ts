@@ -6,7 +6,7 @@ const run = (...words: readonly string[]) => runProgram(openSandbox(), [...words
 const faults = ['--fault', 'volume-faulted', '--fault', 'ceph-unavailable'];
 
 it('the doctor reads healthy storage, and finds nothing', async () => {
-  const { stdout, exitCode } = await run('doctor');
+  const { stdout, exitCode } = await run('doctor', '--checks');
   expect(stdout).toMatch(/^checked: .*Longhorn, Ceph, CloudNativePG$/m);
   expect(exitCode).toBe(0);
 });

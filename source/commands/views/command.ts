@@ -18,6 +18,8 @@ export interface ReportWanted {
   readonly ageIdentity?: string;
   /** Only says what comes next. */
   readonly isDryRun?: boolean;
+  /** `doctor --checks`. */
+  readonly listsChecks?: boolean;
 }
 
 /** A `Report` as a command: by default nodes may follow its name. */
@@ -35,9 +37,16 @@ function reportCommand(
   };
 }
 
+const doctorOptions = { checks: { type: 'boolean', help: 'list what was checked' } } as const;
+
 export const doctor = reportCommand({
   name: 'doctor',
   summary: 'diagnose problems and suggest fixes',
+  options: doctorOptions,
+  read: (values, words): ReportWanted => ({
+    nodes: nodesOf(words),
+    ...((values as Values<typeof doctorOptions>).checks && { listsChecks: true }),
+  }),
   details:
     'Lists the root cause first, and the failures it causes under it. Changes nothing.\nExit codes: 0 no problems; 1 problems found; 2 no node responds.\nSee also: talos-tui docs troubleshooting',
 });

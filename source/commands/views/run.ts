@@ -163,6 +163,7 @@ export async function runView(
       own,
       nodes: nodes.map(({ address }) => address),
       now: Date.now(),
+      listsChecks: wanted.listsChecks === true,
     };
     for (const warning of report.warnings?.(input) ?? []) warn(warning);
     return program.json ? reportJson(report, input) : reportText(report, input, wanted.part);

@@ -134,7 +134,7 @@ function adviceFor(service: Service, services: readonly Service[]): Pick<NodeFin
   if (whyTalosDoesNot(id, 'restart') === null) {
     const first = isFailed ? 'Fix this error, then' : 'Check its log. If it shows no cause,';
     return {
-      next: `${first} restart the service in the services tab.`,
+      next: `${first} restart the service.`,
       fix: { does: 'restart', service: id },
     };
   }
