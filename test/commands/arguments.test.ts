@@ -209,7 +209,7 @@ describe('the command line', () => {
     [['upgrade', '--to', 'v1.13.9', '--json'], '--json works only with --dry-run'],
     [
       ['nodes', '--plain'],
-      '--plain works only without a command, or with the command apply, upgrade or upgrade-k8s',
+      '--plain works only without a command, or with the command apply, upgrade, upgrade-k8s or extensions',
     ],
     [['--plain', '--json'], '--plain does not work with --json'],
     [['upgrade', '--plain', '--dry-run'], '--plain does not work with --dry-run'],
