@@ -1,8 +1,8 @@
 /** Writes source/config/key-table.ts, with which config.json is checked, from the key table of the screen. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { catalogue } from '../source/ui/actions/actions-page.ts';
-import type { Binding } from '../source/ui/binding.ts';
-import { bindingFor, bindings } from '../source/ui/keymap.ts';
+import type { Binding } from '../source/ui/core/screen.ts';
+import { bindingFor, bindings } from '../source/ui/keys/keymap.ts';
 
 const path = new URL('../source/config/key-table.ts', import.meta.url);
 

@@ -1,7 +1,7 @@
 import { keyLabel } from '../../source/domain/own-keys.ts';
-import type { Binding } from '../../source/ui/binding.ts';
-import { groups, groupsOf } from '../../source/ui/key-words.ts';
-import { bindings } from '../../source/ui/keymap.ts';
+import type { Binding } from '../../source/ui/core/screen.ts';
+import { groups, groupsOf } from '../../source/ui/help/key-words.ts';
+import { bindings } from '../../source/ui/keys/keymap.ts';
 
 /** Only here are the fixed keys listed, too. Elsewhere they are Enter, Esc, digits and arrows, which the footer explains. */
 const complete: readonly string[] = ['everywhere', 'nodes', 'log'];

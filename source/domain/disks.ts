@@ -1,6 +1,5 @@
 import type { FileSystem } from './file-systems.ts';
-import type { NodeRecord } from './node.ts';
-import { isContainer } from './node-facts.ts';
+import { isContainer, type NodeRecord } from './node.ts';
 import { compareNames } from './order.ts';
 
 export interface Disk {

@@ -1,6 +1,5 @@
 import { hostOf } from './address.ts';
-import type { Member } from './inventory.ts';
-import { isMachineOf, type KubernetesMachine } from './kubernetes-nodes.ts';
+import { isMachineOf, type KubernetesMachine, type Member } from './kubernetes-nodes.ts';
 import { type Loaded, lastValue } from './loaded.ts';
 import { identityOf } from './machine.ts';
 import { type NodeRecord, nodeName, roleOfNode } from './node.ts';

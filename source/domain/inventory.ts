@@ -1,35 +1,15 @@
 import { hostOf } from './address.ts';
 import { type AddressHints, rankAddresses } from './choose-address.ts';
-import { type EtcdMember, memberIdOf } from './etcd.ts';
-import {
-  isDiscoveryPartial,
-  type KubernetesMachine,
-  kubernetesNameOf,
-  onlyInKubernetes,
-} from './kubernetes-nodes.ts';
+import { memberIdOf } from './etcd.ts';
+import { isDiscoveryPartial, kubernetesNameOf, type Lists, onlyInKubernetes } from './kubernetes-nodes.ts';
 import { lastValue } from './loaded.ts';
 import { identityOf } from './machine.ts';
 import { type NodeRecord, type NodeSource, newNode, type Role, triesUntilUnhealthy } from './node.ts';
 import { compareNames } from './order.ts';
 
-/** One row of `get members`: a machine known to Talos discovery. */
-export interface Member {
-  readonly nodeId: string;
-  readonly hostname: string;
-  readonly role: Role | null;
-  readonly addresses: readonly string[];
-}
-
 export interface Nodes {
   readonly ids: readonly string[];
   readonly byId: Readonly<Record<string, NodeRecord>>;
-}
-
-/** The cluster's own lists of machines; null if not read yet or not allowed. */
-export interface Lists {
-  readonly members: readonly Member[] | null;
-  readonly etcdMembers: readonly EtcdMember[] | null;
-  readonly kubernetes?: readonly KubernetesMachine[] | null;
 }
 
 /** Addresses are normalised hosts (address.ts). */

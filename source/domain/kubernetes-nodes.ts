@@ -1,5 +1,5 @@
 import { hostOf } from './address.ts';
-import type { Lists } from './inventory.ts';
+import type { EtcdMember } from './etcd.ts';
 import { lastValue } from './loaded.ts';
 import { hostnameOf, type NodeRecord, type Role } from './node.ts';
 
@@ -34,6 +34,21 @@ export const cordonPatch = (isCordoned: boolean): object => ({
   metadata: { annotations: { 'talos.dev/cordoned': null, 'talos.dev/client-cordoned': null } },
   spec: { unschedulable: isCordoned || null },
 });
+
+/** One row of `get members`: a machine known to Talos discovery. */
+export interface Member {
+  readonly nodeId: string;
+  readonly hostname: string;
+  readonly role: Role | null;
+  readonly addresses: readonly string[];
+}
+
+/** The cluster's own lists of machines; null if not read yet or not allowed. */
+export interface Lists {
+  readonly members: readonly Member[] | null;
+  readonly etcdMembers: readonly EtcdMember[] | null;
+  readonly kubernetes?: readonly KubernetesMachine[] | null;
+}
 
 /** Node objects of machines that are in neither discovery nor etcd. */
 export function onlyInKubernetes({ kubernetes, members, etcdMembers }: Lists): readonly KubernetesMachine[] {

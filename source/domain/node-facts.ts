@@ -1,5 +1,4 @@
-import type { EtcdSummary } from './etcd.ts';
-import { memberIdOf } from './etcd.ts';
+import { type EtcdSummary, memberIdOf } from './etcd.ts';
 import { lastValue } from './loaded.ts';
 import { type NodeRecord, roleOfNode, triesUntilUnhealthy } from './node.ts';
 
@@ -26,11 +25,6 @@ export function isGivenUp({ contact: { state, failures, since } }: NodeRecord, n
 export function isKubeletStopped({ facts }: NodeRecord): boolean {
   const kubelet = lastValue(facts.services)?.find(({ id }) => id === 'kubelet');
   return kubelet !== undefined && kubelet.state !== 'Running';
-}
-
-/** E.g. Talos in Docker. */
-export function isContainer(node: NodeRecord): boolean {
-  return lastValue(node.facts.version)?.platform === 'container';
 }
 
 export function isControlPlane(node: NodeRecord): boolean {

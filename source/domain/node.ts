@@ -1,6 +1,5 @@
 import type { Failure } from './failure.ts';
-import type { Loaded } from './loaded.ts';
-import { lastValue, loading } from './loaded.ts';
+import { type Loaded, lastValue, loading } from './loaded.ts';
 
 export type Role = 'controlplane' | 'worker';
 
@@ -273,3 +272,8 @@ export function newNode(address: string, sources: readonly NodeSource[]): NodeRe
 
 /** A silent node is reported once: what it said last may be outdated. */
 export const isSilent = ({ contact }: NodeRecord): boolean => contact.failures >= triesUntilUnhealthy;
+
+/** E.g. Talos in Docker. */
+export function isContainer(node: NodeRecord): boolean {
+  return lastValue(node.facts.version)?.platform === 'container';
+}

@@ -1,9 +1,8 @@
-import type { LinkAddress } from './address.ts';
-import { hostOf, isAddress } from './address.ts';
+import { hostOf, isAddress, type LinkAddress } from './address.ts';
 import { nearness, rankAddresses } from './choose-address.ts';
 import { memberIdOf } from './etcd.ts';
-import { addressHints, type Lists } from './inventory.ts';
-import { kubernetesNameOf } from './kubernetes-nodes.ts';
+import { addressHints } from './inventory.ts';
+import { kubernetesNameOf, type Lists } from './kubernetes-nodes.ts';
 import { identityOf } from './machine.ts';
 import type { NodeRecord } from './node.ts';
 

@@ -1,5 +1,5 @@
 import { hostOf, isAddress } from './address.ts';
-import type { Lists, Member } from './inventory.ts';
+import type { Lists, Member } from './kubernetes-nodes.ts';
 import { type NodeRecord, roleOfNode } from './node.ts';
 import type { OtherAddresses } from './other-addresses.ts';
 

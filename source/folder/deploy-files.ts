@@ -22,7 +22,8 @@ import {
 import { isFrom } from '../domain/minors.ts';
 import { documentsText } from '../talosctl/parse/configuration-documents.ts';
 import { AppError } from '../text/errors.ts';
-import { valuesFile, valuesText, type WrittenValues } from './written-values.ts';
+import type { WrittenValues } from './running.ts';
+import { valuesFile, valuesText } from './written-values.ts';
 
 /** The ID of a schematic is the hash of its file. */
 const idOf = (text: string): string => createHash('sha256').update(text).digest('hex');

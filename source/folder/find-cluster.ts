@@ -8,7 +8,7 @@ import type { ConfigurationDocument } from '../domain/drift/difference.ts';
 import { valueAt } from '../domain/drift/facts-of.ts';
 import { keptOf } from '../domain/drift/node-drift.ts';
 import type { EtcdMember } from '../domain/etcd.ts';
-import type { Member } from '../domain/inventory.ts';
+import type { Member } from '../domain/kubernetes-nodes.ts';
 import type { Client } from '../talosctl/client.ts';
 import { documentsText } from '../talosctl/parse/configuration-documents.ts';
 import type { Via } from '../talosctl/reading.ts';

@@ -2,11 +2,11 @@ import path from 'node:path';
 import { factsOf, valueAt } from '../domain/drift/facts-of.ts';
 import type { SecretsFile } from '../domain/talosconfig.ts';
 import { findFolder } from './find-folder.ts';
-import { type ListedFile, listFiles } from './list-files.ts';
-import { isEncrypted, type PlainFolder, plainFolder } from './plain.ts';
-import { createFileReader, type GoodFile, isGood, type ReadFile } from './read-files.ts';
+import { type GoodFile, type ListedFile, listFiles } from './list-files.ts';
+import { isEncrypted, plainFolder } from './plain.ts';
+import { createFileReader, isGood, type ReadFile } from './read-files.ts';
 import { hasSignature } from './sops.ts';
-import { valuesFile } from './written-values.ts';
+import { type PlainFolder, valuesFile } from './written-values.ts';
 
 /** Encrypted values are unknown. */
 const plainText = (value: unknown): string | null =>

@@ -5,9 +5,8 @@ import type { LeftToNode } from '../domain/drift/left-to-node.ts';
 import { parseImage } from '../domain/image-reference.ts';
 import { minorOf } from '../domain/minors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import type { PlainFolder } from './plain.ts';
-import type { NodeAnswer } from './running.ts';
-import type { WrittenValues } from './written-values.ts';
+import type { Given, NodeAnswer, WrittenValues } from './running.ts';
+import type { PlainFolder } from './written-values.ts';
 
 type Documents = readonly ConfigurationDocument[];
 
@@ -64,15 +63,6 @@ export function contractNotes(
       next: `Write ${contract}: this is the version that the cluster was created with, and an upgrade does not change it.`,
     },
   ];
-}
-
-/** What `talosctl gen config` needs beside secrets and patches: its own defaults are for a new cluster. */
-export interface Given {
-  readonly clusterName: string;
-  readonly endpoint: string;
-  readonly talosVersion: string;
-  readonly kubernetesVersion: string;
-  readonly installImage: string;
 }
 
 function textAt(documents: Documents, ...places: readonly (readonly [string, ...string[]])[]): string | null {

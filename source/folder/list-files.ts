@@ -1,7 +1,9 @@
 import { type Dirent, type FSWatcher, watch } from 'node:fs';
 import { readdir, realpath, stat } from 'node:fs/promises';
 import path from 'node:path';
+import type { ConfigurationDocument } from '../domain/drift/difference.ts';
 import type { FolderMistake } from '../domain/drift/drift-state.ts';
+import type { LineFinder } from '../talosctl/parse/configuration-documents.ts';
 import { whyFailed } from '../text/file-words.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
@@ -197,4 +199,13 @@ export function watchFolder(folder: string, changed: () => void): () => void {
     clearTimeout(timer);
     close();
   };
+}
+
+export interface GoodFile extends ListedFile {
+  /** Changes with the file. */
+  readonly state: string;
+  readonly documents: readonly ConfigurationDocument[];
+  readonly lineOf: LineFinder;
+  /** A list of operations: its documents only say which fields it sets. */
+  readonly isJsonPatch: boolean;
 }

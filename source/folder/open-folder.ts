@@ -14,13 +14,13 @@ import { readBeside } from './heap/beside.ts';
 import { patchesAmong, readPatchFolder } from './heap/read-heap.ts';
 import { listFiles } from './list-files.ts';
 import { patchTargetOf } from './patches.ts';
-import { type PlainFolder, plainFolder } from './plain.ts';
+import { plainFolder } from './plain.ts';
 import { createFileReader, type FileReader, isGood } from './read-files.ts';
 import { type PlainEntries, renderPlain } from './render-plain.ts';
 import { createRenderer } from './renderer.ts';
-import type { RunningCluster } from './running.ts';
+import type { RunningCluster, WrittenValues } from './running.ts';
 import { type Entries, wholeConfigurations, whyNone } from './whole.ts';
-import { type WrittenIn, type WrittenValues, writeValues, writtenInFiles } from './written-values.ts';
+import { type PlainFolder, type WrittenIn, writeValues, writtenInFiles } from './written-values.ts';
 
 /** The programs that the user has allowed. */
 export interface CommandTrust {

@@ -5,7 +5,7 @@ import { valueAt } from '../domain/drift/facts-of.ts';
 import { type Fields, isFields } from '../domain/fields.ts';
 import { userKey } from '../domain/own-keys.ts';
 import { namesUnknownKind } from '../talosctl/validate-configuration.ts';
-import type { GoodFile } from './read-files.ts';
+import type { GoodFile } from './list-files.ts';
 import { isRunningNodeCalled, type RunningNode } from './running.ts';
 
 /** Which nodes a patch is for. */

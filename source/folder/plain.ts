@@ -1,38 +1,15 @@
-import type { Assignments } from '../domain/drift/assignment.ts';
 import type { ConfigurationDocument } from '../domain/drift/difference.ts';
 import type { FolderMistake, FolderNote, MissingPart } from '../domain/drift/drift-state.ts';
 import type { RunProgram } from '../talosctl/child.ts';
 import { readDocuments } from '../talosctl/parse/configuration-documents.ts';
-import type { Given } from './given.ts';
+import type { GoodFile } from './list-files.ts';
 import { mayHavePatches, type PatchFile, patchTargetOf, unknownTarget } from './patches.ts';
-import { type GoodFile, isGood, type ReadFile } from './read-files.ts';
+import { isGood, type ReadFile } from './read-files.ts';
 import type { Renderer } from './renderer.ts';
+import type { Given } from './running.ts';
 import { decrypt, hasSignature } from './sops.ts';
 import { allowIt, correctIt, isOfTalos, missingBy, mistakeText, thenAgain } from './whole.ts';
-import { readValues, type WrittenValues } from './written-values.ts';
-
-interface SecretsFile extends GoodFile {
-  /** Why it cannot be read. */
-  readonly problem?: string;
-  /** The folder has none: each node keeps its own. */
-  readonly isAbsent?: true;
-}
-
-/** A folder as `talosctl gen secrets` begins it: the secrets of a cluster, and patches. */
-export interface PlainFolder {
-  readonly path: string;
-  readonly secrets: SecretsFile;
-  readonly patches: readonly PatchFile[];
-  /** Patches that cannot be read, or that may be for any node: without them, no configuration is whole. */
-  readonly lost: FolderMistake | null;
-  readonly mistakes: readonly FolderMistake[];
-  /** What the folder says of its cluster. */
-  readonly written: WrittenValues;
-  /** The file that says so, if there is one. */
-  readonly valuesFile: GoodFile | null;
-  /** Who gets which patch, and why; not for the standard layout with secrets. */
-  readonly assignments?: Assignments;
-}
+import { type PlainFolder, readValues, type SecretsFile } from './written-values.ts';
 
 const isFields = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null;

@@ -1,20 +1,10 @@
 import { stat } from 'node:fs/promises';
 import { readTextFile } from '../config/read-file.ts';
-import type { ConfigurationDocument } from '../domain/drift/difference.ts';
 import type { FolderMistake } from '../domain/drift/drift-state.ts';
-import { type LineFinder, lazyLineFinder, readDocuments } from '../talosctl/parse/configuration-documents.ts';
+import { lazyLineFinder, readDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { withPlainLines } from '../talosctl/parse/editable-configuration.ts';
-import type { ListedFile } from './list-files.ts';
+import type { GoodFile, ListedFile } from './list-files.ts';
 import { patchTargetOf, readJsonPatch } from './patches.ts';
-
-export interface GoodFile extends ListedFile {
-  /** Changes with the file. */
-  readonly state: string;
-  readonly documents: readonly ConfigurationDocument[];
-  readonly lineOf: LineFinder;
-  /** A list of operations: its documents only say which fields it sets. */
-  readonly isJsonPatch: boolean;
-}
 
 export interface BrokenFile extends ListedFile {
   readonly mistake: FolderMistake;

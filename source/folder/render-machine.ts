@@ -7,15 +7,15 @@ import { readDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { withPrivateFile } from '../talosctl/private-file.ts';
 import { namesUnknownKind } from '../talosctl/validate-configuration.ts';
 import { AppError } from '../text/errors.ts';
-import type { Given } from './given.ts';
 import { acceptedSecrets, withClusterSecrets } from './joining-secrets.ts';
 import { listFiles } from './list-files.ts';
 import { type PatchFile, patchesFor } from './patches.ts';
-import { generateCommand, missingPatch, type PlainFolder, plainFolder } from './plain.ts';
+import { generateCommand, missingPatch, plainFolder } from './plain.ts';
 import { createFileReader } from './read-files.ts';
 import { whyRendererFailed, withTexts } from './renderer.ts';
-import type { RunningNode } from './running.ts';
+import type { Given, RunningNode } from './running.ts';
 import { decrypted, hasSignature } from './sops.ts';
+import type { PlainFolder } from './written-values.ts';
 
 const timeoutMs = 30_000;
 

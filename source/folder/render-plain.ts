@@ -16,7 +16,7 @@ import { userKey } from '../domain/own-keys.ts';
 import type { Program } from '../talosctl/commands.ts';
 import { documentsText, readDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { type Subject, subjectOf, wantedWith, withV } from './forms/layer.ts';
-import { contractNotes, contractOf, type Given, givenBy, givenWords, withWritten } from './given.ts';
+import { contractNotes, contractOf, givenBy, givenWords, withWritten } from './given.ts';
 import { acceptedBundle, bundleIn, withBundleSecrets } from './joining-secrets.ts';
 import { findRefused, forNobody, type PatchFile, patchesFor, refusedPatch } from './patches.ts';
 import {
@@ -24,16 +24,15 @@ import {
   missingPatch,
   openPatches,
   openSecrets,
-  type PlainFolder,
   type Secrets,
   type SecretTools,
 } from './plain.ts';
 import { generateSecrets } from './render-machine.ts';
 import { type Rendered, whyRendererFailed } from './renderer.ts';
-import type { NodeAnswer, RunningCluster, RunningNode } from './running.ts';
+import type { Given, NodeAnswer, RunningCluster, RunningNode, WrittenValues } from './running.ts';
 import { withoutSignature } from './sops.ts';
 import { correctIt, type Entries, missingBy, placeInPatches, withoutDocuments } from './whole.ts';
-import type { WrittenValues } from './written-values.ts';
+import type { PlainFolder } from './written-values.ts';
 
 /** `gen config` takes some 100 ms. */
 const timeoutMs = 30_000;

@@ -36,3 +36,15 @@ export const shortNameOf = ({ hostname, address }: RunningNode): string =>
 /** Whether a file or a patch of this name is for the node. */
 export const isRunningNodeCalled = ({ hostname, address }: RunningNode, name: string): boolean =>
   name === address || (hostname !== null && [firstLabel(hostname), hostname].includes(name.toLowerCase()));
+
+/** What `talosctl gen config` needs beside secrets and patches: its own defaults are for a new cluster. */
+export interface Given {
+  readonly clusterName: string;
+  readonly endpoint: string;
+  readonly talosVersion: string;
+  readonly kubernetesVersion: string;
+  readonly installImage: string;
+}
+
+/** Without the installer image, which is each node's own. */
+export type WrittenValues = Partial<Omit<Given, 'installImage'>>;

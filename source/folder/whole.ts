@@ -11,8 +11,9 @@ import type {
 import { type ConfigurationFacts, factsOf, valueAt } from '../domain/drift/facts-of.ts';
 import { withLayers } from '../domain/drift/layers.ts';
 import { userKey } from '../domain/own-keys.ts';
+import type { GoodFile } from './list-files.ts';
 import { likelyTarget, mayHavePatches, type PatchTarget, patchTargetOf } from './patches.ts';
-import { type BrokenFile, type GoodFile, isGood, type ReadFile } from './read-files.ts';
+import { type BrokenFile, isGood, type ReadFile } from './read-files.ts';
 import { isRunningNodeCalled } from './running.ts';
 import { hasSignature, withoutSignature } from './sops.ts';
 

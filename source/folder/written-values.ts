@@ -1,18 +1,16 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { stringify } from 'yaml';
+import type { Assignments } from '../domain/drift/assignment.ts';
 import type { Difference } from '../domain/drift/difference.ts';
 import type { FolderConfiguration, FolderMistake, FolderPlace } from '../domain/drift/drift-state.ts';
-import type { Given } from './given.ts';
-import type { PlainFolder } from './plain.ts';
-import { type GoodFile, isGood, type ReadFile } from './read-files.ts';
-import type { RunningNode } from './running.ts';
+import type { GoodFile } from './list-files.ts';
+import type { PatchFile } from './patches.ts';
+import { isGood, type ReadFile } from './read-files.ts';
+import type { RunningNode, WrittenValues } from './running.ts';
 
 /** Beside secrets.yaml: values that talosctl needs, and that neither the secrets nor a patch can set. */
 export const valuesFile = 'cluster.yaml';
-
-/** Without the installer image, which is each node's own. */
-export type WrittenValues = Partial<Omit<Given, 'installImage'>>;
 
 const version = /^v?\d+\.\d+(\.\d+(-[0-9A-Za-z.-]+)?)?$/;
 
@@ -92,6 +90,29 @@ export interface WrittenIn {
 }
 
 const merged = { where: 'merged into what is there', write: (patch: string): string => patch };
+
+export interface SecretsFile extends GoodFile {
+  /** Why it cannot be read. */
+  readonly problem?: string;
+  /** The folder has none: each node keeps its own. */
+  readonly isAbsent?: true;
+}
+
+/** A folder as `talosctl gen secrets` begins it: the secrets of a cluster, and patches. */
+export interface PlainFolder {
+  readonly path: string;
+  readonly secrets: SecretsFile;
+  readonly patches: readonly PatchFile[];
+  /** Patches that cannot be read, or that may be for any node: without them, no configuration is whole. */
+  readonly lost: FolderMistake | null;
+  readonly mistakes: readonly FolderMistake[];
+  /** What the folder says of its cluster. */
+  readonly written: WrittenValues;
+  /** The file that says so, if there is one. */
+  readonly valuesFile: GoodFile | null;
+  /** Who gets which patch, and why; not for the standard layout with secrets. */
+  readonly assignments?: Assignments;
+}
 
 /** For a folder of complete configurations, or of patches for talosctl. */
 export function writtenInFiles(

@@ -15,8 +15,8 @@ import { setOwnKeys } from '../domain/own-keys.ts';
 import type { Download } from '../state/releases/read-lists.ts';
 import type { Program } from '../talosctl/commands.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import type { Faults } from '../ui/screen.ts';
-import { flagsFor, type Origin, type OtherContexts, pinned } from './contexts/other-contexts.ts';
+import type { Faults } from '../ui/core/screen.ts';
+import { flagsFor, type Origin, pinned } from './contexts/other-contexts.ts';
 import { type FoundByJump, findByJump, type HandOver } from './jump/find-by-jump.ts';
 import type { Addressed } from './machine-names.ts';
 import type { Demo, ProgramOptions } from './program-options.ts';
@@ -45,6 +45,14 @@ export function lookForProgram(file: string, searchPath: string | undefined): re
     .filter(Boolean)
     .map((folder) => path.join(folder, file));
   return places.some(isExecutable) ? null : places;
+}
+
+/** The other clusters of the same talosconfig. */
+export interface OtherContexts {
+  /** How this cluster would be reached; connects to nothing. @throws AppError if it cannot be opened */
+  look(context: string): Promise<{ readonly settings: Settings; readonly way: Transport }>;
+  /** Opens it, as at the start of the program. @throws AppError */
+  open(context: string): Promise<ClusterSetup>;
 }
 
 /** What is needed to ask anything: whom, and with which program. */

@@ -1,8 +1,8 @@
 import { lookup } from 'node:dns/promises';
 import type { Settings } from '../config/settings.ts';
 import { hostOf, isAddress } from '../domain/address.ts';
-import { type Lists, mergeInventory, type Nodes } from '../domain/inventory.ts';
-import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
+import { mergeInventory, type Nodes } from '../domain/inventory.ts';
+import type { KubernetesMachine, Lists } from '../domain/kubernetes-nodes.ts';
 import { type NodeRecord, newNode, nodeName } from '../domain/node.ts';
 import { withSharedNames } from '../domain/same-names.ts';
 import { pause } from '../state/pause.ts';

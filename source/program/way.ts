@@ -4,12 +4,12 @@ import type { NodeSource } from '../domain/node.ts';
 import type { SshLink } from '../jump/link.ts';
 import type { Dial } from '../kubernetes/api.ts';
 import type { StepCommand } from '../run-step/step-state.ts';
-import { buildArguments, type Identity, type Program, type Target } from '../talosctl/commands.ts';
+import { buildArguments, type Identity, type Program } from '../talosctl/commands.ts';
 import { asSent } from '../talosctl/early-child.ts';
 import { omniRunner, withoutBrowser } from '../talosctl/omni-runner.ts';
 import { fileArgument } from '../talosctl/private-file.ts';
 import { createProcessRunner } from '../talosctl/process-runner.ts';
-import type { Runner } from '../talosctl/runner.ts';
+import type { Runner, Target } from '../talosctl/runner.ts';
 
 /** The way to the cluster: talosctl on this machine, on a jump host, or through one. */
 export interface Transport {

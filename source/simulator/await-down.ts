@@ -2,7 +2,7 @@ import { type Call, dialEndpoint, lookedAgain, passTime, reach, targets } from '
 import { lastPhase } from './down-lines.ts';
 import { holds } from './faults.ts';
 import { signalNotice } from './stream.ts';
-import type { NodeState } from './world.ts';
+import type { NodeState } from './world-state.ts';
 
 /** What talosctl writes while it waits for what a node is doing. */
 export interface Tracker {

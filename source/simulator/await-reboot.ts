@@ -1,9 +1,10 @@
+import type { RebootAction, RebootOutcome } from './actions.ts';
 import { type Tracker, tracker } from './await-down.ts';
 import { bootLines } from './boot-lines.ts';
 import { type Call, dialEndpoint, lookedAgain, passTime, reach } from './call.ts';
 import { downLines } from './down-lines.ts';
-import { holds, type RebootAction, type RebootOutcome } from './faults.ts';
-import type { NodeState, World } from './world.ts';
+import { holds } from './faults.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** In ms after the request: a reboot alone, and one in which the node itself drains and installs before it goes. */
 const plain = { away: 3000, booting: 20_000, running: 32_000 } as const;

@@ -1,6 +1,6 @@
 import { begins, ends, type Task } from './down-lines.ts';
 import { isTalosctlFrom } from './scenario.ts';
-import type { NodeState, World } from './world.ts';
+import type { NodeState, World } from './world-state.ts';
 
 const message = (id: string, text: string, healthy = false) =>
   `service: ${id} message: ${text} healthy: ${healthy}`;

@@ -1,10 +1,12 @@
+import type { Action } from './actions.ts';
 import type { CommandLine } from './arguments.ts';
 import { outsideOf } from './bare/standing.ts';
-import type { Action, FaultName, Reachability } from './faults.ts';
-import type { Moment } from './folder.ts';
+import type { FaultName } from './fault-catalogue.ts';
+import type { Reachability } from './faults.ts';
 import { multiError } from './go-format.ts';
 import { findNode, isTalosctlFrom, type Scenario } from './scenario.ts';
-import { type NodeState, type World, worldAt } from './world.ts';
+import { worldAt } from './world.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** The files of whoever called the simulated talosctl. */
 export interface Files {
@@ -17,6 +19,13 @@ export interface Files {
   readonly write: (path: string, content: string | Uint8Array, mode?: number) => void;
   /** With those above it, where they are not there. */
   readonly makeFolder: (path: string) => void;
+}
+
+/** The actions recorded so far, and the time in ms since the epoch. */
+export interface Moment {
+  /** The same object as at the last look when nothing was recorded since. */
+  readonly actions: readonly Action[];
+  readonly now: number;
 }
 
 /** One run of the simulated talosctl: what a command reads, and where it writes. */
@@ -301,4 +310,13 @@ export async function reachOne(
   if (unreachable) return { error: unreachable };
   await waitForDials(call, [target]);
   return reach(call.world, target);
+}
+
+/** Everything one run of the simulated talosctl depends on and acts upon; see `Call`. */
+export interface Surroundings
+  extends Omit<Call, 'world' | 'line' | 'hasTalosconfig' | 'talosconfig' | 'failInPart'> {
+  readonly scenario: Scenario;
+  /** The path of the talosconfig that is meant. */
+  readonly talosconfigOf: (line: CommandLine) => string;
+  readonly hasTalosconfig: (line: CommandLine) => boolean;
 }

@@ -1,4 +1,4 @@
-import type { Fault } from './faults.ts';
+import type { Fault } from './fault-catalogue.ts';
 import { emptySchematic, installation } from './installation.ts';
 import { homelab, type Scenario, type SimulatedNode } from './scenario.ts';
 

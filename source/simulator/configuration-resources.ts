@@ -1,6 +1,6 @@
 import { changeInUse, type Resource, type ResourcesByType, sinceBoot } from './resource-specs.ts';
 import { staticPods } from './static-pods.ts';
-import type { NodeState } from './world.ts';
+import type { NodeState } from './world-state.ts';
 
 /** What Talos sets by itself, as recorded: what it is now, and what the kernel would have. */
 const ownParameters: Readonly<Record<string, readonly [current: string, standard: string]>> = {

@@ -1,28 +1,6 @@
-import type { Configuration, ConfigureAction } from './bare/configure.ts';
-import type { Action } from './faults.ts';
+import type { Action, ApplyAction, ConfigurationAction } from './actions.ts';
+import type { ConfigureAction } from './bare/configure.ts';
 import type { SimulatedNode } from './scenario.ts';
-
-/** A node took a machine configuration. */
-export interface ApplyAction {
-  readonly at: number;
-  readonly node: string;
-  readonly applied: Configuration;
-  /** `no-reboot`: in use and on disk at once; `staged`: on disk, in use after the next boot; `try`: in use for a while. */
-  readonly mode: 'no-reboot' | 'staged' | 'try';
-  /** How long a trial lasts, in ms. */
-  readonly lasts?: number;
-  /** The kubelet is unhealthy as long as it is in use. */
-  readonly breaksKubelet?: true;
-}
-
-/** Whatever is on trial on the node stays in use: nothing takes it back before the next boot. */
-interface TrialEndAction {
-  readonly at: number;
-  readonly node: string;
-  readonly keepsTrial: true;
-}
-
-export type ConfigurationAction = ApplyAction | TrialEndAction;
 
 /** What a node is configured with from a moment on; null: what its scenario says. */
 export interface ConfigurationStanding {

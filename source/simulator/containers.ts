@@ -1,7 +1,7 @@
 import { klog, type LogVoice } from './log-texts.ts';
 import { pick, seeded } from './seeded.ts';
 import { apiServerExits } from './static-pods.ts';
-import type { NodeState, World } from './world.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** A container of Kubernetes on one machine, as `containers -k` lists it below its pod. */
 export interface SimulatedContainer {

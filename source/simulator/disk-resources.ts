@@ -1,8 +1,8 @@
-import { type Disk, deviceOf, disksOf, partitionsOf, userDisksOf } from './disks.ts';
+import { deviceOf, disksOf, partitionsOf, userDisksOf } from './disks.ts';
 import { humanBytes } from './go-format.ts';
-import type { AttachedDisk } from './hardware.ts';
 import { type Resource, type ResourcesByType, sinceBoot } from './resource-specs.ts';
-import type { NodeState } from './world.ts';
+import type { AttachedDisk, Disk } from './scenario.ts';
+import type { NodeState } from './world-state.ts';
 
 export const diskResources: ResourcesByType = {
   disks: (state) => disksOf(state).map((disk) => diskResource(state, disk)),

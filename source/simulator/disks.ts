@@ -1,7 +1,7 @@
-import type { AttachedDisk } from './hardware.ts';
 import type { Installed } from './installed.ts';
+import type { AttachedDisk, Disk } from './scenario.ts';
 import { seeded } from './seeded.ts';
-import type { NodeState } from './world.ts';
+import type { NodeState } from './world-state.ts';
 
 /** One partition of the system disk. */
 export interface Partition {
@@ -37,22 +37,6 @@ export function partitionsOf({ bootedWithUki, bootVolumeBytes, ephemeral }: Inst
 /** As in "nvme0n1p4", "sda4". */
 export function deviceOf({ systemDisk }: Installed, { index }: Partition): string {
   return /\d$/.test(systemDisk) ? `${systemDisk}p${index}` : `${systemDisk}${index}`;
-}
-
-/** One disk of a machine, or the image that Talos runs from. */
-export interface Disk {
-  /** As in "nvme0n1". */
-  readonly id: string;
-  readonly bytes: number;
-  readonly isReadOnly: boolean;
-  readonly busPath: string;
-  /** Empty where the disk tells none. */
-  readonly model: string;
-  readonly serial: string;
-  readonly wwid: string;
-  /** As in "nvme". */
-  readonly transport: string;
-  readonly isRotational?: true;
 }
 
 const models = {

@@ -3,7 +3,7 @@ import { type Call, lookedAgain, passTime, reach } from './call.ts';
 import { duration } from './go-format.ts';
 import { evictablePods } from './kubernetes-objects.ts';
 import { signalNotice } from './stream.ts';
-import type { NodeState } from './world.ts';
+import type { NodeState } from './world-state.ts';
 
 /** In ms: how long an eviction takes, how often a refused one is tried again, and talosctl's own limit. */
 const eviction = { takes: 2000, retry: 5000, limit: 300_000 } as const;

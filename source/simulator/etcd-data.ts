@@ -1,8 +1,7 @@
+import type { Action, Stretch } from './actions.ts';
 import { sha256 } from './checksums.ts';
-import type { Action } from './faults.ts';
-import type { Stretch } from './periods.ts';
 import type { Scenario } from './scenario.ts';
-import type { NodeState, World } from './world.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** What the practice etcd has, as far as a restore can be seen in Kubernetes. */
 export interface EtcdData {

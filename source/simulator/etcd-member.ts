@@ -1,6 +1,6 @@
 import { notAuthorized, roleOf } from './call.ts';
 import type { SimulatedNode } from './scenario.ts';
-import type { NodeState, World } from './world.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** The words of an RPC that has failed. */
 export type Refusal = { readonly error: string };

@@ -1,24 +1,9 @@
+import type { Action, Membership, Period, Stretch } from './actions.ts';
 import type { BootstrapAction } from './bare/configure.ts';
-import { type Action, type ActiveFault, holds, reachability } from './faults.ts';
-import type { Period, Stretch } from './periods.ts';
+import type { ActiveFault } from './fault-catalogue.ts';
+import { holds, reachability } from './faults.ts';
 import type { Scenario } from './scenario.ts';
 import { seeded } from './seeded.ts';
-
-/** What one control plane is to the etcd cluster. */
-export interface Membership {
-  readonly address: string;
-  /** 16 hexadecimal digits; of one that `waits`, the id that it is going to get. */
-  readonly id: string;
-  /**
-   * `removed`: it was taken out and its data is still there; `waits`: its data is gone, and it joins when it can; `stranded`: it runs
-   * with the data of a cluster that was lost.
-   */
-  readonly state: 'member' | 'removed' | 'waits' | 'stranded';
-  /** The ids of members that its lost data belonged to. They are still listed, and nothing runs them. */
-  readonly stale: readonly string[];
-  /** By the fault `quorum-lost`: when that ends, the data are there again. */
-  readonly isLost?: true;
-}
 
 /** As the scenario has them. */
 export function declaredMembers({ nodes, bare, faults, startedAt }: Scenario): readonly Membership[] {

@@ -1,8 +1,6 @@
 import { restartCourse } from './life.ts';
 import { stretches, without } from './periods.ts';
 import { seeded } from './seeded.ts';
-import type { ServiceCourse } from './service-actions.ts';
-import type { ServiceEvent } from './services.ts';
 import {
   bootEvents,
   crashLoop,
@@ -12,7 +10,8 @@ import {
   restartEvents,
   serviceIds,
 } from './services.ts';
-import { type NodeState, podsReadyAt, type World } from './world.ts';
+import { podsReadyAt } from './world.ts';
+import type { NodeState, ServiceCourse, ServiceEvent, World } from './world-state.ts';
 
 /** One event of a machine, as `talosctl events` shows it. */
 export interface RuntimeEvent {

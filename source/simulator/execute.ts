@@ -1,6 +1,6 @@
 import { type CommandLine, readArguments } from './arguments.ts';
 import { contextOf, parseTalosconfig } from './bare/talosconfig.ts';
-import { type Call, fail, stateOf, targets } from './call.ts';
+import { type Call, fail, type Surroundings, stateOf, targets } from './call.ts';
 import { applyConfig } from './commands/apply-config.ts';
 import { bootstrap } from './commands/bootstrap.ts';
 import { config } from './commands/config.ts';
@@ -23,7 +23,8 @@ import { memory, time } from './commands/time.ts';
 import { upgrade } from './commands/upgrade.ts';
 import { upgradeKubernetes } from './commands/upgrade-k8s.ts';
 import { version } from './commands/version.ts';
-import { type FaultName, holds } from './faults.ts';
+import type { FaultName } from './fault-catalogue.ts';
+import { holds } from './faults.ts';
 import { image } from './images.ts';
 import type { Scenario } from './scenario.ts';
 import { netstat } from './sockets.ts';
@@ -62,15 +63,6 @@ function spoil(text: string, { line }: Call): string {
     return text.slice(0, Math.floor(text.length / 2)) + noise;
   }
   return line.json ? text : `${noise}\n${text}${noise}\n`;
-}
-
-/** Everything one run of the simulated talosctl depends on and acts upon; see `Call`. */
-export interface Surroundings
-  extends Omit<Call, 'world' | 'line' | 'hasTalosconfig' | 'talosconfig' | 'failInPart'> {
-  readonly scenario: Scenario;
-  /** The path of the talosconfig that is meant. */
-  readonly talosconfigOf: (line: CommandLine) => string;
-  readonly hasTalosconfig: (line: CommandLine) => boolean;
 }
 
 const commands: Readonly<Record<string, (call: Call) => number | Promise<number>>> = {

@@ -8,7 +8,7 @@ import { machineConfiguration } from './machine-configuration.ts';
 import { chipsOf } from './meters/sensors.ts';
 import { minorOf } from './scenario.ts';
 import { seeded } from './seeded.ts';
-import type { NodeState, World } from './world.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** Something in a folder of a machine. */
 export interface SimulatedFile {

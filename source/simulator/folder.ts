@@ -10,9 +10,9 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Action } from './actions.ts';
 import type { CommandLine } from './arguments.ts';
-import type { Surroundings } from './execute.ts';
-import type { Action } from './faults.ts';
+import type { Moment, Surroundings } from './call.ts';
 import type { Scenario } from './scenario.ts';
 
 /** The environment variable with the path of the practice folder. */
@@ -68,13 +68,6 @@ export function actionReader(directory: string): () => readonly Action[] {
 /** Adds one line; a single small write to a file opened for appending, so that two writers do not mix. */
 export function appendAction(directory: string, action: Action): void {
   appendFileSync(folderFiles(directory).actions, `${JSON.stringify(action)}\n`, { mode: 0o600 });
-}
-
-/** The actions recorded so far, and the time in ms since the epoch. */
-export interface Moment {
-  /** The same object as at the last look when nothing was recorded since. */
-  readonly actions: readonly Action[];
-  readonly now: number;
 }
 
 /**

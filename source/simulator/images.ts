@@ -5,7 +5,7 @@ import { holds } from './faults.ts';
 import { humanBytes, table, timestamp } from './go-format.ts';
 import { isTalosctlFrom, minorOf } from './scenario.ts';
 import { seeded } from './seeded.ts';
-import type { NodeState, World } from './world.ts';
+import type { NodeState, World } from './world-state.ts';
 
 type ImageNamespace = 'cri' | 'system';
 

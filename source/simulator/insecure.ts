@@ -1,8 +1,8 @@
 import { outsideOf, standingOf } from './bare/standing.ts';
 import { type Call, dialError, stateOf } from './call.ts';
 import type { SimulatedNode } from './scenario.ts';
-import type { NodeState, World } from './world.ts';
 import { worldAt } from './world.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** A machine in maintenance mode, and the world that its resources are made from. */
 export interface Waiting {

@@ -1,4 +1,5 @@
-import { type ActiveFault, holds } from './faults.ts';
+import type { ActiveFault } from './fault-catalogue.ts';
+import { holds } from './faults.ts';
 import type { SimulatedInstallation } from './installation.ts';
 import type { SimulatedExtension, SimulatedNode } from './scenario.ts';
 

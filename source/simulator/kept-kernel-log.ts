@@ -1,10 +1,10 @@
-import type { FaultName } from './faults.ts';
-import { dmesgLine, memoryKillLines } from './kernel-lines.ts';
-import { kernelLogOf, type LogLine } from './logs.ts';
+import type { FaultName } from './fault-catalogue.ts';
+import { dmesgLine, type LogLine, memoryKillLines } from './kernel-lines.ts';
+import { kernelLogOf } from './logs.ts';
 import { stretches } from './periods.ts';
 import { releasesOf } from './releases.ts';
 import type { SimulatedNode } from './scenario.ts';
-import type { NodeState, World } from './world.ts';
+import type { NodeState, World } from './world-state.ts';
 
 type Way = 'reboot' | 'shutdown' | 'reset' | 'crash';
 

@@ -1,13 +1,18 @@
 import { containersOf } from './containers.ts';
-import type { LogLine } from './logs.ts';
 import type { SimulatedNode } from './scenario.ts';
 import { seeded } from './seeded.ts';
-import type { NodeState, World } from './world.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** @param pod - with its namespace */
 export function simulatedPodUid({ nodeId }: SimulatedNode, pod: string): string {
   const digits = [0, 1, 2, 3].map((part) => seeded(nodeId, pod, part).toString(16).padStart(8, '0')).join('');
   return digits.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12})$/, '$1-$2-4$3-a$4-$5');
+}
+
+export interface LogLine {
+  /** In ms since the epoch. */
+  readonly at: number;
+  readonly text: string;
 }
 
 /** A line as `dmesg` prints it, and as Talos keeps it. */

@@ -3,12 +3,13 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { stringify } from 'yaml';
-import type { Action } from './faults.ts';
+import type { Action } from './actions.ts';
 import { actionReader, appendAction, folderFiles, readScenario } from './folder.ts';
 import { evictablePods, nodeObject, objectsAt } from './kubernetes-objects.ts';
 import { servesKubernetes } from './static-pods.ts';
 import { customObjects, storageApis } from './storage/objects.ts';
-import { type NodeState, type World, worldAt } from './world.ts';
+import { worldAt } from './world.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** The Kubernetes API of a practice cluster, in this process. */
 export interface KubernetesApi {

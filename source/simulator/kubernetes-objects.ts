@@ -7,7 +7,7 @@ import {
   storagePods,
   volumeAttachments,
 } from './storage/objects.ts';
-import type { NodeState, World } from './world.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** What the practice cluster's Kubernetes API lists, by path: objects as the real one writes them, as far as they are read. */
 export const objectsAt: Readonly<Record<string, (world: World) => readonly object[]>> = {

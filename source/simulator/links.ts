@@ -1,26 +1,7 @@
 import { containersOf } from './containers.ts';
+import type { Hardware, Port, SimulatedLink } from './scenario.ts';
 import { seeded } from './seeded.ts';
-import type { NodeState, World } from './world.ts';
-
-/** A network link of a machine. */
-export interface SimulatedLink {
-  readonly name: string;
-  readonly index: number;
-  /** "bond", "bridge", "vxlan", "veth"; empty for a device of its own. */
-  readonly kind: string;
-  readonly mtu: number;
-  readonly isUp: boolean;
-  /** Of the bridge or bond it belongs to. */
-  readonly masterIndex?: number;
-  readonly hardware?: Hardware;
-}
-
-interface Hardware {
-  readonly driver: string;
-  readonly product: string;
-  /** In Mbit/s; a virtual device has none. */
-  readonly speed?: number;
-}
+import type { NodeState, World } from './world-state.ts';
 
 /** As recorded. */
 const ryzen: Hardware = { driver: 'igc', product: 'Ethernet Controller I225-V', speed: 2500 };
@@ -28,9 +9,6 @@ const intel: Hardware = { driver: 'igc', product: 'Ethernet Controller I226-V', 
 const aged: Hardware = { driver: 'e1000e', product: 'Ethernet Connection (7) I219-LM', speed: 1000 };
 const server: Hardware = { driver: 'bnxt_en', product: 'BCM57414 NetXtreme-E 10Gb/25Gb', speed: 10_000 };
 const virtual: Hardware = { driver: 'virtio_net', product: 'Virtio network device' };
-
-/** A network card with its cable. */
-export type Port = Pick<SimulatedLink, 'name' | 'hardware'>;
 
 /** The ports of a machine: two make a bond. */
 function portsOf({ node }: NodeState): readonly Port[] {

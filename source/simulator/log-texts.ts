@@ -1,5 +1,5 @@
 import { pick, seeded } from './seeded.ts';
-import type { NodeState } from './world.ts';
+import type { NodeState } from './world-state.ts';
 
 /** Three digits of microseconds that belong to the moment. */
 function micros(at: number): string {

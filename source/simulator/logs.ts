@@ -1,7 +1,8 @@
+import type { Stretch } from './actions.ts';
 import { containersOf } from './containers.ts';
 import { eventsOf } from './events.ts';
-import type { FaultName } from './faults.ts';
-import { memoryKillLines } from './kernel-lines.ts';
+import type { FaultName } from './fault-catalogue.ts';
+import { type LogLine, memoryKillLines } from './kernel-lines.ts';
 import { restartCourse } from './life.ts';
 import {
   criLine,
@@ -15,10 +16,10 @@ import {
   slowRequest,
   voices,
 } from './log-texts.ts';
-import { type Stretch, stretches } from './periods.ts';
+import { stretches } from './periods.ts';
 import { pick, seeded } from './seeded.ts';
 import { hangsAfter, serviceIds } from './services.ts';
-import type { NodeState, World } from './world.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** What a service writes because something happened: machined tells of all of them. */
 function toldLines(world: World, state: NodeState, service: string): readonly LogLine[] {
@@ -69,12 +70,6 @@ function ownWords({ node }: NodeState, service: string, at: number, message: str
     ];
   }
   return [];
-}
-
-export interface LogLine {
-  /** In ms since the epoch. */
-  readonly at: number;
-  readonly text: string;
 }
 
 /** The log of one service of one machine, as far as `world` knows it: a pure function of scenario, actions and clock. */

@@ -1,7 +1,7 @@
 import type { SimulatedInstallation } from './installation.ts';
 import { installed } from './installed.ts';
 import type { Scenario, SimulatedNode } from './scenario.ts';
-import type { NodeState, World } from './world.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** What a machine configuration says of its machine. */
 interface Machine

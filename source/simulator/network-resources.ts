@@ -1,7 +1,8 @@
-import { linksOf, type SimulatedLink, uplinkOf } from './links.ts';
+import { linksOf, uplinkOf } from './links.ts';
 import { type Resource, type ResourcesByType, sinceBoot } from './resource-specs.ts';
+import type { SimulatedLink } from './scenario.ts';
 import { seeded } from './seeded.ts';
-import type { NodeState, World } from './world.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** Six bytes of the machine's own; those of virtual links are made up by the kernel. */
 function hardwareAddress({ node }: NodeState, { name, kind, hardware }: SimulatedLink): string {

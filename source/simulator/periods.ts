@@ -1,16 +1,17 @@
-import type { ConfigureAction, LifeCycleMoment } from './bare/configure.ts';
-import { type ApplyAction, type ConfigurationStanding, cutsOff, standingsOf } from './configurations.ts';
-import { declaredMembers, type Membership, membersAfter } from './etcd-members.ts';
 import {
   type Action,
-  type ActiveFault,
+  type ApplyAction,
   type FaultAction,
-  type FaultName,
   type ForfeitAction,
-  holds,
   isOfFault,
-  resolveFault,
-} from './faults.ts';
+  type Period,
+  type Stretch,
+} from './actions.ts';
+import type { ConfigureAction, LifeCycleMoment } from './bare/configure.ts';
+import { type ConfigurationStanding, cutsOff, standingsOf } from './configurations.ts';
+import { declaredMembers, membersAfter } from './etcd-members.ts';
+import type { ActiveFault, FaultName } from './fault-catalogue.ts';
+import { holds, resolveFault } from './faults.ts';
 import { descentCourse, rebootCourse, withBoots } from './power.ts';
 import { findNode, type Scenario } from './scenario.ts';
 import { kubeletFaults } from './service-actions.ts';
@@ -34,16 +35,6 @@ function effectsOf(node: string, standings: readonly ConfigurationStanding[]): r
       ...now.map((fault) => ({ at, fault, node })),
     ];
   });
-}
-
-/** The faults that hold between one action and the next; `at` is in ms since the epoch. */
-export interface Period {
-  readonly at: number;
-  readonly faults: readonly ActiveFault[];
-  /** Of all control planes. */
-  readonly members: readonly Membership[];
-  /** The address of the machine whose etcd member gave up the leadership as it began. */
-  readonly forfeit?: string;
 }
 
 /** When the phases of the fault `rebooting` begin, in ms after it: away, booting, running again. */
@@ -169,13 +160,6 @@ function after(
 }
 
 const same = (a: ActiveFault, b: ActiveFault) => a.name === b.name && a.node === b.node;
-
-/** One stretch of time in which a fault held for a node; it may still do. In ms since the epoch. */
-export interface Stretch {
-  readonly from: number;
-  /** Infinity while it goes on. */
-  readonly to: number;
-}
 
 /** When the fault held for the node, the oldest first. */
 export function stretches(history: readonly Period[], name: FaultName, address: string): readonly Stretch[] {

@@ -1,12 +1,7 @@
+import type { Action, FaultAction, RebootAction } from './actions.ts';
 import type { Descent, DescentAction } from './bare/configure.ts';
-import {
-  type Action,
-  type Fault,
-  type FaultAction,
-  type FaultName,
-  type RebootAction,
-  resolveFault,
-} from './faults.ts';
+import type { Fault, FaultName } from './fault-catalogue.ts';
+import { resolveFault } from './faults.ts';
 import type { Scenario } from './scenario.ts';
 
 /** What Talos calls the stage of a machine on its way down. */

@@ -5,7 +5,8 @@ import { stringify } from 'yaml';
 import { AppError } from '../text/errors.ts';
 import { certificateExpiry, roleOf } from './call.ts';
 import { fingerprintOf } from './checksums.ts';
-import { type ActiveFault, type Fault, faultNames, readFault, resolveFault } from './faults.ts';
+import { type ActiveFault, type Fault, faultNames } from './fault-catalogue.ts';
+import { readFault, resolveFault } from './faults.ts';
 import {
   actionReader,
   appendAction,
@@ -21,8 +22,8 @@ import { worldAt } from './world.ts';
 
 export { bareScenario } from './bare/machines.ts';
 export { agedScenario, livedInFleet, upgradedScenario } from './clusters.ts';
-export type { Fault } from './faults.ts';
-export { faultDescriptions, faultNames, isOfCluster } from './faults.ts';
+export type { Fault } from './fault-catalogue.ts';
+export { faultDescriptions, faultNames, isOfCluster } from './fault-catalogue.ts';
 export { neighbourMarks, neighbours, type OwnCluster, type OwnNode, ownScenario } from './own-cluster.ts';
 export type { Scenario } from './scenario.ts';
 export { homelab } from './scenario.ts';

@@ -1,21 +1,16 @@
-import type { Action, InstallAction, RebootAction, RebootOutcome, SchematicAction } from './faults.ts';
+import type {
+  Action,
+  InstallAction,
+  Period,
+  RebootAction,
+  RebootOutcome,
+  SchematicAction,
+} from './actions.ts';
 import { emptySchematic } from './installation.ts';
-import { type Period, stretches } from './periods.ts';
+import { stretches } from './periods.ts';
 import type { SimulatedNode } from './scenario.ts';
 import { extensionsNamedIn } from './schematics.ts';
-
-/** What an installer image brings to a machine. */
-type Release = Pick<SimulatedNode, 'talosVersion' | 'schematic' | 'extensions'> & {
-  /** The text of a schematic that was posted to the factory. */
-  readonly contents?: string;
-};
-
-/** What a machine boots now, what else is on its disk, and the boot loader's default if that is not what runs; null for nothing. */
-export interface Releases {
-  readonly running: Release;
-  readonly before: Release | null;
-  readonly next: Release | null;
-}
+import type { Release, Releases } from './world-state.ts';
 
 /** The releases of a machine up to `now`: an installation counts from the next boot on, whatever brought that about. */
 export function releasesOf(

@@ -1,3 +1,4 @@
+import type { RebootAction } from './actions.ts';
 import type { CommandLine, PowerFlags } from './arguments.ts';
 import { rebootAction } from './await-reboot.ts';
 import { type Call, lookedAgain } from './call.ts';
@@ -6,9 +7,9 @@ import { partitionsOf } from './disks.ts';
 import type { ResetCourse } from './down-lines.ts';
 import { drainInNode, takes as drainTakes } from './drain.ts';
 import { etcdData } from './etcd-members.ts';
-import { holds, type RebootAction } from './faults.ts';
+import { holds } from './faults.ts';
 import { minorOf } from './scenario.ts';
-import type { NodeState, World } from './world.ts';
+import type { NodeState, World } from './world-state.ts';
 
 const wipeModes = ['all', 'system-disk', 'user-disks'];
 

@@ -4,7 +4,7 @@ import { holds } from './faults.ts';
 import { memoryUse, processorTime, reading } from './kernel.ts';
 import type { SimulatedNode } from './scenario.ts';
 import { schematicIdOf, schematicWith } from './schematics.ts';
-import type { Change, NodeState, World } from './world.ts';
+import type { Change, NodeState, World } from './world-state.ts';
 
 /** One resource of a node, before it is printed. */
 export interface Resource {

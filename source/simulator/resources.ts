@@ -25,7 +25,7 @@ import { minorOf } from './scenario.ts';
 import { seeded } from './seeded.ts';
 import { servicesOf } from './services.ts';
 import { staticPodStatus } from './static-pods.ts';
-import type { NodeState, World } from './world.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** Talos learns the status of static pods from the kubelet, so it has none while that cannot start. */
 const withoutPodStatus = ['static-pods-missing', 'image-missing'] as const;

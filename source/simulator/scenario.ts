@@ -1,7 +1,5 @@
 import type { Components } from './bare/configure.ts';
-import type { BareMachine } from './bare/machines.ts';
-import type { Fault } from './faults.ts';
-import type { SimulatedHardware } from './hardware.ts';
+import type { Fault } from './fault-catalogue.ts';
 import { installation, type SimulatedInstallation } from './installation.ts';
 
 export interface SimulatedExtension {
@@ -10,6 +8,96 @@ export interface SimulatedExtension {
   readonly description: string;
   /** The services that it brings, as in "ext-iscsid". */
   readonly services?: readonly string[];
+}
+
+/** A network link of a machine. */
+export interface SimulatedLink {
+  readonly name: string;
+  readonly index: number;
+  /** "bond", "bridge", "vxlan", "veth"; empty for a device of its own. */
+  readonly kind: string;
+  readonly mtu: number;
+  readonly isUp: boolean;
+  /** Of the bridge or bond it belongs to. */
+  readonly masterIndex?: number;
+  readonly hardware?: Hardware;
+}
+
+export interface Hardware {
+  readonly driver: string;
+  readonly product: string;
+  /** In Mbit/s; a virtual device has none. */
+  readonly speed?: number;
+}
+
+/** A network card with its cable. */
+export type Port = Pick<SimulatedLink, 'name' | 'hardware'>;
+
+/** What a machine is built of, where the practice tells more of it than the size. */
+export interface SimulatedHardware {
+  readonly board: Board;
+  readonly devices: readonly PciDevice[];
+  readonly disks: readonly AttachedDisk[];
+  readonly port: Port;
+}
+
+/** As SMBIOS tells it. */
+export interface Board {
+  readonly manufacturer: string;
+  readonly productName: string;
+  /** The product name of the processor. */
+  readonly processor: string;
+  readonly processorMaker: string;
+  readonly cores: number;
+  readonly threads: number;
+  readonly serialnumber: string;
+  readonly uuid: string;
+}
+
+export interface PciDevice {
+  /** As in "0000:09:00.0". */
+  readonly id: string;
+  /** As in "0x03 Display controller": the number, and what the PCI database calls it. So are the next three. */
+  readonly class: string;
+  readonly subclass: string;
+  readonly vendor: string;
+  readonly product: string;
+  /** The kernel's module; none where it has none for the device. */
+  readonly driver?: string;
+}
+
+/** One disk of a machine, or the image that Talos runs from. */
+export interface Disk {
+  /** As in "nvme0n1". */
+  readonly id: string;
+  readonly bytes: number;
+  readonly isReadOnly: boolean;
+  readonly busPath: string;
+  /** Empty where the disk tells none. */
+  readonly model: string;
+  readonly serial: string;
+  readonly wwid: string;
+  /** As in "nvme". */
+  readonly transport: string;
+  readonly isRotational?: true;
+}
+
+/** A disk, and what is on it before Talos is installed. */
+export interface AttachedDisk extends Omit<Disk, 'isReadOnly'> {
+  readonly isReadOnly?: boolean;
+  /** The partition table or the file system of the whole disk; empty for nothing. */
+  readonly content: string;
+  readonly partitions: readonly AttachedPartition[];
+}
+
+export interface AttachedPartition {
+  /** The file system; empty for none that Talos knows. */
+  readonly content: string;
+  readonly bytes: number;
+  /** The label of the file system. */
+  readonly label?: string;
+  /** The name in the partition table. */
+  readonly name?: string;
 }
 
 /** One machine of the practice cluster, as it is before any fault. */
@@ -56,6 +144,18 @@ export interface SimulatedNode {
   readonly inFolder?: Partial<
     Pick<SimulatedNode, 'kubernetesVersion' | 'sysctls' | 'nodeLabels' | 'features'>
   >;
+}
+
+/** A machine of the network that is no node of the cluster, or not yet. */
+export interface BareMachine {
+  /** What a fault may call it, whatever its host name is. */
+  readonly name: string;
+  readonly node: SimulatedNode;
+  /**
+   * `waiting`: booted from the ISO, without a configuration; `halted`: the same, but Talos is already on its disk, and
+   * the ISO installs nothing then; `member`: of another cluster; `other`: no Talos.
+   */
+  readonly kind: 'waiting' | 'halted' | 'member' | 'other';
 }
 
 /** The practice cluster before any fault. With the recorded actions and the clock it decides every answer. */

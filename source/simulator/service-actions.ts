@@ -1,23 +1,9 @@
-import type { Action, FaultAction, ServiceAction } from './faults.ts';
-import { crashEvent, healthyMessage, type ServiceEvent, startedAgain } from './services.ts';
+import type { Action, FaultAction, ServiceAction, ServiceVerb } from './actions.ts';
+import { crashEvent, healthyMessage, startedAgain } from './services.ts';
+import type { ServiceCourse, ServiceEvent } from './world-state.ts';
 
 /** In ms: when a service that was started is healthy, or has failed. */
 export const serviceTakes = { healthy: 3000, failed: 1000 } as const;
-
-/** A start, stop or restart of a service, and what comes of it. */
-export interface ServiceCourse {
-  readonly service: string;
-  /** In ms since the epoch. */
-  readonly at: number;
-  /** When it comes to its end; `at` for a stop. */
-  readonly settledAt: number;
-  /** How it is now. */
-  readonly phase: 'starting' | ServiceAction['ending'];
-  /** Those so far, the oldest first. */
-  readonly events: readonly ServiceEvent[];
-  /** Those still to come. A kubelet that fails does so by a fault of its own. */
-  readonly coming: readonly ServiceEvent[];
-}
 
 function isOfService(action: Action): action is ServiceAction {
   return 'service' in action;
@@ -97,8 +83,6 @@ export function kubeletFaults({ at, node, service, ending, settles }: ServiceAct
 export function serviceMoments(actions: readonly Action[]): readonly number[] {
   return actions.filter(isOfService).map(({ at, settles }) => at + settles);
 }
-
-export type ServiceVerb = 'start' | 'stop' | 'restart';
 
 export function isServiceVerb(word: string): word is ServiceVerb {
   return word === 'start' || word === 'stop' || word === 'restart';

@@ -1,15 +1,7 @@
 import { restartCourse } from './life.ts';
 import type { SimulatedNode } from './scenario.ts';
 import { seeded } from './seeded.ts';
-import type { ServiceCourse } from './service-actions.ts';
-import type { NodeState } from './world.ts';
-
-export interface ServiceEvent {
-  readonly state: string;
-  readonly message: string;
-  /** In ms since the epoch. */
-  readonly at: number;
-}
+import type { NodeState, ServiceCourse, ServiceEvent } from './world-state.ts';
 
 export interface SimulatedService {
   readonly id: string;

@@ -2,7 +2,7 @@ import { askAll, type Call } from './call.ts';
 import { pidOf } from './commands/processes.ts';
 import { table } from './go-format.ts';
 import { seeded } from './seeded.ts';
-import type { NodeState, World } from './world.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** One socket: whose it is, both its ends, and its state, which UDP has none of. */
 interface Socket {

@@ -7,9 +7,8 @@ import {
   type Resource,
   sinceBoot,
 } from './resource-specs.ts';
-import type { SimulatedNode } from './scenario.ts';
-import { minorOf } from './scenario.ts';
-import type { NodeState, World } from './world.ts';
+import { minorOf, type SimulatedNode } from './scenario.ts';
+import type { NodeState, World } from './world-state.ts';
 
 type PodName = (typeof controlPlanePods)[number];
 

@@ -1,10 +1,10 @@
-import { type Call, endpointInUse, endpointReachability, reach, targets } from './call.ts';
-import type { Moment } from './folder.ts';
+import { type Call, endpointInUse, endpointReachability, type Moment, reach, targets } from './call.ts';
 import { nextLifeMoment } from './life.ts';
 import { timeline } from './periods.ts';
 import type { Scenario } from './scenario.ts';
 import { serviceMoments } from './service-actions.ts';
-import { type World, worldAt } from './world.ts';
+import { worldAt } from './world.ts';
+import type { World } from './world-state.ts';
 
 /** How often a stream looks for what is new, in ms. */
 export const lookEvery = 200;

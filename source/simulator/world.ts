@@ -1,118 +1,16 @@
+import { type Action, isPull, type Membership, type Period, type Stretch } from './actions.ts';
 import { clusterAt } from './bare/cluster.ts';
-import { type ConfigurationStanding, configuredWith, standingsOf } from './configurations.ts';
-import { type EtcdState, etcdState, type Membership, restoredAt, unhealthyTimes } from './etcd-members.ts';
-import {
-  type Action,
-  type ActiveFault,
-  type FaultName,
-  holds,
-  isPull,
-  type PullAction,
-  type Reachability,
-  reachability,
-} from './faults.ts';
-import { type Installed, installed } from './installed.ts';
+import { configuredWith, standingsOf } from './configurations.ts';
+import { etcdState, restoredAt, unhealthyTimes } from './etcd-members.ts';
+import type { FaultName } from './fault-catalogue.ts';
+import { holds, type Reachability, reachability } from './faults.ts';
+import { installed } from './installed.ts';
 import { restartCourse, restarts, type ServiceRestart } from './life.ts';
-import { type Period, periods, type Stretch, stretches } from './periods.ts';
-import { type Releases, releasesOf } from './releases.ts';
+import { periods, stretches } from './periods.ts';
+import { releasesOf } from './releases.ts';
 import type { Scenario, SimulatedNode } from './scenario.ts';
-import { type ServiceCourse, serviceCourses } from './service-actions.ts';
-
-/** How one machine is at a moment. All times are in ms since the epoch. */
-export interface NodeState {
-  /** With the version, schematic and extensions that run now. */
-  readonly node: SimulatedNode;
-  /** The same without what was applied to it. */
-  readonly declared: SimulatedNode;
-  /** What it was configured with up to now, the oldest first. */
-  readonly standings: readonly ConfigurationStanding[];
-  readonly releases: Releases;
-  /** The scenario's, or a hostile one while the `garbage` fault holds. */
-  readonly hostname: string;
-  readonly reachability: Reachability;
-  readonly booting: boolean;
-  /** Going down for a reboot. */
-  readonly rebooting: boolean;
-  /** On its way down, for good or to be wiped: its pods and services are stopped already. */
-  readonly goingDown: 'shutting down' | 'resetting' | null;
-  readonly bootedAt: number;
-  /** When a boot that was watched came to its end; null when it has not, or was long ago. */
-  readonly bootFinishedAt: number | null;
-  /** The machine runs, but not all of its static pods do. */
-  readonly podsStart: boolean;
-  /** What was done to its services since the boot, the oldest first. */
-  readonly serviceCourses: readonly ServiceCourse[];
-  /** The last service that ended by itself and was started again since the boot. */
-  readonly restart: ObservedRestart | null;
-  /** Whether its load and memory move. */
-  readonly life: boolean;
-  readonly kubeletFailed: boolean;
-  /** When the kubelet failed or came back; null when it has run since the boot. */
-  readonly kubeletChangedAt: number | null;
-  /** Its clock is hours late. */
-  readonly clockOff: boolean;
-  readonly cordoned: boolean;
-  readonly kubernetesReady: boolean;
-  readonly learner: boolean;
-  readonly alarm: boolean;
-  /** Its etcd database holds nothing but what is in use. */
-  readonly defragmented: boolean;
-  /** Its etcd member is no longer in the cluster. */
-  readonly etcdLost: boolean;
-  /** When its etcd member had no quorum for long enough to fail its health check, the oldest first. */
-  readonly etcdUnhealthy: readonly Stretch[];
-  /** Its etcd still runs with the data from before the cluster was restored, and finds no leader. */
-  readonly etcdStranded: boolean;
-  /** Its etcd has no data, and waits until it may join the cluster. */
-  readonly etcdWaits: boolean;
-  /** Nobody has bootstrapped its cluster yet, or Kubernetes is only about to start. */
-  readonly withoutCluster: 'etcd' | 'kubernetes' | null;
-  /** Members that its earlier etcd data belonged to: still listed, and run by nobody. */
-  readonly staleMembers: readonly string[];
-  /** Its Node object was deleted, and its kubelet has not made it again. */
-  readonly nodeDeleted: boolean;
-  /** Its pods are away, until it is uncordoned. */
-  readonly drained: boolean;
-  /** How many entries its etcd member is behind the others. */
-  readonly raftLag: number;
-  readonly installed: Installed;
-  /** Whether a fault holds for it. */
-  readonly has: (fault: FaultName) => boolean;
-  /** metadata.version and metadata.updated of `machinestatus` and `nodestatus`. */
-  readonly machineStatusChange: Change;
-  readonly nodeStatusChange: Change;
-  /** When it went away or came back, which Kubernetes notices. */
-  readonly goneOrBack: readonly number[];
-}
-
-export interface ObservedRestart extends ServiceRestart {
-  readonly phase: 'waiting' | 'started' | 'healthy';
-}
-
-export interface Change {
-  /** 1 at boot, one more with every change. */
-  readonly version: number;
-  readonly at: number;
-}
-
-/** Everything an answer depends on: a pure function of scenario, actions and clock. */
-export interface World {
-  readonly scenario: Scenario;
-  /** All that were recorded. */
-  readonly actions: readonly Action[];
-  readonly now: number;
-  /** From the scenario's start to `now`. */
-  readonly history: readonly Period[];
-  readonly faults: readonly ActiveFault[];
-  /** Up to `now`, without those of nodes that had other troubles. */
-  readonly restarts: readonly ServiceRestart[];
-  readonly nodes: readonly NodeState[];
-  /** By address and by hostname. */
-  readonly byName: ReadonlyMap<string, NodeState>;
-  readonly etcd: EtcdState;
-  /** The images that were pulled by hand, up to `now`. */
-  readonly pulled: readonly PullAction[];
-}
+import { serviceCourses } from './service-actions.ts';
+import type { Change, NodeState, ObservedRestart, ServiceCourse, World } from './world-state.ts';
 
 /** Many calls come at one moment. */
 let last: { readonly declared: Scenario; readonly world: World } | null = null;

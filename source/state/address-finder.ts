@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
 import { memberIdOf } from '../domain/etcd.ts';
-import type { Lists } from '../domain/inventory.ts';
+import type { Lists } from '../domain/kubernetes-nodes.ts';
 import { lastValue } from '../domain/loaded.ts';
 import { identityOf } from '../domain/machine.ts';
 import type { NodeRecord } from '../domain/node.ts';

@@ -1,9 +1,8 @@
 import pLimit from 'p-limit';
 import { lastValue } from '../domain/loaded.ts';
 import { type FactName, hostnameOf, type NodeRecord, roleOfNode } from '../domain/node.ts';
-import type { FactReader } from './fact-reader.ts';
 import type { ListReader } from './lists.ts';
-import type { Opening } from './opening.ts';
+import type { FactReader, Opening } from './opening.ts';
 import { pause } from './pause.ts';
 import type { ClusterStore } from './store.ts';
 import type { ListName } from './updates.ts';

@@ -1,8 +1,8 @@
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
 import type { EtcdMember } from '../domain/etcd.ts';
 import type { Failure } from '../domain/failure.ts';
-import type { Member, Nodes } from '../domain/inventory.ts';
-import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
+import type { Nodes } from '../domain/inventory.ts';
+import type { KubernetesMachine, Member } from '../domain/kubernetes-nodes.ts';
 import { type Loaded, loading } from '../domain/loaded.ts';
 import type { Meters } from '../domain/meters/meters.ts';
 import { type NodeRecord, type NodeSource, newNode, type Remembered } from '../domain/node.ts';

@@ -6,6 +6,7 @@ import type { NodeFailure, Reading } from '../talosctl/reading.ts';
 import { inGroups, mostNodesPerCall, planBatches } from './batches.ts';
 import { type Channel, dialledMs } from './channel.ts';
 import { type ContactKeeper, isSilence, losesContact } from './contact-keeper.ts';
+import type { FactReader } from './opening.ts';
 import type { Pace } from './pace.ts';
 import type { RollCall } from './roll-call.ts';
 import { type ClusterStore, update } from './store.ts';
@@ -13,19 +14,6 @@ import { applyInventory, applyReading } from './updates.ts';
 
 /** Each costs a process that keeps a processor busy. */
 const batchesAtOnce = 8;
-
-export interface FactReader {
-  /**
-   * Reads one fact of those of the given nodes that answer (all, when none are given), and puts it into the
-   * store. Workers are never asked about etcd.
-   *
-   * @param isPatient - nobody waits for it, as for a poll of all nodes: larger batches are cheaper
-   * @returns false when nodes were asked and not one gave its value.
-   */
-  read(fact: FactName, addresses?: readonly string[], isPatient?: boolean): Promise<boolean>;
-  /** Stores values that were just read elsewhere. */
-  note<K extends FactName>(fact: K, values: ReadonlyMap<string, FactValues[K]>): void;
-}
 
 interface Outcome {
   /** At least one node gave its value. */

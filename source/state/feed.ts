@@ -1,7 +1,6 @@
 import { endpointTrouble } from '../domain/endpoint-trouble.ts';
 import type { Failure } from '../domain/failure.ts';
-import type { Member } from '../domain/inventory.ts';
-import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
+import type { KubernetesMachine, Member } from '../domain/kubernetes-nodes.ts';
 import type { Client } from '../talosctl/client.ts';
 import { type AddressFinder, createAddressFinder } from './address-finder.ts';
 import { createArrivals, createArrivedReader } from './arrivals.ts';
@@ -13,31 +12,19 @@ import { createEndpointChoice } from './endpoint-choice.ts';
 import { createEndpoints, type Endpoints } from './endpoints.ts';
 import { createEventFeed, type EventFeed } from './event-feed.ts';
 import { type Announcements, createAnnouncements, createReactions } from './event-reactions.ts';
-import { createFactReader, type FactReader } from './fact-reader.ts';
+import { createFactReader } from './fact-reader.ts';
 import { createListReader, type ListReader } from './lists.ts';
 import { createMembersWatch, watchEtcdList } from './members-watch.ts';
-import { createOpening, type Opening } from './opening.ts';
+import { createOpening, type FactReader, type Opening } from './opening.ts';
 import { createPace } from './pace.ts';
 import { createProber } from './prober.ts';
 import { createReadNow } from './read-now.ts';
 import { createRollCall } from './roll-call.ts';
-import { createSchedule, createTasks } from './schedule.ts';
+import { createSchedule, createTasks, type PollIntervals } from './schedule.ts';
 import { selectNodes } from './selectors.ts';
 import { type ClusterStore, update } from './store.ts';
 import { createTransitions } from './transitions.ts';
 import { applyList } from './updates.ts';
-
-/** How often things are read, in ms. */
-export interface PollIntervals {
-  readonly machineStatus: number;
-  readonly services: number;
-  readonly kubernetes: number;
-  readonly etcd: number;
-  readonly resources: number;
-  readonly inventory: number;
-  /** The time limit of a question to one node alone. */
-  readonly probeTimeout: number;
-}
 
 export interface FeedOptions {
   readonly client: Client;

@@ -1,7 +1,7 @@
-import type { Member } from '../domain/inventory.ts';
+import type { Member } from '../domain/kubernetes-nodes.ts';
+import type { FactName, FactValues } from '../domain/node.ts';
 import type { Client } from '../talosctl/client.ts';
 import type { Channel } from './channel.ts';
-import type { FactReader } from './fact-reader.ts';
 import { awakePause } from './pause.ts';
 
 /** Up to this many nodes are asked before the others, so that none of them waits long for another. */
@@ -22,6 +22,19 @@ export interface Opening {
   begin(nodes: readonly string[]): void;
   /** Resolves when that has come, or takes long; the second time with nothing. */
   take(): Promise<Opened>;
+}
+
+export interface FactReader {
+  /**
+   * Reads one fact of those of the given nodes that answer (all, when none are given), and puts it into the
+   * store. Workers are never asked about etcd.
+   *
+   * @param isPatient - nobody waits for it, as for a poll of all nodes: larger batches are cheaper
+   * @returns false when nodes were asked and not one gave its value.
+   */
+  read(fact: FactName, addresses?: readonly string[], isPatient?: boolean): Promise<boolean>;
+  /** Stores values that were just read elsewhere. */
+  note<K extends FactName>(fact: K, values: ReadonlyMap<string, FactValues[K]>): void;
 }
 
 export interface OpeningOptions {

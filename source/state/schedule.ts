@@ -2,10 +2,9 @@ import { lastValue } from '../domain/loaded.ts';
 import type { FactName, NodeRecord } from '../domain/node.ts';
 import type { EventFeed } from './event-feed.ts';
 import type { Announcements } from './event-reactions.ts';
-import type { FactReader } from './fact-reader.ts';
-import type { PollIntervals } from './feed.ts';
 import type { ListReader } from './lists.ts';
 import { hasLostMember } from './members-watch.ts';
+import type { FactReader } from './opening.ts';
 import { selectNodes } from './selectors.ts';
 import type { ClusterStore } from './store.ts';
 
@@ -156,6 +155,18 @@ function isOtherwise(before: NodeRecord, now: NodeRecord | undefined): boolean {
   };
   const [old, current] = [states(before), states(now)];
   return old !== null && current !== null && old !== current;
+}
+
+/** How often things are read, in ms. */
+export interface PollIntervals {
+  readonly machineStatus: number;
+  readonly services: number;
+  readonly kubernetes: number;
+  readonly etcd: number;
+  readonly resources: number;
+  readonly inventory: number;
+  /** The time limit of a question to one node alone. */
+  readonly probeTimeout: number;
 }
 
 interface TaskOptions {

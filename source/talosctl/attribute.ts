@@ -2,8 +2,8 @@ import { hostOf, isAddress } from '../domain/address.ts';
 import type { Failure } from '../domain/failure.ts';
 import { type ClassifiedFailure, type ErrorReport, readErrors } from './failures.ts';
 import { quoteOutput } from './parse/not-understood.ts';
-import type { Parser } from './parsers.ts';
-import type { EndpointFailure, NodeFailure, Parsed, Reading } from './reading.ts';
+import type { Parsed, Parser } from './parsers.ts';
+import type { EndpointFailure, NodeFailure, Reading } from './reading.ts';
 import type { Answer } from './runner.ts';
 
 interface ReaderKind<T> {

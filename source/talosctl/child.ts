@@ -4,27 +4,7 @@ import { execa } from 'execa';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { asSent, privately, takeEarly } from './early-child.ts';
 import { guardGroup } from './guard.ts';
-import { type Answer, cancelled, type Ending, failureOfEnding, outputLimit } from './runner.ts';
-
-/** How a child ended. */
-export interface Outcome {
-  /** null for one that was killed, or never started. */
-  readonly exitCode: number | null;
-  readonly signal: string | null;
-  /** Why it could not be started, as `ENOENT`; null if it was. */
-  readonly code: string | null;
-}
-
-/** A running child. Its standard input is closed, so that it cannot read our keys. */
-export interface Child {
-  readonly pid: number | undefined;
-  readonly stdout: Readable | null;
-  readonly stderr: Readable | null;
-  /** Resolves when it has ended and all its output has come; never rejects. */
-  readonly ended: Promise<Outcome>;
-  /** Ends one that is not a process of its own. */
-  readonly end?: () => void;
-}
+import { type Answer, type Child, cancelled, type Ending, failureOfEnding, outputLimit } from './runner.ts';
 
 export interface ChildOptions {
   /** Added to ours. */

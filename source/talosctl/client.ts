@@ -1,7 +1,7 @@
 import type { Derived } from '../domain/apply/derived.ts';
 import { derivedValues } from '../domain/apply/derived-values.ts';
 import type { EtcdMember } from '../domain/etcd.ts';
-import type { Member } from '../domain/inventory.ts';
+import type { Member } from '../domain/kubernetes-nodes.ts';
 import type { FactName, FactValues } from '../domain/node.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';

@@ -1,5 +1,5 @@
 import { AppError } from '../text/errors.ts';
-import type { Child } from './child.ts';
+import type { Child, Target } from './runner.ts';
 
 /**
  * Which talosctl commands only read. Commands that are not listed count as changes, so that an unknown one
@@ -120,12 +120,6 @@ export interface Identity {
     /** The file on this machine, if `talosconfig` is a temporary copy of it on the jump host. */
     readonly sentFrom?: string;
   };
-}
-
-export interface Target {
-  /** The one endpoint of this call; null only for commands that talk to no node. */
-  readonly endpoint: string | null;
-  readonly nodes: readonly string[];
 }
 
 /**

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { PassThrough } from 'node:stream';
-import type { Child, Outcome } from './child.ts';
 import { guardGroup } from './guard.ts';
+import type { Child, Outcome } from './runner.ts';
 
 interface Early {
   readonly command: string;

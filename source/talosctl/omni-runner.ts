@@ -1,8 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Failure } from '../domain/failure.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import type { Target } from './commands.ts';
-import { type Call, cancelled, failureOfEnding, type Runner, type StreamEnd } from './runner.ts';
+import { type Call, cancelled, failureOfEnding, type Runner, type StreamEnd, type Target } from './runner.ts';
 
 /*
  * Without a valid key, every talosctl deletes the key file, registers a new key with Omni, opens a browser and waits. The

@@ -26,7 +26,17 @@ import { asResource, type ResourceReader } from './parse/resources.ts';
 import { readService, withWholeMessages } from './parse/services.ts';
 import { type Row, readTable } from './parse/table.ts';
 import { readVersion } from './parse/version.ts';
-import type { Parsed } from './reading.ts';
+
+/** What a parser found in standard output. */
+export interface Parsed<T> {
+  readonly values: ReadonlyMap<string, T>;
+  /** Nodes whose part of the answer could not be understood, with the reason. */
+  readonly unreadable: ReadonlyMap<string, string>;
+  /** True when a part of the answer names no node although several were asked (talosctl ≥ 1.14). */
+  readonly unnamed: boolean;
+  /** True when something stood there that is no part of an answer. */
+  readonly garbage: boolean;
+}
 
 /**
  * Reads standard output. Never throws.

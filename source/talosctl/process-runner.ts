@@ -1,24 +1,18 @@
 import type { Failure } from '../domain/failure.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import {
-  type Child,
-  type ChildOptions,
-  collectText,
-  type Outcome,
-  type OwnedChild,
-  startChild,
-  watchOver,
-} from './child.ts';
-import { buildArguments, type Identity, type Program, type Target } from './commands.ts';
+import { type ChildOptions, collectText, type OwnedChild, startChild, watchOver } from './child.ts';
+import { buildArguments, type Identity, type Program } from './commands.ts';
 import { forShortCall, forStream } from './early-child.ts';
 import { guardGroup } from './guard.ts';
 import { openPrivateFile, openPrivateInput } from './private-file.ts';
 import {
   type Answer,
   type Call,
+  type Child,
   cancelled,
   type Ending,
   failureOfEnding,
+  type Outcome,
   outputLimit,
   overLong,
   type Runner,
@@ -26,6 +20,7 @@ import {
   type StreamEnd,
   stoppableRunner,
   streamErrorLimit,
+  type Target,
 } from './runner.ts';
 
 const noFile: Failure = {

@@ -34,17 +34,6 @@ export interface Via {
   readonly signal?: AbortSignal;
 }
 
-/** What a parser found in standard output. */
-export interface Parsed<T> {
-  readonly values: ReadonlyMap<string, T>;
-  /** Nodes whose part of the answer could not be understood, with the reason. */
-  readonly unreadable: ReadonlyMap<string, string>;
-  /** True when a part of the answer names no node although several were asked (talosctl ≥ 1.14). */
-  readonly unnamed: boolean;
-  /** True when something stood there that is no part of an answer. */
-  readonly garbage: boolean;
-}
-
 /** Two readings of different nodes as one; the later wins where both speak of a node. */
 export function merge<T>(a: Reading<T>, b: Reading<T>): Reading<T> {
   return {

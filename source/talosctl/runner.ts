@@ -1,5 +1,11 @@
+import type { Readable } from 'node:stream';
 import type { Failure } from '../domain/failure.ts';
-import type { Target } from './commands.ts';
+
+export interface Target {
+  /** The one endpoint of this call; null only for commands that talk to no node. */
+  readonly endpoint: string | null;
+  readonly nodes: readonly string[];
+}
 
 /** One call of talosctl that only reads, or one step that changes something on exactly one node. */
 export interface Call extends Target {
@@ -102,4 +108,24 @@ export function stoppableRunner({ run, follow }: Omit<Runner, 'stop'>, stopping:
       await Promise.allSettled(running);
     },
   };
+}
+
+/** How a child ended. */
+export interface Outcome {
+  /** null for one that was killed, or never started. */
+  readonly exitCode: number | null;
+  readonly signal: string | null;
+  /** Why it could not be started, as `ENOENT`; null if it was. */
+  readonly code: string | null;
+}
+
+/** A running child. Its standard input is closed, so that it cannot read our keys. */
+export interface Child {
+  readonly pid: number | undefined;
+  readonly stdout: Readable | null;
+  readonly stderr: Readable | null;
+  /** Resolves when it has ended and all its output has come; never rejects. */
+  readonly ended: Promise<Outcome>;
+  /** Ends one that is not a process of its own. */
+  readonly end?: () => void;
 }

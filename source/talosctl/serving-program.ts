@@ -1,10 +1,10 @@
 import { spawn } from 'node:child_process';
 import { PassThrough } from 'node:stream';
 import { finished } from 'node:stream/promises';
-import type { Child, Outcome } from './child.ts';
 import type { Program } from './commands.ts';
 import { privately } from './early-child.ts';
 import { guardGroup } from './guard.ts';
+import type { Child, Outcome } from './runner.ts';
 
 interface Call {
   readonly stdout: PassThrough;

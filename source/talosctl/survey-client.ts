@@ -7,9 +7,16 @@ import { defaultEntryPath, readBootedEntry, readDefaultVersion } from './parse/b
 import { type PrintedConfiguration, readConfigurations } from './parse/machine-configuration.ts';
 import * as resources from './parse/upgrade-resources.ts';
 import { readClusterId } from './parse/upgrade-resources.ts';
-import { type Parser, parseEphemeral, parseImageNames, sortByNode, wholeText } from './parsers.ts';
+import {
+  type Parsed,
+  type Parser,
+  parseEphemeral,
+  parseImageNames,
+  sortByNode,
+  wholeText,
+} from './parsers.ts';
 import { fileArgument } from './private-file.ts';
-import { merge, type Parsed, proxied, type Reader, type Reading, resource, type Via } from './reading.ts';
+import { merge, proxied, type Reader, type Reading, resource, type Via } from './reading.ts';
 import type { Answer, Call, Runner } from './runner.ts';
 
 /** What is read of a node for a plan, without whether it has been read. */

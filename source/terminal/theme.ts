@@ -1,4 +1,4 @@
-import { type Style, withSgr } from './painter/line.ts';
+import { type Style, type Theme, withSgr } from './painter/line.ts';
 
 export type Background = 'dark' | 'light';
 
@@ -99,9 +99,6 @@ export const bars: Readonly<Record<Background, { readonly text: number; readonly
 
 export const themeNames = ['auto', 'dark', 'light', 'high-contrast'] as const;
 export type ThemeName = (typeof themeNames)[number];
-
-/** What the terminal gets for a style of the screen. */
-export type Theme = (style: Style) => Style;
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 

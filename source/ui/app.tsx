@@ -1,25 +1,25 @@
 import { Box, useApp, useInput, usePaste, useWindowSize } from 'ink';
 import { type ReactElement, useEffect } from 'react';
-import { Footer } from './components/footer.tsx';
-import { Header } from './components/header.tsx';
 import { Notice, noticeLines } from './components/notice.tsx';
-import { ErrorBoundary } from './components/panes.tsx';
+import type { Screen } from './core/screen.ts';
+import { useCluster, useView } from './core/stores.tsx';
+import { focusOf, isFirstScreen } from './core/view-state.ts';
 import { DeploySteps } from './deploy/steps.tsx';
 import { type Layout, layoutScreen } from './format/layout.ts';
-import { handleKey, handlePaste } from './handle-key.ts';
+import { wantedRows } from './format/rows.ts';
 import { splitInput } from './input/keys.ts';
+import { handleKey, handlePaste } from './keys/handle-key.ts';
 import { LogLinePage } from './logs/log-line.tsx';
 import { LogSources } from './logs/log-sources.tsx';
 import { Overview } from './overview/overview.tsx';
-import { Page } from './pages/page-view.tsx';
-import { wantedRows } from './rows.ts';
+import { ErrorBoundary } from './overview/panes.tsx';
+import { Page } from './router/page-view.tsx';
 import { Quit } from './run/run-page.tsx';
 import { useRunWords } from './run/use-run.ts';
-import type { Screen } from './screen.ts';
+import { Footer } from './screens/footer.tsx';
+import { Header } from './screens/header.tsx';
 import { Help } from './screens/help.tsx';
 import { Rehearsal, RehearsalFaults } from './screens/rehearsal.tsx';
-import { useCluster, useView } from './stores.tsx';
-import { focusOf, isFirstScreen } from './view-state.ts';
 
 export interface AppProps {
   readonly screen: Screen;

@@ -8,11 +8,30 @@ import { openAskedActionConfirm as openActionConfirm } from './actions/commands.
 import { dropGoneMarks } from './actions/marks.ts';
 import { expiryNotice, withShortRemedy } from './certificate/certificate-page.ts';
 import { noticeLines, noticeOf } from './components/notice.tsx';
-import type { EverydaySources } from './data-sources.ts';
+import type { EverydaySources } from './core/data-sources.ts';
+import { deployPages } from './core/page-names.ts';
+import type {
+  Deploying,
+  ExportSource,
+  Faults,
+  ReadContainers,
+  Screen,
+  UpgradeSource,
+} from './core/screen.ts';
+import { orderServices } from './core/services.ts';
+import type { ClusterSource, LogsSource } from './core/stores.tsx';
+import {
+  createViewStore,
+  cursorIndex,
+  type Focus,
+  focusOf,
+  type ViewState,
+  type ViewStore,
+} from './core/view-state.ts';
 import { deployQuestions } from './deploy/commands.ts';
-import { type Deploying, deployPages } from './deploy/deploy-view.ts';
 import { dialogRoom, type LayoutNeeds, layoutScreen, type MeasuredLayout } from './format/layout.ts';
-import { bindingFor, bindings } from './keymap.ts';
+import { addressesOf, shownNodes, wantedRows } from './format/rows.ts';
+import { bindingFor, bindings } from './keys/keymap.ts';
 import { seekTyped } from './logs/fields.ts';
 import { logLineLines } from './logs/log-line.tsx';
 import { logChoicesOf, matching } from './logs/picker.ts';
@@ -22,32 +41,20 @@ import { logFormat, windowSize } from './logs/window.ts';
 import { createProblemFollower } from './overview/follow-problems.ts';
 import { isAsPlanned, plannedOutageOf } from './overview/planned.ts';
 import { openPage } from './pages/commands.ts';
-import { pages } from './pages/registry.ts';
+import { nodeAtTurn } from './pages/run-view.ts';
+import { createSilence } from './pages/silence.ts';
+import { createPlanReader, goToPage } from './pages/upgrade-view.ts';
 import { followRecovery, restoringWords } from './recovery/commands.ts';
 import { openRehearsal } from './rehearsal/bindings.ts';
-import { addressesOf, shownNodes, wantedRows } from './rows.ts';
+import { pages } from './router/registry.ts';
 import { openAskedConfirm as openRunConfirm } from './run/commands.ts';
 import { createGuard, type Guard } from './run/guard.ts';
 import { createUnfinished, onlyNodeAwayWords } from './run/notices.ts';
-import { nodeAtTurn } from './run/page-view.ts';
 import { quitLines } from './run/quit.ts';
-import { createSilence } from './run/silence.ts';
-import type { ExportSource, Faults, ReadContainers, Screen, UpgradeSource } from './screen.ts';
 import { helpLines } from './screens/help.tsx';
-import { orderServices } from './services.ts';
-import type { ClusterSource, LogsSource } from './stores.tsx';
 import { wantedTab } from './tabs/tab-state.ts';
 import { openAsked } from './upgrade/commands.ts';
 import { recheckBlockers } from './upgrade/recheck-blockers.ts';
-import { createPlanReader, goToPage } from './upgrade/upgrade-view.ts';
-import {
-  createViewStore,
-  cursorIndex,
-  type Focus,
-  focusOf,
-  type ViewState,
-  type ViewStore,
-} from './view-state.ts';
 
 /** Keeps a node selected, marked and open, and its chosen logs followed, when its address changes. */
 function followMoved(screen: Screen): void {

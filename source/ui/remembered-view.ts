@@ -1,12 +1,11 @@
 import { sanitizeLine } from '../text/sanitize.ts';
 import { viewNames } from '../views/views.ts';
+import { type PageName, tabOfPage, tabPages } from './core/page-names.ts';
+import type { Screen } from './core/screen.ts';
+import type { ViewState } from './core/view-state.ts';
 import { isShare } from './format/layout.ts';
-import type { PageName } from './pages/page.ts';
-import { isSort } from './rows.ts';
-import type { Screen } from './screen.ts';
+import { isSort } from './format/rows.ts';
 import { openNode } from './tabs/commands.ts';
-import { tabOfPage, tabPages } from './tabs/node-view.ts';
-import type { ViewState } from './view-state.ts';
 import { openView } from './views/commands.ts';
 
 /** What the live view of a cluster still has at the next start. */

@@ -10,13 +10,19 @@ import { guardPaste } from '../terminal/paste-guard.ts';
 import { unmountInk } from '../terminal/restore.ts';
 import { createSuspension, type Suspension, suspensionEffects } from '../terminal/suspend.ts';
 import { App } from './app.tsx';
-import type { DataSource, EverydaySources } from './data-sources.ts';
-import type { Deploying } from './deploy/deploy-view.ts';
+import type { DataSource, EverydaySources } from './core/data-sources.ts';
+import type {
+  Deploying,
+  ExportSource,
+  Faults,
+  ReadContainers,
+  Screen,
+  UpgradeSource,
+} from './core/screen.ts';
+import { type ClusterSource, type LogsSource, StoresProvider } from './core/stores.tsx';
+import { createMouseHandler } from './keys/handle-mouse.ts';
 import { makeScreen } from './make-screen.ts';
-import { createMouseHandler } from './mouse/handle-mouse.ts';
 import { type RememberedView, readRememberedView, reopenPage, viewToRemember } from './remembered-view.ts';
-import type { ExportSource, Faults, ReadContainers, Screen, UpgradeSource } from './screen.ts';
-import { type ClusterSource, type LogsSource, StoresProvider } from './stores.tsx';
 
 /** New data is never rendered more often, and not more often than it is painted (terminal/paint-pace.ts). */
 const dataIntervalMs = 100;

@@ -1,5 +1,3 @@
-import type { TabName } from './tabs/tabs.ts';
-
 /** The style of a row or a detail line. A glyph or word in it says the same. */
 export type SheetTone = 'plain' | 'dim' | 'bold' | 'good' | 'warning' | 'bad';
 
@@ -46,6 +44,22 @@ export function linesOfDetail(
   const lines = kind === 'value' ? text.split('\n') : [text];
   return lines.length <= most ? lines : [...lines.slice(0, most), rest(lines.length)];
 }
+
+export type TabName =
+  | 'overview'
+  | 'services'
+  | 'disks'
+  | 'processes'
+  | 'containers'
+  | 'etcd'
+  | 'network'
+  | 'configuration'
+  | 'files'
+  | 'images'
+  | 'diagnostics'
+  | 'resources'
+  | 'events'
+  | 'security';
 
 /** A tab, the log of a Talos service, or a resource by type and ID. */
 export type Opens =

@@ -1,8 +1,7 @@
 import type { ActionRequest } from '../domain/actions/types.ts';
 import type { GuardedCommand } from '../domain/roles.ts';
 import type { ClusterState } from '../state/cluster.ts';
-import type { Detail, Section } from './sheet.ts';
-import type { TabName } from './tabs/tabs.ts';
+import type { Detail, Section, TabName } from './sheet.ts';
 
 /**
  * What a view is made from.

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { readArguments } from '../../source/commands/arguments.ts';
 import { AppError } from '../../source/text/errors.ts';
-import { bindingFor } from '../../source/ui/keymap.ts';
+import { bindingFor } from '../../source/ui/keys/keymap.ts';
 
 /** What is said of a command line that is refused. */
 function refusal(...argv: string[]): { readonly message: string; readonly hint: string | null } {

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { loadConfig, practiceKeys } from '../../source/config/load.ts';
 import { actionNames, keyMistakes, readKey } from '../../source/config/own-keys.ts';
 import { withOwnKeys } from '../../source/domain/own-keys.ts';
-import { bindings } from '../../source/ui/keymap.ts';
+import { bindings } from '../../source/ui/keys/keymap.ts';
 import { errorOf, put, temporaryPlaces } from './temporary-places.ts';
 
 /** The places of a user with these keys in config.json. */

@@ -4,7 +4,8 @@ import { installationsOf, nextBootOf } from '../../source/domain/installations.t
 import { bootedAt } from '../../source/domain/on-the-way.ts';
 import { makePowerPlan } from '../../source/domain/power/make-power-plan.ts';
 import type { PowerTask } from '../../source/domain/power/types.ts';
-import type { Finding, PlanInput } from '../../source/domain/preflight/plan.ts';
+import type { PlanInput } from '../../source/domain/preflight/plan.ts';
+import type { Finding } from '../../source/domain/preflight/survey.ts';
 import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
 import { diagnosisOf } from '../../source/state/doctor/select-diagnosis.ts';
 import { addresses, doctorInput } from '../helpers/doctor.ts';

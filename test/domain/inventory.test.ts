@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type Member, mergeInventory, type Nodes } from '../../source/domain/inventory.ts';
+import { mergeInventory, type Nodes } from '../../source/domain/inventory.ts';
+import type { Member } from '../../source/domain/kubernetes-nodes.ts';
 import { loading } from '../../source/domain/loaded.ts';
 import { type NodeRecord, newNode } from '../../source/domain/node.ts';
 import { failingContact, homelabMembers, homelabNode, makeNode } from '../helpers/nodes.ts';

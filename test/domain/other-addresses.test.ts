@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { EtcdMember } from '../../source/domain/etcd.ts';
-import type { Lists, Member } from '../../source/domain/inventory.ts';
+import type { Lists, Member } from '../../source/domain/kubernetes-nodes.ts';
 import { addressBook, keptAddresses } from '../../source/domain/other-addresses.ts';
 import { endpointsInstead } from '../../source/domain/own-endpoint.ts';
 import { homelabNode, makeNode } from '../helpers/nodes.ts';

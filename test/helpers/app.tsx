@@ -3,15 +3,22 @@ import { createArchive, type LogArchive } from '../../source/domain/logs/archive
 import { type LogSource, sourceKey } from '../../source/domain/logs/source.ts';
 import type { OwnKeys } from '../../source/domain/own-keys.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
-import { createLogStore, type FollowedLog } from '../../source/state/logs/log-tail.ts';
+import { createLogStore } from '../../source/state/logs/log-tail.ts';
+import type { FollowedLog } from '../../source/state/logs/track.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
 import { App } from '../../source/ui/app.tsx';
-import type { EverydaySources } from '../../source/ui/data-sources.ts';
-import type { Deploying } from '../../source/ui/deploy/deploy-view.ts';
+import type { EverydaySources } from '../../source/ui/core/data-sources.ts';
+import type {
+  Deploying,
+  ExportSource,
+  Faults,
+  ReadContainers,
+  Screen,
+  UpgradeSource,
+} from '../../source/ui/core/screen.ts';
+import { StoresProvider } from '../../source/ui/core/stores.tsx';
+import type { ViewState } from '../../source/ui/core/view-state.ts';
 import { makeScreen } from '../../source/ui/make-screen.ts';
-import type { ExportSource, Faults, ReadContainers, Screen, UpgradeSource } from '../../source/ui/screen.ts';
-import { StoresProvider } from '../../source/ui/stores.tsx';
-import type { ViewState } from '../../source/ui/view-state.ts';
 import { fakeEveryday } from './everyday.ts';
 import { appendLines } from './log-lines.ts';
 import { readAt } from './nodes.ts';

@@ -1,5 +1,5 @@
+import type { Action } from '../../source/simulator/actions.ts';
 import { bareScenario } from '../../source/simulator/bare/machines.ts';
-import type { Action } from '../../source/simulator/faults.ts';
 import type { Scenario, TalosctlVersion } from '../../source/simulator/scenario.ts';
 import { type Simulated, simulate, start } from './simulate.ts';
 

@@ -1,7 +1,8 @@
 import type { Exam } from '../../source/domain/doctor/patient.ts';
 import type { WithoutCredentials } from '../../source/domain/machine.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
-import { type DoctorState, nothingExamined } from '../../source/state/doctor/doctor.ts';
+import { nothingExamined } from '../../source/state/doctor/doctor.ts';
+import type { DoctorState } from '../../source/state/doctor/select-diagnosis.ts';
 import { partKey, type TabsState } from '../../source/state/tabs/tab-store.ts';
 import { clusterOf, homelabNodes } from './cluster.ts';
 import { readAt } from './nodes.ts';

@@ -3,7 +3,7 @@ import type { DriftState, FolderView, NodeComparison } from '../../source/domain
 import { nodeDrift, type Pending } from '../../source/domain/drift/node-drift.ts';
 import { patchText } from '../../source/folder/patches.ts';
 import { patchQuestion } from '../../source/program/drift/assign-patches.ts';
-import type { DriftSource } from '../../source/ui/data-sources.ts';
+import type { DriftSource } from '../../source/ui/core/data-sources.ts';
 import { documentsOf, publicKeyOf } from './configurations.ts';
 import { readAt } from './nodes.ts';
 

@@ -4,7 +4,7 @@ import { createRecoveries } from '../../source/state/recovery/recoveries.ts';
 import { noReadings } from '../../source/state/tabs/tab-store.ts';
 import { noTimeline } from '../../source/state/timeline/recorder.ts';
 import { createManifestsSource } from '../../source/state/upgrade-k8s/manifests-source.ts';
-import type { EverydaySources } from '../../source/ui/data-sources.ts';
+import type { EverydaySources } from '../../source/ui/core/data-sources.ts';
 
 const unexpected = (what: string) => (): never => {
   throw new Error(`unexpected: ${what}`);

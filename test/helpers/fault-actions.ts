@@ -1,4 +1,5 @@
-import type { Action, FaultName } from '../../source/simulator/faults.ts';
+import type { Action } from '../../source/simulator/actions.ts';
+import type { FaultName } from '../../source/simulator/fault-catalogue.ts';
 import { start } from './simulate.ts';
 
 /** The nodes of the homelab, as for `-n`. */

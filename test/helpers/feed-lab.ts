@@ -1,9 +1,9 @@
 import { configSchema } from '../../source/config/schema.ts';
 import type { NodeRecord } from '../../source/domain/node.ts';
-import type { Fault, Scenario } from '../../source/simulator/practice.ts';
-import { homelab } from '../../source/simulator/practice.ts';
+import { type Fault, homelab, type Scenario } from '../../source/simulator/practice.ts';
 import { type ClusterState, initialCluster } from '../../source/state/cluster.ts';
-import { createFeed, type Feed, type PollIntervals } from '../../source/state/feed.ts';
+import { createFeed, type Feed } from '../../source/state/feed.ts';
+import type { PollIntervals } from '../../source/state/schedule.ts';
 import { type ClusterStore, createClusterStore } from '../../source/state/store.ts';
 import { createClient } from '../../source/talosctl/client.ts';
 import type { Answer, Call, Runner } from '../../source/talosctl/runner.ts';

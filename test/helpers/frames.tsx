@@ -3,9 +3,9 @@ import { createStore } from 'zustand/vanilla';
 import { createArchive } from '../../source/domain/logs/archive.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { createLogStore } from '../../source/state/logs/log-tail.ts';
+import { StoresProvider } from '../../source/ui/core/stores.tsx';
+import { createViewStore, type ViewState } from '../../source/ui/core/view-state.ts';
 import { createLogReader } from '../../source/ui/logs/reader.ts';
-import { StoresProvider } from '../../source/ui/stores.tsx';
-import { createViewStore, type ViewState } from '../../source/ui/view-state.ts';
 import { type Frame, renderFrame } from './render.tsx';
 
 export interface PartFrame extends Frame {

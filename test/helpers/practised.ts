@@ -1,4 +1,4 @@
-import type { Action } from '../../source/simulator/faults.ts';
+import type { Action } from '../../source/simulator/actions.ts';
 import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
 import { type Simulated, simulate, start } from './simulate.ts';
 

@@ -1,8 +1,12 @@
-import type { Action, FaultName } from '../../source/simulator/faults.ts';
-import type { Scenario, SimulatedNode, TalosctlVersion } from '../../source/simulator/scenario.ts';
-import { homelab } from '../../source/simulator/scenario.ts';
-import type { Recording } from './recordings.ts';
-import { readRecordings } from './recordings.ts';
+import type { Action } from '../../source/simulator/actions.ts';
+import type { FaultName } from '../../source/simulator/fault-catalogue.ts';
+import {
+  homelab,
+  type Scenario,
+  type SimulatedNode,
+  type TalosctlVersion,
+} from '../../source/simulator/scenario.ts';
+import { type Recording, readRecordings } from './recordings.ts';
 
 /** The simulator's inputs under which it must print what was recorded. */
 export interface RecordedLab {

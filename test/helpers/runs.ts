@@ -4,7 +4,7 @@ import { leftRunningOf } from '../../source/domain/run/left-running.ts';
 import { advance, begin } from '../../source/domain/run/machine.ts';
 import type { Asked, RunEvent, RunState } from '../../source/domain/run/types.ts';
 import type { RunProgress, RunView } from '../../source/state/run/run-view.ts';
-import type { RunSource } from '../../source/ui/screen.ts';
+import type { RunSource } from '../../source/ui/core/screen.ts';
 import { before, runNode, runPlan } from '../domain/run/run-lab.ts';
 import { readAt } from './nodes.ts';
 import { check, checksWith, finding } from './upgrade.ts';

@@ -1,5 +1,5 @@
+import type { Action } from '../../source/simulator/actions.ts';
 import { execute } from '../../source/simulator/execute.ts';
-import type { Action } from '../../source/simulator/faults.ts';
 import { createLook } from '../../source/simulator/folder.ts';
 import type { Scenario } from '../../source/simulator/scenario.ts';
 import { start } from './simulate.ts';

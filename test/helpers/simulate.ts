@@ -1,6 +1,7 @@
+import type { Action } from '../../source/simulator/actions.ts';
+import type { Moment } from '../../source/simulator/call.ts';
 import { execute } from '../../source/simulator/execute.ts';
-import type { Action } from '../../source/simulator/faults.ts';
-import { createLook, type Moment } from '../../source/simulator/folder.ts';
+import { createLook } from '../../source/simulator/folder.ts';
 import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
 
 /** What one simulated command printed, and how long it would have waited, in ms. */

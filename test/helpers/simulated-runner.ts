@@ -1,10 +1,12 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import type { Action } from '../../source/simulator/actions.ts';
 import type { Files } from '../../source/simulator/call.ts';
 import { execute } from '../../source/simulator/execute.ts';
-import type { Action, Fault, FaultName } from '../../source/simulator/faults.ts';
+import type { Fault, FaultName } from '../../source/simulator/fault-catalogue.ts';
 import { createLook, encoded } from '../../source/simulator/folder.ts';
 import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
-import { type World, worldAt } from '../../source/simulator/world.ts';
+import { worldAt } from '../../source/simulator/world.ts';
+import type { World } from '../../source/simulator/world-state.ts';
 import { fileArgument } from '../../source/talosctl/private-file.ts';
 import type { Answer, Call, Runner, StreamCall, StreamEnd } from '../../source/talosctl/runner.ts';
 import { callText } from './fake-runner.ts';

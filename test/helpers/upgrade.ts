@@ -6,14 +6,13 @@ import {
   type CheckId,
   type Choices,
   checkIds,
-  type Finding,
   type NodePlan,
   type Plan,
   type PlannedCommand,
   type PlannedStep,
 } from '../../source/domain/preflight/plan.ts';
-import { initialSurvey, type Survey } from '../../source/domain/preflight/survey.ts';
-import type { RunSource, UpgradeSource } from '../../source/ui/screen.ts';
+import { type Finding, initialSurvey, type Survey } from '../../source/domain/preflight/survey.ts';
+import type { RunSource, UpgradeSource } from '../../source/ui/core/screen.ts';
 import { image, keptImage, makeChoices } from './plans.ts';
 import { releases } from './releases.ts';
 

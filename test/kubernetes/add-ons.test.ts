@@ -3,7 +3,7 @@ import { planDrain } from '../../source/domain/actions/plan-node-object.ts';
 import { makePowerPlan } from '../../source/domain/power/make-power-plan.ts';
 import type { PowerTask } from '../../source/domain/power/types.ts';
 import { releasedPods } from '../../source/domain/preflight/drain-waits.ts';
-import type { Finding } from '../../source/domain/preflight/plan.ts';
+import type { Finding } from '../../source/domain/preflight/survey.ts';
 import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
 import { resetVar, rollback } from '../domain/run/power-lab.ts';
 import { type Answer, kubeconfigOf, openApiServer } from '../helpers/api-server.ts';

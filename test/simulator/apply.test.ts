@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { agedScenario, livedInFleet } from '../../source/simulator/clusters.ts';
-import type { FaultName } from '../../source/simulator/faults.ts';
+import type { FaultName } from '../../source/simulator/fault-catalogue.ts';
 import { configurationFiles } from '../../source/simulator/machine-configuration.ts';
 import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
 import { openWorkbench } from '../helpers/bare-machines.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Action } from '../../source/simulator/faults.ts';
+import type { Action } from '../../source/simulator/actions.ts';
 import { homelab } from '../../source/simulator/scenario.ts';
 import { createClient } from '../../source/talosctl/client.ts';
 import { defaultEntryPath, readDefaultVersion } from '../../source/talosctl/parse/boot-entries.ts';

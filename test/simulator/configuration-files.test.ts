@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { placeText } from '../../source/domain/drift/difference.ts';
 import { nodeDrift } from '../../source/domain/drift/node-drift.ts';
+import type { Action } from '../../source/simulator/actions.ts';
 import { livedInFleet } from '../../source/simulator/clusters.ts';
-import type { Action } from '../../source/simulator/faults.ts';
 import { configurationFiles } from '../../source/simulator/machine-configuration.ts';
 import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
 import { worldAt } from '../../source/simulator/world.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { bareScenario } from '../../source/simulator/bare/machines.ts';
 import { fingerprintOf } from '../../source/simulator/checksums.ts';
-import type { FaultName } from '../../source/simulator/faults.ts';
+import type { FaultName } from '../../source/simulator/fault-catalogue.ts';
 import { generateAll, openWorkbench, recordedMachines } from '../helpers/bare-machines.ts';
 import { readRecordings } from '../helpers/recordings.ts';
 import { documents, start } from '../helpers/simulate.ts';

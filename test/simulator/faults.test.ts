@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type Action, faultDescriptions, faultNames, isOfStorage } from '../../source/simulator/faults.ts';
+import type { Action } from '../../source/simulator/actions.ts';
+import { faultDescriptions, faultNames, isOfStorage } from '../../source/simulator/fault-catalogue.ts';
 import { all, during, type KubernetesStatus, minute, off, on } from '../helpers/fault-actions.ts';
 import { documents, simulate, start } from '../helpers/simulate.ts';
 

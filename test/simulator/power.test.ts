@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { Action } from '../../source/simulator/faults.ts';
+import type { Action } from '../../source/simulator/actions.ts';
 import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
-import { type NodeState, worldAt } from '../../source/simulator/world.ts';
+import { worldAt } from '../../source/simulator/world.ts';
+import type { NodeState } from '../../source/simulator/world-state.ts';
 import { all, on } from '../helpers/fault-actions.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 import { type Run, simulateOverTime } from '../helpers/simulate-over-time.ts';

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import type { Action, FaultName } from '../../source/simulator/faults.ts';
+import type { Action } from '../../source/simulator/actions.ts';
+import type { FaultName } from '../../source/simulator/fault-catalogue.ts';
 import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
 import { readRecordings, realScenarios } from '../helpers/recordings.ts';
 import { documents, fieldsOf, simulate, start } from '../helpers/simulate.ts';

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Action, FaultName } from '../../source/simulator/faults.ts';
+import type { Action } from '../../source/simulator/actions.ts';
+import type { FaultName } from '../../source/simulator/fault-catalogue.ts';
 import { evictablePods } from '../../source/simulator/kubernetes-objects.ts';
 import { homelab } from '../../source/simulator/scenario.ts';
 import {

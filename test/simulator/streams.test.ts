@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Action } from '../../source/simulator/faults.ts';
+import type { Action } from '../../source/simulator/actions.ts';
 import { homelab } from '../../source/simulator/scenario.ts';
 import { brokenStream } from '../../source/simulator/stream.ts';
 import { all, minute, off, on } from '../helpers/fault-actions.ts';

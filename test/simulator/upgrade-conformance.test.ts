@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { FaultName } from '../../source/simulator/faults.ts';
+import type { FaultName } from '../../source/simulator/fault-catalogue.ts';
 import { withoutGuessedEvents } from '../helpers/guessed-events.ts';
 import { recordedLab } from '../helpers/recorded-lab.ts';
 import { type Recording, readRecordings } from '../helpers/recordings.ts';

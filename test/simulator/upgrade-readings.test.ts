@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import type { Action } from '../../source/simulator/actions.ts';
 import { agedScenario } from '../../source/simulator/clusters.ts';
-import type { Action } from '../../source/simulator/faults.ts';
 import { homelab, type Scenario, type SimulatedNode } from '../../source/simulator/scenario.ts';
 import { canary } from '../helpers/canary.ts';
 import { all, during, on } from '../helpers/fault-actions.ts';

@@ -8,7 +8,7 @@ import { gravityOf } from '../../source/domain/health.ts';
 import { lastValue } from '../../source/domain/loaded.ts';
 import { bootMarkerOf, type NodeRecord, nodeName } from '../../source/domain/node.ts';
 import { makePowerPlan } from '../../source/domain/power/make-power-plan.ts';
-import type { Finding } from '../../source/domain/preflight/plan.ts';
+import type { Finding } from '../../source/domain/preflight/survey.ts';
 import { disturbancesOf, lookOf } from '../../source/domain/run/disturbances.ts';
 import { judgeFaults, noteFaults } from '../../source/domain/run/faults.ts';
 import { ailmentsOf, observationOf } from '../../source/domain/run/health.ts';

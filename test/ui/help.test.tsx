@@ -1,8 +1,8 @@
 import { afterEach, expect, it } from 'vitest';
 import { displayWidth } from '../../source/text/width.ts';
+import { pageNames } from '../../source/ui/core/page-names.ts';
+import { isMinorKey, keysByUse } from '../../source/ui/help/key-order.ts';
 import { placeKeyLines } from '../../source/ui/help/place-keys.ts';
-import { isMinorKey, keysByUse } from '../../source/ui/key-order.ts';
-import { pageNames } from '../../source/ui/pages/page.ts';
 import { briefly } from '../../source/ui/text/briefly.ts';
 import { textOf } from '../../source/ui/text/lines.ts';
 import { renderApp } from '../helpers/app.tsx';

@@ -2,10 +2,10 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { timeSince } from '../../source/domain/age.ts';
 import { lastValue } from '../../source/domain/loaded.ts';
 import { noticeOf } from '../../source/ui/components/notice.tsx';
+import { stateLine } from '../../source/ui/core/services.ts';
 import { headerTexts } from '../../source/ui/format/header.ts';
+import { listedOrder } from '../../source/ui/format/rows.ts';
 import { tableContent } from '../../source/ui/format/table-content.ts';
-import { listedOrder } from '../../source/ui/rows.ts';
-import { stateLine } from '../../source/ui/services.ts';
 import { noDrift } from '../helpers/everyday.ts';
 import { standardPoll, startLab } from '../helpers/feed-lab.ts';
 

@@ -3,13 +3,12 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { keyLabel } from '../../source/domain/own-keys.ts';
 import { displayWidth } from '../../source/text/width.ts';
-import { footerLine } from '../../source/ui/components/footer.tsx';
-import { deployPages } from '../../source/ui/deploy/deploy-view.ts';
-import { groupOfFocus, groupsOf } from '../../source/ui/key-words.ts';
-import { bindingFor, bindings } from '../../source/ui/keymap.ts';
-import { tabPages } from '../../source/ui/tabs/node-view.ts';
+import { deployPages, tabPages } from '../../source/ui/core/page-names.ts';
+import type { Focus } from '../../source/ui/core/view-state.ts';
+import { groupOfFocus, groupsOf } from '../../source/ui/help/key-words.ts';
+import { bindingFor, bindings } from '../../source/ui/keys/keymap.ts';
+import { footerLine } from '../../source/ui/screens/footer.tsx';
 import { textOf } from '../../source/ui/text/lines.ts';
-import type { Focus } from '../../source/ui/view-state.ts';
 import { viewNames } from '../../source/views/views.ts';
 
 const focuses = Object.keys(groupOfFocus) as readonly Focus[];

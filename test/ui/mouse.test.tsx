@@ -3,7 +3,7 @@ import { serviceLog } from '../../source/domain/logs/source.ts';
 import type { Service } from '../../source/domain/node.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import type { MouseEvent } from '../../source/terminal/mouse.ts';
-import { createMouseHandler } from '../../source/ui/mouse/handle-mouse.ts';
+import { createMouseHandler } from '../../source/ui/keys/handle-mouse.ts';
 import { type AppFrameOptions, renderApp } from '../helpers/app.tsx';
 import { clusterOf } from '../helpers/cluster.ts';
 import { homelabNode, readAt } from '../helpers/nodes.ts';

@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { focusOf } from '../../source/ui/view-state.ts';
+import { focusOf } from '../../source/ui/core/view-state.ts';
 import { renderApp } from '../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { unmountAllFrames } from '../helpers/render.tsx';

@@ -4,7 +4,7 @@ import { serviceLog } from '../../source/domain/logs/source.ts';
 import type { Service } from '../../source/domain/node.ts';
 import { applyMoved } from '../../source/state/updates.ts';
 import { displayWidth } from '../../source/text/width.ts';
-import type { FaultLine } from '../../source/ui/view-state.ts';
+import type { FaultLine } from '../../source/ui/core/page-states.ts';
 import { type AppFrame, renderApp } from '../helpers/app.tsx';
 import { clusterOf } from '../helpers/cluster.ts';
 import { denied, failingContact, homelabNode, makeNode, readAt } from '../helpers/nodes.ts';

@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
+import { focusOf } from '../../source/ui/core/view-state.ts';
 import { readRememberedView, reopenPage, viewToRemember } from '../../source/ui/remembered-view.ts';
-import { focusOf } from '../../source/ui/view-state.ts';
 import { type AppFrame, renderApp } from '../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { unmountAllFrames } from '../helpers/render.tsx';

@@ -10,7 +10,7 @@ import {
   shownNodes,
   sortNodes,
   sortText,
-} from '../../source/ui/rows.ts';
+} from '../../source/ui/format/rows.ts';
 import { clusterOf } from '../helpers/cluster.ts';
 import { failingContact, makeNode } from '../helpers/nodes.ts';
 

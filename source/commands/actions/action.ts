@@ -8,10 +8,9 @@ import { shownCommand } from '../../program/shown-command.ts';
 import { unfinishedRun } from '../../state/run/find-run.ts';
 import { noteOwnCordons } from '../../state/run/own-cordons.ts';
 import { exitCodes } from '../../text/errors.ts';
-import type { ActionsSource } from '../../ui/data-sources.ts';
+import type { ActionsSource } from '../../ui/core/data-sources.ts';
 import type { RequestedChange } from './command.ts';
-import { blockedPreview, nothingToDo, previewOfStep } from './preview.ts';
-import type { ActionJob } from './run.ts';
+import { type ActionJob, blockedPreview, nothingToDo, previewOfStep } from './preview.ts';
 
 /** What the live view does with the services and the Node object of a node. */
 type ShortChange = Exclude<RequestedChange, { readonly kind: 'reboot' }>;

@@ -1,6 +1,9 @@
 import type { ActionStep } from '../../domain/actions/types.ts';
 import type { PowerPlan } from '../../domain/power/types.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
+import type { Engine } from '../../program/engine.ts';
+import type { ClusterSetup } from '../../program/find.ts';
+import type { Dialogue } from '../shared/dialogue.ts';
 import { overrideOffer } from '../shared/overrides.ts';
 import { jsonText } from '../shared/print.ts';
 import type { RequestedChange } from './command.ts';
@@ -129,4 +132,33 @@ export function previewJson(
 ): string {
   const { verdict, command, does, findings } = preview;
   return jsonText({ action: kind, verdict, node: { name, address }, command, does, findings });
+}
+
+/** Prints lines, and gets the confirmation. */
+export interface Prompter extends Pick<Dialogue, 'say' | 'saidAt' | 'setStanding'> {
+  /**
+   * Resolves once the name was typed, or at once if it was given with `--yes`.
+   *
+   * @param purpose - e.g. "reboot it"
+   */
+  confirm(name: string, purpose: string): Promise<void>;
+  /**
+   * Asks for a text; null if the user does without.
+   *
+   * @param wanted - e.g. "the address of the new machine"
+   * @param without - e.g. "add it later"
+   */
+  request(wanted: string, without: string): Promise<string | null>;
+}
+
+/** What a change works with. */
+export interface ActionJob {
+  readonly target: ActionTarget;
+  readonly engine: Engine;
+  readonly found: ClusterSetup;
+  readonly voice: Prompter;
+  /** Sets what is said if the program is ended from now on: what continues, and how to look at it. */
+  readonly onLeave: (words: () => readonly string[]) => void;
+  /** Shows what would be done. @returns the exit code if that is all; null if it is to be done, and was confirmed */
+  readonly agree: (preview: Preview) => Promise<number | null>;
 }

@@ -9,15 +9,14 @@ import { whenIs } from '../../state/pause.ts';
 import { findRun } from '../../state/run/find-run.ts';
 import { isAsked } from '../../state/run/hands/read.ts';
 import { exitCodes } from '../../text/errors.ts';
-import type { RunSource, UpgradeSource } from '../../ui/screen.ts';
+import type { RunSource, UpgradeSource } from '../../ui/core/screen.ts';
 import { finishRun, type RunDialogue } from '../run/run-flow.ts';
 import type { Intent, RunQuestion } from '../run/run-question.ts';
 import { namedOverrides } from '../shared/overrides.ts';
 import type { TypedAnswer } from '../shared/question.ts';
 import { whenPlanned } from '../shared/when-planned.ts';
 import { purposes, type RequestedChange } from './command.ts';
-import { blockedPreview, type Preview, previewOfPlan } from './preview.ts';
-import type { ActionJob } from './run.ts';
+import { type ActionJob, blockedPreview, type Preview, previewOfPlan } from './preview.ts';
 
 type Reboot = Extract<RequestedChange, { readonly kind: 'reboot' }>;
 

@@ -1,6 +1,6 @@
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
 import { type GuardedCommand, whyNotAllowed } from '../../domain/roles.ts';
-import { type Engine, startEngine, whenWhole } from '../../program/engine.ts';
+import { startEngine, whenWhole } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { ClusterState } from '../../state/cluster.ts';
@@ -8,7 +8,7 @@ import { selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { type Dialogue, plainText } from '../shared/dialogue.ts';
+import { plainText } from '../shared/dialogue.ts';
 import { openDialogue } from '../shared/open-dialogue.ts';
 import { openPrint, warn, withCluster } from '../shared/print.ts';
 import { option } from '../shared/question.ts';
@@ -16,25 +16,15 @@ import { namedNodes, readDeadlineMs, whileAnswered } from '../shared/read-cluste
 import { usage } from '../usage.ts';
 import { changeByAction } from './action.ts';
 import { type ChangeRequest, purposes, type RequestedChange } from './command.ts';
-import { type ActionTarget, type Preview, previewJson, previewLines } from './preview.ts';
+import {
+  type ActionJob,
+  type ActionTarget,
+  type Preview,
+  type Prompter,
+  previewJson,
+  previewLines,
+} from './preview.ts';
 import { changeByRun } from './reboot.ts';
-
-/** Prints lines, and gets the confirmation. */
-export interface Prompter extends Pick<Dialogue, 'say' | 'saidAt' | 'setStanding'> {
-  /**
-   * Resolves once the name was typed, or at once if it was given with `--yes`.
-   *
-   * @param purpose - e.g. "reboot it"
-   */
-  confirm(name: string, purpose: string): Promise<void>;
-  /**
-   * Asks for a text; null if the user does without.
-   *
-   * @param wanted - e.g. "the address of the new machine"
-   * @param without - e.g. "add it later"
-   */
-  request(wanted: string, without: string): Promise<string | null>;
-}
 
 /** Lines for a script: nobody is asked. */
 export function openQuietVoice(shutdown: Shutdown): Prompter {
@@ -86,18 +76,6 @@ export function openVoice(shutdown: Shutdown): Prompter {
       return answer.kind === 'other' ? answer.text : null;
     },
   };
-}
-
-/** What a change works with. */
-export interface ActionJob {
-  readonly target: ActionTarget;
-  readonly engine: Engine;
-  readonly found: ClusterSetup;
-  readonly voice: Prompter;
-  /** Sets what is said if the program is ended from now on: what continues, and how to look at it. */
-  readonly onLeave: (words: () => readonly string[]) => void;
-  /** Shows what would be done. @returns the exit code if that is all; null if it is to be done, and was confirmed */
-  readonly agree: (preview: Preview) => Promise<number | null>;
 }
 
 const guarded: Readonly<Record<RequestedChange['kind'], GuardedCommand>> = {

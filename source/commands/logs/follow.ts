@@ -1,7 +1,8 @@
 import type { LogRing } from '../../domain/logs/ring.ts';
 import { type LogSource, sourceKey } from '../../domain/logs/source.ts';
 import type { Engine } from '../../program/engine.ts';
-import type { FollowedLog, LogState } from '../../state/logs/log-tail.ts';
+import type { LogState } from '../../state/logs/log-tail.ts';
+import type { FollowedLog } from '../../state/logs/track.ts';
 import { pause } from '../../state/pause.ts';
 import type { ClusterStore } from '../../state/store.ts';
 import { nodesText } from './failures.ts';

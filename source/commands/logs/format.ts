@@ -5,8 +5,8 @@ import type { LinePlace } from '../../domain/logs/order.ts';
 import { containerParts, type LogSource, sourceKey } from '../../domain/logs/source.ts';
 import { clockText } from '../../domain/logs/times.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
+import { levelColours } from '../../ui/core/theme.ts';
 import { mostOfSource, nameSources } from '../../ui/logs/source-names.ts';
-import { levelColours } from '../../ui/theme.ts';
 
 /** How lines are printed. */
 export interface LineStyle {

@@ -1,7 +1,7 @@
-import { chunkIndex, firstLineFrom, type LogChunk, markLevel } from '../../domain/logs/chunk.ts';
+import { type LogChunk, markLevel } from '../../domain/logs/chunk.ts';
 import type { LineTest } from '../../domain/logs/filter.ts';
 import { type LinePlace, walkOn } from '../../domain/logs/order.ts';
-import type { LogMark, LogRing } from '../../domain/logs/ring.ts';
+import { chunkIndex, firstLineFrom, type LogMark, type LogRing } from '../../domain/logs/ring.ts';
 import { scanLines } from '../../domain/logs/scan.ts';
 
 /** What comes next: a line that passes, something that happened to its log, or lines that were dropped unseen. */

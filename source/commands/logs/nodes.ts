@@ -1,7 +1,8 @@
 import { isIP } from 'node:net';
 import type { Settings } from '../../config/settings.ts';
 import { hostOf } from '../../domain/address.ts';
-import { type Member, mergeInventory } from '../../domain/inventory.ts';
+import { mergeInventory } from '../../domain/inventory.ts';
+import type { Member } from '../../domain/kubernetes-nodes.ts';
 import { logsWithoutService } from '../../domain/logs/source.ts';
 import { type NodeRecord, nodeName, type Role } from '../../domain/node.ts';
 import { withSharedNames } from '../../domain/same-names.ts';

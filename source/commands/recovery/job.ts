@@ -9,7 +9,8 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { wrapWords } from '../../text/width.ts';
 import { logCommandHint } from '../actions/action.ts';
-import { openVoice, type Prompter } from '../actions/run.ts';
+import type { Prompter } from '../actions/preview.ts';
+import { openVoice } from '../actions/run.ts';
 import { warn, withCluster } from '../shared/print.ts';
 import { withAllNodes } from '../shared/read-cluster.ts';
 

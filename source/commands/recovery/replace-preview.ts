@@ -14,7 +14,7 @@ import type { ClusterSetup } from '../../program/find.ts';
 import { shownCommand } from '../../program/shown-command.ts';
 import { remainsIn } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
-import type { ActionsSource } from '../../ui/data-sources.ts';
+import type { ActionsSource } from '../../ui/core/data-sources.ts';
 import { type ActionTarget, type Preview, previewOfStep } from '../actions/preview.ts';
 import { plainText } from '../shared/dialogue.ts';
 import { jsonText, type Output } from '../shared/print.ts';

@@ -10,7 +10,7 @@ import { conditionOf, nodeWords, phaseWords } from '../../domain/run/words.ts';
 import { counted } from '../../domain/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { someOf } from '../../text/width.ts';
-import { runOf } from '../../ui/run/page-view.ts';
+import { runOf } from '../../ui/pages/run-view.ts';
 
 /** E.g. "drain: done after 14 s"; null for what needs no word. */
 function stateWords({ name, state, startedAt, endedAt, words }: StepRow): string | null {

@@ -3,7 +3,7 @@ import type { BlockedEviction } from '../../domain/preflight/survey.ts';
 import { hasSucceeded } from '../../domain/run/turn.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { exitCodes } from '../../text/errors.ts';
-import type { RunSource, UpgradeSource } from '../../ui/screen.ts';
+import type { RunSource, UpgradeSource } from '../../ui/core/screen.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
 import type { Question, TypedAnswer } from '../shared/question.ts';
 import { nextLines } from './next-lines.ts';

@@ -1,13 +1,13 @@
 import type { CheckStatus, PlannedCommand } from '../../domain/preflight/plan.ts';
 import { choicesOf } from '../../domain/run/choices.ts';
 import { actions } from '../../domain/run/kinds.ts';
-import type { RunCheck } from '../../domain/run/recheck.ts';
+import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import { awaitedNow } from '../../domain/run/storage-wait.ts';
 import { isInFinalCheck, turnOf } from '../../domain/run/turn.ts';
 import type { Choice, RunState } from '../../domain/run/types.ts';
 import { choiceWords, confirmWords } from '../../domain/run/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
-import { choiceQuestion, isTyped } from '../../ui/run/page-view.ts';
+import { choiceQuestion, isTyped } from '../../ui/pages/run-view.ts';
 import { option, type Question, type QuestionOption } from '../shared/question.ts';
 
 /** What an answer asks for. */

@@ -7,7 +7,7 @@ import { trialWords } from '../../domain/run/trial.ts';
 import { taskAt, turnOf } from '../../domain/run/turn.ts';
 import { nodeWords, phaseWords } from '../../domain/run/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
-import { runOf } from '../../ui/run/page-view.ts';
+import { runOf } from '../../ui/pages/run-view.ts';
 import { aboutNode } from './next-lines.ts';
 
 /** Between two lines about the time that is left, in ms. */

@@ -9,7 +9,7 @@ import type { OpenUpgrade } from '../../program/upgrade/upgrade.ts';
 import { openUpgrade } from '../../program/upgrade/upgrade.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
-import { runOf } from '../../ui/run/page-view.ts';
+import { runOf } from '../../ui/pages/run-view.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
 import { openDialogue } from '../shared/open-dialogue.ts';
 import { warn } from '../shared/print.ts';

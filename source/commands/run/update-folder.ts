@@ -9,7 +9,7 @@ import { folderOpener, openDrift } from '../../program/drift/drift.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import { readLive } from '../../state/preflight/read-live.ts';
 import type { RunView } from '../../state/run/run-view.ts';
-import type { DriftSource } from '../../ui/data-sources.ts';
+import type { DriftSource } from '../../ui/core/data-sources.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
 import { option } from '../shared/question.ts';
 import type { PlainSession } from './talk.ts';

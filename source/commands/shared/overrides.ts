@@ -1,6 +1,6 @@
 import type { PowerOverride, PowerPlan } from '../../domain/power/types.ts';
 import { openBlockers } from '../../domain/preflight/finding.ts';
-import type { Finding } from '../../domain/preflight/plan.ts';
+import type { Finding } from '../../domain/preflight/survey.ts';
 import type { Dialogue } from './dialogue.ts';
 import { option } from './question.ts';
 

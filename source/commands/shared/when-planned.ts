@@ -1,7 +1,7 @@
 import type { PowerPlan, PowerRequest } from '../../domain/power/types.ts';
 import type { Survey } from '../../domain/preflight/survey.ts';
 import type { Engine } from '../../program/engine.ts';
-import type { PowerSource } from '../../ui/data-sources.ts';
+import type { PowerSource } from '../../ui/core/data-sources.ts';
 
 /** A folder of configurations may be rendered by programs of its own. */
 const planMs = 120_000;

@@ -1,6 +1,6 @@
 import { sanitizeLine } from '../../text/sanitize.ts';
+import type { TabName } from '../../views/sheet.ts';
 import { initialChoices, type TabChoices } from '../../views/tabs/tab.ts';
-import type { TabName } from '../../views/tabs/tabs.ts';
 import { type AnyCommand, defineCommand, type Options, type Values } from '../command.ts';
 import { nodesOf, oneOf, usage } from '../usage.ts';
 

@@ -1,4 +1,5 @@
-import type { Finding, ImageChoice, NodePlan, Plan, PlannedCommand } from '../../domain/preflight/plan.ts';
+import type { ImageChoice, NodePlan, Plan, PlannedCommand } from '../../domain/preflight/plan.ts';
+import type { Finding } from '../../domain/preflight/survey.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import { shownCommand, shownWords } from '../../program/shown-command.ts';
 import type { Identity } from '../../talosctl/commands.ts';

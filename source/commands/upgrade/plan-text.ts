@@ -1,11 +1,5 @@
-import type {
-  Check,
-  Finding,
-  ImageChoice,
-  NodePlan,
-  Plan,
-  PlannedStep,
-} from '../../domain/preflight/plan.ts';
+import type { Check, ImageChoice, NodePlan, Plan, PlannedStep } from '../../domain/preflight/plan.ts';
+import type { Finding } from '../../domain/preflight/survey.ts';
 import { extensionsText, howText, schematicChange } from '../../domain/upgrade/image-words.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import { shownCommand } from '../../program/shown-command.ts';
@@ -13,14 +7,14 @@ import type { Identity } from '../../talosctl/commands.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import { roleText } from '../../ui/format/cells.ts';
-import { statusGlyphs, textOf } from '../../ui/text/lines.ts';
 import {
   countsText,
   findingLines,
   pathLines,
   planVerdict,
   upgradePathText,
-} from '../../ui/upgrade/plan-lines.ts';
+} from '../../ui/pages/plan-lines.ts';
+import { statusGlyphs, textOf } from '../../ui/text/lines.ts';
 
 /** A plan of a dry run, and how sure it is. */
 export interface PlanOutcome {

@@ -13,7 +13,7 @@ import { endEarly } from '../../talosctl/early-child.ts';
 import type { InkTerminal } from '../../terminal/ink-terminal.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
-import type { WelcomeChoice } from '../../ui/screens/welcome.tsx';
+import type { WelcomeChoice } from '../../ui/welcome.tsx';
 import { ask, showClusters } from './show-clusters.ts';
 import { takeTerminal, type ViewTerminal } from './terminal.ts';
 
@@ -46,7 +46,7 @@ async function deploy(
   screen: ViewTerminal & { readonly shutdown: Shutdown },
 ): Promise<ClusterSetup | null> {
   const { openDeployment } = await import('../../program/deploy/deploy.ts');
-  const { askDeploy, lastDeployWords } = await import('../../ui/deploy/ask-deploy.tsx');
+  const { askDeploy, lastDeployWords } = await import('../../ui/ask-deploy.tsx');
   const source = await openDeployment(found, wanted);
   const { keys, mouse } = found.settings;
   if ((await askDeploy({ ...screen, source, keys, mouse })) === 'quit') {
@@ -67,7 +67,7 @@ async function welcome(
   missing: Missing,
   screen: { readonly terminal: InkTerminal; readonly shutdown: Shutdown },
 ): Promise<WelcomeChoice> {
-  const { askWelcome } = await import('../../ui/screens/welcome.tsx');
+  const { askWelcome } = await import('../../ui/welcome.tsx');
   const isWithoutCluster = found.settings.talosconfig === null;
   const choice = await askWelcome({ ...screen, missing: { ...missing, isWithoutCluster } });
   if (choice !== 'quit') return choice;

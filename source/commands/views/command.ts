@@ -3,7 +3,6 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import type { AnyCommand, Values } from '../command.ts';
 import type { SnapshotWanted } from '../recovery/snapshot.ts';
 import { nodesOf, usage } from '../usage.ts';
-import type { ReportName } from './run.ts';
 
 /** What a report is about, as typed. */
 export interface ReportWanted {
@@ -21,6 +20,8 @@ export interface ReportWanted {
   /** `doctor --checks`. */
   readonly listsChecks?: boolean;
 }
+
+export type ReportName = 'doctor' | 'etcd' | 'services' | 'drift';
 
 /** A `Report` as a command: by default nodes may follow its name. */
 function reportCommand(

@@ -7,7 +7,7 @@ import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { canSave } from '../../program/recovery/back-up.ts';
 import { isNamed } from '../../program/recovery/work.ts';
-import type { DoctorState } from '../../state/doctor/doctor.ts';
+import type { DoctorState } from '../../state/doctor/select-diagnosis.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { plainTable, wrapWords } from '../../text/width.ts';
@@ -22,7 +22,7 @@ import { saveSnapshot } from '../recovery/snapshot.ts';
 import { jsonText, type Output, warn, withCluster } from '../shared/print.ts';
 import { readCluster, readNodes, withAllNodes } from '../shared/read-cluster.ts';
 import { hasTerminal } from '../usage.ts';
-import type { ReportWanted } from './command.ts';
+import type { ReportName, ReportWanted } from './command.ts';
 
 /** Of a terminal. Values are not wrapped: they can be copied. */
 const columns = 80;
@@ -126,8 +126,6 @@ const reports = {
   services: { report: servicesReport, isWhole: false, read: async () => null },
   drift: { report: driftView, isWhole: true, read: readDrift },
 } as const;
-
-export type ReportName = keyof typeof reports;
 
 /**
  * `talos-tui REPORT`: reads the cluster and prints it, or saves an etcd snapshot; warnings go to standard error.

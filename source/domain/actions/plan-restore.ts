@@ -7,8 +7,7 @@ import {
   isWellWithoutStatus,
   planesOf,
 } from '../etcd-members.ts';
-import { nodeName, nodeNames } from '../node.ts';
-import { isContainer } from '../node-facts.ts';
+import { isContainer, nodeName, nodeNames } from '../node.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { actionStep, commandFor, forbidden, nodeAt, notReachable, unknownNode } from './part.ts';
 import type { ActionRequest, ActionStep } from './types.ts';

@@ -10,7 +10,6 @@ import {
   type NamedPatch,
   proposeHostnames,
 } from './machine.ts';
-import type { SharedSettings } from './shared-settings.ts';
 
 export type MachineRole = 'controlplane' | 'worker';
 
@@ -24,6 +23,21 @@ export interface MachineChoices {
   /** `static`: it keeps its current address. */
   readonly network: 'dhcp' | 'static';
   readonly extensions: readonly string[];
+}
+
+/** One document of a patch, or a part of the main one. */
+export type PatchDocument = Readonly<Record<string, unknown>>;
+
+/** What a new node needs of a running cluster beside its secrets, because `gen config` has other defaults. */
+export interface SharedSettings {
+  /** For all nodes: the network. */
+  readonly all: readonly PatchDocument[];
+  /** For control planes: each of them applies the manifests of the cluster again, e.g. those of its network plug-in. */
+  readonly controlPlanes: readonly PatchDocument[];
+  /** The virtual IP that the control planes share; null for none. */
+  readonly virtualAddress: string | null;
+  /** Settings that have no place in the wanted form, as in "KubeFlannelCNIConfig backendMTU": a new control plane would undo them. */
+  readonly lost: readonly string[];
 }
 
 /** A cluster that is running already. */

@@ -1,10 +1,13 @@
 import type { LinkAddress } from '../address.ts';
 import { compareMinors } from '../minors.ts';
-import { controlPlanes, type DeployChoices, endpointHost, type MachineChoices } from './choices.ts';
+import {
+  controlPlanes,
+  type DeployChoices,
+  endpointHost,
+  type MachineChoices,
+  type PatchDocument,
+} from './choices.ts';
 import { type BareMachine, type DiskMark, markOf, ownAddress } from './machine.ts';
-
-/** One document of a patch, or a part of the main one. */
-export type PatchDocument = Readonly<Record<string, unknown>>;
 
 /**
  * The minor version whose forms a configuration has: that with which the cluster was made, whatever runs there now.

@@ -1,19 +1,8 @@
 import type { ConfigurationDocument } from '../drift/difference.ts';
 import { valueAt } from '../drift/facts-of.ts';
 import { type Fields, isFields } from '../fields.ts';
-import { hasDocuments, type PatchDocument, patchDocument } from './patches.ts';
-
-/** What a new node needs of a running cluster beside its secrets, because `gen config` has other defaults. */
-export interface SharedSettings {
-  /** For all nodes: the network. */
-  readonly all: readonly PatchDocument[];
-  /** For control planes: each of them applies the manifests of the cluster again, e.g. those of its network plug-in. */
-  readonly controlPlanes: readonly PatchDocument[];
-  /** The virtual IP that the control planes share; null for none. */
-  readonly virtualAddress: string | null;
-  /** Settings that have no place in the wanted form, as in "KubeFlannelCNIConfig backendMTU": a new control plane would undo them. */
-  readonly lost: readonly string[];
-}
+import type { PatchDocument, SharedSettings } from './choices.ts';
+import { hasDocuments, patchDocument } from './patches.ts';
 
 /** The same settings, whichever form they are written in. Only what is no default of `gen config`. */
 interface ClusterSettings {

@@ -2,7 +2,7 @@ import { lastValue } from '../loaded.ts';
 import { unescaped } from '../logs/format-fields.ts';
 import { type Level, levelOf } from '../logs/level.ts';
 import { readHead } from '../logs/line.ts';
-import { isContainer } from '../node-facts.ts';
+import { isContainer } from '../node.ts';
 import { oncePerLog } from './kernel-log.ts';
 import type { Patient } from './patient.ts';
 import { quoteOf } from './witness-line.ts';

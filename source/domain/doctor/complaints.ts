@@ -1,7 +1,6 @@
 import { lastValue } from '../loaded.ts';
 import { unescaped } from '../logs/format-fields.ts';
-import type { Service } from '../node.ts';
-import { isContainer } from '../node-facts.ts';
+import { isContainer, type Service } from '../node.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { cleanError, quoteTalos, streakOf, type TalosMessage, talosMessagesOf } from './complaint-log.ts';
 import { controllerFindings, soundsBad } from './complaints-controllers.ts';

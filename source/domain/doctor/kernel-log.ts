@@ -1,7 +1,7 @@
 import { lastValue } from '../loaded.ts';
 import type { Level } from '../logs/level.ts';
 import { readLine } from '../logs/line.ts';
-import { isContainer } from '../node-facts.ts';
+import { isContainer } from '../node.ts';
 import { type NodeFinding, toOurClock } from './finding.ts';
 import type { Patient } from './patient.ts';
 

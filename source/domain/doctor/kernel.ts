@@ -1,5 +1,5 @@
 import { signsOf } from '../health.ts';
-import { isContainer } from '../node-facts.ts';
+import { isContainer } from '../node.ts';
 import { checkOf, type DoctorCheck, type NodeFinding } from './finding.ts';
 import { isHarmlessIn } from './harmless.ts';
 import { type KernelComplaint, kernelComplaints } from './kernel-complaints.ts';

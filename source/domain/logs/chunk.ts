@@ -1,5 +1,4 @@
 import type { Level } from './level.ts';
-import type { LogRing } from './ring.ts';
 
 /** A run of lines of one log, stored in shared arrays: no object per line. */
 export interface LogChunk {
@@ -118,36 +117,4 @@ function resizeLines(chunk: LogChunk, capacity: number): void {
 function grown<T extends Uint8Array | Uint32Array | Float64Array>(old: T, fresh: T): T {
   fresh.set(old.length > fresh.length ? old.subarray(0, fresh.length) : old);
   return fresh;
-}
-
-/**
- * The first index in [from, to) for which `isThere` holds, or `to` if there is none. It must also hold for all later
- * indexes.
- */
-export function firstIndex(from: number, to: number, isThere: (index: number) => boolean): number {
-  let low = from;
-  let high = to;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (isThere(middle)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
-}
-
-/** Index of the chunk with the line; the last one that starts before it. */
-export function chunkIndex(chunks: readonly LogChunk[], line: number): number {
-  return firstIndex(0, chunks.length, (index) => (chunks[index] as LogChunk).first > line) - 1;
-}
-
-/** The first kept line with order time `time` or later (`strictly`: only later); `next` if there is none. */
-export function firstLineFrom(ring: LogRing, time: number, strictly: boolean): number {
-  const { chunks } = ring;
-  const isThere = (other: number): boolean => (strictly ? other > time : other >= time);
-  const behind = firstIndex(0, chunks.length, (index) =>
-    isThere((chunks[index] as LogChunk).times[0] as number),
-  );
-  const chunk = chunks[behind - 1];
-  if (chunk === undefined) return ring.first;
-  return chunk.first + firstIndex(0, chunk.count, (index) => isThere(chunk.times[index] as number));
 }

@@ -1,7 +1,7 @@
-import { chunkIndex, firstIndex, type LogChunk, markLevel } from './chunk.ts';
+import { type LogChunk, markLevel } from './chunk.ts';
 import type { LineTest } from './filter.ts';
 import type { Lane } from './order.ts';
-import type { LogRing } from './ring.ts';
+import { chunkIndex, firstIndex, type LogRing } from './ring.ts';
 import { scanLines } from './scan.ts';
 
 /** The lines of a chunk that match a selection, as far as it was scanned. */

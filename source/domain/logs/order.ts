@@ -1,6 +1,5 @@
 import type { LogArchive } from './archive.ts';
-import { firstLineFrom } from './chunk.ts';
-import type { LogRing } from './ring.ts';
+import { firstLineFrom, type LogRing } from './ring.ts';
 
 /** The lines of one ring that belong to a sequence. */
 export interface Lane {

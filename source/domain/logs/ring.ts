@@ -1,5 +1,4 @@
 import {
-  chunkIndex,
   chunkSize,
   createChunk,
   dropFirst,
@@ -223,6 +222,38 @@ function resized(contents: Contents, chunk: LogChunk, change: (chunk: LogChunk) 
   const before = chunkSize(chunk);
   change(chunk);
   contents.bytes += chunkSize(chunk) - before;
+}
+
+/**
+ * The first index in [from, to) for which `isThere` holds, or `to` if there is none. It must also hold for all later
+ * indexes.
+ */
+export function firstIndex(from: number, to: number, isThere: (index: number) => boolean): number {
+  let low = from;
+  let high = to;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (isThere(middle)) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}
+
+/** Index of the chunk with the line; the last one that starts before it. */
+export function chunkIndex(chunks: readonly LogChunk[], line: number): number {
+  return firstIndex(0, chunks.length, (index) => (chunks[index] as LogChunk).first > line) - 1;
+}
+
+/** The first kept line with order time `time` or later (`strictly`: only later); `next` if there is none. */
+export function firstLineFrom(ring: LogRing, time: number, strictly: boolean): number {
+  const { chunks } = ring;
+  const isThere = (other: number): boolean => (strictly ? other > time : other >= time);
+  const behind = firstIndex(0, chunks.length, (index) =>
+    isThere((chunks[index] as LogChunk).times[0] as number),
+  );
+  const chunk = chunks[behind - 1];
+  if (chunk === undefined) return ring.first;
+  return chunk.first + firstIndex(0, chunk.count, (index) => isThere(chunk.times[index] as number));
 }
 
 function chunkOf(chunks: readonly LogChunk[], line: number): LogChunk | null {

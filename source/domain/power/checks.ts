@@ -5,11 +5,11 @@ import { checkEndpoints } from '../preflight/check-endpoints.ts';
 import { checkEtcdMembers, checkQuorum } from '../preflight/check-etcd.ts';
 import { checkNodes } from '../preflight/check-nodes.ts';
 import { checkFrom, finding } from '../preflight/finding.ts';
-import type { Finding, PlanInput } from '../preflight/plan.ts';
+import type { PlanInput } from '../preflight/plan.ts';
 import { type RuleResult, repairPolicy } from '../preflight/policy.ts';
 import { problemFindings } from '../preflight/problems.ts';
 import { isStorageCheckShown } from '../preflight/storage.ts';
-import { surveyOf } from '../preflight/survey.ts';
+import { type Finding, surveyOf } from '../preflight/survey.ts';
 import { configurationFindings, rebootOfStaged, staysUp, unreadChange } from './apply.ts';
 import {
   describeQuorumWarning,

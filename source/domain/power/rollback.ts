@@ -3,7 +3,8 @@ import { type NodeRecord, roleOfNode } from '../node.ts';
 import { talosVersionOf } from '../node-facts.ts';
 import { finding } from '../preflight/finding.ts';
 import { defaultVersionOf, rollbackTarget } from '../preflight/next-boot.ts';
-import type { Finding, PlanInput } from '../preflight/plan.ts';
+import type { PlanInput } from '../preflight/plan.ts';
+import type { Finding } from '../preflight/survey.ts';
 import { compareVersions } from '../versions.ts';
 
 /** What a rollback boots, in a sentence. */

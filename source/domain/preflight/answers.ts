@@ -2,7 +2,8 @@ import { errorOf, type Loaded, lastValue } from '../loaded.ts';
 import { type Facts, isSilent, type NodeRecord, newNode } from '../node.ts';
 import { listed } from '../words.ts';
 import { finding } from './finding.ts';
-import type { Finding, NodePlan, PlanInput } from './plan.ts';
+import type { NodePlan, PlanInput } from './plan.ts';
+import type { Finding } from './survey.ts';
 
 export type NodeLabel = Pick<NodePlan, 'address' | 'name'>;
 

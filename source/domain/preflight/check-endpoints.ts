@@ -5,9 +5,9 @@ import { nodeName, roleOfNode } from '../node.ts';
 import { answersOf, forAll, type NodeLabel, readingText, unreadFindings } from './answers.ts';
 import { endpointFor, undecidedEndpoints, virtualHosts } from './endpoint.ts';
 import { finding } from './finding.ts';
-import type { Finding, NodePlan, PlanInput } from './plan.ts';
+import type { NodePlan, PlanInput } from './plan.ts';
 import type { DownPolicy, RuleResult } from './policy.ts';
-import { surveyOf } from './survey.ts';
+import { type Finding, surveyOf } from './survey.ts';
 
 interface RoutedNode extends Pick<NodePlan, 'address' | 'name' | 'role'> {
   /** It only gets a new configuration, so any endpoint that reaches it will do. */

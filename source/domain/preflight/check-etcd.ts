@@ -5,8 +5,8 @@ import type { EtcdSummary } from '../etcd.ts';
 import { forAll } from './answers.ts';
 import { etcdAgainst, etcdUnknownKey } from './etcd.ts';
 import { finding } from './finding.ts';
-import type { Finding } from './plan.ts';
 import type { DownNode, DownPolicy, RuleResult } from './policy.ts';
+import type { Finding } from './survey.ts';
 
 const stillReading: RuleResult = { findings: [], reading: 'etcd status and members' };
 

@@ -9,8 +9,9 @@ import { isOnTheWay, notByWaiting, stuckOf } from '../on-the-way.ts';
 import { forAll, type NodeLabel } from './answers.ts';
 import { virtualHosts } from './endpoint.ts';
 import { finding } from './finding.ts';
-import type { Finding, NodePart, PlanInput } from './plan.ts';
+import type { NodePart, PlanInput } from './plan.ts';
 import type { DownPolicy, RuleResult } from './policy.ts';
+import type { Finding } from './survey.ts';
 
 /** Whether a node responds: no problem, a finding, too early to say, or overdue without a failure. */
 export type NodeOutcome = Finding | 'reading' | 'overdue' | null;

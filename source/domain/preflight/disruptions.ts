@@ -1,13 +1,5 @@
 import { type LabelSelector, selects } from '../label-selector.ts';
-import type { BlockedEviction, KubernetesReport, PodPlaces } from './survey.ts';
-
-/** Keeps pods off a node unless they tolerate it. */
-export interface Taint {
-  readonly key: string;
-  readonly value: string;
-  /** NoSchedule, PreferNoSchedule or NoExecute. */
-  readonly effect: string;
-}
+import type { BlockedEviction, KubernetesReport, PodPlaces, Taint } from './survey.ts';
 
 export interface Toleration {
   /** null: every taint. */

@@ -2,8 +2,7 @@ import { durationText } from '../duration.ts';
 import { listed } from '../words.ts';
 import { evictionRemedy } from './disruptions.ts';
 import { finding } from './finding.ts';
-import type { Finding } from './plan.ts';
-import type { BlockedEviction, KubernetesReport } from './survey.ts';
+import type { BlockedEviction, Finding, KubernetesReport } from './survey.ts';
 
 /**
  * The evictions from a node that will still be refused after its cordon, each with what lets it go. A budget that a hazard explains is

@@ -1,4 +1,5 @@
-import type { Check, CheckStatus, Finding, OverrideOf } from './plan.ts';
+import type { Check, CheckStatus, OverrideOf } from './plan.ts';
+import type { Finding } from './survey.ts';
 
 /** A finding about a node or, without an address, about the cluster. A blocker with a `key` can be overridden. */
 export function finding(

@@ -6,8 +6,8 @@ import { counted } from '../words.ts';
 import { asOfNow } from './answers.ts';
 import { podPlaces } from './disruptions.ts';
 import { finding } from './finding.ts';
-import type { Finding, NodePlan, PlanInput } from './plan.ts';
-import type { KubernetesReport } from './survey.ts';
+import type { NodePlan, PlanInput } from './plan.ts';
+import type { Finding, KubernetesReport } from './survey.ts';
 
 /** The node's own view of its Kubernetes Node object. */
 export function kubernetesOf({ nodes }: PlanInput, address: string): Loaded<KubernetesNode | null> {

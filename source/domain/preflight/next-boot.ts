@@ -5,8 +5,8 @@ import type { NodeRecord } from '../node.ts';
 import { talosVersionOf } from '../node-facts.ts';
 import { bootedAt } from '../on-the-way.ts';
 import { finding } from './finding.ts';
-import type { Finding, PlanInput } from './plan.ts';
-import { type Survey, surveyOf } from './survey.ts';
+import type { PlanInput } from './plan.ts';
+import { type Finding, type Survey, surveyOf } from './survey.ts';
 
 /** The version of the boot loader's default entry; null if unknown. A value that could not be read again may be from an earlier boot. */
 export function defaultVersionOf(survey: Survey, address: string): string | null {

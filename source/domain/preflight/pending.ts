@@ -2,8 +2,7 @@ import { talosctlLine } from '../command-line.ts';
 import type { Pending } from '../drift/node-drift.ts';
 import { errorOf, type Loaded, lastValue } from '../loaded.ts';
 import { finding } from './finding.ts';
-import type { Finding } from './plan.ts';
-import { type MachineConfiguration, type Survey, surveyOf } from './survey.ts';
+import { type Finding, type MachineConfiguration, type Survey, surveyOf } from './survey.ts';
 
 interface NamedNode {
   readonly name: string;

@@ -5,7 +5,7 @@ import type { UpgradeTarget } from '../image-reference.ts';
 import type { NodeRecord, Role } from '../node.ts';
 import type { ReleaseTable } from '../releases.ts';
 import type { SchematicEdit } from '../schematic-change.ts';
-import type { Survey } from './survey.ts';
+import type { Finding, Survey } from './survey.ts';
 
 export type Order = 'controlplanes-first' | 'workers-first';
 
@@ -171,25 +171,6 @@ export interface NodePlan {
 
 /** `skipped`: nothing to check, because no node is upgraded. */
 export type CheckStatus = 'reading' | 'passed' | 'warning' | 'blocked' | 'skipped';
-
-export interface Finding {
-  readonly status: 'warning' | 'blocked';
-  readonly reason: string;
-  /** How to fix it; null if waiting is the best option. */
-  readonly remedy: string | null;
-  /** Only if `remedy` also offers the override: the fix alone, for a run, in which nothing can be overridden. */
-  readonly fix?: string;
-  /** The affected node; null for several nodes or the cluster. */
-  readonly address: string | null;
-  /** Addresses of all affected nodes, even if there is only one; empty for the cluster, even if a node's name overrides it. */
-  readonly concerns: readonly string[];
-  /** True if typing the node's name overrides it. */
-  readonly canOverride: boolean;
-  /** Only if it can be overridden: tells it from the others of its node, and stays the same while it lasts. */
-  readonly key?: string;
-  /** True if the user overrode it: then it counts as a warning. */
-  readonly isOverridden: boolean;
-}
 
 /** In display order; docs/dev/checks.md explains each. */
 export const checkIds = [

@@ -1,6 +1,6 @@
 import type { NodeLabel } from './answers.ts';
 import type { Loss } from './etcd.ts';
-import type { Finding } from './plan.ts';
+import type { Finding } from './survey.ts';
 
 /** `override` blocks each node that the problem puts at risk, until the user types its name. */
 type EtcdEffect = 'block' | 'block control planes' | 'override' | 'warn';

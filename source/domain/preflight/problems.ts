@@ -6,7 +6,8 @@ import { findingKinds, isProblem } from '../finding-kinds.ts';
 import { lastValue } from '../loaded.ts';
 import { isSilent, type NodeRecord, nodeName } from '../node.ts';
 import { finding, overridable } from './finding.ts';
-import type { Finding, PlanInput } from './plan.ts';
+import type { PlanInput } from './plan.ts';
+import type { Finding } from './survey.ts';
 
 const isRunning = (node: NodeRecord): boolean =>
   !isSilent(node) && (lastValue(node.facts.machineStatus)?.stage ?? 'running') === 'running';

@@ -4,9 +4,9 @@ import { errorOf, lastValue } from '../loaded.ts';
 import type { Damage, Hazard, StorageReading, StorageState } from '../storage/types.ts';
 import { listed } from '../words.ts';
 import { finding } from './finding.ts';
-import type { Finding, PlanInput } from './plan.ts';
+import type { PlanInput } from './plan.ts';
 import { fatesOf } from './replicas.ts';
-import type { KubernetesReport } from './survey.ts';
+import type { Finding, KubernetesReport } from './survey.ts';
 
 /** A node that goes down or is drained. */
 export interface Outage {

@@ -6,8 +6,6 @@ import type { VersionBoot } from '../installations.ts';
 import { type Loaded, loading } from '../loaded.ts';
 import type { UncheckedStorage } from '../storage/drivers.ts';
 import type { StorageReading } from '../storage/types.ts';
-import type { Taint } from './disruptions.ts';
-import type { Finding } from './plan.ts';
 
 /** `get securitystate`. */
 export interface BootSecurity {
@@ -156,6 +154,14 @@ export interface Upgrader {
   readonly isSuspended: boolean;
 }
 
+/** Keeps pods off a node unless they tolerate it. */
+export interface Taint {
+  readonly key: string;
+  readonly value: string;
+  /** NoSchedule, PreferNoSchedule or NoExecute. */
+  readonly effect: string;
+}
+
 /** Data from the Kubernetes API for a drain. */
 export interface KubernetesReport {
   readonly nodes: readonly {
@@ -226,6 +232,25 @@ export interface RecordedPast {
   readonly changes: readonly PastChange[];
   /** From the timeline, by address. */
   readonly boots: Readonly<Record<string, readonly VersionBoot[]>>;
+}
+
+export interface Finding {
+  readonly status: 'warning' | 'blocked';
+  readonly reason: string;
+  /** How to fix it; null if waiting is the best option. */
+  readonly remedy: string | null;
+  /** Only if `remedy` also offers the override: the fix alone, for a run, in which nothing can be overridden. */
+  readonly fix?: string;
+  /** The affected node; null for several nodes or the cluster. */
+  readonly address: string | null;
+  /** Addresses of all affected nodes, even if there is only one; empty for the cluster, even if a node's name overrides it. */
+  readonly concerns: readonly string[];
+  /** True if typing the node's name overrides it. */
+  readonly canOverride: boolean;
+  /** Only if it can be overridden: tells it from the others of its node, and stays the same while it lasts. */
+  readonly key?: string;
+  /** True if the user overrode it: then it counts as a warning. */
+  readonly isOverridden: boolean;
 }
 
 /** All data read for a plan. Times are in ms since the epoch. */

@@ -1,8 +1,8 @@
 import { kubectlLine } from '../command-line.ts';
 import { lastValue } from '../loaded.ts';
 import { finding } from './finding.ts';
-import type { Finding, PlanInput } from './plan.ts';
-import type { Upgrader } from './survey.ts';
+import type { PlanInput } from './plan.ts';
+import type { Finding, Upgrader } from './survey.ts';
 
 /** tuppr leaves an object with this annotation alone, whatever its value. */
 export const tupprSuspension = 'tuppr.home-operations.com/suspend';

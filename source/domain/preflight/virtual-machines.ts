@@ -2,8 +2,7 @@ import { kubectlLine } from '../command-line.ts';
 import { listed } from '../words.ts';
 import { type Pod, podPlaces } from './disruptions.ts';
 import { finding } from './finding.ts';
-import type { Finding } from './plan.ts';
-import type { KubernetesReport, VirtualMachine } from './survey.ts';
+import type { Finding, KubernetesReport, VirtualMachine } from './survey.ts';
 
 /** One of KubeVirt's VirtualMachineInstances. */
 export interface MachineInstance {

@@ -1,6 +1,5 @@
 import { corruptionOf, isEtcdAlive, isWellWithoutStatus, planesOf } from '../etcd-members.ts';
-import type { NodeRecord } from '../node.ts';
-import { isContainer } from '../node-facts.ts';
+import { isContainer, type NodeRecord } from '../node.ts';
 import { afterRestore, missingMembers, withoutRestore } from './after-restore.ts';
 import { detailsOf, type EtcdOnPlane, etcdOn, isApartOn, isRestarting, waitsForClock } from './planes.ts';
 import {

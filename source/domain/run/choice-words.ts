@@ -4,10 +4,11 @@ import type { BlockedEviction } from '../preflight/survey.ts';
 import { obstacleSummary } from '../storage/obstacles.ts';
 import { outOf } from '../words.ts';
 import { conditionLabel } from './condition-words.ts';
+import type { Turn } from './kinds/kind.ts';
 import { actions, kinds, unitOf } from './kinds.ts';
 import { isInOwnDrain, leftByStep, leftRunningOf } from './left-running.ts';
 import type { Eviction, StepName, ToldProgress } from './progress.ts';
-import { isInFinalCheck, type Turn, turnOf } from './turn.ts';
+import { isInFinalCheck, turnOf } from './turn.ts';
 import type { Choice, RunState } from './types.ts';
 
 const hasBegun = (told: ToldProgress, name: StepName): boolean =>

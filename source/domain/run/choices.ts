@@ -1,6 +1,7 @@
 import { isDrainedFor } from '../upgrade-k8s/images.ts';
 import { isLeftCordoned } from './health.ts';
 import { isApplied, isKeptBack } from './kinds/apply.ts';
+import type { Turn } from './kinds/kind.ts';
 import { kinds } from './kinds.ts';
 import { cordonsLeft } from './left-running.ts';
 import {
@@ -9,7 +10,6 @@ import {
   isInFinalCheck,
   needsWholeData,
   stay,
-  type Turn,
   taskAt,
   turnOf,
   upgradeIn,

@@ -1,5 +1,6 @@
 import { otherDefault } from './health.ts';
-import { actions, type Course, kinds, type Said } from './kinds.ts';
+import type { Course, Said } from './kinds/kind.ts';
+import { actions, kinds } from './kinds.ts';
 import { taskAt } from './turn.ts';
 import type { Condition, RunNode, RunState, RunTask } from './types.ts';
 

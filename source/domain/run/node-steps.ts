@@ -1,4 +1,5 @@
 import { hasRebooted, isCodeZero } from './health.ts';
+import type { Turn } from './kinds/kind.ts';
 import { actions, kinds } from './kinds.ts';
 import {
   followedCommandOf,
@@ -8,7 +9,7 @@ import {
   stepNamesOf,
   type ToldProgress,
 } from './progress.ts';
-import { type Turn, turnOf, upgradeIn } from './turn.ts';
+import { turnOf, upgradeIn } from './turn.ts';
 import type { RunState, Step } from './types.ts';
 
 /** `verify` is our own step, because talosctl's report alone is not enough. */

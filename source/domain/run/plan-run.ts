@@ -8,13 +8,8 @@ import type { NodePlan, Plan, PlanInput, TalosStep } from '../preflight/plan.ts'
 import type { Survey } from '../preflight/survey.ts';
 import { type ReleaseTable, releaseOf } from '../releases.ts';
 import { extensionsAfterEdits } from '../schematic-change.ts';
-import {
-  goesBack,
-  type KubernetesPart,
-  kubernetesParts,
-  partsIn,
-  withoutVariant,
-} from '../upgrade-k8s/images.ts';
+import { goesBack, partsIn, withoutVariant } from '../upgrade-k8s/images.ts';
+import { type KubernetesPart, kubernetesParts } from '../upgrade-k8s/pods.ts';
 import { compareVersions } from '../versions.ts';
 import { baselineOf } from './final-check.ts';
 import { hasOldEtcd } from './kinds/upgrade.ts';

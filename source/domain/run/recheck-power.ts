@@ -12,17 +12,17 @@ import { configurationAgainst } from '../preflight/documents.ts';
 import { type EtcdAgainst, etcdAgainst } from '../preflight/etcd.ts';
 import { defaultVersionOf } from '../preflight/next-boot.ts';
 import { pendingOrUnknown } from '../preflight/pending.ts';
-import type { Finding, PlanInput } from '../preflight/plan.ts';
+import type { Check, Plan, PlanInput } from '../preflight/plan.ts';
 import { commandOn, programFor } from '../preflight/planned-commands.ts';
 import { repairPolicy } from '../preflight/policy.ts';
-import { surveyOf } from '../preflight/survey.ts';
+import { type Finding, surveyOf } from '../preflight/survey.ts';
 import { defaultChanges, pinImages } from '../upgrade-k8s/talos-default.ts';
 import { beforeOf, cordonOf } from './cordons.ts';
 import { apiServerAgainst, goneOf } from './etcd.ts';
+import type { Turn } from './kinds/kind.ts';
 import { hasOldEtcd } from './kinds/upgrade.ts';
 import { staysAway } from './kinds.ts';
-import type { Rechecked, RecheckQuestion } from './recheck.ts';
-import type { Action, PowerStepTask, RunNode, RunState, RunTask } from './types.ts';
+import type { Action, Asked, PowerStepTask, RunNode, RunState, RunTask } from './types.ts';
 
 /** Overridden blockers count as warnings. */
 export const isWarning = ({ status, isOverridden }: Finding): boolean => status === 'warning' || isOverridden;
@@ -48,6 +48,26 @@ const asWarning = (check: PowerCheck): PowerCheck => ({
   status: check.status === 'blocked' ? 'warning' : check.status,
   findings: check.findings.map((one) => ({ ...one, status: 'warning' })),
 });
+
+export interface RecheckQuestion extends Turn {
+  readonly run: RunState;
+  readonly input: PlanInput;
+  /** For this node only. */
+  readonly plan: Plan;
+  readonly bootId: string | null;
+}
+
+/** A preflight check of any task. */
+export type RunCheck = Check | PowerCheck;
+
+/** The result of a check; see the event `checked`. */
+export interface Rechecked {
+  /** Why it must not start, one sentence each. */
+  readonly blocked: readonly string[];
+  readonly found: Asked | null;
+  /** Empty for a reboot or rollback that repairs an upgrade, because these have no plan. */
+  readonly checks: readonly RunCheck[];
+}
 
 /**
  * The check before rebooting, shutting down, rolling back or resetting one node: a new plan for this node alone, from

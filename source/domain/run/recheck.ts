@@ -1,40 +1,28 @@
 import type { MachineStatus, NodeRecord } from '../node.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { makePowerPlan } from '../power/make-power-plan.ts';
-import type { PowerCheck } from '../power/types.ts';
-import type { Check, CheckId, Finding, NodePlan, Override, Plan, PlanInput } from '../preflight/plan.ts';
-import type { Survey } from '../preflight/survey.ts';
+import type { Check, CheckId, NodePlan, Override, PlanInput } from '../preflight/plan.ts';
+import type { Finding, Survey } from '../preflight/survey.ts';
 import { makePlan } from '../upgrade/make-plan.ts';
 import { compareVersions } from '../versions.ts';
 import { beforeOf, cordonOf, mapped, uncordonedReport, withoutCordon } from './cordons.ts';
 import { goneOf } from './etcd.ts';
+import type { Turn } from './kinds/kind.ts';
 import { isPower } from './kinds.ts';
 import { cordonsLeft } from './left-running.ts';
 import { overridesIn } from './overrides.ts';
-import { isWarning, recheckPower, recheckRestart, sentence } from './recheck-power.ts';
+import {
+  isWarning,
+  type Rechecked,
+  type RecheckQuestion,
+  type RunCheck,
+  recheckPower,
+  recheckRestart,
+  sentence,
+} from './recheck-power.ts';
 import { withoutAwaited } from './storage-wait.ts';
-import { type Turn, turnOf } from './turn.ts';
-import type { Action, Asked, RunNode, RunState } from './types.ts';
-
-export interface RecheckQuestion extends Turn {
-  readonly run: RunState;
-  readonly input: PlanInput;
-  /** For this node only. */
-  readonly plan: Plan;
-  readonly bootId: string | null;
-}
-
-/** A preflight check of any task. */
-export type RunCheck = Check | PowerCheck;
-
-/** The result of a check; see the event `checked`. */
-export interface Rechecked {
-  /** Why it must not start, one sentence each. */
-  readonly blocked: readonly string[];
-  readonly found: Asked | null;
-  /** Empty for a reboot or rollback that repairs an upgrade, because these have no plan. */
-  readonly checks: readonly RunCheck[];
-}
+import { turnOf } from './turn.ts';
+import type { Action, RunNode, RunState } from './types.ts';
 
 /** Problems of a node under repair that do not block another try. */
 const repairable: readonly CheckId[] = ['stages', 'cordons', 'health', 'kubernetes', 'drain'];

@@ -1,6 +1,6 @@
 import { talosTuiLine } from '../command-line.ts';
-import type { KubernetesPart } from '../upgrade-k8s/images.ts';
 import { commandsFor } from '../upgrade-k8s/path.ts';
+import type { KubernetesPart } from '../upgrade-k8s/pods.ts';
 import { taskTitle } from './kinds.ts';
 import { leftRunningOf } from './left-running.ts';
 import { type CommandRecord, historyOf, type TimedEvent, type TurnRecord } from './report-history.ts';

@@ -1,7 +1,8 @@
 import { isDrainedFor } from '../upgrade-k8s/images.ts';
 import { hasRebooted, isCodeZero, isLeftCordoned, waiting } from './health.ts';
+import type { Turn } from './kinds/kind.ts';
 import { kinds } from './kinds.ts';
-import { fail, proceed, stay, type Turn, toNext, turnOf, upgradeIn, withOwn } from './turn.ts';
+import { fail, proceed, stay, toNext, turnOf, upgradeIn, withOwn } from './turn.ts';
 import type {
   Advance,
   Condition,

@@ -1,23 +1,16 @@
 import { isDrainedFor, type KubernetesUpgrade } from '../upgrade-k8s/images.ts';
+import type { Turn } from './kinds/kind.ts';
 import { actions, staysAway } from './kinds.ts';
 import type {
   Advance,
   Condition,
   NodeState,
   RunEffect,
-  RunNode,
   RunPlan,
   RunState,
   RunTask,
   StorageWait,
 } from './types.ts';
-
-/** The current step of a run. */
-export interface Turn {
-  readonly task: RunTask;
-  readonly node: RunNode;
-  readonly own: NodeState;
-}
 
 /** null if all steps are over. */
 export function turnOf({ plan, nodes, at }: Pick<RunState, 'plan' | 'nodes' | 'at'>): Turn | null {

@@ -1,7 +1,8 @@
 import { conditionOf } from './condition-words.ts';
 import { hasRebooted } from './health.ts';
+import type { Turn } from './kinds/kind.ts';
 import { actions } from './kinds.ts';
-import { isInFinalCheck, type Turn, turnOf } from './turn.ts';
+import { isInFinalCheck, turnOf } from './turn.ts';
 import type { NodeState, RunNode, RunState, Step } from './types.ts';
 
 /**

@@ -2,6 +2,7 @@ import { wipedText } from '../power/wiped.ts';
 import { listed, outOf } from '../words.ts';
 import { rowAfter, wordOf } from './choices.ts';
 import { conditionLabel, conditionOf } from './condition-words.ts';
+import type { Turn } from './kinds/kind.ts';
 import { rollbackResult, wentForward } from './kinds/power.ts';
 import { actions, kinds, nounFor, participleFor, staysAway, stepName, unitOf } from './kinds.ts';
 import {
@@ -9,7 +10,6 @@ import {
   isAwaitingStorage,
   isComplete,
   isInFinalCheck,
-  type Turn,
   taskAt,
   turnOf,
   upgradeIn,

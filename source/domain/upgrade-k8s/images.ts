@@ -10,17 +10,7 @@ import { kubernetesPatchOf, type ReleaseTable } from '../releases.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import { compareVersions } from '../versions.ts';
 import { listed } from '../words.ts';
-import { isPodOf, unreadyOf } from './pods.ts';
-
-/** The parts of Kubernetes that Talos runs, in the order of an upgrade: none may be newer than the API servers. */
-export const kubernetesParts = [
-  'kube-apiserver',
-  'kube-controller-manager',
-  'kube-scheduler',
-  'kubelet',
-] as const;
-
-export type KubernetesPart = (typeof kubernetesParts)[number];
+import { isPodOf, type KubernetesPart, kubernetesParts, unreadyOf } from './pods.ts';
 
 export const partNames: Readonly<Record<KubernetesPart, string>> = {
   'kube-apiserver': 'API server',

@@ -1,7 +1,8 @@
 import { talosTuiLine } from '../command-line.ts';
 import { compareMinors, minorAfter, minorDistance, minorOf } from '../minors.ts';
 import { blocked, warning } from '../preflight/finding.ts';
-import type { Finding, KubernetesStep, PathStep, TalosStep, UpgradePath } from '../preflight/plan.ts';
+import type { KubernetesStep, PathStep, TalosStep, UpgradePath } from '../preflight/plan.ts';
+import type { Finding } from '../preflight/survey.ts';
 import {
   kubernetesPatchOf,
   latestStable,

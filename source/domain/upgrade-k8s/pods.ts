@@ -2,7 +2,16 @@ import { parseImage } from '../image-reference.ts';
 import { isVersion } from '../minors.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import { compareVersions } from '../versions.ts';
-import type { KubernetesPart } from './images.ts';
+
+/** The parts of Kubernetes that Talos runs, in the order of an upgrade: none may be newer than the API servers. */
+export const kubernetesParts = [
+  'kube-apiserver',
+  'kube-controller-manager',
+  'kube-scheduler',
+  'kubelet',
+] as const;
+
+export type KubernetesPart = (typeof kubernetesParts)[number];
 
 export const isPodOf = ({ id }: Pick<StaticPod, 'id'>, part: KubernetesPart): boolean =>
   id.startsWith(`kube-system/${part}-`);

@@ -1,8 +1,7 @@
 import type { ApiServer } from '../preflight/survey.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import { listed } from '../words.ts';
-import { type KubernetesPart, kubernetesParts } from './images.ts';
-import { isPodOf } from './pods.ts';
+import { isPodOf, type KubernetesPart, kubernetesParts } from './pods.ts';
 
 /** What the API server of one control plane answers at `/readyz`. */
 export type Readyz =

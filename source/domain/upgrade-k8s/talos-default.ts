@@ -6,7 +6,7 @@ import type { PlanInput } from '../preflight/plan.ts';
 import { surveyOf } from '../preflight/survey.ts';
 import { releaseOf } from '../releases.ts';
 import { listed } from '../words.ts';
-import type { KubernetesPart } from './images.ts';
+import type { KubernetesPart } from './pods.ts';
 
 /** A node that boots another Talos. */
 interface TalosChange {

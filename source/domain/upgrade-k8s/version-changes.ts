@@ -4,7 +4,8 @@ import { parseImage } from '../image-reference.ts';
 import { compareMinors, isVersion, minorOf } from '../minors.ts';
 import type { Role } from '../node.ts';
 import { listed } from '../words.ts';
-import { imageIn, imagePlacesIn, type KubernetesPart, kubernetesParts, withoutVariant } from './images.ts';
+import { imageIn, imagePlacesIn, withoutVariant } from './images.ts';
+import { type KubernetesPart, kubernetesParts } from './pods.ts';
 import { removedText, removedUses } from './removals.ts';
 
 type Documents = readonly ConfigurationDocument[];

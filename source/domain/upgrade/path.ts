@@ -1,6 +1,7 @@
 import { compareMinors, isStable, isVersion, minorAfter, minorDistance, minorOf } from '../minors.ts';
 import { blocked, warning } from '../preflight/finding.ts';
-import type { Finding, TalosStep, UpgradePath } from '../preflight/plan.ts';
+import type { TalosStep, UpgradePath } from '../preflight/plan.ts';
+import type { Finding } from '../preflight/survey.ts';
 import { latestStable, type ReleaseTable, releaseOf, withdrawal } from '../releases.ts';
 import { withKubernetes } from '../upgrade-k8s/path.ts';
 import { compareVersions } from '../versions.ts';

@@ -13,7 +13,7 @@ import { addedText, rewrite } from '../../talosctl/parse/converted-text.ts';
 import { editable } from '../../talosctl/parse/editable-configuration.ts';
 import { createJudge, type Judge, type JudgeTools } from './judge.ts';
 import { mask } from './masked.ts';
-import type { SourceFile, SourceFolder } from './read-folder.ts';
+import type { SourceFile, SourceFolder } from './source-folder.ts';
 
 export interface ConvertTools extends JudgeTools {
   readonly publicKeyOf: PublicKeyOf;

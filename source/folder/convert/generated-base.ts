@@ -5,7 +5,7 @@ import { withPrivateFile } from '../../talosctl/private-file.ts';
 import { AppError } from '../../text/errors.ts';
 import type { RenderTools } from '../render-machine.ts';
 import { whyRendererFailed } from '../renderer.ts';
-import type { SourceFile } from './read-folder.ts';
+import type { SourceFile } from './source-folder.ts';
 
 /** Making keys takes some seconds, and much longer on a busy machine. */
 const timeoutMs = 180_000;

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { valuesByPlace } from '../../domain/convert/doubts.ts';
-import type { ConvertedMachine, PlannedFile } from '../../domain/convert/plan.ts';
+import type { ConvertedMachine } from '../../domain/convert/plan.ts';
 import { assignmentLines, isGuessed, type PatchAnswers } from '../../domain/drift/assignment.ts';
 import type { FolderConfiguration, FolderMistake } from '../../domain/drift/drift-state.ts';
 import { factsOf, valueAt } from '../../domain/drift/facts-of.ts';
@@ -14,40 +14,19 @@ import { readForm, readFormFiles } from '../forms/registry.ts';
 import { contractOf } from '../given.ts';
 import { readPatchFolder, widened } from '../heap/read-heap.ts';
 import { acceptedBundle, bundleIn } from '../joining-secrets.ts';
-import { listFiles } from '../list-files.ts';
+import { type GoodFile, listFiles } from '../list-files.ts';
 import { likelyTarget, patchesFor } from '../patches.ts';
-import { isEncrypted, type PlainFolder } from '../plain.ts';
-import { createFileReader, type GoodFile, isGood, type ReadFile } from '../read-files.ts';
+import { isEncrypted } from '../plain.ts';
+import { createFileReader, isGood, type ReadFile } from '../read-files.ts';
 import type { RenderTools } from '../render-machine.ts';
 import { isRunningNodeCalled, type RunningCluster, type RunningNode } from '../running.ts';
 import { hasSignature, withoutSignature } from '../sops.ts';
 import { isOfTalos, wholeConfigurations, whyNone } from '../whole.ts';
+import type { PlainFolder } from '../written-values.ts';
 import { basesFor } from './generated-base.ts';
 import { cautiousContract, possibleMachines } from './possible-machines.ts';
+import type { ConvertedNode, Reported, SourceFile, SourceFolder } from './source-folder.ts';
 import { asJsonPatch, readTool } from './tool-folder.ts';
-
-/** What only the machine itself can say. */
-export type Reported = Pick<ConvertedMachine, 'version' | 'bootsWithUki'>;
-
-export type ConvertedNode = MatchedNode & Reported;
-
-export interface SourceFile extends PlannedFile {
-  /** null if it is no file of its own. */
-  readonly path: string | null;
-  readonly text: string | null;
-  /** A user can change it by hand. */
-  readonly isByHand: boolean;
-  /** A dollar is written twice there. */
-  readonly hasTwoDollars?: boolean;
-  readonly isJsonPatch?: true;
-}
-
-export interface SourceFolder {
-  readonly files: readonly SourceFile[];
-  readonly machines: readonly ConvertedMachine[];
-  readonly mistakes: readonly FolderMistake[];
-  readonly guesses?: readonly string[];
-}
 
 export interface ReadOptions extends Pick<RunningCluster, 'ask' | 'askAll'> {
   /** The running machines; null: the folder alone is read, and all run this version. */

@@ -13,7 +13,7 @@ import { isOfTalos } from '../whole.ts';
 import { withoutConditions } from './conditions.ts';
 import { basesFor, lastOldContract } from './generated-base.ts';
 import { mask } from './masked.ts';
-import type { Reported, SourceFile, SourceFolder } from './read-folder.ts';
+import type { Reported, SourceFile, SourceFolder } from './source-folder.ts';
 
 type Documents = readonly ConfigurationDocument[];
 

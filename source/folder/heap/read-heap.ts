@@ -6,18 +6,11 @@ import { factsOf } from '../../domain/drift/facts-of.ts';
 import { isFields } from '../../domain/fields.ts';
 import { listFiles } from '../list-files.ts';
 import { mayHavePatches, type PatchFile, patchTargetOf } from '../patches.ts';
-import {
-  brokenSecrets,
-  decryptCommand,
-  hasSecrets,
-  type PlainFolder,
-  plainFolder,
-  withProblem,
-} from '../plain.ts';
+import { brokenSecrets, decryptCommand, hasSecrets, plainFolder, withProblem } from '../plain.ts';
 import { createFileReader, isGood, type ReadFile } from '../read-files.ts';
 import type { RunningCluster } from '../running.ts';
 import { isOfTalos, wholeConfigurations } from '../whole.ts';
-import { readValues } from '../written-values.ts';
+import { type PlainFolder, readValues } from '../written-values.ts';
 import { assignPatches } from './assign.ts';
 import { readPatchCalls } from './recipes.ts';
 

@@ -3,7 +3,7 @@ import { releases } from '../../domain/releases.ts';
 import { createActions } from '../../state/actions/actions.ts';
 import { type ActionOptions, actionLimits } from '../../state/actions/options.ts';
 import { planInput } from '../../state/preflight/plan-input.ts';
-import type { ActionsSource } from '../../ui/data-sources.ts';
+import type { ActionsSource } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 import { dialled } from '../way.ts';

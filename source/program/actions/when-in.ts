@@ -1,5 +1,5 @@
 import type { ActionState } from '../../domain/actions/types.ts';
-import type { ActionsSource } from '../../ui/data-sources.ts';
+import type { ActionsSource } from '../../ui/core/data-sources.ts';
 
 export const phaseOf = (state: ActionState | null) => state?.progress[0]?.state ?? null;
 

@@ -13,7 +13,7 @@ import { withSecrets } from '../../talosctl/parse/with-secrets.ts';
 import { validateConfiguration } from '../../talosctl/validate-configuration.ts';
 import { fileNamePart, fileWords } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import type { ConfigurationEditor, EditResult, OpenEditor } from '../../ui/data-sources.ts';
+import type { ConfigurationEditor, EditResult, OpenEditor } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 import { baseOf, readEdit, runEditSession } from './edit-session.ts';

@@ -6,7 +6,7 @@ import { readTextFile } from '../../config/read-file.ts';
 import type { ConfigurationMistake } from '../../talosctl/parse/configuration-documents.ts';
 import { withPlainLines } from '../../talosctl/parse/editable-configuration.ts';
 import { shownPath, timePart } from '../../text/file-words.ts';
-import type { EditResult, OpenEditor } from '../../ui/data-sources.ts';
+import type { EditResult, OpenEditor } from '../../ui/core/data-sources.ts';
 
 /** As long as the configurations that are read. In MiB. */
 const longest = 8;

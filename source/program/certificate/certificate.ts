@@ -4,7 +4,7 @@ import { newFile, newTalosconfigCommand } from '../../domain/talosconfig.ts';
 import { createRenewal } from '../../state/certificate/renewal.ts';
 import { fileWords, shownPath, timePart } from '../../text/file-words.ts';
 import { quoteForShell } from '../../text/shell-quote.ts';
-import type { CertificateSource } from '../../ui/data-sources.ts';
+import type { CertificateSource } from '../../ui/core/data-sources.ts';
 import { isOnJumpHost } from '../contexts/other-contexts.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';

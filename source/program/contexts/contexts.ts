@@ -5,12 +5,12 @@ import { checkContext, createContextList, type FoundContext } from '../../state/
 import { createClient } from '../../talosctl/client.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import type { ContextsSource } from '../../ui/data-sources.ts';
+import type { ContextsSource } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
-import type { ClusterSetup } from '../find.ts';
+import type { ClusterSetup, OtherContexts } from '../find.ts';
 import { withAddresses } from '../machine-names.ts';
 import { startNodes } from '../way.ts';
-import { isOnJumpHost, type OtherContexts } from './other-contexts.ts';
+import { isOnJumpHost } from './other-contexts.ts';
 
 type Look = Awaited<ReturnType<OtherContexts['look']>>;
 

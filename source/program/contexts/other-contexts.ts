@@ -1,14 +1,4 @@
 import type { Flags, Settings } from '../../config/settings.ts';
-import type { ClusterSetup } from '../find.ts';
-import type { Transport } from '../way.ts';
-
-/** The other clusters of the same talosconfig. */
-export interface OtherContexts {
-  /** How this cluster would be reached; connects to nothing. @throws AppError if it cannot be opened */
-  look(context: string): Promise<{ readonly settings: Settings; readonly way: Transport }>;
-  /** Opens it, as at the start of the program. @throws AppError */
-  open(context: string): Promise<ClusterSetup>;
-}
 
 /** What the program was started with. */
 export interface Origin {

@@ -11,7 +11,7 @@ import { selectNodes } from '../../state/selectors.ts';
 import { AppError } from '../../text/errors.ts';
 import { whyFailed } from '../../text/file-words.ts';
 import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
-import type { ConversionSource } from '../../ui/data-sources.ts';
+import type { ConversionSource } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 import type { OpenConversion } from './convert.ts';

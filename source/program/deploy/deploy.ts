@@ -23,7 +23,7 @@ import { createProcessRunner } from '../../talosctl/process-runner.ts';
 import type { Runner } from '../../talosctl/runner.ts';
 import { AppError } from '../../text/errors.ts';
 import { fileWords } from '../../text/file-words.ts';
-import type { DeploySource } from '../../ui/deploy/deploy-view.ts';
+import type { DeploySource } from '../../ui/core/screen.ts';
 import { folderOptions } from '../drift/drift.ts';
 import { type ClusterSetup, missingProgram } from '../find.ts';
 import type { WantedDeployment } from '../program-options.ts';

@@ -3,7 +3,7 @@ import type { OpenFolder } from '../../folder/open-folder.ts';
 import type { DriftReader } from '../../state/drift/drift-reader.ts';
 import { whyFailed } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import type { DriftSource } from '../../ui/data-sources.ts';
+import type { DriftSource } from '../../ui/core/data-sources.ts';
 
 /** The question of which nodes get which patch. What is saved is what was shown, even if the folder has changed since. */
 export function patchQuestion(

@@ -19,7 +19,7 @@ import { AppError } from '../../text/errors.ts';
 import { whyFailed } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { quoteForShell } from '../../text/shell-quote.ts';
-import type { DriftSource, FolderPatch } from '../../ui/data-sources.ts';
+import type { DriftSource, FolderPatch } from '../../ui/core/data-sources.ts';
 import { patchQuestion } from './assign-patches.ts';
 
 interface Machine {

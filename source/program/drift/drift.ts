@@ -14,7 +14,7 @@ import { matchedNode, whyForbidden } from '../../state/drift/compare-nodes.ts';
 import { createDriftReader, type DriftReader } from '../../state/drift/drift-reader.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { runProgram } from '../../talosctl/child.ts';
-import type { DriftSource } from '../../ui/data-sources.ts';
+import type { DriftSource } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import { type ClusterSetup, lookForProgram } from '../find.ts';
 import { driftSource } from './drift-source.ts';

@@ -11,7 +11,7 @@ import {
 } from '../../state/extensions/factory.ts';
 import type { Download, ImageFactory } from '../../state/releases/read-lists.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import type { ExtensionsSource } from '../../ui/data-sources.ts';
+import type { ExtensionsSource } from '../../ui/core/data-sources.ts';
 import type { ClusterSetup } from '../find.ts';
 
 const factoryTimeoutMs = 15_000;

@@ -6,7 +6,7 @@ import { createFile, replaceFile } from '../../config/private-file.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { createKubeconfigFiles, type KubeconfigFiles } from '../../state/kubeconfig/kubeconfig.ts';
 import { fileNamePart, fileWords, shownPath } from '../../text/file-words.ts';
-import type { KubeconfigSource, KubeconfigWanted } from '../../ui/data-sources.ts';
+import type { KubeconfigSource, KubeconfigWanted } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 

@@ -4,7 +4,7 @@ import { startAttention } from '../../state/attention.ts';
 import { GaugeReader } from '../../state/meters/gauge-reader.ts';
 import { startLoadSampler } from '../../state/meters/load-sampler.ts';
 import { startMeterRecorder } from '../../state/meters/meter-recorder.ts';
-import type { MetersSource } from '../../ui/data-sources.ts';
+import type { MetersSource } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 import { meterFile } from './meter-file.ts';

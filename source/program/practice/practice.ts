@@ -26,7 +26,7 @@ import type { Program } from '../../talosctl/commands.ts';
 import { guardFolder } from '../../talosctl/guard.ts';
 import { openServingProgram } from '../../talosctl/serving-program.ts';
 import { AppError } from '../../text/errors.ts';
-import type { Faults } from '../../ui/screen.ts';
+import type { Faults } from '../../ui/core/screen.ts';
 import type { Demo } from '../program-options.ts';
 import { readOwnCluster } from './practice-snapshot.ts';
 

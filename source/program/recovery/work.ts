@@ -3,7 +3,7 @@ import type { RecoveryGuide, RecoveryResult, RecoveryTask } from '../../domain/r
 import type { ClusterState } from '../../state/cluster.ts';
 import { unfinishedRun } from '../../state/run/find-run.ts';
 import { isSettled, whenSettled } from '../../state/settled.ts';
-import type { ActionsSource } from '../../ui/data-sources.ts';
+import type { ActionsSource } from '../../ui/core/data-sources.ts';
 import { type Engine, whenWhole } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 import { findClusterId } from '../run/unfinished-run.ts';

@@ -2,7 +2,7 @@ import path from 'node:path';
 import { publicFactory } from '../../domain/image-reference.ts';
 import { extendReleases, releases as knownReleases, type ReleaseTable } from '../../domain/releases.ts';
 import { createReleaseSource, type ReleaseSource } from '../../state/releases/release-source.ts';
-import type { ReleaseList } from '../../ui/screen.ts';
+import type { ReleaseList } from '../../ui/core/screen.ts';
 import type { ClusterSetup } from '../find.ts';
 
 type Setup = Pick<ClusterSetup, 'settings' | 'stateFolder' | 'faults'>;

@@ -10,7 +10,7 @@ import {
 } from '../../state/support/support-bundle.ts';
 import { supportCommand } from '../../talosctl/run-client.ts';
 import { shownPath } from '../../text/file-words.ts';
-import type { SupportPlan, SupportSource, SupportWanted } from '../../ui/data-sources.ts';
+import type { SupportPlan, SupportSource, SupportWanted } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 

@@ -24,7 +24,7 @@ import { aimCommand } from '../../state/find-machine.ts';
 import { planInput } from '../../state/preflight/plan-input.ts';
 import { selectNodes, selectTalosVersions } from '../../state/selectors.ts';
 import { readDeployed } from '../../state/upgrade-k8s/deployed-images.ts';
-import type { UpgradeSource } from '../../ui/screen.ts';
+import type { UpgradeSource } from '../../ui/core/screen.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 import { readHistory } from '../history.ts';

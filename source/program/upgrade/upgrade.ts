@@ -1,7 +1,7 @@
 import { makePlan } from '../../domain/upgrade/make-plan.ts';
 import { planInput } from '../../state/preflight/plan-input.ts';
-import type { PowerSource } from '../../ui/data-sources.ts';
-import type { UpgradeSource } from '../../ui/screen.ts';
+import type { PowerSource } from '../../ui/core/data-sources.ts';
+import type { UpgradeSource } from '../../ui/core/screen.ts';
 import { type FolderOpener, folderOpener } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { Action, ApplyAction } from '../actions.ts';
 import { rebootAction } from '../await-reboot.ts';
 import { configurationOf } from '../bare/read-configuration.ts';
 import {
@@ -12,8 +13,8 @@ import {
   roleOf,
   rpcError,
 } from '../call.ts';
-import type { ApplyAction } from '../configurations.ts';
-import { type Action, type FaultName, holds } from '../faults.ts';
+import type { FaultName } from '../fault-catalogue.ts';
+import { holds } from '../faults.ts';
 import {
   type Fields,
   isFields,
@@ -27,7 +28,7 @@ import {
 import { duration, multiError } from '../go-format.ts';
 import { machineConfiguration } from '../machine-configuration.ts';
 import { isTalosctlFrom, minorOf } from '../scenario.ts';
-import type { NodeState, World } from '../world.ts';
+import type { NodeState, World } from '../world-state.ts';
 import { dryRunSummary, textDiff } from './text-diff.ts';
 
 /** In ms at the pace of the practice: how long after the node took a configuration. */

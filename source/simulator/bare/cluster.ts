@@ -1,9 +1,9 @@
-import type { Action } from '../faults.ts';
+import type { Action } from '../actions.ts';
 import { installation } from '../installation.ts';
 import { versionOf } from '../releases.ts';
-import type { Scenario, SimulatedNode } from '../scenario.ts';
+import type { BareMachine, Scenario, SimulatedNode } from '../scenario.ts';
 import type { BootstrapAction, ConfigureAction } from './configure.ts';
-import { type BareMachine, extensionsOf } from './machines.ts';
+import { extensionsOf } from './machines.ts';
 import { standingOf } from './standing.ts';
 
 interface Member {

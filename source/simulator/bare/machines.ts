@@ -1,18 +1,16 @@
-import type { AttachedDisk, AttachedPartition, Board, PciDevice, SimulatedHardware } from '../hardware.ts';
 import { emptySchematic, installation } from '../installation.ts';
-import { homelab, type Scenario, type SimulatedExtension, type SimulatedNode } from '../scenario.ts';
-
-/** A machine of the network that is no node of the cluster, or not yet. */
-export interface BareMachine {
-  /** What a fault may call it, whatever its host name is. */
-  readonly name: string;
-  readonly node: SimulatedNode;
-  /**
-   * `waiting`: booted from the ISO, without a configuration; `halted`: the same, but Talos is already on its disk, and
-   * the ISO installs nothing then; `member`: of another cluster; `other`: no Talos.
-   */
-  readonly kind: 'waiting' | 'halted' | 'member' | 'other';
-}
+import {
+  type AttachedDisk,
+  type AttachedPartition,
+  type BareMachine,
+  type Board,
+  homelab,
+  type PciDevice,
+  type Scenario,
+  type SimulatedExtension,
+  type SimulatedHardware,
+  type SimulatedNode,
+} from '../scenario.ts';
 
 /** What the cluster is called before a configuration names it. */
 export const unnamedCluster = 'practice-machines';

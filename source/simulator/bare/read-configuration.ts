@@ -1,5 +1,5 @@
 import { type Fields, isFields, kindOf, mainOf, textAt, valueAt } from '../generate/documents.ts';
-import type { AttachedDisk, SimulatedHardware } from '../hardware.ts';
+import type { AttachedDisk, SimulatedHardware } from '../scenario.ts';
 import type { Components, Configuration } from './configure.ts';
 
 /** What the practice heeds of a valid machine configuration. */

@@ -1,8 +1,8 @@
-import { type Action, type Reachability, reachability } from '../faults.ts';
-import type { Scenario } from '../scenario.ts';
-import type { World } from '../world.ts';
+import type { Action } from '../actions.ts';
+import { type Reachability, reachability } from '../faults.ts';
+import type { BareMachine, Scenario } from '../scenario.ts';
+import type { World } from '../world-state.ts';
 import type { ConfigureAction } from './configure.ts';
-import type { BareMachine } from './machines.ts';
 
 /** How far a machine is on its way into a cluster. */
 export type BareStanding =

@@ -4,7 +4,7 @@ import { type EtcdData, infoOf, isSound, readSnapshot } from '../etcd-data.ts';
 import { holds } from '../faults.ts';
 import { multiError } from '../go-format.ts';
 import { isTalosctlFrom } from '../scenario.ts';
-import type { NodeState, World } from '../world.ts';
+import type { NodeState, World } from '../world-state.ts';
 
 interface Snapshot {
   readonly data: EtcdData;

@@ -1,7 +1,7 @@
 import { askAll, type Call } from '../call.ts';
 import { containersOf } from '../containers.ts';
 import { table } from '../go-format.ts';
-import type { NodeState, World } from '../world.ts';
+import type { NodeState, World } from '../world-state.ts';
 
 const header = ['NODE', 'NAMESPACE', 'ID', 'IMAGE', 'PID', 'STATUS'];
 const pause = 'registry.k8s.io/pause:3.10';

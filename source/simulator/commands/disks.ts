@@ -4,7 +4,7 @@ import { deviceOf, partitionsOf, systemDiskOf } from '../disks.ts';
 import { humanBytes, table } from '../go-format.ts';
 import { digestOf } from '../images.ts';
 import { isTalosctlFrom } from '../scenario.ts';
-import type { NodeState, World } from '../world.ts';
+import type { NodeState, World } from '../world-state.ts';
 
 const header = [
   ...['NODE', 'DEV', 'MODEL', 'SERIAL', 'TYPE', 'UUID', 'WWID', 'MODALIAS', 'NAME', 'SIZE', 'BUS_PATH'],

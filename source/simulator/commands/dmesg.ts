@@ -9,10 +9,11 @@ import {
   waitForDials,
 } from '../call.ts';
 import { holds } from '../faults.ts';
-import { kernelLogOf, type LogLine, type ServiceLog } from '../logs.ts';
+import type { LogLine } from '../kernel-lines.ts';
+import { kernelLogOf, type ServiceLog } from '../logs.ts';
 import { seeded } from '../seeded.ts';
 import { brokenStream, follow, remember, signalNotice, subscribe } from '../stream.ts';
-import type { World } from '../world.ts';
+import type { World } from '../world-state.ts';
 
 /** The fault `log-cut`: where a log that is followed breaks off. */
 export interface LogCut {

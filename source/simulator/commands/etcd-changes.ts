@@ -5,7 +5,7 @@ import { holds } from '../faults.ts';
 import { table } from '../go-format.ts';
 import { isTalosctlFrom } from '../scenario.ts';
 import { brokenStream } from '../stream.ts';
-import type { NodeState, World } from '../world.ts';
+import type { NodeState, World } from '../world-state.ts';
 
 /* `talosctl etcd` as far as it changes something, or writes a snapshot. */
 

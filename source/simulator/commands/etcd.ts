@@ -2,7 +2,7 @@ import { askAll, type Call, fail, notAuthorized, roleOf, rpcError } from '../cal
 import { listedMembers, type Member, memberOf, type Refusal } from '../etcd-member.ts';
 import { table } from '../go-format.ts';
 import { isTalosctlFrom, minorOf, type SimulatedNode } from '../scenario.ts';
-import type { NodeState, World } from '../world.ts';
+import type { NodeState, World } from '../world-state.ts';
 import {
   defragment,
   disarmAlarms,

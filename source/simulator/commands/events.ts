@@ -1,7 +1,7 @@
 import { type Call, clientProblem, dialEndpoint, endWith, fail, nodeError, targets } from '../call.ts';
 import { eventId, eventsOf, type RuntimeEvent } from '../events.ts';
 import { brokenStream, follow, remember, signalNotice, subscribe } from '../stream.ts';
-import type { World } from '../world.ts';
+import type { World } from '../world-state.ts';
 
 /**
  * `events [--tail N] [--duration D]`: goes on until a signal. As recorded, the error of a node that fails is printed

@@ -14,7 +14,7 @@ import { table } from '../go-format.ts';
 import { bootId, kernelCommandLine, kernelStatistics, loadAverage } from '../kernel.ts';
 import { deviceCounters } from '../links.ts';
 import { subscribe } from '../stream.ts';
-import type { NodeState, World } from '../world.ts';
+import type { NodeState, World } from '../world-state.ts';
 import { statOf } from './processes.ts';
 
 type Rows = readonly (readonly string[])[];

@@ -19,7 +19,7 @@ import { cellOf, isSensitive, typesNamed } from '../resource-types.ts';
 import { type FoundType, findResourceType } from '../resources.ts';
 import { isTalosctlFrom } from '../scenario.ts';
 import { brokenStream, follow, signalNotice, subscribe } from '../stream.ts';
-import type { NodeState, World } from '../world.ts';
+import type { NodeState, World } from '../world-state.ts';
 
 type WatchedEvent = 'created' | 'updated' | 'destroyed';
 

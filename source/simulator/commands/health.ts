@@ -1,7 +1,8 @@
 import { type Call, fail, reach, reachOne } from '../call.ts';
 import { isTalosctlFrom } from '../scenario.ts';
 import { servicesOf } from '../services.ts';
-import { type NodeState, type World, worldAt } from '../world.ts';
+import { worldAt } from '../world.ts';
+import type { NodeState, World } from '../world-state.ts';
 
 /** Which nodes `health` looks at, by address. */
 interface HealthScope {

@@ -5,7 +5,7 @@ import { holds } from '../faults.ts';
 import { table } from '../go-format.ts';
 import { pullProblem } from '../images.ts';
 import { olderServers } from '../older-servers.ts';
-import type { NodeState, World } from '../world.ts';
+import type { NodeState, World } from '../world-state.ts';
 
 /** In ms: the check of the image before the answer, and the drain and the installation in the node afterwards. */
 const takes = { check: 2000, drain: 1500, install: 11_000 } as const;

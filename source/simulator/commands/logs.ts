@@ -1,8 +1,9 @@
 import { type Call, clientProblem, dialEndpoint, fail, nodeError, targets, waitForDials } from '../call.ts';
-import { containerLogOf, keptLines, type LogLine, logOf, type ServiceLog } from '../logs.ts';
+import type { LogLine } from '../kernel-lines.ts';
+import { containerLogOf, keptLines, logOf, type ServiceLog } from '../logs.ts';
 import { isTalosctlFrom } from '../scenario.ts';
 import { brokenStream, follow, remember, type Subscription, signalNotice, subscribe } from '../stream.ts';
-import type { World } from '../world.ts';
+import type { World } from '../world-state.ts';
 import { createLogCut, type LogCut } from './dmesg.ts';
 
 /** A line as long as this stalls talosctl up to 1.13 for good (`bufio.Scanner` gives up), seen with 1.13.3. In bytes. */

@@ -1,6 +1,6 @@
 import { askAll, type Call } from '../call.ts';
 import { humanBytes } from '../go-format.ts';
-import type { NodeState, World } from '../world.ts';
+import type { NodeState, World } from '../world-state.ts';
 
 interface Entry {
   readonly command: string;

@@ -6,7 +6,7 @@ import { drainFromHere, drainInNode, takes, uncordonFromHere } from '../drain.ts
 import { holds } from '../faults.ts';
 import { olderServers } from '../older-servers.ts';
 import { isTalosctlFrom } from '../scenario.ts';
-import type { NodeState } from '../world.ts';
+import type { NodeState } from '../world-state.ts';
 
 /** `reboot`: of one node. talosctl 1.13 drains before with `--drain`; it waits unless `--wait=false`. */
 export async function reboot(heard: Call): Promise<number> {

@@ -1,9 +1,10 @@
+import type { ServiceAction, ServiceVerb } from '../actions.ts';
 import { type Answer, askAll, type Call, fail, notAuthorized, roleOf } from '../call.ts';
-import { holds, type ServiceAction } from '../faults.ts';
+import { holds } from '../faults.ts';
 import { duration, table } from '../go-format.ts';
-import { allows, isServiceVerb, type ServiceVerb, serviceTakes } from '../service-actions.ts';
+import { allows, isServiceVerb, serviceTakes } from '../service-actions.ts';
 import { type SimulatedService, servicesOf } from '../services.ts';
-import type { NodeState, World } from '../world.ts';
+import type { NodeState, World } from '../world-state.ts';
 
 const done: Readonly<Record<ServiceVerb, string>> = {
   start: 'started',

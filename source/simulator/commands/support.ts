@@ -12,7 +12,7 @@ import { type ZippedFile, zipOf } from '../checksums.ts';
 import { holds } from '../faults.ts';
 import { table } from '../go-format.ts';
 import { serviceIds } from '../services.ts';
-import type { NodeState } from '../world.ts';
+import type { NodeState } from '../world-state.ts';
 
 /** In ms: how long a node takes. */
 const collectTime = 3000;

@@ -1,5 +1,5 @@
 import { type Call, fail, reachOne, roleOf } from '../call.ts';
-import type { FaultName } from '../faults.ts';
+import type { FaultName } from '../fault-catalogue.ts';
 import type { Fields } from '../generate/documents.ts';
 import { staticPods } from '../static-pods.ts';
 

@@ -8,7 +8,7 @@ import { olderServers } from '../older-servers.ts';
 import { versionOf } from '../releases.ts';
 import { isTalosctlFrom, minorOf } from '../scenario.ts';
 import { signalNotice } from '../stream.ts';
-import type { NodeState } from '../world.ts';
+import type { NodeState } from '../world-state.ts';
 import { legacyUpgrade } from './legacy-upgrade.ts';
 
 /** In ms: the pull, and every line of the installer. */

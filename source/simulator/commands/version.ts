@@ -1,7 +1,7 @@
 import { askAll, type Call, fail } from '../call.ts';
 import { waitingMachine } from '../insecure.ts';
 import { isTalosctlFrom, type Scenario } from '../scenario.ts';
-import type { NodeState } from '../world.ts';
+import type { NodeState } from '../world-state.ts';
 
 /** `version`, `version --short`, `version --client`, `version --json`. */
 export async function version(call: Call): Promise<number> {

@@ -1,5 +1,5 @@
 import { machineOf } from '../hardware.ts';
-import type { NodeState } from '../world.ts';
+import type { NodeState } from '../world-state.ts';
 import { busySeconds } from './load.ts';
 
 /** A chip in /sys/class/hwmon. */

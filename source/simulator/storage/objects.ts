@@ -1,4 +1,4 @@
-import type { World } from '../world.ts';
+import type { World } from '../world-state.ts';
 import { cephClaim, cephGuards, cephResources } from './ceph.ts';
 import { longhornGuards, longhornResources } from './longhorn.ts';
 import { postgresGuards, postgresResources } from './postgres.ts';

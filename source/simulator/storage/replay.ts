@@ -1,5 +1,6 @@
-import { type FaultName, holds, isOfStorage } from '../faults.ts';
-import type { World } from '../world.ts';
+import { type FaultName, isOfStorage } from '../fault-catalogue.ts';
+import { holds } from '../faults.ts';
+import type { World } from '../world-state.ts';
 import { cephClaim, cephPods, type Recovery, reconcileRecovery } from './ceph.ts';
 import { longhornPods, type Replicas, reconcileReplicas, wholeReplicas } from './longhorn.ts';
 import { type Primary, postgresPods, reconcilePrimary } from './postgres.ts';

@@ -1,4 +1,4 @@
-import type { FaultName } from '../faults.ts';
+import type { FaultName } from '../fault-catalogue.ts';
 
 /** What the operators see of the cluster at one moment. Nodes have their names in Kubernetes. */
 export interface Conditions {

@@ -8,7 +8,7 @@ import { type ConfigurationDocument, type Difference, placeText } from '../../do
 import type { FolderConfiguration, FolderReading, MissingPart } from '../../domain/drift/drift-state.ts';
 import { factsOf } from '../../domain/drift/facts-of.ts';
 import { type Matches, matchNodes } from '../../domain/drift/match-nodes.ts';
-import { keptOf } from '../../domain/drift/node-drift.ts';
+import { keptOf, type NodeConfigurations } from '../../domain/drift/node-drift.ts';
 import type { PublicKeyOf } from '../../domain/drift/open-values.ts';
 import type { UpgradeTarget } from '../../domain/image-reference.ts';
 import { lastValue } from '../../domain/loaded.ts';
@@ -22,7 +22,6 @@ import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { rewrite as convertedText, whyFixed } from '../../talosctl/parse/converted-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { compareNode, matchedNode } from '../drift/compare-nodes.ts';
-import type { Kept } from './node-has.ts';
 
 export type NotReady = Exclude<ChangeStanding, { readonly kind: 'ready' }>;
 
@@ -100,6 +99,11 @@ function entryFor(
   const files = ambiguous[address];
   if (files) return notReady(`several files match it: ${files.join(', ')}`);
   return { kind: 'left out', reason: 'no file in the folder' };
+}
+
+/** What a node has, with the text of its disk; before Talos 1.10, the active one. Full of secrets. */
+export interface Kept extends NodeConfigurations {
+  readonly kept: string;
 }
 
 export interface FromFolderInput {

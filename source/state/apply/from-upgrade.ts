@@ -15,8 +15,7 @@ import {
 } from '../../domain/upgrade-k8s/removals.ts';
 import { changedConfiguration } from '../../talosctl/parse/changed-configuration.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { type NewText, type NotReady, notReady } from './from-folder.ts';
-import type { Kept } from './node-has.ts';
+import { type Kept, type NewText, type NotReady, notReady } from './from-folder.ts';
 
 /** A manifest may have any name. */
 const shownUse = (use: RemovedUse): string => sanitizeLine(removedText(use));

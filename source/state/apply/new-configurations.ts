@@ -2,8 +2,7 @@ import type { FolderReading } from '../../domain/drift/drift-state.ts';
 import { keptOf } from '../../domain/drift/node-drift.ts';
 import type { PublicKeyOf } from '../../domain/drift/open-values.ts';
 import { lastValue } from '../../domain/loaded.ts';
-import type { NodeRecord } from '../../domain/node.ts';
-import { isSilent, roleOfNode } from '../../domain/node.ts';
+import { isSilent, type NodeRecord, roleOfNode } from '../../domain/node.ts';
 import { isControlPlane, kubernetesVersionOf } from '../../domain/node-facts.ts';
 import type { ApplyTask } from '../../domain/power/types.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
@@ -16,9 +15,9 @@ import { whyForbidden } from '../drift/compare-nodes.ts';
 import { type SurveyStore, updateSurvey } from '../preflight/survey-store.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
-import type { MatchedFolder, NewText, NotReady } from './from-folder.ts';
+import type { Kept, MatchedFolder, NewText, NotReady } from './from-folder.ts';
 import { type CheckText, type MadeChange, makeChange } from './make-change.ts';
-import { digestsOf, type Kept, type ReadNodesOptions, readKept, whyPending } from './node-has.ts';
+import { digestsOf, type ReadNodesOptions, readKept, whyPending } from './node-has.ts';
 
 /** A configuration is some 10 kB, twice, and talosctl reads one node after another: more take too long where all is slow. */
 const nodesPerCall = 10;

@@ -3,12 +3,7 @@ import type { Observation, Replacement } from '../../domain/run/types.ts';
 import type { Client } from '../../talosctl/client.ts';
 import { digestOf } from '../../talosctl/parse/configuration-digest.ts';
 import type { Channel } from '../channel.ts';
-import type { NotReady } from './from-folder.ts';
-
-/** What a node has, with the text of its disk; before Talos 1.10, the active one. Full of secrets. */
-export interface Kept extends NodeConfigurations {
-  readonly kept: string;
-}
+import type { Kept, NotReady } from './from-folder.ts';
 
 export interface ReadNodesOptions {
   readonly client: Pick<Client, 'readConfigurations'>;

@@ -2,13 +2,26 @@ import type { BareMachine } from '../../domain/deploy/machine.ts';
 import {
   type DeployedMachine,
   type DeployStep,
+  type EtcdStanding,
   nextStep,
   type Situation,
+  type WithTalosconfig,
 } from '../../domain/deploy/next-step.ts';
 import type { DeployFile } from '../../domain/deploy/patches.ts';
 import type { Failure } from '../../domain/failure.ts';
-import type { MemberLook } from './members.ts';
+import type { UnmetCondition } from '../../domain/node.ts';
 import type { DeployRecord } from './record.ts';
+
+/** How a machine responds to the talosconfig, and how far it is. */
+export interface MemberLook {
+  readonly response: WithTalosconfig;
+  /** As in "installing" or "booting"; null if unknown. */
+  readonly stage: string | null;
+  readonly isReady: boolean;
+  /** What keeps it from getting ready, and does not pass by itself; null if nothing or unknown. */
+  readonly waitsFor: UnmetCondition | null;
+  readonly etcd: EtcdStanding;
+}
 
 /** A machine as it was last seen. */
 export interface DeploySight {

@@ -15,18 +15,7 @@ import type { ActionEnd } from '../../talosctl/action-client.ts';
 import type { Client } from '../../talosctl/client.ts';
 import type { MaintenanceClient } from '../../talosctl/maintenance.ts';
 import type { Via } from '../../talosctl/reading.ts';
-import type { DeployState } from './deploy-state.ts';
-
-/** How a machine responds to the talosconfig, and how far it is. */
-export interface MemberLook {
-  readonly response: WithTalosconfig;
-  /** As in "installing" or "booting"; null if unknown. */
-  readonly stage: string | null;
-  readonly isReady: boolean;
-  /** What keeps it from getting ready, and does not pass by itself; null if nothing or unknown. */
-  readonly waitsFor: UnmetCondition | null;
-  readonly etcd: EtcdStanding;
-}
+import type { DeployState, MemberLook } from './deploy-state.ts';
 
 /** Without these, no service starts. The other conditions are met in time. */
 const waitsFor = ({ unmetConditions }: MachineStatus): UnmetCondition | null =>

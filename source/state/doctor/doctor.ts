@@ -1,14 +1,13 @@
 import pLimit from 'p-limit';
-import { createStore, type StoreApi } from 'zustand/vanilla';
+import { createStore } from 'zustand/vanilla';
 import { findingsOf } from '../../domain/doctor/finding.ts';
 import { isOfKubernetes, type PodWarning, type WayBack } from '../../domain/doctor/kubernetes.ts';
 import { stopsCountMs } from '../../domain/doctor/stops.ts';
 import type { Failure } from '../../domain/failure.ts';
 import type { PastChange } from '../../domain/history.ts';
-import { type Loaded, loading, withError, withValue } from '../../domain/loaded.ts';
+import { loading, withError, withValue } from '../../domain/loaded.ts';
 import type { WithoutCredentials } from '../../domain/machine.ts';
 import { isSilent } from '../../domain/node.ts';
-import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
 import type { Client } from '../../talosctl/client.ts';
 import type { Channel } from '../channel.ts';
 import { pause } from '../pause.ts';
@@ -16,34 +15,17 @@ import { selectNodes } from '../selectors.ts';
 import { isSettled, whenSettled } from '../settled.ts';
 import type { ClusterStore } from '../store.ts';
 import { readTabs } from '../tabs/read-tabs.ts';
-import { noReadings, type TabsState } from '../tabs/tab-store.ts';
+import { noReadings } from '../tabs/tab-store.ts';
 import { publishProblems } from './publish.ts';
 import { readWitnesses, withoutOldLogs } from './read-witnesses.ts';
-import { diagnosisOf, logsWanted, patientsOf } from './select-diagnosis.ts';
+import {
+  type DoctorState,
+  type DoctorStore,
+  diagnosisOf,
+  logsWanted,
+  patientsOf,
+} from './select-diagnosis.ts';
 import { fewNodes, firstPass, secondPass, type Wanted, wantedLog } from './wanted-parts.ts';
-
-/** What was read for the doctor, beyond the live view. */
-export interface DoctorState {
-  /** By address. */
-  readonly nodes: ReadonlyMap<string, TabsState>;
-  readonly warnings: Loaded<readonly PodWarning[]>;
-  /** How silent machines answer somebody without credentials, by address. */
-  readonly strangers: Readonly<Record<string, WithoutCredentials>>;
-  /** What was done with this program, oldest first. */
-  readonly changes: readonly PastChange[];
-  /** Only read if there is a trouble that a new Kubernetes may cause. */
-  readonly wayBack: WayBack | null;
-  /** The boots that followed an unexpected stop, by address. */
-  readonly stops: ReadonlyMap<string, readonly KnownBoot[]>;
-  /** What the user accepts: see `isMuted`. */
-  readonly muted: readonly string[];
-  /** What is being read now; null: nothing. */
-  readonly reading: string | null;
-  /** When everything was read last, in ms since the epoch; null before that. */
-  readonly readAt: number | null;
-}
-
-export type DoctorStore = StoreApi<DoctorState>;
 
 export interface Doctor {
   readonly store: DoctorStore;

@@ -3,8 +3,7 @@ import { isApart } from '../../domain/finding-kinds.ts';
 import { beyondLiveView } from '../findings.ts';
 import { selectMachinesVerdict } from '../selectors.ts';
 import { type ClusterStore, update } from '../store.ts';
-import type { DoctorStore } from './doctor.ts';
-import { diagnosisOf } from './select-diagnosis.ts';
+import { type DoctorStore, diagnosisOf } from './select-diagnosis.ts';
 
 /**
  * Keeps the problems that only the doctor has read in the cluster's state, so that the header agrees with its page.

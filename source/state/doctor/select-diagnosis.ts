@@ -1,21 +1,47 @@
+import type { StoreApi } from 'zustand/vanilla';
 import { type Diagnosis, diagnose } from '../../domain/doctor/diagnose.ts';
 import { findingsOf } from '../../domain/doctor/finding.ts';
+import type { PodWarning, WayBack } from '../../domain/doctor/kubernetes.ts';
 import { logsOfRunning } from '../../domain/doctor/log-storm.ts';
 import type { Patient } from '../../domain/doctor/patient.ts';
 import { type LogToRead, logsToRead } from '../../domain/doctor/witness.ts';
-import { placeChanges } from '../../domain/history.ts';
+import { type PastChange, placeChanges } from '../../domain/history.ts';
 import type { Loaded } from '../../domain/loaded.ts';
+import type { WithoutCredentials } from '../../domain/machine.ts';
+import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
 import type { ClusterState } from '../cluster.ts';
 import { liveCluster } from '../findings.ts';
 import { memoize, selectNodes } from '../selectors.ts';
 import { noReadings, readingOf, type TabsState } from '../tabs/tab-store.ts';
-import type { DoctorState } from './doctor.ts';
 
 /** What was read of one machine. A part of this name has the value of this name. */
 export const examOf =
   (read: TabsState = noReadings): Patient['exam'] =>
   (part, word) =>
     readingOf(read, part, word === undefined ? [] : [word]).loaded as Loaded<never>;
+
+/** What was read for the doctor, beyond the live view. */
+export interface DoctorState {
+  /** By address. */
+  readonly nodes: ReadonlyMap<string, TabsState>;
+  readonly warnings: Loaded<readonly PodWarning[]>;
+  /** How silent machines answer somebody without credentials, by address. */
+  readonly strangers: Readonly<Record<string, WithoutCredentials>>;
+  /** What was done with this program, oldest first. */
+  readonly changes: readonly PastChange[];
+  /** Only read if there is a trouble that a new Kubernetes may cause. */
+  readonly wayBack: WayBack | null;
+  /** The boots that followed an unexpected stop, by address. */
+  readonly stops: ReadonlyMap<string, readonly KnownBoot[]>;
+  /** What the user accepts: see `isMuted`. */
+  readonly muted: readonly string[];
+  /** What is being read now; null: nothing. */
+  readonly reading: string | null;
+  /** When everything was read last, in ms since the epoch; null before that. */
+  readonly readAt: number | null;
+}
+
+export type DoctorStore = StoreApi<DoctorState>;
 
 /** Every machine, with what the live view and the doctor know of it. */
 export function patientsOf(cluster: ClusterState, { nodes, strangers }: DoctorState): readonly Patient[] {

@@ -7,19 +7,7 @@ import { showEarlierBoot } from './earlier-boot.ts';
 import { followLogs } from './follower.ts';
 import { createGate } from './stall-watch.ts';
 import type { ListContainers } from './successor-watch.ts';
-import { createTrack, type Track } from './track.ts';
-
-/** The state of a log on the screen. */
-export interface FollowedLog {
-  readonly source: LogSource;
-  /**
-   * `starting`: nothing has come yet; `waiting`: its follower has ended (or there is none), and is started again; `ended`: it is
-   * of an earlier boot, and was read.
-   */
-  readonly status: 'starting' | 'following' | 'waiting' | 'ended';
-  /** What failed and what happens next, as one sentence; null if nothing did. */
-  readonly error: string | null;
-}
+import { createTrack, type FollowedLog, type Track } from './track.ts';
 
 /**
  * The state of the logs for the screen. Their lines are in the archive, because they arrive often and are

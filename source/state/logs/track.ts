@@ -3,7 +3,18 @@ import type { LogSource } from '../../domain/logs/source.ts';
 import { type JoinLine, joinLine } from './join.ts';
 import { createJoining, longTail } from './joining.ts';
 import { createLedger, type Ledger } from './ledger.ts';
-import type { FollowedLog } from './log-tail.ts';
+
+/** The state of a log on the screen. */
+export interface FollowedLog {
+  readonly source: LogSource;
+  /**
+   * `starting`: nothing has come yet; `waiting`: its follower has ended (or there is none), and is started again; `ended`: it is
+   * of an earlier boot, and was read.
+   */
+  readonly status: 'starting' | 'following' | 'waiting' | 'ended';
+  /** What failed and what happens next, as one sentence; null if nothing did. */
+  readonly error: string | null;
+}
 
 /** One log on the screen: puts its lines into the archive, without gaps or repeated lines. */
 export interface Track {

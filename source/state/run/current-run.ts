@@ -9,8 +9,7 @@ import { stepFolder } from './followed-step.ts';
 import { createJournal, type Journal, type RunRecord, reopenJournal } from './journal.ts';
 import { type ClusterLock, lockCluster } from './lock.ts';
 import type { RunTools, Steps } from './run-tools.ts';
-import type { RunView } from './run-view.ts';
-import type { Publisher } from './runner.ts';
+import type { Publisher, RunView } from './run-view.ts';
 import { beginSession, resumeSession, type Session, type SessionOptions } from './session.ts';
 import { createViewer, type Viewer } from './viewer.ts';
 

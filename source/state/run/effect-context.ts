@@ -1,4 +1,4 @@
-import type { RunCheck } from '../../domain/run/recheck.ts';
+import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import type { Observation, RunEffect, RunEvent, RunNode, RunState } from '../../domain/run/types.ts';
 import type { Tell } from './hands.ts';
 import type { RunTools } from './run-tools.ts';

@@ -1,7 +1,7 @@
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import type { CordonedNode } from '../../domain/run/left-running.ts';
-import type { RunCheck } from '../../domain/run/recheck.ts';
+import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import type { InstallImage } from '../../domain/run/report.ts';
 import type { StorageAnswer } from '../../domain/run/storage-wait.ts';
 import type {

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { powerCheckIds } from '../../domain/power/types.ts';
 import { checkIds } from '../../domain/preflight/plan.ts';
 import { type RunEvent, type RunPlan, workloadKinds } from '../../domain/run/types.ts';
-import { kubernetesParts } from '../../domain/upgrade-k8s/images.ts';
+import { kubernetesParts } from '../../domain/upgrade-k8s/pods.ts';
 
 /** Raised when an older program would continue a run wrongly. It does not touch a journal of another version. */
 export const journalVersion = 5;

@@ -1,6 +1,6 @@
 import { hasRebooted } from '../../domain/run/health.ts';
 import { advance, begin } from '../../domain/run/machine.ts';
-import type { RunCheck } from '../../domain/run/recheck.ts';
+import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import type { RunReport } from '../../domain/run/report.ts';
 import { trialEndOf } from '../../domain/run/trial.ts';
 import { turnOf } from '../../domain/run/turn.ts';

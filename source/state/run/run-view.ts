@@ -1,6 +1,6 @@
 import type { StepSight } from '../../domain/run/node-steps.ts';
 import type { ToldProgress } from '../../domain/run/progress.ts';
-import type { RunCheck } from '../../domain/run/recheck.ts';
+import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import type { RunReport } from '../../domain/run/report.ts';
 import type { RunState } from '../../domain/run/types.ts';
 
@@ -75,3 +75,13 @@ export type RunView =
   | { readonly kind: 'theirs'; readonly words: string; readonly run: RunProgress | null }
   /** A journal is unreadable, or the lock cannot be written: why no run can start. */
   | { readonly kind: 'broken'; readonly words: string };
+
+/** Publishes the state of a run to the screen. */
+export interface Publisher {
+  readonly getState: () => RunView;
+  readonly subscribe: (listener: () => void) => () => void;
+  readonly now: () => void;
+  /** Frequent updates are combined. */
+  readonly soon: () => void;
+  readonly stop: () => void;
+}

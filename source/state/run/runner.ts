@@ -6,18 +6,8 @@ import { beginRun, type Held, lookAtRun, type RunPlace, refusalOf, runViewOf } f
 import { unfinishedRun } from './find-run.ts';
 import type { Hands } from './hands.ts';
 import { type RunLimits, type RunTools, realSteps, runLimits, type Steps } from './run-tools.ts';
-import type { RunView } from './run-view.ts';
+import type { Publisher, RunView } from './run-view.ts';
 import type { Session } from './session.ts';
-
-/** Publishes the state of a run to the screen. */
-export interface Publisher {
-  readonly getState: () => RunView;
-  readonly subscribe: (listener: () => void) => () => void;
-  readonly now: () => void;
-  /** Frequent updates are combined. */
-  readonly soon: () => void;
-  readonly stop: () => void;
-}
 
 function createPublisher(view: () => RunView, everyMs: number): Publisher {
   const listeners = new Set<() => void>();

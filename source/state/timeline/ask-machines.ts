@@ -1,7 +1,6 @@
 import pLimit from 'p-limit';
 import { errorOf, lastValue } from '../../domain/loaded.ts';
-import { type NodeRecord, nodeName } from '../../domain/node.ts';
-import { isContainer } from '../../domain/node-facts.ts';
+import { isContainer, type NodeRecord, nodeName } from '../../domain/node.ts';
 import { type Allowed, whyNotAllowed } from '../../domain/roles.ts';
 import { parseDmesg } from '../../domain/timeline/boots.ts';
 import { notesByMachine, notesOf, type TimelineNote } from '../../domain/timeline/notes.ts';

@@ -1,7 +1,6 @@
 import type { FileEntry, FileKind, Folder, Usage } from '../../domain/tabs/files.ts';
 import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
-import { type Parser, sortByNode } from '../parsers.ts';
-import type { Parsed } from '../reading.ts';
+import { type Parsed, type Parser, sortByNode } from '../parsers.ts';
 import { unescapedCell } from './table.ts';
 
 /**

@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import parse from 'semver/functions/parse.js';
 import * as z from 'zod';
 import { momentOf } from '../../domain/age.ts';
-import type { Member } from '../../domain/inventory.ts';
+import type { Member } from '../../domain/kubernetes-nodes.ts';
 import type { CpuSample, Extensions, KubernetesNode, MachineStatus, Role } from '../../domain/node.ts';
 import type { Diagnostic } from '../../domain/tabs/diagnostics.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';

@@ -1,6 +1,5 @@
 import { isPlain } from '../../text/plain.ts';
 import { displayWidth, graphemes } from '../../text/width.ts';
-import type { Theme } from '../theme.ts';
 
 /**
  * How a cell looks, as the parameters of SGR (Select Graphic Rendition) that make it so from plain, in one order:
@@ -133,6 +132,9 @@ export interface PaintedLine {
 
 export const plainBlank: Cell = { glyph: ' ', style: '' };
 export const emptyLine: PaintedLine = { text: '', cells: [], isUncertain: false };
+
+/** What the terminal gets for a style of the screen. */
+export type Theme = (style: Style) => Style;
 
 const asDrawn: Theme = (style) => style;
 

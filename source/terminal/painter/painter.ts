@@ -1,10 +1,9 @@
 import type { WriteStream } from 'node:tty';
 import { standIn, type TerminalOutput } from '../output.ts';
 import type { PaintPace } from '../paint-pace.ts';
-import type { Theme } from '../theme.ts';
 import { difference, type Frame } from './difference.ts';
 import { leaving, readInkWrite, showCursor } from './ink-writes.ts';
-import { emptyLine, type PaintedLine, readPaintedLine } from './line.ts';
+import { emptyLine, type PaintedLine, readPaintedLine, type Theme } from './line.ts';
 
 export interface PainterOptions {
   readonly stdout: WriteStream;

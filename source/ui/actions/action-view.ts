@@ -1,12 +1,12 @@
 import { isUnderWay } from '../../domain/actions/machine.ts';
 import type { ActionProgress, ActionState, ActionStep } from '../../domain/actions/types.ts';
-import type { ActionsSource } from '../data-sources.ts';
+import type { ActionsSource } from '../core/data-sources.ts';
+import { initialPageView, type PageView } from '../core/page-states.ts';
+import type { Screen } from '../core/screen.ts';
+import { focusOf, type ViewStore } from '../core/view-state.ts';
 import { pageView } from '../pages/commands.ts';
-import { initialPageView, type PageView } from '../pages/page.ts';
-import type { AskingPage } from '../run/silence.ts';
-import type { Screen } from '../screen.ts';
+import type { AskingPage } from '../pages/silence.ts';
 import type { Tone } from '../text/lines.ts';
-import { focusOf, type ViewStore } from '../view-state.ts';
 
 export interface StepAt {
   readonly step: ActionStep;

@@ -1,8 +1,8 @@
 import type { NodeRecord } from '../../domain/node.ts';
-import type { Screen } from '../screen.ts';
-import { serviceIndex } from '../services.ts';
-import { tabOfPage } from '../tabs/node-view.ts';
-import { chosenService, moveSelection } from '../view-state.ts';
+import { tabOfPage } from '../core/page-names.ts';
+import type { Screen } from '../core/screen.ts';
+import { serviceIndex } from '../core/services.ts';
+import { chosenService, moveSelection } from '../core/view-state.ts';
 
 /** Removes the item if the list has it, else appends it. */
 const toggled = (list: readonly string[], one: string): readonly string[] =>

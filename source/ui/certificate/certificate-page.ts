@@ -4,15 +4,13 @@ import { whyNotAllowed } from '../../domain/roles.ts';
 import { newFile } from '../../domain/talosconfig.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import type { Binding } from '../binding.ts';
-import { clusterTitle, nameOfCluster } from '../format/header.ts';
+import { type Binding, clusterTitle, nameOfCluster, type Screen } from '../core/screen.ts';
+import type { Focus } from '../core/view-state.ts';
 import { openPage, openPageField } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import type { Screen } from '../screen.ts';
 import { exactCommandLines } from '../text/commands.ts';
 import { blank, hanging, type Line, lineOf, statusGlyphs } from '../text/lines.ts';
-import type { Focus } from '../view-state.ts';
 
 /** Whether the key of the certificate works; the header shows the date everywhere. */
 const hasKey = (focus: Focus): boolean => focus === 'table' || focus === 'services';

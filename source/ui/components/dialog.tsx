@@ -1,8 +1,8 @@
 import { Box, Text } from 'ink';
 import type { ReactElement } from 'react';
 import { dialogRoom } from '../format/layout.ts';
-import { notchOfRows, notchOfText, rowAt, useMouseArea } from '../mouse/areas.tsx';
 import { Rule } from './lines.tsx';
+import { notchOfRows, notchOfText, rowAt, useMouseArea } from './mouse-areas.tsx';
 
 export interface DialogProps {
   readonly title: string;

@@ -1,8 +1,8 @@
 import { Box, Text } from 'ink';
 import type { ReactElement, ReactNode } from 'react';
 import { clip, displayWidth } from '../../text/width.ts';
+import { selectedProblems, selectedRow, toneLooks } from '../core/theme.ts';
 import type { Line, Tone } from '../text/lines.ts';
-import { selectedProblems, selectedRow, toneLooks } from '../theme.ts';
 
 interface Props {
   readonly isSelected: boolean;
@@ -109,4 +109,11 @@ export function Lines({ lines }: { readonly lines: readonly Line[] }): ReactElem
       ))}
     </>
   );
+}
+
+export interface PaneProps {
+  readonly columns: number;
+  /** Lines including the title. */
+  readonly rows: number;
+  readonly focused: boolean;
 }

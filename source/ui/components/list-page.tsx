@@ -3,9 +3,9 @@ import { type ReactElement, useRef } from 'react';
 import { userKey } from '../../domain/own-keys.ts';
 import type { LayoutContent } from '../format/layout.ts';
 import { shareOf, windowAround } from '../format/layout.ts';
-import { notchOfRows, notchOfText, rowAt, textAt, useMouseArea } from '../mouse/areas.tsx';
 import { blank, type Line } from '../text/lines.ts';
 import { Lines, LineText, Rule } from './lines.tsx';
+import { notchOfRows, notchOfText, rowAt, textAt, useMouseArea } from './mouse-areas.tsx';
 
 const marks = { cursor: ' ▸ ', other: '   ' } as const;
 

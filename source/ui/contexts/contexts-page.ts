@@ -1,13 +1,12 @@
 import type { ContextEntry } from '../../domain/contexts/types.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import type { Binding } from '../binding.ts';
+import type { Binding, Screen } from '../core/screen.ts';
 import { closeAllPages } from '../pages/commands.ts';
-import { isRunUnderWay } from '../run/page-view.ts';
+import { isRunUnderWay } from '../pages/run-view.ts';
+import { viewRowAtCursor } from '../pages/view-table.ts';
 import { actionUnderWay, whatStays } from '../run/quit.ts';
-import type { Screen } from '../screen.ts';
 import { hanging, type Line } from '../text/lines.ts';
 import { openView } from '../views/commands.ts';
-import { viewRowAtCursor } from '../views/shown.ts';
 import { viewPage } from '../views/view-page.ts';
 
 const contextAtCursor = (screen: Screen): ContextEntry | undefined =>

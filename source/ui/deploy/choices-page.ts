@@ -6,39 +6,17 @@ import {
   defaultChoices,
   defaultKubernetes,
   endpointUrl,
-  type JoinedCluster,
-  type PreparedMachine,
   toleranceWords,
 } from '../../domain/deploy/choices.ts';
-import type { BareMachine, NamedPatch } from '../../domain/deploy/machine.ts';
 import { type ChoiceProblem, problemsOf } from '../../domain/deploy/problems.ts';
 import { userKey } from '../../domain/own-keys.ts';
-import type { ReleaseTable } from '../../domain/releases.ts';
-import { type ChoiceRow, choiceDetails, choiceLines, submitChoice } from '../pages/choice-rows.ts';
+import type { Screen } from '../core/screen.ts';
+import { choiceDetails, choiceLines, submitChoice } from '../pages/choice-rows.ts';
 import { pageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import type { Screen } from '../screen.ts';
 import { hanging, type Line } from '../text/lines.ts';
 import { deployOf, newsLines } from './deploy-view.ts';
-import { after, machineRows } from './machine-rows.ts';
-
-/** A choice of the deployment. */
-export type DeployRow = ChoiceRow<DeployChoices>;
-
-export interface ChoicesInput {
-  readonly choices: DeployChoices;
-  readonly machines: readonly BareMachine[];
-  /** The addresses without a machine that is ready. */
-  readonly skipped: readonly string[];
-  readonly releases: ReleaseTable;
-  readonly problems: readonly ChoiceProblem[];
-  /** The cluster that they can join. */
-  readonly running: JoinedCluster | null;
-  /** Of the machines in the folder. */
-  readonly patches: readonly NamedPatch[];
-  /** The machines that the folder has configurations for. */
-  readonly prepared: readonly PreparedMachine[];
-}
+import { after, type ChoicesInput, type DeployRow, machineRows } from './machine-rows.ts';
 
 function clusterRows({ choices, releases, problems, machines }: ChoicesInput): readonly DeployRow[] {
   const { cluster } = choices;

@@ -5,6 +5,9 @@ import type { DeployedMachine } from '../../domain/deploy/next-step.ts';
 import { isChanged } from '../../domain/deploy/patches.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { type DeployState, deployedMachines } from '../../state/deploy/deploy-state.ts';
+import type { PageField } from '../core/page-states.ts';
+import type { Screen } from '../core/screen.ts';
+import { focusOf } from '../core/view-state.ts';
 import {
   changePage,
   closeAllPages,
@@ -17,10 +20,7 @@ import {
   toggleWhole,
   topPage,
 } from '../pages/commands.ts';
-import type { PageField } from '../pages/page.ts';
-import type { AskingPage } from '../run/silence.ts';
-import type { Screen } from '../screen.ts';
-import { focusOf } from '../view-state.ts';
+import type { AskingPage } from '../pages/silence.ts';
 import { choiceRows, choicesInput } from './choices-page.ts';
 import { deployOf } from './deploy-view.ts';
 

@@ -2,13 +2,13 @@ import type { DeployChoices } from '../../domain/deploy/choices.ts';
 import { type DeployFile, isChanged, isNew } from '../../domain/deploy/patches.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
+import type { DeploySource, Screen } from '../core/screen.ts';
 import { pageView } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import type { Screen } from '../screen.ts';
 import { hanging, type Line, lineOf, piece, type Tone } from '../text/lines.ts';
 import { writeDeployFiles } from './commands.ts';
-import { type DeploySource, deployOf, newsLines } from './deploy-view.ts';
+import { deployOf, newsLines } from './deploy-view.ts';
 
 /** Only comments are wrapped: in other lines, the indentation has a meaning. */
 const fileLines = (line: string, columns: number): readonly Line[] =>

@@ -1,7 +1,9 @@
 import {
   controlPlanes,
   type DeployChoices,
+  type JoinedCluster,
   type MachineChoices,
+  type PreparedMachine,
   toleranceWords,
   withOtherRole,
 } from '../../domain/deploy/choices.ts';
@@ -11,13 +13,34 @@ import {
   dataOn,
   diskText,
   installDisks,
+  type NamedPatch,
   ownAddress,
   whyUnread,
 } from '../../domain/deploy/machine.ts';
-import type { ChoicesInput, DeployRow } from './choices-page.ts';
+import type { ChoiceProblem } from '../../domain/deploy/problems.ts';
+import type { ReleaseTable } from '../../domain/releases.ts';
+import type { ChoiceRow } from '../pages/choice-rows.ts';
 
 /** The next one, and after the last one the first. */
 export const after = <T>(all: readonly T[], one: T): T => all[(all.indexOf(one) + 1) % all.length] ?? one;
+
+/** A choice of the deployment. */
+export type DeployRow = ChoiceRow<DeployChoices>;
+
+export interface ChoicesInput {
+  readonly choices: DeployChoices;
+  readonly machines: readonly BareMachine[];
+  /** The addresses without a machine that is ready. */
+  readonly skipped: readonly string[];
+  readonly releases: ReleaseTable;
+  readonly problems: readonly ChoiceProblem[];
+  /** The cluster that they can join. */
+  readonly running: JoinedCluster | null;
+  /** Of the machines in the folder. */
+  readonly patches: readonly NamedPatch[];
+  /** The machines that the folder has configurations for. */
+  readonly prepared: readonly PreparedMachine[];
+}
 
 type RowParts = Omit<DeployRow, 'key' | 'problem'>;
 type Change = (changed: Partial<MachineChoices>) => DeployChoices;

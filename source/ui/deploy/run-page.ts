@@ -1,12 +1,11 @@
 import { type DeployedMachine, situationWords } from '../../domain/deploy/next-step.ts';
 import { deployPhases } from '../../domain/deploy/phases.ts';
-import { type DeployState, deployedMachines } from '../../state/deploy/deploy-state.ts';
-import type { MemberLook } from '../../state/deploy/members.ts';
+import { type DeployState, deployedMachines, type MemberLook } from '../../state/deploy/deploy-state.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
+import type { Screen } from '../core/screen.ts';
 import { fieldByKind, pageView } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import type { Screen } from '../screen.ts';
 import { exactCommandLines } from '../text/commands.ts';
 import { blank, hanging, lineOf, piece, type Tone } from '../text/lines.ts';
 import { progressLines } from '../text/progress.ts';

@@ -1,10 +1,10 @@
 import type { ReactElement } from 'react';
 import { LineText } from '../components/lines.tsx';
-import { practiceMark } from '../format/header.ts';
-import type { Screen } from '../screen.ts';
-import { useView } from '../stores.tsx';
+import { deployPages } from '../core/page-names.ts';
+import { practiceMark, type Screen } from '../core/screen.ts';
+import { useView } from '../core/stores.tsx';
 import { piece } from '../text/lines.ts';
-import { deployOf, deployPages } from './deploy-view.ts';
+import { deployOf } from './deploy-view.ts';
 
 /** The current page among all: " ▸1 machines   2 choices   3 files   4 run". */
 export function DeploySteps({ screen }: { readonly screen: Screen }): ReactElement {

@@ -7,9 +7,9 @@ import { clockText } from '../../domain/logs/times.ts';
 import { examOf } from '../../state/doctor/select-diagnosis.ts';
 import { clip } from '../../text/width.ts';
 import type { DoctorRow } from '../../views/doctor.ts';
-import type { Screen } from '../screen.ts';
+import type { Screen } from '../core/screen.ts';
+import { nodeAtCursor, viewRowAtCursor } from '../pages/view-table.ts';
 import { blank, type Line, lineOf, piece } from '../text/lines.ts';
-import { nodeAtCursor, viewRowAtCursor } from '../views/shown.ts';
 
 /** Fewer lines of a log say no more than the quote above them. */
 const minLines = 4;

@@ -5,13 +5,12 @@ import { counted } from '../../domain/words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { quoteForShell } from '../../text/shell-quote.ts';
 import type { DriftRow } from '../../views/drift/drift-rows.ts';
-import { planned } from '../binding.ts';
+import { planned, type Screen } from '../core/screen.ts';
 import { openPage } from '../pages/commands.ts';
+import { nodeAtCursor, viewRowAtCursor } from '../pages/view-table.ts';
 import { openPowerFor, whyNotOpen } from '../power/commands.ts';
 import { applyTask } from '../power/tasks.ts';
-import type { Screen } from '../screen.ts';
 import { openNode } from '../tabs/commands.ts';
-import { nodeAtCursor, viewRowAtCursor } from '../views/shown.ts';
 
 const rowOf = (screen: Screen): DriftRow | undefined =>
   viewRowAtCursor(screen, 'drift') as DriftRow | undefined;

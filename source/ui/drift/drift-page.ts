@@ -10,6 +10,7 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { programDetails, untrustedCommand } from '../../views/drift/drift.ts';
 import type { DriftRow } from '../../views/drift/drift-rows.ts';
 import type { Detail } from '../../views/sheet.ts';
+import type { Screen } from '../core/screen.ts';
 import {
   closePageField,
   fieldByKind,
@@ -20,10 +21,9 @@ import {
 } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
-import type { Screen } from '../screen.ts';
+import { viewRowAtCursor } from '../pages/view-table.ts';
 import { exactCommandLines } from '../text/commands.ts';
 import { type Line, labelled } from '../text/lines.ts';
-import { viewRowAtCursor } from '../views/shown.ts';
 import { viewPage } from '../views/view-page.ts';
 import { patchAtCursor } from './commands.ts';
 

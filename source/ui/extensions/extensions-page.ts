@@ -10,7 +10,8 @@ import {
 import type { SchematicEdit } from '../../domain/schematic-change.ts';
 import { type ExtensionRow, extensionKey, nodesInView } from '../../views/extensions.ts';
 import type { Detail } from '../../views/sheet.ts';
-import { type Binding, planned } from '../binding.ts';
+import type { PageField } from '../core/page-states.ts';
+import { type Binding, planned, type Screen } from '../core/screen.ts';
 import {
   changePage,
   closePageField,
@@ -20,12 +21,11 @@ import {
   pageView,
 } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
-import type { FieldDefinition, PageField } from '../pages/page.ts';
-import { isRunUnderWay } from '../run/page-view.ts';
-import type { Screen } from '../screen.ts';
+import type { FieldDefinition } from '../pages/page.ts';
+import { isRunUnderWay } from '../pages/run-view.ts';
+import { changeUpgrade, readOnly } from '../pages/upgrade-view.ts';
+import { tableOf, viewInputOf, viewRowAtCursor } from '../pages/view-table.ts';
 import { openAnew } from '../upgrade/commands.ts';
-import { changeUpgrade, readOnly } from '../upgrade/upgrade-view.ts';
-import { tableOf, viewInputOf, viewRowAtCursor } from '../views/shown.ts';
 import { viewPage } from '../views/view-page.ts';
 
 const page = 'extensions';

@@ -18,29 +18,10 @@ import {
   selectVerdict,
 } from '../../state/selectors.ts';
 import { clip, displayWidth } from '../../text/width.ts';
-import type { Screen } from '../screen.ts';
 import { glyphs } from './cells.ts';
 
-/** Marks a simulated cluster, so that nobody confuses it with a real one. */
-export const practiceMark = 'PRACTICE';
-
 /** Marks a context that config.json says is production. */
-const productionMark = 'PRODUCTION';
-
-/** The name of the cluster, as users type it to confirm something. */
-export function nameOfCluster({ cluster }: Pick<Screen, 'cluster'>): string {
-  const { clusterName, context } = cluster();
-  return lastValue(clusterName) ?? context;
-}
-
-/** The cluster name for page titles: "homelab", "PRACTICE homelab" or "PRODUCTION shop". */
-export function clusterTitle(screen: Pick<Screen, 'cluster' | 'faults'>): string {
-  return [
-    ...(screen.faults === null ? [] : [practiceMark]),
-    ...(screen.cluster().production ? [productionMark] : []),
-    nameOfCluster(screen),
-  ].join(' ');
-}
+export const productionMark = 'PRODUCTION';
 
 type Side = 'left' | 'right';
 

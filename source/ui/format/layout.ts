@@ -1,5 +1,9 @@
 import type { Line } from '../text/lines.ts';
-import type { Pane } from '../view-state.ts';
+
+/** The panes of the screen, in Tab order. */
+export const panes = ['table', 'services', 'log'] as const;
+
+export type Pane = (typeof panes)[number];
 
 export interface LayoutNeeds {
   readonly columns: number;

@@ -4,9 +4,9 @@ import { hostnameOf, type NodeRecord } from '../../domain/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { memoizeSteady, selectEtcd, selectLate, selectNodes } from '../../state/selectors.ts';
 import { displayWidth } from '../../text/width.ts';
-import { type RowChoice, type Sort, shownNodes, sortMark } from '../rows.ts';
 import { configTexts, fitNames, lookAlike, type NodeCells, nodeCells, type Surroundings } from './cells.ts';
 import { type NodeColumn, placeNodeColumns, wishedName } from './columns.ts';
+import { type RowChoice, type Sort, shownNodes, sortMark } from './rows.ts';
 
 /** The content of the whole table, independent of scrolling. Lists are by row. */
 interface TableContent {

@@ -1,11 +1,10 @@
 import { keyLabel } from '../../domain/own-keys.ts';
 import { graphemes, toWidth, wrapWords } from '../../text/width.ts';
-import type { Binding } from '../binding.ts';
-import { keysByUse } from '../key-order.ts';
-import { groupOfFocus, groups, groupsOf, type KeyGroup } from '../key-words.ts';
-import type { Screen } from '../screen.ts';
+import type { Binding, Screen } from '../core/screen.ts';
+import { type Focus, focusOf } from '../core/view-state.ts';
 import { blank, type Line, lineOf, piece } from '../text/lines.ts';
-import { type Focus, focusOf } from '../view-state.ts';
+import { keysByUse } from './key-order.ts';
+import { groupOfFocus, groups, groupsOf, type KeyGroup } from './key-words.ts';
 
 const keysWidth = 16;
 

@@ -1,13 +1,12 @@
 import { keyLabel } from '../../domain/own-keys.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
-import type { Binding } from '../binding.ts';
+import type { Binding, Screen } from '../core/screen.ts';
+import { type Focus, focusOf } from '../core/view-state.ts';
 import { glyphs } from '../format/cells.ts';
-import { isMinorKey, isMoveKey, type KeySection, keysByUse, sectionOfKey } from '../key-order.ts';
-import { groupOfFocus } from '../key-words.ts';
-import type { Screen } from '../screen.ts';
 import { briefly } from '../text/briefly.ts';
 import { blank, type Line, lineOf, piece, textOf } from '../text/lines.ts';
-import { type Focus, focusOf } from '../view-state.ts';
+import { isMinorKey, isMoveKey, type KeySection, keysByUse, sectionOfKey } from './key-order.ts';
+import { groupOfFocus } from './key-words.ts';
 
 /** A key, a heading, or the gap between two sections. */
 type Cell = Binding | string | null;

@@ -3,29 +3,11 @@ import type { Wishes } from '../../domain/kubeconfig/types.ts';
 import { writtenWords } from '../../domain/kubeconfig/words.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import type { KubeconfigWanted } from '../data-sources.ts';
+import type { KubeconfigWanted } from '../core/data-sources.ts';
+import { initialKubeconfig, type KubeconfigView, type PageField } from '../core/page-states.ts';
+import type { Screen } from '../core/screen.ts';
 import { type ChoiceRow, submitChoice } from '../pages/choice-rows.ts';
 import { openPage, openPageField, pageView } from '../pages/commands.ts';
-import type { PageField } from '../pages/page.ts';
-import type { Screen } from '../screen.ts';
-
-/** The settings for the kubeconfig while its page is open. */
-export interface KubeconfigView {
-  /** As typed. Each way has its own path. */
-  readonly paths: Readonly<Record<Wishes['way'], string>>;
-  readonly wishes: Wishes;
-  /** The result after writing, as sentences; null before. */
-  readonly written: readonly string[] | null;
-  /** Why writing failed; null if it succeeded or was not tried. */
-  readonly problem: string | null;
-}
-
-export const initialKubeconfig: KubeconfigView = {
-  paths: { merge: '', own: '' },
-  wishes: { way: 'merge', contextName: null, makesCurrent: false, overwrites: false },
-  written: null,
-  problem: null,
-};
 
 const wantedOf = ({ paths, wishes }: KubeconfigView): KubeconfigWanted => ({
   ...wishes,

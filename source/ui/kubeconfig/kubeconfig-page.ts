@@ -5,13 +5,11 @@ import { userKey } from '../../domain/own-keys.ts';
 import type { KubeconfigState } from '../../state/kubeconfig/kubeconfig.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import type { Binding } from '../binding.ts';
-import { clusterTitle } from '../format/header.ts';
+import { type Binding, clusterTitle, type Screen } from '../core/screen.ts';
 import { changeChoice, choiceLines, whyNoChoice } from '../pages/choice-rows.ts';
 import { fieldByKind, pageView } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import type { Screen } from '../screen.ts';
 import {
   hanging,
   type Line,

@@ -3,10 +3,10 @@ import type { LinePlace } from '../../domain/logs/order.ts';
 import { sourceKey } from '../../domain/logs/source.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { sliceColumns } from '../../text/width.ts';
-import type { Screen } from '../screen.ts';
+import { initialLogView, type LogView, samePlace } from '../core/log-view.ts';
+import type { Screen } from '../core/screen.ts';
 import { logLineAt, markText } from './format.ts';
 import { bodyOf } from './line-rows.ts';
-import { initialLogView, type LogView, samePlace } from './log-view.ts';
 import { keptMarks, linePlacesIn, nextMark, takenPlaces, toggled } from './range.ts';
 import { levelWords } from './title.ts';
 

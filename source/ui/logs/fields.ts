@@ -1,12 +1,12 @@
 import { readFilter, readPattern } from '../../domain/logs/filter.ts';
 import { dateTimeText, readTime } from '../../domain/logs/times.ts';
 import { limitBacktracking } from '../../text/linear-regex.ts';
+import type { LogField, LogFieldKind } from '../core/log-view.ts';
+import type { Screen } from '../core/screen.ts';
 import { fileName } from '../format/file-name.ts';
 import { textField } from '../input/text-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
-import type { Screen } from '../screen.ts';
 import { changeLog, goTo, linesToTake, takenTitle, whyNoHit } from './commands.ts';
-import type { LogField, LogFieldKind } from './log-view.ts';
 
 function firstText(screen: Screen, kind: LogFieldKind): string {
   const { filter } = screen.view.getState().log;

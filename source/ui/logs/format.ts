@@ -5,8 +5,8 @@ import type { LogMark } from '../../domain/logs/ring.ts';
 import { sourceKey } from '../../domain/logs/source.ts';
 import { clockText, shortClockText } from '../../domain/logs/times.ts';
 import { clip, displayWidth, graphemes, padEnd, toWidth } from '../../text/width.ts';
+import type { LogView } from '../core/log-view.ts';
 import { type Body, bodyOf, wrappedHeight } from './line-rows.ts';
-import type { LogView } from './log-view.ts';
 import { mostOfSource, type SourceName } from './source-names.ts';
 
 /** The layout of log lines, in columns. */

@@ -1,5 +1,6 @@
 import type { LogLine } from '../../domain/logs/line.ts';
 import { graphemes, sliceColumns } from '../../text/width.ts';
+import type { Range } from '../core/log-view.ts';
 
 /** The kind of a piece decides its style. */
 export type PieceKind = 'message' | 'rest' | 'hit' | 'sign';
@@ -11,12 +12,6 @@ export interface LogPiece {
 
 /** One row on the screen, as pieces of a line. */
 export type PieceRow = readonly LogPiece[];
-
-/** `from` inclusive, `to` exclusive, in UTF-16 code units. */
-export interface Range {
-  readonly from: number;
-  readonly to: number;
-}
 
 /** The text of a line after time, level and log name. */
 export interface Body {

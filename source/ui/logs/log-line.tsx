@@ -5,8 +5,8 @@ import { dateTimeText } from '../../domain/logs/times.ts';
 import { toWidth, wrapWords } from '../../text/width.ts';
 import { Dialog } from '../components/dialog.tsx';
 import { LineText } from '../components/lines.tsx';
-import type { Screen } from '../screen.ts';
-import { useView } from '../stores.tsx';
+import type { Screen } from '../core/screen.ts';
+import { useView } from '../core/stores.tsx';
 import { blank, type Line, lineOf, piece } from '../text/lines.ts';
 import { logLineAt, markText } from './format.ts';
 

@@ -4,17 +4,15 @@ import type { LinePlace } from '../../domain/logs/order.ts';
 import { selectNodeNames } from '../../state/selectors.ts';
 import { clip } from '../../text/width.ts';
 import { stepOfSilence } from '../../views/words.ts';
-import { PaneLines, Rule } from '../components/lines.tsx';
-import type { PaneProps } from '../components/services-pane.tsx';
-import { notchOfText, useMouseArea } from '../mouse/areas.tsx';
-import { useCluster, useLog, useReader, useSelectedNode, useView } from '../stores.tsx';
+import { PaneLines, type PaneProps, Rule } from '../components/lines.tsx';
+import { notchOfText, useMouseArea } from '../components/mouse-areas.tsx';
+import { type LogPage, type LogView, samePlace } from '../core/log-view.ts';
+import { useCluster, useLog, useReader, useSelectedNode, useView } from '../core/stores.tsx';
 import { hanging, lineOf } from '../text/lines.ts';
 import { goTo } from './commands.ts';
 import type { LogFormat } from './format.ts';
 import { createDrawer, LogRow } from './log-row.tsx';
-import { type LogView, samePlace } from './log-view.ts';
 import { isBetween, rangeEnds } from './range.ts';
-import type { LogPage } from './reader.ts';
 import { emptyText, logTitle, noLogText, silenceText, troubleText } from './title.ts';
 import {
   isLogUntouched,

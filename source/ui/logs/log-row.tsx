@@ -6,11 +6,11 @@ import type { LogMark, LogRing } from '../../domain/logs/ring.ts';
 import { sourceKey } from '../../domain/logs/source.ts';
 import { clip, displayWidth } from '../../text/width.ts';
 import { ListRow } from '../components/lines.tsx';
+import type { LogReader } from '../core/log-view.ts';
+import { levelColours } from '../core/theme.ts';
 import type { Tone } from '../text/lines.ts';
-import { levelColours } from '../theme.ts';
 import { headOf, type LineHead, type LogFormat, logLineAt, markText, mostWrapped } from './format.ts';
 import { bodyOf, cutRow, type LogPiece, type PieceRow, wrapRows } from './line-rows.ts';
-import type { LogReader } from './reader.ts';
 
 /** A line prepared for the screen. */
 interface DrawnLine {

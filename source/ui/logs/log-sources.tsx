@@ -3,13 +3,14 @@ import { type ReactElement, useRef } from 'react';
 import { sourceKey } from '../../domain/logs/source.ts';
 import { clipMiddle, displayWidth } from '../../text/width.ts';
 import { LineText, Rule } from '../components/lines.tsx';
+import { MouseRows } from '../components/mouse-areas.tsx';
 import { TextField } from '../components/text-field.tsx';
+import type { LogChoice } from '../core/log-view.ts';
+import type { Screen } from '../core/screen.ts';
+import { useCluster, useView } from '../core/stores.tsx';
 import { windowAround } from '../format/layout.ts';
-import { MouseRows } from '../mouse/areas.tsx';
-import type { Screen } from '../screen.ts';
-import { useCluster, useView } from '../stores.tsx';
 import { type Line, piece } from '../text/lines.ts';
-import { chosenPart, type LogChoice } from './picker.ts';
+import { chosenPart } from './picker.ts';
 
 export interface LogSourcesProps {
   readonly screen: Screen;

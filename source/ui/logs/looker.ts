@@ -2,14 +2,7 @@ import type { LogArchive } from '../../domain/logs/archive.ts';
 import { type LogFilter, type Pattern, readFilter, readPattern, testOf } from '../../domain/logs/filter.ts';
 import { type Selection, select } from '../../domain/logs/selection.ts';
 import { hasRequests } from '../../domain/logs/source.ts';
-import type { LogView } from './log-view.ts';
-
-/** The matches so far, for the title. */
-export interface SearchHit {
-  readonly count: number;
-  /** Scanned share of the lines, 0 to 1. */
-  readonly progress: number;
-}
+import type { LogView } from '../core/log-view.ts';
 
 /** Scans lines for the filter and the search, one time slice after another. */
 export interface Looker {

@@ -7,8 +7,8 @@ import {
   serviceLog,
 } from '../../domain/logs/source.ts';
 import { bootedAt } from '../../domain/on-the-way.ts';
+import type { Screen } from '../core/screen.ts';
 import { closeAllPages } from '../pages/commands.ts';
-import type { Screen } from '../screen.ts';
 import { changeLog, followAgain } from './commands.ts';
 import { goToMoment } from './fields.ts';
 

@@ -12,42 +12,7 @@ import {
 } from '../../domain/logs/source.ts';
 import { type NodeRecord, nodeName, roleOfNode } from '../../domain/node.ts';
 import { memoize } from '../../state/selectors.ts';
-import { type TextFieldState, textField } from '../input/text-field.ts';
-
-/** A Kubernetes container, by its ID as listed by talosctl. */
-export interface ContainerChoice {
-  readonly id: string;
-  readonly isRunning: boolean;
-}
-
-/** The Kubernetes containers of a node, if requested. */
-export type Containers =
-  | { readonly state: 'reading' }
-  | { readonly state: 'read'; readonly found: readonly ContainerChoice[] }
-  | { readonly state: 'failed'; readonly message: string };
-
-/** The page for choosing logs. */
-export interface Picker {
-  readonly query: TextFieldState;
-  readonly cursor: number;
-  readonly chosen: readonly LogSource[];
-  /** By address. */
-  readonly containers: Readonly<Record<string, Containers>>;
-}
-
-export const initialPicker: Picker = { query: textField(''), cursor: 0, chosen: [], containers: {} };
-
-/** One line of the page. */
-export interface LogChoice {
-  /** Which logs, e.g. "kubelet". */
-  readonly name: string;
-  /** Whose, e.g. "ryzen" or "all nodes"; empty if that depends on the cursor. */
-  readonly place: string;
-  /** The logs it selects. Empty: the log of the selected service, whichever that is. */
-  readonly sources: readonly LogSource[];
-  /** The node whose containers must be read before any can be chosen. */
-  readonly containersOf: string | null;
-}
+import type { Containers, LogChoice, Picker } from '../core/log-view.ts';
 
 const choice = (name: string, place: string, sources: readonly LogSource[]): LogChoice => ({
   name,

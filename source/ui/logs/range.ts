@@ -1,7 +1,6 @@
 import type { LogArchive } from '../../domain/logs/archive.ts';
 import type { LinePlace, LogOrder } from '../../domain/logs/order.ts';
-import { type LogView, samePlace } from './log-view.ts';
-import type { LogReader } from './reader.ts';
+import { type LogReader, type LogView, samePlace } from '../core/log-view.ts';
 
 /** Negative if `a` comes before `b`: by time, then by log order, then by line number. */
 function comparePlaces({ rings }: LogArchive, a: LinePlace, b: LinePlace): number {

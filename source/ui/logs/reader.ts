@@ -1,62 +1,18 @@
-import type { LogArchive } from '../../domain/logs/archive.ts';
 import { findIn } from '../../domain/logs/filter.ts';
 import { allLines, type LinePlace, type LogOrder } from '../../domain/logs/order.ts';
 import type { Selection } from '../../domain/logs/selection.ts';
-import type { Range } from './line-rows.ts';
-import { type LogPause, type LogView, type SeenLog, samePlace } from './log-view.ts';
-import { createLooker, hasFilter, type LookerOptions, patternOf, type SearchHit } from './looker.ts';
 import {
-  createFollowWindow,
-  fillDown,
-  followCursor,
-  isWholeIn,
-  nearest,
-  topOf,
+  type LogPage,
+  type LogPause,
+  type LogReader,
+  type LogView,
+  type SearchHit,
+  type SeenLog,
+  samePlace,
   type WindowSize,
-} from './window.ts';
-
-/** The visible part of the logs. */
-export interface LogPage {
-  readonly places: readonly LinePlace[];
-  /** null while following. */
-  readonly cursor: LinePlace | null;
-  /** While paused: number of new lines that were not seen yet. */
-  readonly unseen: number;
-}
-
-/** Reads the archive for the screen: filtered, searched, one window at a time. */
-export interface LogReader {
-  readonly archive: LogArchive;
-  /** Every kept line. */
-  readonly everything: LogOrder;
-  /** Lines that pass filter and level, as far as they were scanned. */
-  lines(view: LogView): LogOrder;
-  /** The same after scanning everything, which may take a while. For copying and saving. */
-  allLines(view: LogView): Promise<LogOrder>;
-  page(view: LogView, size: WindowSize): LogPage;
-  /** The line that keys act on, or the nearest visible one if the filter hides it. null while following. */
-  cursor(view: LogView): LinePlace | null;
-  /** The position after moving down (or up) this many lines; null at the end, where it follows again. */
-  moved(view: LogView, size: WindowSize, steps: number): LogPause | null;
-  /** The same with the cursor on the last line. */
-  atEnd(view: LogView, size: WindowSize): LogPause | null;
-  /** The same with the cursor on this line, or the nearest visible one. */
-  pausedAt(view: LogView, size: WindowSize, place: LinePlace): LogPause | null;
-  /** The next match; `from` null: from the start or end. */
-  nextHit(view: LogView, from: LinePlace | null, direction: 1 | -1): LinePlace | null;
-  /** null without a search. */
-  hits(view: LogView): SearchHit | null;
-  /** null without a filter. */
-  passed(view: LogView): SearchHit | null;
-  /** Whether requests that machined has served are hidden. */
-  hidesRequests(view: LogView): boolean;
-  /** Positions of matches in the text. */
-  hitsIn(view: LogView, text: string): readonly Range[];
-  /** The first visible line written at this time (ms since the epoch) or later; null if there is none. */
-  lineAt(view: LogView, time: number): LinePlace | null;
-  /** Stops scanning. */
-  stop(): void;
-}
+} from '../core/log-view.ts';
+import { createLooker, hasFilter, type LookerOptions, patternOf } from './looker.ts';
+import { createFollowWindow, fillDown, followCursor, isWholeIn, nearest, topOf } from './window.ts';
 
 /** Beyond this, lines are not counted one by one. */
 const mostCounted = 1000;

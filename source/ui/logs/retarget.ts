@@ -1,8 +1,8 @@
 import { kernelLog, type LogSource, serviceLog, sourceKey } from '../../domain/logs/source.ts';
 import type { NodeRecord, Service } from '../../domain/node.ts';
-import { serviceIndex } from '../services.ts';
-import { chosenService, type ViewStore } from '../view-state.ts';
-import { atNewLogs } from './log-view.ts';
+import { atNewLogs } from '../core/log-view.ts';
+import { serviceIndex } from '../core/services.ts';
+import { chosenService, type ViewStore } from '../core/view-state.ts';
 
 export interface RetargetOptions {
   readonly view: ViewStore;

@@ -1,9 +1,10 @@
 import { sourceKey } from '../../domain/logs/source.ts';
+import type { Containers, Picker } from '../core/log-view.ts';
+import type { Screen } from '../core/screen.ts';
 import type { Key } from '../input/keys.ts';
 import { editText, pasteText, textField } from '../input/text-field.ts';
-import type { Screen } from '../screen.ts';
 import { changeLog } from './commands.ts';
-import { type Containers, type Picker, toggleChoice, underCursor } from './picker.ts';
+import { toggleChoice, underCursor } from './picker.ts';
 
 function changePicker(screen: Screen, change: Partial<Picker>): void {
   screen.view.setState(({ picker }) => ({ picker: { ...picker, ...change } }));

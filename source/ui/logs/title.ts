@@ -4,13 +4,12 @@ import { type Level, levelNames } from '../../domain/logs/level.ts';
 import { sourceKey } from '../../domain/logs/source.ts';
 import { isSilent, type NodeRecord, nodeName, triesUntilUnhealthy } from '../../domain/node.ts';
 import { userKey } from '../../domain/own-keys.ts';
-import type { FollowedLog, LogState } from '../../state/logs/log-tail.ts';
+import type { LogState } from '../../state/logs/log-tail.ts';
+import type { FollowedLog } from '../../state/logs/track.ts';
 import { clip, displayWidth } from '../../text/width.ts';
 import { clockTime } from '../../views/words.ts';
-import type { LogView } from './log-view.ts';
-import type { SearchHit } from './looker.ts';
+import type { LogPage, LogReader, LogView, SearchHit } from '../core/log-view.ts';
 import { keptMarks, takenPlaces } from './range.ts';
-import type { LogPage, LogReader } from './reader.ts';
 import { describeSources, nameSources } from './source-names.ts';
 
 type NodeNames = (address: string) => string;

@@ -4,9 +4,9 @@ import type { Level } from '../../domain/logs/level.ts';
 import type { NodeRecord, Service } from '../../domain/node.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { clockTime } from '../../views/words.ts';
-import type { ViewState } from '../view-state.ts';
+import type { LogReader } from '../core/log-view.ts';
+import type { ViewState } from '../core/view-state.ts';
 import { hasFilter } from './looker.ts';
-import type { LogReader } from './reader.ts';
 
 export const warningLevel: Level = 3;
 

@@ -1,23 +1,13 @@
 import type { LogArchive } from '../../domain/logs/archive.ts';
 import type { LinePlace, LogOrder } from '../../domain/logs/order.ts';
-import type { FollowedLog, LogState } from '../../state/logs/log-tail.ts';
+import type { LogState } from '../../state/logs/log-tail.ts';
+import type { FollowedLog } from '../../state/logs/track.ts';
 import { memoize } from '../../state/selectors.ts';
+import { type HeightOf, type LogView, samePlace, type WindowSize } from '../core/log-view.ts';
 import { logLines } from '../format/layout.ts';
 import { formatOf, heightsOf, type LogFormat } from './format.ts';
-import { type LogView, samePlace } from './log-view.ts';
 import { nameSources } from './source-names.ts';
 import { troubleText } from './title.ts';
-
-/** Number of screen rows for a line; at least one. */
-export type HeightOf = (place: LinePlace) => number;
-
-/** The window size in rows, and the number of rows per line. */
-export interface WindowSize {
-  readonly rows: number;
-  readonly heightOf: HeightOf;
-  /** Changes whenever the heights may change. */
-  readonly key: string;
-}
 
 /** The visible lines. The last one may be cut at the bottom. */
 interface LogWindow {

@@ -5,9 +5,9 @@ import { nodeName } from '../../domain/node.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
 import { selectEtcd, selectLate } from '../../state/selectors.ts';
 import { PaneLines, Rule } from '../components/lines.tsx';
+import { useMouseArea } from '../components/mouse-areas.tsx';
+import { useCluster, useSelectedNode } from '../core/stores.tsx';
 import { nodeCells } from '../format/cells.ts';
-import { useMouseArea } from '../mouse/areas.tsx';
-import { useCluster, useSelectedNode } from '../stores.tsx';
 import { cardLines } from './card-lines.ts';
 import type { PlannedOutage } from './planned.ts';
 

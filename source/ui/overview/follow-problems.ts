@@ -4,9 +4,9 @@ import { type LogSource, serviceLog } from '../../domain/logs/source.ts';
 import { isSilent, type NodeRecord, roleOfNode } from '../../domain/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectVerdict } from '../../state/selectors.ts';
+import { cursorIndex, focusOf, type ViewState, type ViewStore } from '../core/view-state.ts';
+import { addressesOf, shownNodes } from '../format/rows.ts';
 import { isBrokenService } from '../logs/warnings-view.ts';
-import { addressesOf, shownNodes } from '../rows.ts';
-import { cursorIndex, focusOf, type ViewState, type ViewStore } from '../view-state.ts';
 
 /** 0 unless something is known to be wrong. */
 const badness = (node: NodeRecord): number =>

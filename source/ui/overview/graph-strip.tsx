@@ -3,7 +3,7 @@ import { memo, type ReactElement } from 'react';
 import { nodeName } from '../../domain/node.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
 import { PaneLines, Rule } from '../components/lines.tsx';
-import { useCluster } from '../stores.tsx';
+import { useCluster } from '../core/stores.tsx';
 import { blank } from '../text/lines.ts';
 import { graphLines } from './graph-lines.ts';
 

@@ -1,9 +1,9 @@
 import type { ReactElement } from 'react';
-import { NodeTable } from '../components/node-table.tsx';
-import { Panes } from '../components/panes.tsx';
+import type { Screen } from '../core/screen.ts';
 import type { Layout } from '../format/layout.ts';
-import type { Screen } from '../screen.ts';
 import { leastWithPods } from './card-lines.ts';
+import { NodeTable } from './node-table.tsx';
+import { Panes } from './panes.tsx';
 import { usePlannedOutage } from './planned.ts';
 
 interface OverviewProps {

@@ -4,8 +4,8 @@ import type { Action } from '../../domain/run/types.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { memoizeSteady, selectEtcd, selectNodes, selectVerdict } from '../../state/selectors.ts';
-import { runOf } from '../run/page-view.ts';
-import type { RunSource } from '../screen.ts';
+import type { RunSource } from '../core/screen.ts';
+import { runOf } from '../pages/run-view.ts';
 
 /** A node that a run is taking down right now. That is no reason for an alarm. */
 export interface PlannedOutage {

@@ -5,11 +5,11 @@ import { isSilent, type NodeRecord, rememberedOf } from '../../domain/node.ts';
 import { memoryPercent } from '../../domain/steady.ts';
 import { selectVerdict } from '../../state/selectors.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
+import { healthTones } from '../core/theme.ts';
 import { glyphs, type NodeCells, percent, unknownCell } from '../format/cells.ts';
 import { columnSpaces, figureWidth, type NodeColumn } from '../format/columns.ts';
 import { graphTop, meterBar, sparkRow } from '../format/graph.ts';
 import { type Line, type Piece, piece, type Tone } from '../text/lines.ts';
-import { healthTones } from '../theme.ts';
 import { type PlannedOutage, plannedGlyph } from './planned.ts';
 
 export const gaugeTones = {

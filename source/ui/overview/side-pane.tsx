@@ -1,8 +1,8 @@
 import { Box } from 'ink';
 import { memo, type ReactElement, useSyncExternalStore } from 'react';
 import { PaneLines, Rule } from '../components/lines.tsx';
-import type { TimelineSource } from '../data-sources.ts';
-import { useCluster } from '../stores.tsx';
+import type { TimelineSource } from '../core/data-sources.ts';
+import { useCluster } from '../core/stores.tsx';
 import { timelineLines } from '../timeline/pane-lines.ts';
 
 interface SidePaneProps {

@@ -1,8 +1,9 @@
 import { displayWidth, toWidth } from '../../text/width.ts';
-import type { Screen } from '../screen.ts';
+import type { PageName } from '../core/page-names.ts';
+import type { PageField } from '../core/page-states.ts';
+import type { Screen } from '../core/screen.ts';
 import { blank, hanging, type Line, piece, type Tone } from '../text/lines.ts';
 import { closePageField, keepField, openPageField } from './commands.ts';
-import type { PageField, PageName } from './page.ts';
 
 /** One of the values that a setting can have. `T`: all settings of the page. */
 interface ChoiceValue<T> {

@@ -1,15 +1,8 @@
-import type { Binding } from '../binding.ts';
+import { isWizardPage, type PageName, pageNames } from '../core/page-names.ts';
+import { initialPageView, type PageField, type PageView } from '../core/page-states.ts';
+import type { Binding, Screen } from '../core/screen.ts';
 import { textField } from '../input/text-field.ts';
-import type { Screen } from '../screen.ts';
-import {
-  type FieldDefinition,
-  initialPageView,
-  isWizardPage,
-  type PageField,
-  type PageName,
-  type PageView,
-  pageNames,
-} from './page.ts';
+import type { FieldDefinition } from './page.ts';
 
 /** The top page; null if none is open. */
 export function topPage(screen: Screen): PageName | null {

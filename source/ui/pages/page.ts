@@ -1,66 +1,7 @@
-import { viewNames } from '../../views/views.ts';
-import { deployPages } from '../deploy/deploy-view.ts';
+import type { Field, PageField } from '../core/page-states.ts';
+import type { Screen } from '../core/screen.ts';
 import type { LayoutContent } from '../format/layout.ts';
-import type { TextFieldState } from '../input/text-field.ts';
-import type { Screen } from '../screen.ts';
-import { tabPages } from '../tabs/node-view.ts';
 import type { Line } from '../text/lines.ts';
-
-const everydayPages = [
-  'actions',
-  'action',
-  'power',
-  ...viewNames,
-  'recovery-plan',
-  'recovery',
-  'kubeconfig',
-  'support',
-  'certificate',
-  'manifests',
-  'palette',
-] as const;
-
-/** The steps of the upgrade wizard and of a run. At most one of them is open. */
-export const stepPages = ['target', 'plan', 'preflight', 'commands', 'run', 'report'] as const;
-
-/** With what opens on top of a step: the details of its row, and the question about pulling images. */
-const ofWizard = [...stepPages, 'sheet', 'pull'] as const;
-
-export const isWizardPage = (page: PageName): boolean => ofWizard.some((one) => one === page);
-
-/** The pages of the daily commands, of the wizard, of a deployment, and the tabs of the node screen. The top page gets the keys. */
-export const pageNames = [...everydayPages, ...ofWizard, ...tabPages, ...deployPages] as const;
-export type PageName = (typeof pageNames)[number];
-
-/** A text field at the bottom. */
-export interface Field {
-  readonly state: TextFieldState;
-  /** Why the submitted text was refused, or null. */
-  readonly problem: string | null;
-}
-
-/** The text field of a page. */
-export interface PageField extends Field {
-  /** Its purpose; each page defines its own kinds. */
-  readonly kind: string;
-  /** The ticket of the question it answers; 0 if none. */
-  readonly ticket: number;
-}
-
-/** The user's position on a page. */
-export interface PageView {
-  /** Key of the selected row; null for the first. */
-  readonly cursor: string | null;
-  /** First visible line of the details, on a page without rows. */
-  readonly top: number;
-  /** True while the page only shows the full details of the selected row. */
-  readonly isWhole: boolean;
-  readonly field: PageField | null;
-  /** Only rows with these words are shown; empty shows all. */
-  readonly filter: string;
-}
-
-export const initialPageView: PageView = { cursor: null, top: 0, isWhole: false, field: null, filter: '' };
 
 /** The content of a page: each row has a key. */
 export interface PageContent extends Omit<LayoutContent, 'cursor'> {

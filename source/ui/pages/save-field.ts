@@ -1,6 +1,8 @@
-import type { Screen } from '../screen.ts';
+import type { PageName } from '../core/page-names.ts';
+import type { PageField } from '../core/page-states.ts';
+import type { Screen } from '../core/screen.ts';
 import { closePageField, keepField, pageView } from './commands.ts';
-import type { FieldDefinition, PageField, PageName } from './page.ts';
+import type { FieldDefinition } from './page.ts';
 
 /**
  * Asks for a path, and writes lines there.

@@ -1,6 +1,6 @@
-import type { TabName } from '../../views/tabs/tabs.ts';
-import type { Binding } from '../binding.ts';
-import { handleOf } from '../key-order.ts';
+import type { TabName } from '../../views/sheet.ts';
+import type { Binding } from '../core/screen.ts';
+import { handleOf } from '../help/key-order.ts';
 
 /** The name that is shown, then what users of talosctl, kubectl, k9s and Linux type for it. */
 export type EntryNames = readonly [name: string, ...synonyms: string[]];

@@ -1,8 +1,9 @@
 import { displayWidth, toWidth } from '../../text/width.ts';
 import { capital } from '../actions/action-view.ts';
+import type { PageField } from '../core/page-states.ts';
+import type { Screen } from '../core/screen.ts';
 import { changePage, closePage, keepField, openPage, openPageField } from '../pages/commands.ts';
-import type { PageContent, PageDefinition, PageField } from '../pages/page.ts';
-import type { Screen } from '../screen.ts';
+import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { briefly } from '../text/briefly.ts';
 import { commandLines, hanging, type Line, piece } from '../text/lines.ts';
 import { entryAtCursor, listedEntries, type PaletteEntry } from './entries.ts';

@@ -1,13 +1,19 @@
 import { type ViewName, viewNames, viewOf } from '../../views/views.ts';
-import { deployPages } from '../deploy/deploy-view.ts';
+import {
+  deployPages,
+  type TabPage,
+  tabOfPage,
+  tabPages,
+  type WizardPage,
+  wizardPages,
+} from '../core/page-names.ts';
+import type { Screen } from '../core/screen.ts';
+import type { Focus } from '../core/view-state.ts';
 import type { Key } from '../input/keys.ts';
 import { openPage } from '../pages/commands.ts';
-import type { Screen } from '../screen.ts';
+import { goToPage } from '../pages/upgrade-view.ts';
 import { showTab } from '../tabs/commands.ts';
-import { type TabPage, tabOfPage, tabPages } from '../tabs/node-view.ts';
 import { keyOfTab } from '../tabs/tab-bar.ts';
-import { goToPage, type WizardPage, wizardPages } from '../upgrade/upgrade-view.ts';
-import type { Focus } from '../view-state.ts';
 
 /** How to get to a place from the nodes. */
 interface Way {

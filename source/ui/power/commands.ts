@@ -3,16 +3,14 @@ import { userKey } from '../../domain/own-keys.ts';
 import type { PowerTask } from '../../domain/power/types.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import { targetNodes } from '../actions/marks.ts';
+import type { PageField } from '../core/page-states.ts';
+import type { Screen } from '../core/screen.ts';
 import { changeChoice, submitChoice, whyNoChoice } from '../pages/choice-rows.ts';
 import { changePage, openPage, pageView } from '../pages/commands.ts';
-import type { PageField } from '../pages/page.ts';
-import { isRunUnderWay, runOf } from '../run/page-view.ts';
-import type { Screen } from '../screen.ts';
+import { whyNotReady } from '../pages/plan-lines.ts';
+import { isRunUnderWay, manifestsUnderWay, runOf } from '../pages/run-view.ts';
+import { goToPage, isWizardOpen, openWizard } from '../pages/upgrade-view.ts';
 import { listUnfolded } from '../text/check-lines.ts';
-import { chooseTarget, openWizard } from '../upgrade/commands.ts';
-import { whyNotReady } from '../upgrade/plan-lines.ts';
-import { goToPage, isWizardOpen } from '../upgrade/upgrade-view.ts';
-import { manifestsUnderWay } from '../upgrade-k8s/under-way.ts';
 import { optionsOf, type PowerOption } from './options.ts';
 import { powerNow } from './plan.ts';
 import { type PowerRow, powerRowAtCursor, powerRows } from './rows.ts';
@@ -195,22 +193,4 @@ export function targetOfUpgrade(screen: Screen): UpgradeTarget | null {
         : undefined;
   });
   return found.find((target) => target !== undefined) ?? null;
-}
-
-export function whyNoUpgrade(screen: Screen): string | null {
-  const reason = whyNoRun(screen);
-  return reason === null || targetOfUpgrade(screen) ? null : reason;
-}
-
-/** Opens the run in progress; without one, the wizard with the image that the folder names. */
-export function openNeededUpgrade(screen: Screen): void {
-  if (whyNoRun(screen) === null) {
-    showRun(screen);
-    return;
-  }
-  const target = targetOfUpgrade(screen);
-  if (!target) return;
-  openWizard(screen);
-  chooseTarget(screen, target);
-  goToPage(screen, 'target');
 }

@@ -1,12 +1,11 @@
 import { userKey } from '../../domain/own-keys.ts';
 import type { PowerCheck, PowerOverride } from '../../domain/power/types.ts';
 import { nextBlockers } from '../../domain/preflight/finding.ts';
-import type { Finding } from '../../domain/preflight/plan.ts';
-import { nameOfCluster } from '../format/header.ts';
+import type { Finding } from '../../domain/preflight/survey.ts';
+import type { PageField } from '../core/page-states.ts';
+import { nameOfCluster, type Screen } from '../core/screen.ts';
 import { openPageField, pageView } from '../pages/commands.ts';
 import type { ConfirmQuestion } from '../pages/confirm-field.ts';
-import type { PageField } from '../pages/page.ts';
-import type { Screen } from '../screen.ts';
 import { powerNow } from './plan.ts';
 
 /** The text to type if etcd would lose quorum. */

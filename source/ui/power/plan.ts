@@ -3,20 +3,13 @@ import { compareMinors, minorOf } from '../../domain/minors.ts';
 import { type NodeRecord, roleOfNode } from '../../domain/node.ts';
 import { isOnlyControlPlane, nobodyToUncordon } from '../../domain/power/going-down.ts';
 import type { PowerPlan, PowerRequest } from '../../domain/power/types.ts';
-import type { Finding } from '../../domain/preflight/plan.ts';
 import { programFor } from '../../domain/preflight/planned-commands.ts';
-import type { Survey } from '../../domain/preflight/survey.ts';
+import type { Finding, Survey } from '../../domain/preflight/survey.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { selectEtcd, selectNodes } from '../../state/selectors.ts';
-import type { Screen } from '../screen.ts';
-
-/** The user's settings on the page for reboot, shutdown, rollback and reset. */
-export interface PowerView {
-  /** As chosen. Until the user decides about draining a reboot, the cluster does (`powerRequest`). */
-  readonly request: PowerRequest;
-  readonly isDrainChosen: boolean;
-}
+import type { PowerView } from '../core/page-states.ts';
+import type { Screen } from '../core/screen.ts';
 
 /** What these nodes and their talosctl support, as far as known. */
 export interface Abilities {

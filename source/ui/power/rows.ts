@@ -1,12 +1,12 @@
 import type { PowerCheck, PowerNode, PowerPlan } from '../../domain/power/types.ts';
 import { memoize } from '../../state/selectors.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
+import type { Screen } from '../core/screen.ts';
 import { fitNames, roleText } from '../format/cells.ts';
 import { pageView } from '../pages/commands.ts';
-import type { Screen } from '../screen.ts';
+import { standingOf } from '../pages/plan-lines.ts';
 import { formatCheckRows, formatFoldedRow, isFolded, listUnfolded } from '../text/check-lines.ts';
 import { type Line, piece, statusGlyphs } from '../text/lines.ts';
-import { standingOf } from '../upgrade/plan-lines.ts';
 import { optionsOf, type PowerOption } from './options.ts';
 import { findingsAbout, type PowerNow } from './plan.ts';
 import { storyOf } from './tasks.ts';

@@ -8,6 +8,9 @@ import {
 import { whyNotAllowed } from '../../domain/roles.ts';
 import { readSnapshotName } from '../../domain/snapshot-names.ts';
 import type { RecoveriesState } from '../../state/recovery/recoveries.ts';
+import { notAsked } from '../core/page-states.ts';
+import type { Screen } from '../core/screen.ts';
+import { focusOf } from '../core/view-state.ts';
 import {
   changePage,
   closePage,
@@ -17,9 +20,7 @@ import {
   pageView,
   topPage,
 } from '../pages/commands.ts';
-import { createSilence, notAsked } from '../run/silence.ts';
-import type { Screen } from '../screen.ts';
-import { focusOf } from '../view-state.ts';
+import { createSilence } from '../pages/silence.ts';
 
 export type RecoveryDraft = NonNullable<RecoveriesState['draft']>;
 

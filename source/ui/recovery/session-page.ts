@@ -1,12 +1,12 @@
 import { userKey } from '../../domain/own-keys.ts';
 import type { RecoveryPhase } from '../../domain/recovery/guide.ts';
 import type { RecoveryRequest, RecoverySession } from '../../domain/recovery/session.ts';
-import { clusterTitle } from '../format/header.ts';
+import type { PageField } from '../core/page-states.ts';
+import { clusterTitle, type Screen } from '../core/screen.ts';
 import { shareOf } from '../format/layout.ts';
 import { changePage, pageView } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
-import type { PageContent, PageDefinition, PageField } from '../pages/page.ts';
-import type { Screen } from '../screen.ts';
+import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { blank, hanging, lineOf } from '../text/lines.ts';
 import { progressLines, wheelAt } from '../text/progress.ts';
 import { leaveRecovery, openSession, sessionOf } from './commands.ts';

@@ -1,12 +1,10 @@
-import type { Binding } from '../binding.ts';
-import type { Screen } from '../screen.ts';
+import { initialRehearsal, type RehearsalView } from '../core/page-states.ts';
+import type { Binding, Screen } from '../core/screen.ts';
 import {
   faultAtCursor,
   faultPlace,
-  initialRehearsal,
   moveCursor,
   movePlace,
-  type RehearsalView,
   rehearsalRows,
   toggleFault,
 } from './rehearsal-view.ts';

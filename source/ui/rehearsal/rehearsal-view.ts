@@ -1,26 +1,4 @@
-import type { FaultLine } from '../view-state.ts';
-
-/** A fault for an upgrade rehearsal. */
-export interface RehearsalRow {
-  /** Name in the practice cluster; null: nothing goes wrong. */
-  readonly fault: string | null;
-  /** One sentence: what the user will see. */
-  readonly seen: string;
-  /** False if it affects the whole cluster. */
-  readonly isOfNode: boolean;
-}
-
-/** The choice of faults for the rehearsal. */
-export interface RehearsalView {
-  readonly rows: readonly RehearsalRow[];
-  readonly cursor: number;
-  /** The node address for each fault, by fault name. Faults that are missing here use the default node. */
-  readonly places: Readonly<Record<string, string>>;
-  /** Names of the chosen faults. */
-  readonly marked: readonly string[];
-}
-
-export const initialRehearsal: RehearsalView = { rows: [], cursor: 0, places: {}, marked: [] };
+import type { FaultLine, RehearsalRow, RehearsalView } from '../core/page-states.ts';
 
 const nothing: RehearsalRow = { fault: null, seen: 'Nothing goes wrong.', isOfNode: false };
 

@@ -6,43 +6,19 @@ import { isInFinalCheck } from '../../domain/run/turn.ts';
 import type { Choice, Phase } from '../../domain/run/types.ts';
 import { confirmWords } from '../../domain/run/words.ts';
 import { beginAction, whyBusy } from '../actions/commands.ts';
+import type { RunPageView } from '../core/page-states.ts';
+import type { Screen } from '../core/screen.ts';
 import { fileName } from '../format/file-name.ts';
 import { changePage, openPageField, pageView } from '../pages/commands.ts';
 import type { ConfirmQuestion } from '../pages/confirm-field.ts';
-import type { Screen } from '../screen.ts';
-import { whyNotReady } from '../upgrade/plan-lines.ts';
-import { changeUpgrade, goToPage, readOnly, upgradeViewOf } from '../upgrade/upgrade-view.ts';
-import { manifestsUnderWay } from '../upgrade-k8s/under-way.ts';
-import {
-  isRunUnderWay,
-  leastColumnsForBoth,
-  nodeAtTurn,
-  type RunPageView,
-  runOf,
-  shownRunLog,
-  type TypedChoice,
-} from './page-view.ts';
+import { leastColumnsForBoth, nodeAtTurn, runOf, shownRunLog, type TypedChoice } from '../pages/run-view.ts';
+import { changeUpgrade, goToPage, readOnly, upgradeViewOf } from '../pages/upgrade-view.ts';
 
 export function changeRun(screen: Screen, change: Partial<RunPageView>): void {
   changeUpgrade(screen, { run: { ...upgradeViewOf(screen).run, ...change } });
 }
 
 const stateOf = (screen: Screen) => runOf(screen.upgrade.run.getState())?.state ?? null;
-
-/** Why no run can start from the commands page; null if one can. */
-export function whyNoBegin(screen: Screen): string | null {
-  const reason = readOnly(screen) ?? manifestsUnderWay(screen);
-  if (reason !== null) return reason;
-  const view = screen.upgrade.run.getState();
-  if (view.kind === 'looking') return 'still looking for an unfinished run of this cluster';
-  if (view.kind === 'theirs' || view.kind === 'broken') return view.words;
-  if (view.kind === 'ours') {
-    return isRunUnderWay(view)
-      ? 'a run is already in progress; press 5 to see it'
-      : `a run has ended; press 5, then ${userKey('new-plan', 'n')} to close it`;
-  }
-  return upgradeViewOf(screen).unknownNodes?.reason ?? whyNotReady(screen.plan().verdict);
-}
 
 /** Starts the run. This only takes an etcd snapshot and pulls images; the nodes stay up. */
 export function startPlannedRun(screen: Screen): void {

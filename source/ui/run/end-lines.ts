@@ -7,14 +7,14 @@ import { counted } from '../../domain/words.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { someOf } from '../../text/width.ts';
+import type { Screen } from '../core/screen.ts';
 import { pageView } from '../pages/commands.ts';
-import type { Screen } from '../screen.ts';
+import { runOf } from '../pages/run-view.ts';
 import { cellText, columnGap, placeColumns } from '../text/columns.ts';
 import { quieted } from '../text/commands.ts';
 import { blank, hanging, type Line, lineOf } from '../text/lines.ts';
 import { resultLines, type Summary } from '../text/summary.ts';
 import { whyNoDismiss, whyNoUncordon } from './commands.ts';
-import { runOf } from './page-view.ts';
 
 /** The folder whose files may still name the versions from before the run; null if there is none. */
 export function outdatedFolder(screen: Screen): string | null {

@@ -1,9 +1,9 @@
 import { choicesOf } from '../../domain/run/choices.ts';
 import { fieldByKind } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
+import { choiceQuestion, isTyped, runOf } from '../pages/run-view.ts';
 import { saveField } from '../pages/save-field.ts';
 import { askedOfNode, changeRun, choose, openAskedConfirm } from './commands.ts';
-import { choiceQuestion, isTyped, runOf } from './page-view.ts';
 
 /** The run checks the ticket and the text again: only it decides whether a node goes down. */
 const nodeField = confirmField('run', {

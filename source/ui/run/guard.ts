@@ -1,12 +1,13 @@
 import { choicesOf } from '../../domain/run/choices.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { actionSilencePage } from '../actions/action-view.ts';
-import type { ActionsSource } from '../data-sources.ts';
-import { initialPageView, isWizardPage, type PageField } from '../pages/page.ts';
-import type { RunSource } from '../screen.ts';
-import { focusOf, type ViewState, type ViewStore } from '../view-state.ts';
-import { isRunThere, isTyped, pageOfRun, type RunPageView } from './page-view.ts';
-import { type AskingPage, createSilence } from './silence.ts';
+import type { ActionsSource } from '../core/data-sources.ts';
+import { isWizardPage } from '../core/page-names.ts';
+import { initialPageView, type PageField, type RunPageView } from '../core/page-states.ts';
+import type { RunSource } from '../core/screen.ts';
+import { focusOf, type ViewState, type ViewStore } from '../core/view-state.ts';
+import { isRunThere, isTyped, pageOfRun } from '../pages/run-view.ts';
+import { type AskingPage, createSilence } from '../pages/silence.ts';
 
 export interface GuardOptions {
   readonly view: ViewStore;

@@ -10,8 +10,8 @@ import { nodeWords, phaseWords } from '../../domain/run/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { selectNodes } from '../../state/selectors.ts';
-import type { RunSource } from '../screen.ts';
-import { nodeAtTurn, runOf } from './page-view.ts';
+import type { RunSource } from '../core/screen.ts';
+import { nodeAtTurn, runOf } from '../pages/run-view.ts';
 
 const words: Readonly<Record<Phase, string>> = {
   preparing: 'preparing',

@@ -2,7 +2,7 @@ import { bytesText } from '../../domain/bytes.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { choicesOf } from '../../domain/run/choices.ts';
-import type { RunCheck } from '../../domain/run/recheck.ts';
+import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import { awaitedNow, remediesOf } from '../../domain/run/storage-wait.ts';
 import { isInFinalCheck, turnOf } from '../../domain/run/turn.ts';
 import type { Phase } from '../../domain/run/types.ts';
@@ -18,7 +18,8 @@ import { obstacleSummary } from '../../domain/storage/obstacles.ts';
 import type { FollowedStep, RunProgress } from '../../state/run/run-view.ts';
 import { someOf } from '../../text/width.ts';
 import { clockTime } from '../../views/words.ts';
-import type { Screen } from '../screen.ts';
+import type { Screen } from '../core/screen.ts';
+import { choiceKeys, choiceName } from '../pages/run-view.ts';
 import { formatChecks, formatFoldedRow } from '../text/check-lines.ts';
 import { exactCommandLines } from '../text/commands.ts';
 import {
@@ -34,7 +35,6 @@ import {
 import { nextKeyLines } from '../text/summary.ts';
 import { whyNoChange } from './commands.ts';
 import { endedRunLines } from './end-lines.ts';
-import { choiceKeys, choiceName } from './page-view.ts';
 
 export interface BodyInput {
   readonly screen: Screen;

@@ -5,12 +5,12 @@ import { recoveryNouns, unfinishedSentences } from '../../domain/recovery/sessio
 import type { Recoveries } from '../../state/recovery/recoveries.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { wrapWords } from '../../text/width.ts';
+import { isWizardPage } from '../core/page-names.ts';
+import type { RunSource, Screen } from '../core/screen.ts';
 import { closePageField } from '../pages/commands.ts';
-import { isWizardPage } from '../pages/page.ts';
+import { isRunUnderWay } from '../pages/run-view.ts';
 import { openSession } from '../recovery/commands.ts';
-import type { RunSource, Screen } from '../screen.ts';
 import { partingWords } from './notices.ts';
-import { isRunUnderWay } from './page-view.ts';
 
 function shortAction({ everyday }: Screen): string | null {
   if (everyday.manifests.getState().work !== null) return 'Update the manifests';

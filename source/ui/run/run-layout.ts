@@ -10,13 +10,14 @@ import { choiceWords, confirmWords } from '../../domain/run/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { fitParts } from '../../text/width.ts';
 import { clockTime } from '../../views/words.ts';
+import type { RunLogName } from '../core/page-states.ts';
+import type { Screen } from '../core/screen.ts';
 import { pageView } from '../pages/commands.ts';
 import { confirmHint } from '../pages/confirm-field.ts';
-import type { Screen } from '../screen.ts';
+import { isTyped, pageOfRun, runOf, shownRunLog } from '../pages/run-view.ts';
 import { blank, hanging, type Line, lineOf } from '../text/lines.ts';
 import { stepsLine } from '../upgrade/target-page.ts';
 import { type NodeLinesInput, nodeRows, windowOfNodes, workLines } from './node-lines.ts';
-import { isTyped, pageOfRun, type RunLogName, runOf, shownRunLog } from './page-view.ts';
 import { type BodyInput, hasRoomForGaps, items, phaseLines } from './phase-lines.ts';
 
 interface Body {

@@ -1,7 +1,7 @@
 import { useEffect, useState, useSyncExternalStore } from 'react';
 import type { RunView } from '../../state/run/run-view.ts';
-import type { RunSource, Screen } from '../screen.ts';
-import { useCluster } from '../stores.tsx';
+import type { RunSource, Screen } from '../core/screen.ts';
+import { useCluster } from '../core/stores.tsx';
 
 /** The run. Components that use it re-render whenever it changes. */
 export function useRun({ subscribe, getState }: RunSource): RunView {

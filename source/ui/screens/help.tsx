@@ -1,11 +1,11 @@
 import type { ReactElement } from 'react';
 import { Dialog } from '../components/dialog.tsx';
 import { LineText } from '../components/lines.tsx';
+import type { Screen } from '../core/screen.ts';
+import { useView } from '../core/stores.tsx';
 import { dialogRoom } from '../format/layout.ts';
 import { allKeyLines } from '../help/all-keys.ts';
 import { placeKeyLines } from '../help/place-keys.ts';
-import type { Screen } from '../screen.ts';
-import { useView } from '../stores.tsx';
 import type { Line } from '../text/lines.ts';
 
 export function helpLines(screen: Screen, columns: number): readonly Line[] {

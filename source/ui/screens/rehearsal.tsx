@@ -5,13 +5,13 @@ import { clip, displayWidth, toWidth } from '../../text/width.ts';
 import { Dialog } from '../components/dialog.tsx';
 import { ListRow } from '../components/lines.tsx';
 import { ListPage } from '../components/list-page.tsx';
+import type { FaultLine, RehearsalRow, RehearsalView } from '../core/page-states.ts';
+import type { Screen } from '../core/screen.ts';
+import { useCluster, useSurvey, useView } from '../core/stores.tsx';
 import { dialogRoom, windowAround } from '../format/layout.ts';
 import { usualPlace } from '../rehearsal/bindings.ts';
-import { faultPlace, type RehearsalRow, type RehearsalView } from '../rehearsal/rehearsal-view.ts';
-import type { Screen } from '../screen.ts';
-import { useCluster, useSurvey, useView } from '../stores.tsx';
+import { faultPlace } from '../rehearsal/rehearsal-view.ts';
 import { blank, hanging, type Line, piece } from '../text/lines.ts';
-import type { FaultLine } from '../view-state.ts';
 
 interface FaultsProps {
   readonly columns: number;

@@ -8,10 +8,9 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
 import { withoutRpc } from '../../views/words.ts';
 import { targetNodes } from '../actions/marks.ts';
-import type { Binding } from '../binding.ts';
-import type { SupportPlan, SupportWanted } from '../data-sources.ts';
+import type { SupportPlan, SupportWanted } from '../core/data-sources.ts';
+import { type Binding, clusterTitle, type Screen } from '../core/screen.ts';
 import { fitNames } from '../format/cells.ts';
-import { clusterTitle } from '../format/header.ts';
 import {
   type ChoiceRow,
   changeChoice,
@@ -21,7 +20,6 @@ import {
 } from '../pages/choice-rows.ts';
 import { openPage, pageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import type { Screen } from '../screen.ts';
 import { exactCommandLines } from '../text/commands.ts';
 import { blank, hanging, type Line, lineOf, piece, statusGlyphs, type Tone } from '../text/lines.ts';
 

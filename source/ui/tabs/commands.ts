@@ -1,10 +1,12 @@
 import type { LogSource } from '../../domain/logs/source.ts';
+import type { TabName } from '../../views/sheet.ts';
 import { type TabChoices, withSecretsHidden } from '../../views/tabs/tab.ts';
-import { type TabName, tabNames } from '../../views/tabs/tabs.ts';
+import { tabNames } from '../../views/tabs/tabs.ts';
+import { pageOfTab, tabOfPage, tabPages } from '../core/page-names.ts';
+import type { NodeScreenView } from '../core/page-states.ts';
+import type { Screen } from '../core/screen.ts';
 import { changeLog, followAgain } from '../logs/commands.ts';
 import { closeAllPages, openFilterField, openPage, pageView, topPage } from '../pages/commands.ts';
-import type { Screen } from '../screen.ts';
-import { type NodeScreenView, pageOfTab, tabOfPage, tabPages } from './node-view.ts';
 import { tabCommands } from './tab-state.ts';
 
 function changeNodeScreen(screen: Screen, change: Partial<NodeScreenView>): void {

@@ -10,10 +10,9 @@ import {
 import { readingOf } from '../../state/tabs/tab-store.ts';
 import { keyOfEntry, keyOfName, pathOfEntry, whyNotOpened } from '../../views/tabs/file-entries.ts';
 import type { TabChoices } from '../../views/tabs/tab.ts';
-import { type Binding, planned } from '../binding.ts';
+import { type Binding, planned, type Screen } from '../core/screen.ts';
 import { changePage, closePageField, openPageField } from '../pages/commands.ts';
 import type { FieldDefinition } from '../pages/page.ts';
-import type { Screen } from '../screen.ts';
 import { chooseInTab, shownTab } from './commands.ts';
 import { sheetRowAtCursor } from './tab-state.ts';
 

@@ -1,7 +1,7 @@
 import { displayWidth } from '../../text/width.ts';
-import { type TabName, tabNames, tabTitles } from '../../views/tabs/tabs.ts';
+import type { TabName } from '../../views/sheet.ts';
+import { tabNames, tabTitles } from '../../views/tabs/tabs.ts';
 import { type Line, piece } from '../text/lines.ts';
-import { showTab } from './commands.ts';
 
 /** The key that opens a tab from any other tab; null if it has none. */
 export function keyOfTab(tab: TabName): string | null {
@@ -42,9 +42,7 @@ export function tabBar(name: string, open: TabName, columns: number): Line {
     piece(before, 'bold'),
     piece(isFirst ? '  ' : '‹ ', 'dim'),
     ...shown.map((tab) =>
-      tab === open
-        ? piece(`▸${labelOf(tab)} `, 'accent')
-        : piece(` ${labelOf(tab)} `, 'dim', (screen) => showTab(screen, tab)),
+      tab === open ? piece(`▸${labelOf(tab)} `, 'accent') : piece(` ${labelOf(tab)} `, 'dim', { tab }),
     ),
     piece(isLast ? '' : '›', 'dim'),
   ];

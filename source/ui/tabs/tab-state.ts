@@ -3,13 +3,13 @@ import { errorOf, isNotAllowed } from '../../domain/loaded.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import type { WantedTab } from '../../state/tabs/tab-reader.ts';
 import { readingOf } from '../../state/tabs/tab-store.ts';
-import { filterSheet, type Sheet, type SheetRow } from '../../views/sheet.ts';
+import { filterSheet, type Sheet, type SheetRow, type TabName } from '../../views/sheet.ts';
 import type { TabInput } from '../../views/tabs/tab.ts';
-import { type TabName, tabs } from '../../views/tabs/tabs.ts';
+import { tabs } from '../../views/tabs/tabs.ts';
 import { commandOf, partOf } from '../../views/tabs/wanted.ts';
+import { pageOfTab, tabOfPage } from '../core/page-names.ts';
+import type { Screen } from '../core/screen.ts';
 import { pageView } from '../pages/commands.ts';
-import type { Screen } from '../screen.ts';
-import { pageOfTab, tabOfPage } from './node-view.ts';
 
 /** The node whose screen is open; null if it has disappeared. */
 export function shownNode(screen: Screen): NodeRecord | null {

@@ -1,13 +1,13 @@
 import type { CheckStatus } from '../../domain/preflight/plan.ts';
 import { displayWidth, toWidth, wrapWords } from '../../text/width.ts';
+import type { TabName } from '../../views/sheet.ts';
 import type { Key } from '../input/keys.ts';
-import type { Screen } from '../screen.ts';
 
 /** The style of a piece: a plain style, the accent for keys and the focus, a check's status, or a graph's colour. */
 export type Tone = 'plain' | 'dim' | 'bold' | 'accent' | CheckStatus | 'cpu' | 'memory';
 
-/** What a click on a text does: the same as a key, or something that no single key does. */
-export type Press = Key | ((screen: Screen) => void);
+/** A click on a text presses a key or opens a tab. */
+export type Press = Key | { readonly tab: TabName };
 
 export interface Piece {
   readonly text: string;

@@ -3,7 +3,7 @@ import type { TimelineEntry } from '../../domain/timeline/types.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
 import { dayAndMinute } from '../../views/timeline/words.ts';
-import type { Screen } from '../screen.ts';
+import type { Screen } from '../core/screen.ts';
 import { blank, type Line, piece } from '../text/lines.ts';
 
 /** What a column of a strip shows, the most important first. The glyphs differ, so they work without colours. */

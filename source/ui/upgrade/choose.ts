@@ -1,11 +1,11 @@
 import { userKey } from '../../domain/own-keys.ts';
+import type { Screen } from '../core/screen.ts';
 import { changePage, openPageField } from '../pages/commands.ts';
+import { changeChoices, readOnly, upgradeViewOf } from '../pages/upgrade-view.ts';
 import { takeBackPowerOverride } from '../power/override.ts';
-import type { Screen } from '../screen.ts';
-import { chosenKubernetes } from '../upgrade-k8s/chosen.ts';
+import { chosenKubernetes } from './kubernetes/chosen.ts';
 import { hasBothRoles, plannedNode } from './nodes-page.ts';
 import { checkAtCursor, selectedOfKubernetes, wordsToOverride } from './preflight-page.ts';
-import { changeChoices, readOnly, upgradeViewOf } from './upgrade-view.ts';
 
 /** The nodes to upgrade, in order. */
 const upgraded = (screen: Screen): readonly string[] =>

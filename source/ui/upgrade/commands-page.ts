@@ -2,15 +2,15 @@ import { userKey } from '../../domain/own-keys.ts';
 import type { NodePlan, Plan, PlannedStep } from '../../domain/preflight/plan.ts';
 import { ownProgram } from '../../domain/preflight/planned-commands.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
+import type { Screen } from '../core/screen.ts';
 import type { PageContent } from '../pages/page.ts';
+import { overriddenOf, planVerdict } from '../pages/plan-lines.ts';
+import { whyNoBegin } from '../pages/upgrade-view.ts';
 import { whyNoPowerBegin } from '../power/commands.ts';
-import { whyNoBegin } from '../run/commands.ts';
-import type { Screen } from '../screen.ts';
 import { plannedStepLines, type StepText } from '../text/commands.ts';
 import { hanging, type Tone } from '../text/lines.ts';
-import { chosenKubernetes, wizardPlan } from '../upgrade-k8s/chosen.ts';
-import { kubernetesCommands, kubernetesCommandTexts } from '../upgrade-k8s/plan-pages.ts';
-import { overriddenOf, planVerdict } from './plan-lines.ts';
+import { chosenKubernetes, wizardPlan } from './kubernetes/chosen.ts';
+import { kubernetesCommands, kubernetesCommandTexts } from './kubernetes/plan-pages.ts';
 import { targetText } from './target-page.ts';
 
 /** The nodes that go down in a step: those whose own command is in it. */

@@ -1,50 +1,27 @@
 import type { UpgradeTarget } from '../../domain/image-reference.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import type { Choices } from '../../domain/preflight/plan.ts';
+import { wizardPages } from '../core/page-names.ts';
+import type { Screen } from '../core/screen.ts';
 import { fileName } from '../format/file-name.ts';
 import { changePage, closePage, openPageField } from '../pages/commands.ts';
-import { isRunThere, isRunUnderWay } from '../run/page-view.ts';
-import type { Screen } from '../screen.ts';
-import { chosenKubernetes, forgetKubernetes } from '../upgrade-k8s/chosen.ts';
-import { nextFinding, openPulls, plannedPulls } from './preflight-page.ts';
-import { hasTarget, isReadingVersions, targetCursor, targetRows, targetText } from './target-page.ts';
+import { isRunUnderWay } from '../pages/run-view.ts';
 import {
   changeChoices,
   changeUpgrade,
   goToPage,
   isWizardOpen,
-  pageOfStep,
+  openWizard,
   readOnly,
+  showReleases,
   upgradeViewOf,
-  wizardPages,
-} from './upgrade-view.ts';
-
-/**
- * Opens the wizard in place of all other pages: on its last step, or on an existing run. Starts reading the data for the plan, and looks for an
- * unfinished run.
- */
-export function openWizard(screen: Screen): void {
-  const { run } = screen.upgrade;
-  const { page, planPage } = upgradeViewOf(screen);
-  if (isRunThere(run.getState())) goToPage(screen, 'run');
-  else if (page === 'run') goToPage(screen, planPage);
-  const { pages } = screen.view.getState();
-  screen.view.setState({ pages: [pageOfStep(screen, upgradeViewOf(screen).page)] });
-  for (const closed of pages) screen.pageClosed(closed);
-  screen.upgrade.start();
-  run.open();
-  void screen.upgrade.releaseList?.refresh().then((outcome) => showReleases(screen, outcome));
-}
+} from '../pages/upgrade-view.ts';
+import { chosenKubernetes, forgetKubernetes } from './kubernetes/chosen.ts';
+import { nextFinding, openPulls, plannedPulls } from './preflight-page.ts';
+import { hasTarget, isReadingVersions, targetCursor, targetRows, targetText } from './target-page.ts';
 
 export function whyNoUpdate(screen: Screen): string | null {
   return screen.upgrade.releaseList === null ? 'the practice cluster has no Image Factory' : null;
-}
-
-function showReleases(screen: Screen, outcome: string | null): void {
-  if (outcome === null) return;
-  // The plan does not subscribe to the release table. A new object with the same choices makes it update.
-  changeChoices(screen, {});
-  screen.tell(outcome);
 }
 
 /** Gets the newest releases and updates the plan. */

@@ -1,8 +1,9 @@
-import { nameOfCluster } from '../format/header.ts';
+import { nameOfCluster } from '../core/screen.ts';
 import { closePageField, keepField } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import { saveField } from '../pages/save-field.ts';
+import { changeChoices, upgradeViewOf } from '../pages/upgrade-view.ts';
 import { overrideTyped } from '../power/override.ts';
 import { chooseTarget, startImagePull, stepPage } from './commands.ts';
 import { commandTexts } from './commands-page.ts';
@@ -14,7 +15,6 @@ import {
   wordsToOverride,
 } from './preflight-page.ts';
 import { readTypedTarget } from './target-page.ts';
-import { changeChoices, upgradeViewOf } from './upgrade-view.ts';
 
 export const saveCommandsField = saveField('commands', 'the commands', commandTexts);
 

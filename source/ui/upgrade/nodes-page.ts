@@ -4,17 +4,17 @@ import { editsText } from '../../domain/schematic-change.ts';
 import { extensionsText, howText, schematicChange } from '../../domain/upgrade/image-words.ts';
 import { allOf, counted } from '../../domain/words.ts';
 import { displayWidth } from '../../text/width.ts';
+import type { Screen } from '../core/screen.ts';
+import { cursorIndex } from '../core/view-state.ts';
 import { fitNames, roleText, unknownCell } from '../format/cells.ts';
 import { pageView } from '../pages/commands.ts';
 import type { PageContent } from '../pages/page.ts';
-import type { Screen } from '../screen.ts';
+import { findingLines, findingsAtNode, standingOf, stepLines } from '../pages/plan-lines.ts';
 import { type ColumnLayout, cellText, columnGap, placeColumns } from '../text/columns.ts';
 import { quieted } from '../text/commands.ts';
 import { hanging, type Line, labelled, paragraphs, piece, statusGlyphs } from '../text/lines.ts';
-import { chosenKubernetes } from '../upgrade-k8s/chosen.ts';
-import { kubernetesNodes } from '../upgrade-k8s/plan-pages.ts';
-import { cursorIndex } from '../view-state.ts';
-import { findingLines, findingsAtNode, standingOf, stepLines } from './plan-lines.ts';
+import { chosenKubernetes } from './kubernetes/chosen.ts';
+import { kubernetesNodes } from './kubernetes/plan-pages.ts';
 
 function schematicText(choice: ImageChoice): string {
   return schematicChange(choice) ?? (choice.schematicBefore === null ? 'none' : 'unchanged');

@@ -1,17 +1,17 @@
+import type { Screen } from '../core/screen.ts';
 import { fieldByKind } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { runOf } from '../run/page-view.ts';
-import type { Screen } from '../screen.ts';
+import { findingLines } from '../pages/plan-lines.ts';
+import { runOf } from '../pages/run-view.ts';
+import { upgradeViewOf } from '../pages/upgrade-view.ts';
 import { blank, hanging, type Line, statusGlyphs } from '../text/lines.ts';
-import { kubernetesField } from '../upgrade-k8s/commands.ts';
 import { leaveWizard } from './commands.ts';
 import { commandsContent } from './commands-page.ts';
 import { overrideField, pullField, saveCommandsField, targetField } from './fields.ts';
+import { kubernetesField } from './kubernetes/commands.ts';
 import { nodesContent } from './nodes-page.ts';
-import { findingLines } from './plan-lines.ts';
 import { preflightContent, pullContent } from './preflight-page.ts';
 import { stepsLine, targetContent } from './target-page.ts';
-import { upgradeViewOf } from './upgrade-view.ts';
 
 /** All checks made before the current node, with all findings. */
 function checksOfRun(screen: Screen, columns: number): PageContent {

@@ -1,13 +1,14 @@
 import { userKey } from '../../domain/own-keys.ts';
 import type { PowerCheck } from '../../domain/power/types.ts';
 import { nextBlockers } from '../../domain/preflight/finding.ts';
-import type { Check, Finding, NodePlan, Plan, PlannedCommand } from '../../domain/preflight/plan.ts';
-import type { Pull, Survey } from '../../domain/preflight/survey.ts';
+import type { Check, NodePlan, Plan, PlannedCommand } from '../../domain/preflight/plan.ts';
+import type { Finding, Pull, Survey } from '../../domain/preflight/survey.ts';
 import { counted } from '../../domain/words.ts';
+import type { Screen } from '../core/screen.ts';
 import { pageView } from '../pages/commands.ts';
 import type { PageContent } from '../pages/page.ts';
+import { countsText, findingLines } from '../pages/plan-lines.ts';
 import { overrideWords } from '../power/override.ts';
-import type { Screen } from '../screen.ts';
 import {
   foldedText,
   formatCheckRows,
@@ -18,8 +19,7 @@ import {
 } from '../text/check-lines.ts';
 import { plannedStepLines } from '../text/commands.ts';
 import { blank, hanging, type Line, lineOf, statusGlyphs, type Tone } from '../text/lines.ts';
-import { chosenKubernetes, wizardPlan } from '../upgrade-k8s/chosen.ts';
-import { countsText, findingLines } from './plan-lines.ts';
+import { chosenKubernetes, wizardPlan } from './kubernetes/chosen.ts';
 
 interface PlannedPull {
   readonly node: NodePlan;

@@ -1,7 +1,7 @@
+import type { Screen } from '../core/screen.ts';
+import type { ViewState } from '../core/view-state.ts';
 import { powerNow } from '../power/plan.ts';
-import type { Screen } from '../screen.ts';
-import { wizardPlan } from '../upgrade-k8s/chosen.ts';
-import type { ViewState } from '../view-state.ts';
+import { wizardPlan } from './kubernetes/chosen.ts';
 
 /** A refresh starts a dozen talosctl, so the pause doubles while the plan stays blocked. In ms. */
 const pauseMs = { first: 15_000, max: 120_000 };

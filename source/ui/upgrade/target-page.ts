@@ -1,5 +1,4 @@
-import type { UpgradeTarget } from '../../domain/image-reference.ts';
-import { parseImage } from '../../domain/image-reference.ts';
+import { parseImage, type UpgradeTarget } from '../../domain/image-reference.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { isVersion } from '../../domain/minors.ts';
 import { type NodeRecord, nodeName, triesUntilUnhealthy } from '../../domain/node.ts';
@@ -13,15 +12,15 @@ import { allOf, counted } from '../../domain/words.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
+import { type WizardPage, wizardPages } from '../core/page-names.ts';
+import type { Screen } from '../core/screen.ts';
 import { pageView } from '../pages/commands.ts';
 import type { PageContent } from '../pages/page.ts';
-import { runOf } from '../run/page-view.ts';
-import type { Screen } from '../screen.ts';
+import { findingLines, pathLines, verdictInShort } from '../pages/plan-lines.ts';
+import { runOf } from '../pages/run-view.ts';
 import { hanging, type Line, labelled, lineOf, type Piece, piece, textOf } from '../text/lines.ts';
-import { chosenKubernetes, wizardPlan } from '../upgrade-k8s/chosen.ts';
-import { kubernetesCells, kubernetesPathLines, nodeVersions } from '../upgrade-k8s/targets.ts';
-import { findingLines, pathLines, verdictInShort } from './plan-lines.ts';
-import { type WizardPage, wizardPages } from './upgrade-view.ts';
+import { chosenKubernetes, wizardPlan } from './kubernetes/chosen.ts';
+import { kubernetesCells, kubernetesPathLines, nodeVersions } from './kubernetes/targets.ts';
 
 /** A target to choose, or the row for entering another one. */
 export interface TargetRow {

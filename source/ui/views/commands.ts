@@ -3,10 +3,10 @@ import { serviceLog } from '../../domain/logs/source.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import type { ViewAction } from '../../views/view.ts';
 import { type ViewName, viewOf } from '../../views/views.ts';
+import type { Screen } from '../core/screen.ts';
 import { openPage } from '../pages/commands.ts';
-import type { Screen } from '../screen.ts';
+import { nodeAtCursor, readingsOf, tableOf, viewInputOf, viewRowAtCursor } from '../pages/view-table.ts';
 import { showTabLog } from '../tabs/commands.ts';
-import { nodeAtCursor, readingsOf, tableOf, viewInputOf, viewRowAtCursor } from './shown.ts';
 
 /** Opens the page with the cursor on the selected node's row, and reads what it shows. */
 export function openView(screen: Screen, name: ViewName): void {

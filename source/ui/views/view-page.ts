@@ -3,17 +3,16 @@ import { displayWidth } from '../../text/width.ts';
 import type { Detail } from '../../views/sheet.ts';
 import type { ViewVerdict } from '../../views/view.ts';
 import { type ViewName, viewOf } from '../../views/views.ts';
-import { clusterTitle } from '../format/header.ts';
+import { clusterTitle, type Screen } from '../core/screen.ts';
 import { shareOf } from '../format/layout.ts';
 import { filterField, pageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import type { Screen } from '../screen.ts';
+import { readingsOf, tableOf, viewInputOf, viewRowAtCursor } from '../pages/view-table.ts';
 import { detailLines, rowIndent, sectionLines, tableWidth } from '../tabs/sheet-lines.ts';
 import { exactCommandLines } from '../text/commands.ts';
 import { keyLines } from '../text/key-lines.ts';
 import { blank, hanging, type Line, piece, type Tone } from '../text/lines.ts';
 import { outlookOf } from './commands.ts';
-import { readingsOf, tableOf, viewInputOf, viewRowAtCursor } from './shown.ts';
 
 const gravities = {
   fine: { glyph: '✔', tone: 'passed' },

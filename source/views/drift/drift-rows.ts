@@ -1,4 +1,4 @@
-import { type Difference, placeText, sharedDifferences } from '../../domain/drift/difference.ts';
+import { type Difference, placeText } from '../../domain/drift/difference.ts';
 import {
   type DriftState,
   type DriftWord,
@@ -8,6 +8,7 @@ import {
   type FolderView,
   type MissingPart,
   type NodeComparison,
+  sharedDifferences,
 } from '../../domain/drift/drift-state.ts';
 import type { Pending } from '../../domain/drift/node-drift.ts';
 import { userKey } from '../../domain/own-keys.ts';

@@ -1,11 +1,6 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { type Assignments, answerLines, assignmentLines } from '../../domain/drift/assignment.ts';
-import {
-  type Difference,
-  type KeyStep,
-  placeText,
-  sharedDifferences,
-} from '../../domain/drift/difference.ts';
+import { type Difference, type KeyStep, placeText } from '../../domain/drift/difference.ts';
 import {
   askedCommand,
   type DriftState,
@@ -13,6 +8,7 @@ import {
   type FolderPlace,
   type FolderView,
   placeIn,
+  sharedDifferences,
 } from '../../domain/drift/drift-state.ts';
 import { behindOf, effectOf, meaningOf } from '../../domain/drift/meaning.ts';
 import { lastValue } from '../../domain/loaded.ts';

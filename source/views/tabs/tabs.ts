@@ -1,4 +1,5 @@
 import { etcdTab } from '../etcd.ts';
+import type { TabName } from '../sheet.ts';
 import { configurationTab } from './configuration-tab.ts';
 import { containersTab } from './containers-tab.ts';
 import { diagnosticsTab } from './diagnostics-tab.ts';
@@ -29,9 +30,8 @@ export const tabs = {
   resources: resourcesTab,
   events: eventsTab,
   security: securityTab,
-} as const;
+} as const satisfies Record<TabName, unknown>;
 
-export type TabName = keyof typeof tabs;
 export const tabNames = Object.keys(tabs) as readonly TabName[];
 
 /** As the tab bar has them. */

@@ -3,8 +3,8 @@ import { planDeleteNode, planDrain } from '../../../source/domain/actions/plan-n
 import { loading, withError } from '../../../source/domain/loaded.ts';
 import { makePowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import type { PowerOverride, PowerTask } from '../../../source/domain/power/types.ts';
-import type { Check, Finding, PlanInput } from '../../../source/domain/preflight/plan.ts';
-import type { KubernetesReport } from '../../../source/domain/preflight/survey.ts';
+import type { Check, PlanInput } from '../../../source/domain/preflight/plan.ts';
+import type { Finding, KubernetesReport } from '../../../source/domain/preflight/survey.ts';
 import { begin } from '../../../source/domain/run/machine.ts';
 import { powerRunPlan } from '../../../source/domain/run/plan-run.ts';
 import { recheck } from '../../../source/domain/run/recheck.ts';

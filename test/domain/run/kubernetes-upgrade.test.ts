@@ -6,7 +6,7 @@ import { nextOf, reportOf } from '../../../source/domain/run/report.ts';
 import { reportMarkdown } from '../../../source/domain/run/report-text.ts';
 import type { RunTask } from '../../../source/domain/run/types.ts';
 import { confirmWords, phaseWords } from '../../../source/domain/run/words.ts';
-import type { KubernetesPart } from '../../../source/domain/upgrade-k8s/images.ts';
+import type { KubernetesPart } from '../../../source/domain/upgrade-k8s/pods.ts';
 import { ours, startedAt } from '../../commands/upgrade/plain/plain-lab.ts';
 import { applyPlan, beforeApply, has, replacement } from './apply-lab.ts';
 import { stepsPlan } from './power-lab.ts';

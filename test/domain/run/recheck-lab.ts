@@ -1,6 +1,7 @@
 import { begin } from '../../../source/domain/run/machine.ts';
 import { runPlanOf } from '../../../source/domain/run/plan-run.ts';
-import { type Rechecked, recheck } from '../../../source/domain/run/recheck.ts';
+import { recheck } from '../../../source/domain/run/recheck.ts';
+import type { Rechecked } from '../../../source/domain/run/recheck-power.ts';
 import type {
   Action,
   Before,

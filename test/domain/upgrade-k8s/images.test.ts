@@ -4,11 +4,11 @@ import type { StaticPod } from '../../../source/domain/tabs/containers.ts';
 import {
   goesBack,
   imageChanges,
-  type KubernetesPart,
   kubernetesTarget,
   manifestsAfter,
   unmetConditions,
 } from '../../../source/domain/upgrade-k8s/images.ts';
+import type { KubernetesPart } from '../../../source/domain/upgrade-k8s/pods.ts';
 
 const main = (machine: object, cluster: object = {}) => ({
   kind: 'v1alpha1',

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type KubernetesPart, kubernetesParts } from '../../../source/domain/upgrade-k8s/images.ts';
+import { type KubernetesPart, kubernetesParts } from '../../../source/domain/upgrade-k8s/pods.ts';
 import { type ControlPlaneNow, stepBlockers } from '../../../source/domain/upgrade-k8s/step-blockers.ts';
 
 const down = { kind: 'down', why: '/readyz is not responding' } as const;

@@ -5,7 +5,7 @@ import { makePowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import type { PlanInput } from '../../../source/domain/preflight/plan.ts';
 import type { MachineConfiguration } from '../../../source/domain/preflight/survey.ts';
 import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
-import { kubernetesParts } from '../../../source/domain/upgrade-k8s/images.ts';
+import { kubernetesParts } from '../../../source/domain/upgrade-k8s/pods.ts';
 import { defaultChanges } from '../../../source/domain/upgrade-k8s/talos-default.ts';
 import { denied, ok } from '../../helpers/nodes.ts';
 import { checkOf, controlPlanes, makeInput, readSurvey, workers } from '../../helpers/plans.ts';

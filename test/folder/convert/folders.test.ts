@@ -6,12 +6,8 @@ import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { Conversion } from '../../../source/domain/convert/conversion.ts';
 import { convertFolder } from '../../../source/folder/convert/convert-folder.ts';
 import { olderTalosctl } from '../../../source/folder/convert/other-users.ts';
-import {
-  type ConvertedNode,
-  type ReadOptions,
-  readSourceFolder,
-  type SourceFolder,
-} from '../../../source/folder/convert/read-folder.ts';
+import { type ReadOptions, readSourceFolder } from '../../../source/folder/convert/read-folder.ts';
+import type { ConvertedNode, SourceFolder } from '../../../source/folder/convert/source-folder.ts';
 import { uncommitted, writeChanges } from '../../../source/folder/write.ts';
 import { type RunProgram, runProgram } from '../../../source/talosctl/child.ts';
 import { documentsOf, publicKeyOf, recorded } from '../../helpers/configurations.ts';

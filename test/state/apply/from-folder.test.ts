@@ -2,9 +2,14 @@ import { describe, expect, it } from 'vitest';
 import type { Deletion, Difference } from '../../../source/domain/drift/difference.ts';
 import type { FolderReading } from '../../../source/domain/drift/drift-state.ts';
 import { factsOf } from '../../../source/domain/drift/facts-of.ts';
-import { matchFolder, type NewText, textFromFolder } from '../../../source/state/apply/from-folder.ts';
+import {
+  type Kept,
+  matchFolder,
+  type NewText,
+  textFromFolder,
+} from '../../../source/state/apply/from-folder.ts';
 import { makeChange } from '../../../source/state/apply/make-change.ts';
-import { type Kept, whyPending } from '../../../source/state/apply/node-has.ts';
+import { whyPending } from '../../../source/state/apply/node-has.ts';
 import { documentsOf, publicKeyOf } from '../../helpers/configurations.ts';
 import { makeNode } from '../../helpers/nodes.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { kubernetesParts } from '../../../source/domain/upgrade-k8s/images.ts';
+import { kubernetesParts } from '../../../source/domain/upgrade-k8s/pods.ts';
 import { createClient } from '../../../source/talosctl/client.ts';
 import { readConfigurations } from '../../../source/talosctl/parse/machine-configuration.ts';
 import { recorded } from '../../helpers/configurations.ts';

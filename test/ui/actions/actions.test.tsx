@@ -3,7 +3,7 @@ import type { ActionRequest } from '../../../source/domain/actions/types.ts';
 import { serviceLog } from '../../../source/domain/logs/source.ts';
 import type { Service } from '../../../source/domain/node.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import { focusOf } from '../../../source/ui/view-state.ts';
+import { focusOf } from '../../../source/ui/core/view-state.ts';
 import { type AppFrame, type AppFrameOptions, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode, makeNode, readAt } from '../../helpers/nodes.ts';

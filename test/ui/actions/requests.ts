@@ -6,7 +6,7 @@ import type {
   ActionState,
   ActionStep,
 } from '../../../source/domain/actions/types.ts';
-import type { ActionsSource } from '../../../source/ui/data-sources.ts';
+import type { ActionsSource } from '../../../source/ui/core/data-sources.ts';
 import { readAt } from '../../helpers/nodes.ts';
 
 const addresses: Readonly<Record<string, string>> = {

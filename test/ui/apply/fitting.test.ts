@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { fitting } from '../../../source/ui/apply/bindings.ts';
+import { fitting } from '../../../source/ui/keys/apply.ts';
 
 const file = '~/.local/state/talos-tui/edits/homelab/ryzen.yaml';
 

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import type { RenewalState } from '../../../source/state/certificate/renewal.ts';
-import type { CertificateSource, ContextsSource } from '../../../source/ui/data-sources.ts';
+import type { CertificateSource, ContextsSource } from '../../../source/ui/core/data-sources.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { readAt } from '../../helpers/nodes.ts';

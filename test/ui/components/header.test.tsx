@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { displayWidth } from '../../../source/text/width.ts';
-import { Header } from '../../../source/ui/components/header.tsx';
+import { Header } from '../../../source/ui/screens/header.tsx';
 import { fakeEveryday } from '../../helpers/everyday.ts';
 import { renderPart } from '../../helpers/frames.tsx';
 import { unmountAllFrames } from '../../helpers/render.tsx';

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { NodeTable } from '../../../source/ui/components/node-table.tsx';
+import { NodeTable } from '../../../source/ui/overview/node-table.tsx';
 import { fakeEveryday } from '../../helpers/everyday.ts';
 import { renderPart } from '../../helpers/frames.tsx';
 import { expectFits } from '../../helpers/pictures.ts';

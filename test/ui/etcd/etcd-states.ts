@@ -1,7 +1,7 @@
 import type { ActionPlan, ActionRequest, ActionStep } from '../../../source/domain/actions/types.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import type { ActionsSource } from '../../../source/ui/data-sources.ts';
+import type { ActionsSource } from '../../../source/ui/core/data-sources.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { fakeEveryday } from '../../helpers/everyday.ts';
 import {

@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import type { FilesSource } from '../../../source/ui/data-sources.ts';
+import type { FilesSource } from '../../../source/ui/core/data-sources.ts';
 import { renderApp } from '../../helpers/app.tsx';
 import { fakeEveryday } from '../../helpers/everyday.ts';
 import { readAt } from '../../helpers/nodes.ts';

@@ -1,10 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { timeSince } from '../../../source/domain/age.ts';
-import { type LayoutNeeds, layoutScreen } from '../../../source/ui/format/layout.ts';
-import { stateLine } from '../../../source/ui/services.ts';
+import { stateLine } from '../../../source/ui/core/services.ts';
+import { type LayoutNeeds, layoutScreen, panes } from '../../../source/ui/format/layout.ts';
 import { textOf } from '../../../source/ui/text/lines.ts';
-import { panes } from '../../../source/ui/view-state.ts';
 
 const needs: LayoutNeeds = {
   columns: 120,

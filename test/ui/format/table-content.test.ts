@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { newNode } from '../../../source/domain/node.ts';
+import { listedOrder } from '../../../source/ui/format/rows.ts';
 import { tableContent } from '../../../source/ui/format/table-content.ts';
-import { listedOrder } from '../../../source/ui/rows.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { compared, folderRead } from '../../helpers/drift.ts';
 import { noDrift } from '../../helpers/everyday.ts';

@@ -2,7 +2,7 @@ import { createStore } from 'zustand/vanilla';
 import { planKubeconfig } from '../../../source/domain/kubeconfig/plan-kubeconfig.ts';
 import type { FileSummary, Offered } from '../../../source/domain/kubeconfig/types.ts';
 import type { KubeconfigState, KubeconfigWritten } from '../../../source/state/kubeconfig/kubeconfig.ts';
-import type { KubeconfigSource, KubeconfigWanted } from '../../../source/ui/data-sources.ts';
+import type { KubeconfigSource, KubeconfigWanted } from '../../../source/ui/core/data-sources.ts';
 
 export const offered: Offered = {
   cluster: 'homelab',

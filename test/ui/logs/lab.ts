@@ -1,9 +1,13 @@
 import { createArchive, type LogArchive } from '../../../source/domain/logs/archive.ts';
 import type { LinePlace } from '../../../source/domain/logs/order.ts';
 import { type LogSource, serviceLog } from '../../../source/domain/logs/source.ts';
-import { initialLogView, type LogView } from '../../../source/ui/logs/log-view.ts';
+import {
+  type HeightOf,
+  initialLogView,
+  type LogView,
+  type WindowSize,
+} from '../../../source/ui/core/log-view.ts';
 import { createLogReader } from '../../../source/ui/logs/reader.ts';
-import type { HeightOf, WindowSize } from '../../../source/ui/logs/window.ts';
 import { appendLines } from '../../helpers/log-lines.ts';
 import { readAt } from '../../helpers/nodes.ts';
 

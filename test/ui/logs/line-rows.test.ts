@@ -2,12 +2,12 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sanitizeLine } from '../../../source/text/sanitize.ts';
 import { displayWidth, graphemes } from '../../../source/text/width.ts';
+import type { Range } from '../../../source/ui/core/log-view.ts';
 import {
   type Body,
   bodyOf,
   cutRow,
   type PieceRow,
-  type Range,
   wrappedHeight,
   wrapRows,
 } from '../../../source/ui/logs/line-rows.ts';

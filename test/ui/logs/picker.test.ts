@@ -2,14 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { loading } from '../../../source/domain/loaded.ts';
 import { containerLog, serviceLog, sourceKey } from '../../../source/domain/logs/source.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
-import {
-  chosenPart,
-  type LogChoice,
-  logChoicesOf,
-  matching,
-  type Picker,
-  toggleChoice,
-} from '../../../source/ui/logs/picker.ts';
+import type { LogChoice, Picker } from '../../../source/ui/core/log-view.ts';
+import { chosenPart, logChoicesOf, matching, toggleChoice } from '../../../source/ui/logs/picker.ts';
 import { homelabNodes } from '../../helpers/cluster.ts';
 import { homelabNode, makeNode } from '../../helpers/nodes.ts';
 

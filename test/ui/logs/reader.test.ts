@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { serviceLog } from '../../../source/domain/logs/source.ts';
-import type { LogPause, LogView } from '../../../source/ui/logs/log-view.ts';
-import type { WindowSize } from '../../../source/ui/logs/window.ts';
+import type { LogPause, LogView, WindowSize } from '../../../source/ui/core/log-view.ts';
 import { kubelet, numbered, numberOf, type ReaderLab, readerLab, rowsOf } from './lab.ts';
 
 const rows = rowsOf(10);

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Loaded } from '../../../source/domain/loaded.ts';
 import { serviceLog } from '../../../source/domain/logs/source.ts';
-import type { FollowedLog } from '../../../source/state/logs/log-tail.ts';
+import type { FollowedLog } from '../../../source/state/logs/track.ts';
 import { displayWidth } from '../../../source/text/width.ts';
-import type { LogView } from '../../../source/ui/logs/log-view.ts';
+import type { LogView } from '../../../source/ui/core/log-view.ts';
 import { emptyText, logTitle, noLogText, troubleText } from '../../../source/ui/logs/title.ts';
 import { denied, homelabNode, silentMember } from '../../helpers/nodes.ts';
 import { etcd, kubelet, numbered, readerLab, rowsOf } from './lab.ts';

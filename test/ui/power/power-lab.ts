@@ -8,8 +8,8 @@ import {
   type PowerRequest,
   powerCheckIds,
 } from '../../../source/domain/power/types.ts';
-import type { Finding } from '../../../source/domain/preflight/plan.ts';
-import type { PowerSource } from '../../../source/ui/data-sources.ts';
+import type { Finding } from '../../../source/domain/preflight/survey.ts';
+import type { PowerSource } from '../../../source/ui/core/data-sources.ts';
 
 const titles: Readonly<Record<PowerCheckId, string>> = {
   session: 'may be done from here',

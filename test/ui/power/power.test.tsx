@@ -4,7 +4,7 @@ import type { PowerRequest } from '../../../source/domain/power/types.ts';
 import { begin as beginMachine } from '../../../source/domain/run/machine.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
-import { focusOf } from '../../../source/ui/view-state.ts';
+import { focusOf } from '../../../source/ui/core/view-state.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { homelabMembers, homelabNode, ok } from '../../helpers/nodes.ts';

@@ -3,9 +3,9 @@ import type { RecoveryChange, RecoveryGuide, RecoveryResult } from '../../../sou
 import type { RecoveryRequest } from '../../../source/domain/recovery/session.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { createRecoveries } from '../../../source/state/recovery/recoveries.ts';
-import { handleKey, handlePaste } from '../../../source/ui/handle-key.ts';
+import { focusOf } from '../../../source/ui/core/view-state.ts';
+import { handleKey, handlePaste } from '../../../source/ui/keys/handle-key.ts';
 import { wordsAfterQuit } from '../../../source/ui/run/quit.ts';
-import { focusOf } from '../../../source/ui/view-state.ts';
 import { type AppFrameOptions, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode } from '../../helpers/nodes.ts';

@@ -1,11 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { initialRehearsal, type RehearsalView } from '../../../source/ui/core/page-states.ts';
 import {
   faultAtCursor,
   faultPlace,
-  initialRehearsal,
   moveCursor,
   movePlace,
-  type RehearsalView,
   rehearsalRows,
   toggleFault,
 } from '../../../source/ui/rehearsal/rehearsal-view.ts';

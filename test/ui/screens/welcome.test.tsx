@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { Welcome } from '../../../source/ui/screens/welcome.tsx';
+import { Welcome } from '../../../source/ui/welcome.tsx';
 import { renderFrame, unmountAllFrames } from '../../helpers/render.tsx';
 
 afterEach(unmountAllFrames);

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import type { SupportPart, SupportState } from '../../../source/state/support/support-bundle.ts';
-import type { SupportSource, SupportWanted } from '../../../source/ui/data-sources.ts';
+import type { SupportSource, SupportWanted } from '../../../source/ui/core/data-sources.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { fakeEveryday } from '../../helpers/everyday.ts';

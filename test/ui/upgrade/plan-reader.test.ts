@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import type { Choices } from '../../../source/domain/preflight/plan.ts';
 import { selectNodes } from '../../../source/state/selectors.ts';
-import { createPlanReader } from '../../../source/ui/upgrade/upgrade-view.ts';
+import { createPlanReader } from '../../../source/ui/pages/upgrade-view.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { choices, fakeUpgrade, planFor } from '../../helpers/upgrade.ts';
 

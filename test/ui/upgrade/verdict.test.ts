@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
+import { pathLines, verdictInShort } from '../../../source/ui/pages/plan-lines.ts';
 import { textOf } from '../../../source/ui/text/lines.ts';
-import { pathLines, verdictInShort } from '../../../source/ui/upgrade/plan-lines.ts';
 import { makeInput } from '../../helpers/plans.ts';
 
 const planTo = (version: string) => makePlan(makeInput({ choices: { target: { version, image: null } } }));

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { TabName } from '../../../source/views/tabs/tabs.ts';
+import type { TabName } from '../../../source/views/sheet.ts';
 import { sheetOf } from '../../helpers/tabs.tsx';
 
 it.each<[TabName, string]>([

@@ -8,10 +8,10 @@ import { readTarget } from '../../../program/upgrade/target.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
 import { selectNodes } from '../../../state/selectors.ts';
 import { AppError } from '../../../text/errors.ts';
+import type { UpgradeSource } from '../../../ui/core/screen.ts';
 import { roleText } from '../../../ui/format/cells.ts';
-import type { UpgradeSource } from '../../../ui/screen.ts';
+import { pathLines, upgradePathText } from '../../../ui/pages/plan-lines.ts';
 import { textOf } from '../../../ui/text/lines.ts';
-import { pathLines, upgradePathText } from '../../../ui/upgrade/plan-lines.ts';
 import type { Dialogue } from '../../shared/dialogue.ts';
 import { option, type Question, type QuestionOption } from '../../shared/question.ts';
 

@@ -1,6 +1,7 @@
 import { openBlockers } from '../../../domain/preflight/finding.ts';
-import type { Check, Choices, Finding, Plan } from '../../../domain/preflight/plan.ts';
-import { planVerdict } from '../../../ui/upgrade/plan-lines.ts';
+import type { Check, Choices, Plan } from '../../../domain/preflight/plan.ts';
+import type { Finding } from '../../../domain/preflight/survey.ts';
+import { planVerdict } from '../../../ui/pages/plan-lines.ts';
 import { option } from '../../shared/question.ts';
 import { backOption, type Planning, pick } from './planning.ts';
 

@@ -8,9 +8,8 @@ import {
   notResponding,
   waiting,
 } from '../health.ts';
-import type { ActionWords, Kind } from '../kinds.ts';
-import type { Turn } from '../turn.ts';
 import type { Action, Before, Observation, Replacement, RunTask, StepEnd, StepVerdict } from '../types.ts';
+import type { ActionWords, Kind, Turn } from './kind.ts';
 
 /** Makes a configuration on trial permanent. */
 export const keepWords: ActionWords = {

@@ -11,8 +11,8 @@ import {
   stageReasons,
   waiting,
 } from '../health.ts';
-import type { Judged, Kind } from '../kinds.ts';
 import type { Before, Condition, Observation, PowerStepTask, StepEnd, StepVerdict } from '../types.ts';
+import type { Judged, Kind } from './kind.ts';
 
 type Power = Exclude<PowerStepTask, { readonly kind: 'apply' }>;
 

@@ -11,8 +11,6 @@ import {
   stageReasons,
   waiting,
 } from '../health.ts';
-import type { Kind } from '../kinds.ts';
-import type { Turn } from '../turn.ts';
 import type {
   Action,
   Before,
@@ -24,6 +22,7 @@ import type {
   StepEnd,
   StepVerdict,
 } from '../types.ts';
+import type { Kind, Turn } from './kind.ts';
 
 export const upgradeKind: Kind = {
   noun: 'upgrade',

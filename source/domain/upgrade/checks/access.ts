@@ -3,9 +3,9 @@ import { errorOf, lastValue } from '../../loaded.ts';
 import { isVersion } from '../../minors.ts';
 import { namesOf } from '../../preflight/answers.ts';
 import { finding } from '../../preflight/finding.ts';
-import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
+import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { programFor, skewOf } from '../../preflight/planned-commands.ts';
-import type { TalosctlProgram } from '../../preflight/survey.ts';
+import type { Finding, TalosctlProgram } from '../../preflight/survey.ts';
 import { type CheckRule, conclude, type Draft, targetsOf } from './check.ts';
 
 /** Required for upgrading, pulling an image and getting the kubeconfig (docs/dev/talos.md, "Reading"). */

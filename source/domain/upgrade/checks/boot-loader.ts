@@ -3,8 +3,8 @@ import { isFrom } from '../../minors.ts';
 import { answersOf, readingText, unreadFindings } from '../../preflight/answers.ts';
 import { finding } from '../../preflight/finding.ts';
 import { nextBootFindings } from '../../preflight/next-boot.ts';
-import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
-import { type NodeSurvey, surveyOf } from '../../preflight/survey.ts';
+import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
+import { type Finding, type NodeSurvey, surveyOf } from '../../preflight/survey.ts';
 import { type CheckRule, conclude, drainModeOf, targetsOf } from './check.ts';
 
 const what = 'the boot loader';

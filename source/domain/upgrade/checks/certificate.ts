@@ -2,7 +2,8 @@ import { talosctlLine } from '../../command-line.ts';
 import { examineCertificate as talosconfigCheck } from '../../doctor/access.ts';
 import { remedyOf } from '../../doctor/finding.ts';
 import { finding } from '../../preflight/finding.ts';
-import type { Finding, PlanInput } from '../../preflight/plan.ts';
+import type { PlanInput } from '../../preflight/plan.ts';
+import type { Finding } from '../../preflight/survey.ts';
 import { counted } from '../../words.ts';
 import { type CheckRule, conclude, type Draft, targetsOf } from './check.ts';
 

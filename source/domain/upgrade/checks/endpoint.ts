@@ -7,9 +7,9 @@ import {
 } from '../../preflight/check-endpoints.ts';
 import { endpointFor } from '../../preflight/endpoint.ts';
 import { finding } from '../../preflight/finding.ts';
-import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
+import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
-import { surveyOf } from '../../preflight/survey.ts';
+import { type Finding, surveyOf } from '../../preflight/survey.ts';
 import { type CheckRule, conclude, targetsOf } from './check.ts';
 
 /** Only the user can know where a tunnel ends. */

@@ -1,8 +1,9 @@
 import { namesOf } from '../../preflight/answers.ts';
 import { checkEtcdMembers } from '../../preflight/check-etcd.ts';
 import { finding } from '../../preflight/finding.ts';
-import type { Finding, NodePlan, PlanInput, TalosStep } from '../../preflight/plan.ts';
+import type { NodePlan, PlanInput, TalosStep } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
+import type { Finding } from '../../preflight/survey.ts';
 import { releaseOf } from '../../releases.ts';
 import { type CheckRule, conclude, type Draft, listDownNodes, targetsOf } from './check.ts';
 

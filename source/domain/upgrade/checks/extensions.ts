@@ -1,8 +1,8 @@
 import { lastValue } from '../../loaded.ts';
 import { answersOf, readingText } from '../../preflight/answers.ts';
 import { finding, overridable } from '../../preflight/finding.ts';
-import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
-import { type MachineConfiguration, surveyOf } from '../../preflight/survey.ts';
+import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
+import { type Finding, type MachineConfiguration, surveyOf } from '../../preflight/survey.ts';
 import { editedExtensions, editsText, extensionName, extensionsAfterEdits } from '../../schematic-change.ts';
 import { listed } from '../../words.ts';
 import { extensionNeeds, neededByStorage } from '../extension-needs.ts';

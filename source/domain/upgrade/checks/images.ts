@@ -9,8 +9,8 @@ import {
   unreadFindings,
 } from '../../preflight/answers.ts';
 import { finding } from '../../preflight/finding.ts';
-import type { Finding, ImageChoice, NodePlan, PlanInput } from '../../preflight/plan.ts';
-import { type Pull, surveyOf } from '../../preflight/survey.ts';
+import type { ImageChoice, NodePlan, PlanInput } from '../../preflight/plan.ts';
+import { type Finding, type Pull, surveyOf } from '../../preflight/survey.ts';
 import { allOf, counted } from '../../words.ts';
 import { pendingImageFact, staleImageFacts } from '../running-image.ts';
 import { type CheckRule, conclude, targetsOf } from './check.ts';

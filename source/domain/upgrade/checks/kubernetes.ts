@@ -8,8 +8,8 @@ import { answersOf, factsAt, forAll, readingText, unreadFindings } from '../../p
 import { stuckAt } from '../../preflight/availability.ts';
 import { finding, overridable } from '../../preflight/finding.ts';
 import { foundOn, kubernetesName, kubernetesOf } from '../../preflight/kubernetes-state.ts';
-import type { Finding, KubernetesStep, NodePlan, PlanInput, TalosStep } from '../../preflight/plan.ts';
-import { surveyOf } from '../../preflight/survey.ts';
+import type { KubernetesStep, NodePlan, PlanInput, TalosStep } from '../../preflight/plan.ts';
+import { type Finding, surveyOf } from '../../preflight/survey.ts';
 import { type MinorRange, releaseOf } from '../../releases.ts';
 import { defaultChanges, pinImages } from '../../upgrade-k8s/talos-default.ts';
 import { listed as listedNames } from '../../words.ts';

@@ -2,8 +2,9 @@ import { talosctlLine } from '../../command-line.ts';
 import { leaderAddressOf } from '../../node-facts.ts';
 import { checkQuorum } from '../../preflight/check-etcd.ts';
 import { finding } from '../../preflight/finding.ts';
-import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
+import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
+import type { Finding } from '../../preflight/survey.ts';
 import { counted } from '../../words.ts';
 import { type CheckRule, conclude, type Draft, drainModeOf, listDownNodes, targetsOf } from './check.ts';
 

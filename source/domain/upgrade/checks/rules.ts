@@ -1,7 +1,7 @@
 import { compareMinors, minorDistance, minorOf } from '../../minors.ts';
 import { answersOf, factsAt, readingText } from '../../preflight/answers.ts';
 import { finding } from '../../preflight/finding.ts';
-import type { Finding } from '../../preflight/plan.ts';
+import type { Finding } from '../../preflight/survey.ts';
 import { accessCheck, talosctlCheck } from './access.ts';
 import { lastApiServerCheck } from './api-servers.ts';
 import { bootLoaderCheck } from './boot-loader.ts';

@@ -3,10 +3,11 @@ import { lastValue } from '../../loaded.ts';
 import { isFrom } from '../../minors.ts';
 import { answersOf, readingText, unreadFindings } from '../../preflight/answers.ts';
 import { finding } from '../../preflight/finding.ts';
-import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
+import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import {
   type BootVolume,
   type EphemeralRoom,
+  type Finding,
   type OwnVolume,
   type Room,
   surveyOf,

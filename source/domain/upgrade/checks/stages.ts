@@ -8,10 +8,10 @@ import { answersOf, factsAt, notSilent, readingText, unreadFindings } from '../.
 import { checkStage } from '../../preflight/check-nodes.ts';
 import { finding } from '../../preflight/finding.ts';
 import { pendingFindings } from '../../preflight/pending.ts';
-import type { Finding, NodePlan, PlanInput } from '../../preflight/plan.ts';
+import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import { problemFindings } from '../../preflight/problems.ts';
-import { surveyOf } from '../../preflight/survey.ts';
+import { type Finding, surveyOf } from '../../preflight/survey.ts';
 import { upgraderFindings } from '../../preflight/upgraders.ts';
 import { compareVersions } from '../../versions.ts';
 import { type CheckRule, conclude, targetsOf } from './check.ts';

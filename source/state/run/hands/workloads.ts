@@ -1,4 +1,4 @@
-import { isContainer } from '../../../domain/node-facts.ts';
+import { isContainer } from '../../../domain/node.ts';
 import { judgeFaults, noteFaults } from '../../../domain/run/faults.ts';
 import { hasRebooted } from '../../../domain/run/health.ts';
 import { taskAt, turnOf } from '../../../domain/run/turn.ts';

@@ -6,7 +6,7 @@ import { advance } from '../../../../source/domain/run/machine.ts';
 import { turnOf } from '../../../../source/domain/run/turn.ts';
 import type { RunEvent, RunState } from '../../../../source/domain/run/types.ts';
 import type { FollowedStep, RunProgress, RunView } from '../../../../source/state/run/run-view.ts';
-import type { RunSource } from '../../../../source/ui/screen.ts';
+import type { RunSource } from '../../../../source/ui/core/screen.ts';
 import { drive } from '../../../domain/run/run-lab.ts';
 
 /** Long enough for a question to be live, and for a line to be taken for one that was typed. */

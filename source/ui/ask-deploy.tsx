@@ -1,0 +1,95 @@
+import { talosTuiLine } from '../domain/command-line.ts';
+import { createArchive } from '../domain/logs/archive.ts';
+import { noChoices } from '../domain/preflight/plan.ts';
+import { initialCluster } from '../state/cluster.ts';
+import { createLogStore } from '../state/logs/log-tail.ts';
+import type { Shutdown } from '../terminal/shutdown.ts';
+import type { EverydaySources } from './core/data-sources.ts';
+import type { DeployEnd, DeploySource, ExportSource, UpgradeSource } from './core/screen.ts';
+import { type StartOptions, startScreen } from './start.tsx';
+
+export interface AskDeployOptions
+  extends Pick<StartOptions, 'terminal' | 'output' | 'colours' | 'keys' | 'mouse'> {
+  readonly source: DeploySource;
+  readonly shutdown: Shutdown;
+}
+
+/** For the shell, after the screen is gone; null if nothing is left to do. Practice machines end with the program. */
+export function lastDeployWords({ store, isPractice }: DeploySource): string | null {
+  const { record } = store.getState();
+  if (record === null || record.isFinished || isPractice) return null;
+  return `The deployment is not finished. \`${talosTuiLine('deploy')}\` continues it.`;
+}
+
+/** Stands for a source while there is no cluster. The keys that would use more of it are not on this screen. */
+const still = <S,>(state: unknown = null, more: object = {}): S =>
+  ({ getState: () => state, subscribe: () => () => {}, ...more }) as S;
+
+const ignore = (): void => {};
+
+/** What the live view has of its cluster. */
+function withoutCluster({ releases }: DeploySource) {
+  const upgrade: UpgradeSource = still(null, {
+    survey: still(),
+    run: still({ kind: 'none' }),
+    releases,
+    defaults: noChoices,
+    commandLine: null,
+  });
+  const everyday: EverydaySources = {
+    actions: still(),
+    power: still(),
+    doctor: still(),
+    timeline: still({ entries: [], lastLookedAt: null, missing: [], isReading: false }, { again: ignore }),
+    files: still(null, { kubeconfig: still(), support: still() }),
+    recovery: still({ draft: null, session: null }),
+    tabs: still(null, { want: ignore }),
+    meters: { want: ignore, wake: ignore, setFocus: ignore },
+    drift: still({ folder: { kind: 'none' }, nodes: {} }),
+    conversion: still(),
+    extensions: still(),
+    certificate: still(),
+    contexts: still(),
+    manifests: still({ lines: [], work: null, question: null, end: null }),
+    editConfiguration: still(),
+  };
+  const cluster = initialCluster({
+    context: '',
+    readOnly: false,
+    endpoints: [],
+    nodes: [],
+    source: 'talosconfig',
+    roles: null,
+    certificateNotAfter: null,
+    now: Date.now(),
+  });
+  return { cluster: still<StartOptions['cluster']>(cluster), upgrade, everyday };
+}
+
+/** Shows the deployment until the user leaves it; the screen is down again when it resolves. */
+export async function askDeploy({ source, shutdown, ...options }: AskDeployOptions): Promise<DeployEnd> {
+  const { promise, resolve: end } = Promise.withResolvers<DeployEnd>();
+  const screen = startScreen({
+    ...options,
+    ...withoutCluster(source),
+    deploy: { source, end },
+    log: createLogStore(),
+    archive: createArchive(0),
+    onShowLogs: ignore,
+    readContainers: async () => [],
+    takeAway: () => still<ExportSource>(),
+    faults: null,
+    warnings: [],
+    remembered: {},
+    onRefresh: ignore,
+    onQuit: () => end('quit'),
+    onCrash: (error) => shutdown.begin({ kind: 'bug', error }),
+  });
+  shutdown.onCleanUp('screen', screen.close);
+  const how = await promise;
+  // It is not resumed the next time.
+  if (source.store.getState().record !== null && source.step().kind === 'finished') source.finish();
+  source.stop();
+  await screen.close();
+  return how;
+}

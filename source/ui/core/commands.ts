@@ -1,0 +1,68 @@
+import { layoutScreen, nextShare, type Pane, panes } from '../format/layout.ts';
+import type { Screen } from './screen.ts';
+
+export function focusPane(screen: Screen, pane: Pane): void {
+  // Other panes have no key that would resume a paused log.
+  screen.view.setState(({ log }) => ({
+    pane,
+    log: pane === 'log' ? log : { ...log, pause: null, rangeFrom: null },
+  }));
+}
+
+/** Moves the focus to the next or previous pane, wrapping around. */
+export function cyclePane(screen: Screen, direction: 1 | -1): void {
+  const next = (panes.indexOf(screen.view.getState().pane) + direction + panes.length) % panes.length;
+  focusPane(screen, panes[next] ?? 'table');
+}
+
+/** Makes the table taller or shorter. */
+export function changeShare(screen: Screen, direction: 1 | -1): void {
+  screen.view.setState({ tableShare: nextShare(screen.layout(), direction) });
+}
+
+/** Why the table cannot become taller (or shorter); null if it can. */
+export function whyNoShare(screen: Screen, direction: 1 | -1): string | null {
+  const layout = screen.layout();
+  if (layout.table === 0 || layout.log === 0) return 'only one pane fits';
+  const { table } = layoutScreen({ ...layout.needs, tableShare: nextShare(layout, direction) });
+  if (table !== layout.table) return null;
+  return direction === 1 ? 'the node table cannot grow further' : 'the node table cannot shrink further';
+}
+
+/** The faults that the screen offers, besides those that are active. `--fault` accepts the others, too. */
+const featuredFaults: readonly string[] = [
+  'node-down',
+  'rebooting',
+  'disk-full',
+  'service-failed',
+  'api-server-crashes',
+  'clock-off',
+  'cordoned',
+  'etcd-alarm',
+  'quorum-lost',
+  'certificate-expired',
+  'budget',
+  'upgrade-rolls-back',
+  'upgrade-breaks-network',
+];
+
+export function openFaults({ faults, view }: Screen, address: string): void {
+  if (!faults) return;
+  const all = faults.list(address);
+  const shown = [
+    ...featuredFaults.flatMap((name) => all.filter((fault) => fault.name === name)),
+    ...all.filter(({ name, active }) => active && !featuredFaults.includes(name)),
+  ];
+  view.setState({ dialog: 'faults', faults: shown, faultIndex: 0, faultsOf: address });
+}
+
+/** Toggles the selected fault and refreshes everything to show its effect. */
+export function switchFault(screen: Screen): void {
+  const { faults, faultIndex, faultsOf: address } = screen.view.getState();
+  const fault = faults[faultIndex];
+  if (!screen.faults || !fault) return;
+  screen.faults.toggle(fault.name, address);
+  const now = screen.faults.list(address);
+  screen.view.setState({ faults: faults.map((old) => now.find(({ name }) => name === old.name) ?? old) });
+  screen.refresh();
+}

@@ -1,0 +1,79 @@
+import { createContext, type ReactElement, type ReactNode, useContext, useSyncExternalStore } from 'react';
+import type { NodeRecord } from '../../domain/node.ts';
+import type { Survey } from '../../domain/preflight/survey.ts';
+import type { ClusterState } from '../../state/cluster.ts';
+import type { LogState } from '../../state/logs/log-tail.ts';
+import { addressesOf, shownNodes } from '../format/rows.ts';
+import type { LogReader } from './log-view.ts';
+import type { Screen } from './screen.ts';
+import { cursorIndex, type ViewState, type ViewStore } from './view-state.ts';
+
+/** The cluster's state, ready to draw: a view of the engine's store (source/terminal/commit-gate.ts). */
+export interface ClusterSource {
+  getState(): ClusterState;
+  subscribe(listener: () => void): () => void;
+}
+
+/** The logs, ready to draw. */
+export interface LogsSource {
+  getState(): LogState;
+  subscribe(listener: () => void): () => void;
+}
+
+interface Stores {
+  readonly cluster: ClusterSource;
+  readonly log: LogsSource;
+  readonly reader: LogReader;
+  readonly view: ViewStore;
+}
+
+const StoresContext = createContext<Stores | null>(null);
+
+export function StoresProvider(props: Stores & { readonly children: ReactNode }): ReactElement {
+  const { cluster, log, reader, view, children } = props;
+  return <StoresContext value={{ cluster, log, reader, view }}>{children}</StoresContext>;
+}
+
+function useStores(): Stores {
+  const stores = useContext(StoresContext);
+  if (!stores) throw new Error('no StoresProvider above');
+  return stores;
+}
+
+/** Only re-renders if the selector returns a different object, so selectors must return stable ones. */
+export function useCluster<T>(select: (state: ClusterState) => T): T {
+  const { cluster } = useStores();
+  return useSyncExternalStore(cluster.subscribe, () => select(cluster.getState()));
+}
+
+/** Reads log lines. Components that draw them also need `useLog` to notice new ones. */
+export function useReader(): LogReader {
+  return useStores().reader;
+}
+
+/** The whole log state. Components that use it re-render with every batch of lines. */
+export function useLog(): LogState {
+  const { log } = useStores();
+  return useSyncExternalStore(log.subscribe, log.getState);
+}
+
+export function useView<T>(select: (state: ViewState) => T): T {
+  const { view } = useStores();
+  return useSyncExternalStore(view.subscribe, () => select(view.getState()));
+}
+
+/** The selected node among those in the table; undefined if the table is empty. */
+export function useSelectedNode(): NodeRecord | undefined {
+  const nodes = useCluster((state) => state.nodes);
+  const filter = useView((view) => view.filter);
+  const sort = useView((view) => view.sort);
+  const selected = useView((view) => view.selected);
+  const shown = shownNodes(nodes, { filter, sort });
+  return shown[cursorIndex(addressesOf(shown), selected)];
+}
+
+/** The data read for a plan. Components that use it re-render when there is more. */
+export function useSurvey({ upgrade }: Screen): Survey {
+  const { subscribe, getState } = upgrade.survey;
+  return useSyncExternalStore(subscribe, getState);
+}

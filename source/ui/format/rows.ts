@@ -1,0 +1,157 @@
+import { bootTime } from '../../domain/age.ts';
+import { gravityOf } from '../../domain/health.ts';
+import type { Nodes } from '../../domain/inventory.ts';
+import { lastValue } from '../../domain/loaded.ts';
+import { bootMarkerOf, hostnameOf, type NodeRecord, roleOfNode } from '../../domain/node.ts';
+import { compareNames, ordered } from '../../domain/order.ts';
+import { memoryPercent } from '../../domain/steady.ts';
+import { compareVersions } from '../../domain/versions.ts';
+import { memoize, selectNodes, selectVerdict } from '../../state/selectors.ts';
+import { healthText, roleText } from './cells.ts';
+
+/** Sort keys of the table: columns with these names, or the order of the inventory. */
+export type SortColumn = 'listed' | 'health' | 'name' | 'talos' | 'cpu' | 'memory' | 'uptime';
+
+export interface Sort {
+  readonly column: SortColumn;
+  /** True for the opposite of the usual direction. */
+  readonly reversed: boolean;
+}
+
+export const listedOrder: Sort = { column: 'listed', reversed: false };
+
+interface Rule {
+  /** E.g. "by health". */
+  readonly words: string;
+  /** Whether the largest (or most severe) value comes first by default. */
+  readonly largestFirst: boolean;
+  readonly order: (nodes: readonly NodeRecord[], descending: boolean) => readonly NodeRecord[];
+}
+
+function rule<K>(
+  words: string,
+  first: 'largest' | 'smallest',
+  keyOf: (node: NodeRecord) => K | null,
+  compare: (a: K, b: K) => number,
+): Rule {
+  return {
+    words,
+    largestFirst: first === 'largest',
+    order: (nodes, descending) => ordered(nodes, keyOf, compare, descending),
+  };
+}
+
+const byNumber = (a: number, b: number): number => a - b;
+
+function sinceBoot(node: NodeRecord): number | null {
+  const booted = bootTime(bootMarkerOf(node));
+  return booted === null ? null : -booted;
+}
+
+/** In the order in which the key switches them. Loads are compared as shown, so that rows do not keep moving. */
+const rules: Readonly<Record<SortColumn, Rule>> = {
+  listed: {
+    words: 'as listed',
+    largestFirst: false,
+    order: (nodes, descending) => (descending ? nodes.toReversed() : nodes),
+  },
+  health: rule('by health', 'largest', (node) => gravityOf(selectVerdict(node).health), byNumber),
+  name: rule('by name', 'smallest', (node) => hostnameOf(node) ?? node.address, compareNames),
+  talos: rule(
+    'by Talos version',
+    'smallest',
+    (node) => lastValue(node.facts.version)?.talosVersion ?? null,
+    compareVersions,
+  ),
+  cpu: rule('by CPU', 'largest', (node) => node.shown.cpuPercent, byNumber),
+  memory: rule(
+    'by memory',
+    'largest',
+    ({ shown }) => (shown.memory === null ? null : memoryPercent(shown.memory)),
+    byNumber,
+  ),
+  // Recently booted nodes first, because users look for those.
+  uptime: rule('by uptime', 'smallest', sinceBoot, byNumber),
+};
+
+const columns = Object.keys(rules) as readonly SortColumn[];
+
+export function isSort(value: unknown): value is Sort {
+  const { column, reversed } = (value ?? {}) as Partial<Record<keyof Sort, unknown>>;
+  return columns.some((name) => name === column) && typeof reversed === 'boolean';
+}
+
+export function nextSort({ column }: Sort): Sort {
+  const next = columns[(columns.indexOf(column) + 1) % columns.length] ?? 'listed';
+  return { column: next, reversed: false };
+}
+
+export function reversedSort({ column, reversed }: Sort): Sort {
+  return { column, reversed: !reversed };
+}
+
+/** E.g. "by health, reversed"; null for the order of the inventory. */
+export function sortText({ column, reversed }: Sort): string | null {
+  if (column === 'listed' && !reversed) return null;
+  return `${rules[column].words}${reversed ? ', reversed' : ''}`;
+}
+
+/** The mark after the heading of the sort column: ▼ largest first, ▲ smallest first. */
+export function sortMark({ column, reversed }: Sort): string {
+  return rules[column].largestFirst !== reversed ? '▼' : '▲';
+}
+
+export function sortNodes(nodes: readonly NodeRecord[], { column, reversed }: Sort): readonly NodeRecord[] {
+  const { order, largestFirst } = rules[column];
+  return order(nodes, largestFirst !== reversed);
+}
+
+/** The part of the view state that decides which nodes the table shows, and in which order. */
+export interface RowChoice {
+  readonly filter: string;
+  readonly sort: Sort;
+}
+
+/** All text that the filter searches. */
+const searchText = memoize((node: NodeRecord): string => {
+  const { health, reasons } = selectVerdict(node);
+  const name = hostnameOf(node) ?? '';
+  const words = [name, node.address, roleText(roleOfNode(node)), health, healthText(node), ...reasons];
+  return words.join(' ').toLowerCase();
+});
+
+function filtered(nodes: readonly NodeRecord[], filter: string): readonly NodeRecord[] {
+  const words = filter.toLowerCase().split(/\s+/).filter(Boolean);
+  if (words.length === 0) return nodes;
+  return nodes.filter((node) => {
+    const text = searchText(node);
+    return words.every((word) => text.includes(word));
+  });
+}
+
+/** The last result per node list, because every key press asks again without changing anything. */
+const lastShown = new WeakMap<Nodes, RowChoice & { readonly shown: readonly NodeRecord[] }>();
+
+/** Nodes in the table, in order. A node's text must contain every word of the filter. */
+export function shownNodes(nodes: Nodes, { filter, sort }: RowChoice): readonly NodeRecord[] {
+  const last = lastShown.get(nodes);
+  if (last?.filter === filter && last.sort === sort) return last.shown;
+  const shown = sortNodes(filtered(selectNodes(nodes), filter), sort);
+  lastShown.set(nodes, { filter, sort, shown });
+  return shown;
+}
+
+/** A filtered table grows by this many rows at once, so that the panes seldom move when a node starts to match. */
+const rowStep = 5;
+
+/** The number of rows that the table wants. While the user types a filter, it keeps the room for all nodes. */
+export function wantedRows(nodes: Nodes, choice: RowChoice, isTyping: boolean): number {
+  if (choice.filter === '' || isTyping) return nodes.ids.length;
+  const steps = Math.max(1, Math.ceil(shownNodes(nodes, choice).length / rowStep));
+  return Math.min(nodes.ids.length, steps * rowStep);
+}
+
+/** Their addresses. Returns the same list for the same nodes. */
+export const addressesOf = memoize((shown: readonly NodeRecord[]): readonly string[] =>
+  shown.map(({ address }) => address),
+);

@@ -1,0 +1,59 @@
+import type { Binding } from '../core/screen.ts';
+import type { Focus } from '../core/view-state.ts';
+import { groupsOf } from './key-words.ts';
+
+/** Stays the same if the user changes its keys: those of a binding without a name are fixed. */
+export const handleOf = ({ name, keys }: Binding): string => name ?? keys[0] ?? '';
+
+/** The keys of the table, the most used first. A key that is not listed goes to the end of "maintain". */
+const tableKeys = {
+  inspect: ['enter', 'logs', 'health', 'timeline', 'etcd', 'compare', 'log-pane', 'contexts'],
+  maintain: [
+    ...['actions', 'upgrade', 'reboot', 'backup', 'apply', 'edit', 'cordon', 'drain', 'kubeconfig'],
+    ...['extensions', 'support', 'renew-certificate', 'shutdown', 'rollback', 'restore', 'replace', 'reset'],
+  ],
+  general: ['palette', 'filter', 'sort', ' ', 'tab', 'copy', 'faults', 'quit'],
+};
+const ofTable: readonly string[] = Object.values(tableKeys).flat();
+
+const moves: readonly string[] = ['down', 'up', 'page-down', 'page-up', 'top', 'bottom'];
+
+/** Everybody tries the arrow keys, so the first page of the help omits these. */
+export const isMoveKey = (binding: Binding): boolean =>
+  moves.includes(handleOf(binding)) && binding.footer === null;
+
+/** Keys that people guess, or rarely need. They are only shown if there is room. */
+const minor: readonly string[] = [
+  ...['refresh', 'mark-all', 'reverse', 'escape', 'more-nodes', 'fewer-nodes', 'backtab'],
+  ...['help', 'ctrl+c', 'ctrl+z', 'redraw', ...'1234567890', ...moves],
+];
+
+export const isMinorKey = (binding: Binding): boolean =>
+  minor.includes(handleOf(binding)) && (binding.footer === null || groupsOf(binding).includes('everywhere'));
+
+export type KeySection = keyof typeof tableKeys | 'own';
+
+/** Where the help lists the key in this place. */
+export function sectionOfKey(binding: Binding, place: Focus): KeySection {
+  const isShared = groupsOf(binding).some((group) => ['everywhere', 'pages', 'practice'].includes(group));
+  if (place !== 'table') return isShared && !groupsOf(binding).includes('practice') ? 'general' : 'own';
+  const handle = handleOf(binding);
+  if (tableKeys.inspect.includes(handle)) return 'inspect';
+  return isShared || isMinorKey(binding) || tableKeys.general.includes(handle) ? 'general' : 'maintain';
+}
+
+/** Lower is used more. Away from the table, the footer tells: it has the keys that people need most. */
+function rankIn(place: Focus, binding: Binding): number {
+  const handle = handleOf(binding);
+  if (isMinorKey(binding)) return 1000 + minor.indexOf(handle);
+  if (place === 'table') return ofTable.includes(handle) ? ofTable.indexOf(handle) : ofTable.length;
+  if (handle === 'palette') return 0;
+  const shared = binding.focus.length > 2 ? 100 : 0;
+  return shared + (binding.footer === null ? 2 : handle === 'enter' ? 0 : 1);
+}
+
+/** The keys that work in this place, the most used first. */
+export const keysByUse = (bindings: readonly Binding[], place: Focus): readonly Binding[] =>
+  bindings
+    .filter(({ focus }) => focus.includes(place))
+    .sort((one, other) => rankIn(place, one) - rankIn(place, other));

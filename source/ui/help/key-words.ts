@@ -1,0 +1,104 @@
+import { tabNames, tabTitles } from '../../views/tabs/tabs.ts';
+import { type ViewName, viewNames } from '../../views/views.ts';
+import { type DeployPage, deployPages, type TabPage } from '../core/page-names.ts';
+import type { Binding } from '../core/screen.ts';
+import type { Focus } from '../core/view-state.ts';
+
+type DeployGroup = DeployPage extends `deploy-${infer Page}` ? `deploy: ${Page}` : never;
+
+/** E.g. "deploy: machines". */
+const deployGroup = (page: DeployPage): DeployGroup => page.replace('-', ': ') as DeployGroup;
+
+/** Sections of the help and the README, in order. */
+export const groups = [
+  'nodes',
+  'services',
+  'log',
+  'log line',
+  'log picker',
+  'node',
+  ...tabNames.map((tab) => `node: ${tabTitles[tab]}` as const),
+  'actions',
+  'action',
+  'power',
+  ...viewNames,
+  'backup and restore',
+  'backup and restore: steps',
+  'kubeconfig',
+  'support',
+  'certificate',
+  'upgrade',
+  'upgrade: target',
+  'upgrade: nodes',
+  'upgrade: preflight',
+  'upgrade: commands',
+  'upgrade: pull',
+  'upgrade: run',
+  'upgrade: report',
+  'upgrade: manifests',
+  'deploy',
+  ...deployPages.map(deployGroup),
+  'pages',
+  'quit',
+  'practice',
+  'everywhere',
+] as const;
+export type KeyGroup = (typeof groups)[number];
+
+/** The help group with the keys of each focus. */
+export const groupOfFocus: Readonly<Record<Focus, KeyGroup>> = {
+  table: 'nodes',
+  services: 'services',
+  log: 'log',
+  logs: 'log',
+  sources: 'log picker',
+  line: 'log line',
+  dialog: 'pages',
+  faults: 'practice',
+  rehearsal: 'practice',
+  target: 'upgrade: target',
+  plan: 'upgrade: nodes',
+  preflight: 'upgrade: preflight',
+  commands: 'upgrade: commands',
+  sheet: 'upgrade',
+  pull: 'upgrade: pull',
+  run: 'upgrade: run',
+  report: 'upgrade: report',
+  manifests: 'upgrade: manifests',
+  quit: 'quit',
+  actions: 'actions',
+  action: 'action',
+  power: 'power',
+  'recovery-plan': 'backup and restore',
+  recovery: 'backup and restore: steps',
+  kubeconfig: 'kubeconfig',
+  support: 'support',
+  certificate: 'certificate',
+  palette: 'pages',
+  ...(Object.fromEntries(deployPages.map((page) => [page, deployGroup(page)])) as Record<
+    DeployPage,
+    KeyGroup
+  >),
+  ...(Object.fromEntries(viewNames.map((name) => [name, name])) as Record<ViewName, KeyGroup>),
+  ...(Object.fromEntries(tabNames.map((tab) => [`node-${tab}`, `node: ${tabTitles[tab]}`])) as Record<
+    TabPage,
+    KeyGroup
+  >),
+};
+
+/** The help groups of a binding: one per place where it works, or `everywhere` if all places but one share it. */
+export function groupsOf({ focus, practice }: Binding): readonly KeyGroup[] {
+  if (practice) return ['practice'];
+  const isElsewhere = focus.includes('log') || focus.includes('dialog');
+  if (focus.includes('table') && focus.includes('services') && isElsewhere) return ['everywhere'];
+  // Keys of all daily work pages.
+  if (focus.includes('etcd') && focus.includes('kubeconfig')) return ['pages'];
+  if (focus.includes('deploy-machines') && focus.includes('deploy-run')) return ['deploy'];
+  // Keys of several wizard pages.
+  if (focus.includes('target') && focus.includes('preflight')) return ['upgrade'];
+  // Keys of all node tabs.
+  const isOfTabs = focus.includes('node-overview') && focus.includes('node-security');
+  const groupOf = (owner: Focus): KeyGroup =>
+    isOfTabs && owner.startsWith('node-') ? 'node' : groupOfFocus[owner];
+  return [...new Set(focus.map(groupOf))];
+}

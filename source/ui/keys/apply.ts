@@ -1,0 +1,54 @@
+import { sanitizeLine } from '../../text/sanitize.ts';
+import { clip, displayWidth } from '../../text/width.ts';
+import { onlyTarget, targetNodes } from '../actions/marks.ts';
+import { tabPages } from '../core/page-names.ts';
+import { type Binding, planned, type Screen } from '../core/screen.ts';
+import { readOnly } from '../pages/upgrade-view.ts';
+import { openPowerFor, whyNotOpen } from '../power/commands.ts';
+import { applyTask } from '../power/tasks.ts';
+
+/** Plans to apply a valid new configuration. */
+function afterEdit(screen: Screen, address: string, file: string): void {
+  const why = whyNotOpen(screen, 'apply');
+  if (why === null) openPowerFor(screen, { ...applyTask, source: 'edit' }, [address]);
+  else tellWhole(screen, why, sanitizeLine(file));
+}
+
+const isKept = '; your edit is kept';
+
+/** Says in any case that the edit is kept, also without the path, because the next edit finds the file itself. */
+export function fitting(why: string, keptIn: string, columns: number): string {
+  const whole = `${why}${isKept} in ${keptIn}`;
+  return displayWidth(whole) <= columns ? whole : clip(why, columns - displayWidth(isKept)) + isKept;
+}
+
+const tellWhole = (screen: Screen, why: string, keptIn: string | undefined): void =>
+  screen.tell(keptIn === undefined ? why : fitting(why, keptIn, screen.layout().needs.columns - 2));
+
+/** Opens the node's configuration in the user's editor. */
+async function editOf(screen: Screen, address: string): Promise<void> {
+  const name = screen.nodeName(address);
+  screen.tell(`reading the configuration of ${name} …`);
+  const result = await screen.everyday.editConfiguration.edit(address, name, screen.takeAway.edit);
+  if (result.kind === 'changed') afterEdit(screen, address, result.file);
+  else tellWhole(screen, result.sentence, result.keptIn);
+}
+
+const editNode = planned((screen) => {
+  if (targetNodes(screen).length === 0) return 'no nodes to show';
+  const node = onlyTarget(screen);
+  const whyNot = node ? readOnly(screen) : 'several nodes are marked; edit one at a time';
+  return whyNot ?? (() => node && editOf(screen, node.address));
+});
+
+export const applyBindings: readonly Binding[] = [
+  {
+    name: 'edit',
+    keys: ['E'],
+    focus: ['table', ...tabPages],
+    footer: null,
+    isOfRow: true,
+    description: 'edit the machine config (in $EDITOR)',
+    ...editNode,
+  },
+];

@@ -1,0 +1,147 @@
+import { type DeployPage, deployPages } from '../core/page-names.ts';
+import type { Binding, Screen } from '../core/screen.ts';
+import { choiceAt, chooseForDeployment } from '../deploy/choices-page.ts';
+import {
+  addressAt,
+  answer,
+  back,
+  hasProblem,
+  isDeploymentWhole,
+  isFinished,
+  machineAt,
+  quit,
+  removeMachine,
+  toChoices,
+  toFiles,
+  whyNoAnswer,
+  whyNoChoices,
+  whyNoExclusion,
+  whyNoRetry,
+  whyNotNow,
+  whyNoWayBack,
+  writeDeployment,
+} from '../deploy/commands.ts';
+import { deployOf } from '../deploy/deploy-view.ts';
+import { changeChoice, whyNoChoice } from '../pages/choice-rows.ts';
+import { openPageField } from '../pages/commands.ts';
+import { movePage } from '../router/content.ts';
+import { everything } from './move.ts';
+
+/** A key of one page. It waits until what is being done is over. */
+const on = (page: DeployPage, binding: Omit<Binding, 'focus'>): Binding => ({
+  ...binding,
+  focus: [page],
+  unavailable: (screen) => whyNotNow(screen) ?? binding.unavailable?.(screen) ?? null,
+});
+
+function changeRow(screen: Screen): void {
+  const row = choiceAt(screen);
+  if (row) changeChoice(screen, 'deploy-choices', row, (choices) => chooseForDeployment(screen, choices));
+}
+
+export const deployBindings: readonly Binding[] = [
+  on('deploy-machines', {
+    name: 'continue',
+    keys: ['c', 'enter'],
+    footer: 'continue',
+    description: 'choose what the machines become',
+    unavailable: whyNoChoices,
+    run: toChoices,
+  }),
+  on('deploy-machines', {
+    name: 'add',
+    keys: ['a'],
+    footer: 'add addresses',
+    description: 'add machines by their addresses, e.g. 192.168.1.21-23',
+    run: (screen) => openPageField(screen, 'deploy-machines', 'addresses'),
+  }),
+  on('deploy-machines', {
+    name: 'exclude',
+    keys: ['x'],
+    footer: 'remove',
+    description: 'remove the machine from the list',
+    unavailable: (screen) => (addressAt(screen) === undefined ? 'no machine is selected' : null),
+    run: removeMachine,
+  }),
+  on('deploy-choices', {
+    keys: ['enter', ' '],
+    footer: 'change',
+    description: 'edit this row, or switch its value',
+    unavailable: (screen) => whyNoChoice(choiceAt(screen)),
+    run: changeRow,
+  }),
+  on('deploy-choices', {
+    name: 'continue',
+    keys: ['c'],
+    footer: 'continue',
+    footerNow: (screen) => (hasProblem(screen) ? 'next problem' : 'continue'),
+    description: 'show the files that will be written, or the next choice that needs a change',
+    run: toFiles,
+  }),
+  on('deploy-files', {
+    name: 'write',
+    keys: ['w'],
+    footer: 'write the folder',
+    footerNow: (screen) => (deployOf(screen).source.prepared.length > 0 ? 'continue' : 'write the folder'),
+    description: 'write the folder; asks before replacing your files',
+    run: writeDeployment,
+  }),
+  on('deploy-run', {
+    keys: ['enter'],
+    footer: 'confirm',
+    footerNow: (screen) => (isFinished(screen) ? 'live view' : 'confirm'),
+    description: 'answer the question; once the cluster runs, open the live view',
+    unavailable: whyNoAnswer,
+    run: answer,
+  }),
+  on('deploy-run', {
+    name: 'exclude',
+    keys: ['x'],
+    footer: 'exclude',
+    description: 'exclude this machine and continue',
+    unavailable: whyNoExclusion,
+    run: (screen) => deployOf(screen).source.leaveOut(machineAt(screen)?.address ?? ''),
+  }),
+  on('deploy-run', {
+    name: 'add',
+    keys: ['a'],
+    footer: 'include',
+    footerNow: (screen) => (machineAt(screen)?.isLeftOut ? 'include' : 'try again'),
+    description: 'include the machine again, or send it its configuration again',
+    unavailable: whyNoRetry,
+    run: (screen) => deployOf(screen).source.again(machineAt(screen)?.address ?? ''),
+  }),
+  on('deploy-run', {
+    name: 'give-up',
+    keys: ['g'],
+    footer: 'give up',
+    description: 'give up the deployment; shows how to reset its machines, and asks first',
+    unavailable: (screen) => (isFinished(screen) ? 'the cluster runs' : null),
+    run: (screen) => openPageField(screen, 'deploy-run', 'give up'),
+  }),
+  // `g` is taken there.
+  {
+    keys: ['home'],
+    focus: ['deploy-run'],
+    footer: null,
+    description: 'go to the first row',
+    run: (screen) => movePage(screen, -everything),
+  },
+  {
+    keys: ['escape'],
+    focus: deployPages,
+    footer: 'back',
+    description: 'go back one page',
+    unavailable: whyNoWayBack,
+    run: back,
+  },
+  {
+    name: 'quit',
+    keys: ['q'],
+    focus: deployPages,
+    footer: 'quit',
+    footerNow: (screen) => (isDeploymentWhole(screen) ? 'back' : 'quit'),
+    description: 'quit; `talos-tui deploy` continues it',
+    run: quit,
+  },
+];

@@ -1,0 +1,180 @@
+import type { ActionRequest } from '../../domain/actions/types.ts';
+import { commandsOf, type Fix } from '../../domain/doctor/finding.ts';
+import { muteIdOf } from '../../domain/doctor/mute.ts';
+import { findingNames } from '../../domain/finding-kinds.ts';
+import { kernelLog, serviceLog } from '../../domain/logs/source.ts';
+import { userKey } from '../../domain/own-keys.ts';
+import { isDue } from '../../domain/releases/notices.ts';
+import { type GuardedCommand, whyNotAllowed } from '../../domain/roles.ts';
+import { selectReleaseNotices } from '../../state/release-notices.ts';
+import { selectNodeNames } from '../../state/selectors.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import type { DoctorRow } from '../../views/doctor.ts';
+import { beginAction, whyBusy } from '../actions/commands.ts';
+import { openCertificatePage, whyNoRenewal } from '../certificate/certificate-page.ts';
+import { type Binding, planned, type Screen } from '../core/screen.ts';
+import { closeAllPages, openPage } from '../pages/commands.ts';
+import { changeChoices, changeUpgrade } from '../pages/upgrade-view.ts';
+import { nodeAtCursor, viewRowAtCursor } from '../pages/view-table.ts';
+import { openPowerFor, whyNotOpen } from '../power/commands.ts';
+import { defaultTasks } from '../power/tasks.ts';
+import { chooseInTab, openNode, showTabLog } from '../tabs/commands.ts';
+import { openAnew } from '../upgrade/commands.ts';
+
+const doctorRow = (screen: Screen) => viewRowAtCursor(screen, 'doctor') as DoctorRow | undefined;
+const findingAtCursor = (screen: Screen) => doctorRow(screen)?.finding;
+
+/** The node of the finding; of one about the whole cluster, the selected one. */
+const nodeOf = (screen: Screen): string | null => nodeAtCursor(screen, 'doctor') ?? screen.selectedId();
+
+/** Opens the tab, the log or the resource that shows more. */
+function openPlace(screen: Screen): void {
+  const opens = findingAtCursor(screen)?.opens;
+  const address = nodeOf(screen);
+  if (!opens) return;
+  if ('tab' in opens && opens.tab === 'etcd') openPage(screen, 'etcd');
+  else if (address === null) return;
+  else if ('log' in opens) {
+    screen.view.setState({ selected: address });
+    // Before Talos 1.12, only dmesg has the kernel's log.
+    const source = opens.log === 'kernel' ? kernelLog(address) : serviceLog(address, opens.log);
+    showTabLog(screen, source);
+  } else {
+    if ('type' in opens)
+      chooseInTab(screen, 'resources', { type: opens.type, id: opens.id, isWatched: false });
+    openNode(screen, address, 'tab' in opens ? opens.tab : 'resources');
+  }
+}
+
+const whyNothing = (screen: Screen): string | null =>
+  findingAtCursor(screen) === undefined ? 'nothing is wrong' : null;
+
+/** Opens the wizard for these nodes alone, where the image is chosen. */
+function openUpgradeOf(screen: Screen, addresses: readonly string[]): void {
+  const leftOut = screen.cluster().nodes.ids.filter((address) => !addresses.includes(address));
+  closeAllPages(screen);
+  changeChoices(screen, { leftOut });
+  changeUpgrade(screen, { page: 'target' });
+  openAnew(screen);
+}
+
+/** The short command that does it, and what the role must allow; null if it has a page of its own. */
+function requestOf(fix: Fix, addresses: readonly string[]): readonly [GuardedCommand, ActionRequest] | null {
+  if (fix.does === 'restart') {
+    const targets = addresses.map((address) => ({ address, service: fix.service }));
+    return ['service', { kind: 'service', verb: 'restart', targets }];
+  }
+  if (fix.does === 'delete node') return ['delete node', { kind: 'delete node', name: fix.name }];
+  return fix.does === 'defragment' ? ['etcd defragment', { kind: 'defragment', addresses }] : null;
+}
+
+/** What helps, through the page that always does it, with its checks and its confirmation. */
+const fixAtCursor = planned((screen) => {
+  const row = doctorRow(screen);
+  const fix = row?.finding.fix;
+  if (!row) return 'nothing is wrong';
+  if (!fix) return 'only you can do this: see “what to do”';
+  const { addresses } = row;
+  const short = requestOf(fix, addresses);
+  if (short) {
+    const [needs, request] = short;
+    return whyNotAllowed(screen.cluster(), needs) ?? whyBusy(screen) ?? (() => beginAction(screen, request));
+  }
+  if (fix.does === 'renew') return whyNoRenewal(screen) ?? (() => openCertificatePage(screen));
+  if (fix.does === 'upgrade') return () => openUpgradeOf(screen, addresses);
+  return whyNotOpen(screen, 'reboot') ?? (() => openPowerFor(screen, defaultTasks.reboot, addresses));
+});
+
+async function saveMuted(screen: Screen, id: string | null, done: string): Promise<void> {
+  try {
+    await screen.everyday.doctor.mute(id);
+    screen.tell(done);
+  } catch (error) {
+    screen.tell(`not saved: ${sanitizeLine(error instanceof Error ? error.message : String(error))}`);
+  }
+}
+
+/** A finding that several nodes have is muted on one of them at a time, the selected one first. */
+const muteAtCursor = planned((screen) => {
+  const row = doctorRow(screen);
+  if (!row) return 'nothing is wrong';
+  if (!row.isCause) return 'only a cause can be muted';
+  const address = nodeAtCursor(screen, 'doctor');
+  const finding = row.group.each.find(({ node }) => node === address) ?? row.finding;
+  if (finding.cannotBeMuted) return 'a kernel oops cannot be muted';
+  const place = finding.node === null ? '' : ` on ${selectNodeNames(screen.cluster())(finding.node)}`;
+  return () => saveMuted(screen, muteIdOf(finding), `muted${place}; ${userKey('unmute', 'M')} unmutes all`);
+});
+
+const unmuteAll = planned((screen) =>
+  screen.everyday.doctor.getState().muted.every((one) => findingNames.some((name) => name === one))
+    ? 'nothing was muted on this page'
+    : () => saveMuted(screen, null, 'unmuted all but the names in config.json'),
+);
+
+export const doctorBindings: readonly Binding[] = [
+  {
+    name: 'fix',
+    keys: ['f'],
+    focus: ['doctor'],
+    footer: 'fix',
+    footerNow: (screen) => findingAtCursor(screen)?.fix?.does ?? 'fix',
+    description: 'apply the suggested fix; asks first',
+    ...fixAtCursor,
+  },
+  {
+    keys: ['enter'],
+    focus: ['doctor'],
+    footer: 'open',
+    description: 'open the related log or tab',
+    unavailable: whyNothing,
+    run: openPlace,
+  },
+  {
+    name: 'copy',
+    keys: ['y'],
+    focus: ['doctor'],
+    footer: 'copy command',
+    description: 'copy the suggested command, or the problem',
+    unavailable: whyNothing,
+    async run(screen) {
+      const finding = findingAtCursor(screen);
+      if (!finding) return;
+      const commands = commandsOf(finding);
+      const text = commands.length > 0 ? commands.join('\n') : `${finding.text}. ${finding.next}`;
+      screen.tell(await screen.takeAway.copy(text));
+    },
+  },
+  {
+    name: 'mute',
+    keys: ['m'],
+    yields: true,
+    focus: ['doctor'],
+    footer: 'mute',
+    description: 'mute this finding on one node',
+    ...muteAtCursor,
+  },
+  {
+    name: 'unmute',
+    keys: ['M'],
+    yields: true,
+    focus: ['doctor'],
+    footer: 'unmute',
+    description: 'unmute all findings that were muted here',
+    ...unmuteAll,
+  },
+  {
+    name: 'upgrade',
+    keys: ['u'],
+    yields: true,
+    focus: ['doctor', 'node-security'],
+    footer: 'upgrade',
+    description: 'plan an upgrade, if Talos or Kubernetes is behind',
+    unavailable: (screen) =>
+      selectReleaseNotices(screen.cluster()).some(isDue) ? null : 'no upgrade is known to be due',
+    run(screen) {
+      closeAllPages(screen);
+      openAnew(screen);
+    },
+  },
+];

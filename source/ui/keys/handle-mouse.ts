@@ -1,0 +1,80 @@
+import type { MouseEvent } from '../../terminal/mouse.ts';
+import { hitAt } from '../components/mouse-areas.tsx';
+import type { Screen } from '../core/screen.ts';
+import { focusOf } from '../core/view-state.ts';
+import { panes, shareFor } from '../format/layout.ts';
+import { openPageFieldOf } from '../router/content.ts';
+import { showTab } from '../tabs/commands.ts';
+import type { Press } from '../text/lines.ts';
+import { handleKey, openFieldOf } from './handle-key.ts';
+import { move, moveIn } from './move.ts';
+
+/** While text is typed, a click neither adds to it nor submits it. */
+function press(screen: Screen, what: Press | ((screen: Screen) => void)): void {
+  if (openFieldOf(screen) !== null) return;
+  if (typeof what === 'string') handleKey(what, screen);
+  else if (typeof what === 'object') showTab(screen, what.tab);
+  else what(screen);
+}
+
+/** Selects the row. If it is selected already, opens it. */
+function clickRow(screen: Screen, steps: number, hadKeys: boolean): void {
+  if (steps !== 0 || !hadKeys) move(screen, steps);
+  // In this list, Enter is for the row and not for the text.
+  else if (openPageFieldOf(screen)?.definition.movesRows) handleKey('enter', screen);
+  else press(screen, 'enter');
+}
+
+function click(screen: Screen, { column, row }: MouseEvent): void {
+  const hit = hitAt(column, row);
+  if (!hit || screen.dropsKey()) return;
+  const { area, spot } = hit;
+  const hadKeys = area.pane === null || screen.view.getState().pane === area.pane;
+  screen.view.setState({ note: null, ...(area.pane === null ? {} : { pane: area.pane }) });
+  if (!spot) return;
+  if ('press' in spot) press(screen, spot.press);
+  else clickRow(screen, spot.steps, hadKeys);
+}
+
+function turnWheel(screen: Screen, { column, row }: MouseEvent, direction: 1 | -1): void {
+  const area = hitAt(column, row)?.area;
+  const steps = area?.notch(direction) ?? 0;
+  // No step would still stop a log from following.
+  if (!area || steps === 0) return;
+  if (area.pane === null) move(screen, steps);
+  else moveIn(area.pane, screen, steps);
+}
+
+/** The first row of the panes below the table; null if there is no such line. */
+function lineBelowTable(screen: Screen): number | null {
+  const { table, card, log } = screen.layout();
+  const isPane = panes.some((pane) => pane === focusOf(screen.view.getState()));
+  return isPane && table > 0 && card + log > 0 ? 1 + table : null;
+}
+
+/** How far the grabbed place is above that line: the table ends with a line without a row. null: elsewhere. */
+function grabbedAt(screen: Screen, { column, row }: MouseEvent): number | null {
+  const above = (lineBelowTable(screen) ?? Number.NaN) - row;
+  return above === 0 || (above === 1 && hitAt(column, row) === null) ? above : null;
+}
+
+/** Handles the events of the mouse. */
+export function createMouseHandler(screen: Screen): (event: MouseEvent) => void {
+  let grabbed: number | null = null;
+
+  function drag(row: number, above: number): void {
+    if (lineBelowTable(screen) === null) return;
+    const { notice, page } = screen.layout();
+    screen.view.setState({ tableShare: shareFor(row + above - 1, page + notice) });
+  }
+
+  return (event) => {
+    if (event.kind === 'wheel up') turnWheel(screen, event, -1);
+    else if (event.kind === 'wheel down') turnWheel(screen, event, 1);
+    else if (event.kind === 'release') grabbed = null;
+    else if (event.kind === 'press') {
+      grabbed = grabbedAt(screen, event);
+      if (grabbed === null) click(screen, event);
+    } else if (grabbed !== null) drag(event.row, grabbed);
+  };
+}

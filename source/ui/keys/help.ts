@@ -1,0 +1,33 @@
+import type { Binding } from '../core/screen.ts';
+import { textField } from '../input/text-field.ts';
+
+/** Keys on the help page. */
+export const helpBindings: readonly Binding[] = [
+  {
+    name: 'all-keys',
+    keys: ['a'],
+    focus: ['dialog'],
+    footer: 'all keys',
+    footerNow: ({ view }) => (view.getState().helpShowsAll ? 'this page only' : 'all keys'),
+    description: 'in the help, switch between the keys of this page and all keys',
+    yields: true,
+    run: ({ view }) =>
+      view.setState(({ helpShowsAll }) => ({ helpShowsAll: !helpShowsAll, helpSearch: '', dialogTop: 0 })),
+  },
+  {
+    name: 'search',
+    keys: ['/'],
+    focus: ['dialog'],
+    footer: 'search',
+    description: 'in the help, search by key or description',
+    run: ({ view }) => view.setState(({ helpSearch }) => ({ helpField: textField(helpSearch) })),
+  },
+  {
+    name: 'back',
+    keys: ['escape', 'q', 'enter'],
+    focus: ['dialog'],
+    footer: 'back',
+    description: 'close the help',
+    run: (screen) => screen.view.setState({ dialog: 'none', dialogTop: 0 }),
+  },
+];

@@ -1,0 +1,394 @@
+import { viewNames } from '../../views/views.ts';
+import { endNodeMarks, endServiceMarks, openedNode } from '../actions/marks.ts';
+import { certificateBindings } from '../certificate/certificate-page.ts';
+import { changeShare, cyclePane, focusPane, openFaults, switchFault, whyNoShare } from '../core/commands.ts';
+import { pageNames, tabPages } from '../core/page-names.ts';
+import { type Binding, planned, type Screen } from '../core/screen.ts';
+import { whyNoServices } from '../core/services.ts';
+import { type Focus, focusOf } from '../core/view-state.ts';
+import { nextSort, reversedSort } from '../format/rows.ts';
+import { isText, type Key } from '../input/keys.ts';
+import { textField } from '../input/text-field.ts';
+import { kubeconfigBindings } from '../kubeconfig/kubeconfig-page.ts';
+import { changeLog } from '../logs/commands.ts';
+import { openSources } from '../logs/sources-commands.ts';
+import { pageBindings, toggleWhole } from '../pages/commands.ts';
+import { nodeAtTurn, runOf } from '../pages/run-view.ts';
+import { openPalette } from '../palette/palette-page.ts';
+import { rehearsalBindings } from '../rehearsal/bindings.ts';
+import { askQuit } from '../run/quit.ts';
+import { supportBindings } from '../support/support-page.ts';
+import { openAnew } from '../upgrade/commands.ts';
+import { actionsBindings } from './actions.ts';
+import { applyBindings } from './apply.ts';
+import { copyBindings } from './copy.ts';
+import { deployBindings } from './deploy.ts';
+import { helpBindings } from './help.ts';
+import { logBindings } from './logs.ts';
+import { everything, move, pageSize } from './move.ts';
+import { powerBindings } from './power.ts';
+import { recoveryBindings } from './recovery.ts';
+import { runBindings } from './run.ts';
+import { nodeBindings } from './tabs.ts';
+import { upgradeBindings } from './upgrade.ts';
+import { viewBindings } from './views.ts';
+
+const panes: readonly Focus[] = ['table', 'services', 'log'];
+const everywhere: readonly Focus[] = [
+  ...panes,
+  'logs',
+  'line',
+  'dialog',
+  'faults',
+  'rehearsal',
+  ...pageNames,
+];
+/** Letters are text here, so only other keys act. */
+const alsoTyping: readonly Focus[] = [...everywhere, 'sources'];
+
+/** Shows the faults of this node, else of the selected one. */
+const faultsOf = (nodeOf: (screen: Screen) => string | null | undefined) =>
+  planned((screen) => {
+    const address = nodeOf(screen) ?? screen.selectedId();
+    return address === null ? 'no nodes to show' : () => openFaults(screen, address);
+  });
+
+const ownBindings: readonly Binding[] = [
+  {
+    name: 'filter',
+    keys: ['/'],
+    focus: ['table'],
+    footer: 'filter',
+    description: 'filter nodes: by name, address, role or health',
+    run: (screen) => screen.view.setState((view) => ({ filterField: textField(view.filter) })),
+  },
+  {
+    name: 'upgrade',
+    keys: ['u'],
+    focus: ['table'],
+    footer: 'upgrade',
+    footerNow: ({ upgrade }) => {
+      const phase = runOf(upgrade.run.getState())?.state.phase ?? 'ended';
+      return phase === 'ended' ? 'upgrade' : phase === 'paused' ? 'resume' : 'open run';
+    },
+    description: 'plan an upgrade: Talos or Kubernetes; or open the run in progress',
+    unavailable: (screen) => (screen.cluster().nodes.ids.length === 0 ? 'no nodes found yet' : null),
+    run: openAnew,
+  },
+  {
+    name: 'sort',
+    keys: ['s'],
+    focus: ['table'],
+    footer: 'sort',
+    description: 'sort nodes: by health, name, Talos version, CPU, memory or uptime',
+    run: (screen) => screen.view.setState(({ sort }) => ({ sort: nextSort(sort) })),
+  },
+  {
+    name: 'reverse',
+    keys: ['S'],
+    focus: ['table'],
+    footer: null,
+    description: 'reverse the sort order',
+    run: (screen) => screen.view.setState(({ sort }) => ({ sort: reversedSort(sort) })),
+  },
+  {
+    keys: ['escape'],
+    focus: ['table'],
+    footer: null,
+    description: 'clear the marks, then the filter',
+    unavailable: ({ view }) =>
+      view.getState().filter === '' && view.getState().marked.length === 0 ? 'nothing to clear' : null,
+    run: (screen) => {
+      if (screen.view.getState().marked.length > 0) endNodeMarks(screen);
+      else screen.view.setState({ filter: '' });
+    },
+  },
+  {
+    keys: ['enter'],
+    focus: ['services'],
+    footer: 'log',
+    description: 'open the selected service’s log',
+    unavailable: whyNoServices,
+    run: (screen) => {
+      changeLog(screen, { picked: null });
+      focusPane(screen, 'log');
+    },
+  },
+  {
+    keys: ['escape'],
+    focus: ['services'],
+    footer: 'nodes',
+    description: 'clear the marks, then go back to the nodes',
+    run: (screen) => {
+      if (screen.view.getState().markedServices.length > 0) endServiceMarks(screen);
+      else focusPane(screen, 'table');
+    },
+  },
+  {
+    keys: ['enter', ' '],
+    focus: ['faults'],
+    footer: 'toggle',
+    description: 'toggle the fault',
+    practice: true,
+    run: switchFault,
+  },
+  {
+    keys: ['escape', 'q', 'F'],
+    focus: ['faults'],
+    footer: 'back',
+    description: 'go back to the nodes',
+    practice: true,
+    run: (screen) => screen.view.setState({ dialog: 'none' }),
+  },
+  {
+    name: 'down',
+    keys: ['j', 'down'],
+    focus: everywhere,
+    footer: null,
+    description: 'move down one row or line',
+    run: (screen) => move(screen, 1),
+  },
+  {
+    name: 'up',
+    keys: ['k', 'up'],
+    focus: everywhere,
+    footer: null,
+    description: 'move up one row or line',
+    run: (screen) => move(screen, -1),
+  },
+  {
+    name: 'page-down',
+    keys: ['ctrl+d', 'pagedown'],
+    focus: everywhere,
+    footer: null,
+    description: 'move down one page',
+    run: (screen) => move(screen, pageSize(screen)),
+  },
+  {
+    name: 'page-up',
+    keys: ['ctrl+u', 'pageup'],
+    focus: everywhere,
+    footer: null,
+    description: 'move up one page',
+    run: (screen) => move(screen, -pageSize(screen)),
+  },
+  {
+    name: 'top',
+    keys: ['g', 'home'],
+    focus: everywhere.filter((focus) => focus !== 'deploy-run'),
+    footer: null,
+    description: 'go to the first row, or the top',
+    run: (screen) => move(screen, -everything),
+  },
+  {
+    name: 'bottom',
+    keys: ['G', 'end'],
+    focus: ['table', 'services', 'line', 'dialog', 'faults', 'rehearsal', ...pageNames],
+    footer: null,
+    description: 'go to the last row, or the end',
+    run: (screen) => move(screen, everything),
+  },
+  {
+    name: 'log-pane',
+    keys: ['l'],
+    focus: ['table', 'services'],
+    footer: 'log',
+    description: 'go to the log pane',
+    run: (screen) => focusPane(screen, 'log'),
+  },
+  {
+    name: 'logs',
+    keys: ['L'],
+    focus: ['table', 'services'],
+    footer: 'choose logs',
+    description: 'choose logs: services, kernel, events or containers',
+    run: openSources,
+  },
+  {
+    keys: ['tab'],
+    focus: panes,
+    footer: 'pane',
+    description: 'go to the next pane: nodes, services, log',
+    run: (screen) => cyclePane(screen, 1),
+  },
+  {
+    keys: ['backtab'],
+    focus: panes,
+    footer: null,
+    description: 'go to the previous pane',
+    run: (screen) => cyclePane(screen, -1),
+  },
+  {
+    name: 'more-nodes',
+    keys: ['+', '='],
+    focus: panes,
+    footer: null,
+    description: 'make the table taller',
+    unavailable: (screen) => whyNoShare(screen, 1),
+    run: (screen) => changeShare(screen, 1),
+  },
+  {
+    name: 'fewer-nodes',
+    keys: ['-'],
+    focus: panes,
+    footer: null,
+    description: 'make the table shorter',
+    unavailable: (screen) => whyNoShare(screen, -1),
+    run: (screen) => changeShare(screen, -1),
+  },
+  {
+    name: 'refresh',
+    keys: ['r'],
+    focus: [...panes, 'logs'],
+    footer: 'refresh',
+    description: 'refresh now',
+    run: (screen) => screen.refresh(),
+  },
+  {
+    name: 'faults',
+    keys: ['F'],
+    focus: [...panes, 'target', 'plan', 'preflight', 'commands', ...tabPages],
+    footer: null,
+    description: 'cause or repair a fault (practice cluster only)',
+    practice: true,
+    ...faultsOf(openedNode),
+  },
+  {
+    name: 'faults',
+    keys: ['F'],
+    focus: ['run', 'report'],
+    footer: null,
+    description: 'cause or repair a fault on the run’s current node',
+    practice: true,
+    ...faultsOf(({ upgrade }) => nodeAtTurn(upgrade.run.getState())?.address),
+  },
+  {
+    name: 'quit',
+    keys: ['q', 'ctrl+c'],
+    focus: ['quit'],
+    footer: 'quit',
+    description: 'quit; work in progress on the nodes continues',
+    run: (screen) => screen.quit(),
+  },
+  {
+    keys: ['escape', 'n'],
+    focus: ['quit'],
+    footer: 'stay',
+    description: 'do not quit',
+    run: (screen) => screen.view.setState({ dialog: 'none' }),
+  },
+  {
+    name: 'palette',
+    keys: [':', 'ctrl+p'],
+    focus: everywhere.filter((focus) => !['palette', 'faults', 'rehearsal', 'node-files'].includes(focus)),
+    footer: null,
+    // In a narrow footer, it would take the place of Enter.
+    footerNow: (screen) =>
+      focusOf(screen.view.getState()) === 'table' && screen.layout().side > 0 ? 'find' : null,
+    description: 'find any action or page',
+    run: openPalette,
+  },
+  {
+    name: 'help',
+    keys: ['?'],
+    focus: everywhere.filter((focus) => focus !== 'faults' && focus !== 'rehearsal'),
+    footer: 'help',
+    footerNow: ({ view }) => (view.getState().dialog === 'help' ? null : 'help'),
+    description: 'show these keys',
+    run: (screen) =>
+      screen.view.setState((view) => ({
+        dialog: view.dialog === 'help' ? 'none' : 'help',
+        dialogTop: 0,
+        helpShowsAll: false,
+        helpSearch: '',
+        helpField: null,
+      })),
+  },
+  {
+    // No name, because `:` goes to a path there.
+    keys: ['ctrl+p'],
+    focus: ['node-files'],
+    yields: true,
+    footer: null,
+    description: 'find any action or page',
+    run: openPalette,
+  },
+  {
+    name: 'quit',
+    keys: ['q'],
+    focus: panes,
+    footer: 'quit',
+    description: 'quit; on a page, go back',
+    run: askQuit,
+  },
+  {
+    keys: ['ctrl+c'],
+    focus: alsoTyping,
+    footer: null,
+    description: 'quit from anywhere; asks first if something is in progress',
+    run: askQuit,
+  },
+  {
+    keys: ['ctrl+z'],
+    focus: [...alsoTyping, 'quit'],
+    footer: null,
+    description: 'suspend; fg in the shell resumes',
+    run: (screen) => screen.suspend(),
+  },
+  {
+    name: 'redraw',
+    keys: ['ctrl+l'],
+    focus: [...alsoTyping, 'quit'],
+    footer: null,
+    description: 'redraw the screen',
+    run: (screen) => screen.repaint(),
+  },
+];
+
+const withoutDetails: readonly Binding[] = [
+  ...logBindings,
+  ...rehearsalBindings,
+  ...runBindings,
+  ...upgradeBindings,
+  ...actionsBindings,
+  ...recoveryBindings,
+  ...powerBindings,
+  ...viewBindings,
+  ...kubeconfigBindings,
+  ...supportBindings,
+  ...certificateBindings,
+  ...applyBindings,
+  ...deployBindings,
+  ...nodeBindings,
+  ...pageBindings,
+  ...copyBindings,
+  ...helpBindings,
+  ...ownBindings,
+];
+
+const hasOwnEnter = (page: Focus): boolean =>
+  withoutDetails.some(({ focus, keys }) => focus.includes(page) && keys.includes('enter'));
+
+export const bindings: readonly Binding[] = [
+  ...withoutDetails,
+  {
+    keys: ['enter'],
+    // On pages that change something, Enter is no key to try out.
+    focus: [...tabPages, ...viewNames].filter((page) => !hasOwnEnter(page)),
+    footer: null,
+    description: 'toggle the selected row’s details',
+    yields: true,
+    run: toggleWhole,
+  },
+];
+
+/** @param among - the table with the user's own keys */
+export function bindingFor(
+  key: Key,
+  focus: Focus,
+  among: readonly Binding[] = bindings,
+): Binding | undefined {
+  // Letters are typed there.
+  if (focus === 'sources' && isText(key)) return undefined;
+  return among.find((binding) => binding.focus.includes(focus) && binding.keys.includes(key));
+}

@@ -1,0 +1,96 @@
+import { type PageName, pageNames } from '../core/page-names.ts';
+import type { Screen } from '../core/screen.ts';
+import { serviceIndex } from '../core/services.ts';
+import { chosenService, type Focus, focusOf, moveSelection } from '../core/view-state.ts';
+import type { Pane } from '../format/layout.ts';
+import { changeLog, pauseAtNewest } from '../logs/commands.ts';
+import { moveChoice } from '../logs/sources-commands.ts';
+import { moveRehearsal } from '../rehearsal/bindings.ts';
+import { movePage, pageLines } from '../router/content.ts';
+
+function moveNode(screen: Screen, steps: number): void {
+  const ids = screen.shownIds();
+  screen.view.setState((view) => ({ selected: moveSelection(ids, view.selected, steps) }));
+}
+
+function moveService(screen: Screen, steps: number): void {
+  const services = screen.shownServices();
+  const chosen = chosenService(screen.view.getState(), screen.selectedId() ?? undefined);
+  const at = serviceIndex(services, chosen) + steps;
+  const next = services[Math.min(services.length - 1, Math.max(0, at))];
+  if (next) screen.view.setState({ service: next.id });
+}
+
+/** More steps than any list has rows: moves to the first or last one. */
+export const everything = 100_000;
+
+function moveLog(screen: Screen, steps: number): void {
+  const { log } = screen.view.getState();
+  if (log.pause === null && steps === -1) {
+    pauseAtNewest(screen);
+    return;
+  }
+  const size = screen.logSize();
+  const pause = screen.reader.moved(log, size, steps);
+  // At the end of the log it follows again, unless lines are selected.
+  changeLog(screen, { pause: pause ?? (log.rangeFrom ? screen.reader.atEnd(log, size) : null) });
+}
+
+function moveDialog(screen: Screen, steps: number): void {
+  screen.view.setState((view) => ({
+    dialogTop: Math.min(screen.dialogOverflow(), Math.max(0, view.dialogTop + steps)),
+  }));
+}
+
+function moveFault(screen: Screen, steps: number): void {
+  screen.view.setState(({ faults, faultIndex }) => ({
+    faultIndex: Math.min(faults.length - 1, Math.max(0, faultIndex + steps)),
+  }));
+}
+
+const movePages = Object.fromEntries(pageNames.map((page) => [page, movePage])) as Record<
+  PageName,
+  typeof movePage
+>;
+
+const moves: Readonly<Record<Focus, (screen: Screen, steps: number) => void>> = {
+  table: moveNode,
+  services: moveService,
+  log: moveLog,
+  logs: moveLog,
+  sources: moveChoice,
+  line: moveDialog,
+  dialog: moveDialog,
+  faults: moveFault,
+  rehearsal: moveRehearsal,
+  quit: () => {},
+  ...movePages,
+};
+
+/** Moves the cursor or scrolls the text of this place, whether it has the focus or not. */
+export function moveIn(focus: Focus, screen: Screen, steps: number): void {
+  moves[focus](screen, steps);
+}
+
+/** Moves in the place that has the focus. */
+export function move(screen: Screen, steps: number): void {
+  moveIn(focusOf(screen.view.getState()), screen, steps);
+}
+
+/** Lines that do not scroll with a page: headings, titles, rules, and one line of overlap. */
+const keptLines: Readonly<Record<Pane, number>> = { table: 3, services: 2, log: 2 };
+
+/** Number of rows for a page key. */
+export function pageSize(screen: Screen): number {
+  const focus = focusOf(screen.view.getState());
+  const { page, table, card, log: logRows } = screen.layout();
+  const isPage = focus !== 'table' && focus !== 'services' && focus !== 'log' && focus !== 'logs';
+  if (isPage) return screen.view.getState().dialog === 'none' ? pageLines(screen) : Math.max(1, page - 3);
+  const { log } = screen.view.getState();
+  // Wrapped lines take several rows, so a page is exactly what is visible. Otherwise lines would be skipped.
+  if ((focus === 'log' || focus === 'logs') && log.wrap) {
+    return Math.max(1, screen.reader.page(log, screen.logSize()).places.length - 1);
+  }
+  const pane = focus === 'logs' ? 'log' : focus;
+  return Math.max(1, { table, services: card, log: logRows }[pane] - keptLines[pane]);
+}

@@ -1,0 +1,173 @@
+import { talosTuiLine } from '../../domain/command-line.ts';
+import type { MemberView } from '../../domain/etcd-members.ts';
+import { type NodeRecord, nodeName } from '../../domain/node.ts';
+import type { RecoveryTask } from '../../domain/recovery/guide.ts';
+import { nextReplacement, nothingReplaced } from '../../domain/recovery/replacement.ts';
+import { recoveryNouns } from '../../domain/recovery/session.ts';
+import { remainsIn, selectEtcd } from '../../state/selectors.ts';
+import { whyBusy } from '../actions/commands.ts';
+import { onlyTarget } from '../actions/marks.ts';
+import { type Binding, planned, type Screen } from '../core/screen.ts';
+import { changeChoice } from '../pages/choice-rows.ts';
+import { closePage, topPage } from '../pages/commands.ts';
+import { viewRowAtCursor } from '../pages/view-table.ts';
+import {
+  beginRecovery,
+  openDraft,
+  openRecoveryField,
+  openSession,
+  planTask,
+  sessionOf,
+  stopRecovery,
+} from '../recovery/commands.ts';
+import { draftOf, draftRowAt } from '../recovery/plan-page.ts';
+
+/** The task that the footer of the etcd page names. */
+function offeredTask(screen: Screen): RecoveryTask | null {
+  if (topPage(screen) !== 'etcd' || sessionOf(screen) !== null) return null;
+  if (selectEtcd(screen.cluster()).quorum?.held === false) return 'restore';
+  const node = selectedMember(screen);
+  return typeof node !== 'string' && node.contact.state === 'failing' ? 'replace' : 'backup';
+}
+
+/** The key of a task stays in the footer while its session waits behind another page. */
+function taskKey(task: RecoveryTask, start: (screen: Screen) => string | (() => void)) {
+  const isOpen = (screen: Screen): boolean => sessionOf(screen)?.request.task === task;
+  return {
+    name: task,
+    footer: null,
+    footerNow: (screen: Screen) =>
+      isOpen(screen) ? `show ${recoveryNouns[task]}` : offeredTask(screen) === task ? task : null,
+    urgent: isOpen,
+    ...planned((screen) => planTask(screen, task, () => start(screen))),
+  };
+}
+
+/** Says at once what the live view knows against it. The session checks everything again. */
+function planReplacement(screen: Screen, node: NodeRecord | string): string | (() => void) {
+  const cluster = screen.cluster();
+  const reason = whyBusy(screen) ?? (cluster.trouble === null ? null : 'the cluster cannot be read now');
+  if (reason !== null) return reason;
+  if (typeof node === 'string') return node;
+  const name = nodeName(node);
+  const step = nextReplacement(
+    remainsIn(cluster, node, screen.everyday.actions.plan),
+    nothingReplaced,
+    cluster.clock,
+  );
+  if (step.kind === 'blocked') return step.message;
+  if (step.kind === 'join') {
+    return `nothing is left of ${name}; to add the new machine, run: ${talosTuiLine('deploy', 'ADDRESS')}`;
+  }
+  return () => beginRecovery(screen, { task: 'replace', address: node.address, name });
+}
+
+const selectedNode = (screen: Screen): NodeRecord | string =>
+  onlyTarget(screen) ??
+  (screen.shownIds().length === 0 ? 'no nodes to show' : 'several nodes are marked; replace one at a time');
+
+function selectedMember(screen: Screen): NodeRecord | string {
+  const member = viewRowAtCursor(screen, 'etcd') as MemberView | undefined;
+  return screen.cluster().nodes.byId[member?.address ?? ''] ?? 'no node is known for this row';
+}
+
+const openers: readonly Binding[] = [
+  {
+    keys: ['b'],
+    focus: ['table', 'etcd'],
+    yields: true,
+    description: 'back up etcd: save a verified copy, encrypt it and delete old ones',
+    ...taskKey('backup', (screen) => () => openDraft(screen, 'backup')),
+  },
+  // It needs nothing from the cluster: it is wanted when little responds.
+  {
+    keys: ['V'],
+    focus: ['table', 'etcd'],
+    yields: true,
+    description: 'restore etcd from a backup; for a permanent loss of quorum',
+    ...taskKey('restore', (screen) => () => openDraft(screen, 'restore')),
+  },
+  {
+    keys: ['P'],
+    focus: ['table'],
+    description: 'replace a dead machine: remove it from etcd and Kubernetes; asks first',
+    isOfRow: true,
+    ...taskKey('replace', (screen) => planReplacement(screen, selectedNode(screen))),
+  },
+  {
+    keys: ['P'],
+    focus: ['etcd'],
+    yields: true,
+    description: 'replace this member’s dead machine; asks first',
+    ...taskKey('replace', (screen) => planReplacement(screen, selectedMember(screen))),
+    // The user's own key for `replace` may mean something else on this page.
+    name: 'replace-member',
+  },
+];
+
+const onPlan: readonly Binding[] = [
+  {
+    name: 'continue',
+    keys: ['c'],
+    focus: ['recovery-plan'],
+    footer: 'start',
+    description: 'start with these settings',
+    ...planned((screen) => {
+      const draft = draftOf(screen);
+      return draft?.path ? () => beginRecovery(screen, draft) : 'choose a snapshot first';
+    }),
+  },
+  {
+    keys: ['enter'],
+    focus: ['recovery-plan'],
+    footer: 'change',
+    description: 'edit this row',
+    run(screen) {
+      const row = draftRowAt(screen);
+      if (row) changeChoice(screen, 'recovery-plan', row, screen.everyday.recovery.setDraft);
+    },
+  },
+];
+
+const onSession: readonly Binding[] = [
+  {
+    keys: ['enter'],
+    focus: ['recovery'],
+    footer: 'confirm',
+    description: 'answer the question',
+    unavailable: (screen) => (sessionOf(screen)?.question ? null : 'nothing to confirm now'),
+    run: openRecoveryField,
+  },
+  {
+    name: 'abort',
+    keys: ['x'],
+    focus: ['recovery'],
+    footer: 'stop',
+    description: 'stop before the next step; what is done stays',
+    unavailable(screen) {
+      const session = openSession(screen);
+      if (!session) return 'it has ended';
+      return session.running && `"${session.running.title}" is in progress; wait for its result`;
+    },
+    run: stopRecovery,
+  },
+  {
+    name: 'retry',
+    keys: ['r'],
+    focus: ['recovery'],
+    footer: 'start again',
+    description: 'start again after a stop, with new checks and confirmations',
+    ...planned((screen) => {
+      const { request, result } = sessionOf(screen) ?? {};
+      if (!request || !result || result.kind === 'complete') return 'it has not stopped';
+      if (request.task === 'replace') return () => beginRecovery(screen, request);
+      return () => {
+        closePage(screen);
+        screen.everyday.recovery.setDraft(request);
+        openDraft(screen, request.task);
+      };
+    }),
+  },
+];
+
+export const recoveryBindings: readonly Binding[] = [...openers, ...onPlan, ...onSession];

@@ -1,0 +1,122 @@
+import { tabNames, tabTitles } from '../../views/tabs/tabs.ts';
+import { tabPages } from '../core/page-names.ts';
+import type { Binding, Screen } from '../core/screen.ts';
+import {
+  copyTabCommands,
+  openFilter,
+  openNode,
+  readAgain,
+  showTab,
+  stepNode,
+  stepTab,
+  whyNoOtherNode,
+} from '../tabs/commands.ts';
+import { filesBindings } from '../tabs/files-bindings.ts';
+import { keyOfTab } from '../tabs/tab-bar.ts';
+import {
+  configurationBindings,
+  imagesBindings,
+  networkBindings,
+  podBindings,
+  processesBindings,
+  resourcesBindings,
+} from './tab-choices.ts';
+import { containersBindings, diagnosticsBindings, disksBindings, servicesBindings } from './tab-rows.ts';
+
+function openSelected(screen: Screen): void {
+  const address = screen.selectedId();
+  if (address !== null) openNode(screen, address);
+}
+
+const tabKeys: readonly Binding[] = tabNames.flatMap((tab) => {
+  const key = keyOfTab(tab);
+  if (key === null) return [];
+  return {
+    keys: [key],
+    focus: [...tabPages],
+    footer: null,
+    description: `open the ${tabTitles[tab]} tab`,
+    isPage: true,
+    run: (screen: Screen) => showTab(screen, tab),
+  };
+});
+
+export const nodeBindings: readonly Binding[] = [
+  {
+    keys: ['enter'],
+    focus: ['table'],
+    footer: 'open',
+    description: 'open the selected node',
+    unavailable: (screen) => (screen.shownIds().length === 0 ? 'no nodes to show' : null),
+    run: openSelected,
+  },
+  {
+    keys: ['tab', 'right'],
+    focus: [...tabPages],
+    footer: 'next tab',
+    description: 'go to the next tab',
+    run: (screen) => stepTab(screen, 1),
+  },
+  {
+    keys: ['backtab', 'left'],
+    focus: [...tabPages],
+    footer: null,
+    description: 'go to the previous tab',
+    run: (screen) => stepTab(screen, -1),
+  },
+  ...tabKeys,
+  // A narrow footer keeps the earlier keys, and nobody can guess those of a single tab.
+  ...servicesBindings,
+  ...disksBindings,
+  ...podBindings,
+  ...imagesBindings,
+  ...processesBindings,
+  ...containersBindings,
+  ...networkBindings,
+  ...configurationBindings,
+  ...filesBindings,
+  ...diagnosticsBindings,
+  ...resourcesBindings,
+  {
+    name: 'filter',
+    keys: ['/'],
+    focus: [...tabPages],
+    footer: 'filter',
+    description: 'filter the rows of the tab',
+    run: openFilter,
+  },
+  {
+    name: 'next-node',
+    keys: [']'],
+    focus: [...tabPages],
+    footer: 'next node',
+    description: 'open this tab of the next node',
+    unavailable: whyNoOtherNode,
+    run: (screen) => stepNode(screen, 1),
+  },
+  {
+    name: 'previous-node',
+    keys: ['['],
+    focus: [...tabPages],
+    footer: null,
+    description: 'open this tab of the previous node',
+    unavailable: whyNoOtherNode,
+    run: (screen) => stepNode(screen, -1),
+  },
+  {
+    name: 'copy-command',
+    keys: ['Y'],
+    focus: [...tabPages],
+    footer: 'copy command',
+    description: 'copy the talosctl commands behind this tab',
+    run: (screen) => void copyTabCommands(screen),
+  },
+  {
+    name: 'refresh',
+    keys: ['r'],
+    focus: [...tabPages],
+    footer: null,
+    description: 'refresh this tab now',
+    run: readAgain,
+  },
+];

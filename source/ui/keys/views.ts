@@ -1,0 +1,131 @@
+import { type ViewName, viewNames, viewOf } from '../../views/views.ts';
+import { contextsBindings } from '../contexts/contexts-page.ts';
+import { pageOfTab } from '../core/page-names.ts';
+import type { Binding, Screen } from '../core/screen.ts';
+import type { Focus } from '../core/view-state.ts';
+import { extensionsBindings } from '../extensions/extensions-page.ts';
+import { panes } from '../format/layout.ts';
+import { openFilterField, pageView } from '../pages/commands.ts';
+import { readingsOf, tableOf, viewRowAtCursor } from '../pages/view-table.ts';
+import { snapshotBinding } from '../tabs/etcd-snapshot.ts';
+import { beginViewAction, copyRow, openView, outlookOf, showViewLog, whyNoLog } from '../views/commands.ts';
+import { doctorBindings } from './doctor.ts';
+import { driftBindings } from './drift.ts';
+import { isTimelineOffered, timelineBindings } from './timeline.ts';
+
+/** Keys that only one view has. */
+const ownBindings: Readonly<Partial<Record<ViewName, readonly Binding[]>>> = {
+  doctor: doctorBindings,
+  timeline: timelineBindings,
+  etcd: [snapshotBinding],
+  drift: driftBindings,
+  extensions: extensionsBindings,
+  contexts: contextsBindings,
+};
+
+/** When the footer offers the key of a view although it is not urgent. */
+const offered: Readonly<Partial<Record<ViewName, (screen: Screen) => boolean>>> = {
+  doctor: () => true,
+  timeline: isTimelineOffered,
+};
+
+/** Opens the page. */
+function opener(name: ViewName): Binding {
+  const { title, key, keyName, description, isOfAll, isWanted, yields } = viewOf(name);
+  const isUrgent = (screen: Screen): boolean => isWanted?.(screen.cluster()) ?? false;
+  return {
+    name: keyName,
+    keys: [key],
+    focus: isOfAll ? panes : ['table'],
+    footer: null,
+    footerNow: (screen) => (offered[name]?.(screen) || isUrgent(screen) ? title.toLowerCase() : null),
+    ...(yields && { yields }),
+    urgent: isUrgent,
+    description,
+    unavailable: (screen) => (isOfAll || screen.cluster().nodes.ids.length > 0 ? null : 'no nodes found yet'),
+    run: (screen) => openView(screen, name),
+  };
+}
+
+/** The keys that its declaration asks for. */
+function declaredBindings(name: ViewName): readonly Binding[] {
+  const { actions, log, tab, filter } = viewOf(name);
+  const places: readonly Focus[] = tab ? [name, pageOfTab(tab)] : [name];
+  return [
+    ...actions.map(
+      (action): Binding => ({
+        name: action.name,
+        keys: [action.key],
+        focus: places,
+        footer: action.footer,
+        description: action.description,
+        urgent: (screen) => action.isRemedy === true && outlookOf(screen, name, action).why === null,
+        unavailable: (screen) => outlookOf(screen, name, action).why,
+        run: (screen) => beginViewAction(screen, name, action),
+      }),
+    ),
+    ...(log === undefined
+      ? []
+      : [
+          {
+            name: 'logs',
+            keys: ['L'],
+            focus: places,
+            footer: 'log',
+            description: `open the ${log} log of this row’s node`,
+            unavailable: (screen) => whyNoLog(screen, name),
+            run: (screen) => showViewLog(screen, name, log),
+          } satisfies Binding,
+        ]),
+    ...(filter === undefined
+      ? []
+      : [
+          {
+            name: 'filter',
+            keys: ['/'],
+            focus: [name],
+            footer: 'filter',
+            description: filter,
+            unavailable: (screen) =>
+              tableOf(screen, name).rows.length === 0 && pageView(screen, name).filter === ''
+                ? 'no rows to filter'
+                : null,
+            run: (screen) => openFilterField(screen, name),
+          } satisfies Binding,
+        ]),
+  ];
+}
+
+/** The keys of every view, unless one has something better for them. */
+const commonBindings = (name: ViewName): readonly Binding[] => [
+  {
+    name: 'copy',
+    keys: ['y'],
+    focus: [name],
+    footer: null,
+    description: 'copy this row as text',
+    unavailable: (screen) => (viewRowAtCursor(screen, name) === undefined ? viewOf(name).none : null),
+    run: (screen) => void copyRow(screen, name),
+  },
+  {
+    name: 'refresh',
+    keys: ['r'],
+    focus: [name],
+    footer: 'refresh',
+    description: viewOf(name).refresh,
+    run: (screen) => readingsOf(screen, name).refresh(),
+  },
+];
+
+function bindingsOf(name: ViewName): readonly Binding[] {
+  const own = ownBindings[name] ?? [];
+  const taken = own.filter(({ focus }) => focus.includes(name)).flatMap(({ keys }) => keys);
+  return [
+    opener(name),
+    ...own,
+    ...declaredBindings(name),
+    ...commonBindings(name).filter(({ keys }) => !keys.some((key) => taken.includes(key))),
+  ];
+}
+
+export const viewBindings = viewNames.flatMap(bindingsOf);

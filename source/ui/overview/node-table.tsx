@@ -1,0 +1,194 @@
+import { Box, Text } from 'ink';
+import { memo, type ReactElement, useEffect, useMemo, useRef, useSyncExternalStore } from 'react';
+import type { WantedMeters } from '../../domain/meters/meters.ts';
+import { rememberedOf } from '../../domain/node.ts';
+import { selectMeters } from '../../state/meters/select-meters.ts';
+import { clip, displayWidth, toWidth } from '../../text/width.ts';
+import { Pieces } from '../components/lines.tsx';
+import { MouseRows } from '../components/mouse-areas.tsx';
+import { Notice } from '../components/notice.tsx';
+import type { EverydaySources } from '../core/data-sources.ts';
+import { useCluster, useView } from '../core/stores.tsx';
+import { selectedRow, selectedTint, toneLooks } from '../core/theme.ts';
+import { cursorIndex } from '../core/view-state.ts';
+import { headingLine } from '../format/columns.ts';
+import { windowAround } from '../format/layout.ts';
+import { addressesOf, type Sort, sortText } from '../format/rows.ts';
+import { tableContent } from '../format/table-content.ts';
+import type { Line } from '../text/lines.ts';
+import { GraphStrip, stripNodes } from './graph-strip.tsx';
+import type { PlannedOutage } from './planned.ts';
+import { rowLine } from './row-line.ts';
+
+interface NodeRowProps {
+  /** As wide as its column. */
+  readonly name: string;
+  /** The other cells. */
+  readonly line: Line;
+  readonly selected: boolean;
+  /** True if it is selected, and the table has the keys. */
+  readonly focused: boolean;
+  /** True if keys act on it together with other marked nodes. */
+  readonly marked: boolean;
+  /** True if its name is from the last time. */
+  readonly remembered: boolean;
+}
+
+const isSame = (before: NodeRowProps, now: NodeRowProps): boolean =>
+  JSON.stringify(before) === JSON.stringify(now);
+
+/** One node. Only re-renders if its texts change. Selection and mark are also visible without colours. */
+const NodeRow = memo(function NodeRow(props: NodeRowProps): ReactElement {
+  const { name, line, selected, focused, marked, remembered } = props;
+  const row = (
+    <Text wrap="truncate">
+      <Text {...(focused && { backgroundColor: selectedRow })}>
+        {marked ? '*' : ' '}
+        <Text {...toneLooks[remembered ? 'dim' : focused ? 'accent' : selected ? 'bold' : 'plain']}>
+          {`${selected ? '▸' : ' '} ${name}`}
+        </Text>
+      </Text>
+      <Pieces line={line} />
+    </Text>
+  );
+  return focused ? <Box backgroundColor={selectedTint}>{row}</Box> : row;
+}, isSame);
+
+interface NodeTableProps {
+  readonly columns: number;
+  /** Lines for heading, rows and notice. */
+  readonly rows: number;
+  readonly notice: { readonly lines: readonly string[]; readonly rows: number };
+  readonly planned: PlannedOutage | null;
+  readonly everyday: Pick<EverydaySources, 'drift' | 'meters'>;
+  /** Whether the card of the selected node is on the screen. */
+  readonly hasCard: boolean;
+  /** Whether that card lists the busiest pods. */
+  readonly hasPods?: boolean;
+  /** The height of the graphs below the table; 0 if the card has them. */
+  readonly graphRows?: number;
+}
+
+function emptyText(filter: string): string {
+  return filter === '' ? 'No nodes found yet.' : `No nodes match “${filter}”. Esc clears the filter.`;
+}
+
+interface Place {
+  readonly top: number;
+  readonly end: number;
+  readonly shown: number;
+  readonly all: number;
+}
+
+/** E.g. "by health · 1–20 of 50". */
+function placeText({ top, end, shown, all }: Place, sort: Sort): string {
+  const part = end - top < shown ? `${top + 1}–${end} of ${shown}` : '';
+  const count = shown < all ? `${part || shown} shown, ${all} total` : part;
+  return [sortText(sort), count].filter(Boolean).join(' · ');
+}
+
+interface StatusProps extends Pick<NodeTableProps, 'columns' | 'notice'> {
+  readonly configs: string | null;
+  readonly place: string;
+}
+
+/** The line below the table. It is always there, so that a notice pushes nothing away. */
+function Status({ columns, notice, configs, place }: StatusProps): ReactElement {
+  const needed = displayWidth(notice.lines[0] ?? '') + 2;
+  const all = [configs, place].filter(Boolean).join(' · ');
+  const text = notice.rows > 1 ? '' : notice.rows === 0 || needed + displayWidth(all) < columns ? all : place;
+  const right = text === '' ? '' : ` ${clip(text, columns - 2)} `;
+  const left = columns - displayWidth(right);
+  return (
+    <Box height={Math.max(1, notice.rows)} flexShrink={0}>
+      <Box width={left} flexShrink={0}>
+        <Notice lines={notice.lines} columns={left} rows={notice.rows} />
+      </Box>
+      <Text dimColor wrap="truncate">
+        {right}
+      </Text>
+    </Box>
+  );
+}
+
+/** Has only those values read that are on the screen. */
+function useWantedMeters(meters: EverydaySources['meters'], wanted: WantedMeters): void {
+  useEffect(() => meters.want(wanted));
+  useEffect(() => () => meters.want({ rows: [], card: null }), [meters]);
+}
+
+/** The live table. Only creates visible rows, and only re-renders changed ones. */
+export function NodeTable({
+  columns,
+  rows,
+  notice,
+  planned,
+  everyday,
+  hasCard,
+  hasPods = false,
+  graphRows = 0,
+}: NodeTableProps): ReactElement {
+  const { drift } = everyday;
+  const all = useCluster((state) => state.nodes.ids.length);
+  const filter = useView((view) => view.filter);
+  const sort = useView((view) => view.sort);
+  const selected = useView((view) => view.selected);
+  const marked = useView((view) => view.marked);
+  const focused = useView((view) => view.pane === 'table');
+  const compared = useSyncExternalStore(drift.subscribe, drift.getState);
+  const content = useCluster((state) => tableContent(state, { filter, sort }, columns, compared));
+  const { shown, cells, placed, configs } = content;
+  const meters = useCluster(selectMeters);
+  const heights = useMemo(() => shown.map(() => 1), [shown]);
+  const isMarked = useMemo(() => new Set(marked), [marked]);
+  const previousTop = useRef(0);
+  const cursor = cursorIndex(addressesOf(shown), selected);
+  const room = Math.max(1, rows - 1 - Math.max(1, notice.rows));
+  const { top, end } = windowAround(heights, cursor, previousTop.current, room);
+  previousTop.current = top;
+  const gauged = placed.some(({ name }) => name === 'disk') ? addressesOf(shown).slice(top, end) : [];
+  const graphs = stripNodes(addressesOf(shown), shown[cursor]?.address ?? null);
+  useWantedMeters(everyday.meters, {
+    rows: gauged,
+    card: (hasCard && shown[cursor]?.address) || null,
+    hasPods,
+    ...(graphRows > 0 && { graphs }),
+  });
+
+  const table = (
+    <Box flexDirection="column" height={rows} flexShrink={0} overflow="hidden">
+      <Text dimColor wrap="truncate">
+        {headingLine(placed)}
+      </Text>
+      <MouseRows pane="table" visible={{ heights, top, end, cursor }}>
+        {shown.length === 0 ? <Text dimColor>{`   ${emptyText(filter)}`}</Text> : null}
+        {shown.slice(top, end).map((node, offset) => {
+          const row = cells[top + offset];
+          return row ? (
+            <NodeRow
+              key={node.address}
+              name={toWidth(row.name, placed[0]?.width ?? 0)}
+              line={rowLine({ node, cells: row, placed, meters, planned })}
+              selected={top + offset === cursor}
+              focused={focused && top + offset === cursor}
+              marked={isMarked.has(node.address)}
+              remembered={rememberedOf(node) !== null}
+            />
+          ) : null;
+        })}
+      </MouseRows>
+      <Status
+        columns={columns}
+        notice={notice}
+        configs={configs}
+        place={placeText({ top, end, shown: shown.length, all }, sort)}
+      />
+    </Box>
+  );
+  return (
+    <>
+      {table}
+      {graphRows === 0 ? null : <GraphStrip addresses={graphs} columns={columns} rows={graphRows} />}
+    </>
+  );
+}

@@ -1,0 +1,93 @@
+import { Box, Text } from 'ink';
+import { Component, type ReactElement, type ReactNode } from 'react';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import type { TimelineSource } from '../core/data-sources.ts';
+import { useView } from '../core/stores.tsx';
+import type { Layout } from '../format/layout.ts';
+import { LogPane } from '../logs/log-pane.tsx';
+import { NodeCard } from './card.tsx';
+import type { PlannedOutage } from './planned.ts';
+import { ServicesPane } from './services-pane.tsx';
+import { SidePane } from './side-pane.tsx';
+
+interface Props {
+  /** The name for the error message, e.g. "the node table". */
+  readonly pane: string;
+  readonly children: ReactNode;
+}
+
+/** If a pane fails to draw, only that pane disappears. */
+export class ErrorBoundary extends Component<Props, { readonly message: string | null }> {
+  override state: { readonly message: string | null } = { message: null };
+
+  static getDerivedStateFromError(error: unknown): { message: string } {
+    return { message: sanitizeLine(error instanceof Error ? error.message : String(error)) };
+  }
+
+  override render(): ReactNode {
+    if (this.state.message === null) return this.props.children;
+    return (
+      <Text color="red" wrap="truncate">
+        ✖ {this.props.pane} cannot be shown ({this.state.message}). Please report it.
+      </Text>
+    );
+  }
+}
+
+interface PanesProps {
+  readonly layout: Layout;
+  readonly columns: number;
+  readonly planned: PlannedOutage | null;
+  readonly timeline: TimelineSource;
+}
+
+/** The line between two panes. */
+function Divider({ rows }: { readonly rows: number }): ReactElement {
+  return <Text dimColor>{['┬', ...Array.from({ length: rows - 1 }, () => '│')].join('\n')}</Text>;
+}
+
+/** The card of the selected node and the pane beside it; below them the log, over the whole width. */
+export function Panes({ layout, columns, planned, timeline }: PanesProps): ReactElement {
+  const { graphs, card, side, log } = layout;
+  const pane = useView((view) => view.pane);
+  const left = side === 0 ? columns : columns - side - 1;
+  return (
+    <>
+      {card === 0 ? null : (
+        <Box height={card} flexShrink={0} overflow="hidden">
+          <Box width={left} flexShrink={0} flexDirection="column">
+            <ErrorBoundary pane="the selected node">
+              {pane === 'services' ? (
+                <ServicesPane columns={left} rows={card} focused />
+              ) : (
+                <NodeCard columns={left} rows={card} planned={planned} hasStrip={graphs > 0} />
+              )}
+            </ErrorBoundary>
+          </Box>
+          {side === 0 ? null : (
+            <>
+              <Box width={1} flexShrink={0}>
+                <Divider rows={card} />
+              </Box>
+              <Box width={side} flexShrink={0} flexDirection="column">
+                <ErrorBoundary pane="the timeline">
+                  <SidePane timeline={timeline} columns={side} rows={card} />
+                </ErrorBoundary>
+              </Box>
+            </>
+          )}
+        </Box>
+      )}
+      {log === 0 ? null : (
+        <ErrorBoundary pane="the log">
+          <LogPane
+            columns={columns}
+            rows={log}
+            focused={pane === 'log'}
+            joint={side === 0 ? undefined : left}
+          />
+        </ErrorBoundary>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,187 @@
+import { userKey } from '../../domain/own-keys.ts';
+import type { PowerPlan } from '../../domain/power/types.ts';
+import type { CheckStatus, PathStep, Plan, TalosStep, UpgradePath } from '../../domain/preflight/plan.ts';
+import type { Finding } from '../../domain/preflight/survey.ts';
+import { isDowngrade } from '../../domain/upgrade/path.ts';
+import { counted } from '../../domain/words.ts';
+import { hanging, type Line, labelled, statusGlyphs, type Tone } from '../text/lines.ts';
+
+/**
+ * A finding with its remedy.
+ * @param name - the affected node, if that is not obvious; otherwise null
+ */
+export function findingLines(finding: Finding, name: string | null, columns: number): readonly Line[] {
+  const { address, reason, remedy, canOverride, isOverridden } = finding;
+  const status = isOverridden ? 'warning' : finding.status;
+  const word = isOverridden ? 'overridden' : status;
+  const about = name === null || finding.concerns.length === 0 || reason.startsWith(name) ? '' : `${name}: `;
+  const isOpen = canOverride && !isOverridden && address !== null;
+  const help = (isOpen && finding.fix) || remedy;
+  const override = `to override it, press ${userKey('override-blocker', '!')} on page 3 (preflight)`;
+  return [
+    ...hanging(` ${statusGlyphs[status]} `, `${word}: ${about}${reason}`, columns, status),
+    ...(help === null ? [] : hanging('   → ', help, columns)),
+    ...(isOpen ? hanging('     ', override, columns, 'dim') : []),
+  ];
+}
+
+/**
+ * Findings about this node, blockers first: its own, and blockers it shares with others. Shared warnings are left out, because they
+ * would be the same on every node.
+ */
+export function findingsAtNode({ checks }: Plan, address: string): readonly Finding[] {
+  const isAbout = (one: Finding): boolean =>
+    one.address === address || (one.status === 'blocked' && one.concerns.includes(address));
+  const rank = ({ status }: Finding): number => Number(status !== 'blocked');
+  return checks.flatMap(({ findings }) => findings.filter(isAbout)).toSorted((a, b) => rank(a) - rank(b));
+}
+
+/** What the findings about a node amount to, e.g. "✖ 1 blocked", "▲ 2 warnings"; empty if there are none. */
+export function standingOf(findings: readonly Finding[]): Verdict {
+  const blocked = findings.filter(({ status, isOverridden }) => status === 'blocked' && !isOverridden).length;
+  if (blocked > 0) return { text: `${statusGlyphs.blocked} ${blocked} blocked`, tone: 'blocked' };
+  if (findings.length === 0) return { text: '', tone: 'plain' };
+  return { text: `${statusGlyphs.warning} ${counted(findings.length, 'warning')}`, tone: 'warning' };
+}
+
+const whys: Readonly<Record<TalosStep['why'], string>> = {
+  'latest patch': 'latest patch of its minor, before the next one',
+  'next minor': 'next minor',
+  target: 'the target',
+};
+
+/** @param isOnly - the path has no other step, so its end needs no explanation */
+function stepText(step: PathStep, isOnly = false): string {
+  if (step.kind === 'kubernetes') return `Kubernetes ${step.from} → ${step.to}: ${step.why}`;
+  if (step.from === step.to) return `Talos ${step.to} again, with another image`;
+  const etcd = step.etcd === null ? '' : `; etcd ${step.etcd.from} → ${step.etcd.to}`;
+  const why = isDowngrade(step) ? ': a downgrade' : isOnly ? '' : `: ${whys[step.why]}`;
+  return `Talos ${step.from} → ${step.to}${why}${etcd}`;
+}
+
+/** The steps of the path, each as text. */
+export function pathLines({ steps, problems }: UpgradePath, columns: number): readonly Line[] {
+  if (steps.length === 0)
+    return problems.length > 0 ? [] : hanging(' ', 'nothing to do; already at the target', columns);
+  const width = String(steps.length).length;
+  return steps.flatMap((step, index) =>
+    hanging(` ${String(index + 1).padStart(width)}  `, stepText(step, steps.length === 1), columns),
+  );
+}
+
+function short({ kind, to }: PathStep): string {
+  return kind === 'kubernetes' ? `Kubernetes ${to}` : to;
+}
+
+/** The path in short form, with the planned step in brackets: "v1.6.4 → [v1.6.8] → v1.7.7". */
+export function upgradePathText({ steps, problems }: UpgradePath, planned: TalosStep | null): string {
+  const [first] = steps;
+  const refused = problems.find(({ status }) => status === 'blocked');
+  if (!first) return refused ? `none: ${refused.reason}` : 'nothing to do';
+  const talos = steps.find(({ kind }) => kind === 'talos');
+  const from = talos?.from ?? `Kubernetes ${first.from}`;
+  const stops = steps.map((step) => (isPlanned(step, planned) ? `[${short(step)}]` : short(step)));
+  return [from, ...stops].join(' → ');
+}
+
+function isPlanned(step: PathStep, planned: TalosStep | null): boolean {
+  return step.kind === 'talos' && planned !== null && step.to === planned.to && step.from === planned.from;
+}
+
+/** The path and its planned step. A path of one step is only that step. */
+export function stepLines(path: UpgradePath, planned: TalosStep | null, columns: number): readonly Line[] {
+  const { steps } = path;
+  const [first] = steps;
+  if (planned && steps.length === 1) return labelled('upgrade', stepText(planned, true), columns, 'bold');
+  const whole = labelled('path', upgradePathText(path, planned), columns);
+  if (!first) return whole;
+  if (planned === null) return [...whole, ...labelled('first', stepText(first), columns, 'warning')];
+  const number = steps.findIndex((step) => isPlanned(step, planned)) + 1;
+  const later = steps.length - number;
+  const rest = later > 0 ? `; ${counted(later, 'step')} after it` : '';
+  const text = `${stepText(planned)} (${number} of ${steps.length}${rest})`;
+  return [...whole, ...labelled('this step', text, columns, 'bold')];
+}
+
+interface Verdict {
+  readonly text: string;
+  readonly tone: Tone;
+}
+
+type AnyPlan = Plan | PowerPlan;
+
+function countOf({ checks }: AnyPlan, status: CheckStatus): number {
+  return checks.filter((check) => check.status === status).length;
+}
+
+export function overriddenOf({ checks }: AnyPlan): readonly Finding[] {
+  return checks.flatMap(({ findings }) => findings.filter(({ isOverridden }) => isOverridden));
+}
+
+/** E.g. "17 passed, 2 warnings, 1 blocked, 1 reading, 1 overridden"; without zero counts. */
+export function countsText(plan: AnyPlan): string {
+  const warnings = countOf(plan, 'warning');
+  const parts = [
+    [countOf(plan, 'passed'), 'passed'],
+    [warnings, warnings === 1 ? 'warning' : 'warnings'],
+    [countOf(plan, 'blocked'), 'blocked'],
+    [countOf(plan, 'reading'), 'reading'],
+    [countOf(plan, 'skipped'), 'skipped'],
+    [overriddenOf(plan).length, 'overridden'],
+  ] as const;
+  return parts
+    .filter(([count]) => count > 0)
+    .map(([count, word]) => `${count} ${word}`)
+    .join(', ');
+}
+
+/** E.g. "step 1 of 10"; null if the path has no other steps. */
+function numberText({ path }: Plan): string | null {
+  return path.steps.length > 1 ? `step 1 of ${path.steps.length}` : null;
+}
+
+const readyGlyph = statusGlyphs.passed;
+
+/** Why a run of the plan cannot start; null if it can. */
+export function whyNotReady(verdict: Plan['verdict']): string | null {
+  if (verdict === 'blocked') return 'a check blocks it';
+  if (verdict === 'reading') return 'still reading the cluster';
+  return verdict === 'ready' ? null : 'there is nothing to do';
+}
+
+function readyText(plan: AnyPlan): string {
+  if (!('path' in plan)) return 'ready';
+  const { step, nodes } = plan;
+  if (isDowngrade(step)) {
+    return `ready to downgrade ${counted(nodes.filter(({ part }) => part === 'upgrade').length, 'node')}`;
+  }
+  const number = numberText(plan);
+  return number === null ? 'ready' : `ready for ${number}`;
+}
+
+/** The result of the plan in a few words. */
+export function verdictInShort(plan: AnyPlan): Verdict {
+  if (plan.verdict === 'ready') return { text: `${readyGlyph} ${readyText(plan)}`, tone: 'passed' };
+  if (plan.verdict === 'nothing to do') return { text: `${readyGlyph} nothing to do`, tone: 'passed' };
+  if (plan.verdict === 'reading') return { text: `${statusGlyphs.reading} reading`, tone: 'reading' };
+  const blocked = countOf(plan, 'blocked');
+  return {
+    text: `${statusGlyphs.blocked} ${blocked === 0 ? '' : `${blocked} `}blocked`,
+    tone: 'blocked',
+  };
+}
+
+/** The result of the plan in a sentence. */
+export function planVerdict(plan: AnyPlan): Verdict {
+  const { text, tone } = verdictInShort(plan);
+  if (plan.verdict === 'nothing to do') return { text: `${text}: everything is at the target`, tone };
+  if (plan.verdict !== 'blocked') {
+    const left = 'path' in plan ? plan.path.steps.length - 1 : 0;
+    const again = plan.verdict === 'ready' && left > 0 ? `; then plan the next ${counted(left, 'step')}` : '';
+    return { text: `${text}: ${countsText(plan)}${again}`, tone };
+  }
+  const blocked = plan.checks.filter(({ status }) => status === 'blocked').map(({ title }) => title);
+  // If no check blocks, the command line names a node that does not exist (plan-reader.ts).
+  const by = blocked.join(', ') || '--nodes, --leave-out or --canary';
+  return { text: `${statusGlyphs.blocked} blocked by: ${by}`, tone };
+}

@@ -1,0 +1,81 @@
+import { turnOf } from '../../domain/run/turn.ts';
+import type { Choice, RunNode, RunState } from '../../domain/run/types.ts';
+import type { RunProgress, RunView } from '../../state/run/run-view.ts';
+import type { RunLogName, RunPageView } from '../core/page-states.ts';
+import type { Screen } from '../core/screen.ts';
+import type { ConfirmQuestion } from './confirm-field.ts';
+
+/** Choices with a typed confirmation. */
+export type TypedChoice = Extract<Choice, 'skip' | 'abort' | 'uncordon' | 'end talosctl' | 'override'>;
+
+type ChoiceQuestion = ConfirmQuestion & { readonly word: string };
+
+const choiceQuestions: Readonly<Record<TypedChoice, (name: string, state: RunState) => ChoiceQuestion>> = {
+  skip: (name) => ({ word: 'skip', purpose: `skip ${name}` }),
+  abort: () => ({ word: 'abort', purpose: 'end the run' }),
+  uncordon: (name) => ({ word: 'uncordon', purpose: `uncordon ${name}` }),
+  'end talosctl': () => ({ word: 'end', purpose: 'stop talosctl' }),
+  // As in a plan, an override needs the name of the node.
+  override: (name, { phase }) => ({
+    word: name,
+    purpose: `override the ${phase === 'failed' ? 'failed drain' : 'wait'}`,
+  }),
+};
+
+export const choiceQuestion = (choice: TypedChoice, state: RunState): ChoiceQuestion =>
+  choiceQuestions[choice](turnOf(state)?.node.name ?? choice, state);
+
+export const choiceKeys: Readonly<Record<Choice, string>> = {
+  retry: 'r',
+  watch: 'w',
+  'stop waiting': 'W',
+  reboot: 'b',
+  uncordon: 'U',
+  rollback: 'B',
+  'end talosctl': 'E',
+  keep: 'K',
+  revert: 'V',
+  override: 'o',
+  skip: 's',
+  abort: 'x',
+};
+
+/** Whether the choice needs a typed confirmation, because it ends, leaves or changes something at once. */
+export const isTyped = (choice: string): choice is TypedChoice => Object.hasOwn(choiceQuestions, choice);
+
+/** The name of the choice for the user's own keys. */
+export const choiceName = (choice: Choice): string => `run-${choice.replace(' ', '-')}`;
+
+/** Minimum width for both logs side by side. */
+export const leastColumnsForBoth = 160;
+
+/** The log on the page. Until the user chooses one, talosctl's output only appears after a failure. */
+export const shownRunLog = ({ log }: RunPageView, view: RunView): RunLogName =>
+  log ?? (runOf(view)?.state.phase === 'failed' ? 'talosctl' : 'none');
+
+/** The run to show, ours or another program's; null if there is none. */
+export function runOf(view: RunView): RunProgress | null {
+  return view.kind === 'ours' || view.kind === 'theirs' ? view.run : null;
+}
+
+/** True if there is a run, or another program is using the cluster: then the wizard opens on its page. */
+export const isRunThere = ({ kind }: RunView): boolean => kind === 'ours' || kind === 'theirs';
+
+/** The current node; undefined if all nodes are done. */
+export function nodeAtTurn(view: RunView): RunNode | undefined {
+  const run = runOf(view);
+  return run?.state.phase === 'ended' ? undefined : run?.state.plan.nodes[run.state.at];
+}
+
+/** The page that shows this run. */
+export const pageOfRun = (view: RunView): 'run' | 'report' =>
+  runOf(view)?.state.phase === 'ended' ? 'report' : 'run';
+
+/** True if a run of ours is unfinished. */
+export function isRunUnderWay(view: RunView): boolean {
+  return view.kind === 'ours' && view.run.state.phase !== 'ended';
+}
+
+/** Why no run may start now: talosctl sends each control plane its configuration, which would end a trial. null if one may. */
+export const manifestsUnderWay = ({ everyday }: Screen): string | null =>
+  everyday.manifests.getState().work === null ? null : 'the update of the manifests is in progress';

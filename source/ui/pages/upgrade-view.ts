@@ -1,0 +1,116 @@
+import { userKey } from '../../domain/own-keys.ts';
+import type { Choices, Plan } from '../../domain/preflight/plan.ts';
+import type { Survey } from '../../domain/preflight/survey.ts';
+import type { ClusterState } from '../../state/cluster.ts';
+import { isWizardPage, type PageName, type WizardPage } from '../core/page-names.ts';
+import { initialPageView, type UpgradeView } from '../core/page-states.ts';
+import type { Screen, UpgradeSource } from '../core/screen.ts';
+import type { ClusterSource } from '../core/stores.tsx';
+import type { ViewState } from '../core/view-state.ts';
+import { whyNotReady } from './plan-lines.ts';
+import { isRunThere, isRunUnderWay, manifestsUnderWay, pageOfRun } from './run-view.ts';
+
+export const isWizardOpen = ({ pages }: Pick<ViewState, 'pages'>): boolean => pages.some(isWizardPage);
+
+export const upgradeViewOf = (screen: Screen): UpgradeView => screen.view.getState().upgrade;
+
+export function changeUpgrade(screen: Screen, change: Partial<UpgradeView>): void {
+  screen.view.setState(({ upgrade }) => ({ upgrade: { ...upgrade, ...change } }));
+}
+
+export function changeChoices(screen: Screen, change: Partial<Choices>): void {
+  changeUpgrade(screen, { choices: { ...upgradeViewOf(screen).choices, ...change } });
+}
+
+/** The page that shows this step. */
+export function pageOfStep(screen: Screen, step: WizardPage): PageName {
+  if (step === 'run') return pageOfRun(screen.upgrade.run.getState());
+  return step === 'nodes' ? 'plan' : step;
+}
+
+/** Shows this step in place of the current one, with its cursor where it was. A closed wizard will open on it. */
+export function goToPage(screen: Screen, page: WizardPage): void {
+  const name = pageOfStep(screen, page);
+  screen.view.setState(({ upgrade, pages, pageViews }) => ({
+    upgrade: { ...upgrade, page, planPage: upgrade.page === 'run' ? upgrade.planPage : upgrade.page },
+    pages: [...new Set(pages.map((one) => (isWizardPage(one) ? name : one)))],
+    pageViews: { ...pageViews, [name]: { ...initialPageView, ...pageViews[name], top: 0 } },
+  }));
+}
+
+/** Why nothing can be changed from here; null if it can. */
+export const readOnly = (screen: Screen): string | null =>
+  screen.cluster().readOnly ? 'this context is read-only' : null;
+
+interface Made {
+  readonly cluster: ClusterState;
+  readonly survey: Survey;
+  readonly choices: Choices;
+  readonly unknownNodes: UpgradeView['unknownNodes'];
+  readonly plan: Plan;
+}
+
+/**
+ * The plan for these choices. Only rebuilt if the cluster, the data for the plan or a choice changes. It is not ready before
+ * the nodes of the command line are known: it still has all nodes.
+ */
+export function createPlanReader(
+  cluster: ClusterSource,
+  upgrade: UpgradeSource,
+): (view: Pick<UpgradeView, 'choices' | 'unknownNodes'>) => Plan {
+  let last: Made | null = null;
+  return ({ choices, unknownNodes }) => {
+    const now = { cluster: cluster.getState(), survey: upgrade.survey.getState(), choices, unknownNodes };
+    const isSame =
+      last !== null &&
+      last.cluster === now.cluster &&
+      last.survey === now.survey &&
+      last.choices === now.choices &&
+      last.unknownNodes === unknownNodes;
+    if (last === null || !isSame) {
+      const plan = upgrade.plan(choices);
+      const verdict = plan.verdict === 'ready' ? (unknownNodes?.verdict ?? 'ready') : plan.verdict;
+      last = { ...now, plan: { ...plan, verdict } };
+    }
+    return last.plan;
+  };
+}
+
+/** Why no run can start from the commands page; null if one can. */
+export function whyNoBegin(screen: Screen): string | null {
+  const reason = readOnly(screen) ?? manifestsUnderWay(screen);
+  if (reason !== null) return reason;
+  const view = screen.upgrade.run.getState();
+  if (view.kind === 'looking') return 'still looking for an unfinished run of this cluster';
+  if (view.kind === 'theirs' || view.kind === 'broken') return view.words;
+  if (view.kind === 'ours') {
+    return isRunUnderWay(view)
+      ? 'a run is already in progress; press 5 to see it'
+      : `a run has ended; press 5, then ${userKey('new-plan', 'n')} to close it`;
+  }
+  return upgradeViewOf(screen).unknownNodes?.reason ?? whyNotReady(screen.plan().verdict);
+}
+
+/**
+ * Opens the wizard in place of all other pages: on its last step, or on an existing run. Starts reading the data for the plan, and looks for an
+ * unfinished run.
+ */
+export function openWizard(screen: Screen): void {
+  const { run } = screen.upgrade;
+  const { page, planPage } = upgradeViewOf(screen);
+  if (isRunThere(run.getState())) goToPage(screen, 'run');
+  else if (page === 'run') goToPage(screen, planPage);
+  const { pages } = screen.view.getState();
+  screen.view.setState({ pages: [pageOfStep(screen, upgradeViewOf(screen).page)] });
+  for (const closed of pages) screen.pageClosed(closed);
+  screen.upgrade.start();
+  run.open();
+  void screen.upgrade.releaseList?.refresh().then((outcome) => showReleases(screen, outcome));
+}
+
+export function showReleases(screen: Screen, outcome: string | null): void {
+  if (outcome === null) return;
+  // The plan does not subscribe to the release table. A new object with the same choices makes it update.
+  changeChoices(screen, {});
+  screen.tell(outcome);
+}

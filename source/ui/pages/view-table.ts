@@ -1,0 +1,119 @@
+import { filterSheet, type Section } from '../../views/sheet.ts';
+import type { ViewInput } from '../../views/view.ts';
+import { type ViewName, viewOf } from '../../views/views.ts';
+import { type PageName, pageOfTab } from '../core/page-names.ts';
+import type { Screen } from '../core/screen.ts';
+import { pageView, topPage } from './commands.ts';
+
+/** The readings that only one view needs; those of the live view are refreshed for all. */
+interface OwnReadings {
+  getState(): unknown;
+  /** Starts them when the page opens. */
+  open?(): void;
+  refresh(): void;
+  close?(): void;
+}
+
+/** A view with readings of its own has a line here. */
+const readings: Readonly<Partial<Record<ViewName, (screen: Screen) => OwnReadings>>> = {
+  drift: ({ everyday: { drift, conversion } }) => ({
+    getState: drift.getState,
+    open: conversion.open,
+    refresh: drift.refresh,
+    close: conversion.close,
+  }),
+  doctor: ({ everyday: { doctor } }) => ({
+    getState: doctor.getState,
+    open: doctor.start,
+    refresh: doctor.start,
+    close: doctor.stop,
+  }),
+  timeline: ({ everyday: { timeline } }) => ({
+    getState: timeline.getState,
+    open: timeline.again,
+    refresh: timeline.again,
+  }),
+  extensions: ({ everyday: { extensions }, refresh }) => ({
+    getState: extensions.getState,
+    open: refresh,
+    refresh,
+    close: extensions.close,
+  }),
+  contexts: ({ everyday: { contexts } }) => ({
+    getState: contexts.getState,
+    open: contexts.start,
+    refresh: contexts.start,
+    close: contexts.stop,
+  }),
+};
+
+export function readingsOf(screen: Screen, name: ViewName): OwnReadings {
+  const { refresh } = screen;
+  return readings[name]?.(screen) ?? { getState: () => null, open: refresh, refresh };
+}
+
+export function viewInputOf(screen: Screen, name: ViewName): ViewInput<unknown> {
+  const { marked } = screen.view.getState();
+  const cluster = screen.cluster();
+  return {
+    cluster,
+    own: readingsOf(screen, name).getState(),
+    nodes: marked.length > 0 ? marked : cluster.nodes.ids,
+    now: cluster.clock,
+  };
+}
+
+interface Made {
+  readonly of: readonly unknown[];
+  readonly rows: readonly unknown[];
+  readonly table: Section;
+}
+
+/** By view. Kept until something that it is made from changes: every key and each line of the footer need it. */
+const made = new WeakMap<Screen, Map<ViewName, Made>>();
+
+function makeShown(screen: Screen, name: ViewName): Made {
+  const input = viewInputOf(screen, name);
+  const { filter } = pageView(screen, name);
+  const of = [input.cluster, input.own, input.nodes, filter];
+  const kept = made.get(screen) ?? new Map<ViewName, Made>();
+  const before = kept.get(name);
+  if (before?.of.every((one, at) => one === of[at])) return before;
+  const view = viewOf(name);
+  const whole = view.table(input);
+  const [table = whole] = filterSheet({ summary: '', sections: [whole], notes: [] }, filter).sections;
+  const keys = new Set(table.rows.map(({ key }) => key));
+  const shown = { of, rows: view.rows(input).filter((row) => keys.has(view.keyOf(row))), table };
+  made.set(screen, kept.set(name, shown));
+  return shown;
+}
+
+/** The rows that match the filter. */
+export const tableOf = (screen: Screen, name: ViewName): Section => makeShown(screen, name).table;
+
+/** Where the user is looking at the rows: on the page of the view, or in the tab of a node. */
+export function pageOfView(screen: Screen, name: ViewName): PageName {
+  const { tab } = viewOf(name);
+  const page = tab && pageOfTab(tab);
+  return page !== undefined && topPage(screen) === page ? page : name;
+}
+
+/** The selected row; undefined if there is none. */
+export function viewRowAtCursor(screen: Screen, name: ViewName): unknown {
+  const view = viewOf(name);
+  const { rows } = makeShown(screen, name);
+  const place = pageOfView(screen, name);
+  const { cursor } = pageView(screen, place);
+  const { address } = screen.view.getState().node;
+  const isOwn = (row: unknown): boolean =>
+    place === name ? (view.isInitial?.(row) ?? false) : view.nodesOf(row).includes(address ?? '');
+  return rows.find((row) => view.keyOf(row) === cursor) ?? rows.find(isOwn) ?? rows[0];
+}
+
+/** The node of a row that is meant where only one can be: the selected one if it is among them. */
+export function nodeAtCursor(screen: Screen, name: ViewName): string | null {
+  const row = viewRowAtCursor(screen, name);
+  const addresses = row === undefined ? [] : viewOf(name).nodesOf(row);
+  const selected = screen.selectedId();
+  return addresses.find((address) => address === selected) ?? addresses[0] ?? null;
+}

@@ -1,0 +1,70 @@
+import type { PageName } from '../core/page-names.ts';
+import type { PageField } from '../core/page-states.ts';
+import type { Screen } from '../core/screen.ts';
+import { type LayoutContent, shareOf } from '../format/layout.ts';
+import { changePage, pageView, topPage } from '../pages/commands.ts';
+import type { FieldDefinition, PageContent } from '../pages/page.ts';
+import { pages } from './registry.ts';
+
+/** The content of the page with its cursor. If the cursor's row is gone, the cursor is on the first row. */
+export function contentOf(
+  screen: Screen,
+  name: PageName,
+  columns: number,
+): LayoutContent & Pick<PageContent, 'keys'> {
+  const { keys, initial, ...content } = pages[name].content(screen, columns);
+  const { cursor, isWhole } = pageView(screen, name);
+  const shown = isWhole ? { ...content, head: [], gapAfter: 0, rows: [] } : content;
+  const at = [cursor, initial].map((key) => keys.indexOf(key ?? '')).find((index) => index >= 0);
+  return { ...shown, keys, cursor: at ?? 0 };
+}
+
+/** How many lines of its rows, or else of its text, the page shows. */
+function roomOf(screen: Screen, name: PageName, content: LayoutContent): number {
+  const { page, needs } = screen.layout();
+  const { first, detailRows } = pages[name];
+  if (detailRows) return detailRows(screen, needs.columns, page);
+  const { rows, details } = shareOf(content, first ? page - 1 : page);
+  return content.rows.length === 0 ? details : rows;
+}
+
+const within = (value: number, most: number): number => Math.min(most, Math.max(0, value));
+
+/** Moves the cursor of the top page, or scrolls its text if it has no rows. */
+export function movePage(screen: Screen, steps: number): void {
+  const name = topPage(screen);
+  if (name === null) return;
+  const { columns } = screen.layout().needs;
+  const content = contentOf(screen, name, columns);
+  const { cursor, rows, keys, details } = content;
+  if (rows.length === 0) {
+    const overflow = Math.max(0, details.length - roomOf(screen, name, content));
+    changePage(screen, name, { top: within(pageView(screen, name).top + steps, overflow) });
+    return;
+  }
+  // A blank line only separates rows, so the cursor passes over it.
+  const to = cursor + steps + (rows[cursor + steps]?.length === 0 ? Math.sign(steps) : 0);
+  changePage(screen, name, { cursor: keys[within(to, keys.length - 1)] ?? null });
+}
+
+/** Number of lines for a page key on the top page. */
+export function pageLines(screen: Screen): number {
+  const name = topPage(screen);
+  if (name === null) return 1;
+  return Math.max(1, roomOf(screen, name, contentOf(screen, name, screen.layout().needs.columns)) - 1);
+}
+
+interface OpenField {
+  readonly name: PageName;
+  readonly field: PageField;
+  readonly definition: FieldDefinition;
+}
+
+/** The field of the top page; null if none is open. */
+export function openPageFieldOf(screen: Screen): OpenField | null {
+  const name = topPage(screen);
+  if (name === null || screen.view.getState().dialog !== 'none') return null;
+  const { field } = pageView(screen, name);
+  const definition = pages[name].field;
+  return field && definition ? { name, field, definition } : null;
+}

@@ -1,0 +1,64 @@
+import { type ReactElement, useSyncExternalStore } from 'react';
+import { ListPage } from '../components/list-page.tsx';
+import type { EverydaySources } from '../core/data-sources.ts';
+import type { PageName } from '../core/page-names.ts';
+import { initialPageView } from '../core/page-states.ts';
+import type { Screen } from '../core/screen.ts';
+import { useCluster, useSurvey, useView } from '../core/stores.tsx';
+import { RunPage } from '../run/run-page.tsx';
+import { useNow, useRun } from '../run/use-run.ts';
+import { contentOf } from './content.ts';
+import { pages } from './registry.ts';
+
+/** Re-renders when an action, what the doctor has read, the timeline, a written file, a tab, the comparison, another cluster or the certificate changes. */
+export function useEveryday({
+  actions,
+  doctor,
+  timeline,
+  files,
+  tabs,
+  drift,
+  contexts,
+  certificate,
+  extensions,
+}: EverydaySources): void {
+  useSyncExternalStore(actions.subscribe, actions.getState);
+  useSyncExternalStore(doctor.subscribe, doctor.getState);
+  useSyncExternalStore(timeline.subscribe, timeline.getState);
+  useSyncExternalStore(files.kubeconfig.subscribe, files.kubeconfig.getState);
+  useSyncExternalStore(tabs.subscribe, tabs.getState);
+  useSyncExternalStore(drift.subscribe, drift.getState);
+  useSyncExternalStore(contexts.subscribe, contexts.getState);
+  useSyncExternalStore(certificate.subscribe, certificate.getState);
+  useSyncExternalStore(extensions.subscribe, extensions.getState);
+  useSyncExternalStore(files.support.subscribe, files.support.getState);
+}
+
+interface PageProps {
+  readonly name: PageName;
+  readonly screen: Screen;
+  readonly columns: number;
+  readonly rows: number;
+}
+
+export function Page({ name, screen, columns, rows }: PageProps): ReactElement {
+  // Subscribes to everything that the page depends on.
+  useCluster((state) => state);
+  useSurvey(screen);
+  useRun(screen.upgrade.run);
+  useEveryday(screen.everyday);
+  useNow(screen, pages[name].isTicking?.(screen) === true);
+  useView((view) => view);
+  const { top } = useView((view) => view.pageViews[name] ?? initialPageView);
+  // Not in the registry, which the scripts load without a compiler for JSX.
+  if (name === 'run' || name === 'report') return <RunPage screen={screen} columns={columns} rows={rows} />;
+  return (
+    <ListPage
+      content={contentOf(screen, name, columns)}
+      first={pages[name].first?.(screen, columns) ?? null}
+      scrolled={top}
+      columns={columns}
+      rows={rows}
+    />
+  );
+}

@@ -1,0 +1,183 @@
+import { Box, Text } from 'ink';
+import type { ReactElement } from 'react';
+import { keyLabel } from '../../domain/own-keys.ts';
+import { selectClusterVerdict } from '../../state/findings.ts';
+import { clip, displayWidth } from '../../text/width.ts';
+import { Pieces } from '../components/lines.tsx';
+import { textAt, useMouseArea } from '../components/mouse-areas.tsx';
+import { TextField } from '../components/text-field.tsx';
+import type { Binding, Screen } from '../core/screen.ts';
+import { useCluster, useSurvey, useView } from '../core/stores.tsx';
+import { type Focus, focusOf } from '../core/view-state.ts';
+import type { Key } from '../input/keys.ts';
+import { type OpenField, openFieldOf } from '../keys/handle-key.ts';
+import { bindings } from '../keys/keymap.ts';
+import { useEveryday } from '../router/page-view.tsx';
+import { useRun } from '../run/use-run.ts';
+import { type Line, piece } from '../text/lines.ts';
+
+/** Help, the way out, the other panes, the list of all actions and the upgrade get space first, in this order. */
+const first = [['help'], ['quit', 'back', 'q'], ['tab'], ['palette'], ['upgrade']];
+const gap = '   ';
+
+interface Item {
+  readonly label: string;
+  readonly word: string;
+  readonly key: Key;
+  /** Lower values get space first. */
+  readonly rank: number;
+  readonly isUrgent: boolean;
+}
+
+/** Whether a binding is available and urgent now. */
+export interface FooterStanding {
+  readonly canAct: boolean;
+  readonly isUrgent: boolean;
+  /** Its word right now, null for none; default: that of the binding. */
+  readonly footer?: string | null | undefined;
+}
+
+function rankOf({ name = '', keys }: Binding, isUrgent: boolean): number {
+  const at = first.findIndex((wanted) => wanted.includes(name) || keys.some((key) => wanted.includes(key)));
+  if (at >= 0) return at;
+  return first.length + (isUrgent ? 0 : 1);
+}
+
+/** The footer entries for this focus. If two keys do the same, only the first is listed. */
+function itemsOf(
+  focus: Focus,
+  standing: (binding: Binding) => FooterStanding,
+  all: readonly Binding[],
+): readonly Item[] {
+  const said = new Set<string | null>();
+  const items = all.flatMap((binding) => {
+    const { keys, footer, footerNow, focus: owners } = binding;
+    // Skip keys of other pages early: finding out whether they are available can be slow or impossible.
+    if ((footer === null && !footerNow) || !owners.includes(focus) || said.has(footer)) return [];
+    const { canAct, isUrgent, footer: now = footer } = standing(binding);
+    if (!canAct || now === null || said.has(now)) return [];
+    said.add(footer ?? now).add(now);
+    const [key = ''] = keys;
+    return { label: keyLabel(key), word: now, key, rank: rankOf(binding, isUrgent), isUrgent };
+  });
+  return [...items.filter(({ isUrgent }) => isUrgent), ...items.filter(({ isUrgent }) => !isUrgent)];
+}
+
+/** The available keys in this focus that fit, e.g. "↵ open"; `?` lists the rest. */
+export function footerLine(
+  focus: Focus,
+  columns: number,
+  standing: (binding: Binding) => FooterStanding,
+  all: readonly Binding[] = bindings,
+): Line {
+  const items = itemsOf(focus, standing, all);
+  const byRank = items.toSorted((a, b) => a.rank - b.rank);
+  const fitting = new Set<Item>();
+  let room = columns - 1;
+  for (const item of byRank) {
+    const width = displayWidth(`${item.label} ${item.word}`) + (fitting.size === 0 ? 0 : gap.length);
+    if (width > room) continue;
+    room -= width;
+    fitting.add(item);
+  }
+  return items
+    .filter((item) => fitting.has(item))
+    .flatMap(({ label, word, key }, index) => [
+      piece(index === 0 ? ' ' : gap),
+      piece(label, 'accent', key),
+      piece(` ${word}`, 'dim', key),
+    ]);
+}
+
+export interface FooterProps {
+  readonly screen: Screen;
+  readonly columns: number;
+  readonly colours: boolean;
+}
+
+/** The note after a field: its problem, or how to use it. */
+function noteOf({ hint, state, problem }: OpenField): { readonly text: string; readonly isProblem: boolean } {
+  if (problem !== null) return { text: `✖ ${problem}`, isProblem: true };
+  return { text: state.text === '' ? hint : '', isProblem: false };
+}
+
+/** Minimum visible width of the text in a field, however long its label and note are. */
+const leastField = { besideLabel: 10, besideNote: 24 };
+
+function FieldLine({
+  field,
+  columns,
+  colours,
+}: Omit<FooterProps, 'screen'> & { readonly field: OpenField }): ReactElement {
+  const label = clip(field.label, columns - leastField.besideLabel);
+  const note = noteOf(field);
+  const room = columns - displayWidth(label) - 3;
+  // Leaves space for the cursor after the text and a blank after the cursor.
+  const needed = Math.min(leastField.besideNote, displayWidth(field.state.text) + 3);
+  const noteRoom = Math.max(0, Math.min(displayWidth(note.text), room - needed));
+  return (
+    <Box width={columns}>
+      <Box flexGrow={1} flexShrink={1}>
+        <TextField
+          label={label}
+          state={field.state}
+          columns={Math.max(3, room - noteRoom)}
+          colours={colours}
+        />
+      </Box>
+      <Box flexShrink={0}>
+        <Text wrap="truncate" {...(note.isProblem ? { color: 'red' } : { dimColor: true })}>
+          {note.isProblem || noteRoom === displayWidth(note.text) ? clip(note.text, noteRoom) : ''}
+        </Text>
+      </Box>
+    </Box>
+  );
+}
+
+interface KeysLineProps {
+  readonly filter: string;
+  readonly keys: Line;
+  readonly columns: number;
+}
+
+function KeysLine({ filter, keys, columns }: KeysLineProps): ReactElement {
+  const area = useMouseArea({
+    pane: null,
+    spotAt: (_line, column) => textAt([piece(filter), ...keys], column),
+    notch: () => 0,
+  });
+  return (
+    <Box ref={area} width={columns}>
+      <Text color="yellow" wrap="truncate">
+        {filter}
+      </Text>
+      <Text wrap="truncate">
+        <Pieces line={keys} />
+      </Text>
+    </Box>
+  );
+}
+
+export function Footer({ screen, columns, colours }: FooterProps): ReactElement {
+  const note = useView((view) => view.note);
+  // Available keys and field notes depend on the whole view.
+  useView((view) => view);
+  // The doctor is offered while something is wrong.
+  useCluster((state) => selectClusterVerdict(state).health);
+  useSurvey(screen);
+  useRun(screen.upgrade.run);
+  useEveryday(screen.everyday);
+  const focus = useView(focusOf);
+  const filter = useView((view) => view.filter);
+  const open = openFieldOf(screen);
+  if (open) return <FieldLine field={open} columns={columns} colours={colours} />;
+  if (note !== null) return <Text wrap="truncate">{` ${clip(note, columns - 2)}`}</Text>;
+  const shownFilter = focus === 'table' && filter !== '' ? ` filter: ${filter} (esc clears it)  ` : '';
+  const standing = ({ unavailable, urgent, footerNow }: Binding): FooterStanding => ({
+    canAct: !unavailable?.(screen),
+    isUrgent: urgent?.(screen) === true,
+    footer: footerNow?.(screen),
+  });
+  const keys = footerLine(focus, columns - displayWidth(shownFilter), standing, screen.bindings);
+  return <KeysLine filter={shownFilter} keys={keys} columns={columns} />;
+}

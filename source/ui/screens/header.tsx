@@ -1,0 +1,102 @@
+import { Box, Text } from 'ink';
+import Spinner from 'ink-spinner';
+import { Fragment, type ReactElement, useSyncExternalStore } from 'react';
+import { actionHeaderWords as actionWords } from '../actions/action-view.ts';
+import { practiceMark, type Screen } from '../core/screen.ts';
+import { useCluster, useView } from '../core/stores.tsx';
+import { healthTones, toneLooks } from '../core/theme.ts';
+import {
+  actionPart,
+  type HeaderContent,
+  markedPart,
+  type PlacedPart,
+  placeHeader,
+  practicePart,
+  selectHeader,
+  separators,
+  upgradePart,
+  withPlanned,
+} from '../format/header.ts';
+import { isAsPlanned, plannedGlyph, usePlannedOutage } from '../overview/planned.ts';
+import { isWizardOpen } from '../pages/upgrade-view.ts';
+import { headerWords } from '../run/notices.ts';
+import { useRunWords } from '../run/use-run.ts';
+import type { Tone } from '../text/lines.ts';
+
+const yellow: readonly PlacedPart['kind'][] = [
+  'lateness',
+  'certificate',
+  'read-only',
+  'role',
+  'other health',
+];
+
+function toneOf({ kind }: PlacedPart, { health, isAsking }: HeaderContent, isPlanned: boolean): Tone {
+  if (kind === 'health') return isPlanned ? 'accent' : isAsking ? 'plain' : healthTones[health];
+  if (kind === 'production') return 'blocked';
+  if (kind === 'name' || kind === 'practice') return 'bold';
+  if (kind === 'upgrade' || kind === 'action' || kind === 'marked') return 'accent';
+  if (kind === 'jump host lost' || yellow.includes(kind)) return 'warning';
+  return kind === 'endpoint' || kind === 'context' || kind === 'jump host' ? 'dim' : 'plain';
+}
+
+/** The spinner before "asking the nodes", plus a blank. */
+const spinnerWidth = 2;
+
+export interface HeaderProps {
+  readonly columns: number;
+  readonly screen: Pick<Screen, 'upgrade' | 'everyday' | 'faults'>;
+}
+
+/** One line with the overall health and any upgrade in progress. */
+export function Header({ columns, screen }: HeaderProps): ReactElement {
+  const content = useCluster(selectHeader);
+  const isOpen = useView(isWizardOpen);
+  const run = useRunWords(screen.upgrade.run, headerWords);
+  const outage = usePlannedOutage(screen.upgrade.run);
+  const planned = useCluster((state) => (isAsPlanned(state, outage) ? outage : null));
+  const marked = useView((view) => view.marked.length);
+  const isActionOpen = useView((view) => view.pages.at(-1) === 'action');
+  const { subscribe, getState } = screen.everyday.actions;
+  const action = actionWords(useSyncExternalStore(subscribe, getState));
+  // The pages of runs and actions show more details themselves.
+  const parts = [
+    ...(screen.faults === null ? [] : [practicePart(practiceMark)]),
+    ...(marked === 0 ? [] : markedPart(marked)),
+    ...(planned ? withPlanned(content.parts, `${plannedGlyph} ${planned.words}`) : content.parts),
+    ...(isOpen || planned || run === null ? [] : [upgradePart(run)]),
+    ...(isActionOpen || action === null ? [] : [actionPart(action)]),
+  ];
+  const placed = placeHeader(parts, columns - (content.isAsking ? spinnerWidth : 0));
+  const looksOf = (one: PlacedPart) => toneLooks[toneOf(one, content, planned !== null)];
+  const sides = {
+    left: placed.filter(({ side }) => side === 'left'),
+    right: placed.filter(({ side }) => side === 'right'),
+  };
+  return (
+    <Box width={columns} justifyContent="space-between">
+      <Text wrap="truncate">
+        {' '}
+        {sides.left.map((one, index) => (
+          <Fragment key={one.kind}>
+            <Text dimColor>{index === 0 ? '' : separators.left}</Text>
+            <Text {...looksOf(one)}>{one.text}</Text>
+          </Fragment>
+        ))}
+      </Text>
+      <Text wrap="truncate">
+        {sides.right.map((one, index) => (
+          <Fragment key={one.kind}>
+            {index === 0 ? '' : separators.right}
+            {one.kind === 'health' && content.isAsking ? (
+              <>
+                <Spinner type="dots" />{' '}
+              </>
+            ) : null}
+            <Text {...looksOf(one)}>{one.text}</Text>
+          </Fragment>
+        ))}{' '}
+      </Text>
+    </Box>
+  );
+}

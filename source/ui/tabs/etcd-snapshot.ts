@@ -1,0 +1,93 @@
+import { timeSince } from '../../domain/age.ts';
+import { type MemberView, memberToAsk } from '../../domain/etcd-members.ts';
+import { whyNotAllowed } from '../../domain/roles.ts';
+import { selectMembers } from '../../state/selectors.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import type { PageField, SnapshotProgress } from '../core/page-states.ts';
+import type { Binding, Screen } from '../core/screen.ts';
+import { closePageField, keepField, openPageField, topPage } from '../pages/commands.ts';
+import type { FieldDefinition } from '../pages/page.ts';
+import { pageOfView, viewRowAtCursor } from '../pages/view-table.ts';
+import { blank, hanging, type Line } from '../text/lines.ts';
+
+/** The selected member, unless another is fitter. */
+function askedMember(screen: Screen): MemberView | undefined {
+  const selected = viewRowAtCursor(screen, 'etcd') as MemberView | undefined;
+  return memberToAsk(selectMembers(screen.cluster()), selected);
+}
+
+function whyNoSnapshot(screen: Screen): string | null {
+  const why = whyNotAllowed(screen.cluster(), 'etcd snapshot');
+  if (why !== null) return why;
+  if (screen.view.getState().etcdSnapshot?.state === 'taking') return 'a snapshot is already in progress';
+  return askedMember(screen) ? null : 'no snapshot, because no etcd member responds';
+}
+
+/** Takes the snapshot. If the path cannot be used, the field stays open for another one. */
+async function submitSnapshot(screen: Screen, field: PageField): Promise<void> {
+  const node = askedMember(screen);
+  const place = pageOfView(screen, 'etcd');
+  const path = field.state.text;
+  if (!node?.address) {
+    keepField(screen, place, field, 'no etcd member responds any more');
+    return;
+  }
+  const show = (etcdSnapshot: SnapshotProgress): void => screen.view.setState({ etcdSnapshot });
+  closePageField(screen, place);
+  show({ state: 'taking', name: node.name, path });
+  const written = await screen.everyday.files.takeSnapshot(node.address, path);
+  if ('sentences' in written) show({ state: 'taken', sentences: written.sentences });
+  else show({ state: 'failed', problem: 'refused' in written ? written.refused : written.problem });
+  if ('refused' in written && topPage(screen) === place) keepField(screen, place, field, written.refused);
+}
+
+export const snapshotField: FieldDefinition = {
+  label: (screen) => ` save etcd snapshot from ${askedMember(screen)?.name ?? '–'} to:`,
+  hint: () => 'path on this machine; never overwrites a file',
+  submit: (screen, submitted) => void submitSnapshot(screen, submitted),
+  confirms: () => false,
+};
+
+export const snapshotBinding: Binding = {
+  name: 'snapshot',
+  keys: ['s'],
+  focus: ['etcd', 'node-etcd'],
+  footer: 'snapshot',
+  description: 'save an etcd snapshot to a file and verify it',
+  unavailable: whyNoSnapshot,
+  run: (screen) =>
+    openPageField(screen, pageOfView(screen, 'etcd'), 'snapshot', screen.everyday.files.snapshotPath()),
+};
+
+/** The progress of the snapshot, or what came of the last one. */
+export function snapshotLines(screen: Screen, columns: number): readonly Line[] {
+  const { etcdSnapshot: progress } = screen.view.getState();
+  if (progress === null) return [];
+  if (progress.state === 'taking') {
+    const words = `saving an etcd snapshot from ${progress.name} to ${progress.path}`;
+    return [...hanging(' … ', words, columns, 'reading'), blank];
+  }
+  if (progress.state === 'failed') {
+    return [...hanging(' ✖ ', `snapshot failed: ${progress.problem}`, columns, 'blocked'), blank];
+  }
+  const [first = '', ...rest] = progress.sentences;
+  return [
+    ...hanging(' ✔ ', first, columns, 'passed'),
+    ...rest.flatMap((sentence) => hanging('   ', sentence, columns)),
+    blank,
+  ];
+}
+
+/** A job that has failed for so long is worth a look. */
+const oldAfterMs = 7 * 24 * 60 * 60_000;
+
+/** How old the newest snapshot is. */
+export function newestLines(screen: Screen, columns: number): readonly Line[] {
+  const newest = screen.everyday.files.newestSnapshot();
+  if (newest === undefined) return [];
+  if (newest === null) return hanging(' ', 'no snapshot saved from this account yet', columns, 'dim');
+  const { clock } = screen.cluster();
+  const folder = newest.path.slice(0, newest.path.lastIndexOf('/'));
+  const text = `latest snapshot: ${timeSince(newest.at, clock)} ago, in ${sanitizeLine(folder)}`;
+  return hanging(' ', text, columns, clock - newest.at > oldAfterMs ? 'warning' : 'dim');
+}

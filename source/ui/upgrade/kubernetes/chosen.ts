@@ -1,0 +1,29 @@
+import type { PowerPlan } from '../../../domain/power/types.ts';
+import type { Plan } from '../../../domain/preflight/plan.ts';
+import type { KubernetesUpgrade } from '../../../domain/upgrade-k8s/images.ts';
+import type { Screen } from '../../core/screen.ts';
+import { type PowerNow, powerNow } from '../../power/plan.ts';
+
+/** A Kubernetes upgrade is planned as an `apply` of new images. */
+export type KubernetesNow = PowerNow & { readonly upgrade: KubernetesUpgrade };
+
+/** The Kubernetes upgrade that the wizard plans; null if it plans one of Talos. */
+export function chosenKubernetes(screen: Screen): KubernetesNow | null {
+  const task = screen.view.getState().power?.request.task;
+  const upgrade = task?.kind === 'apply' ? task.upgrade : undefined;
+  const now = upgrade && powerNow(screen);
+  return now ? { ...now, upgrade } : null;
+}
+
+/** The plan that the wizard shows. */
+export const wizardPlan = (screen: Screen): Plan | PowerPlan =>
+  chosenKubernetes(screen)?.plan ?? screen.plan();
+
+/** Its new configurations are made only once, so the plan is not kept for later. */
+export function forgetKubernetes(screen: Screen): void {
+  if (!chosenKubernetes(screen)) return;
+  screen.view.setState(({ upgrade }) => ({
+    power: null,
+    upgrade: { ...upgrade, page: upgrade.page === 'run' ? 'run' : 'target', planPage: 'target' },
+  }));
+}

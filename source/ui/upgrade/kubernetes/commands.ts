@@ -1,0 +1,86 @@
+import { imageTrial } from '../../../domain/apply/change.ts';
+import { talosTuiLine } from '../../../domain/command-line.ts';
+import { type KubernetesUpgrade, kubernetesTarget } from '../../../domain/upgrade-k8s/images.ts';
+import { nextKubernetesUpgrade } from '../../../domain/upgrade-k8s/offers.ts';
+import { selectNodes } from '../../../state/selectors.ts';
+import type { Screen } from '../../core/screen.ts';
+import { changePage, closePageField, keepField, openPageField } from '../../pages/commands.ts';
+import type { FieldDefinition } from '../../pages/page.ts';
+import { goToPage } from '../../pages/upgrade-view.ts';
+import { whyNotOpen } from '../../power/commands.ts';
+import { chooseTarget, stepPage } from '../commands.ts';
+import { firstKubernetesKey, targetCursor, targetRows } from '../target-page.ts';
+import { nodeVersions, stagesOnPath } from './targets.ts';
+
+/** Why Kubernetes cannot be changed from here; null if it can. It is upgraded as a whole. */
+export function whyNoKubernetes(screen: Screen): string | null {
+  const nodes = selectNodes(screen.cluster().nodes);
+  const isLimited = nodes.every(({ sources }) => sources.includes('configuration'));
+  return isLimited
+    ? `the view is limited to some nodes; run: ${talosTuiLine('upgrade-k8s')}`
+    : whyNotOpen(screen, 'apply');
+}
+
+/** Makes it the wizard's target, and shows its nodes. */
+export function openKubernetes(screen: Screen, upgrade: KubernetesUpgrade): void {
+  const task = {
+    kind: 'apply',
+    source: 'upgrade',
+    trial: imageTrial,
+    kubernetes: true,
+    removes: false,
+  } as const;
+  const request = { task: { ...task, upgrade }, addresses: screen.cluster().nodes.ids, overrides: [] };
+  screen.everyday.power.prepare(request);
+  screen.view.setState({ power: { request, isDrainChosen: false } });
+  for (const page of ['plan', 'preflight'] as const) changePage(screen, page, { cursor: null });
+  goToPage(screen, 'nodes');
+}
+
+export const upgradeTowards = (screen: Screen, goal: string): KubernetesUpgrade =>
+  nextKubernetesUpgrade(goal, nodeVersions(screen), screen.upgrade.releases);
+
+/** Plans the first step of the path to this version, which may be a Talos upgrade. */
+function planPathTo(screen: Screen, goal: string): void {
+  const [first] = stagesOnPath(screen, goal);
+  if (first?.kind === 'talos') {
+    chooseTarget(screen, { version: first.to, image: null });
+    stepPage(screen, 1);
+    screen.tell(`Kubernetes ${goal} needs a newer Talos, so Talos ${first.to} comes first`);
+    return;
+  }
+  const why = whyNoKubernetes(screen);
+  if (why === null) openKubernetes(screen, upgradeTowards(screen, goal));
+  else screen.tell(why);
+}
+
+/** @returns false if the selected target is one of Talos */
+export function chooseKubernetes(screen: Screen): boolean {
+  const { kubernetes } = targetRows(screen)[targetCursor(screen)] ?? {};
+  if (kubernetes === undefined) return false;
+  if (kubernetes === null) openPageField(screen, 'target', 'kubernetes');
+  else planPathTo(screen, kubernetes);
+  return true;
+}
+
+export function showKubernetes(screen: Screen): void {
+  changePage(screen, 'target', { cursor: firstKubernetesKey });
+}
+
+export const kubernetesField: FieldDefinition = {
+  label: () => ' upgrade Kubernetes to:',
+  hint: () => 'e.g. v1.36.3, or 1.36 for its latest patch',
+  submit(screen, field) {
+    const typed = field.state.text.trim();
+    const target = /^v?\d+\.\d+(\.\d+(-[\w.]+)?)?$/.test(typed)
+      ? kubernetesTarget(typed, nodeVersions(screen).kubernetes, screen.upgrade.releases)
+      : { problem: 'type a version, e.g. v1.36.3' };
+    if ('problem' in target) {
+      keepField(screen, 'target', field, target.problem);
+      return;
+    }
+    closePageField(screen, 'target');
+    planPathTo(screen, target.to);
+  },
+  confirms: () => false,
+};

@@ -1,0 +1,176 @@
+import { durationText } from '../../../domain/duration.ts';
+import { userKey } from '../../../domain/own-keys.ts';
+import { recoveryNouns } from '../../../domain/recovery/session.ts';
+import type { ManifestsEnd, ManifestsQuestion } from '../../../domain/upgrade-k8s/manifests-guide.ts';
+import { sanitizeLine } from '../../../text/sanitize.ts';
+import { wizardPages } from '../../core/page-names.ts';
+import { type Binding, planned, type Screen } from '../../core/screen.ts';
+import { changePage, openPage, openPageField, pageView } from '../../pages/commands.ts';
+import { confirmField } from '../../pages/confirm-field.ts';
+import type { PageContent, PageDefinition } from '../../pages/page.ts';
+import { openSession } from '../../recovery/commands.ts';
+import { exactCommandLines } from '../../text/commands.ts';
+import { blank, hanging, type Line, lineOf, piece, statusGlyphs } from '../../text/lines.ts';
+import { resultLines } from '../../text/summary.ts';
+import { whyNoKubernetes } from './commands.ts';
+
+const progressOf = (screen: Screen) => screen.everyday.manifests.getState();
+
+const headlines: Readonly<Record<ManifestsEnd, string>> = {
+  updated: 'The manifests are updated.',
+  current: 'The manifests are up to date.',
+  'not due':
+    'The control planes differ in their Kubernetes version, or could not be read. Finish the upgrade first.',
+  left: 'The manifests may still need an update.',
+};
+
+/** The head has little room, so the question itself is the start of the details. */
+function questionLines({ text, command }: ManifestsQuestion, columns: number): readonly Line[] {
+  return [
+    ...text.flatMap((one) => hanging(' ', sanitizeLine(one), columns)),
+    ...(command === null ? [] : [blank, ...exactCommandLines(command, columns)]),
+    blank,
+  ];
+}
+
+/** @param isTyping - the confirmation field is open, so `n` would be a letter */
+function answerLines(
+  { key, word, purpose }: ManifestsQuestion,
+  isTyping: boolean,
+  columns: number,
+): readonly Line[] {
+  if (isTyping) return hanging(' ', `Type ${word} below to ${purpose}. Esc cancels.`, columns, 'accent');
+  const decline = key === 'delete objects' ? 'delete nothing' : 'leave the manifests as they are';
+  const agree = word === null ? `Press Enter to ${purpose}` : `Press Enter, then type ${word} to ${purpose}`;
+  return hanging(' ', `${agree}. Press ${userKey('decline', 'n')} to ${decline}.`, columns, 'accent');
+}
+
+/** What is asked, in progress, or the result. */
+function standingLines(screen: Screen, columns: number): readonly Line[] {
+  const { question, work, end } = progressOf(screen);
+  if (question) return answerLines(question, pageView(screen, 'manifests').field !== null, columns);
+  if (work) {
+    const took = durationText(Math.max(0, screen.now() - work.since));
+    return hanging(` ${statusGlyphs.reading} `, `${work.words} · ${took}`, columns, 'reading');
+  }
+  if (end === null) return hanging(' ', `Press ${userKey('refresh', 'r')} to check the manifests.`, columns);
+  const isComplete = end === 'updated' || end === 'current';
+  const next = isComplete ? [] : [{ key: userKey('refresh', 'r'), does: 'check again' }];
+  return resultLines({ isComplete, headline: headlines[end], left: [], facts: [], next }, columns);
+}
+
+function content(screen: Screen, columns: number): PageContent {
+  const { lines, question, end } = progressOf(screen);
+  const said = lines
+    .filter((line) => end === null || line !== headlines[end])
+    .flatMap((line) => hanging(line.startsWith(' ') ? '   ' : ' ', sanitizeLine(line.trim()), columns));
+  const details = [...(question ? questionLines(question, columns) : []), ...said];
+  const head = [
+    lineOf(' Manifests of kube-proxy, CoreDNS and the network', 'bold'),
+    blank,
+    ...standingLines(screen, columns),
+  ];
+  return {
+    head,
+    gapAfter: head.length,
+    rows: [],
+    keys: [],
+    title: details.length === 0 ? '' : 'details',
+    details,
+  };
+}
+
+function answer(screen: Screen, isAgreed: boolean): void {
+  changePage(screen, 'manifests', { top: 0 });
+  screen.everyday.manifests.answer(isAgreed);
+}
+
+/** The last part of a Kubernetes upgrade: a preview of the manifests, what to delete, and their update. */
+export const manifestsPage: PageDefinition = {
+  first: () => [
+    ...wizardPages.map((name, index) => piece(`  ${index + 1} ${name} `, 'dim')),
+    piece(` ▸${wizardPages.length + 1} manifests`, 'accent'),
+  ],
+  content,
+  isTicking: (screen) => progressOf(screen).work !== null,
+  field: confirmField('manifests', {
+    ask(screen) {
+      const { word = null, purpose = '' } = progressOf(screen).question ?? {};
+      return word === null ? null : { word, purpose };
+    },
+    confirmed: (screen) => answer(screen, true),
+  }),
+};
+
+function openManifests(screen: Screen): void {
+  const { manifests } = screen.everyday;
+  const { work, question } = manifests.getState();
+  if (work === null && question === null) {
+    // The page and its footer are drawn again when the view changes.
+    const stop = manifests.subscribe(() => {
+      screen.view.setState({});
+      if (manifests.getState().end !== null) stop();
+    });
+    manifests.start();
+  }
+  openPage(screen, 'manifests');
+}
+
+/** An update that has begun can always be seen. */
+function whyNoManifests(screen: Screen): string | null {
+  if (progressOf(screen).work !== null) return null;
+  const task = openSession(screen)?.request.task;
+  if (task) return `the ${recoveryNouns[task]} is in progress`;
+  const isLooking = screen.upgrade.run.getState().kind === 'looking';
+  return isLooking ? 'still looking for an unfinished run of this cluster' : whyNoKubernetes(screen);
+}
+
+export const manifestsBindings: readonly Binding[] = [
+  {
+    name: 'manifests',
+    keys: ['m'],
+    focus: ['target', 'report'],
+    footer: null,
+    description: 'update the manifests of kube-proxy, CoreDNS and the network; shows the changes first',
+    yields: true,
+    unavailable: whyNoManifests,
+    run: openManifests,
+  },
+  {
+    keys: ['enter'],
+    focus: ['manifests'],
+    footer: 'continue',
+    description: 'show the changes, or open the confirmation field',
+    ...planned((screen) => {
+      const { question } = progressOf(screen);
+      if (question === null) return 'nothing to confirm';
+      const open = () =>
+        question.word === null ? answer(screen, true) : openPageField(screen, 'manifests', 'confirm');
+      return whyNoManifests(screen) ?? open;
+    }),
+  },
+  {
+    name: 'decline',
+    keys: ['n'],
+    focus: ['manifests'],
+    footer: 'no',
+    description: 'keep the objects, or leave the manifests as they are',
+    yields: true,
+    ...planned((screen) =>
+      progressOf(screen).question ? () => answer(screen, false) : 'nothing to decline',
+    ),
+  },
+  {
+    name: 'refresh',
+    keys: ['r'],
+    focus: ['manifests'],
+    footer: 'refresh',
+    description: 'check the manifests again',
+    yields: true,
+    ...planned((screen) =>
+      progressOf(screen).work || progressOf(screen).question
+        ? 'the update has not ended'
+        : (whyNoManifests(screen) ?? (() => openManifests(screen))),
+    ),
+  },
+];

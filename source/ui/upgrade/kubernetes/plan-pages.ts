@@ -1,0 +1,161 @@
+import { imageTrial, keepCommand } from '../../../domain/apply/change.ts';
+import { talosTuiLine } from '../../../domain/command-line.ts';
+import { trialText } from '../../../domain/power/apply.ts';
+import type { PowerNode } from '../../../domain/power/types.ts';
+import { kubernetesSteps } from '../../../domain/run/plan-run.ts';
+import { partNames, partsIn, withoutVariant } from '../../../domain/upgrade-k8s/images.ts';
+import { type KubernetesPart, kubernetesParts } from '../../../domain/upgrade-k8s/pods.ts';
+import { counted } from '../../../domain/words.ts';
+import { sanitizeLine } from '../../../text/sanitize.ts';
+import { displayWidth } from '../../../text/width.ts';
+import type { Screen } from '../../core/screen.ts';
+import { fitNames, roleText } from '../../format/cells.ts';
+import { choiceDetails, choiceLines } from '../../pages/choice-rows.ts';
+import { pageView } from '../../pages/commands.ts';
+import type { PageContent } from '../../pages/page.ts';
+import { findingLines, standingOf } from '../../pages/plan-lines.ts';
+import { optionsOf, type PowerOption } from '../../power/options.ts';
+import { findingsAbout } from '../../power/plan.ts';
+import { type ColumnLayout, cellText, columnGap, placeColumns } from '../../text/columns.ts';
+import type { StepText } from '../../text/commands.ts';
+import { type Line, labelled, piece, statusGlyphs, textOf } from '../../text/lines.ts';
+import { chosenKubernetes, type KubernetesNow } from './chosen.ts';
+import { nodeVersions } from './targets.ts';
+
+const stepsOf = (screen: Screen, { plan }: KubernetesNow) =>
+  kubernetesSteps(plan.nodes, screen.upgrade.survey.getState());
+
+const optionsIn = ({ request, abilities, plan }: KubernetesNow) =>
+  optionsOf(request.task, abilities).filter(
+    ({ key }) => key !== 'workers' || plan.nodes.some(({ role }) => role === 'worker'),
+  );
+
+/** The selected option of the plan; undefined if a node is selected. */
+export function optionAtCursor(screen: Screen): PowerOption | undefined {
+  const now = chosenKubernetes(screen);
+  if (!now) return undefined;
+  const options = optionsIn(now);
+  const { cursor } = pageView(screen, 'plan');
+  return options.find(({ key }) => key === cursor) ?? (now.plan.nodes.length === 0 ? options[0] : undefined);
+}
+
+/** The selected node; undefined if an option is selected. */
+export function kubernetesNode(screen: Screen, { plan: { nodes } }: KubernetesNow): PowerNode | undefined {
+  const { cursor } = pageView(screen, 'plan');
+  return optionAtCursor(screen) ? undefined : (nodes.find(({ address }) => address === cursor) ?? nodes[0]);
+}
+
+const widestName = 20;
+const markWidth = 3;
+/** Its place in the order, name, role, and its parts. */
+const rowColumns: readonly ColumnLayout[] = [{ align: 'right' }, {}, { dropOrder: 1 }, {}];
+
+function nodeRows(screen: Screen, now: KubernetesNow, columns: number): readonly Line[] {
+  const { nodes, checks } = now.plan;
+  const names = fitNames(nodes, widestName);
+  const steps = Map.groupBy(stepsOf(screen, now), ({ node }) => node);
+  const isReading = checks.some(({ id, status }) => id === 'configuration' && status === 'reading');
+  const rows = nodes.map((node, index) => {
+    const { text, tone } = standingOf(findingsAbout(now.plan, node.address));
+    const parts = (steps.get(node) ?? []).map(({ part }) => partNames[part]).join(', ');
+    const rest = [
+      ...(text === '' ? [] : [piece(`${text}  `, tone)]),
+      parts === '' && isReading ? piece(`${statusGlyphs.reading} reading`, 'reading') : piece(parts),
+    ];
+    return { cells: [String(index + 1), names[index] ?? node.name, roleText(node.role), textOf(rest)], rest };
+  });
+  const all = rows.map(({ cells }) => cells);
+  const placed = placeColumns(rowColumns, all, columns - markWidth).slice(0, -1);
+  return rows.map(({ cells, rest }) => [
+    ...placed.map((column) => piece(cellText(cells, column) + ' '.repeat(columnGap))),
+    ...rest,
+  ]);
+}
+
+function nodeDetails(screen: Screen, now: KubernetesNow, node: PowerNode, columns: number): readonly Line[] {
+  const standing = screen.upgrade.survey.getState().changes?.[node.address];
+  const differences = standing?.kind === 'ready' ? standing.change.differences : [];
+  const width = Math.max(...Object.values(partNames).map(displayWidth)) + 1;
+  const images = kubernetesParts.flatMap((part) => {
+    const change = differences.find((one) => partsIn([one]).includes(part));
+    return change
+      ? labelled(partNames[part], sanitizeLine(String(change.folder)), columns, 'plain', width)
+      : [];
+  });
+  const asked = node.confirmation === 'y' ? 'type y' : 'type the node’s name';
+  return [
+    ...findingsAbout(now.plan, node.address).flatMap((one) =>
+      findingLines({ ...one, canOverride: false }, null, columns),
+    ),
+    ...images,
+    ...(node.place === null ? [] : labelled('place', node.place, columns, 'plain', width)),
+    ...labelled('to confirm', asked, columns, 'dim', width),
+  ];
+}
+
+function headOf(screen: Screen, { upgrade }: KubernetesNow, columns: number) {
+  const running = new Set(
+    nodeVersions(screen).kubernetes.flatMap((one) => (one === null ? [] : withoutVariant(one))),
+  );
+  const goal = upgrade.way ? `, on the way to ${upgrade.way.to}` : '';
+  return [
+    ...labelled(
+      upgrade.way ? 'this step' : 'upgrade',
+      `Kubernetes ${[...running].join(', ')} → ${upgrade.to}${goal}`,
+      columns,
+      'bold',
+    ),
+    ...labelled('order', 'one image on one node at a time; page 4 lists the steps', columns),
+    ...labelled(
+      'on trial',
+      `Talos reverts an image that is not healthy within ${trialText(imageTrial)}`,
+      columns,
+    ),
+    // Only an upgrade to a new minor has this option.
+    ...(upgrade.drain === undefined
+      ? []
+      : labelled('no way back', 'Kubernetes cannot return to an older minor', columns)),
+  ];
+}
+
+/** The options, and the nodes with the parts that get a new image. */
+export function kubernetesNodes(screen: Screen, now: KubernetesNow, columns: number): PageContent {
+  const options = optionsIn(now);
+  const addresses = now.plan.nodes.map(({ address }) => address);
+  const option = optionAtCursor(screen);
+  const node = kubernetesNode(screen, now);
+  return {
+    head: headOf(screen, now, columns),
+    rows: [...choiceLines(options), ...nodeRows(screen, now, columns)],
+    keys: [...options.map(({ key }) => key), ...addresses],
+    ...(node && { initial: node.address }),
+    title: node ? [...new Set([node.name, node.address])].join(' · ') : (option?.label ?? ''),
+    details: node ? nodeDetails(screen, now, node, columns) : option ? choiceDetails(option, columns) : [],
+  };
+}
+
+/** Each step of the run with its two commands: the trial, and the one that keeps it. */
+export function kubernetesCommands(screen: Screen, now: KubernetesNow): readonly StepText[] {
+  const steps = stepsOf(screen, now);
+  const isDrained = (part: KubernetesPart): boolean => part === 'kubelet' && now.upgrade.drain === true;
+  return steps.map(({ node: { name, command }, part }, index) => ({
+    title: `${index + 1} of ${steps.length}: ${partNames[part]} on ${name}`,
+    notes: [
+      ...(index === 0 ? ['the first command tries the image; the second keeps it once it is healthy'] : []),
+      ...(isDrained(part) ? [`the run drains ${name} first`] : []),
+    ],
+    commands: command ? [command, { ...command, command: keepCommand }].map(screen.upgrade.shown) : [],
+  }));
+}
+
+/** For a shell. The run's own commands read a configuration that only talos-tui has. */
+export function kubernetesCommandTexts({ plan, upgrade }: KubernetesNow): readonly string[] {
+  const flags = [
+    ...(upgrade.drain ? ['--drain'] : []),
+    ...(upgrade.workersInRow ? ['--workers-in-a-row'] : []),
+  ];
+  return [
+    `# upgrade Kubernetes to ${upgrade.to} on ${counted(plan.nodes.length, 'node')}`,
+    talosTuiLine('upgrade-k8s', '--to', upgrade.to, ...flags),
+  ];
+}

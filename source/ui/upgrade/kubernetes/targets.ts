@@ -1,0 +1,69 @@
+import { minorOf } from '../../../domain/minors.ts';
+import { kubernetesVersionOf, talosVersionOf } from '../../../domain/node-facts.ts';
+import { userKey } from '../../../domain/own-keys.ts';
+import { releaseOf } from '../../../domain/releases.ts';
+import { withoutVariant } from '../../../domain/upgrade-k8s/images.ts';
+import type { NodeVersions } from '../../../domain/upgrade-k8s/offers.ts';
+import { type Stage, stagesTo } from '../../../domain/upgrade-k8s/path.ts';
+import { counted } from '../../../domain/words.ts';
+import { selectNodes } from '../../../state/selectors.ts';
+import type { Screen } from '../../core/screen.ts';
+import { hanging, type Line } from '../../text/lines.ts';
+
+export function nodeVersions(screen: Screen): NodeVersions {
+  const nodes = selectNodes(screen.cluster().nodes);
+  return { talos: nodes.map(talosVersionOf), kubernetes: nodes.map(kubernetesVersionOf) };
+}
+
+export const stagesOnPath = (screen: Screen, goal: string): readonly Stage[] =>
+  stagesTo(goal, nodeVersions(screen), screen.upgrade.releases);
+
+const isRunning = (screen: Screen, goal: string): boolean =>
+  nodeVersions(screen).kubernetes.every((one) => one !== null && withoutVariant(one) === goal);
+
+/** The cells of a Kubernetes version in the list of targets. */
+export function kubernetesCells(screen: Screen, goal: string): readonly [string, string, string] {
+  const stages = stagesOnPath(screen, goal);
+  const talos = stages.findLast(({ kind }) => kind === 'talos');
+  const steps = stages.at(-1)?.to === goal ? counted(stages.length, 'step') : 'no path';
+  const isPatch = nodeVersions(screen).kubernetes.every(
+    (one) => one === null || minorOf(one) === minorOf(goal),
+  );
+  const note = talos
+    ? `needs Talos ${minorOf(talos.to)}`
+    : isPatch
+      ? `patch of ${minorOf(goal)}`
+      : 'newer minor';
+  return [`Kubernetes ${goal}`, isRunning(screen, goal) ? 'up to date' : steps, note];
+}
+
+function stageText(screen: Screen, { kind, to }: Stage): string {
+  if (kind === 'kubernetes') return `Kubernetes ${to}`;
+  const range = releaseOf(screen.upgrade.releases, to)?.kubernetesRange;
+  return `Talos ${to}${range ? `, which supports Kubernetes up to ${range.newest}` : ''}`;
+}
+
+/** What the running Talos supports, and the upgrades that lead to this Kubernetes version. */
+export function kubernetesPathLines(screen: Screen, goal: string, columns: number): readonly Line[] {
+  const stages = stagesOnPath(screen, goal);
+  const supported = [...new Set(nodeVersions(screen).talos.map((one) => minorOf(one ?? '')))].flatMap(
+    (minor) => {
+      const range =
+        minor === null ? null : releaseOf(screen.upgrade.releases, `v${minor}.0`)?.kubernetesRange;
+      return range ? [`Talos ${minor} supports Kubernetes ${range.oldest} to ${range.newest}.`] : [];
+    },
+  );
+  const notes = [
+    ...supported,
+    ...(stages.length > 1 ? ['You plan and run one step at a time.'] : []),
+    `After the upgrade, ${userKey('manifests', 'm')} updates the manifests of kube-proxy, CoreDNS and the network.`,
+  ];
+  const end = isRunning(screen, goal)
+    ? 'All kubelets run this version.'
+    : 'No known Talos release supports this version.';
+  return [
+    ...stages.flatMap((stage, index) => hanging(` ${index + 1}  `, stageText(screen, stage), columns)),
+    ...(stages.at(-1)?.to === goal ? [] : hanging(' ', end, columns)),
+    ...notes.flatMap((note) => hanging(' ', note, columns, 'dim')),
+  ];
+}

@@ -1,0 +1,199 @@
+import { Box, render, Text, useInput, usePaste, useWindowSize } from 'ink';
+import inkTable from 'ink-table';
+import { createContext, type ReactElement, type ReactNode, useContext } from 'react';
+import type { InkTerminal } from '../terminal/ink-terminal.ts';
+import { unmountInk } from '../terminal/restore.ts';
+import type { Shutdown } from '../terminal/shutdown.ts';
+import { displayWidth, toWidth, wrapWords } from '../text/width.ts';
+import { Lines, LineText } from './components/lines.tsx';
+import { splitInput } from './input/keys.ts';
+import { inkOptions } from './start.tsx';
+import { blank, type Line, piece } from './text/lines.ts';
+
+// ink-table is CommonJS: the default import is its module.exports, whichever bundler is used.
+const Table = inkTable.default;
+
+/** Width of each column in terminal columns, by index and by heading, because a heading's component gets no index. */
+const WidthsContext = createContext<readonly number[]>([]);
+const HeadingsContext = createContext<readonly string[]>([]);
+
+/**
+ * ink-table pads by string length, which misaligns wide characters, and it fixes its components on creation. So these
+ * components pad by display width themselves and get the widths from a context.
+ */
+function Cell({
+  column,
+  children,
+}: {
+  readonly column: number;
+  readonly children?: ReactNode;
+}): ReactElement {
+  const width = useContext(WidthsContext)[column] ?? 0;
+  return <Text wrap="truncate">{` ${toWidth(String(children).trim(), width)} `}</Text>;
+}
+
+function Heading({ children }: { readonly children?: ReactNode }): ReactElement {
+  const heading = String(children).trim();
+  const column = useContext(HeadingsContext).indexOf(heading);
+  const width = useContext(WidthsContext)[column] ?? displayWidth(heading);
+  return <Text dimColor wrap="truncate">{` ${toWidth(heading, width)} `}</Text>;
+}
+
+const noRules = (): null => null;
+
+export interface ShortTableProps {
+  readonly headings: readonly string[];
+  readonly rows: readonly (readonly string[])[];
+  /** Total width in terminal columns. If space is short, the widest column is cut. */
+  readonly columns: number;
+}
+
+/** ink-table adds a blank on both sides of a cell. */
+const cellPadding = 2;
+
+/** Column widths without any cuts. */
+const wholeWidths = ({ headings, rows }: Omit<ShortTableProps, 'columns'>): readonly number[] =>
+  headings.map((heading, index) =>
+    Math.max(displayWidth(heading), ...rows.map((row) => displayWidth(row[index] ?? ''))),
+  );
+
+const totalOf = (widths: readonly number[]): number =>
+  widths.reduce((sum, width) => sum + width + cellPadding, 0);
+
+/** Whether the table fits without cuts. */
+export function isTableWhole(props: ShortTableProps): boolean {
+  return totalOf(wholeWidths(props)) <= props.columns;
+}
+
+function widthsOf(props: ShortTableProps): readonly number[] {
+  const widths = wholeWidths(props);
+  const widest = widths.indexOf(Math.max(...widths));
+  const tooMuch = Math.max(0, totalOf(widths) - props.columns);
+  return widths.map((width, index) => (index === widest ? Math.max(1, width - tooMuch) : width));
+}
+
+/** A short table without a cursor, drawn by ink-table. Long or live tables draw their own rows. */
+export function ShortTable(props: ShortTableProps): ReactElement {
+  const { headings, rows } = props;
+  const data = rows.map((row) =>
+    Object.fromEntries(headings.map((heading, index) => [heading, row[index] || ' '])),
+  );
+  return (
+    <HeadingsContext value={headings}>
+      <WidthsContext value={widthsOf(props)}>
+        <Table data={data} columns={[...headings]} cell={Cell} header={Heading} skeleton={noRules} />
+      </WidthsContext>
+    </HeadingsContext>
+  );
+}
+
+export type WelcomeChoice = 'practice' | 'deploy' | 'quit';
+
+/** What is missing, and where we looked for it. */
+export interface MissingWords {
+  readonly message: string;
+  readonly lookedFor: readonly { readonly place: string; readonly found: string }[];
+  /** How to fix it; null if the list of places is enough. */
+  readonly hint: string | null;
+  /** Whether creating a cluster would help. */
+  readonly isWithoutCluster: boolean;
+}
+
+export interface WelcomeProps {
+  readonly missing: MissingWords;
+  readonly onChoice: (choice: WelcomeChoice) => void;
+}
+
+function Paragraph({ text, columns }: { readonly text: string; readonly columns: number }): ReactElement {
+  return (
+    <>
+      {wrapWords(text, columns - 2).map((line, index) => (
+        // biome-ignore lint/suspicious/noArrayIndexKey: lines of one text have no other identity.
+        <Text key={index} wrap="truncate">{` ${line}`}</Text>
+      ))}
+    </>
+  );
+}
+
+/** A table, or lines if it is too wide, because a cut path is useless. */
+function LookedFor({ missing, columns }: Pick<WelcomeProps, 'missing'> & { readonly columns: number }) {
+  const table = {
+    headings: ['searched, in this order', 'found'],
+    rows: missing.lookedFor.map(({ place, found }) => [place, found]),
+    columns,
+  };
+  if (isTableWhole(table)) return <ShortTable {...table} />;
+  return missing.lookedFor.map(({ place, found }) => (
+    <Paragraph key={place} text={`- ${place}: ${found}`} columns={columns} />
+  ));
+}
+
+/** The keys, right below the text. If the terminal is too short, the text is cut, not these. */
+function choiceLines({ isWithoutCluster }: MissingWords): readonly Line[] {
+  const choice = (key: string, text: string, note = ''): Line => [
+    piece(` ${key}`, 'accent'),
+    piece(` ${text}`),
+    piece(note, 'dim'),
+  ];
+  return [
+    blank,
+    choice('p', 'practice cluster', ': try everything on simulated nodes'),
+    ...(isWithoutCluster
+      ? [choice('d', 'deploy a cluster', ' on machines that have booted the Talos ISO')]
+      : []),
+    choice('q', 'quit'),
+  ];
+}
+
+/** Shown instead of the nodes if there is no cluster to read: what is missing, and how to try the program anyway. */
+export function Welcome({ missing, onChoice }: WelcomeProps): ReactElement {
+  const { columns, rows } = useWindowSize();
+  useInput((input, key) => {
+    for (const name of splitInput(input, key)) {
+      if (name === 'p') onChoice('practice');
+      if (name === 'd' && missing.isWithoutCluster) onChoice('deploy');
+      if (name === 'q' || name === 'ctrl+c') onChoice('quit');
+    }
+  });
+  usePaste(() => {});
+  return (
+    <Box flexDirection="column" width="100%" height={rows} overflow="hidden">
+      <Box flexDirection="column" overflow="hidden">
+        <Box flexDirection="column" flexShrink={0}>
+          <LineText
+            line={[piece(' talos-tui', 'accent'), piece(' · watch and maintain Talos clusters', 'dim')]}
+          />
+          <Text> </Text>
+          <Paragraph text={missing.message} columns={columns} />
+          <Text> </Text>
+          <LookedFor missing={missing} columns={columns} />
+          {missing.hint === null ? null : (
+            <>
+              <Text> </Text>
+              <Paragraph text={missing.hint} columns={columns} />
+            </>
+          )}
+        </Box>
+      </Box>
+      <Box flexDirection="column" flexShrink={0}>
+        <Lines lines={choiceLines(missing)} />
+      </Box>
+    </Box>
+  );
+}
+
+export interface AskWelcomeOptions {
+  readonly terminal: InkTerminal;
+  readonly missing: MissingWords;
+  readonly shutdown: Shutdown;
+}
+
+/** Shows what is missing and waits for the user's choice. Closes the screen before it resolves. */
+export async function askWelcome({ terminal, missing, shutdown }: AskWelcomeOptions): Promise<WelcomeChoice> {
+  const { promise, resolve } = Promise.withResolvers<WelcomeChoice>();
+  const instance = render(<Welcome missing={missing} onChoice={resolve} />, inkOptions(terminal));
+  shutdown.onCleanUp('screen', () => unmountInk(instance));
+  const choice = await promise;
+  await unmountInk(instance);
+  return choice;
+}
