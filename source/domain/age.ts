@@ -1,11 +1,9 @@
+import { day, formatWholeUnit, hour, minute } from './duration.ts';
+
 /**
  * Ages in coarse steps, so that they rarely change. All times are in ms since the epoch, durations in ms. "now" is the
  * one coarse clock of the state, which lags up to a minute.
  */
-
-const minute = 60_000;
-const hour = 60 * minute;
-const day = 24 * hour;
 
 /** Older data counts as late. */
 const lateAfter = 90_000;
@@ -33,7 +31,7 @@ const lateSteps: readonly (readonly [number, string])[] = [
 export function lateness(answeredAt: number | null, now: number): string | null {
   if (answeredAt === null || now - answeredAt <= lateAfter) return null;
   const age = now - answeredAt;
-  if (age >= day) return `${Math.floor(age / day)} d`;
+  if (age >= day) return formatWholeUnit(age);
   return lateSteps.find(([least]) => age >= least)?.[1] ?? null;
 }
 
@@ -53,8 +51,7 @@ export function bootTime(bootMarker: string | null): number | null {
 export function uptime(bootedAt: number | null, now: number): string | null {
   if (bootedAt === null || bootedAt > now + clockStep) return null;
   const up = now - bootedAt;
-  if (up >= day) return `${Math.floor(up / day)} d`;
-  if (up >= hour) return `${Math.floor(up / hour)} h`;
+  if (up >= hour) return formatWholeUnit(up);
   return up < 10 * minute ? '<10 min' : `${Math.floor(up / (10 * minute)) * 10} min`;
 }
 
@@ -94,5 +91,5 @@ export function timeSince(at: number | null, now: number): string {
   const age = now - at;
   if (age < minute) return '<1 min';
   if (age < hour) return `${minuteSteps.findLast((step) => step * minute <= age)} min`;
-  return age < day ? `${Math.floor(age / hour)} h` : `${Math.floor(age / day)} d`;
+  return formatWholeUnit(age);
 }

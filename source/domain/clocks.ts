@@ -1,10 +1,7 @@
+import { day, hour, minute } from './duration.ts';
 import type { Nodes } from './inventory.ts';
 import { lastValue } from './loaded.ts';
 import type { NodeRecord } from './node.ts';
-
-const minute = 60_000;
-const hour = 60 * minute;
-const day = 24 * hour;
 
 /** Talos updates its CPU statistics every 30 s, and responses take time, so ignore smaller differences. */
 const leastMs = 2 * minute;

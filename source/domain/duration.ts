@@ -1,6 +1,8 @@
-const second = 1000;
-const minute = 60 * second;
-const hour = 60 * minute;
+/** The units of time, in milliseconds. */
+export const second = 1000;
+export const minute = 60 * second;
+export const hour = 60 * minute;
+export const day = 24 * hour;
 
 /** A duration in ms as text: "41 s", "2 min 41 s", "5 min", "1 h 2 min". */
 export function durationText(ms: number): string {
@@ -45,4 +47,24 @@ export function usualTime(durationsMs: readonly number[], work: keyof typeof usu
 export function lastSeenWords(answeredAt: number | null, now: number, isBackSoon: boolean): string {
   const seen = answeredAt === null ? 'not seen yet' : `last seen ${coarseDuration(now - answeredAt)} ago`;
   return isBackSoon ? `${seen} · usually back after 1–5 min` : seen;
+}
+
+/** Formats a duration in its largest whole unit: "5 min", "3 h", "2 d". */
+export function formatWholeUnit(ms: number): string {
+  if (ms < hour) return `${Math.floor(ms / minute)} min`;
+  return ms < day ? `${Math.floor(ms / hour)} h` : `${Math.floor(ms / day)} d`;
+}
+
+/** E.g. "2 minutes", "90 seconds". */
+export function trialText(seconds: number): string {
+  if (seconds % 60 !== 0) return `${seconds} seconds`;
+  return seconds === 60 ? 'a minute' : `${seconds / 60} minutes`;
+}
+
+export const farText = (milliseconds: number): string =>
+  milliseconds < 1000 ? `${Math.round(milliseconds)} ms` : `${(milliseconds / 1000).toFixed(1)} s`;
+
+export function spanText(seconds: number): string {
+  if (seconds < 120) return `${seconds} s`;
+  return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
 }

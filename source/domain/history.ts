@@ -1,4 +1,5 @@
 import { hostOf } from './address.ts';
+import { minute } from './duration.ts';
 import { identityOf } from './machine.ts';
 import type { NodeRecord } from './node.ts';
 
@@ -248,7 +249,6 @@ export function placeChanges(
   });
 }
 
-const minute = 60_000;
 /** No step takes longer. */
 export const longestStepMs = 30 * minute;
 /** The machine's clock dates its configuration, and ours the command. */

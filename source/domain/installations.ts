@@ -1,3 +1,4 @@
+import { hour } from './duration.ts';
 import type { PastChange } from './history.ts';
 import { compareVersions } from './versions.ts';
 
@@ -89,8 +90,6 @@ export interface NextBoot {
    */
   readonly state: 'did not boot' | 'installed' | 'either' | 'default unknown';
 }
-
-const hour = 3_600_000;
 
 /** Whether the machine is in the boot that should have started the new version. A later one shows that the default works. */
 function isFirstBootAfter({ at, hasFailed, boots: [first, second] }: UnbootedUpgrade): boolean {

@@ -1,4 +1,5 @@
 import parse from 'semver/functions/parse.js';
+import { day } from './duration.ts';
 import { type KubernetesReleases, kubernetesReleases } from './kubernetes-releases.ts';
 import { compareMinors, isStable, isVersion, minorOf } from './minors.ts';
 import { compareVersions } from './versions.ts';
@@ -153,7 +154,6 @@ export function extendReleases(table: ReleaseTable, extra: readonly ReleaseExten
   return { ...table, releases: sorted };
 }
 
-const day = 86_400_000;
 /** Each supported minor gets a patch about once a month. In ms. */
 const oldAfter = 30 * day;
 

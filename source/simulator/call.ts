@@ -5,6 +5,7 @@ import type { FaultName } from './fault-catalogue.ts';
 import type { Reachability } from './faults.ts';
 import { multiError } from './go-format.ts';
 import { findNode, isTalosctlFrom, type Scenario } from './scenario.ts';
+import { day } from './units.ts';
 import { worldAt } from './world.ts';
 import type { NodeState, World } from './world-state.ts';
 
@@ -158,8 +159,6 @@ function handshakeProblem({ world, hasTalosconfig }: Call): string | null {
   if (certificateExpiry(world) > world.now) return null;
   return unavailable('error reading server preface: remote error: tls: expired certificate');
 }
-
-const day = 24 * 3_600_000;
 
 /** In ms since the epoch. One fault makes it yesterday, another one soon. */
 export function certificateExpiry({ scenario, faults, now }: World): number {

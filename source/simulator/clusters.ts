@@ -1,10 +1,9 @@
 import type { Fault } from './fault-catalogue.ts';
 import { emptySchematic, installation } from './installation.ts';
 import { homelab, type Scenario, type SimulatedNode } from './scenario.ts';
+import { hour, minute } from './units.ts';
 
 /* Practice clusters beside the homelab: machines of years ago, and a fleet. */
-
-const hour = 3_600_000;
 
 /**
  * Three control planes that nobody has upgraded for years: Talos v1.6.4 with Kubernetes v1.29.1 and a talosctl of their
@@ -113,8 +112,6 @@ export function upgradedScenario(now: number): Scenario {
     })),
   };
 }
-
-const minute = 60_000;
 
 /**
  * A simulated cluster of `count` healthy nodes: three control planes, the rest workers. The same count gives

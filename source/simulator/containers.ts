@@ -1,6 +1,7 @@
 import { klog, type LogVoice } from './log-texts.ts';
 import { pick, seeded } from './seeded.ts';
 import { apiServerExits } from './static-pods.ts';
+import { second } from './units.ts';
 import type { NodeState, World } from './world-state.ts';
 
 /** A container of Kubernetes on one machine, as `containers -k` lists it below its pod. */
@@ -26,8 +27,6 @@ interface Entry {
   readonly stream: 'stdout' | 'stderr';
   readonly voice: LogVoice;
 }
-
-const second = 1000;
 
 function speaks(file: string, ...texts: readonly string[]): LogVoice {
   return {

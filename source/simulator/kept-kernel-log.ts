@@ -4,6 +4,7 @@ import { kernelLogOf } from './logs.ts';
 import { stretches } from './periods.ts';
 import { releasesOf } from './releases.ts';
 import type { SimulatedNode } from './scenario.ts';
+import { day } from './units.ts';
 import type { NodeState, World } from './world-state.ts';
 
 type Way = 'reboot' | 'shutdown' | 'reset' | 'crash';
@@ -14,8 +15,6 @@ interface Boot {
   /** How and when the boot before it ended; null for the first one. */
   readonly after: { readonly way: Way; readonly at: number } | null;
 }
-
-const day = 86_400_000;
 
 /** The boots before the practice began: the installation, an upgrade from the patch before, and maybe a crash. */
 function declaredBoots(

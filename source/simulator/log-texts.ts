@@ -1,4 +1,5 @@
 import { pick, seeded } from './seeded.ts';
+import { minute, second } from './units.ts';
 import type { NodeState } from './world-state.ts';
 
 /** Three digits of microseconds that belong to the moment. */
@@ -52,9 +53,6 @@ const uuid = (seed: number) => {
   const digits = [1, 2, 3, 4].map((part) => seeded(seed, part).toString(16).padStart(8, '0')).join('');
   return digits.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12})$/, '$1-$2-$3-$4-$5');
 };
-
-const second = 1000;
-const minute = 60 * second;
 
 export const kubeletPid = 2271;
 

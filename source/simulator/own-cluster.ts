@@ -9,6 +9,7 @@ import {
   type TalosctlVersion,
 } from './scenario.ts';
 import { seeded } from './seeded.ts';
+import { hour } from './units.ts';
 
 /** A node of a cluster that there is, as far as a rehearsal takes it over. */
 export interface OwnNode extends Pick<SimulatedNode, 'address' | 'hostname' | 'role' | 'architecture'> {
@@ -63,7 +64,6 @@ function digits(parts: readonly string[], length: number): string {
   return sha256(parts.join('\n')).toString('hex').slice(0, length);
 }
 
-const hour = 3_600_000;
 const megabyte = 1_048_576;
 
 function ownNode(own: OwnNode, now: number): SimulatedNode {

@@ -1,6 +1,7 @@
 import type { Components } from './bare/configure.ts';
 import type { Fault } from './fault-catalogue.ts';
 import { installation, type SimulatedInstallation } from './installation.ts';
+import { hour, minute, second } from './units.ts';
 
 export interface SimulatedExtension {
   readonly name: string;
@@ -211,9 +212,6 @@ export const isTalosctlFrom = (
   { talosctlVersion }: Pick<Scenario, 'talosctlVersion'>,
 ): boolean => minorOf(talosctlVersion) >= minor;
 
-const second = 1000;
-const minute = 60 * second;
-const hour = 60 * minute;
 const year = 365 * 24 * hour;
 
 /** The three control planes of the recorded homelab, on Talos v1.13.1 with Kubernetes v1.34.1. `now` is in ms since the epoch. */

@@ -1,4 +1,5 @@
 import { talosctlLine } from '../command-line.ts';
+import { hour, minute } from '../duration.ts';
 import { explainsConfiguration, longestStepMs, type PastChange } from '../history.ts';
 import { lastValue } from '../loaded.ts';
 import { bootedAt } from '../on-the-way.ts';
@@ -20,8 +21,6 @@ export type Happening = (
   readonly undo?: string;
 };
 
-const minute = 60_000;
-const hour = 60 * minute;
 const mostChanges = 3;
 
 /** Just after its start, a machine reads its configuration itself. */

@@ -1,4 +1,5 @@
 import { kubectlLine } from '../command-line.ts';
+import { minute } from '../duration.ts';
 import { hasServiceFailed, signsOf } from '../health.ts';
 import { lastValue } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
@@ -8,7 +9,6 @@ import type { NodeFinding } from './finding.ts';
 import type { Patient } from './patient.ts';
 import { kindOfMessage } from './recurring.ts';
 
-const minute = 60_000;
 const leastFailures = 4;
 const opens = { log: 'controller-runtime' } as const;
 

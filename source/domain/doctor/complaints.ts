@@ -1,3 +1,4 @@
+import { hour, minute } from '../duration.ts';
 import { lastValue } from '../loaded.ts';
 import { unescaped } from '../logs/format-fields.ts';
 import { isContainer, type Service } from '../node.ts';
@@ -10,9 +11,6 @@ import type { Patient } from './patient.ts';
 import { kindOfMessage } from './recurring.ts';
 
 type Messages = readonly TalosMessage[];
-
-const minute = 60_000;
-const hour = 60 * minute;
 
 const placeOf = ({ node }: Patient) =>
   ({ opens: { log: isContainer(node) ? 'machined' : 'kernel' }, witness: [] }) as const;

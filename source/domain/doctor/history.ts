@@ -1,4 +1,5 @@
 import { hostOf } from '../address.ts';
+import { hour, minute } from '../duration.ts';
 import type { PastChange } from '../history.ts';
 import { lastValue } from '../loaded.ts';
 import { identityOf } from '../machine.ts';
@@ -11,9 +12,6 @@ import { type Patient, silentSince } from './patient.ts';
 
 /** A drain also cordons, so its single pods are left out. */
 const isHarmless = ({ kind }: PastChange): boolean => kind === 'read' || kind === 'evict';
-
-const minute = 60_000;
-const hour = 60 * minute;
 
 /** An upgrade of Kubernetes changes the configuration of all nodes, one after another. */
 const longestMs = 30 * minute;

@@ -1,3 +1,4 @@
+import { minute } from '../duration.ts';
 import type { FindingName } from '../finding-kinds.ts';
 import { lastValue } from '../loaded.ts';
 import { containerParts, isUsableName } from '../logs/source.ts';
@@ -14,8 +15,6 @@ import { isNetworkWorkload, isSystemPod, workloadOf } from './system-pods.ts';
 import type { LogToRead } from './witness.ts';
 import { readWitnessLine } from './witness-line.ts';
 import { joinValues, lastWords } from './witness-words.ts';
-
-const minute = 60_000;
 
 /** These are about a single application or request. A missing CNI config makes the node NotReady. */
 const ordinary =

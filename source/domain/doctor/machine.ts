@@ -1,21 +1,24 @@
 import { gibibytesText } from '../bytes.ts';
 import { clockOffset } from '../clocks.ts';
+import { minute } from '../duration.ts';
 import { signsOf } from '../health.ts';
 import { type Loaded, lastValue } from '../loaded.ts';
-import type { NodeRecord } from '../node.ts';
-import { isSilent } from '../node.ts';
+import { isSilent, type NodeRecord } from '../node.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { isMemoryFull } from '../tabs/diagnostics.ts';
 import { isClockOff, type TimeCheck, timeCheckText } from '../tabs/overview.ts';
 import { counted, listed } from '../words.ts';
-import type { DoctorCheck, DoctorFinding, FindingPlace } from './finding.ts';
-import { checkOf, type NodeFinding } from './finding.ts';
+import {
+  checkOf,
+  type DoctorCheck,
+  type DoctorFinding,
+  type FindingPlace,
+  type NodeFinding,
+} from './finding.ts';
 import { lacksAddress, type MemoryAction, type Patient, silentSince } from './patient.ts';
 import { stuckBoot, stuckEnding } from './stuck.ts';
 
 type Machine = Pick<Patient, 'node' | 'now' | 'exam' | 'object'>;
-
-const minute = 60_000;
 
 /** What a machine that refuses the talosconfig, or says nothing, is without credentials. */
 const strangers: Partial<

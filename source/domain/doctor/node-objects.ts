@@ -1,9 +1,8 @@
+import { minute } from '../duration.ts';
 import { isMachineOf, type KubernetesMachine } from '../kubernetes-nodes.ts';
 import { isSilent } from '../node.ts';
 import type { DoctorFinding } from './finding.ts';
 import type { Patient } from './patient.ts';
-
-const minute = 60_000;
 
 const advice: Readonly<Record<string, string>> = {
   DiskPressure: 'The kubelet evicts pods until space is free. The disks tab shows what fills the disk.',

@@ -1,7 +1,6 @@
+import { hour } from '../duration.ts';
 import type { FindingName } from '../finding-kinds.ts';
 import { type DoctorFinding, isFailure } from './finding.ts';
-
-const hour = 3_600_000;
 
 /** What Talos and other programs said. */
 const quotesOf = ({ evidence = [] }: DoctorFinding): string => evidence.map(({ text }) => text).join('\n');

@@ -1,3 +1,4 @@
+import { minute } from '../duration.ts';
 import { lastValue } from '../loaded.ts';
 import { readLine } from '../logs/line.ts';
 import { containerParts, isUsableName } from '../logs/source.ts';
@@ -15,7 +16,6 @@ export interface PodFailure extends Pick<StaticPod, 'id' | 'restarts' | 'running
   readonly runtimeClass?: string;
 }
 
-const minute = 60_000;
 /** After a longer run the kubelet forgets earlier crashes, too. */
 export const longRunMs = 10 * minute;
 

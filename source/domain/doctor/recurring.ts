@@ -1,4 +1,4 @@
-const minute = 60_000;
+import { minute } from '../duration.ts';
 
 /** Something that happens again and again, and is due again. */
 export interface Recurrence {

@@ -1,3 +1,4 @@
+import { minute } from '../duration.ts';
 import { isDown } from '../health.ts';
 import { lastValue } from '../loaded.ts';
 import { readLine } from '../logs/line.ts';
@@ -9,8 +10,6 @@ import { type Recurrence, recurrenceOf } from './recurring.ts';
 
 type Events = ServiceHistory['events'];
 type Machine = Pick<Patient, 'node' | 'now' | 'exam' | 'changes'>;
-
-const minute = 60_000;
 
 /** Talos writes one of these whenever a process ends without being asked to (system/runner/restart). */
 export const isExit = ({ message }: Pick<Service, 'message'>): boolean =>

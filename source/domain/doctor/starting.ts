@@ -1,4 +1,5 @@
 import { apiServerProblemOf } from '../api-server.ts';
+import { minute } from '../duration.ts';
 import { type FindingName, findingKinds, isProblem } from '../finding-kinds.ts';
 import type { PastChange } from '../history.ts';
 import { lastValue } from '../loaded.ts';
@@ -12,7 +13,6 @@ import type { Patient } from './patient.ts';
 /** Why a machine is not ready for a few minutes. Each needs evidence, and each ends. */
 type Transition = 'away' | 'going down' | 'booting' | 'joining' | 'reconfigured';
 
-const minute = 60_000;
 /** A drain and the installer together. */
 const goesDownMs = 15 * minute;
 /** The kubelet or a static pod restarts within this time. */

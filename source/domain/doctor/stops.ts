@@ -1,5 +1,6 @@
 import { timeSince } from '../age.ts';
 import { talosTuiLine } from '../command-line.ts';
+import { hour, minute } from '../duration.ts';
 import type { PastChange } from '../history.ts';
 import { kubernetesNameOf } from '../kubernetes-nodes.ts';
 import { lastValue } from '../loaded.ts';
@@ -11,8 +12,6 @@ import { kernelMessagesBefore } from './kernel-log.ts';
 import type { PodWarning } from './kubernetes.ts';
 import type { Patient } from './patient.ts';
 
-const minute = 60_000;
-const hour = 60 * minute;
 const days = 7;
 /** Older stops are not reported. */
 export const stopsCountMs = days * 24 * hour;

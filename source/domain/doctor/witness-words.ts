@@ -1,3 +1,4 @@
+import { minute } from '../duration.ts';
 import { isHarmlessIn } from './harmless.ts';
 import { bodyOfLine, goPanic, quoteOf, readWitnessLine } from './witness-line.ts';
 
@@ -100,7 +101,6 @@ function statementsIn(lines: readonly string[], now: number): readonly Statement
   return statements;
 }
 
-const minute = 60_000;
 /** What a running program said longer ago has passed, unless the problem is as old. */
 const recentMs = 10 * minute;
 /** Errors that ended this long before the last one are about something else. */

@@ -1,3 +1,4 @@
+import { minute } from '../duration.ts';
 import { lastValue } from '../loaded.ts';
 import type { ApiServerProblem, NodeRecord } from '../node.ts';
 import { type Container, isRunning, type StaticPod } from '../tabs/containers.ts';
@@ -12,7 +13,6 @@ export interface ApiServerReadings {
   readonly failing: readonly string[] | null;
 }
 
-const minute = 60_000;
 /** A kubelet has started its static pods and reported them by then, and an API server that cannot start has exited. */
 const steadyMs = 2 * minute;
 /** A container that ran for longer was no part of a crash loop, e.g. the one from before a power cut. */

@@ -1,4 +1,5 @@
 import { hostOf, isAddress } from '../address.ts';
+import { day } from '../duration.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
 import type { EntryKind, KubeconfigChange, KubeconfigPlan, Offered } from './types.ts';
 
@@ -45,8 +46,6 @@ export function sideEffects({ kept, affected, sameServer, replaces }: Kubeconfig
   ];
   return all.flatMap(([applies, text, isRisky]) => (applies ? [{ text, isRisky }] : []));
 }
-
-const day = 86_400_000;
 
 /**
  * When the kubeconfig expires.

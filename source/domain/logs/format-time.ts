@@ -1,3 +1,5 @@
+import { hour, minute, second } from '../duration.ts';
+
 /**
  * Times in log lines. Parsed by character code, because this runs for every arriving line. Without a zone it is UTC,
  * because Talos containers run in UTC.
@@ -9,10 +11,6 @@ export interface TimeAt {
   /** Offset after it. */
   readonly end: number;
 }
-
-const second = 1000;
-const minute = 60 * second;
-const hour = 60 * minute;
 
 /** Other years are numbers that only look like a time. */
 const firstYear = 1970;

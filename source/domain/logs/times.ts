@@ -1,3 +1,4 @@
+import { day, formatWholeUnit, hour, minute, second } from '../duration.ts';
 import { utcTime } from './format-time.ts';
 
 /** How to show the times of lines: local time, UTC or elapsed time. */
@@ -5,11 +6,6 @@ export type TimeMode = 'local' | 'utc' | 'relative';
 
 /** Width of a time in every mode, in columns. */
 const width = 12;
-
-const second = 1000;
-const minute = 60 * second;
-const hour = 60 * minute;
-const day = 24 * hour;
 
 /**
  * A time (ms since the epoch) in 12 columns: `04:58:06.551`, on another day than `now` ` 11-22 04:58`, or relative `
@@ -60,12 +56,7 @@ export function dateTimeText(time: number, mode: 'local' | 'utc'): string {
 function agoText(ago: number): string {
   const length = Math.abs(ago);
   if (length < minute) return '<1 min';
-  return ago < 0 ? `in ${spanText(length)}` : spanText(length);
-}
-
-function spanText(length: number): string {
-  if (length < hour) return `${Math.floor(length / minute)} min`;
-  return length < day ? `${Math.floor(length / hour)} h` : `${Math.floor(length / day)} d`;
+  return ago < 0 ? `in ${formatWholeUnit(length)}` : formatWholeUnit(length);
 }
 
 const span = /^-?(?:(\d{1,5})d)?(?:(\d{1,6})h)?(?:(\d{1,7})m)?(?:(\d{1,8})s)?$/;

@@ -8,6 +8,7 @@ import {
 import { podsChangedBy } from '../apply/derived.ts';
 import { talosTuiLine } from '../command-line.ts';
 import type { Difference } from '../drift/difference.ts';
+import { trialText } from '../duration.ts';
 import { nodeName, roleOfNode } from '../node.ts';
 import { finding } from '../preflight/finding.ts';
 import type { PlanInput } from '../preflight/plan.ts';
@@ -74,12 +75,6 @@ export function applyCommandFor(
 ): readonly string[] | null {
   const method = methodOn(input, address);
   return method === null ? null : applyCommand(method, trialOn(input, task, address));
-}
-
-/** E.g. "2 minutes", "90 seconds". */
-export function trialText(seconds: number): string {
-  if (seconds % 60 !== 0) return `${seconds} seconds`;
-  return seconds === 60 ? 'a minute' : `${seconds / 60} minutes`;
 }
 
 const ways: Readonly<Record<Method, (task: ApplyTask) => string>> = {

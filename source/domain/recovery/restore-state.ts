@@ -1,4 +1,5 @@
 import type { VolumeStatus } from '../disks.ts';
+import { minute } from '../duration.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import type { NodeRecord } from '../node.ts';
 import type { PendingConfiguration } from '../preflight/pending.ts';
@@ -164,8 +165,6 @@ export function withAnswer(
       return { ...memory, choice: { revision: question.saved.revision, takesSaved } };
   }
 }
-
-const minute = 60_000;
 
 /** In ms. */
 export const restoreLimits = {

@@ -1,4 +1,5 @@
 import { firstLabel } from '../drift/match-nodes.ts';
+import { day } from '../duration.ts';
 import { inStepEntries } from '../etcd.ts';
 import { type MemberView, memberToAsk } from '../etcd-members.ts';
 import { kubernetesNameOf } from '../kubernetes-nodes.ts';
@@ -100,8 +101,6 @@ export function newerBackup(all: readonly Backup[], chosen: number | null, since
   );
   return best !== null && best.revision > (chosen ?? 0) ? best : null;
 }
-
-const day = 24 * 60 * 60_000;
 
 /**
  * What earlier restores have saved before their wipes, and is no longer needed once a restore has finished. The files of the

@@ -1,4 +1,5 @@
 import { timeSince } from '../age.ts';
+import { farText } from '../duration.ts';
 
 /** `get systeminformation`: the machine according to its firmware; null for missing values. */
 export interface SystemInformation {
@@ -54,9 +55,6 @@ const clockToleranceMs = 1000;
 
 /** Whether the node's clock error is worth mentioning. */
 export const isClockOff = ({ aheadMs }: TimeCheck): boolean => Math.abs(aheadMs) > clockToleranceMs;
-
-const farText = (milliseconds: number): string =>
-  milliseconds < 1000 ? `${Math.round(milliseconds)} ms` : `${(milliseconds / 1000).toFixed(1)} s`;
 
 /** From here on, the delay of the network does not matter. */
 const farMs = 120_000;

@@ -1,10 +1,9 @@
+import { minute } from '../duration.ts';
 import { type Absence, isPlanned, leavingStage } from './absences.ts';
 import { type EntryDraft, entryNodes, joinSeries, type TimelineContext } from './drafts.ts';
 import type { KnownBoot } from './known-boots.ts';
 import { machineKey } from './notes.ts';
 import { forHowLong, type JoinedSpell, lengthText, stillLasts, timesOfSpell } from './spells.ts';
-
-const minute = 60_000;
 
 /** A planned reboot that takes longer is a problem, in ms. */
 const overdueMs = 15 * minute;

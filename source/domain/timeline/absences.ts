@@ -1,3 +1,4 @@
+import { minute } from '../duration.ts';
 import type { PastChange } from '../history.ts';
 import type { TimelineContext } from './drafts.ts';
 import { type KnownBoot, knownBoots } from './known-boots.ts';
@@ -18,8 +19,6 @@ export interface Absence {
   /** Nothing is known of an earlier boot. */
   readonly isFirst: boolean;
 }
-
-const minute = 60_000;
 
 /** A live view notices this much later that a machine has left or returned, in ms. */
 const lateMs = 90_000;

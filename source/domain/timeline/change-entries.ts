@@ -1,3 +1,4 @@
+import { minute } from '../duration.ts';
 import { explainsConfiguration, type PastChange } from '../history.ts';
 import { deedWords } from './absence-entries.ts';
 import { takesDown } from './absences.ts';
@@ -12,8 +13,6 @@ import {
   type TimelineNote,
 } from './notes.ts';
 import { unseenSince } from './spells.ts';
-
-const minute = 60_000;
 
 const change = (kind: EntryDraft['kind'], at: number, text: string) =>
   ({ ...momentAt(at), kind, gravity: 'calm', text, series: { name: text, withinMs: 30 * minute } }) as const;

@@ -1,3 +1,4 @@
+import { minute } from '../duration.ts';
 import type { PastChange } from '../history.ts';
 import type { NodeRecord } from '../node.ts';
 import { absenceDraft, joinBootLoops } from './absence-entries.ts';
@@ -38,7 +39,6 @@ export interface TimelineInput {
   readonly now: number;
 }
 
-const minute = 60_000;
 /** Services and etcd need this long to recover after a machine is back, or after a command. In ms. */
 const recoveryMs = 5 * minute;
 /** An election, or a member that lags for a moment, is over sooner. In ms. */

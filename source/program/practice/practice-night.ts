@@ -1,9 +1,7 @@
+import { hour, minute } from '../../domain/duration.ts';
 import type { TimelineNote } from '../../domain/timeline/notes.ts';
 import type { Scenario } from '../../simulator/practice.ts';
 import { writeNotes } from '../../state/timeline/note-files.ts';
-
-const minute = 60_000;
-const hour = 60 * minute;
 
 /**
  * Records that somebody watched the practice homelab the evening before, and that its first node was configured after

@@ -1,3 +1,4 @@
+import { minute } from '../../domain/duration.ts';
 import { withPruning } from '../../domain/upgrade-k8s/manifests.ts';
 import type { ManifestsGuide } from '../../domain/upgrade-k8s/manifests-guide.ts';
 import { counted } from '../../domain/words.ts';
@@ -14,8 +15,6 @@ export interface ManifestsUpdate {
   /** @returns what talosctl printed; null if it was not run or failed, which has been said */
   readonly run: (command: Command, timeoutMs: number) => Promise<string | null>;
 }
-
-const minute = 60_000;
 
 const bullets = (lines: readonly string[], verb = ''): readonly string[] =>
   lines.map((line) => `  ${verb}${line}`);

@@ -11,11 +11,11 @@ import {
   type SimulatedHardware,
   type SimulatedNode,
 } from '../scenario.ts';
+import { minute } from '../units.ts';
 
 /** What the cluster is called before a configuration names it. */
 export const unnamedCluster = 'practice-machines';
 
-const minute = 60_000;
 const gigabyte = 1_000_000_000;
 
 /**

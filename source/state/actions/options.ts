@@ -1,4 +1,5 @@
 import type { ActionRequest } from '../../domain/actions/types.ts';
+import { minute, second } from '../../domain/duration.ts';
 import type { PlanInput } from '../../domain/preflight/plan.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import type { Client } from '../../talosctl/client.ts';
@@ -7,9 +8,6 @@ import type { Feed } from '../feed.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
 import type { SurveyStore } from '../preflight/survey-store.ts';
 import type { ClusterStore } from '../store.ts';
-
-const second = 1000;
-const minute = 60 * second;
 
 /** The time limits of a request, in ms. */
 interface ActionLimits {

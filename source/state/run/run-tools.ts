@@ -1,3 +1,4 @@
+import { minute, second } from '../../domain/duration.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import { endStep } from '../../run-step/end-step.ts';
 import { followStep } from '../../run-step/follow-step.ts';
@@ -30,9 +31,6 @@ export interface RunLimits {
   /** Between two looks at another talos-tui's journal. */
   readonly view: number;
 }
-
-const second = 1000;
-const minute = 60 * second;
 
 export const runLimits: RunLimits = {
   look: 2.5 * second,

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import pLimit from 'p-limit';
 import { createStore, type StoreApi } from 'zustand/vanilla';
+import { minute } from '../../domain/duration.ts';
 import { type PastChange, placeChanges } from '../../domain/history.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { hasBooted } from '../../domain/node.ts';
@@ -51,7 +52,6 @@ export const noTimeline: Timeline = { entries: [], lastLookedAt: null, missing: 
 
 /** Changes within this time are looked at together, in ms. */
 const gatherMs = 1000;
-const minute = 60_000;
 /** The machines are asked after this long even if some node has neither responded nor failed, in ms. */
 const patienceMs = 15_000;
 

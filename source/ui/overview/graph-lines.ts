@@ -1,4 +1,5 @@
 import { gibibytesText } from '../../domain/bytes.ts';
+import { spanText } from '../../domain/duration.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { cpuFigure, largeGraphOf, type Meters } from '../../domain/meters/meters.ts';
 import { isSilent, type NodeRecord } from '../../domain/node.ts';
@@ -20,11 +21,6 @@ interface GraphInput {
 
 /** Until this many columns have a value, a gauge stands in for the graph. */
 const minCurveColumns = 8;
-
-function spanText(seconds: number): string {
-  if (seconds < 120) return `${seconds} s`;
-  return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
-}
 
 /** A label on the left and a note on the right, if that fits. */
 function labelOf(name: string, value: string, note: string, width: number): Line {

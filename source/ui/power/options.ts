@@ -1,5 +1,5 @@
+import { trialText } from '../../domain/duration.ts';
 import { userKey } from '../../domain/own-keys.ts';
-import { trialText } from '../../domain/power/apply.ts';
 import { type ApplyTask, type PowerTask, type Reset, wipesEphemeral } from '../../domain/power/types.ts';
 import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
 import { type ChoiceRow, choiceOf } from '../pages/choice-rows.ts';

@@ -1,4 +1,4 @@
-import { trialText } from '../../domain/power/apply.ts';
+import { trialText } from '../../domain/duration.ts';
 import {
   type ApplyTask,
   comesBack,

@@ -1,3 +1,4 @@
+import { hour } from '../../domain/duration.ts';
 import { nodeName } from '../../domain/node.ts';
 import type { TimelineEntry } from '../../domain/timeline/types.ts';
 import { selectNodes } from '../../state/selectors.ts';
@@ -17,7 +18,6 @@ const marks = {
 type Mark = keyof typeof marks;
 const markOrder = Object.keys(marks) as readonly Mark[];
 
-const hour = 3_600_000;
 const spans = [hour, 6 * hour, 24 * hour, 7 * 24 * hour, 30 * 24 * hour];
 
 /** The shortest span that reaches back to the oldest entry, in ms. */

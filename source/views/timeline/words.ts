@@ -1,9 +1,8 @@
+import { day, minute } from '../../domain/duration.ts';
 import { dateTimeText } from '../../domain/logs/times.ts';
 import type { TimelineEntry } from '../../domain/timeline/types.ts';
 import { listed } from '../../domain/words.ts';
 
-const minute = 60_000;
-const day = 24 * 60 * minute;
 const weekdays = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
 
 /** "2026-11-23 04:58", in local time. */

@@ -1,13 +1,13 @@
 import { talosctlLine } from '../../command-line.ts';
 import { examineCertificate as talosconfigCheck } from '../../doctor/access.ts';
 import { remedyOf } from '../../doctor/finding.ts';
+import { minute } from '../../duration.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
 import type { Finding } from '../../preflight/survey.ts';
 import { counted } from '../../words.ts';
 import { type CheckRule, conclude, type Draft, targetsOf } from './check.ts';
 
-const minute = 60_000;
 /** For image, reboot and checks; the drain is extra. */
 const perNode = 10 * minute;
 const atLeast = 60 * minute;

@@ -1,6 +1,6 @@
 import { imageTrial, keepCommand } from '../../../domain/apply/change.ts';
 import { talosTuiLine } from '../../../domain/command-line.ts';
-import { trialText } from '../../../domain/power/apply.ts';
+import { trialText } from '../../../domain/duration.ts';
 import type { PowerNode } from '../../../domain/power/types.ts';
 import { kubernetesSteps } from '../../../domain/run/plan-run.ts';
 import { partNames, partsIn, withoutVariant } from '../../../domain/upgrade-k8s/images.ts';
