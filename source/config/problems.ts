@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { limitLines } from '../domain/words.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { didYouMean, fold, showValue } from './names.ts';
 import { configSchema } from './schema.ts';
@@ -90,7 +91,7 @@ const most = 20;
  */
 export function describeProblems(issues: readonly z.core.$ZodIssue[], value: unknown): string[] {
   const lines = issues.flatMap((issue) => describeIssue(issue, value)).map(sanitizeLine);
-  return lines.length <= most ? lines : [...lines.slice(0, most), `and ${lines.length - most} more`];
+  return limitLines(lines, most);
 }
 
 function describeIssue(issue: z.core.$ZodIssue, root: unknown): string[] {

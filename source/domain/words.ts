@@ -13,11 +13,24 @@ export function outOf(count: number, total: number, noun: string): string {
   return total === 1 ? `${count === 0 ? 'no' : count} ${noun}` : `${count} of ${counted(total, noun)}`;
 }
 
-const namedAtMost = 4;
+/** Returns " and 3 more", or nothing if the count is zero or less. */
+export const andMore = (count: number, separator = ' '): string =>
+  count > 0 ? `${separator}and ${count} more` : '';
 
-/** E.g. "intel, ryzen"; for more than four, the first three and the number of others. */
-export function listed(names: readonly string[]): string {
-  if (names.length <= namedAtMost) return names.join(', ');
-  const named = names.slice(0, namedAtMost - 1);
-  return `${named.join(', ')} and ${names.length - named.length} more`;
+/** Returns the first `max` lines, and one more line that counts the rest. */
+export const limitLines = (lines: readonly string[], max: number): string[] =>
+  lines.length <= max ? [...lines] : [...lines.slice(0, max), andMore(lines.length - max, '')];
+
+/** Joins the first `max` names and counts the rest: "intel, ryzen and 2 more". */
+export const joinFirst = (names: readonly string[], max: number): string =>
+  `${names.slice(0, max).join(', ')}${andMore(names.length - max)}`;
+
+/** Joins up to four names. A longer list is cut to three, and the rest are counted. */
+export const listed = (names: readonly string[]): string => joinFirst(names, names.length > 4 ? 3 : 4);
+
+/** As in "a, b, c"; of more than so many the first, and how many others there are. */
+export function someOf(texts: readonly string[], most: number): string {
+  const left = texts.length - most;
+  const others = left > 0 ? ` and ${left} other${left === 1 ? '' : 's'}` : '';
+  return `${texts.slice(0, most).join(', ')}${others}`;
 }

@@ -1,9 +1,9 @@
 import { didYouMean } from '../config/names.ts';
 import { hostOf, isAlike } from '../domain/address.ts';
 import { hostnameOf, type NodeRecord, nameWithAddress } from '../domain/node.ts';
+import { someOf } from '../domain/words.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { someOf } from '../text/width.ts';
 
 /** At most this many nodes are listed in an error. */
 const mostNamed = 20;

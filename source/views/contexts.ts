@@ -3,7 +3,7 @@ import type { ContextCheck, ContextEntry } from '../domain/contexts/types.ts';
 import { assessEtcd } from '../domain/health/cluster.ts';
 import { nodeAssessment } from '../domain/health.ts';
 import { nodeName } from '../domain/node.ts';
-import { listed } from '../domain/words.ts';
+import { limitLines, listed } from '../domain/words.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { ContextsState } from '../state/contexts/context-list.ts';
 import { selectClusterVerdict, selectOtherReasons } from '../state/findings.ts';
@@ -25,8 +25,7 @@ function problemsOf(cluster: ClusterState): readonly string[] {
   const others = selectOtherReasons(cluster);
   const known = [...assessEtcd(selectEtcd(cluster)).reasons, ...others, ...ofNodes];
   const all = known.length > 0 ? known : selectClusterVerdict(cluster).reasons;
-  const more = all.length > mostReasons ? [`and ${all.length - mostReasons} more`] : [];
-  return [...all.slice(0, mostReasons), ...more];
+  return limitLines(all, mostReasons);
 }
 
 /** The live view knows its own cluster best. */

@@ -7,10 +7,10 @@ import {
   serviceLog,
   sourceKey,
 } from '../../domain/logs/source.ts';
+import { someOf } from '../../domain/words.ts';
 import type { ContainerName } from '../../talosctl/parse/containers.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { someOf } from '../../text/width.ts';
 import { usage } from '../usage.ts';
 import type { LoggedCluster } from './cluster.ts';
 import { shortName } from './format.ts';

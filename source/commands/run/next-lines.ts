@@ -7,9 +7,8 @@ import { awaitedNow, remediesOf } from '../../domain/run/storage-wait.ts';
 import { isComplete, isInFinalCheck, turnOf } from '../../domain/run/turn.ts';
 import type { NodeState, RunNode, RunState, StepEnd } from '../../domain/run/types.ts';
 import { conditionOf, nodeWords, phaseWords } from '../../domain/run/words.ts';
-import { counted } from '../../domain/words.ts';
+import { counted, someOf } from '../../domain/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
-import { someOf } from '../../text/width.ts';
 import { runOf } from '../../ui/pages/run-view.ts';
 
 /** E.g. "drain: done after 14 s"; null for what needs no word. */

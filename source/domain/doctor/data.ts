@@ -4,6 +4,7 @@ import { errorOf, type Loaded, lastValue } from '../loaded.ts';
 import { isSilent } from '../node.ts';
 import { storageProblem } from '../storage/obstacles.ts';
 import type { Damage, StorageReading } from '../storage/types.ts';
+import { andMore } from '../words.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
 import { isAwayToRestart } from './history.ts';
 import { isStarting } from './machine.ts';
@@ -40,7 +41,7 @@ function findingsOfKind(system: string, damages: readonly Damage[], kind: Kind):
     {
       ...first,
       key: `${system}/${kind.name}/${kind.gravity}`,
-      text: `${first.text}, and ${findings.length - 1} more`,
+      text: `${first.text}${andMore(findings.length - 1, ', ')}`,
       evidence: damages.slice(1, mostListed).map(({ message }) => ({ label: 'also', text: message })),
     },
   ];

@@ -1,13 +1,15 @@
 import { kubectlLine } from '../command-line.ts';
 import { lastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
+import { andMore } from '../words.ts';
 import { lookAtWords, sentencesOf, withName } from './look-at.ts';
-import type { HealthReport, HealthStep } from './types.ts';
 import {
   gravest,
   type HealthCheck,
   type HealthFinding,
+  type HealthReport,
   type HealthState,
+  type HealthStep,
   healthFinding,
   schedulableStep,
 } from './types.ts';
@@ -50,7 +52,7 @@ function cordonedCheck(step: HealthStep, cordoned: readonly NodeRecord[]): Healt
 function summaryOf(state: HealthState, findings: readonly HealthFinding[]): string {
   const [first] = findings;
   if (!first) return state === 'reading' ? 'waiting' : '';
-  return findings.length === 1 ? first.reason : `${first.reason}, and ${findings.length - 1} more`;
+  return first.reason + andMore(findings.length - 1, ', ');
 }
 
 function checkOf(step: HealthStep, isOver: boolean, nodes: readonly NodeRecord[]): HealthCheck {

@@ -1,3 +1,5 @@
+import { andMore } from '../words.ts';
+
 /** Where to look if a check has not passed. Addresses are as passed to `-n`. */
 export type LookAt =
   | { readonly kind: 'log'; readonly address: string; readonly service: string }
@@ -62,8 +64,7 @@ export function concludeCheck({ id, title, passed, findings, reading }: Outcome)
   const states = [...findings.map(({ state }) => state), ...(reading === null ? [] : ['reading' as const])];
   const state = gravest(states);
   const first = findings.find((one) => one.state === state);
-  const more = findings.length - 1;
-  const found = first && (more > 0 ? `${first.reason}, and ${more} more` : first.reason);
+  const found = first && first.reason + andMore(findings.length - 1, ', ');
   return { id, title, state, summary: found ?? (state === 'reading' ? (reading ?? '') : passed), findings };
 }
 

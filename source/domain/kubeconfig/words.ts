@@ -1,6 +1,7 @@
 import { hostOf, isAddress } from '../address.ts';
 import { day } from '../duration.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
+import { joinFirst } from '../words.ts';
 import type { EntryKind, KubeconfigChange, KubeconfigPlan, Offered } from './types.ts';
 
 const verbs: Readonly<Record<KubeconfigChange, string>> = {
@@ -24,10 +25,7 @@ export function changeWords({ entries, currentBefore, currentAfter }: Kubeconfig
 /** At most this many names are listed; the rest are counted. */
 const mostNames = 4;
 
-function names(all: readonly string[]): string {
-  const rest = all.length - mostNames;
-  return rest > 0 ? `${all.slice(0, mostNames).join(', ')} and ${rest} more` : all.join(', ');
-}
+const names = (all: readonly string[]): string => joinFirst(all, mostNames);
 
 interface SideEffect {
   readonly text: string;

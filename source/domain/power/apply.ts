@@ -13,7 +13,7 @@ import { nodeName, roleOfNode } from '../node.ts';
 import { finding } from '../preflight/finding.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { Finding } from '../preflight/survey.ts';
-import { counted, listed } from '../words.ts';
+import { counted, joinFirst, listed } from '../words.ts';
 import type { Going } from './going-down.ts';
 import type { Afterwards, ApplyTask, PowerTask } from './types.ts';
 
@@ -119,8 +119,7 @@ export function configurationFindings(
   );
   const kept = standings.flatMap(({ address, standing }) => {
     const stays = staysOn(standing);
-    const more = stays.length > mostPlaces ? ` and ${stays.length - mostPlaces} more` : '';
-    const named = `${stays.slice(0, mostPlaces).join(', ')}${more}`;
+    const named = joinFirst(stays, mostPlaces);
     return stays.length > 0 ? [{ address, reason: `not in the folder, and stays: ${named}` }] : [];
   });
   const own = going.flatMap(({ record: { address }, name }): readonly Finding[] => {

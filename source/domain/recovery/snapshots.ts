@@ -6,6 +6,7 @@ import { kubernetesNameOf } from '../kubernetes-nodes.ts';
 import type { NodeRecord } from '../node.ts';
 import { ownershipOf, readSnapshotName, type SnapshotName, type SnapshotOwner } from '../snapshot-names.ts';
 import { type DatedSnapshot, inOrderOfAge, isInFuture } from '../snapshot-order.ts';
+import { joinFirst } from '../words.ts';
 
 /** A snapshot of this cluster, going by its name. */
 export interface Backup extends SnapshotName {
@@ -35,9 +36,6 @@ export function mayBeSnapshot(file: string, owner: SnapshotOwner): boolean {
   return /^etcd[-.]/.test(file) && !/\.(?:decrypted|unverified|part|log|sha256)$/.test(file);
 }
 
-const firstThree = (names: readonly string[]): string =>
-  `${names.slice(0, 3).join(', ')}${names.length > 3 ? ` and ${names.length - 3} more` : ''}`;
-
 /**
  * Why a snapshot may be of another cluster; null if nothing speaks for that.
  *
@@ -47,7 +45,7 @@ export function whyForeign(inSnapshot: readonly string[], nodes: readonly NodeRe
   const own = nodes.flatMap((node) => kubernetesNameOf(node) ?? []).map(firstLabel);
   const isUnknown = inSnapshot.length === 0 || own.length === 0;
   if (isUnknown || inSnapshot.some((name) => own.includes(firstLabel(name)))) return null;
-  return `This snapshot has no node of this cluster, but ${firstThree(inSnapshot)}: it is probably from another cluster.`;
+  return `This snapshot has no node of this cluster, but ${joinFirst(inSnapshot, 3)}: it is probably from another cluster.`;
 }
 
 /** One of several snapshots, and why it was chosen. */
@@ -80,9 +78,12 @@ export function chooseBackup(
     revision > 0 &&
       highest.revision > revision &&
       `${highest.file} has a higher revision, ${highest.revision}: etcd was restored or created again after it, or a clock was wrong. If you want its data, name that file.`,
-    future.length > 0 && `Dated in the future, so a clock was or is wrong: ${firstThree(future)}.`,
+    future.length > 0 && `Dated in the future, so a clock was or is wrong: ${joinFirst(future, 3)}.`,
     newer.length > 0 &&
-      `Newer, but from an unknown cluster: ${firstThree(newer.map((one) => one.file))}. To restore such a file, name it.`,
+      `Newer, but from an unknown cluster: ${joinFirst(
+        newer.map((one) => one.file),
+        3,
+      )}. To restore such a file, name it.`,
   ];
   return { file, why: sentences.filter(Boolean).join(' ') };
 }

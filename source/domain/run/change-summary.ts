@@ -1,4 +1,5 @@
 import { partNames } from '../upgrade-k8s/images.ts';
+import { joinFirst } from '../words.ts';
 import { upgradeIn } from './turn.ts';
 import type { RunTask } from './types.ts';
 
@@ -14,6 +15,5 @@ export function summaryOfChange(task: RunTask, places: readonly string[]): strin
   const { part, to } = upgradeIn(task) ?? {};
   if (part) return `${partNames[part]} to ${to}`;
   if (places.length === 0) return undefined;
-  const more = places.length > mostPlaces ? ` and ${places.length - mostPlaces} more` : '';
-  return `changed ${places.slice(0, mostPlaces).join(', ')}${more}`;
+  return `changed ${joinFirst(places, mostPlaces)}`;
 }

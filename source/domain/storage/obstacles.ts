@@ -1,3 +1,4 @@
+import { limitLines } from '../words.ts';
 import type { Damage, Hazard, StorageReading } from './types.ts';
 
 /** A reason not to take a node down yet. */
@@ -40,8 +41,7 @@ const mostShown = 3;
 
 /** The first few sentences, and the number of the others. */
 export function problemSummary(problems: readonly string[]): string {
-  const more = problems.length - mostShown;
-  return [...problems.slice(0, mostShown), ...(more > 0 ? [`and ${more} more`] : [])].join('; ');
+  return limitLines(problems, mostShown).join('; ');
 }
 
 export const obstacleSummary = (obstacles: readonly Obstacle[]): string =>

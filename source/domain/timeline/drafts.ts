@@ -1,4 +1,5 @@
 import type { PastChange } from '../history.ts';
+import { limitLines } from '../words.ts';
 import type { NotedMachine } from './notes.ts';
 import type { WatchedSpan } from './spells.ts';
 import type { TimelineEntry } from './types.ts';
@@ -48,7 +49,6 @@ function asOne(first: EntryDraft, drafts: readonly EntryDraft[]): EntryDraft {
     ),
   );
   const lines = [...new Set(own)];
-  const more = lines.length - mostDetails;
   const end = drafts.reduce((latest, one) => Math.max(latest, one.endedAt ?? one.at), first.at);
   return {
     ...entry,
@@ -59,8 +59,7 @@ function asOne(first: EntryDraft, drafts: readonly EntryDraft[]): EntryDraft {
     endedAt: isOngoing || end === first.at ? null : end,
     details: [
       ...(series?.advice ? [series.advice] : []),
-      ...lines.slice(0, mostDetails),
-      ...(more > 0 ? [`and ${more} more`] : []),
+      ...limitLines(lines, mostDetails),
       ...first.details.filter(isCommon),
     ],
   };

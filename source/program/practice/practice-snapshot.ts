@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { parseJson } from '../../config/json.ts';
 import { addressPattern, addressRule, contextPattern, contextRule, showValue } from '../../config/names.ts';
 import { readConfigurationFile } from '../../config/read-file.ts';
+import { limitLines } from '../../domain/words.ts';
 import type { OwnCluster, OwnNode } from '../../simulator/practice.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -84,8 +85,7 @@ function mistakesOf(issues: readonly z.core.$ZodIssue[], value: unknown): readon
     const found = valueAt(value, path);
     return `${placeOf(path)}: ${found === undefined ? 'missing' : `found ${showValue(found)}`}, must be ${message}`;
   });
-  const more = lines.length - mostMistakes;
-  return more > 0 ? [...lines.slice(0, mostMistakes), `and ${more} more`] : lines;
+  return limitLines(lines, mostMistakes);
 }
 
 /** What blocks practising on these nodes, beyond each of their values. */

@@ -2,6 +2,7 @@ import { getCompileCacheDir } from 'node:module';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { didYouMean } from '../../config/names.ts';
+import { joinFirst } from '../../domain/words.ts';
 import { withNight } from '../../simulator/clusters.ts';
 import type { KubernetesApi } from '../../simulator/kubernetes-api.ts';
 import {
@@ -123,7 +124,7 @@ function faultOf(text: string): Fault {
   const [name = ''] = text.split(':');
   if (faultNames.some((one) => one === name)) return parseFault(text);
   const meant = didYouMean(name, faultNames);
-  const some = `${faultNames.slice(0, 3).join(', ')} and ${faultNames.length - 3} more; run: talos-tui docs practice`;
+  const some = `${joinFirst(faultNames, 3)}; run: talos-tui docs practice`;
   const hint = meant === null ? `known faults: ${some}` : `did you mean ${meant}?`;
   throw new AppError('configuration', `unknown fault ${JSON.stringify(name)}`, hint);
 }

@@ -4,6 +4,7 @@ import { lastValue } from '../../domain/loaded.ts';
 import { compareMinors, minorOf } from '../../domain/minors.ts';
 import { type NodeRecord, nodeName, roleOfNode, triesUntilUnhealthy } from '../../domain/node.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
+import { joinFirst } from '../../domain/words.ts';
 import type { Client } from '../../talosctl/client.ts';
 import type { Reading, Via } from '../../talosctl/reading.ts';
 import type { KubeconfigWay } from '../../talosctl/survey-client.ts';
@@ -57,9 +58,7 @@ export function whyNobody({ trouble }: ClusterState): Failure {
 /** The nodes that do not answer, as in "m1mac" or "m1mac and 2 others"; null where all do, or still may. */
 export function silentNodes(state: ClusterState): string | null {
   const silent = selectNodes(state.nodes).filter(({ contact }) => contact.failures >= triesUntilUnhealthy);
-  const [first, ...others] = silent.map(nodeName);
-  if (first === undefined) return null;
-  return others.length === 0 ? first : `${first} and ${others.length} more`;
+  return silent.length === 0 ? null : joinFirst(silent.map(nodeName), 1);
 }
 
 /** Reads from the Kubernetes API. @throws AppError if it cannot be read; never contains a secret. */

@@ -1,5 +1,5 @@
 import { nodeName } from '../../domain/node.ts';
-import { someOf } from '../../text/width.ts';
+import { someOf } from '../../domain/words.ts';
 import type { Feed } from '../feed.ts';
 import { within } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';

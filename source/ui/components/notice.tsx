@@ -5,6 +5,7 @@ import { assessEtcd } from '../../domain/health/cluster.ts';
 import { isOfTheView } from '../../domain/health.ts';
 import { nodeName } from '../../domain/node.ts';
 import { userKey } from '../../domain/own-keys.ts';
+import { andMore } from '../../domain/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectOtherReasons, selectUnavailable } from '../../state/findings.ts';
 import {
@@ -39,9 +40,8 @@ function unwellNode({ nodes }: ClusterState, hiddenBy: HiddenBy): string | null 
   const unwell = selectNodes(nodes).filter((node) => selectVerdict(node).health === 'unhealthy');
   const [first, ...others] = unwell;
   if (!first) return null;
-  const more = others.length > 0 ? `, and ${others.length} more` : '';
   const remedy = hiddenBy === 'order' ? ` → press ${userKey('sort', 's')} to sort by health` : '';
-  return `▲ ${nodeName(first)} is unhealthy${more}${remedy}`;
+  return `▲ ${nodeName(first)} is unhealthy${andMore(others.length, ', ')}${remedy}`;
 }
 
 /** An unhealthy node that is off-screen comes first, unless data is unavailable. */
@@ -50,8 +50,7 @@ function otherProblem(state: ClusterState, hiddenBy: HiddenBy): string | null {
   if (unwell !== null) return unwell;
   const [first, ...others] = selectOtherReasons(state);
   if (!first) return null;
-  const more = others.length > 0 ? `, and ${others.length} more` : '';
-  return `▲ ${first}${more}`;
+  return `▲ ${first}${andMore(others.length, ', ')}`;
 }
 
 /** Without the jump host, no node can be reached. */

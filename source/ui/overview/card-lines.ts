@@ -4,6 +4,7 @@ import { lastValue } from '../../domain/loaded.ts';
 import { staticPods } from '../../domain/logs/source.ts';
 import { type Meters, metersOf } from '../../domain/meters/meters.ts';
 import { isSilent, type NodeRecord } from '../../domain/node.ts';
+import { andMore } from '../../domain/words.ts';
 import { clip, clipMiddle, displayWidth, fitParts, toWidth, wrapWords } from '../../text/width.ts';
 import { contactText } from '../../views/words.ts';
 import { serviceStanding, servicesNotice } from '../core/services.ts';
@@ -167,7 +168,7 @@ function problemLines({ node, planned, columns }: CardInput, rows: number): read
   if (whole.length <= rows || reasons.length === 1) return whole.slice(0, rows);
   const cut = reasons.map((reason) => lineFor(reason));
   if (cut.length <= rows || rows === 1) return cut.slice(0, rows);
-  return [...cut.slice(0, rows - 1), lineOf(`  and ${cut.length - rows + 1} more`, 'dim')];
+  return [...cut.slice(0, rows - 1), lineOf(andMore(cut.length - rows + 1, '  '), 'dim')];
 }
 
 /** The services that are up, folded into one line. */

@@ -15,8 +15,8 @@ import {
   phaseWords,
 } from '../../domain/run/words.ts';
 import { obstacleSummary } from '../../domain/storage/obstacles.ts';
+import { someOf } from '../../domain/words.ts';
 import type { FollowedStep, RunProgress } from '../../state/run/run-view.ts';
-import { someOf } from '../../text/width.ts';
 import { clockTime } from '../../views/words.ts';
 import type { Screen } from '../core/screen.ts';
 import { choiceKeys, choiceName } from '../pages/run-view.ts';

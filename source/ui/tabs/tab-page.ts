@@ -2,6 +2,7 @@ import type { Failure } from '../../domain/failure.ts';
 import { lastValue, loading } from '../../domain/loaded.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import { userKey } from '../../domain/own-keys.ts';
+import { andMore, listed } from '../../domain/words.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import { quoteForShell } from '../../text/shell-quote.ts';
 import { displayWidth, fitParts } from '../../text/width.ts';
@@ -80,13 +81,6 @@ function failureDetails(
   ];
 }
 
-/** If a node disappears, many parts become outdated, so do not list them all. */
-function someOf(names: readonly string[]): string {
-  const most = 3;
-  if (names.length <= most + 1) return names.join(', ');
-  return `${names.slice(0, most).join(', ')} and ${names.length - most} more`;
-}
-
 /** Outdated data: since when, and why it cannot be read now. */
 function staleLines(sections: readonly Section[], readings: Readings, columns: number): readonly Line[] {
   const keys = [...new Set(sections.flatMap(({ from = [] }) => from))];
@@ -98,7 +92,7 @@ function staleLines(sections: readonly Section[], readings: Readings, columns: n
   return [...Map.groupBy(stale, ({ message }) => message)].flatMap(([message, same]) => {
     const moments = same.flatMap(({ at }) => (at === null ? [] : [at]));
     const since = moments.length === 0 ? '' : `, as of ${clockTime(Math.min(...moments))}`;
-    const text = `stale${since}: ${someOf(same.map(({ name }) => name))}: ${message}`;
+    const text = `stale${since}: ${listed(same.map(({ name }) => name))}: ${message}`;
     return hanging(` ${statusGlyphs.warning} `, text, columns, 'warning');
   });
 }
@@ -160,7 +154,7 @@ const paceText = (everyMs: number | null): string =>
 function commandText(screen: Screen, tab: TabName, columns: number): string {
   const [first, ...others] = tabCommands(screen, tab);
   if (first === undefined) return fitParts(['', 'from the live view'], columns);
-  const more = others.length === 0 ? '' : ` and ${others.length} more`;
+  const more = andMore(others.length);
   const pace = followedText(screen, tab) ?? paceText(tabs[tab].everyMs);
   const whole = ` · talosctl ${quoteForShell(first)}${more} · ${pace}`;
   return displayWidth(whole) <= columns ? whole : fitParts(['', pace], columns);

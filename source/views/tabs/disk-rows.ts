@@ -8,6 +8,7 @@ import {
   type VolumeStatus,
 } from '../../domain/disks.ts';
 import type { FileSystem, Fullness } from '../../domain/file-systems.ts';
+import { joinFirst } from '../../domain/words.ts';
 import type { Detail, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
 import { shortHashes, unknown } from '../words.ts';
 
@@ -61,8 +62,7 @@ export const diskColumns: readonly SheetColumn[] = [
 function typeText({ transport, rotational, isCdrom, isSystem, readOnly, madeOf }: DiskView): string {
   const medium = isCdrom ? 'cd-rom' : rotational === true ? 'hdd' : null;
   const own = [transport, medium].filter((word) => word !== null).join(' ');
-  const more = madeOf.length > 1 ? ` and ${madeOf.length - 1} more` : '';
-  const kind = madeOf.length === 0 ? own : `of ${madeOf[0]}${more}`;
+  const kind = madeOf.length === 0 ? own : `of ${joinFirst(madeOf, 1)}`;
   const words = [kind, isSystem ? 'system' : '', readOnly ? 'read-only' : ''].filter((word) => word !== '');
   return words.join(', ') || unknown;
 }

@@ -15,7 +15,7 @@ import {
   servedPort,
   sortConnections,
 } from '../../domain/tabs/connections.ts';
-import { listed } from '../../domain/words.ts';
+import { joinFirst, listed } from '../../domain/words.ts';
 import { selectNodeNames } from '../../state/selectors.ts';
 import type { Detail, Section, SheetColumn, SheetRow } from '../sheet.ts';
 import { unknown } from '../words.ts';
@@ -53,9 +53,10 @@ function peersText(connections: readonly Connection[], naming: Naming): string {
   const peers = [...Map.groupBy(connections, ({ remote }) => naming(remote.address))].toSorted(
     ([, some], [, others]) => others.length - some.length,
   );
-  const told = peers.slice(0, mostPeers).map(([name, same]) => `${name} ${same.length}`);
-  const more = peers.length - told.length;
-  return `${told.join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+  return joinFirst(
+    peers.map(([name, same]) => `${name} ${same.length}`),
+    mostPeers,
+  );
 }
 
 /** Details of a group of connections. */

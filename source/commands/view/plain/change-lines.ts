@@ -1,5 +1,5 @@
 import type { HealthLook, NoticedChange } from '../../../domain/changes/looks.ts';
-import { someOf } from '../../../text/width.ts';
+import { someOf } from '../../../domain/words.ts';
 import { clockTime } from '../../../views/words.ts';
 
 /** What is to be said about a node, or etcd. */

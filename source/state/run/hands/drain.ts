@@ -4,8 +4,8 @@ import { drainWaits, releasedPods, volumeWaitMinutes } from '../../../domain/pre
 import { isDrainedByTalos } from '../../../domain/run/drain-first.ts';
 import { isDrainedNow, turnOf } from '../../../domain/run/turn.ts';
 import type { RunNode, RunState } from '../../../domain/run/types.ts';
+import { someOf } from '../../../domain/words.ts';
 import { whyFailed } from '../../../text/file-words.ts';
-import { someOf } from '../../../text/width.ts';
 import { emptyNode } from '../../actions/node-objects.ts';
 import { actionLimits } from '../../actions/options.ts';
 import { pause } from '../../pause.ts';
