@@ -1,3 +1,4 @@
+import { quoteForShell } from '../domain/shell-quote.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { type FoundTalosconfig, findNamedTalosconfig, findTalosconfig } from './find-talosconfig.ts';
@@ -246,7 +247,9 @@ function endpointsOf(flags: Flags, loaded: LoadedConfig, talosconfig: Talosconfi
   if (talosconfig.endpoints.length > 0) {
     return cleanAddresses(talosconfig.endpoints, `endpoints of ${contextOf(talosconfig)}`);
   }
-  const flagsOfIt = `--talosconfig ${shellWord(talosconfig.path)} --context ${shellWord(talosconfig.contextName)}`;
+  const flagsOfIt = quoteForShell(
+    ['--talosconfig', talosconfig.path, '--context', talosconfig.contextName].map(sanitizeLine),
+  );
   throw new AppError(
     'configuration',
     `There are no endpoints in ${contextOf(talosconfig)}.`,
@@ -271,12 +274,6 @@ function configuredAddresses(key: 'nodes' | 'endpoints', flags: Flags, { path, c
   if (flags.ownAddresses) return null;
   if (flags[key]?.length) return cleanAddresses(flags[key], `--${key}`);
   return config[key] ? cleanAddresses(config[key], `${key} in ${sanitizeLine(path ?? '')}`) : null;
-}
-
-/** A word of a command line that is shown to the user, to be copied into a shell. */
-function shellWord(word: string): string {
-  const line = sanitizeLine(word);
-  return /^[\w@%+=:,./-]+$/.test(line) ? line : `'${line.replaceAll("'", `'\\''`)}'`;
 }
 
 function contextOf({ contextName, path }: Talosconfig): string {

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { FolderConfiguration } from '../domain/drift/drift-state.ts';
 import { factsOf } from '../domain/drift/facts-of.ts';
+import { quoteForShell } from '../domain/shell-quote.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { quoteForShell } from '../text/shell-quote.ts';
 import { listFiles } from './list-files.ts';
 import { fileStampOf } from './read-files.ts';
 import { type Renderer, whyAnswerIncomplete } from './renderer.ts';

@@ -1,3 +1,4 @@
+import { quoteLine } from '../domain/shell-quote.ts';
 import { asSent } from '../talosctl/early-child.ts';
 
 /**
@@ -25,30 +26,6 @@ export function createMarkFilter(): (piece: Buffer) => Buffer {
 export function behindMark(output: string): string {
   const at = output.indexOf(`${mark}\n`);
   return at < 0 ? output : output.slice(at + mark.length + 1);
-}
-
-/** Characters without a meaning in any shell. At the start, `=` is special in zsh, and `%` was in fish. */
-const plain = /^[A-Za-z0-9_@+:,./-][A-Za-z0-9_@%+=:,./-]*$/;
-
-/**
- * Quotes one word for the shell at the other end of an SSH connection: sh, bash, zsh, fish and csh read it
- * alike, csh only without line breaks. Apostrophes, backslashes and exclamation marks stand outside of the
- * quotes, for between them fish takes a backslash for more than itself, and csh an exclamation mark for an
- * earlier command.
- *
- * @throws Error for a NUL, which no argument can have
- */
-export function quoteWord(word: string): string {
-  if (word.includes('\0')) throw new Error('an argument cannot have a NUL');
-  if (plain.test(word)) return word;
-  return word === '' ? "''" : word.replaceAll(/['\\!]|[^'\\!]+/g, quotePiece);
-}
-
-const quotePiece = (piece: string): string => (/['\\!]/.test(piece) ? `\\${piece}` : `'${piece}'`);
-
-/** A command line for that shell, as from an argument array. @throws Error as `quoteWord` */
-export function quoteLine(words: readonly string[]): string {
-  return words.map(quoteWord).join(' ');
 }
 
 /** The scripts for the jump host: POSIX sh and its standard tools, never stored in a file there. */

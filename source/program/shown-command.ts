@@ -5,8 +5,8 @@ import type { Flags, Settings } from '../config/settings.ts';
 import { setCommandLines } from '../domain/command-line.ts';
 import type { PlannedCommand } from '../domain/preflight/plan.ts';
 import { ownProgram } from '../domain/preflight/planned-commands.ts';
+import { quoteForShell } from '../domain/shell-quote.ts';
 import { buildArguments, type Identity } from '../talosctl/commands.ts';
-import { quoteForShell } from '../text/shell-quote.ts';
 
 type Words = readonly string[];
 type Flag = readonly [name: string, value: string | null | undefined];

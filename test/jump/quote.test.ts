@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { quoteLine, quoteWord } from '../../source/jump/scripts.ts';
+import { quoteLine, quoteWord } from '../../source/domain/shell-quote.ts';
 
 const shells = ['sh', 'bash', 'zsh', 'fish', 'csh'];
 const isThere = (shell: string): boolean => spawnSync(shell, ['-c', 'exit 0']).status === 0;

@@ -1,3 +1,4 @@
+import { quoteForShell } from '../../domain/shell-quote.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { regainTalosconfig, type TalosconfigRequest } from '../../program/recovery/lost-talosconfig.ts';
 import { selectNodes } from '../../state/selectors.ts';
@@ -5,7 +6,6 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { fileWords } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { quoteForShell } from '../../text/shell-quote.ts';
 import { jsonText, warn, withCluster } from '../shared/print.ts';
 import { readCluster } from '../shared/read-cluster.ts';
 import { usage } from '../usage.ts';

@@ -2,10 +2,10 @@ import { createInterface } from 'node:readline';
 import { trustWorkingDirectory } from '../../config/applied-file.ts';
 import { userPlaces } from '../../config/paths.ts';
 import type { Flags } from '../../config/settings.ts';
+import { quoteForShell } from '../../domain/shell-quote.ts';
 import { findFolderCommand } from '../../program/folder-command.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
-import { quoteForShell } from '../../text/shell-quote.ts';
 
 /** One line of standard input; empty when it ends without one. */
 function ask(question: string): Promise<string> {

@@ -1,4 +1,5 @@
 import { durationText } from '../duration.ts';
+import { quoteForShell } from '../shell-quote.ts';
 import { partNames } from '../upgrade-k8s/images.ts';
 import { counted, listed, outOf } from '../words.ts';
 import { conditionLabel } from './condition-words.ts';
@@ -46,13 +47,6 @@ function fenced(value: string, language: string): readonly string[] {
   const content = value.split('\n').map((line) => line.replace(unprintable, ' '));
   const fence = backticks(value, 3);
   return [`${fence}${language}`, ...content, fence];
-}
-
-const plainWord = /^[A-Za-z0-9_@+:,./=-]+$/;
-
-/** A command, quoted for a POSIX shell. */
-function shellLine(words: readonly string[]): string {
-  return words.map((word) => (plainWord.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`)).join(' ');
 }
 
 const titles: Readonly<Record<RunReport['outcome'], string>> = {
@@ -154,7 +148,7 @@ function commandLines(command: ReportCommand): readonly string[] {
   const started = startedAt === null ? [] : [`started ${time(startedAt)}`];
   return [
     '',
-    ...fenced(shellLine(words), 'sh'),
+    ...fenced(quoteForShell(words), 'sh'),
     '',
     ...bullets([
       `${actions[action].noun}, confirmed with ${code(confirmedBy)} at ${time(confirmedAt)}`,
@@ -205,7 +199,7 @@ function imageLines({ stale, notRead }: RunReport['installImages']): readonly st
       '',
       ...fenced(patch.trimEnd(), 'yaml'),
       '',
-      ...fenced(shellLine(command), 'sh'),
+      ...fenced(quoteForShell(command), 'sh'),
     ]),
     ...(unread.length > 0 ? ['', ...unread] : []),
   ];

@@ -1,9 +1,9 @@
 import { userPlaces } from '../../config/paths.ts';
 import { createFile, replaceFile } from '../../config/private-file.ts';
+import { quoteForShell } from '../../domain/shell-quote.ts';
 import { newFile, newTalosconfigCommand } from '../../domain/talosconfig.ts';
 import { createRenewal } from '../../state/certificate/renewal.ts';
 import { fileWords, shownPath, timePart } from '../../text/file-words.ts';
-import { quoteForShell } from '../../text/shell-quote.ts';
 import type { CertificateSource } from '../../ui/core/data-sources.ts';
 import { isOnJumpHost } from '../contexts/other-contexts.ts';
 import type { Engine } from '../engine.ts';

@@ -10,6 +10,7 @@ import {
   type VersionEdits,
 } from '../../domain/drift/drift-state.ts';
 import { leftBehind } from '../../domain/drift/meaning.ts';
+import { quoteForShell } from '../../domain/shell-quote.ts';
 import { changesKubernetes } from '../../domain/upgrade-k8s/images.ts';
 import type { OpenFolder } from '../../folder/open-folder.ts';
 import { patchForFolder, patchText } from '../../folder/patches.ts';
@@ -18,7 +19,6 @@ import type { DriftReader } from '../../state/drift/drift-reader.ts';
 import { AppError } from '../../text/errors.ts';
 import { whyFailed } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { quoteForShell } from '../../text/shell-quote.ts';
 import type { DriftSource, FolderPatch } from '../../ui/core/data-sources.ts';
 import { patchQuestion } from './assign-patches.ts';
 

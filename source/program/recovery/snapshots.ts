@@ -6,6 +6,7 @@ import { expandPath, userPlaces } from '../../config/paths.ts';
 import type { SnapshotToRestore } from '../../domain/etcd.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { backupsOf, supersededSaves } from '../../domain/recovery/snapshots.ts';
+import { quoteForShell } from '../../domain/shell-quote.ts';
 import {
   type SnapshotOccasion,
   type SnapshotOwner,
@@ -29,7 +30,6 @@ import { chooseSnapshot } from '../../state/recovery/choose-snapshot.ts';
 import { checkRestorable, type NotTaken } from '../../state/snapshot-file.ts';
 import { fileNamePart, whyFailed } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { quoteForShell } from '../../text/shell-quote.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 

@@ -1,9 +1,9 @@
 import { hasDisk, hasTalos } from '../../domain/deploy/machine.ts';
 import { type DeployStep, situationWords } from '../../domain/deploy/next-step.ts';
 import { keyLabel, userKey } from '../../domain/own-keys.ts';
+import { quoteForShell } from '../../domain/shell-quote.ts';
 import type { DeployState } from '../../state/deploy/deploy-state.ts';
 import type { DeployedRecord, DeployRecord } from '../../state/deploy/record.ts';
-import { quoteForShell } from '../../text/shell-quote.ts';
 import { exactCommandLines } from '../text/commands.ts';
 import { blank, hanging, type Line } from '../text/lines.ts';
 import { resultLines } from '../text/summary.ts';

@@ -1,9 +1,9 @@
 import type { Difference } from '../../domain/drift/difference.ts';
 import type { NodeComparison } from '../../domain/drift/drift-state.ts';
 import { userKey } from '../../domain/own-keys.ts';
+import { quoteForShell } from '../../domain/shell-quote.ts';
 import { counted } from '../../domain/words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { quoteForShell } from '../../text/shell-quote.ts';
 import type { DriftRow } from '../../views/drift/drift-rows.ts';
 import { planned, type Screen } from '../core/screen.ts';
 import { openPage } from '../pages/commands.ts';

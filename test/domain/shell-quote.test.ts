@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { quoteForShell } from '../../source/text/shell-quote.ts';
+import { quoteForShell } from '../../source/domain/shell-quote.ts';
 
 it.each([
   [['talosctl', 'upgrade', '--drain=false'], 'talosctl upgrade --drain=false'],
