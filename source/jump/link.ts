@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { Failure } from '../domain/failure.ts';
 import type { Jump } from '../state/cluster.ts';
+import { whenIs } from '../state/pause.ts';
 import { type SshCause, sshFailure } from './failures.ts';
 import type { SshTarget } from './jump-host.ts';
 import { isBareOnly, type Master, type MasterEvents, startBareMaster, startMaster } from './master.ts';
@@ -39,42 +40,20 @@ const pauses = [1, 2, 4, 8, 15, 30] as const;
 const lookMs = 15_000;
 const answerMs = 10_000;
 
-/** The result for a caller that waits for the connection; undefined while it must keep waiting. */
-function answerOf(state: LinkState, isGivenUp: boolean): 'up' | Failure | null | undefined {
-  if (isGivenUp) return null;
+/** The result for a caller that waits for the connection; null while it must keep waiting. */
+function answerOf(state: LinkState): 'up' | Failure | null {
   if (state.kind === 'up') return 'up';
-  return state.kind === 'lost' && state.retryInSeconds === null ? state.failure : undefined;
+  return state.kind === 'lost' && state.retryInSeconds === null ? state.failure : null;
 }
 
-function waitForUp(
-  { getState, subscribe }: StoreApi<LinkState>,
-  signal: AbortSignal,
-): Promise<'up' | Failure | null> {
-  return new Promise((resolve) => {
-    const look = (): void => {
-      const answer = answerOf(getState(), signal.aborted);
-      if (answer === undefined) return;
-      unsubscribe();
-      signal.removeEventListener('abort', look);
-      resolve(answer);
-    };
-    const unsubscribe = subscribe(look);
-    signal.addEventListener('abort', look);
-    look();
-  });
+async function waitForUp(store: StoreApi<LinkState>, signal: AbortSignal): Promise<'up' | Failure | null> {
+  const state = await whenIs(store, (now) => answerOf(now) !== null, signal);
+  return signal.aborted ? null : answerOf(state);
 }
 
-function nextState({ subscribe }: StoreApi<LinkState>, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const end = (): void => {
-      unsubscribe();
-      signal.removeEventListener('abort', end);
-      resolve();
-    };
-    const unsubscribe = subscribe(end);
-    signal.addEventListener('abort', end);
-    if (signal.aborted) end();
-  });
+async function nextState(store: StoreApi<LinkState>, signal: AbortSignal): Promise<void> {
+  const before = store.getState();
+  await whenIs(store, (state) => state !== before, signal);
 }
 
 /** @param runsThere - commands must run there; otherwise forwarding is enough, until a talosconfig is sent */

@@ -56,21 +56,22 @@ interface Watched<T> {
   readonly subscribe: (listener: () => void) => () => void;
 }
 
-/** Resolves once it is as wished; or at the signal. */
+/** Resolves with the first state that passes the test, or with the current state when the signal is aborted. */
 export function whenIs<T>(
   watched: Watched<T>,
-  isWished: (state: T) => boolean,
-  signal: AbortSignal,
-): Promise<void> {
-  const { promise, resolve } = Promise.withResolvers<void>();
-  const look = (): void => {
-    if (signal.aborted || isWished(watched.getState())) resolve();
+  test: (state: T) => boolean,
+  signal?: AbortSignal,
+): Promise<T> {
+  const { promise, resolve } = Promise.withResolvers<T>();
+  const check = (): void => {
+    const state = watched.getState();
+    if (signal?.aborted || test(state)) resolve(state);
   };
-  const unsubscribe = watched.subscribe(look);
-  signal.addEventListener('abort', look);
-  look();
+  const unsubscribe = watched.subscribe(check);
+  signal?.addEventListener('abort', check);
+  check();
   return promise.finally(() => {
     unsubscribe();
-    signal.removeEventListener('abort', look);
+    signal?.removeEventListener('abort', check);
   });
 }

@@ -1,6 +1,7 @@
 import { lastValue } from '../domain/loaded.ts';
 import { factNames, type NodeRecord, roleOfNode, triesUntilUnhealthy } from '../domain/node.ts';
 import type { ClusterState } from './cluster.ts';
+import { whenIs, within } from './pause.ts';
 import type { ClusterStore } from './store.ts';
 
 function isNodeSettled(node: NodeRecord): boolean {
@@ -35,21 +36,11 @@ export function isSettled(state: ClusterState): boolean {
  * @param isEnough - for less than that
  * @returns false if the deadline (ms from now) came first; the store then has partial data.
  */
-export function whenSettled(
+export async function whenSettled(
   store: ClusterStore,
   deadlineMs: number,
   isEnough: (state: ClusterState) => boolean = isSettled,
 ): Promise<boolean> {
-  return new Promise((resolve) => {
-    const finish = (complete: boolean): void => {
-      clearTimeout(timer);
-      unsubscribe();
-      resolve(complete);
-    };
-    const timer = setTimeout(() => finish(false), deadlineMs);
-    const unsubscribe = store.subscribe((state) => {
-      if (isEnough(state)) finish(true);
-    });
-    if (isEnough(store.getState())) finish(true);
-  });
+  const never = new AbortController().signal;
+  return (await within(deadlineMs, never, (signal) => whenIs(store, isEnough, signal))) !== null;
 }

@@ -1,6 +1,7 @@
 import { lastValue } from '../../domain/loaded.ts';
 import type { BlockedEviction } from '../../domain/preflight/survey.ts';
 import { hasSucceeded } from '../../domain/run/turn.ts';
+import { whenIs } from '../../state/pause.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { RunSource, UpgradeSource } from '../../ui/core/screen.ts';
@@ -27,16 +28,8 @@ export interface RunFlowOptions {
 }
 
 /** Resolves once it is known whether a run exists. */
-export function whenLooked(run: RunSource): Promise<void> {
-  return new Promise((resolve) => {
-    const look = (): void => {
-      if (run.getState().kind === 'looking') return;
-      unsubscribe();
-      resolve();
-    };
-    const unsubscribe = run.subscribe(look);
-    look();
-  });
+export async function whenLooked(run: RunSource): Promise<void> {
+  await whenIs(run, ({ kind }) => kind !== 'looking');
 }
 
 /** How a run ended, or that the user left while it continues. */

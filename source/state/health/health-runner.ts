@@ -2,6 +2,7 @@ import type { Failure } from '../../domain/failure.ts';
 import type { HealthReport } from '../../domain/health/types.ts';
 import type { Channel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
+import { whenIs } from '../pause.ts';
 import { controlPlaneTellers } from '../preflight/cluster-sources.ts';
 import { attemptHealth } from '../preflight/health-attempts.ts';
 import { healthCommand } from '../preflight/health-run.ts';
@@ -34,19 +35,12 @@ function nobodyToAsk({ trouble }: ClusterState): Failure {
 }
 
 /** The control planes that can be asked, once that is known; null when it was aborted before. */
-function whenTellersAreKnown(cluster: ClusterStore, signal: AbortSignal): Promise<readonly string[] | null> {
-  return new Promise((resolve) => {
-    const look = (): void => {
-      const tellers = signal.aborted ? [] : controlPlaneTellers(cluster.getState());
-      if (tellers === null) return;
-      unsubscribe();
-      signal.removeEventListener('abort', look);
-      resolve(signal.aborted ? null : tellers);
-    };
-    const unsubscribe = cluster.subscribe(look);
-    signal.addEventListener('abort', look);
-    look();
-  });
+async function whenTellersAreKnown(
+  cluster: ClusterStore,
+  signal: AbortSignal,
+): Promise<readonly string[] | null> {
+  const known = await whenIs(cluster, (state) => controlPlaneTellers(state) !== null, signal);
+  return signal.aborted ? null : controlPlaneTellers(known);
 }
 
 export function createHealthRunner({ cluster, follow, now }: HealthRunnerOptions): HealthRunner {
