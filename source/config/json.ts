@@ -151,11 +151,11 @@ class JsonSyntaxError extends Error {
 }
 
 /** Parses JSON with comments. The error never quotes the text, because it might be a secret. */
-export function parseJson(source: string): { value: unknown } | { mistake: JsonMistake } {
+export function parseJson(source: string): { value: unknown } | { problem: JsonMistake } {
   try {
     return { value: new JsonReader(source).document() };
   } catch (error) {
-    if (error instanceof JsonSyntaxError) return { mistake: error.mistake };
+    if (error instanceof JsonSyntaxError) return { problem: error.mistake };
     throw error;
   }
 }

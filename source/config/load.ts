@@ -82,7 +82,7 @@ async function readNamed(places: Places, named: string, by: string): Promise<Con
 /** Searches the text of invalid JSON, so that a mistake in our own file is not ignored. */
 function saysItIsOurs(text: string): boolean {
   const parsed = parseJson(text);
-  if ('mistake' in parsed) return isOurSchema(/"\$schema"\s*:\s*"([^"]*)"/.exec(text)?.[1]);
+  if ('problem' in parsed) return isOurSchema(/"\$schema"\s*:\s*"([^"]*)"/.exec(text)?.[1]);
   const value = parsed.value;
   return typeof value === 'object' && value !== null && '$schema' in value && isOurSchema(value.$schema);
 }
@@ -93,8 +93,8 @@ async function configFile(path: string, text: string, fromWorkingDirectory: bool
   const hint = fromWorkingDirectory
     ? 'Fix it, or use another file with --config. `talos-tui docs configuration` lists every key.'
     : 'Fix it. `talos-tui docs configuration` lists every key and its values.';
-  if ('mistake' in parsed) {
-    const { line, column, what } = parsed.mistake;
+  if ('problem' in parsed) {
+    const { line, column, what } = parsed.problem;
     throw new AppError(
       'configuration',
       `${name} is not valid JSON:\nline ${line}, column ${column}: ${what}`,

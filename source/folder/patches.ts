@@ -131,23 +131,27 @@ export function readJsonPatch(text: string): Pick<GoodFile, 'documents' | 'lineO
 }
 
 /** The patch that gives a node what the folder has, as YAML; or why there is none. */
-export function patchText(difference: Difference): { readonly text: string } | { readonly why: string } {
+export function patchText(difference: Difference): { readonly text: string } | { readonly problem: string } {
   const fix = fixOf(difference);
-  if (typeof fix.why === 'string') return { why: fix.why };
+  if (typeof fix.why === 'string') return { problem: fix.why };
   return { text: stringify(fix, { lineWidth: 0 }) };
 }
 
 const openFile = (): string => `${userKey('open-file', 'o')} opens the file`;
 
 /** The patch that gives the folder what a node has; or why there is none. */
-export function patchForFolder(difference: Difference): { readonly text: string } | { readonly why: string } {
+export function patchForFolder(
+  difference: Difference,
+): { readonly text: string } | { readonly problem: string } {
   const { kind, folder, node, isSecret } = difference;
   if (kind === 'running')
-    return { why: `this is a version: ${userKey('write-versions', 'v')} writes it into the folder` };
-  if (isSecret) return { why: 'this is a secret: it is not copied' };
-  if (node === undefined) return { why: `the node does not have it: ${openFile()}, to remove it there` };
+    return { problem: `this is a version: ${userKey('write-versions', 'v')} writes it into the folder` };
+  if (isSecret) return { problem: 'this is a secret: it is not copied' };
+  if (node === undefined) return { problem: `the node does not have it: ${openFile()}, to remove it there` };
   const patch = patchText({ ...difference, folder: node, node: folder });
-  return 'why' in patch ? { why: `a patch appends to lists: ${openFile()}, to change it there` } : patch;
+  return 'problem' in patch
+    ? { problem: `a patch appends to lists: ${openFile()}, to change it there` }
+    : patch;
 }
 
 /**

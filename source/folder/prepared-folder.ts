@@ -31,7 +31,7 @@ export interface PreparedFolder {
   talosconfig(tools: RenderTools): Promise<{ readonly name: string; readonly text: string }>;
 }
 
-const nobody = { why: 'the cluster is not running yet' };
+const nobody = { problem: 'the cluster is not running yet' };
 
 async function read(
   folder: OpenFolder,

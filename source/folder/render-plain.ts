@@ -188,10 +188,10 @@ function createRender(
 
 /** What the nodes and `cluster.yaml` say together. */
 async function askCluster(folder: PlainFolder, cluster: RunningCluster, signal: AbortSignal) {
-  const answer: NodeAnswer | { readonly why: string } = await cluster.ask(signal);
+  const answer: NodeAnswer | { readonly problem: string } = await cluster.ask(signal);
   const isKnown = 'documents' in answer;
   return {
-    given: withWritten(isKnown ? givenBy(answer) : { missing: answer.why }, folder.written),
+    given: withWritten(isKnown ? givenBy(answer) : { missing: answer.problem }, folder.written),
     notes: isKnown ? contractNotes(folder, answer.documents) : [],
     documents: isKnown ? answer.documents : [],
   };

@@ -24,7 +24,7 @@ export interface RunningCluster {
   /** Changes when the user wants everything to be read again. */
   readonly refreshed: number;
   /** The configuration of one of its nodes; or why there is none. */
-  ask(signal: AbortSignal): Promise<NodeAnswer | { readonly why: string }>;
+  ask(signal: AbortSignal): Promise<NodeAnswer | { readonly problem: string }>;
   /** The configurations of all nodes that respond, by address. */
   askAll?(signal: AbortSignal): Promise<ReadonlyMap<string, readonly ConfigurationDocument[]>>;
 }

@@ -58,7 +58,7 @@ export interface Feed {
   readonly note: FactReader['note'];
   /** Puts the nodes that Kubernetes lists into the store, or why they cannot be read; asks those that are new. */
   noteKubernetes(
-    result: { readonly value: readonly KubernetesMachine[] } | { readonly error: Failure },
+    result: { readonly value: readonly KubernetesMachine[] } | { readonly problem: Failure },
   ): void;
   /** Something waits for this silent node; its machine may have a new address. */
   readonly seek: AddressFinder['seek'];

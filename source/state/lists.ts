@@ -76,7 +76,7 @@ export function createListReader({ store, channel, client, fixedNodes }: ListRea
     const error = failure;
     if (!error) return order.length === 0;
     if (error.kind === 'cancelled') return true;
-    update(store, (state) => applyList(state, name, { error }, Date.now(), fixedNodes));
+    update(store, (state) => applyList(state, name, { problem: error }, Date.now(), fixedNodes));
     return false;
   }
 

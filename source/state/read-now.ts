@@ -70,7 +70,7 @@ export function createReadNow(options: ReadNowOptions): (signal: AbortSignal) =>
     // Without a leader, no member lists the others.
     const isLeaderless = responding.every((node) => isEtcdOff(node) || freshStatus(node)?.leaderId === null);
     if (isLeaderless && responding.some(isEtcdOff)) {
-      update(store, (state) => applyList(state, 'etcdMembers', { error: noLeader }, Date.now(), true));
+      update(store, (state) => applyList(state, 'etcdMembers', { problem: noLeader }, Date.now(), true));
     } else await lists.read('etcdMembers');
   }
 

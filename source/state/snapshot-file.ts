@@ -34,10 +34,13 @@ export interface VerifiedSnapshot {
   readonly info: SnapshotInfo | null;
 }
 
-/** Why there is none. `refused`: only the path is wrong; the cluster was not contacted. `writeError`: this machine could not write the file. */
-export type NotTaken =
-  | { readonly problem: string; readonly writeError?: unknown }
-  | { readonly refused: string };
+export interface NotTaken {
+  readonly problem: string;
+  /** This is set if only the path is wrong, so the cluster was not contacted. */
+  readonly isRefused?: true;
+  /** This is set if this computer could not write the file. */
+  readonly writeError?: unknown;
+}
 
 /** Why this path cannot be written to; creates a missing directory, for this user only. */
 async function whyNoFile(file: string, unverified: string): Promise<string | null> {
@@ -200,7 +203,8 @@ export async function keepSnapshot(file: string, unverified: string): Promise<No
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     const hasNoLinks = withoutLinks.includes(code);
-    if (code === 'EEXIST' || (hasNoLinks && isThereSync(file))) return { refused: alreadyThere(file) };
+    if (code === 'EEXIST' || (hasNoLinks && isThereSync(file)))
+      return { problem: alreadyThere(file), isRefused: true };
     if (!hasNoLinks) throw error;
     await rename(unverified, file);
   }
@@ -233,7 +237,7 @@ async function taken(job: SnapshotJob, unverified: string): Promise<VerifiedSnap
 export async function takeSnapshot(job: SnapshotJob): Promise<VerifiedSnapshot | NotTaken> {
   const unverified = `${job.path}.unverified`;
   const refused = await whyNoFile(job.path, unverified);
-  if (refused !== null) return { refused };
+  if (refused !== null) return { problem: refused, isRefused: true };
   try {
     return await taken(job, unverified);
   } catch (error) {

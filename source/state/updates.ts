@@ -131,7 +131,7 @@ export type ListValue<K extends ListName | 'kubernetesNodes'> =
 export function applyList<K extends ListName | 'kubernetesNodes'>(
   state: ClusterState,
   name: K,
-  result: { readonly value: ListValue<K> } | { readonly error: Failure },
+  result: { readonly value: ListValue<K> } | { readonly problem: Failure },
   at: number,
   fixedNodes: boolean,
 ): ClusterState {
@@ -139,7 +139,7 @@ export function applyList<K extends ListName | 'kubernetesNodes'>(
   const next =
     'value' in result
       ? withValue(previous, result.value, at, isDeepStrictEqual)
-      : withError(previous, result.error, at);
+      : withError(previous, result.problem, at);
   if (next === previous) return state;
   return applyInventory({ ...state, [name]: next }, fixedNodes);
 }

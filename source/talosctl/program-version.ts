@@ -18,7 +18,7 @@ const timeoutMs = 10_000;
 export async function readProgramVersion(
   runner: Runner,
   signal: AbortSignal,
-): Promise<{ readonly version: string } | { readonly error: Failure }> {
+): Promise<{ readonly version: string } | { readonly problem: Failure }> {
   const answer = await runner.run({
     command: ['version', '--client'],
     endpoint: null,
@@ -26,11 +26,11 @@ export async function readProgramVersion(
     timeoutMs,
     signal,
   });
-  if (answer.failure) return { error: answer.failure };
+  if (answer.failure) return { problem: answer.failure };
   const version = readClientVersion(answer.stdout);
   if (version !== null) return { version };
   const message = answer.exitCode === 0 ? 'it prints no version' : essence(answer.stderr);
-  return { error: { kind: 'parse', message, hint: null } };
+  return { problem: { kind: 'parse', message, hint: null } };
 }
 
 /** All before it know `-k` only; some of its alphas as well. */

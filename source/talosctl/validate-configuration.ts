@@ -178,7 +178,7 @@ export async function validateConfiguration(
   text: string,
   platform: string | null,
   { talosctl, run, signal }: ValidationTools,
-): Promise<readonly ValidationMistake[] | { readonly failure: string }> {
+): Promise<readonly ValidationMistake[] | { readonly problem: string }> {
   const { exitCode, failure, stderr } = await withPrivateFile('configuration.yaml', text, (file) =>
     run({
       file: talosctl.file,
@@ -189,7 +189,7 @@ export async function validateConfiguration(
       signal,
     }),
   );
-  if (failure !== null) return { failure: failure.message };
+  if (failure !== null) return { problem: failure.message };
   if (exitCode === 0) return [];
   const mistakes = readValidation(stderr, text, secretsOf(text));
   return mistakes.length > 0 ? mistakes : [{ reason: 'talosctl validate refuses it', line: null }];

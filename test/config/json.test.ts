@@ -4,8 +4,8 @@ import { parseJson, withJsonKey } from '../../source/config/json.ts';
 
 function mistakeIn(text: string): string {
   const parsed = parseJson(text);
-  if (!('mistake' in parsed)) return 'no mistake';
-  const { line, column, what } = parsed.mistake;
+  if (!('problem' in parsed)) return 'no mistake';
+  const { line, column, what } = parsed.problem;
   return `${line}:${column} ${what}`;
 }
 
@@ -84,7 +84,7 @@ describe('parseJson', () => {
       fc.property(fc.array(pieces, { maxLength: 9 }), (parts) => {
         const text = parts.join('');
         const parsed = parseJson(text);
-        if ('mistake' in parsed && parsed.mistake.what === 'duplicate key') return;
+        if ('problem' in parsed && parsed.problem.what === 'duplicate key') return;
         // Only outside of strings.
         const strict = text.replaceAll(/"(?:[^"\\]|\\.)*"|(?<!(?:^|[[{,])\s*),(?=\s*[\]}])/g, (one) =>
           one === ',' ? ' ' : one,

@@ -13,7 +13,7 @@ it('names the keys of the user in texts', () => {
   expect(allowIt('topf')).toContain('press m, then Ctrl+T,');
   const onlyInFolder = { kind: 'v1alpha1', name: null, path: ['debug'], folder: true, isSecret: false };
   expect(patchForFolder({ ...onlyInFolder, node: undefined })).toEqual({
-    why: 'the node does not have it: f opens the file, to remove it there',
+    problem: 'the node does not have it: f opens the file, to remove it there',
   });
   expect(logHint()).toBe('press g for its log');
 });

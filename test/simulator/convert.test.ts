@@ -37,7 +37,11 @@ it('a practice cluster of Talos 1.14 takes its converted configuration, and make
     version: one.talosVersion,
   }));
   const tools = { talosctl, run, signal };
-  const source = await readSourceFolder(folder, { nodes, ask: async () => ({ why: 'not asked' }), tools });
+  const source = await readSourceFolder(folder, {
+    nodes,
+    ask: async () => ({ problem: 'not asked' }),
+    tools,
+  });
   const { files, machines } = await convertFolder(source, null, {
     ...{ run, signal, publicKeyOf: () => null, isQuick: false },
     talosctlFor: () => talosctl,

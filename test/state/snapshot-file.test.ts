@@ -130,7 +130,7 @@ describe('no snapshot', () => {
     const file = path.join(folder, 'it.db');
     writeFileSync(file, 'mine');
     const { taken, asked } = await take(file, writes(content));
-    expect(taken).toEqual({ refused: `the file already exists: ${file}` });
+    expect(taken).toEqual({ problem: `the file already exists: ${file}`, isRefused: true });
     expect(asked).toEqual([]);
     expect(readFileSync(file, 'utf8')).toBe('mine');
   });
@@ -141,7 +141,7 @@ describe('no snapshot', () => {
       writeFileSync(file, 'mine');
       return writes(content)(unverified);
     });
-    expect(taken).toEqual({ refused: `the file already exists: ${file}` });
+    expect(taken).toEqual({ problem: `the file already exists: ${file}`, isRefused: true });
     expect(readFileSync(file, 'utf8')).toBe('mine');
     expect(readdirSync(folder)).toEqual(['it.db']);
   });
@@ -150,7 +150,10 @@ describe('no snapshot', () => {
     const file = path.join(folder, 'it.db');
     writeFileSync(`${file}.unverified`, 'half');
     const { taken, asked } = await take(file, writes(content));
-    expect(taken).toEqual({ refused: expect.stringContaining('another snapshot is in progress') });
+    expect(taken).toEqual({
+      problem: expect.stringContaining('another snapshot is in progress'),
+      isRefused: true,
+    });
     expect([asked, readdirSync(folder)]).toEqual([[], ['it.db.unverified']]);
   });
 
@@ -158,7 +161,8 @@ describe('no snapshot', () => {
     writeFileSync(path.join(folder, 'file'), '');
     const { taken, asked } = await take(path.join(folder, 'file', 'it.db'), writes(content));
     expect(taken).toEqual({
-      refused: expect.stringMatching(/ cannot be saved: (it already exists|part of the path is a file)/),
+      problem: expect.stringMatching(/ cannot be saved: (it already exists|part of the path is a file)/),
+      isRefused: true,
     });
     expect(asked).toEqual([]);
   });

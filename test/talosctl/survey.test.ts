@@ -251,11 +251,11 @@ describe('a talosctl program', () => {
 
   it('that does not tell its version, or is none, is told apart', async () => {
     const message = 'it prints no version';
-    expect(await ask({ stdout: 'Client:\n\tTag:         none\n' })).toMatchObject({ error: { message } });
+    expect(await ask({ stdout: 'Client:\n\tTag:         none\n' })).toMatchObject({ problem: { message } });
     expect(await ask({ exitCode: 2, stderr: 'unknown flag: --client\n' })).toMatchObject({
       error: { message: 'unknown flag: --client' },
     });
     const failure = { kind: 'talosctl-missing', message: 'cannot start x', hint: null } as const;
-    expect(await ask({ exitCode: null, failure })).toEqual({ error: failure });
+    expect(await ask({ exitCode: null, failure })).toEqual({ problem: failure });
   });
 });

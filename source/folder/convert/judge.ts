@@ -94,14 +94,14 @@ export function createJudge({ talosctlFor, run, signal, isQuick }: JudgeTools): 
     answers.set(key, answer);
     const said = await answer;
     // The lines are those of a merged text that the user never sees, and they shift with each conversion.
-    return 'failure' in said
+    return 'problem' in said
       ? said
       : said.map((one) => ({ ...one, reason: one.reason.replace(/;? ?\(?line \d+.*/, '') }));
   }
 
   async function mistakesIn(documents: Documents, machine: ConvertedMachine) {
     const answer = await validate(documents, machine);
-    return 'failure' in answer ? [] : answer;
+    return 'problem' in answer ? [] : answer;
   }
 
   const isTooOldFor = async (machine: ConvertedMachine): Promise<boolean> =>
@@ -145,11 +145,11 @@ export function createJudge({ talosctlFor, run, signal, isQuick }: JudgeTools): 
     if (isQuick) return { unchecked: 'not checked yet' };
     const isPartial = isUnknown(given.before) || given.unread.length > 0;
     const asItIs = await validate(given.after, given.machine);
-    if ('failure' in asItIs) return { unchecked: asItIs.failure };
+    if ('problem' in asItIs) return { unchecked: asItIs.problem };
     const one = isPartial && asItIs.length > 0 ? await filled(given) : given;
     const { machine, after } = one;
     const answer = await validate(after, machine);
-    if ('failure' in answer) return { unchecked: answer.failure };
+    if ('problem' in answer) return { unchecked: answer.problem };
     if ((await isTooOldFor(machine)) && answer.every((mistake) => mistake.isUnknown))
       return { unchecked: 'this talosctl is older than 1.14: install a newer one to check the result' };
     const reasons = answer.map(({ reason }) => reason);

@@ -134,8 +134,8 @@ async function contractFor(plain: PlainFolder, { nodes, ask, tools }: ReadOption
   if (plain.written.talosVersion) return plain.written.talosVersion;
   if (isAlone(nodes)) return cautiousContract(plain.patches);
   const answer = await ask(tools.signal);
-  if (!('why' in answer)) return contractOf(answer.documents, answer.talos);
-  const message = `The version that the cluster was created with is unknown: ${answer.why}.`;
+  if (!('problem' in answer)) return contractOf(answer.documents, answer.talos);
+  const message = `The version that the cluster was created with is unknown: ${answer.problem}.`;
   throw new AppError('configuration', message, 'Write it to cluster.yaml: talosVersion, e.g. v1.13.');
 }
 

@@ -47,14 +47,16 @@ export function editFileFor(
 }
 
 /** What an edit begins with, or why the node's configuration cannot be edited. */
-function startFrom(configurations: NodeConfigurations): Omit<Start, 'platform'> | { readonly why: string } {
+function startFrom(
+  configurations: NodeConfigurations,
+): Omit<Start, 'platform'> | { readonly problem: string } {
   const pending = pendingOn(configurations);
-  if (pending !== null) return { why: pendingReasons[pending] };
+  if (pending !== null) return { problem: pendingReasons[pending] };
   const whole = (configurations.disk ?? configurations.active)?.text;
-  if (whole === undefined) return { why: 'the node has no configuration that can be read' };
+  if (whole === undefined) return { problem: 'the node has no configuration that can be read' };
   const start = editable(whole);
   return 'reason' in start
-    ? { why: `its configuration cannot be read: ${start.reason}` }
+    ? { problem: `its configuration cannot be read: ${start.reason}` }
     : { whole, ...start };
 }
 
@@ -96,19 +98,21 @@ export function createConfigurationEditor({ engine, found, run, now }: EditorOpt
   beforeStop(async () => ending.abort());
   let isBusy = false;
 
-  async function readNode(address: string): Promise<Start | { readonly why: string }> {
+  async function readNode(address: string): Promise<Start | { readonly problem: string }> {
     const state = store.getState();
     const forbidden = state.readOnly ? 'this context is read-only' : whyForbidden(state);
-    if (forbidden !== null) return { why: forbidden };
+    if (forbidden !== null) return { problem: forbidden };
     const reading = await feed.askAll([address], client.readConfigurations, { signal });
     const configurations = reading.values.get(address);
     if (!configurations) {
       const failure = reading.errors.get(address) ?? reading.endpointFailure;
-      return { why: failure?.message ?? 'the node does not respond' };
+      return { problem: failure?.message ?? 'the node does not respond' };
     }
     const start = startFrom(configurations);
     const version = state.nodes.byId[address]?.facts.version;
-    return 'why' in start ? start : { ...start, platform: (version && lastValue(version)?.platform) ?? null };
+    return 'problem' in start
+      ? start
+      : { ...start, platform: (version && lastValue(version)?.platform) ?? null };
   }
 
   /** What talosctl says against the node's own configuration is not the user's mistake: this talosctl may be older. */
@@ -116,9 +120,9 @@ export function createConfigurationEditor({ engine, found, run, now }: EditorOpt
     const tools = { talosctl: found.program, run, signal };
     const mistakes = await validateConfiguration(whole, platform, tools);
     // If talosctl cannot be run, the node still checks it.
-    if ('failure' in mistakes || mistakes.length === 0) return [];
+    if ('problem' in mistakes || mistakes.length === 0) return [];
     const old = await validateConfiguration(before, platform, tools);
-    return mistakes.filter(({ reason }) => 'failure' in old || !old.some((one) => one.reason === reason));
+    return mistakes.filter(({ reason }) => 'problem' in old || !old.some((one) => one.reason === reason));
   }
 
   async function check(text: string, start: Start): Promise<Mistakes> {
@@ -133,7 +137,7 @@ export function createConfigurationEditor({ engine, found, run, now }: EditorOpt
 
   async function edit(address: string, name: string, open: OpenEditor): Promise<EditResult> {
     const start = await readNode(address);
-    if ('why' in start) return ended(`cannot edit the configuration of ${name}: ${start.why}`);
+    if ('problem' in start) return ended(`cannot edit the configuration of ${name}: ${start.problem}`);
     const file = editFileFor(found.stateFolder, store.getState(), name);
     const { homeDirectory } = userPlaces();
     const checkText = (text: string): Promise<Mistakes> => check(text, start);

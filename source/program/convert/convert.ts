@@ -18,7 +18,7 @@ import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 import { keepDerived } from './derived.ts';
 
-const nobody = { why: 'no machine was contacted' };
+const nobody = { problem: 'no machine was contacted' };
 
 /** Where the user's folder is. No program of it is run. @throws AppError if there is none */
 async function placeOf(found: ClusterSetup, signal: AbortSignal): Promise<string> {

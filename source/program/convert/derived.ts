@@ -50,7 +50,7 @@ export interface DerivedReading extends Pick<DerivedRecord, 'configuration' | 'd
   readonly updatedAt: number | null;
 }
 
-type Now = DerivedReading | { readonly why: string };
+type Now = DerivedReading | { readonly problem: string };
 
 /** Of a secret: another one on each node, and the same if the node comes back with another address. */
 const digestFor =
@@ -77,8 +77,8 @@ export async function readDerived(
       // Older versions do not know all types.
       const isUnknown = failureOf(reading, address)?.kind === 'unimplemented';
       const now = isUnknown ? found.get(address) : value === undefined ? null : change(address, value);
-      found.set(address, now ?? { why: failureOf(reading, address)?.message ?? 'not responding' });
-      return now != null && !('why' in now);
+      found.set(address, now ?? { problem: failureOf(reading, address)?.message ?? 'not responding' });
+      return now != null && !('problem' in now);
     });
   }
 
@@ -89,7 +89,7 @@ export async function readDerived(
     // What it makes of a trial says nothing about the configuration that it keeps.
     const isPending = there.active?.documents && digestOf(there.active.documents) !== configuration;
     return isPending
-      ? { why: 'a configuration is staged or on trial: first reboot it, or let the trial end' }
+      ? { problem: 'a configuration is staged or on trial: first reboot it, or let the trial end' }
       : { configuration, derived: {}, updatedAt: there.active?.updatedAt ?? null };
   });
   for (const type of Object.keys(comparedTypes)) {
@@ -125,8 +125,8 @@ export async function keepDerived(
   const failed = new Map<string, string>();
   for (const node of open) {
     const [file, boot, own] = [fileOf(stateFolder, node), bootMarkerOf(node), now.get(node.address)];
-    if (file === null || boot === null || !own || 'why' in own) {
-      failed.set(node.address, own && 'why' in own ? own.why : 'not responding');
+    if (file === null || boot === null || !own || 'problem' in own) {
+      failed.set(node.address, own && 'problem' in own ? own.problem : 'not responding');
       continue;
     }
     const { configuration, derived } = own;

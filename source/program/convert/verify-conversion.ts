@@ -67,8 +67,8 @@ export async function verifyNode(engine: Engine, stateFolder: string, node: Node
       '  apply the new configuration, reboot it, and run this again',
     );
   }
-  const now = (await readDerived(engine, [node])).get(node.address) ?? { why: 'not responding' };
-  if ('why' in now) return unread(now.why);
+  const now = (await readDerived(engine, [node])).get(node.address) ?? { problem: 'not responding' };
+  if ('problem' in now) return unread(now.problem);
   const boot = bootMarkerOf(node);
   return boot === null ? unread('unknown whether it has rebooted') : judge(name, before, now, boot);
 }

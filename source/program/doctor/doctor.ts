@@ -40,8 +40,8 @@ export function openDoctor(
     // Just after the start it is not known yet who can give it.
     await whenSettled(cluster, kubernetesMs, (state) => controlPlaneTellers(state) !== null);
     const kubeconfig = await engine.readKubeconfig(signal);
-    if ('error' in kubeconfig) {
-      const error = new AppError(kubeconfig.error.kind, kubeconfig.error.message);
+    if ('problem' in kubeconfig) {
+      const error = new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);
       if (!signal.aborted) storage.fail(error.toFailure());
       throw error;
     }

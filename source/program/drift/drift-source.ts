@@ -93,16 +93,16 @@ export function driftSource(reader: DriftReader, open: () => Promise<OpenFolder>
   async function forFolder(
     addresses: readonly string[],
     difference: Difference,
-  ): Promise<FolderPatch | { readonly why: string }> {
+  ): Promise<FolderPatch | { readonly problem: string }> {
     const patch = patchForFolder(difference);
-    if ('why' in patch) return patch;
+    if ('problem' in patch) return patch;
     const { nodes } = store.getState();
     const [address = ''] = addresses;
     const comparison = nodes[address];
     const isForAll = addresses.length > 1 && addresses.length === Object.keys(nodes).length;
     const file = comparison?.kind === 'compared' ? comparison.file : '';
     const home = (await open()).written()?.home(isForAll ? null : address, file);
-    if (!home) return { why: 'only the tool that generates the folder knows where it belongs' };
+    if (!home) return { problem: 'only the tool that generates the folder knows where it belongs' };
     const others = isForAll ? 0 : addresses.length - 1;
     return { text: home.write(patch.text), file: home.file, where: home.where, others };
   }
@@ -160,7 +160,9 @@ export function driftSource(reader: DriftReader, open: () => Promise<OpenFolder>
     },
     patch: (difference) =>
       changesKubernetes(difference)
-        ? { why: `it would change the Kubernetes version without checks: use ${talosTuiLine('upgrade-k8s')}` }
+        ? {
+            problem: `it would change the Kubernetes version without checks: use ${talosTuiLine('upgrade-k8s')}`,
+          }
         : patchText(difference),
     forFolder,
     async place(address, difference) {

@@ -71,7 +71,7 @@ export function runningCluster(
   async function askOne(
     node: NodeRecord,
     signal: AbortSignal,
-  ): Promise<NodeAnswer | { readonly why: string }> {
+  ): Promise<NodeAnswer | { readonly problem: string }> {
     const { address, facts } = node;
     const { values, errors, endpointFailure } = await feed.askAll([address], client.readConfigurations, {
       signal,
@@ -79,7 +79,9 @@ export function runningCluster(
     const configurations = values.get(address);
     const documents = configurations && keptOf(configurations);
     if (!documents) {
-      return { why: errors.get(address)?.message ?? endpointFailure?.message ?? 'it has no configuration' };
+      return {
+        problem: errors.get(address)?.message ?? endpointFailure?.message ?? 'it has no configuration',
+      };
     }
     const talos = lastValue(facts.version)?.talosVersion ?? null;
     return { documents, talos, kubernetes: lastValue(facts.kubernetesVersion) };
@@ -97,8 +99,8 @@ export function runningCluster(
     },
     async ask(signal) {
       const forbidden = whyForbidden(state);
-      if (forbidden !== null) return { why: forbidden };
-      let last: NodeAnswer | { readonly why: string } = { why: 'no node responds' };
+      if (forbidden !== null) return { problem: forbidden };
+      let last: NodeAnswer | { readonly problem: string } = { problem: 'no node responds' };
       for (const node of [...(first ?? []), ...(others ?? [])].slice(0, tries)) {
         last = await askOne(node, signal);
         if ('documents' in last) return last;

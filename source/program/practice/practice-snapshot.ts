@@ -116,7 +116,7 @@ function refused(file: string, mistakes: readonly string[]): AppError {
 function parsed(file: string, text: string): unknown {
   const found = parseJson(text);
   if ('value' in found) return found.value;
-  const { line, column, what } = found.mistake;
+  const { line, column, what } = found.problem;
   throw refused(file, [`it is not valid JSON: line ${line}, column ${column}: ${what}`]);
 }
 

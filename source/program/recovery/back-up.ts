@@ -50,8 +50,8 @@ export async function takeFrom(
   for (const node of sources) {
     const taken = await snapshots.take(node, path, wishes);
     if ('snapshot' in taken) return { ...taken, node };
-    warn('refused' in taken ? taken.refused : taken.problem);
-    if ('refused' in taken) return taken;
+    warn(taken.problem);
+    if (taken.isRefused) return taken;
     last = taken;
   }
   if (last) return last;

@@ -71,14 +71,12 @@ function isDirectory(file: string): boolean | null {
 }
 
 /** Whether the snapshot goes into a folder; `refused` if that is wanted, and a file has this name. */
-function targetOf(
-  file: string,
-  typed: string,
-  { keep }: BackupWishes,
-): BackupJob['target'] | { readonly refused: string } {
+function targetOf(file: string, typed: string, { keep }: BackupWishes): BackupJob['target'] | NotTaken {
   const isFolder = isDirectory(file);
   if (isFolder || (isFolder === null && (keep !== null || typed.endsWith('/')))) return { folder: file };
-  return keep === null ? { file } : { refused: `--keep needs a directory, and ${file} is a file` };
+  return keep === null
+    ? { file }
+    : { problem: `--keep needs a directory, and ${file} is a file`, isRefused: true };
 }
 
 /** The cluster, as the names of its snapshots identify it. */
@@ -134,16 +132,16 @@ export function openSnapshots(
     suggestedPath: () => path.join(folder, singleName(cluster(), Date.now())),
     async take(address, typed, wishes = { keep: null, recipients: [] }) {
       const wanted = typed.trim();
-      if (wanted === '') return { refused: 'type a path' };
+      if (wanted === '') return { problem: 'type a path', isRefused: true };
       const { workingDirectory, homeDirectory } = userPlaces();
       const target = targetOf(expandPath(wanted, workingDirectory, homeDirectory), wanted, wishes);
-      if ('refused' in target) return target;
+      if ('problem' in target) return target;
       const { signal } = ending;
       const { recipients, keep, before } = wishes;
       // The library is large, and few need it.
       const age = recipients.length === 0 ? null : await import('../../state/recovery/encrypt.ts');
       const wrong = age && recipients.map(age.recipientProblem).find((problem) => problem !== null);
-      if (wrong) return { refused: wrong };
+      if (wrong) return { problem: wrong, isRefused: true };
       const job = takeBackup({
         node: address,
         target,

@@ -23,7 +23,7 @@ export function openPodReports(
     const refusal = whyNotAllowed(store.getState(), 'read secrets');
     if (refusal !== null) throw new AppError('permission', 'reading Kubernetes needs the role os:admin');
     const kubeconfig = await kubeconfigNow(survey, store, signal);
-    if ('error' in kubeconfig) throw new AppError(kubeconfig.error.kind, kubeconfig.error.message);
+    if ('problem' in kubeconfig) throw new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);
     return kubeconfig.value;
   }
 

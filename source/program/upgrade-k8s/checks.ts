@@ -34,7 +34,7 @@ async function inCluster(
 ): Promise<readonly Finding[]> {
   try {
     const kubeconfig = await kubeconfigNow(survey, store, signal);
-    if ('error' in kubeconfig) throw new AppError(kubeconfig.error.kind, kubeconfig.error.message);
+    if ('problem' in kubeconfig) throw new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);
     const { readApisInUse } = await import('../../kubernetes/removed-apis.ts');
     const limits = dialled(way, { signal, timeoutMs: kubernetesMs });
     const { requested, lost } = await readApisInUse(

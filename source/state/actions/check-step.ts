@@ -66,7 +66,7 @@ function readForPlan({ readKubernetes, surveyStore, now }: ActionOptions): Actio
 /** The plan then says that the replicas are unknown. */
 function noteUnread({ surveyStore, now }: ActionOptions, message: string): void {
   const error = { kind: 'other', message, hint: null } as const;
-  updateSurvey(surveyStore, (survey) => withClusterFact(survey, 'kubernetes', { error }, now()));
+  updateSurvey(surveyStore, (survey) => withClusterFact(survey, 'kubernetes', { problem: error }, now()));
 }
 
 /** Lets the plan name the replicas on a machine that is removed. A failure blocks nothing: the machine is gone anyway. */

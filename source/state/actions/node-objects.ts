@@ -26,7 +26,7 @@ async function kubeconfigOf(
   signal: AbortSignal,
 ): Promise<string> {
   const kubeconfig = await kubeconfigNow(survey, cluster, signal);
-  if ('error' in kubeconfig) throw new AppError('other', `no kubeconfig: ${kubeconfig.error.message}`);
+  if ('problem' in kubeconfig) throw new AppError('other', `no kubeconfig: ${kubeconfig.problem.message}`);
   return kubeconfig.value;
 }
 

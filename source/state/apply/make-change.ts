@@ -28,7 +28,7 @@ import type { NewText } from './from-folder.ts';
 const atOnce = 4;
 
 /** Why a configuration is not valid, or why that is unknown; null if it is valid. */
-type Checked = { readonly refused: string } | { readonly unchecked: string } | null;
+type Checked = { readonly problem: string } | { readonly unchecked: string } | null;
 
 interface CheckOptions {
   readonly run: RunProgram;
@@ -72,15 +72,15 @@ export function createCheck({ run, programFor }: CheckOptions): CheckText {
     const { talosctl, version } = programFor(talosVersion);
     const validate = (one: string) => validateConfiguration(one, platform, { talosctl, run, signal });
     const mistakes = await validate(text);
-    if ('failure' in mistakes) return { unchecked: mistakes.failure };
+    if ('problem' in mistakes) return { unchecked: mistakes.problem };
     // It reads no further.
     const unknown = mistakes.find(({ isUnknown }) => isUnknown);
     if (unknown && isOlder(version, talosVersion)) return { unchecked: unknown.reason };
     if (mistakes.length === 0) return null;
     const before = await validate(kept);
-    const old = 'failure' in before ? [] : before;
+    const old = 'problem' in before ? [] : before;
     const added = mistakes.find(({ reason }) => !old.some((one) => one.reason === reason));
-    return added ? { refused: added.reason } : null;
+    return added ? { problem: added.reason } : null;
   }
 
   return (text, there, signal) => {

@@ -84,9 +84,9 @@ async function whenChecked(
   const checked = await checkText(made.text, there, signal);
   if (checked === null) return made;
   const { change } = made.standing;
-  if ('refused' in checked) {
-    const remedy = remedyFor(checked.refused, change.stays ?? []);
-    return { kind: 'blocked', reason: `Talos would refuse it: ${checked.refused}`, remedy };
+  if ('problem' in checked) {
+    const remedy = remedyFor(checked.problem, change.stays ?? []);
+    return { kind: 'blocked', reason: `Talos would refuse it: ${checked.problem}`, remedy };
   }
   const note = `not validated yet: ${checked.unchecked}`;
   return { ...made, standing: { kind: 'ready', change: { ...change, notes: [...change.notes, note] } } };

@@ -46,7 +46,7 @@ export function createServerAsker(options: ServerAskerOptions): AskServers {
   return async (addresses, isRoutine, signal) => {
     const unknown = addresses.filter((address) => !ports.has(address));
     const [kubeconfig] = await Promise.all([readKubeconfig(signal), readPorts(unknown, signal)]);
-    if ('error' in kubeconfig) return [];
+    if ('problem' in kubeconfig) return [];
     const limits = { signal, timeoutMs, ...(isRoutine && { connectMs: routineConnectMs }) };
     const ask = async (address: string): Promise<Readyz> => {
       const port = ports.get(address) ?? defaultApiPort;

@@ -49,8 +49,8 @@ export function createHealthRunner({ cluster, follow, now }: HealthRunnerOptions
 
   function conclude(result: Result<HealthReport>): void {
     const ended = { isRunning: false, endedAt: now() };
-    if ('error' in result) {
-      const { kind, message, hint } = result.error;
+    if ('problem' in result) {
+      const { kind, message, hint } = result.problem;
       store.setState({ ...ended, error: { kind, message, hint } });
     } else store.setState({ ...ended, report: result.value });
   }
@@ -58,7 +58,7 @@ export function createHealthRunner({ cluster, follow, now }: HealthRunnerOptions
   async function run(signal: AbortSignal): Promise<void> {
     const tellers = await whenTellersAreKnown(cluster, signal);
     if (tellers === null) return;
-    if (tellers.length === 0) return conclude({ error: nobodyToAsk(cluster.getState()) });
+    if (tellers.length === 0) return conclude({ problem: nobodyToAsk(cluster.getState()) });
     const result = await attemptHealth({
       follow,
       tellers,

@@ -101,17 +101,17 @@ async function ask({ cluster, survey }: KubeconfigOptions, signal: AbortSignal):
   for (;;) {
     await whenIs(cluster, isKnown, until);
     const tellers = controlPlaneTellers(cluster.getState(), asked) ?? [];
-    if (tellers.length === 0 || signal.aborted) return { error: failure ?? whyNobody(cluster.getState()) };
+    if (tellers.length === 0 || signal.aborted) return { problem: failure ?? whyNobody(cluster.getState()) };
     const result = await survey.readKubeconfig(tellers, signal);
-    if (!('error' in result)) return result;
-    failure ??= result.error;
+    if (!('problem' in result)) return result;
+    failure ??= result.problem;
     for (const teller of tellers) asked.add(teller);
   }
 }
 
 async function read(options: KubeconfigOptions, signal: AbortSignal): Promise<KubeconfigOffer | Failure> {
   const result = await ask(options, signal);
-  if ('error' in result) return result.error;
+  if ('problem' in result) return result.problem;
   try {
     return await options.openOffer(result.value);
   } catch (error) {

@@ -115,7 +115,7 @@ export function createClusterReader(options: ClusterReaderOptions): ClusterReade
   async function readHealth(tellers: readonly string[]): Promise<void> {
     putOff = whyPutOff(cluster.getState());
     if (putOff === beingRead) return;
-    if (putOff !== null) return set('health', { error: putOff });
+    if (putOff !== null) return set('health', { problem: putOff });
     const { health } = survey.getState().cluster;
     const isKnown = health.status !== 'loading' && !(health.status === 'ok' && !health.value.isOver);
     // It would also wait for a node that has gone silent since.
@@ -142,7 +142,7 @@ export function createClusterReader(options: ClusterReaderOptions): ClusterReade
       const tellers = controlPlaneTellers(cluster.getState());
       if (tellers && tellers.length > 0) return read(tellers);
       waiting.add(fact);
-      if (tellers) set(fact, { error: whyNobody(cluster.getState()) });
+      if (tellers) set(fact, { problem: whyNobody(cluster.getState()) });
     };
     return createJob(run, signal, onIdle);
   }

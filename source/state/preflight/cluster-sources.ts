@@ -126,7 +126,7 @@ export function createClusterSources(options: ClusterSourcesOptions): ClusterSou
       if (value !== undefined) return { value };
       failure ??= errors.get(node);
     }
-    return { error: failure ?? nobodyAnswers };
+    return { problem: failure ?? nobodyAnswers };
   }
 
   /** @returns null where the talosctl in use does not tell its version: it might write a file of its own. */
@@ -140,20 +140,20 @@ export function createClusterSources(options: ClusterSourcesOptions): ClusterSou
   async function readKubeconfig(tellers: readonly string[]): Promise<Result<string>> {
     const way = kubeconfigWay();
     if (way === null) {
-      return { error: { kind: 'other', message: 'talosctl version unknown', hint: null } };
+      return { problem: { kind: 'other', message: 'talosctl version unknown', hint: null } };
     }
     return ask(tellers, (node, via) => client.readKubeconfig(node, way, via));
   }
 
   async function kubernetes(tellers: readonly string[]): Promise<Result<KubernetesReport>> {
     const kubeconfig = await readKubeconfig(tellers);
-    if ('error' in kubeconfig) return kubeconfig;
+    if ('problem' in kubeconfig) return kubeconfig;
     try {
       return { value: await readKubernetes(kubeconfig.value, { signal, timeoutMs: kubernetesTimeoutMs }) };
     } catch (error) {
-      if (error instanceof AppError) return { error: error.toFailure() };
+      if (error instanceof AppError) return { problem: error.toFailure() };
       // The result of a canceled read.
-      if (signal.aborted) return { error: nobodyAnswers };
+      if (signal.aborted) return { problem: nobodyAnswers };
       throw error;
     }
   }

@@ -27,7 +27,7 @@ export async function attemptHealth(options: HealthAttempts): Promise<Result<Hea
     last = await runHealth({ follow, node, command: command(), signal, onProgress });
     if (signal.aborted) return null;
     // Nothing was checked; another one may work, but after a timeout it is not tried.
-    if (!('error' in last) || last.error.kind === 'timeout') return last;
+    if (!('problem' in last) || last.problem.kind === 'timeout') return last;
   }
   return last;
 }

@@ -78,11 +78,11 @@ function lastWords(stderr: string): string | null {
 function concludeHealth(steps: readonly HealthStep[], end: StreamEnd): Result<HealthReport> {
   const words = lastWords(end.stderr);
   if (steps.length === 0 && end.exitCode !== 0) {
-    return { error: end.failure ?? (classify(words ?? '') satisfies Failure) };
+    return { problem: end.failure ?? (classify(words ?? '') satisfies Failure) };
   }
   if (steps.length === 0) {
     const message = `talosctl health listed no checks${words === null ? '' : `; it printed ${quoteOutput(words)}`}`;
-    return { error: { kind: 'parse', message, hint: null } };
+    return { problem: { kind: 'parse', message, hint: null } };
   }
   const isWaiting = steps.some(({ state }) => state === 'waiting');
   const said = words === null ? null : classify(words);
@@ -128,6 +128,6 @@ export async function runHealth(options: HealthRunOptions): Promise<Result<Healt
   if (enough.signal.aborted) return { value: { steps, isOver: true, problem: null } };
   if (!late.signal.aborted) return concludeHealth(steps, end);
   const problem = `no response within ${timeLimitMs / 1000} s`;
-  if (steps.length === 0) return { error: { kind: 'timeout', message: problem, hint: null } };
+  if (steps.length === 0) return { problem: { kind: 'timeout', message: problem, hint: null } };
   return { value: { steps, isOver: true, problem } };
 }

@@ -68,18 +68,18 @@ export function createKubernetesNodes(options: KubernetesNodesOptions): Kubernet
 
   async function machines(signal: AbortSignal, limitMs: number): Promise<readonly KubernetesMachine[]> {
     const kubeconfig = await readKubeconfig(signal);
-    if ('error' in kubeconfig) throw new AppError(kubeconfig.error.kind, kubeconfig.error.message);
+    if ('problem' in kubeconfig) throw new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);
     return listMachines(kubeconfig.value, { signal, timeoutMs: limitMs });
   }
 
   async function readOnce(limitMs: number): Promise<void> {
     const state = cluster.getState();
     if (state.roles !== null && !state.roles.includes('os:admin')) {
-      feed.noteKubernetes({ error: notAllowed });
+      feed.noteKubernetes({ problem: notAllowed });
       return;
     }
     if (state.trouble !== null) {
-      feed.noteKubernetes({ error: whyNobody(state) });
+      feed.noteKubernetes({ problem: whyNobody(state) });
       return;
     }
     const signal = AbortSignal.any([stopped.signal, AbortSignal.timeout(limitMs)]);
@@ -89,7 +89,7 @@ export function createKubernetesNodes(options: KubernetesNodesOptions): Kubernet
     } catch (error) {
       if (stopped.signal.aborted) return;
       if (!(error instanceof AppError)) throw error;
-      feed.noteKubernetes({ error: error.toFailure() });
+      feed.noteKubernetes({ problem: error.toFailure() });
     }
   }
 

@@ -88,7 +88,7 @@ function resultsOf<T>(
   );
   return new Map<string, Result<T>>([
     ...[...values].map(([address, value]) => [address, { value }] as const),
-    ...failed.map(([address, error]) => [address, { error }] as const),
+    ...failed.map(([address, error]) => [address, { problem: error }] as const),
   ]);
 }
 

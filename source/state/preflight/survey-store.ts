@@ -31,12 +31,12 @@ export function updateSurvey(store: SurveyStore, change: (survey: Survey) => Sur
 /** Every function here is pure: (survey, what came) → the next survey, the same object where nothing changed. */
 
 /** How a reading ended. */
-export type Result<T> = { readonly value: T } | { readonly error: Failure };
+export type Result<T> = { readonly value: T } | { readonly problem: Failure };
 
 function next<T>(previous: Loaded<T>, result: Result<T>, at: number): Loaded<T> {
   if ('value' in result) return withValue(previous, result.value, at, isDeepStrictEqual);
   // A failure may come with more that is of no use here.
-  const { kind, message, hint } = result.error;
+  const { kind, message, hint } = result.problem;
   return withError(previous, { kind, message, hint }, at);
 }
 

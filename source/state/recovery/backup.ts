@@ -129,10 +129,13 @@ async function missingSpace({ expectedBytes, encrypt, privateFolder }: BackupJob
 async function notHere(job: BackupJob, folder: string, error: unknown): Promise<NotTaken> {
   const { target } = job;
   if (isFull(error)) {
-    return { refused: `the disk of ${folder} is full${await missingSpace(job, folder).catch(() => '')}` };
+    return {
+      problem: `the disk of ${folder} is full${await missingSpace(job, folder).catch(() => '')}`,
+      isRefused: true,
+    };
   }
   const place = (error as NodeJS.ErrnoException).path ?? ('file' in target ? target.file : folder);
-  return { refused: cannotBeKept(place, error) };
+  return { problem: cannotBeKept(place, error), isRefused: true };
 }
 
 /**
@@ -144,7 +147,8 @@ export async function takeBackup(job: BackupJob): Promise<TakenBackup | NotTaken
   const folder = folderOf(job);
   const at = encrypt ? privateFolder : folder;
   try {
-    if ('file' in target && isThereSync(target.file)) return { refused: alreadyThere(target.file) };
+    if ('file' in target && isThereSync(target.file))
+      return { problem: alreadyThere(target.file), isRefused: true };
     for (const one of new Set([folder, at])) {
       makePrivateFolderSync(one);
       await removeAll(one, abandoned(await readdir(one), cluster, now));

@@ -54,14 +54,14 @@ interface Run {
 }
 
 /** null if it never started. */
-type Read = { readonly run: Run | null } | { readonly error: unknown };
+type Read = { readonly run: Run | null } | { readonly problem: unknown };
 
 function read(file: string): Read {
   try {
     const record = readJournal(file);
     return { run: record && { record, state: replayTrack(record.plan, record.entries).state } };
   } catch (error) {
-    return { error };
+    return { problem: error };
   }
 }
 
@@ -73,11 +73,11 @@ export function findRun(stateFolder: string, clusterId: string): FoundRun {
   let isNewest = true;
   for (const file of journalFiles(stateFolder).slice(0, mostFiles)) {
     const result = read(file);
-    if ('error' in result) {
+    if ('problem' in result) {
       // If its cluster is unknown, it may be this one.
       const isOurs = [clusterId, null].includes(clusterOf(file));
       if (isOurs && isNewest && !isReported(file))
-        return { kind: 'broken', words: wordsOf(file, result.error) };
+        return { kind: 'broken', words: wordsOf(file, result.problem) };
       continue;
     }
     const { run } = result;

@@ -33,14 +33,14 @@ export function watchStorage(cluster: ClusterStore, readSystems: ReadSystems): S
   let timer: NodeJS.Timeout | undefined;
   let inProgress: Promise<void> | undefined;
 
-  function note(result: { readonly value: readonly StorageReading[] } | { readonly error: Failure }): void {
+  function note(result: { readonly value: readonly StorageReading[] } | { readonly problem: Failure }): void {
     if (signal.aborted) return;
     update(cluster, (state) => {
       const before = state.storage ?? loading;
       const storage =
         'value' in result
           ? withValue(before, result.value, Date.now(), isDeepStrictEqual)
-          : withError(before, result.error, Date.now());
+          : withError(before, result.problem, Date.now());
       return storage === before ? state : { ...state, storage };
     });
   }
@@ -51,7 +51,7 @@ export function watchStorage(cluster: ClusterStore, readSystems: ReadSystems): S
       note({ value: await readSystems(kubeconfig, { signal, timeoutMs }) });
     } catch (error) {
       if (!(error instanceof AppError)) throw error;
-      note({ error: error.toFailure() });
+      note({ problem: error.toFailure() });
     }
     const { storage = loading } = cluster.getState();
     if ((lastValue(storage) ?? []).length === 0 || signal.aborted) return;
@@ -68,7 +68,7 @@ export function watchStorage(cluster: ClusterStore, readSystems: ReadSystems): S
 
   return {
     read,
-    fail: (error) => note({ error }),
+    fail: (error) => note({ problem: error }),
     whenRead: async () => inProgress,
     stop() {
       stopped.abort();

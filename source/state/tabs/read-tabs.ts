@@ -101,7 +101,7 @@ export async function readTabs(
     for (const address of group) {
       const value = reading.values.get(address);
       const error = reading.errors.get(address) ?? unanswered;
-      take(address, part, reading.values.has(address) ? { value } : { error });
+      take(address, part, reading.values.has(address) ? { value } : { problem: error });
     }
     const isLate = (address: string): boolean =>
       !reading.values.has(address) && (reading.errors.get(address) ?? unanswered).kind === 'timeout';
@@ -113,7 +113,7 @@ export async function readTabs(
       const { contact } = node;
       const silent = contact.state === 'answering' ? null : (contact.error ?? unanswered);
       const error = silent ?? whyUnknown(node, partOf(part.part));
-      if (error !== null) take(node.address, part, { error });
+      if (error !== null) take(node.address, part, { problem: error });
       return error === null;
     });
     let groups = groupsOf(asked, sizeOf(part, asked.length));

@@ -27,14 +27,14 @@ import {
 /** While there are more, items are reported in groups of this size, to save redraws. */
 const toldAtOnce = 8;
 
-type Told = { readonly value: unknown } | { readonly error: NodeFailure };
+type Told = { readonly value: unknown } | { readonly problem: NodeFailure };
 
 interface EachOptions {
   /** The items so far. */
   readonly state: () => TabsState;
   /** Reads one item; null if canceled. */
   readonly read: (word: string) => Promise<Told | null>;
-  readonly take: (result: { readonly value: unknown } | { readonly error: Failure }) => void;
+  readonly take: (result: { readonly value: unknown } | { readonly problem: Failure }) => void;
 }
 
 /** True where the next item would fail the same way. */
@@ -60,9 +60,9 @@ async function readEach(
   for (let at = 0; at < begun.missing.length; at += toldAtOnce) {
     const words = begun.missing.slice(at, at + toldAtOnce);
     const told = await Promise.all(words.map(read));
-    const failed = told.find((one) => one === null || ('error' in one && isForAll(one.error)));
+    const failed = told.find((one) => one === null || ('problem' in one && isForAll(one.problem)));
     if (failed === null) return;
-    if (failed && 'error' in failed) return take({ error: failed.error });
+    if (failed && 'problem' in failed) return take({ problem: failed.problem });
     for (const [index, one] of told.entries()) {
       value = part.put(value, words[index] ?? '', one && 'value' in one ? one.value : null);
     }
@@ -78,7 +78,7 @@ interface StreamOptions {
   readonly words: readonly string[];
   readonly follow: Channel['follow'];
   readonly signal: AbortSignal;
-  readonly take: (result: { readonly value: unknown } | { readonly error: Failure }) => void;
+  readonly take: (result: { readonly value: unknown } | { readonly problem: Failure }) => void;
 }
 
 /** Why a stream has ended; null if it was complete. */
@@ -104,7 +104,7 @@ async function followPart(
     if (signal.aborted) return;
     const error = failureOf(end);
     // A stream that ended normally was complete, even if empty.
-    take(error === null ? { value } : { error });
+    take(error === null ? { value } : { problem: error });
     await pause(againMs, signal);
   }
 }
@@ -149,7 +149,8 @@ interface TabReaderOptions {
 const earlyMs = ({ hasRates }: WantedTab, isFirst: boolean): number | null =>
   hasRates && isFirst ? apartMs : null;
 
-const isCancelled = (result: PartResult): boolean => 'error' in result && result.error.kind === 'cancelled';
+const isCancelled = (result: PartResult): boolean =>
+  'problem' in result && result.problem.kind === 'cancelled';
 
 export function createTabReader({ cluster, client, channel, now }: TabReaderOptions): TabReader {
   const store = createTabStore();
@@ -167,7 +168,7 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
   /** False if its Talos does not support it; the tab then says so. */
   function isKnown(address: string, wanted: WantedPart): boolean {
     const why = whyUnknown(cluster.getState().nodes.byId[address], partOf(wanted.part));
-    if (why !== null) take(address, wanted, { error: why });
+    if (why !== null) take(address, wanted, { problem: why });
     return why === null;
   }
 
@@ -178,7 +179,7 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
     const reading = await limit(() => (signal.aborted ? null : read()));
     if (reading === null || signal.aborted) return null;
     const error = reading.errors.get(address);
-    return error ? { error } : { value: reading.values.get(address) };
+    return error ? { problem: error } : { value: reading.values.get(address) };
   }
 
   /** @returns whether the node answered */
@@ -186,7 +187,7 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
     const told = await ask(address, part, signal);
     if (told === null) return false;
     take(address, part, told);
-    return !('error' in told) || told.error.answered;
+    return !('problem' in told) || told.problem.answered;
   }
 
   /** Reads the details of another part's items, after that part. */

@@ -47,11 +47,11 @@ export function readingOf<K extends PartName>(
 /** The most parts kept for one node; the oldest is dropped first. */
 const mostReadings = 40;
 
-export type PartResult = { readonly value: unknown } | { readonly error: Failure };
+export type PartResult = { readonly value: unknown } | { readonly problem: Failure };
 
 function next(before: PartReading<unknown>, result: PartResult, at: number): PartReading<unknown> {
-  if ('error' in result) {
-    const { kind, message, hint } = result.error;
+  if ('problem' in result) {
+    const { kind, message, hint } = result.problem;
     const loaded = withError(before.loaded, { kind, message, hint }, at);
     return loaded === before.loaded ? before : { ...before, loaded };
   }

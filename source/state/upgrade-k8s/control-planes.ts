@@ -78,7 +78,7 @@ export function createControlPlanes(options: ControlPlanesOptions): ControlPlane
 
   async function ask(address: string, port: number, signal: AbortSignal): Promise<Readyz> {
     const read = kubeconfig === null ? await kubeconfigNow(survey, cluster, signal) : { value: kubeconfig };
-    if ('error' in read) return { kind: 'unasked', problem: `no kubeconfig: ${read.error.message}` };
+    if ('problem' in read) return { kind: 'unasked', problem: `no kubeconfig: ${read.problem.message}` };
     const readyz = await askReadyz(
       read.value,
       { host: hostOf(address), port },

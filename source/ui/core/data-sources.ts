@@ -83,7 +83,7 @@ export interface FilesSource {
   /** The newest snapshot that was saved from this account; null if none is known, undefined before that is read. */
   newestSnapshot(): NewestBackup | null | undefined;
   /** Saves an etcd snapshot from this control plane and verifies it. `refused`: another path may work. */
-  takeSnapshot(address: string, path: string): Promise<Written | { readonly refused: string }>;
+  takeSnapshot(address: string, path: string): Promise<Written>;
   readonly kubeconfig: KubeconfigSource;
   readonly support: SupportSource;
 }
@@ -137,7 +137,9 @@ export interface SupportSource extends DataSource<SupportState> {
 }
 
 /** The result of writing a file: sentences about it, or why it failed. */
-export type Written = { readonly sentences: readonly string[] } | { readonly problem: string };
+export type Written =
+  | { readonly sentences: readonly string[] }
+  | { readonly problem: string; readonly isRefused?: true };
 
 /** Data for the tabs of the node screen, only read while visible. */
 export interface TabsSource extends DataSource<TabsState> {
@@ -267,7 +269,7 @@ export interface DriftSource extends DataSource<DriftState> {
   /** Reads the folder and the nodes now. */
   refresh(): void;
   /** The patch that makes a node match the folder, as YAML; or why there is none. */
-  patch(difference: Difference): { readonly text: string } | { readonly why: string };
+  patch(difference: Difference): { readonly text: string } | { readonly problem: string };
   /** Where the folder defines the value: full path and line number from 1. null if unknown. */
   place(
     address: string,
@@ -277,7 +279,7 @@ export interface DriftSource extends DataSource<DriftState> {
   forFolder(
     addresses: readonly string[],
     difference: Difference,
-  ): Promise<FolderPatch | { readonly why: string }>;
+  ): Promise<FolderPatch | { readonly problem: string }>;
   /**
    * Finds version lines in the folder that an upgrade made outdated and puts them into the state.
    * @returns why there are none, or null

@@ -50,18 +50,18 @@ function whyNoPatch(comparison: NodeComparison | undefined, { kind }: Difference
 const patchWords = ['patch', 'machineconfig', '--patch', '@FILE'] as const;
 
 /** The patch that gives the nodes of the selected row what the folder has; or why there is none. */
-export function patchAtCursor(screen: Screen): RowPatch | { readonly why: string } {
+export function patchAtCursor(screen: Screen): RowPatch | { readonly problem: string } {
   const row = rowOf(screen);
   const address = nodeAtCursor(screen, 'drift');
-  if (row?.finding.kind !== 'difference' || address === null) return { why: 'no difference is selected' };
+  if (row?.finding.kind !== 'difference' || address === null) return { problem: 'no difference is selected' };
   const { drift, tabs } = screen.everyday;
   const { difference } = row.finding;
   const { nodes } = drift.getState();
   // It is for each node of the row.
   const [why] = row.addresses.flatMap((one) => whyNoPatch(nodes[one], difference) ?? []);
-  if (why !== undefined) return { why };
+  if (why !== undefined) return { problem: why };
   const patch = drift.patch(difference);
-  if ('why' in patch) return patch;
+  if ('problem' in patch) return patch;
   const command = tabs.command(patchWords, address);
   return {
     text: patch.text,
@@ -75,7 +75,7 @@ export function patchAtCursor(screen: Screen): RowPatch | { readonly why: string
 /** Copies the patch, with the command that applies it as a comment. */
 export const copyPatch = planned((screen) => {
   const patch = patchAtCursor(screen);
-  if ('why' in patch) return patch.why;
+  if ('problem' in patch) return patch.problem;
   const { text, command, each } = patch;
   return async () => {
     const copied = await screen.takeAway.copy(`# Apply it${each}: ${command}\n${text}`);
@@ -85,8 +85,8 @@ export const copyPatch = planned((screen) => {
 
 async function copyOf(screen: Screen, addresses: readonly string[], one: Difference): Promise<void> {
   const patch = await screen.everyday.drift.forFolder(addresses, one);
-  if ('why' in patch) {
-    screen.tell(patch.why);
+  if ('problem' in patch) {
+    screen.tell(patch.problem);
     return;
   }
   const place = sanitizeLine(`${patch.file}${patch.where === null ? ', a new file' : `, ${patch.where}`}`);

@@ -184,7 +184,7 @@ function outlook(screen: Screen, columns: number): readonly Line[] {
   if (finding.kind !== 'difference') return [];
   const patch = patchAtCursor(screen);
   const correct = labelled('to fix it', howToFix(finding), columns);
-  if ('why' in patch) return [...correct, ...labelled('no patch', patch.why, columns)];
+  if ('problem' in patch) return [...correct, ...labelled('no patch', patch.problem, columns)];
   return [
     ...correct,
     ...labelled(

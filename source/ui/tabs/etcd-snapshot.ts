@@ -37,8 +37,8 @@ async function submitSnapshot(screen: Screen, field: PageField): Promise<void> {
   show({ state: 'taking', name: node.name, path });
   const written = await screen.everyday.files.takeSnapshot(node.address, path);
   if ('sentences' in written) show({ state: 'taken', sentences: written.sentences });
-  else show({ state: 'failed', problem: 'refused' in written ? written.refused : written.problem });
-  if ('refused' in written && topPage(screen) === place) keepField(screen, place, field, written.refused);
+  else show({ state: 'failed', problem: written.problem });
+  if ('isRefused' in written && topPage(screen) === place) keepField(screen, place, field, written.problem);
 }
 
 export const snapshotField: FieldDefinition = {

@@ -54,7 +54,7 @@ async function convertedFolder(
   options: Partial<ReadOptions> = {},
   only: readonly string[] | null = null,
 ): Promise<Conversion> {
-  const ask = async () => ({ why: 'not asked' });
+  const ask = async () => ({ problem: 'not asked' });
   const source = await readSourceFolder(folder, { nodes, ask, tools: { talosctl, run, signal }, ...options });
   return convertFolder(source, only, {
     ...{ run, signal, publicKeyOf, isQuick: false },
@@ -346,7 +346,7 @@ describe('a folder without its cluster', () => {
       mkdirSync(dirname(join(top, file)), { recursive: true });
       writeFileSync(join(top, file), text);
     }
-    const ask = async () => ({ why: 'not asked' });
+    const ask = async () => ({ problem: 'not asked' });
     return readSourceFolder(top, { nodes: { version: 'v1.14.0' }, ask, tools: { talosctl, run, signal } });
   }
   const rolesOf = ({ machines }: SourceFolder, file: string) =>

@@ -30,7 +30,7 @@ async function convertedWith(
   };
   const source = await readSourceFolder(copy.top, {
     nodes: { version: 'v1.14.0' },
-    ask: async () => ({ why: 'not asked' }),
+    ask: async () => ({ problem: 'not asked' }),
     tools: { talosctl, run, signal },
   });
   const tools = { run, signal, publicKeyOf, isQuick: false, talosctlFor: () => talosctl };

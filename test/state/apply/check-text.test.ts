@@ -34,7 +34,7 @@ it('says why Talos would refuse a configuration', async () => {
   const { check } = open({ both: refusal });
   expect(await check('fine: 1')).toBeNull();
   expect(await check('both: 1')).toEqual({
-    refused: 'static hostname is already set in v1alpha1 config',
+    problem: 'static hostname is already set in v1alpha1 config',
   });
   const words = 'static hostname is already set in v1alpha1 config';
   expect(remedyFor(words, [])).toContain('talos-tui convert');

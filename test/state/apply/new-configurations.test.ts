@@ -77,7 +77,7 @@ it('a node is asked that has missed one answer, or came back while the folder wa
 
 it('what talosctl validate refuses blocks the plan', async () => {
   const refused = 'kubelet config is already set in v1alpha1 config (.machine.kubelet)';
-  expect(await open({ checkText: async () => ({ refused }) }).make(answering)).toEqual({
+  expect(await open({ checkText: async () => ({ problem: refused }) }).make(answering)).toEqual({
     [answering]: {
       kind: 'blocked',
       reason: `Talos would refuse it: ${refused}`,

@@ -7,7 +7,7 @@ import { createClient } from '../../../source/talosctl/client.ts';
 import { startLab } from '../../helpers/feed-lab.ts';
 
 const minute = 60_000;
-const refused = { error: { kind: 'refused', message: 'refused the connection', hint: null } } as const;
+const refused = { problem: { kind: 'refused', message: 'refused the connection', hint: null } } as const;
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -255,7 +255,7 @@ describe('what the cluster says', () => {
     const failure = { kind: 'permission', message: 'not authorized', hint: null } as const;
     const survey = {
       programVersion: async () => 'v1.13.3',
-      readKubeconfig: async () => ({ error: failure }),
+      readKubeconfig: async () => ({ problem: failure }),
     };
     const { files, result } = await write('config', {}, { survey });
     expect(files.getState()).toMatchObject({ offered: null, failure });
@@ -306,7 +306,7 @@ describe('what the cluster says', () => {
         asked.push(tellers);
         if (asked.length > 1) return { value: text };
         cluster.setState(clusterOf([reset, ...others]));
-        return { error: failure };
+        return { problem: failure };
       },
     };
     const files = filesWith({ cluster, survey });

@@ -39,7 +39,7 @@ async function run(stderr: string, end: Partial<StreamEnd> | null) {
 const recorded = (scenario: string) =>
   readRecordings('v1.13.3', scenario).find(({ argv }) => argv[0] === 'health')?.stderr ?? '';
 const report = ({ result }: Awaited<ReturnType<typeof run>>): HealthReport => {
-  if ('error' in result) throw new Error(result.error.message);
+  if ('problem' in result) throw new Error(result.problem.message);
   return result.value;
 };
 
@@ -79,9 +79,9 @@ describe('a run of health', () => {
 
   it('that checked nothing has failed, for the reason it gives', async () => {
     const stderr = 'rpc error: code = PermissionDenied desc = not authorized\n';
-    expect((await run(stderr, { exitCode: 1 })).result).toMatchObject({ error: { kind: 'permission' } });
+    expect((await run(stderr, { exitCode: 1 })).result).toMatchObject({ problem: { kind: 'permission' } });
     const failure = { kind: 'talosctl-missing', message: 'cannot start x', hint: null } as const;
-    expect((await run('', { exitCode: null, failure })).result).toEqual({ error: failure });
+    expect((await run('', { exitCode: null, failure })).result).toEqual({ problem: failure });
   });
 
   it('that never ends is ended', async () => {
@@ -90,7 +90,7 @@ describe('a run of health', () => {
     expect(report(await open)).toMatchObject({ isOver: true, problem: 'no response within 75 s' });
     const silent = run('', null);
     await vi.advanceTimersByTimeAsync(75_000);
-    expect((await silent).result).toMatchObject({ error: { kind: 'timeout' } });
+    expect((await silent).result).toMatchObject({ problem: { kind: 'timeout' } });
   });
 });
 

@@ -323,7 +323,7 @@ describe('the cluster', () => {
 
   it('a talosctl whose version is not known is not asked for a kubeconfig', async () => {
     const error = { kind: 'parse', message: 'it prints no version', hint: null } as const;
-    const lab = begin({ readProgramVersion: async () => ({ error }) });
+    const lab = begin({ readProgramVersion: async () => ({ problem: error }) });
     await complete(lab);
     expect(callsOf(lab, 'kubeconfig')).toEqual([]);
     expect(lab.survey.getState().cluster.kubernetes).toMatchObject({ status: 'failed' });

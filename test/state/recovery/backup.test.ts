@@ -87,7 +87,8 @@ describe('into a folder', () => {
     writeFileSync(path.join(top, 'file'), '');
     const target = { folder: path.join(top, 'file', 'folder') };
     expect(await take({ target })).toEqual({
-      refused: expect.stringMatching(/cannot be saved: (it already exists|part of the path is a file)/),
+      problem: expect.stringMatching(/cannot be saved: (it already exists|part of the path is a file)/),
+      isRefused: true,
     });
   });
 
@@ -130,7 +131,7 @@ describe('what this machine cannot write is no fault of the control plane', () =
     ['a quota', { take: fails('disk quota exceeded'), expectedBytes: 1 }, /the snapshot needs about 1 B$/],
     ['a lost right', { take: fails('permission denied') }, /backups cannot be saved: permission denied$/],
   ])('%s', async (_, changes, words) => {
-    expect(await take(changes)).toEqual({ refused: expect.stringMatching(words) });
+    expect(await take(changes)).toEqual({ problem: expect.stringMatching(words), isRefused: true });
   });
 
   it('but a full disk of the control plane is', async () => {
@@ -217,7 +218,8 @@ describe('encrypted', () => {
     const target = { file: path.join(folder, 'mine.age') };
     expect(await take({ target, encrypt: backwards })).toHaveProperty('snapshot.path', target.file);
     expect(await take({ target, encrypt: backwards })).toEqual({
-      refused: `the file already exists: ${target.file}`,
+      problem: `the file already exists: ${target.file}`,
+      isRefused: true,
     });
   });
 });

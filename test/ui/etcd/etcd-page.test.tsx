@@ -13,7 +13,7 @@ afterEach(unmountAllFrames);
 const [ryzen, intel, m1mac] = ['192.168.1.101', '192.168.1.102', '192.168.1.103'];
 
 /** Files that are written as the test says. */
-function fakeFiles(writes: (path: string) => Written | { readonly refused: string } | Promise<Written>) {
+function fakeFiles(writes: (path: string) => Written | Promise<Written>) {
   const asked: string[] = [];
   const files: FilesSource = {
     ...fakeEveryday().files,
@@ -201,7 +201,9 @@ describe('a snapshot', () => {
 
   it('asks for another path where that one cannot be used', async () => {
     const { files, asked } = fakeFiles((path) =>
-      path === '/backup/new.db' ? { sentences } : { refused: `the file already exists: ${path}` },
+      path === '/backup/new.db'
+        ? { sentences }
+        : { problem: `the file already exists: ${path}`, isRefused: true },
     );
     const app = await openPage(etcdStates.healthy, { files });
     await app.press('s');
@@ -214,13 +216,13 @@ describe('a snapshot', () => {
   });
 
   it('does not open the line again on another page', async () => {
-    const { promise, resolve } = Promise.withResolvers<Written | { readonly refused: string }>();
+    const { promise, resolve } = Promise.withResolvers<Written>();
     const { files } = fakeFiles(() => promise as Promise<Written>);
     const app = await openPage(etcdStates.healthy, { files });
     await app.press('s');
     await app.press('\r');
     await app.press('q');
-    resolve({ refused: 'the file already exists' });
+    resolve({ problem: 'the file already exists', isRefused: true });
     await app.press('');
     await app.press('e');
     expect(app.lastFrame()).toContain('snapshot failed: the file already exists');

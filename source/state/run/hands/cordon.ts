@@ -53,7 +53,7 @@ async function change(
   signal: AbortSignal,
 ): Promise<void> {
   const kubeconfig = await options.survey.readKubeconfig(tellersFor(options, node), signal);
-  if ('error' in kubeconfig) throw new AppError('other', `no kubeconfig: ${kubeconfig.error.message}`);
+  if ('problem' in kubeconfig) throw new AppError('other', `no kubeconfig: ${kubeconfig.problem.message}`);
   const path = `/api/v1/nodes/${name}`;
   const what = ['PATCH', path, JSON.stringify(cordonPatch(cordoned))];
   const entry = { node: node.address, what };

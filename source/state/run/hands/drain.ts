@@ -51,7 +51,7 @@ async function waitFor(
   async function leftNow(): Promise<readonly string[]> {
     if (kubeconfig === null) {
       const told = await kubeconfigNow(options.survey, options.cluster, signal);
-      if ('error' in told) return [`no kubeconfig: ${told.error.message}`];
+      if ('problem' in told) return [`no kubeconfig: ${told.problem.message}`];
       kubeconfig = told.value;
     }
     return read(kubeconfig, { signal, timeoutMs: actionLimits.kubernetes });

@@ -16,7 +16,7 @@ export function createKubernetesReader({ survey, cluster }: HandsOptions): Kuber
   let kept: string | null = null;
   return async (read, signal) => {
     const kubeconfig = kept === null ? await kubeconfigNow(survey, cluster, signal) : { value: kept };
-    if ('error' in kubeconfig) return { problem: `no kubeconfig: ${kubeconfig.error.message}` };
+    if ('problem' in kubeconfig) return { problem: `no kubeconfig: ${kubeconfig.problem.message}` };
     kept = kubeconfig.value;
     try {
       return await read(kubeconfig.value, { signal, timeoutMs: apiMs });

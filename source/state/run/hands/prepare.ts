@@ -80,7 +80,7 @@ async function takeSnapshot(options: HandsOptions, state: RunState, signal: Abor
     signal,
     take: (unverified, limits) => client.takeSnapshot(node, unverified, { endpoint, ...limits }),
   });
-  return 'refused' in taken ? { problem: taken.refused } : taken;
+  return taken;
 }
 
 interface Prepared {
