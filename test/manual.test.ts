@@ -98,7 +98,7 @@ describe('the manual', () => {
 
 describe('the pages for contributors', () => {
   it('name tests that exist', () => {
-    const files = found(read('docs/dev/architecture.md'), /`(test\/[^`]+)`/g);
+    const files = found(read('docs/dev/architecture.md') + read('docs/dev/runs.md'), /`(test\/[^`]+)`/g);
     expect(files.length).toBeGreaterThan(20);
     expect(files.filter((file) => !existsSync(file))).toEqual([]);
   });
