@@ -71,11 +71,11 @@ describe('the folders of the architecture page', () => {
   });
 });
 
-/** What a file needs to run: imports of types alone cannot go in a circle. */
-const valuesOf = (file: string): readonly string[] =>
+/** Types count as well, but a lazy `import()` does not. */
+const staticImports = (file: string): readonly string[] =>
   [
     ...readFileSync(join('source', file), 'utf8').matchAll(
-      /^(?:import|export) (?!type\b)[^;'"`]*?\bfrom '(\.[^']+)'/gm,
+      /^(?:import|export) [^;'"`]*?\bfrom '(\.[^']+)'/gm,
     ),
   ].map(([, name = '']) => normalize(join(dirname(file), name)));
 
@@ -91,8 +91,8 @@ function inCircles(needs: ReadonlyMap<string, readonly string[]>): readonly stri
   return [...open.keys()];
 }
 
-it('no imports go in a circle', () => {
-  expect(inCircles(new Map(files.map((file) => [file, valuesOf(file)])))).toEqual([]);
+it('no files import each other in a circle, not even types', () => {
+  expect(inCircles(new Map(files.map((file) => [file, staticImports(file)])))).toEqual([]);
 });
 
 /** These list or parse all commands. */
@@ -102,7 +102,7 @@ const wiring = /^commands\/(?:(?:all|arguments|help|main|options)\.ts|completion
 const topicOf = (file: string): string =>
   wiring.test(file) ? 'commands/all' : dirname(file).split(sep, 2).join('/');
 
-it.each(['domain', 'state', 'commands'])(
+it.each(['domain', 'state', 'commands', 'ui'])(
   'the topics of %s import each other in no circle, not even types',
   (layer) => {
     const topics = Map.groupBy(
