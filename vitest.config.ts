@@ -21,11 +21,7 @@ const shared = {
 };
 
 /** What draws: Ink is loaded for it, which takes longer than most other tests. */
-const drawn = [
-  'test/ui/**/*.test.{ts,tsx}',
-  'test/views/**/*.test.{ts,tsx}',
-  'test/helpers/**/*.test.{ts,tsx}',
-];
+const drawn = ['test/ui/**/*.test.{ts,tsx}', 'test/views/**/*.test.{ts,tsx}', 'test/helpers/**/*.test.{ts,tsx}'];
 
 /**
  * Left to `test:e2e`, so that the tests one runs all day take less than three minutes: what waits for supervisors and calls of

@@ -3,9 +3,7 @@
 import('../dist/talos-tui.js').catch((error) => {
   const isUnbuilt = error.code === 'ERR_MODULE_NOT_FOUND';
   process.stderr.write(
-    isUnbuilt
-      ? 'talos-tui is not built yet: run `npm ci && npm run build` in its folder.\n'
-      : `${error.stack}\n`
+    isUnbuilt ? 'talos-tui is not built yet: run `npm ci && npm run build` in its folder.\n' : `${error.stack}\n`
   );
   process.exit(isUnbuilt ? 64 : 70);
 });

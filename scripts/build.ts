@@ -108,10 +108,7 @@ writeFileSync('dist/manual.js', `export default ${JSON.stringify(manual)};`);
 /** esbuild leaves only regular expressions with other characters. One of them, and V8 keeps the whole file with two bytes each. */
 for (const file of globSync('dist/*.js')) {
   const text = readFileSync(file, 'utf8');
-  const escaped = text.replace(
-    /[^\0-\x7f]/g,
-    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
+  const escaped = text.replace(/[^\0-\x7f]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
   if (escaped !== text) writeFileSync(file, escaped);
 }
 const inputs = [metafile, others].flatMap((one) => Object.keys(one.inputs));

@@ -68,8 +68,7 @@ function checkPackageManagers(name: string, source: string, options: readonly st
 function checkFormula(): void {
   const formula = readFileSync(join(release, 'talos-tui.rb'), 'utf8');
   const [sum = ''] = run('sha256sum', [archive]).split(' ');
-  if (!formula.includes(`sha256 "${sum}"`))
-    throw new Error('the formula has the checksum of another archive');
+  if (!formula.includes(`sha256 "${sum}"`)) throw new Error('the formula has the checksum of another archive');
   run('tar', ['--extract', '--file', archive]);
   const source = join(folder, 'package');
   const packed = run('npm', ['pack', '--silent', '--ignore-scripts'], source).trim();
@@ -80,8 +79,7 @@ function checkFormula(): void {
   for (const shell of ['bash', 'zsh', 'fish']) {
     if (run(program, ['completion', shell]) === '') throw new Error(`no completion for ${shell}`);
   }
-  if (!run(program, ['--demo', '--once']).includes('ryzen'))
-    throw new Error('the practice cluster is not there');
+  if (!run(program, ['--demo', '--once']).includes('ryzen')) throw new Error('the practice cluster is not there');
 }
 
 /** The Debian package, and the executable alone in a folder, on a new Debian. */

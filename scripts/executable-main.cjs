@@ -20,8 +20,7 @@ const sourceOf = (url) =>
 
 registerHooks({
   resolve(specifier, context, next) {
-    const isOurs =
-      specifier.startsWith(root) || (specifier.startsWith('./') && context.parentURL?.startsWith(root));
+    const isOurs = specifier.startsWith(root) || (specifier.startsWith('./') && context.parentURL?.startsWith(root));
     if (!isOurs) return next(specifier, context);
     return { url: new URL(specifier, context.parentURL).href, format: 'module', shortCircuit: true };
   },

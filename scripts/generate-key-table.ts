@@ -6,12 +6,7 @@ import { bindingFor, bindings } from '../source/ui/keys/keymap.ts';
 
 const path = new URL('../source/config/key-table.ts', import.meta.url);
 
-const rowOf = ({
-  name = '-',
-  keys,
-  focus,
-  yields,
-}: Pick<Binding, 'name' | 'keys' | 'focus' | 'yields'>): string =>
+const rowOf = ({ name = '-', keys, focus, yields }: Pick<Binding, 'name' | 'keys' | 'focus' | 'yields'>): string =>
   [
     name,
     keys.map((key) => (key === ' ' ? 'space' : key)).join(' '),

@@ -29,8 +29,7 @@ function compare(name: string, write: () => string): Generated {
 function main(): void {
   const stale = generate().filter((file) => file.stale);
   if (process.argv.includes('--check')) {
-    for (const { path } of stale)
-      process.stderr.write(`${path} is stale: run node scripts/generate-schema.ts\n`);
+    for (const { path } of stale) process.stderr.write(`${path} is stale: run node scripts/generate-schema.ts\n`);
     process.exitCode = stale.length === 0 ? 0 : 1;
     return;
   }

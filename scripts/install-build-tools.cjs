@@ -17,10 +17,7 @@ function install() {
 
 /** npm deletes its clone after the build. It puts the package into this folder, which it has made before. */
 function replaceLinkToClone() {
-  const folder = path.join(
-    execFileSync('npm', ['root', '--global'], { encoding: 'utf8' }).trim(),
-    'talos-tui',
-  );
+  const folder = path.join(execFileSync('npm', ['root', '--global'], { encoding: 'utf8' }).trim(), 'talos-tui');
   if (!lstatSync(folder, { throwIfNoEntry: false })?.isSymbolicLink()) return;
   rmSync(folder);
   mkdirSync(folder);

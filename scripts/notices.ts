@@ -13,9 +13,7 @@ const folderOf = (file: string): string | undefined => /^.*node_modules\/(?:@[^/
 
 /** Its licence in full. A package without such a file names its licence and its author only. */
 function noticeOf(folder: string): string {
-  const { name, version, license, author }: Package = JSON.parse(
-    readFileSync(join(folder, 'package.json'), 'utf8'),
-  );
+  const { name, version, license, author }: Package = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
   const file = readdirSync(folder).find((one) => /^licen[cs]e(\.|$)/i.test(one));
   const by = typeof author === 'string' ? author : author?.name;
   const text = file ? readFileSync(join(folder, file), 'utf8') : `Licence: ${license}\nAuthor: ${by}`;

@@ -15,9 +15,7 @@ const escapeKey = '\x1b';
 function cellsOf(terminal: Terminal): Shot['rows'] {
   return terminal
     .screen()
-    .map((_text, row) =>
-      Array.from({ length: columns }, (_column, column) => terminal.cell(column, row) ?? []).flat(),
-    );
+    .map((_text, row) => Array.from({ length: columns }, (_column, column) => terminal.cell(column, row) ?? []).flat());
 }
 
 function save(file: string, svg: string): void {

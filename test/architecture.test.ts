@@ -19,14 +19,10 @@ const rows: readonly Row[] = [...page.matchAll(/^\| `([^`]+)` \|.*\|([^|]*)\|([^
   }),
 );
 
-const files = readdirSync('source', { recursive: true, encoding: 'utf8' }).filter((file) =>
-  /\.tsx?$/.test(file),
-);
+const files = readdirSync('source', { recursive: true, encoding: 'utf8' }).filter((file) => /\.tsx?$/.test(file));
 const imports = /^(?:import|export)\b[^;'"`]*?\bfrom '([^']+)'|\bimport\('([^']+)'\)/gm;
 const importsOf = (file: string): readonly string[] =>
-  [...readFileSync(join('source', file), 'utf8').matchAll(imports)].map(
-    ([, name, loaded]) => name ?? loaded ?? '',
-  );
+  [...readFileSync(join('source', file), 'utf8').matchAll(imports)].map(([, name, loaded]) => name ?? loaded ?? '');
 const topOf = (file: string): string => file.split(sep)[0] ?? '';
 const packageOf = (name: string): string => (name.startsWith('node:') ? 'node' : (name.split('/')[0] ?? ''));
 
@@ -63,9 +59,7 @@ describe('the folders of the architecture page', () => {
 
   it('start processes only where the page says so', () => {
     const starting = new Set(
-      files
-        .filter((file) => importsOf(file).some((name) => /child_process|execa|node-pty/.test(name)))
-        .map(topOf),
+      files.filter((file) => importsOf(file).some((name) => /child_process|execa|node-pty/.test(name))).map(topOf),
     );
     expect([...starting].sort()).toEqual(['export', 'jump', 'run-step', 'talosctl']);
   });
@@ -73,11 +67,9 @@ describe('the folders of the architecture page', () => {
 
 /** Types count as well, but a lazy `import()` does not. */
 const staticImports = (file: string): readonly string[] =>
-  [
-    ...readFileSync(join('source', file), 'utf8').matchAll(
-      /^(?:import|export) [^;'"`]*?\bfrom '(\.[^']+)'/gm,
-    ),
-  ].map(([, name = '']) => normalize(join(dirname(file), name)));
+  [...readFileSync(join('source', file), 'utf8').matchAll(/^(?:import|export) [^;'"`]*?\bfrom '(\.[^']+)'/gm)].map(
+    ([, name = '']) => normalize(join(dirname(file), name)),
+  );
 
 /** The names that are in a circle, or need one that is. */
 function inCircles(needs: ReadonlyMap<string, readonly string[]>): readonly string[] {
@@ -99,8 +91,7 @@ it('no files import each other in a circle, not even types', () => {
 const wiring = /^commands\/(?:(?:all|arguments|help|main|options)\.ts|completion\/)/;
 
 /** "domain/doctor"; the files at the root of a layer are one topic. */
-const topicOf = (file: string): string =>
-  wiring.test(file) ? 'commands/all' : dirname(file).split(sep, 2).join('/');
+const topicOf = (file: string): string => (wiring.test(file) ? 'commands/all' : dirname(file).split(sep, 2).join('/'));
 
 it.each(['domain', 'state', 'commands', 'ui'])(
   'the topics of %s import each other in no circle, not even types',

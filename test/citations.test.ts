@@ -20,8 +20,7 @@ it('comments cite pages and headings that exist', () => {
     ].map(([, page = '', heading]) => ({ file, page, heading })),
   );
   const wrong = cited.filter(
-    ({ page, heading }) =>
-      !existsSync(page) || (heading !== undefined && !headingsOf(page).includes(heading)),
+    ({ page, heading }) => !existsSync(page) || (heading !== undefined && !headingsOf(page).includes(heading)),
   );
   expect(wrong).toEqual([]);
   expect(cited.length).toBeGreaterThan(20);

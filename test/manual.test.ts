@@ -23,8 +23,7 @@ describe('the generated parts are up to date (otherwise: npm run docs)', () => {
 
 describe('the manual', () => {
   /** As `wc -w` counts them. */
-  const wordsIn = (...files: readonly string[]): number =>
-    files.map(read).join('\n').trim().split(/\s+/).length;
+  const wordsIn = (...files: readonly string[]): number => files.map(read).join('\n').trim().split(/\s+/).length;
 
   it('stays short: move details to docs/dev', () => {
     expect(wordsIn('README.md')).toBeLessThanOrEqual(550);
@@ -90,9 +89,7 @@ describe('the manual', () => {
   it('has a line for every problem of the doctor, every check and every tab', () => {
     const page = read('docs/troubleshooting.md');
     expect([...findingNames, ...checkIds].filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
-    expect(Object.values(tabTitles).filter((tab) => !read('docs/screen.md').includes(`| ${tab} |`))).toEqual(
-      [],
-    );
+    expect(Object.values(tabTitles).filter((tab) => !read('docs/screen.md').includes(`| ${tab} |`))).toEqual([]);
   });
 });
 

@@ -19,9 +19,7 @@ it('source/ matches only words of other programs, each with its source', () => {
   const files = readdirSync('source', { recursive: true, encoding: 'utf8' }).filter(
     (file) => /\.tsx?$/.test(file) && !file.startsWith('simulator'),
   );
-  const found = findMatchedWords(
-    new Map(files.map((file) => [file, readFileSync(join('source', file), 'utf8')])),
-  );
+  const found = findMatchedWords(new Map(files.map((file) => [file, readFileSync(join('source', file), 'utf8')])));
   const uncited = found.filter(({ words }) => !cited.has(words));
   expect(uncited.map(({ file, line, words }) => `source/${file}:${line}: ${words}`)).toEqual([]);
   expect(found.length).toBeGreaterThan(100);

@@ -21,8 +21,7 @@ export function keyReference(): string {
     const screen = group.startsWith('deploy:') ? 'deploy' : 'cluster';
     const id = ({ name, keys }: Binding): string => `${screen} ${name ?? group} ${keys[0]}`;
     const all = bindings.filter(
-      (binding) =>
-        (binding.name || complete.includes(group)) && groupsOf(binding).some((one) => one === group),
+      (binding) => (binding.name || complete.includes(group)) && groupsOf(binding).some((one) => one === group),
     );
     const shared = all
       .filter((binding) => listed.has(id(binding)))

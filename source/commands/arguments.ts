@@ -59,9 +59,7 @@ function refuseOptionsOfOthers(command: AnyCommand, values: object): void {
     const owners = commands.filter((one) => Object.hasOwn(one.options, option));
     if (owners.length > 0 && !Object.hasOwn(command.options, option)) {
       const alone = Object.hasOwn(view.options, option) ? 'without a command, or ' : '';
-      const names = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(
-        owners.map(({ name }) => name),
-      );
+      const names = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(owners.map(({ name }) => name));
       throw usage(`--${option} works only ${alone}with the command ${names}`);
     }
   }

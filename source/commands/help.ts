@@ -1,13 +1,6 @@
 import { wrapWords } from '../text/width.ts';
 import { commands } from './all.ts';
-import {
-  type CommandGroup,
-  type HelpPage,
-  type Option,
-  type Options,
-  ownOptions,
-  withSubcommands,
-} from './command.ts';
+import { type CommandGroup, type HelpPage, type Option, type Options, ownOptions, withSubcommands } from './command.ts';
 import { examples } from './examples.ts';
 import { sharedOptions } from './options.ts';
 import { view } from './view/command.ts';
@@ -22,8 +15,7 @@ function row(term: string, text: string): string {
   const [first = '', ...more] = wrapWords(text, width - column);
   const start = `  ${term}`;
   // A term that is too long for its column gets a line of its own.
-  const head =
-    start.length < column - 1 ? [`${start.padEnd(column)}${first}`] : [start, ' '.repeat(column) + first];
+  const head = start.length < column - 1 ? [`${start.padEnd(column)}${first}`] : [start, ' '.repeat(column) + first];
   return [...head, ...more.map((line) => ' '.repeat(column) + line)].join('\n');
 }
 
@@ -48,8 +40,7 @@ const titles: Readonly<Record<CommandGroup, string>> = {
   setup: 'Setup',
 };
 
-const commandRow = ({ name, words = '', summary }: HelpPage): string =>
-  row(`${name} ${words}`.trim(), summary);
+const commandRow = ({ name, words = '', summary }: HelpPage): string => row(`${name} ${words}`.trim(), summary);
 
 /** A heading with its lines and an empty one; nothing without lines. */
 const section = (title: string, lines: readonly string[]): readonly string[] =>
@@ -104,9 +95,7 @@ function commandHelp(page: HelpPage): string {
   return [
     ...wrapWords(`talos-tui ${name}: ${summary}`, width),
     '',
-    ...section('Usage', [
-      `  talos-tui ${[name, words, '[OPTIONS]'].filter((word) => word !== '').join(' ')}`,
-    ]),
+    ...section('Usage', [`  talos-tui ${[name, words, '[OPTIONS]'].filter((word) => word !== '').join(' ')}`]),
     ...(details?.split('\n') ?? []).flatMap((paragraph) => [...wrapWords(paragraph, width), '']),
     ...section('Subcommands', subcommands.map(commandRow)),
     ...section('Options', optionRows(ownOptions(page))),

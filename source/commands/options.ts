@@ -90,9 +90,7 @@ const isBare = (word: string, next: string | undefined): boolean =>
 
 /** Whether this word is the value of the option before it, which parseArgs would not see. */
 const isValueOf = (option: string, word: string): boolean =>
-  timeOptions.includes(option)
-    ? /^-\d/.test(word)
-    : option === '--demo' && demoNames.some((name) => name === word);
+  timeOptions.includes(option) ? /^-\d/.test(word) : option === '--demo' && demoNames.some((name) => name === word);
 
 /**
  * Rewrites what parseArgs cannot express: `--demo` with or without its value, `--folder` at the end of the line or before an

@@ -12,9 +12,7 @@ export function usage(message: string, hint?: string): AppError {
 
 /** The same error; if it points to the help, then to that of this command. @param name - null without a command */
 export function pointingToHelp(error: AppError, name: string | null): AppError {
-  return error instanceof SeeHelp && name !== null
-    ? usage(error.message, `see talos-tui ${name} --help`)
-    : error;
+  return error instanceof SeeHelp && name !== null ? usage(error.message, `see talos-tui ${name} --help`) : error;
 }
 
 /** `-n a,b -n c` is three nodes, as with talosctl. */
@@ -34,11 +32,7 @@ export function refuseWords(command: string, words: readonly string[], hint: str
 }
 
 /** @throws AppError `configuration` for a value that is not one of these. */
-export function oneOf<T extends string>(
-  option: string,
-  given: string | undefined,
-  known: readonly T[],
-): T | null {
+export function oneOf<T extends string>(option: string, given: string | undefined, known: readonly T[]): T | null {
   if (given === undefined) return null;
   const found = known.find((one) => one === given);
   if (found === undefined) throw usage(`--${option} takes ${known.join(', ')}`);

@@ -51,12 +51,8 @@ function splitByTrust(value: ConfigInput): { allowed: ConfigInput; needTrust: st
     else if (!keysWithoutTrust.some((free) => free.startsWith(`${key}.`))) needTrust.push(key);
     else {
       const inner = Object.entries(entry as object);
-      allowed[key] = Object.fromEntries(
-        inner.filter(([name]) => keysWithoutTrust.includes(`${key}.${name}`)),
-      );
-      needTrust.push(
-        ...inner.map(([name]) => `${key}.${name}`).filter((dotted) => !keysWithoutTrust.includes(dotted)),
-      );
+      allowed[key] = Object.fromEntries(inner.filter(([name]) => keysWithoutTrust.includes(`${key}.${name}`)));
+      needTrust.push(...inner.map(([name]) => `${key}.${name}`).filter((dotted) => !keysWithoutTrust.includes(dotted)));
     }
   }
   return { allowed, needTrust };

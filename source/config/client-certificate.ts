@@ -1,11 +1,4 @@
-import {
-  createPrivateKey,
-  generateKeyPairSync,
-  type KeyObject,
-  randomBytes,
-  sign,
-  X509Certificate,
-} from 'node:crypto';
+import { createPrivateKey, generateKeyPairSync, type KeyObject, randomBytes, sign, X509Certificate } from 'node:crypto';
 import { AppError } from '../text/errors.ts';
 
 /*
@@ -27,8 +20,7 @@ const skewMs = 5 * 60_000;
 function der(tag: number, ...parts: readonly Uint8Array[]): Buffer {
   const content = Buffer.concat(parts);
   const { length } = content;
-  const size =
-    length < 0x80 ? [length] : length < 0x100 ? [0x81, length] : [0x82, length >> 8, length & 0xff];
+  const size = length < 0x80 ? [length] : length < 0x100 ? [0x81, length] : [0x82, length >> 8, length & 0xff];
   return Buffer.concat([Buffer.from([tag, ...size]), content]);
 }
 
@@ -41,8 +33,7 @@ function partsOf(value: Buffer): readonly Buffer[] {
     return [start, start + (more === 0 ? first : value.readUIntBE(at + 2, more))];
   };
   const parts: Buffer[] = [];
-  for (let [at] = bounds(0); at < value.length; at = bounds(at)[1])
-    parts.push(value.subarray(at, bounds(at)[1]));
+  for (let [at] = bounds(0); at < value.length; at = bounds(at)[1]) parts.push(value.subarray(at, bounds(at)[1]));
   return parts;
 }
 
@@ -85,19 +76,13 @@ const encoded = (pem: string): string => Buffer.from(pem).toString('base64');
 /** @throws AppError `configuration`, without anything of the key in it */
 function openAuthority({ crt, key }: TalosKeyPair) {
   const refused = (why: string): AppError =>
-    new AppError(
-      'configuration',
-      `the Talos CA in these secrets ${why}`,
-      'Use an intact copy of the secrets.',
-    );
+    new AppError('configuration', `the Talos CA in these secrets ${why}`, 'Use an intact copy of the secrets.');
   let certificate: X509Certificate;
   let privateKey: KeyObject;
   try {
     certificate = new X509Certificate(Buffer.from(crt, 'base64'));
     // Talos gives an ordinary PKCS #8 key a label of its own.
-    privateKey = createPrivateKey(
-      Buffer.from(key, 'base64').toString().replaceAll('ED25519 PRIVATE', 'PRIVATE'),
-    );
+    privateKey = createPrivateKey(Buffer.from(key, 'base64').toString().replaceAll('ED25519 PRIVATE', 'PRIVATE'));
   } catch {
     throw refused('is not a valid certificate with a key');
   }
@@ -113,11 +98,7 @@ function openAuthority({ crt, key }: TalosKeyPair) {
  * @param now - in ms since the epoch
  * @throws AppError `configuration` if the CA cannot sign
  */
-export function signClientCertificate(
-  authority: TalosKeyPair,
-  roles: readonly string[],
-  now: number,
-): TalosKeyPair {
+export function signClientCertificate(authority: TalosKeyPair, roles: readonly string[], now: number): TalosKeyPair {
   const { issuer, privateKey, algorithm } = openAuthority(authority);
   const own = generateKeyPairSync('ed25519');
   const signed = sequence(

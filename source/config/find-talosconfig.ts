@@ -68,10 +68,7 @@ export async function findTalosconfig(places: Places, names: TalosconfigNames): 
 }
 
 /** The talosconfig of `--talosconfig` alone: the practice cluster must never find a real one. */
-export async function findNamedTalosconfig(
-  places: Places,
-  flag: string | undefined,
-): Promise<FoundTalosconfig> {
+export async function findNamedTalosconfig(places: Places, flag: string | undefined): Promise<FoundTalosconfig> {
   if (!flag) return { file: null, lookedFor: [{ place: '--talosconfig', found: 'not given' }] };
   return { file: await readNamed(places, flag, '--talosconfig', []), lookedFor: [] };
 }

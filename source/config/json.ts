@@ -104,9 +104,7 @@ class JsonReader {
   private string(): string {
     const found = this.take(text);
     if (found !== null) return JSON.parse(found);
-    return this.fail(
-      'this string is not closed on its line, or has a control character or an unknown \\ sequence',
-    );
+    return this.fail('this string is not closed on its line, or has a control character or an unknown \\ sequence');
   }
 
   private skipBlank(): void {

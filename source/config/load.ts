@@ -95,17 +95,10 @@ async function configFile(path: string, text: string, fromWorkingDirectory: bool
     : 'Fix it. `talos-tui docs configuration` lists every key and its values.';
   if ('problem' in parsed) {
     const { line, column, what } = parsed.problem;
-    throw new AppError(
-      'configuration',
-      `${name} is not valid JSON:\nline ${line}, column ${column}: ${what}`,
-      hint,
-    );
+    throw new AppError('configuration', `${name} is not valid JSON:\nline ${line}, column ${column}: ${what}`, hint);
   }
   // Most users have no such file: what checks one is loaded with the first.
-  const [{ configSchema }, { describeProblems }] = await Promise.all([
-    import('./schema.ts'),
-    import('./problems.ts'),
-  ]);
+  const [{ configSchema }, { describeProblems }] = await Promise.all([import('./schema.ts'), import('./problems.ts')]);
   const checked = configSchema.safeParse(parsed.value);
   if (!checked.success) {
     const lines = describeProblems(checked.error.issues, parsed.value);

@@ -31,9 +31,7 @@ const currentOf = (text: string): string => String(parseDocument(text).get('cont
 /** The context of this cluster: the one that is named, else the current one, else any other; null if there is none. */
 function oldContext(text: string, authority: string, named: string | null): string | null {
   const own = (contextsOf(text) ?? []).filter((name) => authorityOf(text, name) === authority);
-  return (
-    own.find((name) => name === (named ?? currentOf(text))) ?? (named === null ? (own[0] ?? null) : null)
-  );
+  return own.find((name) => name === (named ?? currentOf(text))) ?? (named === null ? (own[0] ?? null) : null);
 }
 
 /** @throws AppError `configuration` if they are unknown: a guess could turn a reader into an admin */

@@ -31,8 +31,7 @@ export function showValue(value: unknown): string {
  */
 export const addressPattern = /^[A-Za-z0-9_:[][A-Za-z0-9_.:%[\]/-]{0,254}$/;
 /** The same in words. */
-export const addressRule =
-  'an address or a host name (letters, digits and . : - _ % / [ ], not starting with -)';
+export const addressRule = 'an address or a host name (letters, digits and . : - _ % / [ ], not starting with -)';
 
 /**
  * A user and a host for ssh; the host comes after the last "@". Never an option, and nothing that a shell
@@ -71,11 +70,7 @@ export function cleanAddresses(entries: readonly string[], from: string): string
 /** @throws AppError `configuration` if talosctl could misread the name. */
 export function checkContextName(name: string, from: string): void {
   if (contextPattern.test(name)) return;
-  throw new AppError(
-    'configuration',
-    `${from}: ${showValue(name)} is not ${contextRule}.`,
-    'Rename the context.',
-  );
+  throw new AppError('configuration', `${from}: ${showValue(name)} is not ${contextRule}.`, 'Rename the context.');
 }
 
 /**

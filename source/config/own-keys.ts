@@ -1,8 +1,7 @@
 import { type OwnKeys, withOwnKeys } from '../domain/own-keys.ts';
 import { keyTable } from './key-table.ts';
 
-const words = (text = ''): readonly string[] =>
-  text.split(' ').map((word) => (word === 'space' ? ' ' : word));
+const words = (text = ''): readonly string[] => text.split(' ').map((word) => (word === 'space' ? ' ' : word));
 
 const table = keyTable
   .trim()
@@ -46,8 +45,7 @@ export function keyMistakes(own: OwnKeys): readonly (readonly [string, string])[
   const others = clashes(own);
   return Object.entries(own).flatMap(([name, key]) => {
     const found = `found "${key}", which`;
-    if (leaving.includes(key ?? ''))
-      return [[name, `${found} always quits or goes back; choose another key`]];
+    if (leaving.includes(key ?? '')) return [[name, `${found} always quits or goes back; choose another key`]];
     const taken = others.get(name);
     if (!taken) return [];
     const why = taken.has(null)
@@ -67,9 +65,7 @@ const names = new Map([
   ['del', 'delete'],
   ['pgup', 'pageup'],
   ['pgdn', 'pagedown'],
-  ...['enter', 'escape', 'tab', 'backtab', 'backspace', 'delete', 'home', 'end', 'pageup', 'pagedown'].map(
-    same,
-  ),
+  ...['enter', 'escape', 'tab', 'backtab', 'backspace', 'delete', 'home', 'end', 'pageup', 'pagedown'].map(same),
   ...['up', 'down', 'left', 'right'].map(same),
 ]);
 
@@ -93,14 +89,10 @@ function character(typed: string, hasShift: boolean, hasCtrl: boolean): string |
 export function readKey(written: string): string | null {
   const text = written.trim();
   const modifiers = /^(?:(?:ctrl|alt|shift)[+-](?=.))*/i.exec(text)?.[0] ?? '';
-  const [hasCtrl, hasAlt, hasShift] = ['ctrl', 'alt', 'shift'].map((one) =>
-    modifiers.toLowerCase().includes(one),
-  );
+  const [hasCtrl, hasAlt, hasShift] = ['ctrl', 'alt', 'shift'].map((one) => modifiers.toLowerCase().includes(one));
   const last = text.slice(modifiers.length);
   const isCharacter = /^[\p{L}\p{N}\p{P}\p{S}]\p{M}*$/u.test(last);
-  const base = isCharacter
-    ? character(last, hasShift === true, hasCtrl === true)
-    : names.get(last.toLowerCase());
+  const base = isCharacter ? character(last, hasShift === true, hasCtrl === true) : names.get(last.toLowerCase());
   if (!base) return null;
   const shift = hasShift && !isCharacter ? 'shift+' : '';
   const key = `${hasCtrl ? 'ctrl+' : ''}${hasAlt ? 'alt+' : ''}${shift}${base}`;

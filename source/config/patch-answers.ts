@@ -27,8 +27,7 @@ export function answerStore(places: Places, named: string | null): AnswerStore {
     !fromWorkingDirectory || (await trustIn(places, folder, text)) === 'trusted';
   const keyIn = (file: ConfigFile | null, folder: string): string =>
     Object.keys(file?.value.configPatches ?? {}).find(
-      (key) =>
-        file && path.resolve(expandPath(key, file.folder, places.homeDirectory)) === path.resolve(folder),
+      (key) => file && path.resolve(expandPath(key, file.folder, places.homeDirectory)) === path.resolve(folder),
     ) ?? folder;
   return {
     async read(folder) {
@@ -38,10 +37,7 @@ export function answerStore(places: Places, named: string | null): AnswerStore {
     async keep(folder, answers) {
       const file = await find();
       if (file && !(await isObeyed(file)))
-        throw new AppError(
-          'configuration',
-          `./config.json is not trusted: read it, then run ${talosTuiLine('trust')}`,
-        );
+        throw new AppError('configuration', `./config.json is not trusted: read it, then run ${talosTuiLine('trust')}`);
       const configPatches = { ...file?.value.configPatches, [keyIn(file, folder)]: answers };
       const text = withJsonKey(file?.text ?? '{}\n', 'configPatches', configPatches);
       // It may be a link into the user's dotfiles.

@@ -34,11 +34,7 @@ export function createFile(path: string, fill: Fill): Promise<void> {
   return writeBeside(path, fill, (temporary) => renameToNew(temporary, path));
 }
 
-async function writeBeside(
-  path: string,
-  fill: Fill,
-  putInPlace: (temporary: string) => Promise<void>,
-): Promise<void> {
+async function writeBeside(path: string, fill: Fill, putInPlace: (temporary: string) => Promise<void>): Promise<void> {
   // Not the file's own name with a suffix, because that could be too long.
   const temporary = join(dirname(path), `.talos-tui-${randomUUID()}`);
   const file = await open(temporary, 'wx', 0o600);

@@ -32,11 +32,7 @@ export async function readTextFile(path: string, most = mostMebibytes): Promise<
  * @throws AppError `configuration` when it is there and cannot be read, is no ordinary file (a pipe would be
  *   empty for talosctl, which reads the talosconfig again), is too large or is not text.
  */
-export async function readConfigurationFile(
-  path: string,
-  what: string,
-  most = mostMebibytes,
-): Promise<string | null> {
+export async function readConfigurationFile(path: string, what: string, most = mostMebibytes): Promise<string | null> {
   const found = await readTextFile(path, most);
   if (found === null || 'text' in found) return found?.text ?? null;
   const message = `The ${what} ${sanitizeLine(path)} cannot be read: ${found.problem}.`;

@@ -192,8 +192,7 @@ async function readTalosconfigThere(
   context: ContextChoice | null,
 ): Promise<Own | null> {
   const jumpHost = jumpHostOf(flags, config, context?.name ?? null);
-  if (!readThere || !jumpHost || jumpHost.talosconfig === null || flags.talosconfig !== undefined)
-    return null;
+  if (!readThere || !jumpHost || jumpHost.talosconfig === null || flags.talosconfig !== undefined) return null;
   const { path, text } = await readThere(jumpHost);
   return { talosconfig: readTalosconfig(path, text, context), lookedFor: [], jumpHost };
 }

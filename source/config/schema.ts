@@ -46,12 +46,7 @@ const poll = z.strictObject({
     90,
     'Seconds between refreshes of stage and readiness. A Talos event triggers a refresh at once. While events cannot be received, this interval is a third as long.',
   ),
-  services: seconds(
-    1,
-    day,
-    90,
-    'Seconds between refreshes of the services. Talos events affect it in the same way.',
-  ),
+  services: seconds(1, day, 90, 'Seconds between refreshes of the services. Talos events affect it in the same way.'),
   kubernetes: seconds(
     1,
     day,
@@ -90,15 +85,8 @@ const logs = z.strictObject({
     .min(1)
     .max(1024)
     .default(16)
-    .describe(
-      'Memory for the lines of all open logs, in megabytes (10^6 bytes). The oldest lines are dropped first.',
-    ),
-  tailLines: z
-    .int()
-    .min(1)
-    .max(100_000)
-    .default(500)
-    .describe('Number of earlier lines shown when a log is opened.'),
+    .describe('Memory for the lines of all open logs, in megabytes (10^6 bytes). The oldest lines are dropped first.'),
+  tailLines: z.int().min(1).max(100_000).default(500).describe('Number of earlier lines shown when a log is opened.'),
 });
 
 const minor = matching(/^[1-9]\d*\.(0|[1-9]\d*)$/, 'a minor version, e.g. "1.13"');
@@ -108,10 +96,9 @@ const stableVersion = matching(/^v\d+(\.(0|[1-9]\d*)){2}$/, 'a version, e.g. "v1
 const release = z
   .strictObject({
     minor: minor.describe('The Talos minor version, e.g. "1.13".'),
-    latest: matching(
-      /^v\d+(\.(0|[1-9]\d*)){2}(-[0-9A-Za-z.-]+)?$/,
-      'a version of this minor, e.g. "v1.13.9"',
-    ).describe('Its latest patch, e.g. "v1.13.9".'),
+    latest: matching(/^v\d+(\.(0|[1-9]\d*)){2}(-[0-9A-Za-z.-]+)?$/, 'a version of this minor, e.g. "v1.13.9"').describe(
+      'Its latest patch, e.g. "v1.13.9".',
+    ),
     tagged: matching(/^\d{4}-\d{2}-\d{2}$/, 'a day, e.g. "2026-08-18"')
       .exactOptional()
       .describe('The release date of that patch, e.g. "2026-08-18".'),
@@ -224,10 +211,7 @@ const notify = z.strictObject({
     .boolean()
     .default(true)
     .describe('Notify when the health of a node or of etcd has changed for more than a few seconds.'),
-  questions: z
-    .boolean()
-    .default(true)
-    .describe('Notify when an upgrade or another run waits for your answer.'),
+  questions: z.boolean().default(true).describe('Notify when an upgrade or another run waits for your answer.'),
   pause: seconds(0, day, 60, 'The minimum number of seconds between health notifications.'),
 });
 
@@ -244,12 +228,7 @@ const jumpHost = z.strictObject({
   destination: matching(jumpDestinationPattern, 'a user and a host, e.g. "user@host"').describe(
     'The SSH destination, e.g. "user@host", or a Host from your ssh configuration. Required in jumpHost.',
   ),
-  port: z
-    .int()
-    .min(1)
-    .max(65_535)
-    .optional()
-    .describe('The port. Default: the one in your ssh configuration.'),
+  port: z.int().min(1).max(65_535).optional().describe('The port. Default: the one in your ssh configuration.'),
   talosctlPath: matching(/^[A-Za-z0-9_./~][A-Za-z0-9_./~+-]*$/, 'a path (letters, digits and . _ / ~ + -)')
     .default('talosctl')
     .describe('The talosctl program on the jump host.'),
@@ -284,16 +263,12 @@ export const configSchema = z
     $schema: z
       .string()
       .optional()
-      .describe(
-        'The schema of this file, for your editor. It also marks the file as a config.json for talos-tui.',
-      ),
+      .describe('The schema of this file, for your editor. It also marks the file as a config.json for talos-tui.'),
     nodes: z
       .array(address)
       .min(1)
       .optional()
-      .describe(
-        'The nodes, as addresses or host names. Default: the nodes in the talosconfig, plus discovered nodes.',
-      ),
+      .describe('The nodes, as addresses or host names. Default: the nodes in the talosconfig, plus discovered nodes.'),
     endpoints: z
       .array(address)
       .min(1)

@@ -57,12 +57,7 @@ async function isTrustedIn(
  *
  * @throws AppError `configuration` when the list cannot be written.
  */
-async function trustTexts(
-  places: Places,
-  list: TrustList,
-  folder: string,
-  texts: readonly string[],
-): Promise<void> {
+async function trustTexts(places: Places, list: TrustList, folder: string, texts: readonly string[]): Promise<void> {
   const folders = await readList(places, list);
   const [first = '', ...others] = texts.map(sha256);
   folders.set(await realpath(folder), { sha256: first, ...(others.length > 0 && { others }) });
@@ -109,18 +104,13 @@ function textsOf(command: readonly string[]): readonly string[] {
   const [program, flag, ...files] = command;
   const hasFiles = files.length > 0 && !files.some((one) => one.startsWith('-'));
   const parts =
-    program === 'sops' && flag === '--decrypt' && hasFiles
-      ? files.map((file) => [program, flag, file])
-      : [command];
+    program === 'sops' && flag === '--decrypt' && hasFiles ? files.map((file) => [program, flag, file]) : [command];
   return parts.map((one) => JSON.stringify(one));
 }
 
 /** Whether the user has allowed this very command in this folder. */
-export const isCommandTrusted = async (
-  places: Places,
-  folder: string,
-  command: readonly string[],
-): Promise<boolean> => (await isTrustedIn(places, list, folder, textsOf(command))) === true;
+export const isCommandTrusted = async (places: Places, folder: string, command: readonly string[]): Promise<boolean> =>
+  (await isTrustedIn(places, list, folder, textsOf(command))) === true;
 
 /**
  * Allows it, replacing what was allowed there before. @throws AppError `configuration` when the list cannot

@@ -13,8 +13,7 @@ export const etcdServiceOf = ({ facts }: NodeRecord): Service | undefined =>
   lastValue(facts.services)?.find(({ id }) => id === 'etcd');
 
 /** True if the services were read, and etcd is listed but not running. */
-export const isEtcdOff = (node: NodeRecord): boolean =>
-  (etcdServiceOf(node)?.state ?? 'Running') !== 'Running';
+export const isEtcdOff = (node: NodeRecord): boolean => (etcdServiceOf(node)?.state ?? 'Running') !== 'Running';
 
 /** Without data, etcd tries to join others for 30 minutes (`EtcdJoinTimeout`) and then fails. A bootstrap is still accepted. */
 export const hasGivenUpJoining = ({ state, message }: Service): boolean =>

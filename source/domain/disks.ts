@@ -140,9 +140,7 @@ export function viewDisks(readings: DiskReadings): readonly DiskView[] {
         ?.filter(({ path, parent }) => (parent ?? path) === disk.path)
         .toSorted((a, b) => compareNames(a.path, b.path));
       // A whole disk is listed next to its partitions. The partitions already show its content.
-      const parts = own?.filter(
-        ({ parent, content }) => parent !== null || (own.length === 1 && content !== null),
-      );
+      const parts = own?.filter(({ parent, content }) => parent !== null || (own.length === 1 && content !== null));
       const health = readings.health?.find(({ id }) => id === disk.id);
       return {
         ...disk,
@@ -169,5 +167,4 @@ export function isTroubled({ name, phase, error }: VolumeStatus): boolean {
 }
 
 /** A container has no disk of its own, so Talos waits for META there without end. */
-export const isNeverThere = (node: NodeRecord, { name }: VolumeStatus): boolean =>
-  name === 'META' && isContainer(node);
+export const isNeverThere = (node: NodeRecord, { name }: VolumeStatus): boolean => name === 'META' && isContainer(node);

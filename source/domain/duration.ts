@@ -8,8 +8,7 @@ export const day = 24 * hour;
 export function durationText(ms: number): string {
   const whole = Math.max(0, Math.round(ms / second)) * second;
   if (whole < minute) return `${whole / second} s`;
-  const [big, bigWord, small, smallWord] =
-    whole < hour ? [minute, 'min', second, 's'] : [hour, 'h', minute, 'min'];
+  const [big, bigWord, small, smallWord] = whole < hour ? [minute, 'min', second, 's'] : [hour, 'h', minute, 'min'];
   const rest = Math.floor((whole % big) / small);
   return `${Math.floor(whole / big)} ${bigWord}${rest > 0 ? ` ${rest} ${smallWord}` : ''}`;
 }
@@ -34,9 +33,7 @@ export function usualTime(durationsMs: readonly number[], work: keyof typeof usu
   if (durationsMs.length === 0) return `usually ${usualTimes[work]}`;
   const [shortest, longest] = [Math.min(...durationsMs), Math.max(...durationsMs)].map(durationText);
   if (durationsMs.length === 1) return `the last node took ${shortest}`;
-  return shortest === longest
-    ? `earlier nodes took ${shortest} each`
-    : `earlier nodes took ${shortest} to ${longest}`;
+  return shortest === longest ? `earlier nodes took ${shortest} each` : `earlier nodes took ${shortest} to ${longest}`;
 }
 
 /**

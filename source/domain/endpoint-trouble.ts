@@ -4,14 +4,7 @@ import type { Failure, FailureKind } from './failure.ts';
 import type { NodeRecord } from './node.ts';
 
 /** Problems of a single endpoint: another one may work. An expired certificate, in contrast, affects all endpoints. */
-const ofOneKinds: readonly FailureKind[] = [
-  'no-route',
-  'refused',
-  'timeout',
-  'name',
-  'unavailable',
-  'certificate',
-];
+const ofOneKinds: readonly FailureKind[] = ['no-route', 'refused', 'timeout', 'name', 'unavailable', 'certificate'];
 
 const kubernetesPort = /:6443\/*$/;
 /**
@@ -23,8 +16,7 @@ const checkIt = (): string =>
   `check the endpoint: --endpoints ADDRESS, or permanently \`${talosctlLine('config', 'endpoint', 'ADDRESS…')}\``;
 
 /** False for an endpoint that is used as a node because none was named. */
-const isNamed = ({ sources }: Pick<NodeRecord, 'sources'>): boolean =>
-  sources.some((source) => source !== 'endpoint');
+const isNamed = ({ sources }: Pick<NodeRecord, 'sources'>): boolean => sources.some((source) => source !== 'endpoint');
 
 /**
  * The message if no endpoint works.
@@ -46,9 +38,7 @@ export function endpointTrouble(
     return { kind, message: what, hint: `set it to ${hostOf(kubernetes)}, without a port: Talos uses 50000` };
   }
   const who =
-    tried.length === 1
-      ? `endpoint ${tried[0]} not reachable`
-      : `no endpoint reachable (${tried.length} tried)`;
+    tried.length === 1 ? `endpoint ${tried[0]} not reachable` : `no endpoint reachable (${tried.length} tried)`;
   if (!nodes.some(isNamed)) {
     return { kind, message: `${who}, and no nodes are set: ${message}`, hint: nameThem() };
   }

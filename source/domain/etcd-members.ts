@@ -2,14 +2,7 @@ import { hostOf } from './address.ts';
 import { awaitsData, etcdServiceOf, hasNoEtcdYet } from './bootstrap.ts';
 import { type EtcdMember, type EtcdSummary, freshStatus, memberIdOf, memberName } from './etcd.ts';
 import { isNotAllowed, type Loaded, lastValue } from './loaded.ts';
-import {
-  type EtcdAlarm,
-  type EtcdStatus,
-  type NodeRecord,
-  nodeName,
-  roleOfNode,
-  triesUntilUnhealthy,
-} from './node.ts';
+import { type EtcdAlarm, type EtcdStatus, type NodeRecord, nodeName, roleOfNode, triesUntilUnhealthy } from './node.ts';
 
 /** State of a member. `not known`: there is no evidence either way, or the view of etcd is incomplete. */
 export type MemberStanding = 'healthy' | 'unhealthy' | 'not known' | 'not allowed' | 'reading';
@@ -82,15 +75,12 @@ function ownStanding(node: NodeRecord, { summary }: Known): Standing {
   const status = freshStatus(node);
   if (status === null) return hasNoEtcdYet(node) ? notStarted : silent;
   const trouble = status.errors[0] ?? (status.leaderId === null ? 'sees no leader' : null);
-  return trouble === null
-    ? { standing: 'not known', reason: 'responds' }
-    : { standing: 'unhealthy', reason: trouble };
+  return trouble === null ? { standing: 'not known', reason: 'responds' } : { standing: 'unhealthy', reason: trouble };
 }
 
 /** A control plane that is missing from the member list, if that was read. */
 function strangerStanding(id: string | null, node: NodeRecord): Standing {
-  if (id === null)
-    return { standing: 'unhealthy', reason: 'is not an etcd member', label: 'not an etcd member' };
+  if (id === null) return { standing: 'unhealthy', reason: 'is not an etcd member', label: 'not an etcd member' };
   // The node's status and the member list were not read at the same moment: it may have just joined.
   return freshStatus(node) === null
     ? { standing: 'unhealthy', reason: 'is no longer an etcd member', label: 'no longer an etcd member' }
@@ -102,8 +92,7 @@ function standingOf(id: string | null, node: NodeRecord | null, known: Known): S
   const condition = members?.find((one) => one.id === id);
   if (condition?.healthy) return { standing: 'healthy', reason: null };
   // A member that has started and reports no status.
-  const isSilent =
-    !(node && freshStatus(node)) && known.members.some((one) => one.id === id && one.hostname !== '');
+  const isSilent = !(node && freshStatus(node)) && known.members.some((one) => one.id === id && one.hostname !== '');
   if (condition && isSilent) return { ...silent, standing: 'unhealthy' };
   if (condition) return { standing: 'unhealthy', reason: condition.reason };
   if (node === null) return { standing: 'not known', reason: 'has no known node' };
@@ -127,12 +116,7 @@ function nameOf(
   return own ?? (node === null ? (member?.hosts[0] ?? id ?? '') : nodeName(node));
 }
 
-function viewOf(
-  id: string | null,
-  member: EtcdMember | undefined,
-  node: NodeRecord | null,
-  known: Known,
-): MemberView {
+function viewOf(id: string | null, member: EtcdMember | undefined, node: NodeRecord | null, known: Known): MemberView {
   const { leaderId, alarms } = known.summary;
   const status = node && lastValue(node.facts.etcdStatus);
   const fresh = node && freshStatus(node);
@@ -201,10 +185,7 @@ const byFitness: readonly ((view: MemberView) => boolean)[] = [
  * The member to use for cluster-wide etcd commands and snapshots: the preferred one unless another is fitter, otherwise
  * the first of the fittest. A learner may lag far behind. undefined if no member can be asked.
  */
-export function memberToAsk(
-  views: readonly MemberView[],
-  preferred: MemberView | undefined,
-): MemberView | undefined {
+export function memberToAsk(views: readonly MemberView[], preferred: MemberView | undefined): MemberView | undefined {
   const voters = views.filter(({ address, role }) => address !== null && role !== 'learner');
   const fittest = byFitness.map((isFit) => voters.filter(isFit)).find((fit) => fit.length > 0) ?? [];
   return fittest.find(({ key }) => key === preferred?.key) ?? fittest[0];

@@ -20,8 +20,7 @@ export function etcdWords(etcd: EtcdSummary): EtcdWords {
   }
   const voters = members.length - (learners ?? 0);
   const besides = learners ? ` + ${learners} learner${learners === 1 ? '' : 's'}` : '';
-  if (!quorum.held)
-    return { text: `no quorum: ${lostQuorum(etcd, voters, quorum.needed)}`, gravity: 'grave' };
+  if (!quorum.held) return { text: `no quorum: ${lostQuorum(etcd, voters, quorum.needed)}`, gravity: 'grave' };
   const few = tooFewRead(etcd);
   if (few !== null) return { text: few, gravity: 'warning' };
   const healthy = `${healthyVoters} of ${voters} member${voters === 1 ? '' : 's'} healthy${besides}`;
@@ -35,8 +34,7 @@ function lostQuorum({ members, healthyVoters, list }: EtcdSummary, voters: numbe
   const leaderless = (members ?? []).filter(
     ({ learner, problem }) => !learner && (problem === 'leaderless' || problem === 'electing'),
   ).length;
-  if (leaderless === 0 || healthyVoters !== 0)
-    return `${healthyVoters} of ${voters} healthy, ${needed} needed`;
+  if (leaderless === 0 || healthyVoters !== 0) return `${healthyVoters} of ${voters} healthy, ${needed} needed`;
   // The known control planes may be more or fewer than the members.
   if (list !== 'read') return `${leaderless} running without a leader, member list unknown`;
   return `${leaderless} of ${voters} running, ${leaderless < needed ? `${needed} needed` : 'but no leader'}`;
@@ -61,8 +59,7 @@ export const unnamedCorruption =
 
 /** Then no member can give the others good data. */
 export const isCorruptEverywhere = ({ members, alarms }: EtcdSummary): boolean =>
-  members?.every(({ id }) => alarms?.some(({ alarm, memberId }) => alarm === 'CORRUPT' && memberId === id)) ??
-  false;
+  members?.every(({ id }) => alarms?.some(({ alarm, memberId }) => alarm === 'CORRUPT' && memberId === id)) ?? false;
 
 export const corruptEverywhere =
   'No member is known to have intact data, so do not reset one to make it join again. Restore a snapshot from before the alarm.';

@@ -122,8 +122,7 @@ export function freshStatus(node: NodeRecord): EtcdStatus | null {
 /** True for a responding node that is, or may be, a control plane. */
 function mayTell(node: NodeRecord): boolean {
   const role = roleOfNode(node);
-  const mayRunEtcd =
-    role === 'controlplane' || (role === null && node.facts.machineType.status === 'loading');
+  const mayRunEtcd = role === 'controlplane' || (role === null && node.facts.machineType.status === 'loading');
   return mayRunEtcd && node.contact.failures < triesUntilUnhealthy;
 }
 
@@ -213,10 +212,7 @@ const lostJumpHost = (node: NodeRecord | undefined): Failure | null =>
   node && isSilent(node) && node.contact.error?.kind === 'jump-host' ? node.contact.error : null;
 
 /** Everything known about etcd from the nodes' own statuses and the member list. */
-export function summarizeEtcd(
-  nodes: readonly NodeRecord[],
-  listed: Loaded<readonly EtcdMember[]>,
-): EtcdSummary {
+export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<readonly EtcdMember[]>): EtcdSummary {
   const list = lastValue(listed);
   const nodeOf = new Map(nodes.map((node) => [keyOf(node, list), node]));
   const statuses = nodes.map(freshStatus).filter((status) => status !== null);
@@ -259,9 +255,7 @@ export function summarizeEtcd(
   const voters = conditions.filter((member) => !member.learner);
   const healthyVoters = voters.filter((member) => member.healthy).length;
   const quorum = quorumOf(voters.length, healthyVoters);
-  const readVoters = voters.filter(
-    ({ id }) => (nodeOf.get(id)?.contact.failures ?? 0) < triesUntilUnhealthy,
-  ).length;
+  const readVoters = voters.filter(({ id }) => (nodeOf.get(id)?.contact.failures ?? 0) < triesUntilUnhealthy).length;
   // There is no leader without a quorum: the others are up, and only not reachable from here.
   const isLed = seesLeaderNow(nodes) && readVoters < quorum.needed;
   return {
@@ -305,12 +299,8 @@ function statusError(nodes: readonly NodeRecord[]): Failure | null {
     return { kind: 'unavailable', message: awaitsBootstrapWords, hint: bootstrapHint() };
   }
   const controlPlanes = nodes.filter((node) => roleOfNode(node) === 'controlplane');
-  const refused = controlPlanes.map((node) =>
-    node.contact.failures > 0 ? null : errorOf(node.facts.etcdStatus),
-  );
-  const silent = controlPlanes.map(({ contact }) =>
-    contact.failures >= triesUntilUnhealthy ? contact.error : null,
-  );
+  const refused = controlPlanes.map((node) => (node.contact.failures > 0 ? null : errorOf(node.facts.etcdStatus)));
+  const silent = controlPlanes.map(({ contact }) => (contact.failures >= triesUntilUnhealthy ? contact.error : null));
   return [...refused, ...silent].find((error) => error !== null) ?? null;
 }
 

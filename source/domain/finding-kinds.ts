@@ -39,15 +39,7 @@ const noAccess = ['talosconfig', 'access'] as const;
 const away = [...noAccess, 'maintenance', 'other-secrets', 'stuck', 'not-responding'] as const;
 const disks = ['disk', 'file-system'] as const;
 const hardware = [...disks, 'hardware', 'network-card'] as const;
-const resources = [
-  'address-overlap',
-  'clock',
-  'disk-full',
-  'volume',
-  'link',
-  'out-of-memory',
-  'memory',
-] as const;
+const resources = ['address-overlap', 'clock', 'disk-full', 'volume', 'link', 'out-of-memory', 'memory'] as const;
 const basics = [...hardware, ...resources, 'kernel', 'dns', 'task', 'controller', 'diagnostic'] as const;
 const start = [...basics, 'image-pull'] as const;
 const etcdFaults = ['etcd-split', 'etcd-data', 'etcd-peers'] as const;
@@ -99,33 +91,13 @@ const table = {
     ...lasting,
   }),
   extension: row('degraded', 'warn', 'wait', 'ignore', {
-    causes: [
-      'stuck',
-      ...disks,
-      'volume',
-      'task',
-      'controller',
-      'clock',
-      'link',
-      'dns',
-      'service',
-      'extension',
-    ],
+    causes: ['stuck', ...disks, 'volume', 'task', 'controller', 'clock', 'link', 'dns', 'service', 'extension'],
     normalWhile: 'booting',
   }),
   'boot-default': row('degraded', 'guard', 'ignore', 'ignore'),
   'old-version': row('degraded', 'ignore', 'wait', 'ignore'),
   service: row('degraded', 'warn', 'wait', 'ignore', {
-    causes: [
-      'stuck',
-      ...start,
-      'service',
-      'extension',
-      'bootstrap',
-      ...etcdFaults,
-      'etcd-quorum',
-      'etcd-slow',
-    ],
+    causes: ['stuck', ...start, 'service', 'extension', 'bootstrap', ...etcdFaults, 'etcd-quorum', 'etcd-slow'],
     normalWhile: 'reconfigured',
   }),
   bootstrap: row('unhealthy', 'guard', 'wait', 'ignore'),
@@ -162,16 +134,7 @@ const table = {
     causes: [...etcd, 'static-pods', 'virtual-ip', 'service', ...away, 'unknown'],
   }),
   'api-access': row('degraded', 'warn', 'ignore', 'ignore', {
-    causes: [
-      'setting',
-      ...start,
-      ...etcd,
-      'static-pods',
-      'virtual-ip',
-      'api-down',
-      'service',
-      'kubelet-certificate',
-    ],
+    causes: ['setting', ...start, ...etcd, 'static-pods', 'virtual-ip', 'api-down', 'service', 'kubelet-certificate'],
     normalWhile: 'booting',
   }),
   'kubelet-certificate': row('degraded', 'ignore', 'ignore', 'ignore', {

@@ -183,9 +183,7 @@ export function nodeAssessment(node: NodeRecord): Assessment {
   const { contact, facts } = node;
   if (isSilent(node)) {
     const isOurs = contact.error !== null && isOfTheView(contact.error);
-    const reasons = [
-      { key: 'contact', short: 'not responding', text: contact.error?.message ?? 'is not responding' },
-    ];
+    const reasons = [{ key: 'contact', short: 'not responding', text: contact.error?.message ?? 'is not responding' }];
     return { health: isOurs ? 'unknown' : 'unhealthy', reasons };
   }
   const status = lastValue(facts.machineStatus);

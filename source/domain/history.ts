@@ -75,8 +75,7 @@ function endOf(outcome: string): PastChange['end'] {
   return /^(?:exit code \d|not started: )/.test(outcome) ? 'failed' : 'unknown';
 }
 
-const isAddressing = (word: string | undefined): boolean =>
-  ['-e', '-n', '--nodes', '--endpoints'].includes(word ?? '');
+const isAddressing = (word: string | undefined): boolean => ['-e', '-n', '--nodes', '--endpoints'].includes(word ?? '');
 
 /** Every value of `--flag VALUE` and `--flag=VALUE`. */
 const valuesOf = (words: readonly string[], flag: string): readonly string[] =>
@@ -169,9 +168,7 @@ function requestIn([method, path = '', body = '']: readonly string[]): Meaning |
 }
 
 function commandIn(line: AuditLine): Meaning {
-  const words = line.what
-    .slice(1)
-    .filter((word, at, all) => !isAddressing(word) && !isAddressing(all[at - 1]));
+  const words = line.what.slice(1).filter((word, at, all) => !isAddressing(word) && !isAddressing(all[at - 1]));
   const deed = deedIn(words, line);
   return {
     ...deed,
@@ -232,10 +229,7 @@ export function machineFinder(nodes: readonly NodeRecord[]): (address: string) =
  * machine whose address another one has now, and old lines about an address that is not listed, because those may be from another
  * cluster of the same name.
  */
-export function placeChanges(
-  changes: readonly PastChange[],
-  nodes: readonly NodeRecord[],
-): readonly PastChange[] {
+export function placeChanges(changes: readonly PastChange[], nodes: readonly NodeRecord[]): readonly PastChange[] {
   const machineAt = machineFinder(nodes);
   const byId = new Map(nodes.map((node) => [identityOf(node), node]));
   return changes.flatMap((change): PastChange[] => {

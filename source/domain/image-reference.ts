@@ -46,8 +46,7 @@ export function parseImage(text: string): ImageReference | null {
   // Docker's rule: a first part with a dot or a port, or "localhost", is a registry.
   const hasRegistry = /[.:]/.test(first) || first === 'localhost';
   if (hasRegistry && !registryPattern.test(first)) return null;
-  const [, repository, tag = null, digest = null] =
-    remainder.exec(hasRegistry ? text.slice(slash + 1) : text) ?? [];
+  const [, repository, tag = null, digest = null] = remainder.exec(hasRegistry ? text.slice(slash + 1) : text) ?? [];
   if (repository === undefined) return null;
   return { registry: hasRegistry ? first : null, repository, tag, digest };
 }

@@ -103,8 +103,7 @@ export function nextBootOf(
   { upgrade }: Installations,
 ): NextBoot | null {
   if (defaultVersion === null) {
-    const isOpen =
-      upgrade !== null && compareVersions(upgrade.version, running) > 0 && isFirstBootAfter(upgrade);
+    const isOpen = upgrade !== null && compareVersions(upgrade.version, running) > 0 && isFirstBootAfter(upgrade);
     return isOpen ? { version: upgrade.version, state: 'default unknown' } : null;
   }
   if (defaultVersion === running) return null;

@@ -99,12 +99,7 @@ const mostNear = 32;
 const isReachable = ({ contact, sources }: NodeRecord): boolean =>
   contact.state === 'answering' || sources.includes('endpoint');
 
-function isSame(
-  node: NodeRecord,
-  said: Announcement,
-  lists: Lists,
-  { shared }: Pick<AddressHints, 'shared'>,
-): boolean {
+function isSame(node: NodeRecord, said: Announcement, lists: Lists, { shared }: Pick<AddressHints, 'shared'>): boolean {
   const identity = identityOf(node);
   if (said.nodeId && identity) return said.nodeId === identity;
   if (said.memberId && memberIdOf(node, lists.etcdMembers) === said.memberId) return true;
@@ -161,17 +156,10 @@ function isTaken(
 }
 
 /** The machine has left: it came only from the lists, is no longer in any of them and does not respond. */
-function hasLeft(
-  node: NodeRecord,
-  said: readonly Announcement[],
-  lists: Lists,
-  hints: AddressHints,
-): boolean {
+function hasLeft(node: NodeRecord, said: readonly Announcement[], lists: Lists, hints: AddressHints): boolean {
   const onlyListed = node.sources.every((source) => listSources.includes(source));
   if (!onlyListed || node.contact.failures < triesUntilUnhealthy || !lists.members) return false;
-  return !said.some(
-    (announcement) => mayBeOf(node, announcement) && isSame(node, announcement, lists, hints),
-  );
+  return !said.some((announcement) => mayBeOf(node, announcement) && isSame(node, announcement, lists, hints));
 }
 
 const listSources: readonly NodeSource[] = ['members', 'etcd', 'kubernetes'];

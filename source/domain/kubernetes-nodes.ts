@@ -57,9 +57,7 @@ export function onlyInKubernetes({ kubernetes, members, etcdMembers }: Lists): r
     ...(members ?? []).flatMap(({ hostname, addresses }) => [hostname, ...addresses].map(hostOf)),
     ...(etcdMembers ?? []).flatMap(({ hostname, hosts }) => [hostname, ...hosts].map(hostOf)),
   ]);
-  return kubernetes.filter(
-    ({ name, addresses }) => ![name, ...addresses].some((one) => listed.has(hostOf(one))),
-  );
+  return kubernetes.filter(({ name, addresses }) => ![name, ...addresses].some((one) => listed.has(hostOf(one))));
 }
 
 /**

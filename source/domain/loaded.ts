@@ -30,12 +30,7 @@ export function isNotAllowed(loaded: Loaded<unknown>): boolean {
 }
 
 /** The next state after a successful read. Keeps the object if the value is unchanged. */
-export function withValue<T>(
-  previous: Loaded<T>,
-  value: T,
-  at: number,
-  same: (a: T, b: T) => boolean,
-): Loaded<T> {
+export function withValue<T>(previous: Loaded<T>, value: T, at: number, same: (a: T, b: T) => boolean): Loaded<T> {
   if (previous.status === 'ok' && same(previous.value, value)) return previous;
   return { status: 'ok', value, at };
 }

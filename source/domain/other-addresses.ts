@@ -48,9 +48,7 @@ export function keptAddresses(
   const hasNetwork = (one: string): boolean => !one.endsWith(one.includes(':') ? '/128' : '/32');
   const isKept = listed.some(
     ({ address, link }) =>
-      hostOf(address) === host &&
-      !isOfMany(link, platform) &&
-      (hasNetwork(address) || ofOneMachine.test(link)),
+      hostOf(address) === host && !isOfMany(link, platform) && (hasNetwork(address) || ofOneMachine.test(link)),
   );
   const hosts = ofKubelet.map(hostOf);
   return isKept || hosts.includes(host) ? [host] : hosts;
@@ -72,10 +70,7 @@ function hostsBy<T>(
 }
 
 /** Finds them by the machine's node id, etcd member id and Kubernetes name. One book serves many machines. */
-export function addressBook(
-  nodes: readonly NodeRecord[],
-  lists: Lists,
-): (node: NodeRecord) => OtherAddresses {
+export function addressBook(nodes: readonly NodeRecord[], lists: Lists): (node: NodeRecord) => OtherAddresses {
   const hints = addressHints(nodes, lists);
   const used = new Map(nodes.map((node) => [hostOf(node.address), identityOf(node)]));
   const discovered = hostsBy(
@@ -113,8 +108,7 @@ export function addressBook(
       ),
       hints,
     );
-    const isAnothers = (one: string): boolean =>
-      identity !== null && (used.get(one) ?? identity) !== identity;
+    const isAnothers = (one: string): boolean => identity !== null && (used.get(one) ?? identity) !== identity;
     const alone = others.filter((one) => !isVirtual(one) && !isAnothers(one));
     const isCertain = isAddress(host) && !isDoubtful;
     return {

@@ -13,17 +13,12 @@ const loopback = /^(127\.|::1$)/;
  * @param members - the cluster's own list of machines, of which `nodes` may be a part. Call this only if the list was
  * read
  */
-export function isForeignEndpoint(
-  endpoint: string,
-  nodes: readonly NodeRecord[],
-  members: readonly Member[],
-): boolean {
+export function isForeignEndpoint(endpoint: string, nodes: readonly NodeRecord[], members: readonly Member[]): boolean {
   const host = hostOf(endpoint);
   if (!isAddress(host) || loopback.test(host)) return false;
   const isListed = members.some(({ addresses }) => addresses.some((address) => hostOf(address) === host));
   return (
-    !isListed &&
-    !nodes.some(({ address, announced }) => hostOf(address) === host || announced.addresses.includes(host))
+    !isListed && !nodes.some(({ address, announced }) => hostOf(address) === host || announced.addresses.includes(host))
   );
 }
 
@@ -51,9 +46,7 @@ export function endpointsInstead(
   if (!isAddress(host) || loopback.test(host) || !lists.etcdMembers) return [];
   const isMember = lists.etcdMembers.some(({ hosts }) => hosts.some((one) => hostOf(one) === host));
   if (isMember) return [];
-  const able = nodes.filter(
-    (node) => node.contact.state === 'answering' && roleOfNode(node) === 'controlplane',
-  );
+  const able = nodes.filter((node) => node.contact.state === 'answering' && roleOfNode(node) === 'controlplane');
   const isOfNode = nodes.some((node) => hostOf(node.address) === host && !addressesOf(node).isVirtual);
   if (isOfNode) return [];
   return [...new Set(able.flatMap((node) => addressesOf(node).own ?? []))]

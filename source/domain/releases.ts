@@ -41,9 +41,7 @@ export interface ReleaseTable {
 }
 
 /** An extension of the release table in config.json: a newer patch or a new minor. `latest` is a version of `minor`. */
-interface ReleaseExtension
-  extends Pick<Release, 'minor' | 'latest'>,
-    Partial<Omit<Release, 'minor' | 'latest'>> {}
+interface ReleaseExtension extends Pick<Release, 'minor' | 'latest'>, Partial<Omit<Release, 'minor' | 'latest'>> {}
 
 type Row = readonly [
   minor: string,
@@ -105,10 +103,7 @@ export function latestStable(table: ReleaseTable, minor: string): string | null 
   if (!isStable(latest)) return null;
   if (!isWithdrawn(table, latest)) return latest;
   // Patches are numbered without gaps.
-  const before = Array.from(
-    { length: parse(latest)?.patch ?? 0 },
-    (_, patch) => `v${minorOf(latest)}.${patch}`,
-  );
+  const before = Array.from({ length: parse(latest)?.patch ?? 0 }, (_, patch) => `v${minorOf(latest)}.${patch}`);
   return before.findLast((version) => !isWithdrawn(table, version)) ?? null;
 }
 

@@ -16,14 +16,10 @@ export interface SchematicChange {
 }
 
 /** The change for a node that runs this schematic. It has no edits if the node has already got the result. */
-export function changeFor(
-  changes: readonly SchematicChange[],
-  schematic: string | null,
-): SchematicChange | null {
+export function changeFor(changes: readonly SchematicChange[], schematic: string | null): SchematicChange | null {
   const isResult = schematic !== null && changes.some(({ to }) => to === schematic);
   return (
-    changes.find(({ from }) => from === schematic) ??
-    (isResult ? { from: schematic, to: schematic, edits: [] } : null)
+    changes.find(({ from }) => from === schematic) ?? (isResult ? { from: schematic, to: schematic, edits: [] } : null)
   );
 }
 
@@ -50,9 +46,7 @@ export function extensionName(name: string): string {
 
 /** The names of the extensions that these edits add, or of those that they remove. */
 export const editedExtensions = (edits: readonly SchematicEdit[], isAdded: boolean): readonly string[] =>
-  edits
-    .filter((one) => one.kind === 'extension' && one.isAdded === isAdded)
-    .map(({ name }) => extensionName(name));
+  edits.filter((one) => one.kind === 'extension' && one.isAdded === isAdded).map(({ name }) => extensionName(name));
 
 /** The extensions of a node after these edits. A name may be followed by its version. */
 export function extensionsAfterEdits(
@@ -61,10 +55,7 @@ export function extensionsAfterEdits(
 ): readonly string[] {
   const removed = editedExtensions(edits, false);
   const names = extensions.map((one) => one.replace(/ .*/, ''));
-  return [
-    ...names.filter((name) => !removed.includes(extensionName(name))),
-    ...editedExtensions(edits, true),
-  ];
+  return [...names.filter((name) => !removed.includes(extensionName(name))), ...editedExtensions(edits, true)];
 }
 
 /** E.g. "add iscsi-tools, remove the kernel argument nomodeset". */

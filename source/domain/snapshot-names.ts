@@ -19,8 +19,7 @@ function suffixOf(owner: Pick<SnapshotOwner, 'key'>): string {
 /** "2026-12-21T08-20-06.123Z": names sort by time. */
 const exactTime = (at: number): string => new Date(at).toISOString().replaceAll(':', '-');
 
-const startOf = ({ name }: SnapshotOwner, at: number): string =>
-  `etcd-${name}-${exactTime(at).replace(/\.\d+/, '')}`;
+const startOf = ({ name }: SnapshotOwner, at: number): string => `etcd-${name}-${exactTime(at).replace(/\.\d+/, '')}`;
 
 /** The changes that save a snapshot first. Its name says so, which tells it from those that users save. */
 export type SnapshotOccasion = 'replace' | 'wipe';
@@ -70,8 +69,7 @@ const ofRun = /-(?:apply|reboot|shutdown|rollback|reset|upgrade|v\d+\.\d+\.\d+[\
 
 /** Null for a name that this program did not make. */
 export function readSnapshotName(file: string): SnapshotName | null {
-  const [, name, hour, minute, second, revision, fingerprint = null, before, unfinished] =
-    pattern.exec(file) ?? [];
+  const [, name, hour, minute, second, revision, fingerprint = null, before, unfinished] = pattern.exec(file) ?? [];
   const at = Date.parse(`${hour}:${minute}:${second}`);
   if (name === undefined || Number.isNaN(at)) return null;
   const kind = unfinished ? 'unfinished' : revision === undefined ? 'single' : 'backup';
@@ -88,8 +86,7 @@ export function readSnapshotName(file: string): SnapshotName | null {
 }
 
 /** Talos calls the context of `config new` "ROLE@CLUSTER", e.g. "etcd:backup@homelab" (v1alpha1_server.go). */
-export const withoutRole = (context: string): string =>
-  context.replace(/^(?:admin|operator|reader|etcd:backup)@/, '');
+export const withoutRole = (context: string): string => context.replace(/^(?:admin|operator|reader|etcd:backup)@/, '');
 
 /** The same prefix in the names of files that were named after such a context. */
 const roleInFile = /^(?:admin|operator|reader|etcd-backup)-/;

@@ -14,8 +14,7 @@ export function outOf(count: number, total: number, noun: string): string {
 }
 
 /** Returns " and 3 more", or nothing if the count is zero or less. */
-export const andMore = (count: number, separator = ' '): string =>
-  count > 0 ? `${separator}and ${count} more` : '';
+export const andMore = (count: number, separator = ' '): string => (count > 0 ? `${separator}and ${count} more` : '');
 
 /** Returns the first `max` lines, and one more line that counts the rest. */
 export const limitLines = (lines: readonly string[], max: number): string[] =>

@@ -4,13 +4,7 @@ import { expandPath, type Places, stateFolder } from '../config/paths.ts';
 import { createFile, isThere, makePrivateFolder, replaceFile } from '../config/private-file.ts';
 import { clipboardSequence } from '../terminal/clipboard.ts';
 import { fileWords, shownPath } from '../text/file-words.ts';
-import {
-  createOpener,
-  type ExportedLines,
-  type OpenerOptions,
-  type ProgramKind,
-  writeLines,
-} from './open-lines.ts';
+import { createOpener, type ExportedLines, type OpenerOptions, type ProgramKind, writeLines } from './open-lines.ts';
 
 const countLines = (count: number): string => `${count} line${count === 1 ? '' : 's'}`;
 
@@ -29,8 +23,7 @@ async function saveLines(places: Places, typed: string, lines: ExportedLines): P
   const shown = shownPath(path, places.homeDirectory);
   const isTaken = { problem: `not saved, the file already exists: choose a name other than ${shown}` };
   try {
-    if (name.endsWith('/') || (await isFolder(path)))
-      throw Object.assign(new Error(name), { code: 'EISDIR' });
+    if (name.endsWith('/') || (await isFolder(path))) throw Object.assign(new Error(name), { code: 'EISDIR' });
     // Said before a million lines are written, not after.
     if (await isThere(path)) return isTaken;
     let count = 0;

@@ -189,8 +189,7 @@ export function createOpener({ places, temporaryFolder, handOver, start }: Opene
   };
 
   return {
-    open: (program, lines, title, at) =>
-      alone(program, (wanted) => openWanted(program, wanted, lines, title, at)),
+    open: (program, lines, title, at) => alone(program, (wanted) => openWanted(program, wanted, lines, title, at)),
     async edit(path, line) {
       // An editor would create a new file.
       if (!(await isFile(path))) return `not opened: ${sanitizeLine(path)} does not exist`;
@@ -205,20 +204,7 @@ export function createOpener({ places, temporaryFolder, handOver, start }: Opene
 }
 
 /** Programs that take `+NUMBER` for the line to begin at. */
-const placing = new Set([
-  'less',
-  'more',
-  'most',
-  'vi',
-  'vim',
-  'nvim',
-  'view',
-  'nano',
-  'emacs',
-  'kak',
-  'joe',
-  'micro',
-]);
+const placing = new Set(['less', 'more', 'most', 'vi', 'vim', 'nvim', 'view', 'nano', 'emacs', 'kak', 'joe', 'micro']);
 
 /** Programs that take `FILE:NUMBER`; some want an option before it. */
 const placingBehind: Readonly<Record<string, readonly string[]>> = {

@@ -45,10 +45,7 @@ export function createCommandFolder(command: readonly string[], renderer: Render
     const fail = (problem: string): FolderConfiguration => withoutDocuments({ ...its, problem });
     if (name === '' || name.startsWith('-')) return fail('the command needs the host name of the node');
     const program = { file, arguments: words, folder, timeoutMs };
-    const rendered = await renderer.render(
-      { program, state: String(edition), whyFailed: whyAnswerIncomplete },
-      signal,
-    );
+    const rendered = await renderer.render({ program, state: String(edition), whyFailed: whyAnswerIncomplete }, signal);
     if (!('documents' in rendered)) return fail(rendered.reason);
     const { documents } = rendered;
     const facts = factsOf(documents);
@@ -68,10 +65,7 @@ export function createCommandFolder(command: readonly string[], renderer: Render
     const problem = one?.problem;
     if (one && problem !== undefined && problem === other?.problem) {
       const { file } = one;
-      return [
-        ...first,
-        ...others.map(({ address }) => withoutDocuments({ file, addresses: [address], problem })),
-      ];
+      return [...first, ...others.map(({ address }) => withoutDocuments({ file, addresses: [address], problem }))];
     }
     return [...first, ...(await Promise.all(others.map((node) => entryOf(folder, node, signal))))];
   }

@@ -4,12 +4,7 @@ import { mkdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { stringify } from 'yaml';
 import { createFile, replaceFile } from '../config/private-file.ts';
-import {
-  type DeployChoices,
-  endpointUrl,
-  type JoinedCluster,
-  type MachineChoices,
-} from '../domain/deploy/choices.ts';
+import { type DeployChoices, endpointUrl, type JoinedCluster, type MachineChoices } from '../domain/deploy/choices.ts';
 import { type WantedImage, wantedImage } from '../domain/deploy/extensions.ts';
 import type { BareMachine, NamedPatch } from '../domain/deploy/machine.ts';
 import {
@@ -38,10 +33,7 @@ export interface MachineImage extends WantedImage {
 }
 
 /** The images of the chosen machines. */
-export const machineImages = (
-  choices: DeployChoices,
-  machines: readonly BareMachine[],
-): readonly MachineImage[] =>
+export const machineImages = (choices: DeployChoices, machines: readonly BareMachine[]): readonly MachineImage[] =>
   choices.machines.flatMap(({ address, hostname, extensions }) => {
     const machine = machines.find((one) => one.address === address);
     if (!machine) return [];

@@ -15,8 +15,7 @@ const plainText = (value: unknown): string | null =>
 const isControlPlane = ({ documents }: GoodFile): boolean => factsOf(documents).role === 'controlplane';
 
 /** A complete configuration of a control plane has all secrets of its cluster; one that was made for showing has no keys. */
-const hasKeys = ({ documents }: GoodFile): boolean =>
-  Boolean(valueAt(documents, 'v1alpha1', 'machine', 'ca', 'key'));
+const hasKeys = ({ documents }: GoodFile): boolean => Boolean(valueAt(documents, 'v1alpha1', 'machine', 'ca', 'key'));
 
 function fromConfigurations(files: readonly ReadFile[]): SecretsFile | null {
   const all = files.filter(isGood).filter(isControlPlane);

@@ -26,11 +26,7 @@ export const bundleIn = (documents: readonly ConfigurationDocument[]): Bundle =>
 /** The text of a secrets.yaml that talosctl accepts; null if it accepts this bundle as it is. */
 export function acceptedBundle(bundle: Bundle): string | null {
   const { id, secret } = bundle.cluster ?? {};
-  const {
-    aescbcencryptionsecret: aescbc,
-    secretboxencryptionsecret: secretbox,
-    ...others
-  } = bundle.secrets ?? {};
+  const { aescbcencryptionsecret: aescbc, secretboxencryptionsecret: secretbox, ...others } = bundle.secrets ?? {};
   if (id && secret && Boolean(aescbc) !== Boolean(secretbox)) return null;
   return stringify({
     ...bundle,
@@ -51,8 +47,7 @@ const encryption = {
 const discovery = { fields: ['discovery'], kinds: ['DiscoveryServiceConfig'] };
 
 export const configuredClusterId = (documents: readonly ConfigurationDocument[]): unknown =>
-  valueAt(documents, 'v1alpha1', 'cluster', 'id') ??
-  valueAt(documents, 'DiscoveryIdentityConfig', 'clusterID');
+  valueAt(documents, 'v1alpha1', 'cluster', 'id') ?? valueAt(documents, 'DiscoveryIdentityConfig', 'clusterID');
 
 function documentsIn(text: string): readonly ConfigurationDocument[] {
   const read = readDocuments(text);
@@ -75,9 +70,7 @@ export function withBundleSecrets(
     factsOf(made).role === 'controlplane' && !made.some(({ kind }) => encryption.kinds.includes(kind));
   const keys = hasKeyFields ? encryption.fields.map((name) => [name, secrets[name.toLowerCase()]]) : [];
   const cluster = Object.fromEntries(
-    [...keys, ...clusterIn(made)].filter(
-      ([, value]) => value != null && value !== '' && value !== placeholder,
-    ),
+    [...keys, ...clusterIn(made)].filter(([, value]) => value != null && value !== '' && value !== placeholder),
   );
   const kinds = [...identity.kinds, ...encryption.kinds];
   return made
@@ -110,7 +103,5 @@ export function withClusterSecrets(made: string, running: string, hasPlaceholder
     ...own.filter(({ kind }) => !kinds.includes(kind)),
     ...theirs.filter(({ kind }) => kinds.includes(kind)),
   ];
-  return documentsText(
-    documents.map(({ kind, value }) => (kind === 'v1alpha1' ? { ...value, cluster } : value)),
-  );
+  return documentsText(documents.map(({ kind, value }) => (kind === 'v1alpha1' ? { ...value, cluster } : value)));
 }

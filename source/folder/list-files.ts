@@ -119,8 +119,7 @@ const quietMs = 200;
 const mostFolders = 500;
 
 /** What editors put beside a file while they save it. */
-const isPassing = (name: string): boolean =>
-  (isLeftOut(name) && !hiddenFiles.includes(name)) || /~$|^4913$/.test(name);
+const isPassing = (name: string): boolean => (isLeftOut(name) && !hiddenFiles.includes(name)) || /~$|^4913$/.test(name);
 
 /** The folder, and all folders below it that are read. */
 async function foldersIn(top: string): Promise<readonly string[]> {
@@ -171,8 +170,7 @@ export function watchFolder(folder: string, changed: () => void): () => void {
   function add(at: string, only: string | null): boolean {
     try {
       const watcher = watch(at, { persistent: false }, (_event, name) => {
-        if (name === null || (only === null ? !isPassing(name) : [only, path.basename(at)].includes(name)))
-          noticed();
+        if (name === null || (only === null ? !isPassing(name) : [only, path.basename(at)].includes(name))) noticed();
       });
       watcher.on('error', () => watcher.close());
       watchers.push(watcher);

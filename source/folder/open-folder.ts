@@ -123,8 +123,7 @@ async function hasLoosePatches(folder: string, readFiles: FileReader, signal: Ab
   // It is only part of the folder above it.
   if (/[\\/](?:patches|nodes)(?:[\\/][^\\/]+)?$/.test(folder)) return false;
   const list = await listFiles(folder, yamlFile, signal, 2).catch(() => null);
-  const near =
-    list && 'files' in list ? list.files.filter(({ file }) => /^(?:patches[\\/])?[^\\/]+$/.test(file)) : [];
+  const near = list && 'files' in list ? list.files.filter(({ file }) => /^(?:patches[\\/])?[^\\/]+$/.test(file)) : [];
   return patchesAmong(await readFiles(near, signal)).some(isGood);
 }
 
@@ -134,9 +133,7 @@ async function search(
   signal: AbortSignal,
 ): Promise<string | null> {
   if (command) return findUsualFolder(from);
-  const found = await findFolder(from, (folder, levels) =>
-    hasConfigurations(folder, readFiles, signal, levels),
-  );
+  const found = await findFolder(from, (folder, levels) => hasConfigurations(folder, readFiles, signal, levels));
   return found ?? findFolder(from, (folder) => hasLoosePatches(folder, readFiles, signal));
 }
 
@@ -189,11 +186,7 @@ export function openFolder(options: FolderOptions): OpenFolder {
     return { kind: 'read', path, ...(await printed.read(path, cluster, signal)) };
   }
 
-  async function readFilesOf(
-    path: string,
-    cluster: RunningCluster,
-    signal: AbortSignal,
-  ): Promise<FolderReading> {
+  async function readFilesOf(path: string, cluster: RunningCluster, signal: AbortSignal): Promise<FolderReading> {
     const list = await listFiles(path, yamlFile, signal);
     if ('problem' in list) return failed(path, `the folder cannot be read: ${list.problem}`);
     const files = await readFiles(list.files, signal);

@@ -49,8 +49,7 @@ export function likelyTarget(file: string): PatchTarget | null {
 }
 
 /** Whether a folder or file that could not be listed may have patches. */
-export const mayHavePatches = ({ file }: FolderMistake): boolean =>
-  patchTargetOf(`${file}/any`) !== undefined;
+export const mayHavePatches = ({ file }: FolderMistake): boolean => patchTargetOf(`${file}/any`) !== undefined;
 
 export const unknownTarget = (file: string): FolderMistake => ({
   file,
@@ -65,20 +64,14 @@ const isForNode = ({ target }: PatchFile, node: RunningNode): boolean =>
 
 /** The patches for a node, in the order in which they are applied: those for all, for its type, and its own. */
 export function patchesFor(patches: readonly PatchFile[], node: RunningNode): readonly PatchFile[] {
-  const of = (wanted: PatchTarget | null): readonly PatchFile[] =>
-    patches.filter(({ target }) => target === wanted);
+  const of = (wanted: PatchTarget | null): readonly PatchFile[] => patches.filter(({ target }) => target === wanted);
   const own = [...of('all'), ...of(node.role), ...patches.filter((patch) => isForNode(patch, node))];
   return own.sort((one, other) => (one.rank ?? 0) - (other.rank ?? 0));
 }
 
 /** Patches for machines that are not in the cluster. */
-export const forNobody = (
-  patches: readonly PatchFile[],
-  nodes: readonly RunningNode[],
-): readonly PatchFile[] =>
-  patches.filter(
-    (patch) => typeof patch.target === 'object' && !nodes.some((node) => isForNode(patch, node)),
-  );
+export const forNobody = (patches: readonly PatchFile[], nodes: readonly RunningNode[]): readonly PatchFile[] =>
+  patches.filter((patch) => typeof patch.target === 'object' && !nodes.some((node) => isForNode(patch, node)));
 
 /** "/machine/nodeLabels/a~1b" leads to the label "a/b". */
 const stepsOf = (pointer: string): readonly string[] =>
@@ -140,18 +133,14 @@ export function patchText(difference: Difference): { readonly text: string } | {
 const openFile = (): string => `${userKey('open-file', 'o')} opens the file`;
 
 /** The patch that gives the folder what a node has; or why there is none. */
-export function patchForFolder(
-  difference: Difference,
-): { readonly text: string } | { readonly problem: string } {
+export function patchForFolder(difference: Difference): { readonly text: string } | { readonly problem: string } {
   const { kind, folder, node, isSecret } = difference;
   if (kind === 'running')
     return { problem: `this is a version: ${userKey('write-versions', 'v')} writes it into the folder` };
   if (isSecret) return { problem: 'this is a secret: it is not copied' };
   if (node === undefined) return { problem: `the node does not have it: ${openFile()}, to remove it there` };
   const patch = patchText({ ...difference, folder: node, node: folder });
-  return 'problem' in patch
-    ? { problem: `a patch appends to lists: ${openFile()}, to change it there` }
-    : patch;
+  return 'problem' in patch ? { problem: `a patch appends to lists: ${openFile()}, to change it there` } : patch;
 }
 
 /**
@@ -171,11 +160,7 @@ export async function findRefused(
 }
 
 /** The line of the field that talosctl does not know, or of the document that it names. */
-function lineOf(
-  { documents, lineOf: find }: PatchFile,
-  words: string,
-  unknownField: string | null,
-): number | null {
+function lineOf({ documents, lineOf: find }: PatchFile, words: string, unknownField: string | null): number | null {
   const field = unknownField?.split('.') ?? [];
   const document = documents.find((one) => valueAt([one], one.kind, ...field) !== undefined);
   if (field.length > 0 && document) return find(document, field);

@@ -50,8 +50,7 @@ export function plainFolder(
     const target = patchTargetOf(file.file);
     if (target) patches.push({ ...withProblem(file), target });
     else if (target === null && !isGood(file)) lost.push(file.mistake);
-    else if (target === null && isGood(file) && file.documents.some(isOfTalos))
-      lost.push(unknownTarget(file.file));
+    else if (target === null && isGood(file) && file.documents.some(isOfTalos)) lost.push(unknownTarget(file.file));
   }
   const secrets =
     files.filter(hasSecrets).find(({ file }) => !/[\\/]/.test(file)) ??
@@ -171,11 +170,7 @@ async function openFile(
     : closedBy(file, `the output of sops: ${read.reason}`);
 }
 
-export async function openSecrets(
-  folder: PlainFolder,
-  tools: SecretTools,
-  signal: AbortSignal,
-): Promise<Secrets> {
+export async function openSecrets(folder: PlainFolder, tools: SecretTools, signal: AbortSignal): Promise<Secrets> {
   const { file, documents, problem, isAbsent } = folder.secrets;
   if (isAbsent)
     return {

@@ -87,10 +87,7 @@ async function withSecrets<T>(
 function givenIn({ written }: PlainFolder) {
   const { clusterName, endpoint, talosVersion, kubernetesVersion } = written;
   if (!clusterName || !endpoint || !talosVersion || !kubernetesVersion) {
-    throw new AppError(
-      'configuration',
-      'cluster.yaml is incomplete: it needs name, endpoint and both versions',
-    );
+    throw new AppError('configuration', 'cluster.yaml is incomplete: it needs name, endpoint and both versions');
   }
   return { clusterName, endpoint, talosVersion, kubernetesVersion, installImage: 'installer' };
 }
@@ -119,18 +116,12 @@ export const withChecked = <T>(
   });
 
 /** New secrets, or those of the cluster that a control plane with this configuration belongs to. @throws AppError */
-export function generateSecrets(
-  contract: string,
-  controlPlane: string | null,
-  tools: RenderTools,
-): Promise<string> {
+export function generateSecrets(contract: string, controlPlane: string | null, tools: RenderTools): Promise<string> {
   const words = ['gen', 'secrets', '--output-file', '-', '--talos-version', contract];
   const make = (more: readonly string[]): Promise<string> =>
     runTalosctl([...words, ...more], 'the secrets cannot be generated', tools);
   if (controlPlane === null) return make([]);
-  return withPrivateFile('controlplane.yaml', controlPlane, (file) =>
-    make(['--from-controlplane-config', file]),
-  );
+  return withPrivateFile('controlplane.yaml', controlPlane, (file) => make(['--from-controlplane-config', file]));
 }
 
 /** The talosconfig of a cluster, with its one context. @param secrets - the path of the file @throws AppError */

@@ -19,14 +19,7 @@ import { type Subject, subjectOf, wantedWith, withV } from './forms/layer.ts';
 import { contractNotes, contractOf, givenBy, givenWords, withWritten } from './given.ts';
 import { acceptedBundle, bundleIn, withBundleSecrets } from './joining-secrets.ts';
 import { findRefused, forNobody, type PatchFile, patchesFor, refusedPatch } from './patches.ts';
-import {
-  generateCommand,
-  missingPatch,
-  openPatches,
-  openSecrets,
-  type Secrets,
-  type SecretTools,
-} from './plain.ts';
+import { generateCommand, missingPatch, openPatches, openSecrets, type Secrets, type SecretTools } from './plain.ts';
 import { generateSecrets } from './render-machine.ts';
 import { type Rendered, whyRendererFailed } from './renderer.ts';
 import type { Given, NodeAnswer, RunningCluster, RunningNode, WrittenValues } from './running.ts';
@@ -210,8 +203,7 @@ async function otherSecrets(
   const running = documentsText(documents.map(({ value }) => value));
   const making = {
     key: `secrets of the cluster: ${createHash('sha256').update(running).digest('hex')}`,
-    make: () =>
-      generateSecrets(contractOf(documents, null), running, { run, talosctl, signal }).catch(() => null),
+    make: () => generateSecrets(contractOf(documents, null), running, { run, talosctl, signal }).catch(() => null),
     hasFailed: (made: string | null) => made === null,
   };
   const text = await renderer.keep(making, signal);
@@ -285,9 +277,7 @@ export async function renderPlain(
     const inPart: Job['inPart'] = (some, missing, refused) =>
       withoutDocuments({ ...its, ...partOf(folder, node, some, refused), missing });
     const missing = missingIn(folder, own);
-    return missing
-      ? { entry: inPart(own, locked ?? missing), refused: null }
-      : makeWhole({ own, its, role, inPart });
+    return missing ? { entry: inPart(own, locked ?? missing), refused: null } : makeWhole({ own, its, role, inPart });
   }
 
   const made = (await Promise.all(cluster.nodes.map(makeFor))).filter((one) => one !== null);

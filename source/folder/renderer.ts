@@ -39,9 +39,7 @@ export function withTexts<T>(
 ): Promise<T> {
   if (files.length === 0) return use((path) => path);
   return inPrivateFolder(async (place) => {
-    const paths = new Map(
-      files.map(({ path }, index) => [path, join(place, `${index || ''}${basename(path)}`)]),
-    );
+    const paths = new Map(files.map(({ path }, index) => [path, join(place, `${index || ''}${basename(path)}`)]));
     for (const { path, text } of files) await writeFile(paths.get(path) ?? '', text, { mode: 0o600 });
     return use((path) => paths.get(path) ?? path);
   });
@@ -193,9 +191,7 @@ function firstWords(stderr: string, secrets: readonly string[] = []): string | n
       const field = unknownField(text);
       return field === null ? words : `unknown field ${field}`;
     });
-  return isSecretText(hidden)
-    ? 'its message has a secret in it: run it yourself to read it'
-    : clip(hidden, longest);
+  return isSecretText(hidden) ? 'its message has a secret in it: run it yourself to read it' : clip(hidden, longest);
 }
 
 /** What age, GnuPG and others say without a terminal. */

@@ -43,9 +43,7 @@ export const keyMissing = {
 
 /** SOPS, and programs that use it, then list at length what they have tried. */
 export const lacksKey = (stderr: string): boolean =>
-  /0 successful groups required|(?:error getting|failed to get) (?:the )?data key|no identity matched/i.test(
-    stderr,
-  );
+  /0 successful groups required|(?:error getting|failed to get) (?:the )?data key|no identity matched/i.test(stderr);
 
 /** @returns the text of the file, or why it stays encrypted */
 export async function decrypt(

@@ -2,12 +2,7 @@ import path from 'node:path';
 import { talosTuiLine } from '../domain/command-line.ts';
 import { compareConfigurations } from '../domain/drift/compare.ts';
 import type { ConfigurationDocument, Difference } from '../domain/drift/difference.ts';
-import type {
-  FolderConfiguration,
-  FolderMistake,
-  FolderPlace,
-  MissingPart,
-} from '../domain/drift/drift-state.ts';
+import type { FolderConfiguration, FolderMistake, FolderPlace, MissingPart } from '../domain/drift/drift-state.ts';
 import { type ConfigurationFacts, factsOf, valueAt } from '../domain/drift/facts-of.ts';
 import { withLayers } from '../domain/drift/layers.ts';
 import { userKey } from '../domain/own-keys.ts';
@@ -25,10 +20,7 @@ type Field = Pick<Difference, 'kind' | 'name'> & { readonly path: readonly (stri
 const main = (...steps: readonly string[]): Field => ({ kind: 'v1alpha1', name: null, path: steps });
 const document = (kind: string, ...steps: readonly string[]): Field => ({ kind, name: null, path: steps });
 
-const installer = [
-  main('machine', 'install', 'image'),
-  document('UnattendedInstallConfig', 'installer', 'image'),
-];
+const installer = [main('machine', 'install', 'image'), document('UnattendedInstallConfig', 'installer', 'image')];
 const kubelet = [main('machine', 'kubelet', 'image'), document('KubeletConfig', 'image')];
 
 /** A running version has no field of its own: the image decides it. */
@@ -175,13 +167,9 @@ export function wholeConfigurations(listed: readonly ReadFile[]): Entries {
   let isEncrypted = false;
   const files = listed.map(withType);
   const isPatch = ({ file }: ReadFile): boolean => patchTargetOf(file) !== undefined;
-  const broken = files.filter(
-    (file): file is BrokenFile => !isGood(file) && (file.isLikely || isPatch(file)),
-  );
+  const broken = files.filter((file): file is BrokenFile => !isGood(file) && (file.isLikely || isPatch(file)));
   // Some folders have the credentials in one shared file, and the type in that of each machine.
-  const hasBase = files.some(
-    (one) => isGood(one) && hasCredentials(one) && factsOf(one.documents).role === null,
-  );
+  const hasBase = files.some((one) => isGood(one) && hasCredentials(one) && factsOf(one.documents).role === null);
   const entries = files.filter(isGood).flatMap((one): readonly FolderConfiguration[] => {
     const { file, documents } = one;
     const facts = factsOf(documents);
@@ -198,10 +186,7 @@ export function wholeConfigurations(listed: readonly ReadFile[]): Entries {
 }
 
 /** Whether a patch may be for a machine with this file. Nobody knows whom patches with other names are for. */
-function mayBeFor(
-  target: PatchTarget | null,
-  { file, hostname, role, addresses }: FolderConfiguration,
-): boolean {
+function mayBeFor(target: PatchTarget | null, { file, hostname, role, addresses }: FolderConfiguration): boolean {
   if (typeof target !== 'object') return target === 'all' || target === role;
   const name = hostname ?? path.parse(file).name;
   const isShared = /^(?:controlplane|worker)$/.test(name);

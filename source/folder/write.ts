@@ -71,10 +71,7 @@ async function freeName(file: string): Promise<string> {
  * @returns the copies
  * @throws AppError if a file has changed since it was read, and what the file system says
  */
-export async function writeChanges(
-  changes: readonly Change[],
-  copied: readonly string[],
-): Promise<readonly string[]> {
+export async function writeChanges(changes: readonly Change[], copied: readonly string[]): Promise<readonly string[]> {
   for (const { path: file, before } of changes) {
     if ((await readFile(file, 'utf8')) === before) continue;
     const message = `${path.basename(file)} has changed since it was read, so nothing was written.`;

@@ -130,12 +130,7 @@ async function carryThere(carried: RemoteStep): Promise<number> {
   }
 }
 
-async function carryThrough({
-  wire,
-  program,
-  arguments: args,
-  hasInput,
-}: Extract<Carried, { mode: 'forward' }>) {
+async function carryThrough({ wire, program, arguments: args, hasInput }: Extract<Carried, { mode: 'forward' }>) {
   const proxy = await openConnectProxy((to) => dialThrough(wire, to));
   return new Promise<number>((resolve) => {
     const talosctl = spawn(program, args, {

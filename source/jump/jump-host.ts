@@ -37,8 +37,7 @@ const settings = [
   'RequestTTY=no',
 ];
 
-const asOptions = (options: readonly string[]): readonly string[] =>
-  options.flatMap((option) => ['-o', option]);
+const asOptions = (options: readonly string[]): readonly string[] => options.flatMap((option) => ['-o', option]);
 
 const destinationOf = ({ destination, port }: SshTarget['host']): readonly string[] => [
   ...(port === null ? [] : ['-p', String(port)]),
@@ -98,24 +97,14 @@ export function masterArguments(
 const idleSeconds = 60;
 
 /** Like `masterArguments`, for a connection without commands. It goes into the background once connected. */
-export function bareArguments(
-  { host, controlPath, overrides = [] }: SshTarget,
-  isAsking: boolean,
-): readonly string[] {
+export function bareArguments({ host, controlPath, overrides = [] }: SshTarget, isAsking: boolean): readonly string[] {
   const own = isAsking ? [] : ['BatchMode=yes', 'LogLevel=ERROR'];
   const shared = ['ControlMaster=yes', `ControlPersist=${idleSeconds}`, `ControlPath=${controlPath}`];
-  return [
-    ...asOptions([...settings, ...withoutSession(overrides), ...own, ...shared]),
-    '-N',
-    ...destinationOf(host),
-  ];
+  return [...asOptions([...settings, ...withoutSession(overrides), ...own, ...shared]), '-N', ...destinationOf(host)];
 }
 
 /** Ends the background connection: at once, or as soon as nobody uses it. */
-export function controlArguments(
-  { host, controlPath }: SshTarget,
-  order: 'exit' | 'stop',
-): readonly string[] {
+export function controlArguments({ host, controlPath }: SshTarget, order: 'exit' | 'stop'): readonly string[] {
   return [...asOptions([`ControlPath=${controlPath}`]), '-O', order, ...destinationOf(host)];
 }
 
@@ -138,10 +127,7 @@ export function sessionArguments({
  * The arguments of a connection from there to this address, on standard input and output. @param to -
  * "host:port"
  */
-export function throughArguments(
-  { host, controlPath, overrides = [] }: SshTarget,
-  to: string,
-): readonly string[] {
+export function throughArguments({ host, controlPath, overrides = [] }: SshTarget, to: string): readonly string[] {
   const own = ['BatchMode=yes', 'LogLevel=ERROR', 'ControlMaster=no', `ControlPath=${controlPath}`];
   // `-W` is a forwarding itself.
   const options = settings.filter((option) => !option.startsWith('ClearAllForwardings'));

@@ -121,9 +121,7 @@ export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
         connect(isAsking);
       },
     };
-    const started = isBare
-      ? startBareMaster(wire, isAsking, events)
-      : startMaster(wire, folder, isAsking, events);
+    const started = isBare ? startBareMaster(wire, isAsking, events) : startMaster(wire, folder, isAsking, events);
     master = started;
     if (talosconfig !== null) started.sendTalosconfig(talosconfig);
     if (!isBare) started.ask();
@@ -136,8 +134,7 @@ export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
     folder,
     async open(isAsking) {
       connect(isAsking);
-      while (getState().kind === 'connecting' && !closing.signal.aborted)
-        await nextState(store, closing.signal);
+      while (getState().kind === 'connecting' && !closing.signal.aborted) await nextState(store, closing.signal);
       return getState();
     },
     whenUp: (wanted) => waitForUp(store, AbortSignal.any([wanted, closing.signal])),

@@ -37,11 +37,7 @@ export const startThere = (wire: SshTarget, line: string): ChildProcessWithoutNu
   spawn('ssh', [...sessionArguments(wire), line], { detached: true });
 
 /** Runs a short command there. Never rejects. */
-export function runThere(
-  wire: SshTarget,
-  line: string,
-  { into, input }: SessionOptions = {},
-): Promise<SessionEnd> {
+export function runThere(wire: SshTarget, line: string, { into, input }: SessionOptions = {}): Promise<SessionEnd> {
   return new Promise((resolve) => {
     const ssh = startThere(wire, line);
     const told = { stdout: '', stderr: '' };

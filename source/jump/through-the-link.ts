@@ -149,9 +149,7 @@ export function bringingFiles(held: Runner, link: SshLink): Runner {
     const answer = await held.run(writingTo(call, fileArgument, there));
     if (answer.exitCode !== 0) return answer;
     const { exitCode, stdout, stderr } = await runThere(link.wire, fetchLine(there));
-    return exitCode === 0
-      ? { ...answer, file: stdout }
-      : { ...answer, exitCode: null, failure: notFetched(stderr) };
+    return exitCode === 0 ? { ...answer, file: stdout } : { ...answer, exitCode: null, failure: notFetched(stderr) };
   }
 
   /** What the command reads stands there for a moment, in the private folder. */
@@ -180,9 +178,7 @@ export function bringingFiles(held: Runner, link: SshLink): Runner {
   return {
     async run(call) {
       const answer = await ask(call);
-      return notStarted.includes(answer.exitCode ?? 0)
-        ? { ...answer, exitCode: null, failure: missingThere }
-        : answer;
+      return notStarted.includes(answer.exitCode ?? 0) ? { ...answer, exitCode: null, failure: missingThere } : answer;
     },
     follow: held.follow,
     stop: held.stop,

@@ -73,9 +73,7 @@ async function readInstances(read: Read): Promise<readonly MachineInstance[]> {
     uid,
     node: status?.phase === 'Running' ? status.nodeName : '',
     strategy: spec?.evictionStrategy || (kubevirt?.spec?.configuration?.evictionStrategy ?? ''),
-    canMigrate: (status?.conditions ?? []).some(
-      (one) => one.type === 'LiveMigratable' && one.status === 'True',
-    ),
+    canMigrate: (status?.conditions ?? []).some((one) => one.type === 'LiveMigratable' && one.status === 'True'),
   }));
 }
 
@@ -145,13 +143,11 @@ export async function readAddOns(groups: ApiGroups, readList: ReadList): Promise
   const read: Read = async (api, resource, item) => {
     const path = pathOf(api, groups);
     if (path === null) return [];
-    return readList({ path: `${path}/${resource}`, resource, fieldSelector: null, item }).catch(
-      (error: unknown) => {
-        // A kind without a CRD has no objects.
-        if (hasKind(error, 'unimplemented')) return [];
-        throw error;
-      },
-    );
+    return readList({ path: `${path}/${resource}`, resource, fieldSelector: null, item }).catch((error: unknown) => {
+      // A kind without a CRD has no objects.
+      if (hasKind(error, 'unimplemented')) return [];
+      throw error;
+    });
   };
   const unread: Partial<Record<keyof AddOns['unread'], string>> = {};
   const noteUnread = (part: keyof typeof unread) => (error: unknown) => {

@@ -73,11 +73,7 @@ function evictionRefusal({ status, text }: ApiAnswer): string | null {
   return sanitizeMessage(cause || statusMessage(text)) || `returned ${status}`;
 }
 
-function understood(
-  connection: ApiConnection,
-  resource: string,
-  { status, headers, text }: ApiAnswer,
-): unknown {
+function understood(connection: ApiConnection, resource: string, { status, headers, text }: ApiAnswer): unknown {
   if (status === 410) return null;
   if (status !== 200) throw answerFailure(connection, resource, status, statusMessage(text));
   const value = jsonOrNothing(text);
@@ -136,11 +132,7 @@ function reasonOf({ reason }: AbortSignal): AppError {
  * @param kubeconfig - from `talosctl kubeconfig`; it is neither kept nor written anywhere.
  * @throws AppError with a remedy; never contains a secret.
  */
-export async function withApi<T>(
-  kubeconfig: string,
-  limits: Limits,
-  work: (api: Api) => Promise<T>,
-): Promise<T> {
+export async function withApi<T>(kubeconfig: string, limits: Limits, work: (api: Api) => Promise<T>): Promise<T> {
   const connection = readKubeconfig(kubeconfig);
   const over = new AbortController();
   const signal = AbortSignal.any([limits.signal, over.signal]);

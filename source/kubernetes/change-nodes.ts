@@ -12,12 +12,7 @@ import { nodesList, podsList, readList } from './read-kubernetes.ts';
  * @param name - the node's name in Kubernetes.
  * @throws AppError if the API server refused it or did not answer; never contains a secret.
  */
-export async function cordonNode(
-  kubeconfig: string,
-  name: string,
-  cordoned: boolean,
-  limits: Limits,
-): Promise<void> {
+export async function cordonNode(kubeconfig: string, name: string, cordoned: boolean, limits: Limits): Promise<void> {
   await withApi(kubeconfig, limits, (api) =>
     api.patch(`/api/v1/nodes/${encodeURIComponent(name)}`, `the node ${name}`, cordonPatch(cordoned)),
   );

@@ -17,12 +17,7 @@ function clean({ token }: ApiConnection, text: string): string {
 }
 
 /** A failure of the API server, with its address; the message contains nothing that was sent. */
-export function apiFailure(
-  connection: ApiConnection,
-  kind: FailureKind,
-  what: string,
-  hint: string,
-): AppError {
+export function apiFailure(connection: ApiConnection, kind: FailureKind, what: string, hint: string): AppError {
   return new AppError(kind, clean(connection, `the Kubernetes API at ${connection.url.host} ${what}`), hint);
 }
 
@@ -134,12 +129,7 @@ function saidBy(connection: ApiConnection, words: string): string {
 }
 
 /** What an answer other than 200 to a change means. @param resource - as in "the node intel". */
-export function changeFailure(
-  connection: ApiConnection,
-  resource: string,
-  status: number,
-  words: string,
-): AppError {
+export function changeFailure(connection: ApiConnection, resource: string, status: number, words: string): AppError {
   const said = saidBy(connection, words);
   if (status === 403) {
     const hint =
@@ -159,12 +149,7 @@ export function changeFailure(
  * @param resource - as in "pods".
  * @param words - the server's own; empty for none.
  */
-export function answerFailure(
-  connection: ApiConnection,
-  resource: string,
-  status: number,
-  words: string,
-): AppError {
+export function answerFailure(connection: ApiConnection, resource: string, status: number, words: string): AppError {
   const said = saidBy(connection, words);
   const failure = (kind: FailureKind, what: string, hint: string) => apiFailure(connection, kind, what, hint);
   if (status === 401) {

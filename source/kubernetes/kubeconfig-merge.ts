@@ -1,14 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import {
-  type Document,
-  isAlias,
-  isMap,
-  isSeq,
-  Pair,
-  type ToStringOptions,
-  type YAMLMap,
-  type YAMLSeq,
-} from 'yaml';
+import { type Document, isAlias, isMap, isSeq, Pair, type ToStringOptions, type YAMLMap, type YAMLSeq } from 'yaml';
 import type { EntryPlan, KubeconfigOffer, KubeconfigPlan } from '../domain/kubeconfig/types.ts';
 import {
   type KubeconfigFields,
@@ -54,8 +45,7 @@ function layoutOf(text: string): ToStringOptions {
 }
 
 function rootOf(document: Document): YAMLMap {
-  if (document.contents === null)
-    document.contents = document.createNode({ apiVersion: 'v1', kind: 'Config' });
+  if (document.contents === null) document.contents = document.createNode({ apiVersion: 'v1', kind: 'Config' });
   if (!isMap(document.contents)) throw unusableFile('is not a kubeconfig');
   return document.contents;
 }

@@ -61,8 +61,7 @@ export function readOffer(text: string): Offer {
   const current = file.contexts.find(({ name }) => name === file['current-context']);
   const cluster = file.clusters.find(({ name }) => name === current?.context.cluster);
   const user = file.users.find(({ name }) => name === current?.context.user);
-  if (!current || !cluster || !user)
-    throw new AppError('configuration', 'the kubeconfig has no current context');
+  if (!current || !cluster || !user) throw new AppError('configuration', 'the kubeconfig has no current context');
   return {
     cluster: cluster.cluster,
     user: user.user,

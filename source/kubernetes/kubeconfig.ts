@@ -42,9 +42,7 @@ const userSchema = z.object({
 });
 const fileSchema = z.object({
   'current-context': z.string(),
-  contexts: z.array(
-    z.object({ name: z.string(), context: z.object({ cluster: z.string(), user: z.string() }) }),
-  ),
+  contexts: z.array(z.object({ name: z.string(), context: z.object({ cluster: z.string(), user: z.string() }) })),
   clusters: z.array(z.object({ name: z.string(), cluster: clusterSchema })),
   users: z.array(z.object({ name: z.string(), user: userSchema })),
 });
@@ -67,9 +65,7 @@ export function readKubeconfig(text: string): ApiConnection {
   const token = tokenOf(user);
   const certificate = decoded(user['client-certificate-data']);
   if (token === null && certificate === null) {
-    throw user.exec || user['auth-provider']
-      ? needsPlugin()
-      : unusable('has neither a client certificate nor a token');
+    throw user.exec || user['auth-provider'] ? needsPlugin() : unusable('has neither a client certificate nor a token');
   }
   const proxy = proxyOf(cluster);
   if (url.protocol === 'http:') return { url, tls: null, token, proxy, certificateNotAfter: null };

@@ -71,9 +71,7 @@ export const podWarningsSchema = z
   .object({
     metadata: z.object({ namespace: word, name: word, deletionTimestamp: moment, ownerReferences: owners }),
     spec: z.object({ nodeName: word, runtimeClassName: word }).nullish(),
-    status: z
-      .object({ conditions, initContainerStatuses: containers, containerStatuses: containers })
-      .nullish(),
+    status: z.object({ conditions, initContainerStatuses: containers, containerStatuses: containers }).nullish(),
   })
   .transform(({ metadata, spec, status }): readonly PodWarning[] => {
     const { namespace, name, deletionTimestamp, ownerReferences } = metadata;
@@ -123,11 +121,7 @@ export const podWarningsSchema = z
  * @param isSmall - also reads the running pods of all namespaces, of which a large cluster has thousands.
  * @throws AppError with a remedy; never contains a secret.
  */
-export function listWarnings(
-  kubeconfig: string,
-  limits: Limits,
-  isSmall = false,
-): Promise<readonly PodWarning[]> {
+export function listWarnings(kubeconfig: string, limits: Limits, isSmall = false): Promise<readonly PodWarning[]> {
   return withApi(kubeconfig, limits, async (api) => {
     const lists = await Promise.all([
       readList(api, {
@@ -136,11 +130,9 @@ export function listWarnings(
         fieldSelector: 'type=Warning',
         item: eventSchema,
       }),
-      ...[
-        'status.phase=Pending',
-        `${isSmall ? '' : 'metadata.namespace=kube-system,'}status.phase=Running`,
-      ].map((fieldSelector) =>
-        readList(api, { path: '/api/v1/pods', resource: 'pods', fieldSelector, item: podWarningsSchema }),
+      ...['status.phase=Pending', `${isSmall ? '' : 'metadata.namespace=kube-system,'}status.phase=Running`].map(
+        (fieldSelector) =>
+          readList(api, { path: '/api/v1/pods', resource: 'pods', fieldSelector, item: podWarningsSchema }),
       ),
     ]);
     return lists.flat(2);

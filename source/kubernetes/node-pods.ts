@@ -28,9 +28,7 @@ const quantity = z
     return number === undefined ? null : Number(number) * (units[unit ?? ''] ?? 1);
   });
 
-const why = z
-  .object({ reason: word.nullish(), message: z.string().transform(sanitizeMessage).nullish() })
-  .nullish();
+const why = z.object({ reason: word.nullish(), message: z.string().transform(sanitizeMessage).nullish() }).nullish();
 const state = z.object({ waiting: why, terminated: why }).nullish();
 const statuses = list(z.object({ name: word, restartCount: z.number().default(0), state, lastState: state }));
 const limits = z.object({ cpu: quantity, memory: quantity }).nullish();
@@ -74,13 +72,7 @@ export const podReportSchema = z
  * @param node - its name in Kubernetes; null for all nodes
  * @throws AppError with a remedy; never contains a secret.
  */
-export function listNodePods(
-  kubeconfig: string,
-  node: string | null,
-  limits: Limits,
-): Promise<readonly PodReport[]> {
+export function listNodePods(kubeconfig: string, node: string | null, limits: Limits): Promise<readonly PodReport[]> {
   const fieldSelector = `${node === null ? '' : `spec.nodeName=${node},`}${podsList.fieldSelector}`;
-  return withApi(kubeconfig, limits, (api) =>
-    readList(api, { ...podsList, fieldSelector, item: podReportSchema }),
-  );
+  return withApi(kubeconfig, limits, (api) => readList(api, { ...podsList, fieldSelector, item: podReportSchema }));
 }

@@ -36,20 +36,14 @@ const mostPages = 1000;
  *
  * @throws AppError for what the server answers otherwise, and when the list is too old again.
  */
-export async function readList<T extends z.ZodType>(
-  api: Api,
-  list: List<T>,
-): Promise<readonly z.output<T>[]> {
+export async function readList<T extends z.ZodType>(api: Api, list: List<T>): Promise<readonly z.output<T>[]> {
   const items = (await readPages(api, list)) ?? (await readPages(api, list));
   if (!items) throw unreadable(api.connection, list.resource, false);
   return items;
 }
 
 /** null if a page has expired (410). */
-async function readPages<T extends z.ZodType>(
-  api: Api,
-  list: List<T>,
-): Promise<readonly z.output<T>[] | null> {
+async function readPages<T extends z.ZodType>(api: Api, list: List<T>): Promise<readonly z.output<T>[] | null> {
   const { path, resource, item } = list;
   const schema = z.object({
     metadata: z.object({ continue: z.string().nullish() }).nullish(),

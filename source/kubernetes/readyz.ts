@@ -43,9 +43,7 @@ function request(connection: ApiConnection, own: URL, { signal, dial }: Limits):
   return https.request({ ...options, createConnection });
 }
 
-async function answerOf(
-  sent: http.ClientRequest,
-): Promise<{ readonly status: number; readonly text: string }> {
+async function answerOf(sent: http.ClientRequest): Promise<{ readonly status: number; readonly text: string }> {
   const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
     sent.on('response', resolve).on('error', reject).end();
   });

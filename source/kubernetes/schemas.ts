@@ -3,13 +3,7 @@ import { isAddress } from '../domain/address.ts';
 import { momentOf } from '../domain/age.ts';
 import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
 import type { LabelSelector } from '../domain/label-selector.ts';
-import type {
-  DisruptionBudget,
-  LabelledNode,
-  NodeTerm,
-  Pod,
-  Toleration,
-} from '../domain/preflight/disruptions.ts';
+import type { DisruptionBudget, LabelledNode, NodeTerm, Pod, Toleration } from '../domain/preflight/disruptions.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 
 /** A name or another word that is shown. */
@@ -71,9 +65,7 @@ export const nodeSchema = z
   .object({
     metadata: z.object({ name: word, labels: record }),
     spec: z.object({ unschedulable: z.boolean().nullish(), taints }).nullish(),
-    status: z
-      .object({ conditions, addresses: internalAddresses, volumesAttached: list(z.unknown()) })
-      .nullish(),
+    status: z.object({ conditions, addresses: internalAddresses, volumesAttached: list(z.unknown()) }).nullish(),
   })
   .transform(
     ({ metadata, spec, status }): LabelledNode => ({
@@ -135,9 +127,7 @@ const placement = z.object({
   nodeSelector: record,
   affinity: z
     .object({
-      nodeAffinity: z
-        .object({ requiredDuringSchedulingIgnoredDuringExecution: requiredNodes.nullish() })
-        .nullish(),
+      nodeAffinity: z.object({ requiredDuringSchedulingIgnoredDuringExecution: requiredNodes.nullish() }).nullish(),
     })
     .nullish(),
 });
@@ -145,8 +135,7 @@ const placement = z.object({
 /** Gt and Lt are rare and count as met, so that they raise no false warning. */
 function nodeTermsOf({ nodeSelector, affinity }: z.output<typeof placement>): readonly NodeTerm[] {
   const required = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
-  const withoutAffinity =
-    Object.keys(nodeSelector).length > 0 ? [{ matchExpressions: [], matchFields: [] }] : [];
+  const withoutAffinity = Object.keys(nodeSelector).length > 0 ? [{ matchExpressions: [], matchFields: [] }] : [];
   return (required ?? withoutAffinity).map(({ matchExpressions, matchFields }) => ({
     labels: {
       matchLabels: nodeSelector,
@@ -208,9 +197,7 @@ const count = z
 export const budgetSchema = z
   .object({
     metadata: z.object({ namespace: word, name: word }),
-    spec: z
-      .object({ selector: selectorSchema.nullish(), unhealthyPodEvictionPolicy: z.string().nullish() })
-      .nullish(),
+    spec: z.object({ selector: selectorSchema.nullish(), unhealthyPodEvictionPolicy: z.string().nullish() }).nullish(),
     status: z.object({ disruptionsAllowed: count, currentHealthy: count, desiredHealthy: count }).nullish(),
   })
   .transform(

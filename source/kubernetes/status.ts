@@ -23,10 +23,7 @@ const statusIn = (text: string) => statusSchema.safeParse(jsonOrNothing(text)).d
 export const statusMessage = (text: string): string => statusIn(text)?.message ?? '';
 
 /** The words for one kind of cause; null if the answer does not have it. Not sanitised. */
-export function statusCause(
-  text: string,
-  reason: 'DisruptionBudget' | 'NamespaceTerminating',
-): string | null {
+export function statusCause(text: string, reason: 'DisruptionBudget' | 'NamespaceTerminating'): string | null {
   const cause = statusIn(text)?.details?.causes?.find((one) => one.reason === reason);
   return cause ? (cause.message ?? '') : null;
 }

@@ -29,9 +29,7 @@ interface Sources {
 }
 
 const groupsSchema = z.object({
-  groups: z
-    .array(z.object({ name: z.string(), versions: list(z.object({ version: z.string() })) }))
-    .nullable(),
+  groups: z.array(z.object({ name: z.string(), versions: list(z.object({ version: z.string() })) })).nullable(),
 });
 
 export const hasKind = (error: unknown, ...kinds: readonly FailureKind[]): error is AppError =>

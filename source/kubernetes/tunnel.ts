@@ -24,8 +24,7 @@ const httpConnect: Handshake = async (socket, read, { username, password }, serv
   const headers = [`Host: ${target}`, ...(username === '' ? [] : [`Proxy-Authorization: Basic ${login}`])];
   socket.write([`CONNECT ${target} HTTP/1.1`, ...headers, '', ''].join('\r\n'));
   let head = '';
-  while (!head.endsWith('\r\n\r\n') && head.length < mostHeadBytes)
-    head += (await read(1)).toString('latin1');
+  while (!head.endsWith('\r\n\r\n') && head.length < mostHeadBytes) head += (await read(1)).toString('latin1');
   const status = /^HTTP\/1\.[01] (\d{3})/.exec(head)?.[1];
   if (status === undefined) return 'is not an HTTP proxy';
   if (status === '407') return wantsLogin;

@@ -124,8 +124,7 @@ function openLogs(
     onRenewal: (address, callback) => onRenewal(store, address, callback),
     bootMarker: (address) => bootMarkerOf(nodeOf(address)),
     isAnswering: (address) => nodeOf(address)?.contact.state === 'answering',
-    listContainers: async (address) =>
-      (await feed.ask(address, client.readContainers)).values.get(address) ?? null,
+    listContainers: async (address) => (await feed.ask(address, client.readContainers)).values.get(address) ?? null,
     tailLines: logs.tailLines,
   });
   return { log, archive, logTail };
@@ -174,11 +173,7 @@ function openStorage(store: ClusterStore, { way, settings, showsHealth, readsSto
 }
 
 /** @param isKept - the first one is reused, for a command that reads the cluster once */
-function openKubeconfigs(
-  survey: SurveyReader,
-  store: ClusterStore,
-  isKept: boolean,
-): Engine['readKubeconfig'] {
+function openKubeconfigs(survey: SurveyReader, store: ClusterStore, isKept: boolean): Engine['readKubeconfig'] {
   let kept: Result<string> | undefined;
   return async (signal) => {
     const result = kept ?? (await kubeconfigNow(survey, store, signal));

@@ -1,11 +1,6 @@
 import { accessSync, constants, existsSync } from 'node:fs';
 import path from 'node:path';
-import {
-  lookedText,
-  namedTalosconfig,
-  ownTalosconfig,
-  type TalosconfigSearch,
-} from '../config/find-talosconfig.ts';
+import { lookedText, namedTalosconfig, ownTalosconfig, type TalosconfigSearch } from '../config/find-talosconfig.ts';
 import { type Places, stateFolder, userPlaces } from '../config/paths.ts';
 import { resolveSettings } from '../config/resolve.ts';
 import type { Settings } from '../config/settings.ts';
@@ -104,11 +99,7 @@ export const practiceHint = 'No cluster yet? `talos-tui --demo` starts a practic
  * @param handOver - lends the terminal to ssh while it connects to a jump host
  * @throws AppError for a mistake in the configuration, and for a jump host that refuses.
  */
-export async function find(
-  wanted: ProgramOptions,
-  demo: Demo | null,
-  handOver: HandOver,
-): Promise<ClusterSetup> {
+export async function find(wanted: ProgramOptions, demo: Demo | null, handOver: HandOver): Promise<ClusterSetup> {
   const places = userPlaces();
   const found =
     demo === null
@@ -180,8 +171,7 @@ async function findReal(
         const its = await resolveSettings({ ...places, flags: flagsFor(first, settings, context) });
         return { settings: its, way: throughOmni(its, wayHere(its, program)) };
       },
-      open: (context) =>
-        findReal({ ...wanted, flags: flagsFor(first, settings, context) }, places, handOver, first),
+      open: (context) => findReal({ ...wanted, flags: flagsFor(first, settings, context) }, places, handOver, first),
     },
     leave: closeLink,
     remove: closeLink,
@@ -205,9 +195,7 @@ export function missingProgram(file: string): Missing | null {
   const unusable = places.find((place) => existsSync(place));
   return {
     kind: 'talosctl-missing',
-    message: sanitizeLine(
-      unusable ? `talosctl is not executable: ${unusable}` : `talosctl was not found: ${file}`,
-    ),
+    message: sanitizeLine(unusable ? `talosctl is not executable: ${unusable}` : `talosctl was not found: ${file}`),
     hint: unusable
       ? `Run \`chmod +x\` on it, or set another path with --talosctl PATH or in config.json.`
       : 'Install talosctl, or set its path with --talosctl PATH or in config.json.',

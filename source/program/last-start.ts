@@ -57,11 +57,7 @@ export function readLastStart(at: Places, flags: Flags): LastStart | null {
     if (statSync(file).size > mostBytes) return null;
     const entry = JSON.parse(readFileSync(file, 'utf8')) as Partial<KeptStart>;
     const { format, sources = [], context, nodes, names, file: program, args } = entry;
-    if (
-      format !== 1 ||
-      entry.key !== key ||
-      sources.some(([source, state]) => startStampOf(source) !== state)
-    ) {
+    if (format !== 1 || entry.key !== key || sources.some(([source, state]) => startStampOf(source) !== state)) {
       return null;
     }
     const isWhole = isText(context) && areTexts(nodes) && isText(program) && areTexts(args);

@@ -43,10 +43,7 @@ function tellersOf({ settings, remembered }: NameSources): readonly (readonly [s
 }
 
 /** As the first of them tells it that answers: every control plane has the same lists. */
-async function ask<T>(
-  sources: NameSources,
-  read: (node: string, via: Via) => Promise<Reading<T>>,
-): Promise<T | null> {
+async function ask<T>(sources: NameSources, read: (node: string, via: Via) => Promise<Reading<T>>): Promise<T | null> {
   const done = new AbortController();
   const answers = tellersOf(sources).map(async ([endpoint, node], index) => {
     await pause(index * nextMs, done.signal);
@@ -60,10 +57,7 @@ async function ask<T>(
   return first;
 }
 
-async function readKubernetes(
-  client: Client,
-  sources: NameSources,
-): Promise<readonly KubernetesMachine[] | null> {
+async function readKubernetes(client: Client, sources: NameSources): Promise<readonly KubernetesMachine[] | null> {
   const { settings, way } = sources;
   if (settings.roles?.includes('os:admin') === false) return null;
   const kubeconfig = await ask(sources, (node, via) => client.readKubeconfig(node, 'file', via));
@@ -90,11 +84,7 @@ function machinesOf(lists: Lists, { endpoints }: Settings): readonly NodeRecord[
 }
 
 /** The machine may be off, and in no list any more. Its old address may be another machine's by now. */
-function rememberedAddress(
-  name: string,
-  remembered: RememberedNodes,
-  machines: readonly NodeRecord[],
-): string | null {
+function rememberedAddress(name: string, remembered: RememberedNodes, machines: readonly NodeRecord[]): string | null {
   const called = Object.entries(remembered)
     .map(([address, one]) => ({ ...newNode(address, []), announced: { ...one, addresses: [] } }))
     .filter((node) => isCalled(node, name));

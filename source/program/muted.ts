@@ -23,11 +23,7 @@ export function readMutedIds(setup: Setup, cluster: Cluster): readonly string[] 
 }
 
 /** @throws what the file system says */
-export async function writeMutedIds(
-  setup: Setup,
-  cluster: Cluster,
-  findings: readonly string[],
-): Promise<void> {
+export async function writeMutedIds(setup: Setup, cluster: Cluster, findings: readonly string[]): Promise<void> {
   const file = mutedFile(setup, cluster);
   await makePrivateFolder(path.dirname(file));
   await replaceFile(file, (opened) => opened.writeFile(`${JSON.stringify({ findings })}\n`));

@@ -16,12 +16,7 @@ export interface NotedStart {
 }
 
 /** What the next start with these flags can do before it has read its configuration; null with a jump host or Omni. */
-export function describeStart(
-  at: Places,
-  flags: Flags,
-  settings: Settings,
-  way: Transport,
-): NotedStart | null {
+export function describeStart(at: Places, flags: Flags, settings: Settings, way: Transport): NotedStart | null {
   const { context, talosconfig, configFile } = settings;
   if (!talosconfig || context === null || way.link !== null || talosconfig.isOmni) return null;
   const [call] = firstCalls(settings);
@@ -36,9 +31,7 @@ export function describeStart(
   const kept = {
     format: 1,
     key,
-    sources: [...new Set(files)].flatMap((file) =>
-      file === null ? [] : ([[file, startStampOf(file)]] as const),
-    ),
+    sources: [...new Set(files)].flatMap((file) => (file === null ? [] : ([[file, startStampOf(file)]] as const))),
     context,
     nodes: startNodes(settings).nodes,
     file: way.file,

@@ -8,10 +8,7 @@ import { type KeptNodes, parseRemembered, type RememberedNodes } from './remembe
 const mostBytes = 200_000;
 
 /** Each cluster has a file of its own; another one under the same name has other endpoints. */
-function fileOf(
-  stateFolder: string,
-  { context, endpoints }: Pick<Settings, 'context' | 'endpoints'>,
-): string {
+function fileOf(stateFolder: string, { context, endpoints }: Pick<Settings, 'context' | 'endpoints'>): string {
   const cluster = createHash('sha256').update(JSON.stringify([context, ...endpoints]));
   return path.join(stateFolder, 'names', `${cluster.digest('hex').slice(0, 16)}.json`);
 }

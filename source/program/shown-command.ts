@@ -24,11 +24,7 @@ let ownFlags: readonly Flag[] = [];
 function talosTui(words: Words): string {
   const isBare = words.at(-1) === '--folder';
   const named = withFlags(isBare ? words.slice(0, -1) : words, ownFlags);
-  return quoteForShell([
-    ownProgram,
-    ...named,
-    ...(isBare && !named.includes('--folder') ? ['--folder'] : []),
-  ]);
+  return quoteForShell([ownProgram, ...named, ...(isBare && !named.includes('--folder') ? ['--folder'] : [])]);
 }
 
 const kubectlIn = (context: string, words: Words): string =>
@@ -39,9 +35,7 @@ const lastingTalosconfig = ({ talosconfig, jump }: Identity): string => jump?.se
 
 /** talos-tui finds a talosconfig on the jump host through config.json; its flag names a file here. */
 const talosconfigHere = (identity: Identity): string | null =>
-  identity.jump?.mode === 'remote' && identity.jump.sentFrom === undefined
-    ? null
-    : lastingTalosconfig(identity);
+  identity.jump?.mode === 'remote' && identity.jump.sentFrom === undefined ? null : lastingTalosconfig(identity);
 
 const socksPort = 1080;
 
@@ -59,9 +53,7 @@ function talosctlFromHere([program = '', ...words]: Words, { jump }: Identity): 
   const { ssh, sentFrom } = jump;
   // The shell there expands "~/" only outside of quotes.
   const there = (args: Words): string =>
-    program.startsWith('~/')
-      ? `~/${quoteForShell([program.slice(2), ...args])}`
-      : quoteForShell([program, ...args]);
+    program.startsWith('~/') ? `~/${quoteForShell([program.slice(2), ...args])}` : quoteForShell([program, ...args]);
   if (sentFrom === undefined) return quoteForShell(['ssh', ...ssh, there(words)]);
   if (isOfFile) return quoteForShell(['talosctl', ...words]);
   // talosctl opens its talosconfig more than once, so it cannot read it from a pipe.
@@ -100,10 +92,7 @@ function usualTalosconfig(places: Places): string {
 }
 
 interface NamedCluster {
-  readonly settings: Pick<
-    Settings,
-    'talosconfig' | 'talosctlPath' | 'endpoints' | 'configFile' | 'configDirectory'
-  >;
+  readonly settings: Pick<Settings, 'talosconfig' | 'talosctlPath' | 'endpoints' | 'configFile' | 'configDirectory'>;
   readonly identity: Identity;
   readonly flags: Flags;
   readonly places: Places;
@@ -147,11 +136,7 @@ export function nameInCommands(cluster: NamedCluster | null): void {
     ['--jump-mode', flags.jumpMode],
     ...ownFiles(cluster),
   ];
-  const ofTalosctl: readonly Flag[] = [
-    ['--talosconfig', isUsual && !isRemote ? null : file],
-    context,
-    endpoints,
-  ];
+  const ofTalosctl: readonly Flag[] = [['--talosconfig', isUsual && !isRemote ? null : file], context, endpoints];
   // The addresses behind a jump host may belong to other machines here.
   const addresses = identity.jump ? [] : [...listed, ...nodes];
   let ofKubectl: string | undefined;

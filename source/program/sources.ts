@@ -37,9 +37,7 @@ function changesOf(view: RunView): string {
   if (view.kind !== 'ours' || view.run.state.plan.task.kind !== 'apply') return '';
   const { plan, nodes } = view.run.state;
   return nodes
-    .flatMap(({ condition }, at) =>
-      changed.includes(condition) ? [`${plan.nodes[at]?.address} ${condition}`] : [],
-    )
+    .flatMap(({ condition }, at) => (changed.includes(condition) ? [`${plan.nodes[at]?.address} ${condition}`] : []))
     .join();
 }
 

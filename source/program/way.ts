@@ -54,8 +54,7 @@ export const stepInputOf = (command: readonly string[]): Pick<StepCommand, 'hasI
  */
 export function wayHere(settings: Settings, program: Program): Transport {
   const programAt = (path: string): Program => {
-    const own =
-      path === settings.talosctlPath ? program : { file: path, leadingArguments: [], environment: {} };
+    const own = path === settings.talosctlPath ? program : { file: path, leadingArguments: [], environment: {} };
     return { ...own, environment: { ...environmentOf(settings), ...own.environment } };
   };
   return {

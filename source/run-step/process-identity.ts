@@ -67,9 +67,7 @@ export function askPs(pid: number): string | 'gone' {
 function thisMachine(): string {
   try {
     const id = readFileSync('/etc/machine-id', 'utf8').trim();
-    return id === ''
-      ? hostname()
-      : `${hostname()}/${createHash('sha256').update(id).digest('hex').slice(0, 8)}`;
+    return id === '' ? hostname() : `${hostname()}/${createHash('sha256').update(id).digest('hex').slice(0, 8)}`;
   } catch {
     return hostname();
   }

@@ -78,11 +78,7 @@ function hasBegun(files: StepFiles): boolean {
  * @returns the state of the step then: `running`, `ended` already, or surely `not started`
  * @throws file system errors; then nothing was started, and nothing will be
  */
-export async function startStep(
-  folder: string,
-  command: StepCommand,
-  input: number | null = null,
-): Promise<StepState> {
+export async function startStep(folder: string, command: StepCommand, input: number | null = null): Promise<StepState> {
   const files = layDown(folder, command);
   const { promise, resolve } = Promise.withResolvers<StepState>();
   const looks = setInterval(() => {

@@ -103,8 +103,7 @@ export function writersOf(file: string): readonly number[] {
   }
 }
 
-const mayRun = (identity: ProcessIdentity | null): boolean =>
-  identity !== null && presenceOf(identity) !== 'gone';
+const mayRun = (identity: ProcessIdentity | null): boolean => identity !== null && presenceOf(identity) !== 'gone';
 
 function isRunning(files: StepFiles, child: ProcessIdentity | null): boolean {
   if (mayRun(child) || mayRun(toIdentity(readJson(files.supervisor)))) return true;

@@ -1,10 +1,4 @@
-import type {
-  Configuration,
-  ConfigureAction,
-  Descent,
-  DescentAction,
-  LifeCycleMoment,
-} from './bare/configure.ts';
+import type { Configuration, ConfigureAction, Descent, DescentAction, LifeCycleMoment } from './bare/configure.ts';
 import type { ActiveFault, FaultName } from './fault-catalogue.ts';
 
 export type ServiceVerb = 'start' | 'stop' | 'restart';
@@ -80,14 +74,7 @@ export interface RebootAction {
  * How a boot ends; `rolled back`: with what ran before, whatever was installed; `old chosen`: the same, but only for this boot; `maintenance`: without a machine
  * configuration.
  */
-export type RebootOutcome =
-  | 'well'
-  | 'never'
-  | 'rolled back'
-  | 'old chosen'
-  | 'not ready'
-  | 'etcd lost'
-  | 'maintenance';
+export type RebootOutcome = 'well' | 'never' | 'rolled back' | 'old chosen' | 'not ready' | 'etcd lost' | 'maintenance';
 
 /** The pods of the machine were evicted: they come back when it is uncordoned. */
 interface EvictAction {

@@ -292,10 +292,7 @@ const units = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 } as const;
 function milliseconds(text: string | null): number | null {
   if (text === null || !/^(\d+(\.\d+)?(ms|s|m|h))+$/.test(text)) return null;
   const parts = text.matchAll(/([\d.]+)(ms|s|m|h)/g);
-  return [...parts].reduce(
-    (sum, [, count, unit]) => sum + Number(count) * units[unit as keyof typeof units],
-    0,
-  );
+  return [...parts].reduce((sum, [, count, unit]) => sum + Number(count) * units[unit as keyof typeof units], 0);
 }
 
 const isInsecure = (argv: readonly string[]): boolean =>

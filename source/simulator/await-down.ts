@@ -22,8 +22,7 @@ const limit = 1_800_000;
  * @param since - when the node was asked, in ms since the epoch.
  */
 export function tracker(call: Call, target: string, since: number): Tracker {
-  const say = (lines: readonly string[]) =>
-    call.stderr(lines.map((line) => `"${target}": ${line}\n`).join(''));
+  const say = (lines: readonly string[]) => call.stderr(lines.map((line) => `"${target}": ${line}\n`).join(''));
   const timeout = (call.line.timeout ?? limit) * call.world.scenario.pace;
   say(['waiting for actor ID', `actor ID: ${crypto.randomUUID()}`]);
   return {

@@ -2,8 +2,7 @@ import { begins, ends, type Task } from './down-lines.ts';
 import { isTalosctlFrom } from './scenario.ts';
 import type { NodeState, World } from './world-state.ts';
 
-const message = (id: string, text: string, healthy = false) =>
-  `service: ${id} message: ${text} healthy: ${healthy}`;
+const message = (id: string, text: string, healthy = false) => `service: ${id} message: ${text} healthy: ${healthy}`;
 
 /** Services that control planes alone have. */
 const isOfEtcd = (id: string) => ['etcd', 'trustd'].includes(id);
@@ -120,11 +119,7 @@ export function bootLines(world: World, state: NodeState, isWell: boolean): read
       ...early.flatMap(start),
       ...ends(['earlyServices', 'startUdevd']),
     ],
-    initialize.flatMap((task) => [
-      ...begins(task),
-      ...(task[1] === 'startDashboard' ? dashboard : []),
-      ...ends(task),
-    ]),
+    initialize.flatMap((task) => [...begins(task), ...(task[1] === 'startDashboard' ? dashboard : []), ...ends(task)]),
     ['sequence: initialize action: STOP', 'sequence: boot action: START'],
     boot.flatMap((task) => [...begins(task), ...ends(task)]),
     begins(['startEverything', 'startAllServices']),

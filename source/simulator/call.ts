@@ -105,8 +105,7 @@ export function clientProblem({ line, world, hasTalosconfig }: Call): string | n
     return `${reason} create client connection: ${reason.slice(reason.indexOf('failed'))} resolve configuration context: talos config file is empty`;
   }
   if (!hasTalosconfig) return line.endpoints.length > 0 ? null : `${reason} determine endpoints`;
-  if (line.context === null || line.context === (world.scenario.context ?? world.scenario.clusterName))
-    return null;
+  if (line.context === null || line.context === (world.scenario.context ?? world.scenario.clusterName)) return null;
   return `${reason} resolve configuration context: context "${line.context}" not found in config`;
 }
 
@@ -152,9 +151,7 @@ function virtualReachability({ nodes, scenario }: World, endpoint: string): Reac
 function handshakeProblem({ world, hasTalosconfig }: Call): string | null {
   if (!hasTalosconfig) {
     const reason = 'x509: certificate signed by unknown authority';
-    return unavailable(
-      `transport: authentication handshake failed: tls: failed to verify certificate: ${reason}`,
-    );
+    return unavailable(`transport: authentication handshake failed: tls: failed to verify certificate: ${reason}`);
   }
   if (certificateExpiry(world) > world.now) return null;
   return unavailable('error reading server preface: remote error: tls: expired certificate');
@@ -166,9 +163,7 @@ export function certificateExpiry({ scenario, faults, now }: World): number {
   if (holds('certificate-expired')) return Math.min(scenario.certificateExpiresAt, now - day);
   // Steady, as the date in a certificate is.
   const soon = scenario.startedAt + 12.5 * day;
-  return holds('certificate-ends-soon')
-    ? Math.min(scenario.certificateExpiresAt, soon)
-    : scenario.certificateExpiresAt;
+  return holds('certificate-ends-soon') ? Math.min(scenario.certificateExpiresAt, soon) : scenario.certificateExpiresAt;
 }
 
 export function roleOf({ faults, scenario }: World): Scenario['role'] {
@@ -312,8 +307,7 @@ export async function reachOne(
 }
 
 /** Everything one run of the simulated talosctl depends on and acts upon; see `Call`. */
-export interface Surroundings
-  extends Omit<Call, 'world' | 'line' | 'hasTalosconfig' | 'talosconfig' | 'failInPart'> {
+export interface Surroundings extends Omit<Call, 'world' | 'line' | 'hasTalosconfig' | 'talosconfig' | 'failInPart'> {
   readonly scenario: Scenario;
   /** The path of the talosconfig that is meant. */
   readonly talosconfigOf: (line: CommandLine) => string;

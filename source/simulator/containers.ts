@@ -61,24 +61,14 @@ const daemons: readonly Part[] = [
 ];
 
 const staticPods: readonly Part[] = [
-  [
-    'kube-apiserver',
-    'controller.go:615',
-    'quota admission added evaluator for: leases',
-    '"Trace" name="Update"',
-  ],
+  ['kube-apiserver', 'controller.go:615', 'quota admission added evaluator for: leases', '"Trace" name="Update"'],
   [
     'kube-controller-manager',
     'garbagecollector.go:360',
     '"Running full garbage collection"',
     '"Deleting item" kind="Pod"',
   ],
-  [
-    'kube-scheduler',
-    'schedule_one.go:304',
-    '"Successfully bound pod to node" pod="default/web"',
-    '"Pod scheduled"',
-  ],
+  ['kube-scheduler', 'schedule_one.go:304', '"Successfully bound pod to node" pod="default/web"', '"Pod scheduled"'],
 ];
 
 const workload: Entry = {
@@ -124,8 +114,7 @@ export function containersOf(world: World, state: NodeState): readonly Simulated
   });
   const exits = apiServerExits(state, world);
   const server = all.find(({ pod }) => pod.startsWith('kube-system/kube-apiserver-'));
-  const exited = exits &&
-    server && { ...server, id: `${server.id.slice(0, -12)}${String(exits).padStart(12, 'c')}` };
+  const exited = exits && server && { ...server, id: `${server.id.slice(0, -12)}${String(exits).padStart(12, 'c')}` };
   const dead = exited ? [{ ...exited, voice: lastWords, hasExited: true }] : [];
   return [...all, ...dead].toSorted((a, b) => Number(a.pod > b.pod) - Number(a.pod < b.pod));
 }

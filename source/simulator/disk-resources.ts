@@ -18,9 +18,7 @@ export const diskResources: ResourcesByType = {
 /** Talos looks for its own partition META: an old one counts, too. */
 function systemDiskName({ node, installed }: NodeState): string {
   if (installed.systemDisk !== '' || !node.hardware) return installed.systemDisk;
-  return (
-    node.hardware.disks.find(({ partitions }) => partitions.some(({ name }) => name === 'META'))?.id ?? ''
-  );
+  return node.hardware.disks.find(({ partitions }) => partitions.some(({ name }) => name === 'META'))?.id ?? '';
 }
 
 function diskResource(state: NodeState, disk: Disk): Resource {
@@ -74,9 +72,7 @@ function volumeStatuses(state: NodeState): readonly Resource[] {
 /** What a volume tells of its encryption; nothing where there is none, and in the recordings. */
 function encryptionOf({ life, installed }: NodeState, label: string): Readonly<Record<string, unknown>> {
   const isEncrypted = life && installed.encryptionKey && (label === 'STATE' || label === 'EPHEMERAL');
-  return isEncrypted
-    ? { configuredEncryptionKeys: [installed.encryptionKey], encryptionProvider: 'luks2' }
-    : {};
+  return isEncrypted ? { configuredEncryptionKeys: [installed.encryptionKey], encryptionProvider: 'luks2' } : {};
 }
 
 function discoveredVolumes(state: NodeState): readonly Resource[] {

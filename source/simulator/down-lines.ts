@@ -4,10 +4,7 @@ import { isTalosctlFrom, type Scenario } from './scenario.ts';
 
 export type Task = readonly [phase: string, task: string];
 
-export const begins = ([phase, task]: Task) => [
-  `phase: ${phase} action: START`,
-  `task: ${task} action: START`,
-];
+export const begins = ([phase, task]: Task) => [`phase: ${phase} action: START`, `task: ${task} action: START`];
 export const ends = ([phase, task]: Task) => [`task: ${task} action: STOP`, `phase: ${phase} action: STOP`];
 
 const dbus: Task = ['dbus', 'stopDBus'];

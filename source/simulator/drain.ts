@@ -33,9 +33,7 @@ async function evicted(call: Call, state: NodeState, pod: string): Promise<boole
   const [namespace, name] = pod.split('/');
   const failed = (reason: string): false => {
     const { hostname } = state;
-    call.stderr(
-      `error draining node "${hostname}": error when evicting pods/"${name}" -n "${namespace}": ${reason}\n`,
-    );
+    call.stderr(`error draining node "${hostname}": error when evicting pods/"${name}" -n "${namespace}": ${reason}\n`);
     return false;
   };
   const interrupted = () => {

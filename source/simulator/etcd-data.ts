@@ -94,8 +94,7 @@ function writePages(database: Buffer, revision: number): void {
   database.writeUInt32LE(database.length / pageBytes, 56);
   // The checksum of the meta page is FNV-1a.
   let sum = 0xcbf29ce484222325n;
-  for (const byte of database.subarray(magic.at, 72))
-    sum = BigInt.asUintN(64, (sum ^ BigInt(byte)) * 0x100000001b3n);
+  for (const byte of database.subarray(magic.at, 72)) sum = BigInt.asUintN(64, (sum ^ BigInt(byte)) * 0x100000001b3n);
   database.writeBigUInt64LE(sum, 72);
   const bucket = Buffer.alloc(16);
   bucket.writeUInt32LE(pages.changes);

@@ -7,14 +7,7 @@ export type Refusal = { readonly error: string };
 export type Member = SimulatedNode & { readonly etcdMemberId: string };
 
 /** The node's etcd member, or why there is none to ask. */
-export function memberOf({
-  node,
-  booting,
-  etcdLost,
-  etcdStranded,
-  goingDown,
-  has,
-}: NodeState): Member | Refusal {
+export function memberOf({ node, booting, etcdLost, etcdStranded, goingDown, has }: NodeState): Member | Refusal {
   if (node.etcdMemberId === null) {
     return { error: 'rpc error: code = Unknown desc = etcd is only available on control plane nodes' };
   }
@@ -26,10 +19,7 @@ export function memberOf({
 }
 
 /** Why the role may not change anything in etcd; null where it may. Talos lets os:operator defragment and disarm. */
-export function changeRefusal(
-  world: World,
-  { byOperator }: { readonly byOperator: boolean },
-): Refusal | null {
+export function changeRefusal(world: World, { byOperator }: { readonly byOperator: boolean }): Refusal | null {
   const role = roleOf(world);
   return role === 'os:admin' || (byOperator && role === 'os:operator') ? null : notAuthorized;
 }
@@ -47,9 +37,6 @@ export function listedMembers({ nodes }: World): readonly ListedMember[] {
     const { etcdLost, staleMembers, node, reachability, booting, goingDown } = state;
     const own = node.etcdMemberId !== null && !etcdLost ? [node.etcdMemberId] : [];
     const isRun = reachability === 'answers' && !booting && goingDown === null;
-    return [
-      ...staleMembers.map((id) => ({ id, state, isRun: false })),
-      ...own.map((id) => ({ id, state, isRun })),
-    ];
+    return [...staleMembers.map((id) => ({ id, state, isRun: false })), ...own.map((id) => ({ id, state, isRun }))];
   });
 }

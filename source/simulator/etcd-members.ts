@@ -108,8 +108,7 @@ const voteless = ['etcd-learner', 'etcd-lost', 'etcd-not-joining'] as const;
 function joined(one: Membership, all: readonly Membership[], faults: readonly ActiveFault[]): Membership {
   if (one.state !== 'waits' || one.stale.length > 0) return one;
   const runs =
-    reachability(faults, one.address) === 'answers' &&
-    !notRunning.some((name) => holds(faults, name, one.address));
+    reachability(faults, one.address) === 'answers' && !notRunning.some((name) => holds(faults, name, one.address));
   const hasOthers = all.some(({ address, state }) => address !== one.address && state === 'member');
   return runs && hasOthers ? { ...one, state: 'member' } : one;
 }
@@ -190,6 +189,4 @@ const noticed = 8000;
  * notice; so it is only where the cluster lives.
  */
 export const unhealthyTimes = ({ leaderless }: EtcdState, now: number): readonly Stretch[] =>
-  leaderless
-    .map(({ from, to }) => ({ from: from + noticed, to }))
-    .filter(({ from, to }) => from < to && from <= now);
+  leaderless.map(({ from, to }) => ({ from: from + noticed, to })).filter(({ from, to }) => from < to && from <= now);

@@ -59,9 +59,7 @@ export function eventId(address: string, { at, type, subject, message }: Runtime
 function base32(bytes: Uint8Array): string {
   let bits = '';
   for (const byte of bytes) bits += byte.toString(2).padStart(8, '0');
-  return (bits.match(/.{1,5}/g) ?? [])
-    .map((five) => Number.parseInt(five.padEnd(5, '0'), 2).toString(32))
-    .join('');
+  return (bits.match(/.{1,5}/g) ?? []).map((five) => Number.parseInt(five.padEnd(5, '0'), 2).toString(32)).join('');
 }
 
 const sequence = (subject: string, message: 'START' | 'STOP', at: number): Happening => ({
@@ -175,10 +173,7 @@ function happened(world: World, state: NodeState): readonly Happening[] {
   const failed = without(held, booting);
   const failures = failed.flatMap(({ from, to }) => {
     const crashes = crashLoop(state, from, Math.min(to - 1, world.now + foreseen), 256);
-    const gone = [
-      ...crashes.map((event) => ofService('kubelet', event)),
-      machineStatus('RUNNING', unmet, from),
-    ];
+    const gone = [...crashes.map((event) => ofService('kubelet', event)), machineStatus('RUNNING', unmet, from)];
     if (!held.some((stretch) => stretch.to === to) || !Number.isFinite(to)) return gone;
     // Started again by a command, which tells it itself.
     if (state.serviceCourses.some(({ service, at }) => service === 'kubelet' && at === to)) return gone;

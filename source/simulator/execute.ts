@@ -153,9 +153,7 @@ async function run(call: Call): Promise<number> {
 /** Whether the fault holds for the whole cluster or for a node this call goes to. */
 function isBroken(call: Call, name: FaultName): boolean {
   const { world } = call;
-  return targets(call).some((target) =>
-    holds(world.faults, name, stateOf(world, target)?.node.address ?? target),
-  );
+  return targets(call).some((target) => holds(world.faults, name, stateOf(world, target)?.node.address ?? target));
 }
 
 /** A stream is cut off where it would have to wait for more. */

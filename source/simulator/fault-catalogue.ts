@@ -186,9 +186,9 @@ export type FaultName = keyof typeof catalogue;
 export const faultNames = Object.keys(catalogue) as readonly FaultName[];
 
 /** One short sentence for each fault: what the user will see. */
-export const faultDescriptions = Object.fromEntries(
-  faultNames.map((name) => [name, catalogue[name].seen]),
-) as Readonly<Record<FaultName, string>>;
+export const faultDescriptions = Object.fromEntries(faultNames.map((name) => [name, catalogue[name].seen])) as Readonly<
+  Record<FaultName, string>
+>;
 
 /** True for a fault of the whole cluster alone: it names no node. */
 export function isOfCluster(name: FaultName): boolean {

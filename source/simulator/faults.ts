@@ -19,8 +19,7 @@ export function resolveFault(scenario: Scenario, fault: Fault): ActiveFault | { 
   if (where === 'cluster') return { problem: `${name} breaks the whole cluster: it takes no node` };
   const node = findNode(scenario, fault.node);
   if (node) return { name, node: node.address };
-  const names =
-    scenario.bare?.map((machine) => machine.name) ?? scenario.nodes.map(({ hostname }) => hostname);
+  const names = scenario.bare?.map((machine) => machine.name) ?? scenario.nodes.map(({ hostname }) => hostname);
   const known = names.length > 10 ? `${names.length} others` : names.join(', ');
   return { problem: `the practice cluster has no node ${JSON.stringify(fault.node)}; it has ${known}` };
 }

@@ -161,10 +161,7 @@ function containerd(make: Builder, world: World, state: NodeState, rest: number)
   const blobs = [...names].map((name) =>
     make.file(digestOf(name).replace('sha256:', ''), 20_000_000 + (seeded(name) % 90_000_000)),
   );
-  const weights = Array.from(
-    { length: layers },
-    (_, at) => 1 + (seeded(state.node.nodeId, 'layer', at) % 40),
-  );
+  const weights = Array.from({ length: layers }, (_, at) => 1 + (seeded(state.node.nodeId, 'layer', at) % 40));
   const all = weights.reduce((sum, weight) => sum + weight, 0);
   const snapshots = weights.map((weight, at) => {
     const bytes = Math.round((rest * (1 - shares.log - shares.data) * weight) / all);

@@ -9,9 +9,7 @@ export function table(rows: readonly (readonly string[])[]): string {
   const widths = Array.from({ length: columns }, (_, column) =>
     Math.max(...rows.map((row) => [...(row[column] ?? '')].length)),
   );
-  return rows
-    .map((row) => `${row.map((cell, at) => padded(cell, at, row.length, widths)).join('')}\n`)
-    .join('');
+  return rows.map((row) => `${row.map((cell, at) => padded(cell, at, row.length, widths)).join('')}\n`).join('');
 }
 
 function padded(cell: string, at: number, length: number, widths: readonly number[]): string {

@@ -41,11 +41,7 @@ export function digestOf(name: string): string {
 }
 
 /** The images on the machine: those of Kubernetes, or Talos' own and what was pulled there. */
-export function imagesOf(
-  world: World,
-  state: NodeState,
-  namespace: ImageNamespace,
-): readonly SimulatedImage[] {
+export function imagesOf(world: World, state: NodeState, namespace: ImageNamespace): readonly SimulatedImage[] {
   const { role, kubernetesVersion, address } = state.node;
   const isControlPlane = role === 'controlplane';
   const kubelet = `ghcr.io/siderolabs/kubelet:${kubernetesVersion}`;
@@ -59,9 +55,7 @@ export function imagesOf(
     system: [...(isControlPlane ? [etcdImage(state)] : []), kubelet],
   }[namespace];
   const isKept = (at: number): boolean => namespace === 'cri' || world.now - at < unusedFor;
-  const pulled = world.pulled.filter(
-    (one) => one.node === address && one.namespace === namespace && isKept(one.at),
-  );
+  const pulled = world.pulled.filter((one) => one.node === address && one.namespace === namespace && isKept(one.at));
   const dated = [
     ...names.map((name) => ({ name, createdAt: state.bootedAt - pulledBeforeBoot })),
     ...pulled.map(({ image, at }) => ({ name: image, createdAt: at })),
@@ -117,9 +111,7 @@ export async function image(call: Call): Promise<number> {
 }
 
 async function list(call: Call, namespace: ImageNamespace): Promise<number> {
-  const answers = await askAll(call, 'error listing images', (state) =>
-    imagesOf(call.world, state, namespace),
-  );
+  const answers = await askAll(call, 'error listing images', (state) => imagesOf(call.world, state, namespace));
   if (!answers) return 1;
   const hasLabels = isModern(call);
   const header = ['NODE', 'IMAGE', 'DIGEST', 'SIZE', ...(hasLabels ? ['LABELS'] : []), 'CREATED'];

@@ -17,10 +17,7 @@ interface Boot {
 }
 
 /** The boots before the practice began: the installation, an upgrade from the patch before, and maybe a crash. */
-function declaredBoots(
-  { bootedAt, talosVersion: version, crash }: SimulatedNode,
-  isNew: boolean,
-): readonly Boot[] {
+function declaredBoots({ bootedAt, talosVersion: version, crash }: SimulatedNode, isNew: boolean): readonly Boot[] {
   if (isNew) return [{ at: bootedAt, version, after: null }];
   const at = crash?.bootedAt ?? bootedAt;
   const older = version.replace(/\d+$/, (patch) => String(Math.max(0, Number(patch) - 1)));
@@ -53,8 +50,7 @@ function practisedBoots({ history, actions }: World, node: SimulatedNode): reado
 }
 
 function lastLines({ way, at }: NonNullable<Boot['after']>): readonly LogLine[] {
-  if (way === 'crash')
-    return [dmesgLine(at, 'kern: info', 'cni0: port 3(veth1a2b) entered forwarding state')];
+  if (way === 'crash') return [dmesgLine(at, 'kern: info', 'cni0: port 3(veth1a2b) entered forwarding state')];
   const request = way === 'reset' ? 'reset request received. actorID' : `${way} via API received. actor id`;
   return [
     `${request}: 6f1d2c9e-8a47-4358-a40c-7a1e5f2936b0`,

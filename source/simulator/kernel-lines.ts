@@ -30,9 +30,7 @@ export function dmesgLine(
 export function memoryKillLines(world: World, state: NodeState): readonly LogLine[] {
   const at = state.node.memoryKillAt;
   if (at === undefined) return [];
-  const web = containersOf(world, { ...state, drained: false }).find(({ pod }) =>
-    pod.startsWith('default/web'),
-  );
+  const web = containersOf(world, { ...state, drained: false }).find(({ pod }) => pod.startsWith('default/web'));
   const group = `/kubepods/burstable/pod${simulatedPodUid(state.node, web?.pod ?? '')}`;
   return [
     dmesgLine(

@@ -126,8 +126,7 @@ async function answer(
   { world, token, record }: Surroundings,
 ): Promise<void> {
   // As a real one, it does not respond while etcd has no leader.
-  const isOn =
-    world.etcd.leader !== null && world.nodes.some(({ withoutCluster }) => withoutCluster === null);
+  const isOn = world.etcd.leader !== null && world.nodes.some(({ withoutCluster }) => withoutCluster === null);
   if (!isOn || world.faults.some(({ name }) => name === 'api-down')) {
     request.socket.resetAndDestroy();
     return;
@@ -196,8 +195,7 @@ function groupList(world: World): object {
 function customList({ pathname, searchParams }: URL, world: World): Answer {
   const [, group, version, resource = ''] = /^\/apis\/([^/]+)\/([^/]+)\/([^/]+)$/.exec(pathname) ?? [];
   const api = `${group}/${version}`;
-  if (!storageApis(world).includes(api))
-    return refusal(404, 'the server could not find the requested resource');
+  if (!storageApis(world).includes(api)) return refusal(404, 'the server could not find the requested resource');
   if (world.faults.some(({ name }) => name === 'storage-forbidden')) {
     const why = `User "admin" cannot list resource "${resource}" in API group "${group}" at the cluster scope`;
     return refusal(403, `${resource}.${group} is forbidden: ${why}`);
@@ -272,9 +270,7 @@ function selected(all: readonly object[], query: URLSearchParams): readonly obje
   if (/status\.phase=(?!Running)/.test(selector)) return [];
   const name = /spec\.nodeName=([^,]+)/.exec(selector)?.[1];
   if (name === undefined) return all;
-  return all.filter(
-    (one) => (one as { readonly spec: { readonly nodeName?: string } }).spec.nodeName === name,
-  );
+  return all.filter((one) => (one as { readonly spec: { readonly nodeName?: string } }).spec.nodeName === name);
 }
 
 /** A part of the list, and where the next begins. */

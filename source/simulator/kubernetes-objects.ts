@@ -1,12 +1,6 @@
 import { containersOf, type SimulatedContainer } from './containers.ts';
 import { holds } from './faults.ts';
-import {
-  guardedPods,
-  persistentVolumes,
-  storageBudgets,
-  storagePods,
-  volumeAttachments,
-} from './storage/objects.ts';
+import { guardedPods, persistentVolumes, storageBudgets, storagePods, volumeAttachments } from './storage/objects.ts';
 import type { NodeState, World } from './world-state.ts';
 
 /** What the practice cluster's Kubernetes API lists, by path: objects as the real one writes them, as far as they are read. */

@@ -20,9 +20,7 @@ function portsOf({ node }: NodeState): readonly Port[] {
   if (architecture === 'arm64') return [{ name: 'enp0s1', hardware: virtual }];
   if (address.startsWith('192.168.7.')) return [{ name: 'eno1', hardware: aged }];
   return [
-    installation.systemDisk === 'sda'
-      ? { name: 'enp86s0', hardware: intel }
-      : { name: 'enp5s0', hardware: ryzen },
+    installation.systemDisk === 'sda' ? { name: 'enp86s0', hardware: intel } : { name: 'enp5s0', hardware: ryzen },
   ];
 }
 
@@ -33,8 +31,7 @@ export const uplinkOf = (state: NodeState): string => {
 };
 
 /** In one of some dozen machines a cable of the bond is out. */
-const isLoose = ({ node }: NodeState, at: number): boolean =>
-  at === 1 && seeded(node.address, 'cable') % 24 === 0;
+const isLoose = ({ node }: NodeState, at: number): boolean => at === 1 && seeded(node.address, 'cable') % 24 === 0;
 
 function ownLinks(state: NodeState): readonly SimulatedLink[] {
   const ports = portsOf(state);

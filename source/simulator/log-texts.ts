@@ -28,13 +28,7 @@ export function criLine(at: number, stream: 'stdout' | 'stderr', text: string): 
 }
 
 /** A line of klog: `I1123 04:58:16.788450    2271 kubelet.go:163] "…"`. */
-export function klog(
-  level: 'I' | 'W' | 'E',
-  at: number,
-  pid: number,
-  source: string,
-  message: string,
-): string {
+export function klog(level: 'I' | 'W' | 'E', at: number, pid: number, source: string, message: string): string {
   const time = new Date(at).toISOString();
   const day = time.slice(5, 10).replace('-', '');
   return `${level}${day} ${time.slice(11, 23)}${micros(at)} ${String(pid).padStart(7)} ${source}] ${message}`;
@@ -121,8 +115,7 @@ function etcd(state: NodeState, at: number, chance: number): string {
   const index = 1_284_000 + Math.floor((at - state.bootedAt) / 15_000);
   const took = `${(10 + (chance % 200) / 10).toFixed(1)}ms`;
   const kind = chance % 10;
-  if (kind < 5)
-    return zap('info', at, 'etcdserver/server.go:2164', 'compacted raft logs', { 'compact-index': index });
+  if (kind < 5) return zap('info', at, 'etcdserver/server.go:2164', 'compacted raft logs', { 'compact-index': index });
   if (kind < 8) {
     const rest = { 'compact-revision': index, took, hash: seeded(index), 'current-db-size': '59 MB' };
     return zap('info', at, 'mvcc/kvstore_compaction.go:72', 'finished scheduled compaction', rest);
@@ -196,10 +189,7 @@ const plain =
 
 /** The reconcilers of Talos, in zap's console format. On a healthy machine, none keeps failing. */
 function controllerRuntime(_: NodeState, at: number, chance: number): string {
-  const controller = pick(
-    ['k8s.NodeStatusController', 'network.RouteSpecController', 'time.SyncController'],
-    chance,
-  );
+  const controller = pick(['k8s.NodeStatusController', 'network.RouteSpecController', 'time.SyncController'], chance);
   return `${isoTime(at)} DEBUG controller finished {"component": "controller-runtime", "controller": "${controller}"}`;
 }
 

@@ -52,13 +52,7 @@ function ownWords({ node }: NodeState, service: string, at: number, message: str
           'run.go:72',
           '"command failed" err="failed to run Kubelet: unable to load bootstrap kubeconfig: exit status 255"',
         )
-      : klog(
-          'I',
-          at,
-          kubeletPid,
-          'server.go:529',
-          `"Kubelet version" kubeletVersion="${node.kubernetesVersion}"`,
-        );
+      : klog('I', at, kubeletPid, 'server.go:529', `"Kubelet version" kubeletVersion="${node.kubernetesVersion}"`);
     return [{ at, text }];
   }
   if (service === 'trustd') {
@@ -124,10 +118,9 @@ function mergedLog(told: readonly LogLine[], rows: readonly Row[]): ServiceLog {
   const merged = (parts: readonly (readonly LogLine[])[]) => parts.flat().toSorted((a, b) => a.at - b.at);
   return {
     between: (from, to) =>
-      merged([
-        told.filter(({ at }) => at > from && at <= to),
-        ...rows.map((row) => rowBetween(row, from, to)),
-      ]).slice(-keptLines),
+      merged([told.filter(({ at }) => at > from && at <= to), ...rows.map((row) => rowBetween(row, from, to))]).slice(
+        -keptLines,
+      ),
     tail: (count, to) => {
       const wanted = Math.min(count, keptLines);
       if (wanted === 0) return [];

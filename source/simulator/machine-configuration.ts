@@ -5,10 +5,7 @@ import type { NodeState, World } from './world-state.ts';
 
 /** What a machine configuration says of its machine. */
 interface Machine
-  extends Pick<
-    SimulatedNode,
-    'role' | 'kubernetesVersion' | 'sysctls' | 'nodeLabels' | 'features' | 'components'
-  > {
+  extends Pick<SimulatedNode, 'role' | 'kubernetesVersion' | 'sysctls' | 'nodeLabels' | 'features' | 'components'> {
   /** null where one file is for many. */
   readonly hostname: string | null;
   readonly installation: Pick<
@@ -114,9 +111,7 @@ function secretsOf({ clusterName }: Scenario) {
   return {
     text,
     encoded: (name: string): string =>
-      Buffer.from(`-----BEGIN FAKE-----\n${text(name)}-${clusterName}\n-----END FAKE-----\n`).toString(
-        'base64',
-      ),
+      Buffer.from(`-----BEGIN FAKE-----\n${text(name)}-${clusterName}\n-----END FAKE-----\n`).toString('base64'),
   };
 }
 
@@ -164,9 +159,7 @@ function installLines({ installation }: Machine): readonly string[] {
     ...extraKernelArguments.map((argument) => `            - ${argument}`),
     ...(installImage === null
       ? ['        # image: ghcr.io/siderolabs/installer:latest']
-      : [
-          `        image: ${installImage} # Allows for supplying the image used to perform the installation.`,
-        ]),
+      : [`        image: ${installImage} # Allows for supplying the image used to perform the installation.`]),
     '        wipe: false # Indicates if the installation disk should be wiped at installation time.',
   ];
 }
@@ -195,10 +188,7 @@ export function configurationFiles(scenario: Scenario): ReadonlyMap<string, stri
     const name = nameOf(node, isShared);
     if (files.has(name)) continue;
     const hostname = isShared ? null : node.hostname;
-    files.set(
-      name,
-      configurationText(scenario, { ...node, ...node.inFolder, hostname }, node.kubernetesVersion),
-    );
+    files.set(name, configurationText(scenario, { ...node, ...node.inFolder, hostname }, node.kubernetesVersion));
   }
   return files;
 }

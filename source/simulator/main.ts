@@ -8,8 +8,7 @@ import { serve } from './serve.ts';
 /** The stand-in `talosctl` of the practice cluster, whose folder the environment names. */
 async function main(argv: readonly string[]): Promise<number> {
   const directory = process.env[folderVariable];
-  if (!directory)
-    return complain(`${folderVariable} is not set: this program is started by talos-tui --demo`);
+  if (!directory) return complain(`${folderVariable} is not set: this program is started by talos-tui --demo`);
   const scenario = openFolder(directory);
   if (!scenario) return complain(`there is no practice cluster in ${directory}`);
   if (argv[0] === 'serve') return serve(directory, scenario, diskTrouble);

@@ -9,9 +9,7 @@ function hardwareAddress({ node }: NodeState, { name, kind, hardware }: Simulate
   if (name === 'lo') return '00:00:00:00:00:00';
   // A bond has the address of its first port.
   const from = kind === 'bond' ? 'eno1np0' : name;
-  const digits = [0, 1]
-    .map((part) => seeded(node.address, from, part).toString(16).padStart(8, '0'))
-    .join('');
+  const digits = [0, 1].map((part) => seeded(node.address, from, part).toString(16).padStart(8, '0')).join('');
   const bytes = digits.slice(0, 10).match(/../g) ?? [];
   return [hardware || kind === 'bond' ? 'b4' : '0a', ...bytes].join(':');
 }
@@ -120,11 +118,7 @@ function addressesOf(state: NodeState, world: World): readonly Address[] {
     ...(virtualAddress === null || state.has('virtual-ip-missing')
       ? []
       : [[`${virtualAddress}/32`, uplink, 'global'] as const]),
-    [
-      `fe80::${seeded(state.node.address, 'link-local').toString(16).slice(0, 4)}:1ff:fe22:3344/64`,
-      uplink,
-      'link',
-    ],
+    [`fe80::${seeded(state.node.address, 'link-local').toString(16).slice(0, 4)}:1ff:fe22:3344/64`, uplink, 'link'],
     [`${pods}.1/24`, 'cni0', 'global'],
     [`${pods}.0/32`, 'flannel.1', 'global'],
     loopback,

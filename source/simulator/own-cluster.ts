@@ -119,9 +119,7 @@ const nodeOf = (
 });
 
 /** How they are marked, as in config.json. */
-export const neighbourMarks: Readonly<
-  Record<string, { readonly production: boolean; readonly readOnly: boolean }>
-> = {
+export const neighbourMarks: Readonly<Record<string, { readonly production: boolean; readonly readOnly: boolean }>> = {
   shop: { production: true, readOnly: false },
   branch: { production: false, readOnly: true },
 };

@@ -65,9 +65,7 @@ type Happening = FaultAction | ForfeitAction | LifeCycleMoment;
 /** The actions with what follows from them by the clock alone, which may lie in the future; sorted by time. */
 export function timeline(scenario: Scenario, recorded: readonly Action[]): readonly Happening[] {
   const { startedAt, faults } = scenario;
-  const fromStart = faults.flatMap(({ name, node }) =>
-    course(scenario, { at: startedAt, fault: name, node }),
-  );
+  const fromStart = faults.flatMap(({ name, node }) => course(scenario, { at: startedAt, fault: name, node }));
   const added = recorded.flatMap((action): readonly Happening[] => {
     if (isOfFault(action)) return [action, ...course(scenario, action)];
     if ('reboot' in action) return rebootCourse(action);
@@ -141,17 +139,12 @@ function course(scenario: Scenario, action: FaultAction): readonly FaultAction[]
   ];
 }
 
-function after(
-  before: readonly ActiveFault[],
-  action: FaultAction,
-  scenario: Scenario,
-): readonly ActiveFault[] {
+function after(before: readonly ActiveFault[], action: FaultAction, scenario: Scenario): readonly ActiveFault[] {
   if ('clear' in action) {
     const address = action.node === null ? null : (findNode(scenario, action.node)?.address ?? action.node);
     return before.filter(
       (fault) =>
-        (action.clear !== 'all' && fault.name !== action.clear) ||
-        (address !== null && fault.node !== address),
+        (action.clear !== 'all' && fault.name !== action.clear) || (address !== null && fault.node !== address),
     );
   }
   const added = resolveFault(scenario, { name: action.fault, node: action.node });

@@ -30,22 +30,16 @@ function endOfStages(at: number, node: string): readonly FaultAction[] {
 /** What a reboot is made of. A machine refuses connections while it is away, as recorded; a dead one has no route. */
 export function rebootCourse(action: RebootAction): readonly FaultAction[] {
   const { at, node, reboot, descent = 'reboot' } = action;
-  const [away, booting, running] = [action.away, action.booting, action.running].map(
-    (after) => at + after,
-  ) as [number, number, number];
+  const [away, booting, running] = [action.away, action.booting, action.running].map((after) => at + after) as [
+    number,
+    number,
+    number,
+  ];
   const stage = stageOf[descent];
   // A machine that hung on its way down is on another way now.
-  const begins = [
-    ...stages.filter((one) => one !== stage).map((one) => clear(at, one, node)),
-    set(at, stage, node),
-  ];
+  const begins = [...stages.filter((one) => one !== stage).map((one) => clear(at, one, node)), set(at, stage, node)];
   if (reboot === 'never') {
-    return [
-      ...begins,
-      set(away, 'node-down', node),
-      set(booting, 'booting', node),
-      clear(booting, stage, node),
-    ];
+    return [...begins, set(away, 'node-down', node), set(booting, 'booting', node), clear(booting, stage, node)];
   }
   if (reboot === 'maintenance') {
     return [
@@ -64,9 +58,7 @@ export function rebootCourse(action: RebootAction): readonly FaultAction[] {
     // A kubelet that had failed is started again.
     clear(booting, 'service-failed', node),
     clear(booting, 'not-ready', node),
-    ...(reboot === 'not ready'
-      ? [set(running, 'service-failed', node), set(running, 'not-ready', node)]
-      : []),
+    ...(reboot === 'not ready' ? [set(running, 'service-failed', node), set(running, 'not-ready', node)] : []),
     ...(reboot === 'etcd lost' ? [set(booting, 'etcd-lost', node)] : []),
     clear(running, 'booting', node),
     clear(running, stage, node),
@@ -95,8 +87,7 @@ export function withBoots<Entry extends { readonly at: number }>(
     if (address !== null) down.set(address, new Set([...(down.get(address) ?? []), name]));
   };
   for (const fault of scenario.faults) goesDown(fault);
-  if (down.size === 0 && !sorted.some((action) => 'fault' in action && dead.includes(action.fault)))
-    return sorted;
+  if (down.size === 0 && !sorted.some((action) => 'fault' in action && dead.includes(action.fault))) return sorted;
   const lastBoot = new Map<string, number>();
   const result = sorted.flatMap((action): readonly (Entry | FaultAction)[] => {
     if ('fault' in action) goesDown({ name: action.fault, node: action.node });
@@ -133,8 +124,7 @@ function cleared(
   action: FaultAction & { readonly clear: FaultName | 'all' },
   down: Map<string, ReadonlySet<FaultName>>,
 ): readonly string[] {
-  const wanted =
-    action.node === null ? null : addressOf(scenario, { name: 'powered-off', node: action.node });
+  const wanted = action.node === null ? null : addressOf(scenario, { name: 'powered-off', node: action.node });
   return [...down].flatMap(([address, names]) => {
     if (wanted !== null && wanted !== address) return [];
     const left = [...names].filter((name) => action.clear !== 'all' && name !== action.clear);

@@ -7,14 +7,7 @@ import { certificateExpiry, roleOf } from './call.ts';
 import { fingerprintOf } from './checksums.ts';
 import { type ActiveFault, type Fault, faultNames } from './fault-catalogue.ts';
 import { readFault, resolveFault } from './faults.ts';
-import {
-  actionReader,
-  appendAction,
-  folderFiles,
-  folderPrefix,
-  folderVariable,
-  removeLeftovers,
-} from './folder.ts';
+import { actionReader, appendAction, folderFiles, folderPrefix, folderVariable, removeLeftovers } from './folder.ts';
 import { configurationFiles, talosAuthority } from './machine-configuration.ts';
 import { periods } from './periods.ts';
 import { homelab, type Scenario } from './scenario.ts';
@@ -57,8 +50,7 @@ export interface Practice {
  */
 export function parseFault(text: string): Fault {
   const fault = readFault(text);
-  if ('problem' in fault)
-    throw new AppError('configuration', fault.problem, `known faults: ${faultNames.join(', ')}`);
+  if ('problem' in fault) throw new AppError('configuration', fault.problem, `known faults: ${faultNames.join(', ')}`);
   return fault;
 }
 
@@ -111,8 +103,7 @@ export function createPractice(options: {
       const holds = activeFaults().some(({ name, node }) => name === wanted.name && node === wanted.node);
       (holds ? clearFaults : applyFault)(wanted);
       // As if it had been replaced: its role may be another now.
-      if (wanted.node === null && existsSync(files.talosconfig))
-        utimesSync(files.talosconfig, new Date(), new Date());
+      if (wanted.node === null && existsSync(files.talosconfig)) utimesSync(files.talosconfig, new Date(), new Date());
     },
     remove: () => rmSync(directory, { recursive: true, force: true }),
   };

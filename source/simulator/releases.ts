@@ -1,11 +1,4 @@
-import type {
-  Action,
-  InstallAction,
-  Period,
-  RebootAction,
-  RebootOutcome,
-  SchematicAction,
-} from './actions.ts';
+import type { Action, InstallAction, Period, RebootAction, RebootOutcome, SchematicAction } from './actions.ts';
 import { emptySchematic } from './installation.ts';
 import { stretches } from './periods.ts';
 import type { SimulatedNode } from './scenario.ts';
@@ -32,27 +25,17 @@ export function releasesOf(
   const posted = actions.filter((action) => 'contents' in action);
   return [...installs, ...boots]
     .toSorted((a, b) => a.at - b.at)
-    .reduce(
-      (now, event) => ('install' in event ? installed(now, event, posted) : booted(now, event)),
-      declared,
-    );
+    .reduce((now, event) => ('install' in event ? installed(now, event, posted) : booted(now, event)), declared);
 }
 
-function installed(
-  releases: Releases,
-  { install }: InstallAction,
-  posted: readonly SchematicAction[],
-): Releases {
+function installed(releases: Releases, { install }: InstallAction, posted: readonly SchematicAction[]): Releases {
   const { running, before, next } = releases;
   if (install !== null) return { ...releases, next: releaseOf(install, running, posted) };
   // A rollback makes the other installation the default, which may be the one that runs.
   return next ? { running, before: next, next: null } : { ...releases, next: before };
 }
 
-function booted(
-  { running, before, next }: Releases,
-  { outcome }: { readonly outcome: RebootOutcome },
-): Releases {
+function booted({ running, before, next }: Releases, { outcome }: { readonly outcome: RebootOutcome }): Releases {
   if (!next) return { running, before, next };
   if (outcome === 'old chosen') return { running, before: next, next };
   if (outcome === 'rolled back') return { running, before: next, next: null };

@@ -16,9 +16,7 @@ export interface Resource {
 }
 
 /** The resources that a node has, by the first word of their type. */
-export type ResourcesByType = Readonly<
-  Record<string, (state: NodeState, world: World) => readonly Resource[]>
->;
+export type ResourcesByType = Readonly<Record<string, (state: NodeState, world: World) => readonly Resource[]>>;
 
 /** A resource that has been as it is since boot. */
 export function sinceBoot(state: NodeState, id: string | number, spec: unknown): Resource {
@@ -81,9 +79,7 @@ function unmetConditionsOf(state: NodeState): readonly UnmetCondition[] {
   const itself = !restart || restart.phase === 'healthy' ? [] : [restart];
   const problems = [
     ...(kubeletFailed ? ['kubelet not running'] : []),
-    ...itself.map(
-      ({ service, phase }) => `${service} ${phase === 'waiting' ? 'not running' : 'not healthy'}`,
-    ),
+    ...itself.map(({ service, phase }) => `${service} ${phase === 'waiting' ? 'not running' : 'not healthy'}`),
     ...commandedProblems(state),
     ...(state.etcdWaits ? ['etcd not running'] : []),
     ...(hasNoQuorum(state) ? ['etcd not healthy'] : []),

@@ -48,9 +48,7 @@ const resources: ResourcesByType = {
   },
   etcdmembers: (state) => {
     const memberID = state.node.etcdMemberId;
-    return memberID === null || state.booting || state.etcdLost
-      ? []
-      : [sinceBoot(state, 'local', { memberID })];
+    return memberID === null || state.booting || state.etcdLost ? [] : [sinceBoot(state, 'local', { memberID })];
   },
   nodestatuses: (state) => (state.nodeDeleted ? [] : [nodeStatus(state)]),
   nodenames: (state) => [
@@ -69,16 +67,12 @@ const resources: ResourcesByType = {
     return [{ id: 'hostname', change, spec: { domainname: '', hostname: state.hostname } }];
   },
   members,
-  infos: (state, { scenario: { clusterId, clusterName } }) => [
-    sinceBoot(state, 'current', { clusterId, clusterName }),
-  ],
+  infos: (state, { scenario: { clusterId, clusterName } }) => [sinceBoot(state, 'current', { clusterId, clusterName })],
   kubeprismendpoints: (state, { scenario }) => {
     const { hostname, port } = new URL(scenario.clusterEndpoint);
     return [sinceBoot(state, 'k8s-cluster', { endpoints: [{ host: hostname, port: Number(port || 443) }] })];
   },
-  nodeipconfigs: (state) => [
-    sinceBoot(state, 'kubelet', { excludeSubnets: ['10.244.0.0/16', '10.96.0.0/12'] }),
-  ],
+  nodeipconfigs: (state) => [sinceBoot(state, 'kubelet', { excludeSubnets: ['10.244.0.0/16', '10.96.0.0/12'] })],
   platformmetadatas: (state, { scenario: { platform } }) => [
     sinceBoot(state, 'platformmetadata', { hostname: state.hostname, platform }),
   ],
@@ -100,9 +94,7 @@ const resources: ResourcesByType = {
       ? [sinceBoot(state, 'bootedentry', { bootedEntry: `talos-${state.node.talosVersion}.efi` })]
       : [],
   securitystates: (state) => [securityState(state)],
-  kernelcmdlines: (state, world) => [
-    sinceBoot(state, 'cmdline', { cmdline: kernelCommandLine(world, state) }),
-  ],
+  kernelcmdlines: (state, world) => [sinceBoot(state, 'cmdline', { cmdline: kernelCommandLine(world, state) })],
   machineconfigs: machineConfigurations,
   imagefactoryschematics: (state, world) => {
     const spec = factorySchematic(world, state);

@@ -142,9 +142,7 @@ export interface SimulatedNode {
   /** The machine configuration that it was given; made up where it was given none. */
   readonly configuration?: string;
   /** What its file in the configuration folder says that the machine does not have, or has in another way. */
-  readonly inFolder?: Partial<
-    Pick<SimulatedNode, 'kubernetesVersion' | 'sysctls' | 'nodeLabels' | 'features'>
-  >;
+  readonly inFolder?: Partial<Pick<SimulatedNode, 'kubernetesVersion' | 'sysctls' | 'nodeLabels' | 'features'>>;
 }
 
 /** A machine of the network that is no node of the cluster, or not yet. */
@@ -207,10 +205,8 @@ export type TalosctlVersion = '1.6.4' | '1.9.5' | '1.13.3' | '1.14.0-rc.1';
 export const minorOf = (version: string): number => Number(version.split('.')[1]);
 
 /** Whether talosctl is of this minor of version 1, or newer. */
-export const isTalosctlFrom = (
-  minor: number,
-  { talosctlVersion }: Pick<Scenario, 'talosctlVersion'>,
-): boolean => minorOf(talosctlVersion) >= minor;
+export const isTalosctlFrom = (minor: number, { talosctlVersion }: Pick<Scenario, 'talosctlVersion'>): boolean =>
+  minorOf(talosctlVersion) >= minor;
 
 const year = 365 * 24 * hour;
 
@@ -249,9 +245,7 @@ function homelabNodes(now: number): readonly SimulatedNode[] {
       architecture: 'amd64',
       schematic: 'b8e8fbbe1b520989e6c52c8dc8303070cb42095997e76e812fa8892393e1d176',
       extensions: [{ name: 'amd-ucode', version: '20251125', description: 'AMD microcode' }],
-      installation: installation(
-        factoryImage('b8e8fbbe1b520989e6c52c8dc8303070cb42095997e76e812fa8892393e1d176'),
-      ),
+      installation: installation(factoryImage('b8e8fbbe1b520989e6c52c8dc8303070cb42095997e76e812fa8892393e1d176')),
       cores: 16,
       memoryMegabytes: 65_536,
       load: 0.06,
@@ -269,15 +263,12 @@ function homelabNodes(now: number): readonly SimulatedNode[] {
         { name: 'i915', version: '20251125', description: 'Intel GPU drivers and firmware' },
         { name: 'intel-ucode', version: '20251111', description: 'Intel microcode' },
       ],
-      installation: installation(
-        factoryImage('613e1592b2da41ae5e265e8789429f22e121aab91cb4deb6bc3c0b6262961245'),
-        {
-          systemDisk: 'sda',
-          encryptionKey: 'nodeID',
-          userDisks: ['sdb'],
-          ephemeral: { totalBytes: 497_707_862_016, availableBytes: 320_400_000_000 },
-        },
-      ),
+      installation: installation(factoryImage('613e1592b2da41ae5e265e8789429f22e121aab91cb4deb6bc3c0b6262961245'), {
+        systemDisk: 'sda',
+        encryptionKey: 'nodeID',
+        userDisks: ['sdb'],
+        ephemeral: { totalBytes: 497_707_862_016, availableBytes: 320_400_000_000 },
+      }),
       cores: 12,
       memoryMegabytes: 32_768,
       load: 0.11,
@@ -299,13 +290,10 @@ function homelabNodes(now: number): readonly SimulatedNode[] {
       architecture: 'arm64',
       schematic: 'ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515',
       extensions: [{ name: 'qemu-guest-agent', version: '10.0.2', description: 'QEMU guest agent' }],
-      installation: installation(
-        factoryImage('ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515'),
-        {
-          systemDisk: 'vda',
-          ephemeral: { totalBytes: 272_477_906_944, availableBytes: 181_200_000_000 },
-        },
-      ),
+      installation: installation(factoryImage('ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515'), {
+        systemDisk: 'vda',
+        ephemeral: { totalBytes: 272_477_906_944, availableBytes: 181_200_000_000 },
+      }),
       cores: 8,
       memoryMegabytes: 16_384,
       load: 0.16,

@@ -48,14 +48,7 @@ function stopEvents({ at, service }: ServiceAction): readonly ServiceEvent[] {
   ];
 }
 
-function startEvents({
-  at,
-  node,
-  service,
-  ending,
-  settles,
-  message,
-}: ServiceAction): readonly ServiceEvent[] {
+function startEvents({ at, node, service, ending, settles, message }: ServiceAction): readonly ServiceEvent[] {
   const events: readonly ServiceEvent[] = [
     { state: 'Starting', message: 'Starting service', at },
     { state: 'Preparing', message: 'Running pre state', at },

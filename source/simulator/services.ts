@@ -42,8 +42,7 @@ const onlyOnControlPlanes: readonly string[] = ['etcd', 'trustd'];
 export const healthyMessage = 'Health check successful';
 const deadline = 'context deadline exceeded';
 const unhealthyMessage = `Health check failed: ${deadline}`;
-const kubeletRefuses =
-  'Get "http://127.0.0.1:10248/healthz": dial tcp 127.0.0.1:10248: connect: connection refused';
+const kubeletRefuses = 'Get "http://127.0.0.1:10248/healthz": dial tcp 127.0.0.1:10248: connect: connection refused';
 
 /** Each time that etcd has lost its quorum, and has it again, the oldest event first. */
 export const quorumEvents = ({ etcdUnhealthy }: Pick<NodeState, 'etcdUnhealthy'>): readonly ServiceEvent[] =>
@@ -137,14 +136,11 @@ export function bootEvents(state: NodeState, id: string): readonly ServiceEvent[
     const waits = all.slice(all.findIndex((event) => event.state === 'Waiting'));
     return waits.map((event, at) => (at === 0 ? { ...event, message: 'Waiting for time sync' } : event));
   }
-  const reached =
-    state.booting && state.withoutCluster ? reachedAtFirst(id, all) : reachedWhileBooting(id, all);
+  const reached = state.booting && state.withoutCluster ? reachedAtFirst(id, all) : reachedWhileBooting(id, all);
   if (state.booting || (id === 'etcd' && state.etcdWaits)) return all.slice(reached);
   const { bootFinishedAt } = state;
   if (bootFinishedAt === null) return all;
-  return all.map((event, index) =>
-    index < reached ? { ...event, at: Math.max(event.at, bootFinishedAt) } : event,
-  );
+  return all.map((event, index) => (index < reached ? { ...event, at: Math.max(event.at, bootFinishedAt) } : event));
 }
 
 /** The place of the last event that comes before the boot is through: etcd prepares, the kubelet waits. */
@@ -186,10 +182,7 @@ function withoutCommands(
   const known = restarted.slice(0, sofar);
   if (id !== 'kubelet') return known;
   if (kubeletFailed) {
-    return [
-      ...known,
-      ...crashLoop(state, kubeletChangedAt ?? state.bootFinishedAt ?? state.bootedAt, now, 16),
-    ];
+    return [...known, ...crashLoop(state, kubeletChangedAt ?? state.bootFinishedAt ?? state.bootedAt, now, 16)];
   }
   // Started again by a command, it tells that itself.
   const isCommanded = courses.some(({ at }) => at === kubeletChangedAt);
@@ -212,22 +205,12 @@ const crashesEvery = 7000;
  *
  * @param most - how many of the last starts are kept
  */
-export function crashLoop(
-  { node, life }: NodeState,
-  from: number,
-  to: number,
-  most: number,
-): readonly ServiceEvent[] {
+export function crashLoop({ node, life }: NodeState, from: number, to: number, most: number): readonly ServiceEvent[] {
   const starts = life ? Math.max(0, Math.floor((to - from) / crashesEvery)) : 0;
-  const again = Array.from(
-    { length: Math.min(starts, most) },
-    (_, back) => from + (starts - back) * crashesEvery,
-  );
+  const again = Array.from({ length: Math.min(starts, most) }, (_, back) => from + (starts - back) * crashesEvery);
   return [
     crashEvent('kubelet', from),
-    ...again
-      .toReversed()
-      .flatMap((at) => [startedAgain(node.address, 'kubelet', at), crashEvent('kubelet', at)]),
+    ...again.toReversed().flatMap((at) => [startedAgain(node.address, 'kubelet', at), crashEvent('kubelet', at)]),
   ];
 }
 

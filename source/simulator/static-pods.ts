@@ -1,12 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import {
-  changeInUse,
-  controlPlanePods,
-  hasNoQuorum,
-  podsUnready,
-  type Resource,
-  sinceBoot,
-} from './resource-specs.ts';
+import { changeInUse, controlPlanePods, hasNoQuorum, podsUnready, type Resource, sinceBoot } from './resource-specs.ts';
 import { minorOf, type SimulatedNode } from './scenario.ts';
 import type { NodeState, World } from './world-state.ts';
 
@@ -20,8 +13,7 @@ const parts: Readonly<Record<PodName, string>> = {
 };
 
 /** What an API server gets from having a document of its own. */
-const authentication =
-  '--authentication-config=/system/config/kubernetes/kube-apiserver/authentication-config.yaml';
+const authentication = '--authentication-config=/system/config/kubernetes/kube-apiserver/authentication-config.yaml';
 const roots = { name: 'ca-roots', path: '/etc/ssl/certs' };
 
 /** The container that the configuration of a node asks for. */
@@ -135,24 +127,14 @@ export function staticPodStatus(state: NodeState, name: PodName, world: World): 
   const age = (now - restart.at) / scenario.pace;
   const isRestarting = age >= restartTakes.told && age < restartTakes.done;
   const hasQuorum = !(hasNoQuorum(state) && name === 'kube-scheduler');
-  const isReady =
-    !podsUnready(state).includes(name) && !isRestarting && !(state.kubeletFailed && restart.at > 0);
+  const isReady = !podsUnready(state).includes(name) && !isRestarting && !(state.kubeletFailed && restart.at > 0);
   const status = isReady ? 'True' : 'False';
-  const unready = isReady
-    ? {}
-    : { reason: 'ContainersNotReady', message: `containers with unready status: [${name}]` };
+  const unready = isReady ? {} : { reason: 'ContainersNotReady', message: `containers with unready status: [${name}]` };
   const isOld = restart.isOwn && (now - restart.ownAt) / scenario.pace < restartTakes.told;
   const before = state.standings.findLast(({ at }) => at < restart.ownAt)?.active?.applied.components;
-  const image = containerOf(
-    state,
-    name,
-    isOld ? { ...state.declared, components: before ?? {} } : state.node,
-  ).image;
+  const image = containerOf(state, name, isOld ? { ...state.declared, components: before ?? {} } : state.node).image;
   const isTold =
-    state.has('api-server-crashes') ||
-    state.life ||
-    restart.at > 0 ||
-    state.declared.components !== undefined;
+    state.has('api-server-crashes') || state.life || restart.at > 0 || state.declared.components !== undefined;
   const own = isTold
     ? {
         containerStatuses: [

@@ -68,11 +68,7 @@ function lose(call: Call, world: World, subscription: Subscription, error: strin
 }
 
 /** Goes on until a signal comes or there is nothing left to follow. */
-export async function follow(
-  call: Call,
-  opened: readonly Subscription[],
-  reader: StreamReader,
-): Promise<StreamEnding> {
+export async function follow(call: Call, opened: readonly Subscription[], reader: StreamReader): Promise<StreamEnding> {
   const endpoint = endpointInUse(call);
   const toldOf = new Set<string>();
   let subscriptions = opened;

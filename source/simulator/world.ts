@@ -37,9 +37,7 @@ function makeWorld(declared: Scenario, actions: readonly Action[], now: number):
     now,
     restarts: undisturbed,
     nodes,
-    byName: new Map(
-      nodes.flatMap((state) => [state.node.hostname, state.node.address].map((name) => [name, state])),
-    ),
+    byName: new Map(nodes.flatMap((state) => [state.node.hostname, state.node.address].map((name) => [name, state]))),
     etcd,
     pulled: actions.filter(isPull).filter(({ at }) => at <= now),
   };
@@ -86,13 +84,7 @@ export function podsReadyAt(
 const isRebooting: readonly FaultName[] = ['rebooting', 'reboot-hangs'];
 
 /** With these the kubelet says that its node is not ready. */
-const isUnready: readonly FaultName[] = [
-  'not-ready',
-  'booting',
-  'cni-missing',
-  'image-missing',
-  'reboot-hangs',
-];
+const isUnready: readonly FaultName[] = ['not-ready', 'booting', 'cni-missing', 'image-missing', 'reboot-hangs'];
 
 /** With these it cannot be reached. */
 const awayWith: readonly FaultName[] = ['node-down', 'node-refused', 'node-blackholed', 'powered-off'];
@@ -101,8 +93,7 @@ interface Past extends Pick<World, 'scenario' | 'history' | 'faults' | 'now' | '
   readonly actions: readonly Action[];
 }
 
-const endOf = (stretch: Stretch | null): number | null =>
-  stretch && Number.isFinite(stretch.to) ? stretch.to : null;
+const endOf = (stretch: Stretch | null): number | null => (stretch && Number.isFinite(stretch.to) ? stretch.to : null);
 
 function nodeState(original: SimulatedNode, past: Past): NodeState {
   const { scenario, actions, history, faults } = past;
@@ -234,9 +225,7 @@ function hasHappened(
   what: 'nodeDeleted' | 'wiped' | 'defragmented',
   since = 0,
 ): boolean {
-  return actions.some(
-    (action) => what in action && action.node === address && action.at > since && action.at <= now,
-  );
+  return actions.some((action) => what in action && action.node === address && action.at > since && action.at <= now);
 }
 
 /** Whether its pods were evicted since it was cordoned. */
@@ -247,11 +236,7 @@ function isDrained({ actions, history, now }: Past, address: string): boolean {
   );
 }
 
-function lastRestart(
-  { restarts: all, now }: Past,
-  address: string,
-  bootedAt: number,
-): ObservedRestart | null {
+function lastRestart({ restarts: all, now }: Past, address: string, bootedAt: number): ObservedRestart | null {
   const last = all.findLast((restart) => restart.address === address && restart.at > bootedAt);
   if (!last) return null;
   const age = now - last.at;

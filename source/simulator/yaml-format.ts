@@ -10,9 +10,7 @@ export function resourceYaml(document: {
   readonly spec: unknown;
 }): string {
   const { node, metadata, spec } = document;
-  const fields = Object.entries(metadata).map(
-    ([key, value]) => `    ${key}:${value === null ? '' : ` ${value}`}`,
-  );
+  const fields = Object.entries(metadata).map(([key, value]) => `    ${key}:${value === null ? '' : ` ${value}`}`);
   const isText = typeof spec === 'string';
   if (isText) fields.push('    annotations:', '        talos.dev/yaml-spec: 1');
   const isQuoted = isText && / $/m.test(spec);

@@ -154,8 +154,7 @@ export function createAddressFinder(options: AddressFinderOptions): AddressFinde
     seek(address) {
       const node = nodeAt(address);
       const at = performance.now();
-      if (!node || !mayMove(node) || at - (soughtAt.get(address) ?? Number.NEGATIVE_INFINITY) < seekMs)
-        return;
+      if (!node || !mayMove(node) || at - (soughtAt.get(address) ?? Number.NEGATIVE_INFINITY) < seekMs) return;
       soughtAt.set(address, at);
       void once(address, () => searchLost(address));
     },

@@ -97,10 +97,7 @@ const manyNodes = 100;
  * A snapshot of many nodes takes from the list of members what workers have announced there, instead of asking them again.
  * Nothing is changed on the strength of a snapshot.
  */
-function noteAnnounced(
-  { store, facts }: Pick<ArrivedReaderOptions, 'store' | 'facts'>,
-  all: readonly string[],
-): void {
+function noteAnnounced({ store, facts }: Pick<ArrivedReaderOptions, 'store' | 'facts'>, all: readonly string[]): void {
   const workers = all.flatMap((address) => {
     const { role, nodeId } = store.getState().nodes.byId[address]?.announced ?? {};
     return role === 'worker' && nodeId ? [[address, nodeId] as const] : [];
@@ -109,9 +106,7 @@ function noteAnnounced(
   facts.note('etcdMemberId', new Map(workers.map(([address]) => [address, null])));
   facts.note('identity', new Map(workers));
   // A member is listed with its domain, if it has one; only the node can tell where its own name ends.
-  const members = (lastValue(store.getState().members) ?? []).filter(
-    ({ hostname }) => !hostname.includes('.'),
-  );
+  const members = (lastValue(store.getState().members) ?? []).filter(({ hostname }) => !hostname.includes('.'));
   const names = new Map(members.map(({ nodeId, hostname }) => [nodeId, hostname]));
   const named = workers.flatMap(([address, nodeId]) => {
     const name = names.get(nodeId);

@@ -1,13 +1,7 @@
 import { closeSync, constants, fchmodSync, fstatSync, fsyncSync, openSync, readSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
-import {
-  type AuditLine,
-  changesIn,
-  machineFinder,
-  type PastChange,
-  type WhichCluster,
-} from '../domain/history.ts';
+import { type AuditLine, changesIn, machineFinder, type PastChange, type WhichCluster } from '../domain/history.ts';
 import { lastValue } from '../domain/loaded.ts';
 import { identityOf } from '../domain/machine.ts';
 import { makePrivateFolderSync, writeAll } from '../run-step/durable.ts';
@@ -67,12 +61,7 @@ export function openAudit(stateFolder: string, now: () => number = Date.now): Au
         append(stateFolder, file, line);
       } catch (error) {
         const words = `the audit log ${file} cannot be written: ${whyFailed(error)}`;
-        throw new AppError(
-          'other',
-          words,
-          'Nothing is changed without it. Free some space, then try again.',
-          error,
-        );
+        throw new AppError('other', words, 'Nothing is changed without it. Free some space, then try again.', error);
       }
     },
   };

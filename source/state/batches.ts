@@ -25,10 +25,7 @@ export function inGroups<T>(list: readonly T[], size: number): readonly (readonl
  * the same full name, so that the first node of a `get` speaks for all. All given nodes answered last time, so
  * that each batch begins with a good one: a `get` whose first node is down prints nothing at all.
  */
-export function planBatches(
-  candidates: readonly Candidate[],
-  nodesPerBatch: number,
-): readonly (readonly string[])[] {
+export function planBatches(candidates: readonly Candidate[], nodesPerBatch: number): readonly (readonly string[])[] {
   const together = candidates.filter(({ slow }) => !slow).map(({ address }) => address);
   const slow = candidates.filter((candidate) => candidate.slow).map(({ address }) => address);
   const nodesPerSlowBatch = Math.ceil(slow.length / mostSlowBatches);

@@ -107,8 +107,7 @@ export function createChannel(client: Client, endpoints: Endpoints, events: Chan
       return reading;
     },
     follow: (nodes, stream) => client.follow({ ...stream, nodes, endpoint: endpoints.for(nodes[0] ?? '') }),
-    ask: (node, read) =>
-      through(candidatesFor([node]), (endpoint) => read(node, { endpoint, timeoutMs: dialledMs })),
+    ask: (node, read) => through(candidatesFor([node]), (endpoint) => read(node, { endpoint, timeoutMs: dialledMs })),
     askAll: (nodes, read, { signal, timeoutMs = dialledMs }) =>
       through(candidatesFor(nodes), (endpoint) => read(nodes, { endpoint, timeoutMs, signal }), false),
   };

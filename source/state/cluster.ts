@@ -97,17 +97,7 @@ export interface Start {
 }
 
 export function initialCluster(start: Start): ClusterState {
-  const {
-    context,
-    readOnly,
-    production = false,
-    endpoints,
-    nodes,
-    source,
-    roles,
-    certificateNotAfter,
-    now,
-  } = start;
+  const { context, readOnly, production = false, endpoints, nodes, source, roles, certificateNotAfter, now } = start;
   const nodeAt = (address: string): NodeRecord => {
     const remembered = start.remembered?.[address];
     return { ...newNode(address, [source]), ...(remembered && { remembered }) };

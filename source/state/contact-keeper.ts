@@ -62,11 +62,7 @@ function contactAfter(state: ClusterState, node: NodeRecord, error: NodeFailure)
 }
 
 /** The node's error; without any endpoint it may be as well as ever, and the error says so. */
-function explained(
-  state: ClusterState,
-  node: NodeRecord,
-  { errors }: ProbeResult,
-): ReadonlyMap<string, NodeFailure> {
+function explained(state: ClusterState, node: NodeRecord, { errors }: ProbeResult): ReadonlyMap<string, NodeFailure> {
   const error = errors.get(node.address);
   return new Map(error && [[node.address, { ...error, ...failureBehind(state, node, error) }]]);
 }

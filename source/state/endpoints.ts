@@ -56,8 +56,7 @@ export function createEndpoints(configured: readonly string[]): Endpoints {
   };
 
   /** The endpoint that is this node, even if its address is written differently. */
-  const ownEndpoint = (node: string): string | undefined =>
-    all.find((endpoint) => hostOf(endpoint) === hostOf(node));
+  const ownEndpoint = (node: string): string | undefined => all.find((endpoint) => hostOf(endpoint) === hostOf(node));
 
   function isTrusted(endpoint: string): boolean {
     const { since, ms } = distrusted.get(endpoint) ?? { since: 0, ms: 0 };

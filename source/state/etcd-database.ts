@@ -39,13 +39,9 @@ async function read(handle: FileHandle, at: number, length: number): Promise<Buf
 }
 
 const fnv1a = (bytes: Buffer): bigint =>
-  bytes.reduce(
-    (hash, byte) => BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n),
-    0xcbf29ce484222325n,
-  );
+  bytes.reduce((hash, byte) => BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n), 0xcbf29ce484222325n);
 
-const hasMagic = (page: Buffer): boolean =>
-  page.length >= headerBytes + 4 && page.readUInt32LE(headerBytes) === magic;
+const hasMagic = (page: Buffer): boolean => page.length >= headerBytes + 4 && page.readUInt32LE(headerBytes) === magic;
 
 function metaIn(page: Buffer, isThorough: boolean): Meta | null {
   if (page.length < metaBytes || !hasMagic(page)) return null;

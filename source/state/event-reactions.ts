@@ -5,9 +5,7 @@ import type { NodeEvent } from '../talosctl/parse/events.ts';
 export function factsTouchedBy({ kind, subject }: NodeEvent): readonly FactName[] {
   if (kind === 'ServiceStateEvent') {
     if (subject === 'etcd') return ['services', 'machineStatus', 'etcdStatus'];
-    return subject === 'kubelet'
-      ? ['services', 'machineStatus', 'kubernetes']
-      : ['services', 'machineStatus'];
+    return subject === 'kubelet' ? ['services', 'machineStatus', 'kubernetes'] : ['services', 'machineStatus'];
   }
   if (kind === 'MachineStatusEvent' || kind === 'SequenceEvent') return ['machineStatus', 'services'];
   return [];
@@ -43,9 +41,7 @@ interface Reactions {
 }
 
 /** @param read - reads one fact of these nodes. */
-export function createReactions(
-  read: (fact: FactName, nodes: readonly string[]) => Promise<unknown>,
-): Reactions {
+export function createReactions(read: (fact: FactName, nodes: readonly string[]) => Promise<unknown>): Reactions {
   const waiting = new Map<string, Waiting>();
   const allowances = new Map<string, Allowance>();
   let timer: NodeJS.Timeout | null = null;

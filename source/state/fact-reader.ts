@@ -153,9 +153,7 @@ export function createFactReader(options: FactReaderOptions): FactReader {
     const dropped = outcomes.flatMap((outcome) => outcome.dropped);
     // Those of a dropped batch that still answer are asked again; by now the others are in no batch.
     const again = dropped.length > 0 ? [dropped] : [];
-    const parts = outcomes.flatMap(({ hung }) =>
-      inGroups(hung, Math.max(1, Math.ceil(hung.length / partsOfHung))),
-    );
+    const parts = outcomes.flatMap(({ hung }) => inGroups(hung, Math.max(1, Math.ceil(hung.length / partsOfHung))));
     const more = await Promise.all([...again, ...parts].map((part) => read(fact, part)));
     return outcomes.length === 0 || outcomes.some(({ good }) => good) || more.includes(true);
   }

@@ -57,9 +57,7 @@ export interface Feed {
   /** Puts values into the store that somebody else has read just now, as if they had been read here. */
   readonly note: FactReader['note'];
   /** Puts the nodes that Kubernetes lists into the store, or why they cannot be read; asks those that are new. */
-  noteKubernetes(
-    result: { readonly value: readonly KubernetesMachine[] } | { readonly problem: Failure },
-  ): void;
+  noteKubernetes(result: { readonly value: readonly KubernetesMachine[] } | { readonly problem: Failure }): void;
   /** Something waits for this silent node; its machine may have a new address. */
   readonly seek: AddressFinder['seek'];
   /** The talosconfig was replaced: these are its endpoints now, and everything is read again. */

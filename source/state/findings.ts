@@ -68,9 +68,7 @@ export function selectLiveProblems(state: ClusterState): readonly Trouble[] {
   const nodes = selectNodes(state.nodes).map(withoutLoad);
   const from = [nodes, etcdMembers, kubernetesNodes, storage, trouble, certificateNotAfter, clock, muted];
   const problems =
-    last && isDeepStrictEqual(last.from, from)
-      ? last.problems
-      : listProblems(liveCluster(state), muted ?? []);
+    last && isDeepStrictEqual(last.from, from) ? last.problems : listProblems(liveCluster(state), muted ?? []);
   last = { from, problems };
   return problems;
 }
@@ -81,19 +79,14 @@ const liveList = (state: ClusterState): readonly DoctorFinding[] =>
   selectLiveProblems(state).flatMap(({ cause, follows }) => [cause, ...follows]);
 
 /** Those of these problems that the live view cannot see itself. */
-export function beyondLiveView(
-  state: ClusterState,
-  problems: readonly DoctorFinding[],
-): readonly DoctorFinding[] {
+export function beyondLiveView(state: ClusterState, problems: readonly DoctorFinding[]): readonly DoctorFinding[] {
   const live = new Set(liveList(state).map(placeOf));
   return problems.filter((one) => !live.has(placeOf(one)));
 }
 
 /** Every known problem of the cluster. The header, `health`, the diagnostics tab and the plans are views of this list. */
 export const selectProblems = memoize((state: ClusterState): readonly DoctorFinding[] =>
-  [...beyondLiveView(state, state.diagnosed ?? []), ...liveList(state)].filter(
-    (one) => healthWith(one) !== 'healthy',
-  ),
+  [...beyondLiveView(state, state.diagnosed ?? []), ...liveList(state)].filter((one) => healthWith(one) !== 'healthy'),
 );
 
 /** The data that could not be used at the last reading, unless the user has muted that. */

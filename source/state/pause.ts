@@ -57,11 +57,7 @@ interface Watched<T> {
 }
 
 /** Resolves with the first state that passes the test, or with the current state when the signal is aborted. */
-export function whenIs<T>(
-  watched: Watched<T>,
-  test: (state: T) => boolean,
-  signal?: AbortSignal,
-): Promise<T> {
+export function whenIs<T>(watched: Watched<T>, test: (state: T) => boolean, signal?: AbortSignal): Promise<T> {
   const { promise, resolve } = Promise.withResolvers<T>();
   const check = (): void => {
     const state = watched.getState();

@@ -40,9 +40,7 @@ const noLeader: Failure = { kind: 'unavailable', message: 'etcd has no leader', 
 
 /** `etcd status` and `etcd members` block until their time limit on a machine where etcd is not running. */
 const mayBlock = (node: NodeRecord): boolean =>
-  isAnswering(node) &&
-  roleOfNode(node) !== 'worker' &&
-  (isEtcdOff(node) || node.facts.services.status === 'loading');
+  isAnswering(node) && roleOfNode(node) !== 'worker' && (isEtcdOff(node) || node.facts.services.status === 'loading');
 
 /** Settles with the work, or as soon as the signal is aborted; the work then continues in the background. */
 function unlessAborted(work: Promise<unknown>, signal: AbortSignal): Promise<unknown> {
@@ -88,8 +86,7 @@ export function createReadNow(options: ReadNowOptions): (signal: AbortSignal) =>
       return node?.facts.services.status === 'ok' && isEtcdOff(node);
     });
     const errors = new Map(off.map((address) => [address, notRunning]));
-    if (off.length > 0)
-      update(store, (state) => applyReading(state, 'etcdStatus', new Map(), errors, Date.now()));
+    if (off.length > 0) update(store, (state) => applyReading(state, 'etcdStatus', new Map(), errors, Date.now()));
     const running = addresses.filter((address) => !errors.has(address));
     await Promise.all([services, facts.read('etcdStatus', running)]);
   }

@@ -5,11 +5,7 @@ import type { ClusterStore } from './store.ts';
 /** Applies a talosconfig that was replaced while the program runs. */
 type Replaced = Pick<Start, 'endpoints' | 'nodes' | 'source' | 'roles' | 'certificateNotAfter'>;
 
-function withNodes(
-  state: ClusterState,
-  addresses: readonly string[],
-  source: NodeSource,
-): ClusterState['nodes'] {
+function withNodes(state: ClusterState, addresses: readonly string[], source: NodeSource): ClusterState['nodes'] {
   const added = addresses.filter((address) => state.nodes.byId[address] === undefined);
   if (added.length === 0) return state.nodes;
   const records = added.map((address) => [address, newNode(address, [source])]);

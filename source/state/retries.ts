@@ -34,12 +34,7 @@ const oftenTries = { usual: 20, restarting: 80 };
  * ± 20 %; a minute for a node that has been away for long. Where many nodes are silent the most grows with them, so that a dead rack costs no more
  * processes than a few dead nodes.
  */
-export function retryDelay(
-  failures: number,
-  silentNodes: number,
-  random: () => number,
-  isRestarting = false,
-): number {
+export function retryDelay(failures: number, silentNodes: number, random: () => number, isRestarting = false): number {
   const [tries, often] = isRestarting ? [oftenTries.restarting, 4000] : [oftenTries.usual, 15_000];
   const longest = failures > tries ? 60_000 : often;
   const most = longest * Math.max(1, silentNodes / oftenAsked);

@@ -108,11 +108,9 @@ export function createRollCall(options: RollCallOptions): RollCall {
   /** Nodes that are being asked together; they must not be read twice. */
   const waiting = new Set<string>();
 
-  const isGood = (address: string): boolean =>
-    store.getState().nodes.byId[address]?.contact.state === 'answering';
+  const isGood = (address: string): boolean => store.getState().nodes.byId[address]?.contact.state === 'answering';
 
-  const isNew = (address: string): boolean =>
-    store.getState().nodes.byId[address]?.contact.state === 'unasked';
+  const isNew = (address: string): boolean => store.getState().nodes.byId[address]?.contact.state === 'unasked';
 
   /** Each on its own, however many there are: the prober sees to it that not all are asked at once. */
   async function eachAlone(addresses: readonly string[]): Promise<void> {
@@ -204,8 +202,7 @@ export function createRollCall(options: RollCallOptions): RollCall {
 
   /** Nothing can be read: the first failure applies to all. */
   function loseAll(addresses: readonly string[], trouble: Failure): void {
-    for (const address of addresses)
-      contacts.lost(address, { ...trouble, connection: true, answered: false });
+    for (const address of addresses) contacts.lost(address, { ...trouble, connection: true, answered: false });
   }
 
   return {

@@ -212,8 +212,7 @@ export function createTasks(options: TaskOptions): readonly Task[] {
       const since = performance.now() - 1.5 * poll.services;
       const changed = before.filter((node) => isOtherwise(node, store.getState().nodes.byId[node.address]));
       // A change without an event, so the stream has died silently.
-      if (events.isLive() && changed.some((node) => !announcements.since(node.address, since)))
-        events.renew();
+      if (events.isLive() && changed.some((node) => !announcements.since(node.address, since))) events.renew();
       return good;
     },
   };

@@ -141,11 +141,7 @@ export const selectIsVirtual: (state: ClusterState) => boolean = memoize(({ endp
  * @param found - as it was listed first, in case it is in no list any more
  * @param plan - plans a removal
  */
-export function remainsIn(
-  state: ClusterState,
-  found: NodeRecord,
-  plan: (request: Removal) => ActionPlan,
-): Remains {
+export function remainsIn(state: ClusterState, found: NodeRecord, plan: (request: Removal) => ActionPlan): Remains {
   const { nodes, etcdMembers, kubernetesNodes } = state;
   return {
     node: nodes.byId[found.address] ?? found,

@@ -29,14 +29,10 @@ export function limitSilence(store: ClusterStore, starvedMs: () => number): { st
     const usual = firstAnswerMs === null ? allSilentMs : Math.max(silentMs, slower * firstAnswerMs);
     const limit = usual + starvedMs();
     const isOver = ({ contact: { state, since, failures } }: NodeRecord): boolean =>
-      state !== 'answering' &&
-      failures < triesUntilUnhealthy &&
-      since !== null &&
-      Date.now() - since >= limit;
+      state !== 'answering' && failures < triesUntilUnhealthy && since !== null && Date.now() - since >= limit;
     const silent = nodes.filter(isOver).map(({ address, contact }) => {
       const message = 'no response: the machine may be off';
-      const error =
-        contact.state === 'failing' ? contact.error : ({ kind: 'timeout', message, hint: null } as const);
+      const error = contact.state === 'failing' ? contact.error : ({ kind: 'timeout', message, hint: null } as const);
       return [address, { ...contact, state: 'failing', failures: triesUntilUnhealthy, error }] as const;
     });
     if (silent.length > 0) update(store, (state) => applyContacts(state, new Map(silent)));

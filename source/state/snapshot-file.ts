@@ -136,11 +136,7 @@ export interface UnrestorableFile {
   readonly problem: string;
 }
 
-function whyNoDatabase(
-  state: Exclude<DatabaseState, { kind: 'complete' }>,
-  name: string,
-  bytes: number,
-): string {
+function whyNoDatabase(state: Exclude<DatabaseState, { kind: 'complete' }>, name: string, bytes: number): string {
   switch (state.kind) {
     case 'other':
       return `${name} is not an etcd snapshot`;
@@ -203,8 +199,7 @@ export async function keepSnapshot(file: string, unverified: string): Promise<No
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     const hasNoLinks = withoutLinks.includes(code);
-    if (code === 'EEXIST' || (hasNoLinks && isThereSync(file)))
-      return { problem: alreadyThere(file), isRefused: true };
+    if (code === 'EEXIST' || (hasNoLinks && isThereSync(file))) return { problem: alreadyThere(file), isRefused: true };
     if (!hasNoLinks) throw error;
     await rename(unverified, file);
   }

@@ -3,14 +3,7 @@ import { memberIdOf } from '../domain/etcd.ts';
 import type { Failure } from '../domain/failure.ts';
 import { countServices, type Health } from '../domain/health.ts';
 import { errorOf, lastValue } from '../domain/loaded.ts';
-import {
-  type EtcdAlarm,
-  factNames,
-  type NodeRecord,
-  type NodeSource,
-  type Role,
-  roleOfNode,
-} from '../domain/node.ts';
+import { type EtcdAlarm, factNames, type NodeRecord, type NodeSource, type Role, roleOfNode } from '../domain/node.ts';
 import type { ReleaseNotice } from '../domain/releases/notices.ts';
 import { storageProblem } from '../domain/storage/obstacles.ts';
 import type { Damage } from '../domain/storage/types.ts';
@@ -220,8 +213,7 @@ function clusterSnapshot(state: ClusterState): ClusterSnapshot {
       members: etcd.memberCount,
       healthy: etcd.healthyVoters,
       learners: etcd.learners,
-      alarms:
-        etcd.alarms?.map(({ memberId, alarm }) => ({ memberId, node: addressOf(memberId), alarm })) ?? null,
+      alarms: etcd.alarms?.map(({ memberId, alarm }) => ({ memberId, node: addressOf(memberId), alarm })) ?? null,
       quorum: etcd.quorum?.needed ?? null,
       tolerates: etcd.quorum?.tolerates ?? null,
       leader: etcd.leaderId === null ? null : (addressOf(etcd.leaderId) ?? etcd.leaderId),
@@ -246,12 +238,7 @@ function distinct(errors: readonly ReportedError[]): readonly ReportedError[] {
 /** @param now - ms since the epoch, for `ageMs`. */
 export function snapshotOf(state: ClusterState, now: number): JsonSnapshot {
   const nodes = selectNodes(state.nodes);
-  const ofCluster = [
-    state.trouble,
-    errorOf(state.clusterName),
-    errorOf(state.members),
-    errorOf(state.etcdMembers),
-  ]
+  const ofCluster = [state.trouble, errorOf(state.clusterName), errorOf(state.members), errorOf(state.etcdMembers)]
     .filter((error) => error !== null)
     .map(({ kind, message, hint }) => ({ kind, message, hint, node: null }));
   return {

@@ -17,10 +17,7 @@ function isOnItsWay(node: NodeRecord | undefined): boolean {
  * Asks nodes that are on their way again and again, alone: one that goes down does so without a word, and its
  * events are not heard again when it comes back.
  */
-export function createTransitions(
-  store: ClusterStore,
-  ask: (address: string) => Promise<void>,
-): { stop(): void } {
+export function createTransitions(store: ClusterStore, ask: (address: string) => Promise<void>): { stop(): void } {
   const watched = new Map<string, NodeJS.Timeout>();
   let stopped = false;
 

@@ -58,8 +58,7 @@ const sameMomentMs = 5000;
 function isSameService(a: Service, b: Service): boolean {
   const { changedAt: before, ...old } = a;
   const { changedAt: now, ...current } = b;
-  const isSameMoment =
-    before === null || now === null ? before === now : Math.abs(before - now) <= sameMomentMs;
+  const isSameMoment = before === null || now === null ? before === now : Math.abs(before - now) <= sameMomentMs;
   return isSameMoment && isDeepStrictEqual(old, current);
 }
 
@@ -69,9 +68,7 @@ function isSameValue<K extends FactName>(fact: K): (a: FactValues[K], b: FactVal
   return (a, b) => {
     const before = a as readonly Service[];
     const now = b as readonly Service[];
-    return (
-      before.length === now.length && before.every((one, index) => isSameService(one, now[index] as Service))
-    );
+    return before.length === now.length && before.every((one, index) => isSameService(one, now[index] as Service));
   };
 }
 
@@ -93,11 +90,7 @@ export function applyReading<K extends FactName>(
     const node = state.nodes.byId[address];
     if (!node) continue;
     const previous = node.facts[fact] as Loaded<FactValues[K]>;
-    const next = withFact(
-      withLoad(node, fact, value),
-      fact,
-      withValue(previous, value, at, isSameValue(fact)),
-    );
+    const next = withFact(withLoad(node, fact, value), fact, withValue(previous, value, at, isSameValue(fact)));
     changed.push(afterBoot(node, next));
   }
   for (const [address, { kind, message, hint }] of errors) {
@@ -124,8 +117,7 @@ export function applyContacts(state: ClusterState, contacts: ReadonlyMap<string,
 
 /** The lists that the cluster keeps of itself. */
 export type ListName = 'members' | 'etcdMembers' | 'clusterName';
-export type ListValue<K extends ListName | 'kubernetesNodes'> =
-  ClusterState[K] extends Loaded<infer T> ? T : never;
+export type ListValue<K extends ListName | 'kubernetesNodes'> = ClusterState[K] extends Loaded<infer T> ? T : never;
 
 /** A list of the cluster's own, as one node told it; the node inventory follows from it. */
 export function applyList<K extends ListName | 'kubernetesNodes'>(
@@ -154,9 +146,7 @@ export function applyInventory(state: ClusterState, fixedNodes: boolean): Cluste
   const merged = withSharedNames(mergeInventory(state.nodes, lists, fixedNodes));
   const same =
     merged.ids.length === state.nodes.ids.length &&
-    merged.ids.every(
-      (id, index) => id === state.nodes.ids[index] && merged.byId[id] === state.nodes.byId[id],
-    );
+    merged.ids.every((id, index) => id === state.nodes.ids[index] && merged.byId[id] === state.nodes.byId[id]);
   return same ? state : { ...state, nodes: merged };
 }
 

@@ -85,12 +85,7 @@ function plain({ kind, message, hint }: Failure): Failure {
   return { kind, message, hint };
 }
 
-function errorOfNode(
-  node: string,
-  report: ErrorReport,
-  answer: Answer,
-  parsed: Parsed<unknown>,
-): NodeFailure {
+function errorOfNode(node: string, report: ErrorReport, answer: Answer, parsed: Parsed<unknown>): NodeFailure {
   const own =
     report.byNode.get(node) ??
     report.unnamed.find((failure) => failure.dialled !== null && failure.dialled === hostOf(node));
@@ -151,14 +146,10 @@ export function attribute<T>(
   const isOfAll = report.unnamed.length > 0 || report.byNode.size === asked.length;
   const failedWhole = parsed.values.size === 0 && passedOn === 0 && isOfAll && answer.exitCode !== 0;
   const endpointFailure = failedWhole ? endpointFailureOf(report.ofEndpoint, endpoint, asked) : null;
-  const errors = new Map(
-    missing.map((node) => [node, endpointFailure ?? errorOfNode(node, report, answer, parsed)]),
-  );
+  const errors = new Map(missing.map((node) => [node, endpointFailure ?? errorOfNode(node, report, answer, parsed)]));
   const saidBeyond = passedOn > 0 || report.ofEndpoint.some(({ remote }) => remote);
   const skipped =
-    endpointFailure === null
-      ? skippedBy(report, answer, asked, { values: parsed.values, errors }, reader.fan)
-      : [];
+    endpointFailure === null ? skippedBy(report, answer, asked, { values: parsed.values, errors }, reader.fan) : [];
   return {
     reading: {
       values: parsed.values,

@@ -36,11 +36,7 @@ interface DerivedClient {
    *
    * @param types - as `derivedTypes` returns them
    */
-  readDerived(
-    types: readonly string[],
-    address: string,
-    via: Via,
-  ): Promise<Derived | { readonly problem: string }>;
+  readDerived(types: readonly string[], address: string, via: Via): Promise<Derived | { readonly problem: string }>;
 }
 
 function createDerivedClient(
@@ -100,13 +96,7 @@ const containersReader = proxied(['containers', '-k'], parsers.parseContainers);
 const clusterNameReader = resource('info', resources.readClusterName);
 
 /** Typed reads. Never rejects for errors of talosctl or the cluster; they are part of the result. */
-export interface Client
-  extends SurveyClient,
-    RunClient,
-    ActionClient,
-    PartsClient,
-    ConfigurationClient,
-    DerivedClient {
+export interface Client extends SurveyClient, RunClient, ActionClient, PartsClient, ConfigurationClient, DerivedClient {
   readFact<K extends FactName>(fact: K, nodes: readonly string[], via: Via): Promise<Reading<FactValues[K]>>;
   /** The cluster's own lists, as one node tells them: every node repeats them. */
   readMembers(node: string, via: Via): Promise<Reading<readonly Member[]>>;
@@ -160,12 +150,8 @@ export function createClient(given: Runner, programVersion?: () => string | unde
       eachAlone(nodes, (node) => read(reader, [node], via));
     if (!reader.sameWhere) return alone(asked);
     const { values, ...told } = await read(reader.sameWhere, asked, via);
-    const groups = [...Map.groupBy(values, ([, value]) => value).values()].map((group) =>
-      group.map(([node]) => node),
-    );
-    const readings = groups.map((nodes) =>
-      nodes.length === asked.length ? alone(nodes) : read(reader, nodes, via),
-    );
+    const groups = [...Map.groupBy(values, ([, value]) => value).values()].map((group) => group.map(([node]) => node));
+    const readings = groups.map((nodes) => (nodes.length === asked.length ? alone(nodes) : read(reader, nodes, via)));
     return (await Promise.all(readings)).reduce<Reading<T>>(merge, { ...told, values: new Map() });
   }
 

@@ -128,11 +128,7 @@ export interface Identity {
  *
  * @throws AppError of kind `configuration`; the call is then never made.
  */
-export function buildArguments(
-  command: readonly string[],
-  target: Target,
-  identity: Identity,
-): readonly string[] {
+export function buildArguments(command: readonly string[], target: Target, identity: Identity): readonly string[] {
   const shared = ['--talosconfig', identity.talosconfig, '--context', identity.context];
   const name = command.join(' ');
   const reserved = reservedFlagIn(command);
@@ -146,10 +142,8 @@ export function buildArguments(
       `refused: \`talosctl ${name}\` needs exactly one node, got ${target.nodes.length}`,
     );
   }
-  if (!target.endpoint)
-    throw new AppError('configuration', `refused: \`talosctl ${name}\` without an endpoint`);
-  if (target.nodes.length === 0)
-    throw new AppError('configuration', `refused: \`talosctl ${name}\` without a node`);
+  if (!target.endpoint) throw new AppError('configuration', `refused: \`talosctl ${name}\` without an endpoint`);
+  if (target.nodes.length === 0) throw new AppError('configuration', `refused: \`talosctl ${name}\` without a node`);
   for (const value of [target.endpoint, ...target.nodes]) {
     if (value === '' || value.startsWith('-') || /[\s,\u0000-\u001f]/.test(value)) {
       throw new AppError('configuration', `refused: ${JSON.stringify(value)} is not an address`);

@@ -58,9 +58,7 @@ export function readNodeConfigurations(stdout: string): readonly PrintedNodeConf
 }
 
 function configurationsOf(printed: readonly PrintedNodeConfiguration[]): NodeConfigurations {
-  const [active = null, disk = null] = ['v1alpha1', 'persistent'].map((id) =>
-    printed.find((one) => one.id === id),
-  );
+  const [active = null, disk = null] = ['v1alpha1', 'persistent'].map((id) => printed.find((one) => one.id === id));
   return { active, disk };
 }
 
@@ -112,11 +110,7 @@ const checkCommand = ['apply-config', '--file', fileArgument, '--mode', 'try', '
 /** Up to Talos 1.13, a trial is refused where a reboot is needed. That is no fault of the configuration. */
 const needsReboot = /can't be applied in immediate mode/;
 
-export function createConfigurationClient({
-  runner,
-  read,
-  refusal,
-}: ConfigurationClientOptions): ConfigurationClient {
+export function createConfigurationClient({ runner, read, refusal }: ConfigurationClientOptions): ConfigurationClient {
   return {
     readConfigurations: (nodes, via) => read(reader, nodes, via),
     async checkConfiguration(node, input, via) {

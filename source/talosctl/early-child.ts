@@ -46,9 +46,7 @@ export const asSent = { TALOSCTL_RAW_OUTPUT: 'true' } as const;
  */
 export function startEarly(file: string, args: readonly string[]): Promise<string> {
   const env = { ...process.env, ...asSent, ...forShortCall };
-  const child = privately(() =>
-    spawn(file, args, { detached: true, stdio: ['ignore', 'pipe', 'pipe'], env }),
-  );
+  const child = privately(() => spawn(file, args, { detached: true, stdio: ['ignore', 'pipe', 'pipe'], env }));
   const ended = new Promise<Outcome>((resolve) => {
     child.once('error', ({ code }: NodeJS.ErrnoException) =>
       resolve({ exitCode: null, signal: null, code: code ?? null }),

@@ -30,8 +30,7 @@ interface Rule {
  * A node responds, but its etcd or containerd does not: what it says of its own connection there is not about the node.
  * talosctl never connects to them itself.
  */
-const ofOwnService =
-  /failed to (?:create etcd client|query etcd status)|dial tcp \S+:2379\b|dial unix \S*containerd/;
+const ofOwnService = /failed to (?:create etcd client|query etcd status)|dial tcp \S+:2379\b|dial unix \S*containerd/;
 
 /** In a shutdown apid outlives machined. It still forwards requests, so only the node that was asked is affected. */
 const ofMachined = /dial unix \S*machine\.sock/;
@@ -180,8 +179,7 @@ const rules: readonly Rule[] = [
     kind: 'configuration',
     connection: false,
     hint: null,
-    message:
-      'this talosctl cannot read the disks of Talos before 1.8: set a talosctl before 1.9 with --talosctl PATH',
+    message: 'this talosctl cannot read the disks of Talos before 1.8: set a talosctl before 1.9 with --talosctl PATH',
   },
   {
     pattern:
@@ -229,10 +227,7 @@ export function essence(text: string): string {
     .replace(/(?<=^|[:=] )\d+ error(s|\(s\))? occurred: (\* )?/g, '')
     .replace(/^rpc error: code = \w+ desc = /, '')
     .replace(/^error [a-z ]+: rpc error: code = \w+ desc = /, '')
-    .replace(
-      /^error pulling image: failed to pull image "(\S+)": (failed to resolve reference "\1": )?(\1: )?/,
-      '',
-    )
+    .replace(/^error pulling image: failed to pull image "(\S+)": (failed to resolve reference "\1": )?(\1: )?/, '')
     .replace(/^connection error: desc = "(.*)"$/, '$1')
     .replace(/^transport: Error while dialing: /, '')
     .replace(/^transport: /, '')
@@ -267,8 +262,7 @@ export function classify(said: string): ClassifiedFailure {
     hint: typeof rule?.hint === 'function' ? rule.hint() : (rule?.hint ?? null),
     connection: rule?.connection ?? false,
     dialled: dialled === undefined ? null : hostOf(dialled),
-    handshake:
-      rule?.kind !== 'certificate-expired' && /x509:|tls: |authentication handshake failed/.test(text),
+    handshake: rule?.kind !== 'certificate-expired' && /x509:|tls: |authentication handshake failed/.test(text),
     remote: /rpc error: code = /.test(text),
   };
 }
@@ -290,8 +284,7 @@ export interface ErrorReport {
 
 const namedLine = /^\s*\* ([^\s"]+): (rpc error: .*|service ".*|.*error.*)$/;
 /** As 1.14 has them: "error from node X: …", "error getting version from node X: …", "error listing resources on node X: …". */
-const clientLine =
-  /^(?:[a-z ]{1,60}: )?(?:error|failed)[a-z ]{0,60} (?:from|on|for|to) node ([^\s"]+): (.*)$/;
+const clientLine = /^(?:[a-z ]{1,60}: )?(?:error|failed)[a-z ]{0,60} (?:from|on|for|to) node ([^\s"]+): (.*)$/;
 const versionCheck = /^([^\s":]\S*): error (?:getting|parsing) server version: (.*)$/;
 const starLine = /^\s*\* (rpc error: .*)$/;
 

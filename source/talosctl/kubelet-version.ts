@@ -24,9 +24,7 @@ const digestOf = (image: string): string => /sha256:\w+$/.exec(image)?.[0] ?? ''
 
 /** @param image - the running one; else all that the node has must be of one version. Talos removes those that it does not use. */
 function versionIn(images: readonly ImageName[], image: string): string | null {
-  const own = images.filter((one) =>
-    image === '' ? /\/kubelet:/.test(one.name) : one.digest === digestOf(image),
-  );
+  const own = images.filter((one) => (image === '' ? /\/kubelet:/.test(one.name) : one.digest === digestOf(image)));
   const versions = new Set(own.flatMap(({ name }) => versionOfImage(name) ?? []));
   return versions.size === 1 ? ([...versions][0] ?? null) : null;
 }
@@ -40,15 +38,9 @@ function mapReading<T, U>(reading: Reading<T>, change: (value: T, node: string) 
 
 /** Nodes whose answer was an error: what is asked for is not for this role, or not known to their Talos. */
 const refusedBy = <T>({ errors }: Reading<T>): readonly string[] =>
-  [...errors].flatMap(([node, { kind }]) =>
-    kind === 'permission' || kind === 'unimplemented' ? [node] : [],
-  );
+  [...errors].flatMap(([node, { kind }]) => (kind === 'permission' || kind === 'unimplemented' ? [node] : []));
 
-async function readRunningVersion(
-  read: Read,
-  asked: readonly string[],
-  via: Via,
-): Promise<Reading<string | null>> {
+async function readRunningVersion(read: Read, asked: readonly string[], via: Via): Promise<Reading<string | null>> {
   const running = mapReading(await read(containersReader, asked, via), kubeletImage);
   const versions = mapReading(running, versionOfImage);
   const unnamed = [...versions.values].flatMap(([node, version]) => (version === null ? [node] : []));

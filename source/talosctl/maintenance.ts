@@ -3,12 +3,7 @@ import type { Duplex } from 'node:stream';
 import { connect, type TLSSocket } from 'node:tls';
 import * as z from 'zod';
 import { extensionsIn, schematicText } from '../domain/deploy/extensions.ts';
-import {
-  type BareMachine,
-  type BootedImage,
-  guessArchitecture,
-  type UnreadPart,
-} from '../domain/deploy/machine.ts';
+import { type BareMachine, type BootedImage, guessArchitecture, type UnreadPart } from '../domain/deploy/machine.ts';
 import { viewDisks } from '../domain/disks.ts';
 import type { WithoutCredentials } from '../domain/machine.ts';
 import { type ActionEnd, actionEndOf } from './action-client.ts';
@@ -38,12 +33,7 @@ export interface MaintenanceClient {
    * @param file - a private one; it holds every secret of the cluster
    * @param fingerprint - of the one certificate that it may go to
    */
-  configure(
-    address: string,
-    file: string,
-    fingerprint: string | null,
-    signal: AbortSignal,
-  ): Promise<ActionEnd>;
+  configure(address: string, file: string, fingerprint: string | null, signal: AbortSignal): Promise<ActionEnd>;
 }
 
 /** What is wrong with the words that follow `--insecure`; null if the command has ended well. */
@@ -105,8 +95,7 @@ function partIn<T>(
     return kind === 'unimplemented' || kind === 'permission' ? { value: null } : { problem: message };
   }
   const { values, unreadable, garbage } = parse(answer.stdout, [address], () => true, 0);
-  if (garbage)
-    return { problem: `talosctl printed unreadable output, starting with ${quoteOutput(answer.stdout)}` };
+  if (garbage) return { problem: `talosctl printed unreadable output, starting with ${quoteOutput(answer.stdout)}` };
   const reason = unreadable.get(address);
   if (reason !== undefined) return { problem: `the response is not understood (${reason})` };
   return { value: values.get(address) ?? null };
@@ -150,8 +139,7 @@ export function createMaintenanceClient(program: Program, run: RunProgram): Main
         unread.push({ part: name, problem: found.problem });
         return null;
       }
-      const part = <T>(one: { readonly reader: (words: readonly string[]) => Reader<T> }): Reader<T> =>
-        one.reader([]);
+      const part = <T>(one: { readonly reader: (words: readonly string[]) => Reader<T> }): Reader<T> => one.reader([]);
 
       const { stdout } = await start(insecurely(address, ['version']), signal);
       const [, talos, architecture] = version.exec(stdout) ?? [];
@@ -159,8 +147,7 @@ export function createMaintenanceClient(program: Program, run: RunProgram): Main
       const partitions = await ask('partitions', part(diskParts.partitions));
       const processors = (await ask('processors', part(overviewParts.processors))) ?? [];
       const modules = (await ask('memory', part(overviewParts.memoryModules))) ?? [];
-      const image =
-        (await ask('extensions', resource('extensionstatuses', readImage, 'null-when-none'))) ?? noImage;
+      const image = (await ask('extensions', resource('extensionstatuses', readImage, 'null-when-none'))) ?? noImage;
       const system = await ask('model', part(overviewParts.systemInformation));
       const routes = (await ask('routes', part(networkParts.routes))) ?? [];
       const memory = modules.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
@@ -182,18 +169,14 @@ export function createMaintenanceClient(program: Program, run: RunProgram): Main
           platform: await ask('platform', resource('platformmetadata', readPlatform)),
           isSigned: await ask('Secure Boot state', resource('securitystate', readIsSigned)),
         },
-        gateway:
-          routes.find(({ destination, gateway }) => destination === null && gateway !== null)?.gateway ??
-          null,
+        gateway: routes.find(({ destination, gateway }) => destination === null && gateway !== null)?.gateway ?? null,
         nameservers: (await ask('name servers', part(networkParts.resolvers)))?.servers ?? [],
         unread,
       };
     },
 
     configure: async (address, file, fingerprint, signal) =>
-      actionEndOf(
-        await start(insecurely(address, ['apply-config', '-f', file], fingerprint), signal, applyMs),
-      ),
+      actionEndOf(await start(insecurely(address, ['apply-config', '-f', file], fingerprint), signal, applyMs)),
   };
 }
 

@@ -117,8 +117,7 @@ export function resourceParser<T>(read: ResourceReader<T>, absent: 'null-when-no
     const garbage = sorted.garbage || stream.broken;
     const mayBeAbsent = (node: string): boolean => absent === 'null-when-none' && !garbage && answered(node);
     // Where there may be any number of resources, more of the node at which the answer broke may be missing.
-    const cutOff =
-      absent === 'null-when-none' && stream.broken ? ownership(asked)(pieces.at(-1)?.node) : null;
+    const cutOff = absent === 'null-when-none' && stream.broken ? ownership(asked)(pieces.at(-1)?.node) : null;
     const values = new Map<string, T>();
     const unreadable = new Map<string, string>();
     for (const node of asked) {
@@ -194,9 +193,7 @@ function listParser<R, T>(
   return (stdout, asked, answered, now) => {
     const parsed = parse(stdout, asked, answered, now);
     if (parsed.garbage || parsed.unnamed) return parsed;
-    const none = asked.filter(
-      (node) => !parsed.values.has(node) && !parsed.unreadable.has(node) && answered(node),
-    );
+    const none = asked.filter((node) => !parsed.values.has(node) && !parsed.unreadable.has(node) && answered(node));
     return {
       ...parsed,
       values: new Map([...parsed.values, ...none.map((node) => [node, combine([])] as const)]),
@@ -214,31 +211,21 @@ const parseServiceTable = tableParser(['SERVICE'], readService, (rows) => rows);
 export const parseServices: Parser<readonly Service[]> = (stdout, ...rest) =>
   parseServiceTable(withWholeMessages(stdout), ...rest);
 export const parseEtcdStatus: Parser<EtcdStatus> = tableParser(['MEMBER'], readEtcdStatus, only);
-export const parseEtcdMembers: Parser<readonly EtcdMember[]> = tableParser(
-  ['ID'],
-  readEtcdMember,
-  (rows) => rows,
-);
+export const parseEtcdMembers: Parser<readonly EtcdMember[]> = tableParser(['ID'], readEtcdMember, (rows) => rows);
 export const parseMemory: Parser<Memory> = tableParser(['TOTAL'], readMemory, only);
 
 export const parseTimeCheck: Parser<TimeCheck> = tableParser(['NTP-SERVER'], readTimeCheck, only);
 
 /** `containers -k` of one node: sandboxes (pods) stand among them, and are left out. */
-export const parseContainers: Parser<readonly ContainerName[]> = listParser(
-  ['NAMESPACE'],
-  readContainer,
-  (rows) => rows.flatMap((row) => (row === 'no container' ? [] : [row])),
+export const parseContainers: Parser<readonly ContainerName[]> = listParser(['NAMESPACE'], readContainer, (rows) =>
+  rows.flatMap((row) => (row === 'no container' ? [] : [row])),
 );
 
 /** `processes` of one node: the columns stand two spaces apart, the only table of talosctl that does. */
 export const parseProcesses: Parser<readonly Process[]> = listParser(['PID'], readProcess, (rows) => rows);
 
 /** `netstat`, with and without `--programs`. */
-export const parseConnections: Parser<readonly Connection[]> = listParser(
-  ['Proto'],
-  readConnection,
-  (rows) => rows,
-);
+export const parseConnections: Parser<readonly Connection[]> = listParser(['Proto'], readConnection, (rows) => rows);
 
 /** `containers [-k]`: every row, pods and all. */
 export const parseContainerRows: Parser<readonly Container[]> = listParser(
@@ -265,11 +252,7 @@ export const parseImageNames: Parser<readonly string[]> = listParser(['IMAGE'], 
 export const parseMounts: Parser<readonly Mount[]> = listParser(['FILESYSTEM'], readMount, (rows) => rows);
 
 /** `mounts`: only that of /var is looked at; null where it is not mounted. */
-export const parseEphemeral: Parser<EphemeralRoom | null> = tableParser(
-  ['FILESYSTEM'],
-  readMount,
-  ephemeralOf,
-);
+export const parseEphemeral: Parser<EphemeralRoom | null> = tableParser(['FILESYSTEM'], readMount, ephemeralOf);
 
 /** `disks`, of a talosctl before 1.9. */
 export const parseDisks: Parser<DiskTable> = listParser(['DEV'], readDiskRow, (rows) => ({
@@ -298,8 +281,7 @@ export const parseVersion: Parser<VersionInfo> = (stdout, asked, answered) => {
   const { byNode, unnamed, garbage } = sortByNode(pieces, asked);
   const nodes = asked.filter(answered);
   const [first, ...others] = new Set(pieces.map((piece) => JSON.stringify(piece)));
-  const isSame =
-    first !== undefined && others.length === 0 && pieces.length === nodes.length && !stream.broken;
+  const isSame = first !== undefined && others.length === 0 && pieces.length === nodes.length && !stream.broken;
   const value = pieces[0]?.value;
   const unreadable = new Map<string, string>();
   if (unnamed && isSame && value !== undefined) {

@@ -130,11 +130,7 @@ export async function inPrivateFolder<T>(use: (folder: string) => Promise<T>): P
 }
 
 /** Writes a secret text for talosctl to read; the file is gone after its use. */
-export const withPrivateFile = <T>(
-  name: string,
-  text: string,
-  use: (file: string) => Promise<T>,
-): Promise<T> =>
+export const withPrivateFile = <T>(name: string, text: string, use: (file: string) => Promise<T>): Promise<T> =>
   inPrivateFolder(async (folder) => {
     const file = path.join(folder, name);
     await writeFile(file, text, { mode: 0o600, flag: 'wx' });

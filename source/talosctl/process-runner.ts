@@ -43,12 +43,7 @@ type Ended = Pick<Answer, 'exitCode' | 'durationMs' | 'failure' | 'isKilled'>;
 
 const notStartable = ['ENOENT', 'EACCES', 'ENOEXEC', 'ENOTDIR'];
 
-function failureOf(
-  outcome: Outcome,
-  ending: Ending | null,
-  program: Program,
-  timeoutMs: number,
-): Failure | null {
+function failureOf(outcome: Outcome, ending: Ending | null, program: Program, timeoutMs: number): Failure | null {
   if (ending !== null) return failureOfEnding(ending, timeoutMs);
   if (notStartable.includes(outcome.code ?? '')) return missingFailure(program);
   if (outcome.exitCode === null) {

@@ -63,13 +63,10 @@ function startServer({ file, leadingArguments, environment }: Program): Server {
     for (const id of [...calls.keys()]) finish(id, { exitCode: null, signal: null, code });
   }
 
-  server.on(
-    'message',
-    ([id, what, value]: [number, 'stdout' | 'stderr', Uint8Array] | [number, 'exit', number]) => {
-      if (what === 'exit') finish(id, { exitCode: value, signal: null, code: null });
-      else calls.get(id)?.[what].write(value);
-    },
-  );
+  server.on('message', ([id, what, value]: [number, 'stdout' | 'stderr', Uint8Array] | [number, 'exit', number]) => {
+    if (what === 'exit') finish(id, { exitCode: value, signal: null, code: null });
+    else calls.get(id)?.[what].write(value);
+  });
   server.on('error', ({ code }: NodeJS.ErrnoException) => end(code ?? null));
   server.once('exit', () => end(null));
 

@@ -7,14 +7,7 @@ import { defaultEntryPath, readBootedEntry, readDefaultVersion } from './parse/b
 import { type PrintedConfiguration, readConfigurations } from './parse/machine-configuration.ts';
 import * as resources from './parse/upgrade-resources.ts';
 import { readClusterId } from './parse/upgrade-resources.ts';
-import {
-  type Parsed,
-  type Parser,
-  parseEphemeral,
-  parseImageNames,
-  sortByNode,
-  wholeText,
-} from './parsers.ts';
+import { type Parsed, type Parser, parseEphemeral, parseImageNames, sortByNode, wholeText } from './parsers.ts';
 import { fileArgument } from './private-file.ts';
 import { merge, proxied, type Reader, type Reading, resource, type Via } from './reading.ts';
 import type { Answer, Call, Runner } from './runner.ts';
@@ -44,11 +37,7 @@ function joined(all: readonly PrintedConfiguration[]): MachineConfiguration | nu
 }
 
 /** Where an answer broke off, what there is of its last document may be YAML all the same. */
-const parseConfigurations: Parser<MachineConfiguration> = (
-  stdout,
-  asked,
-  answered,
-): Parsed<MachineConfiguration> => {
+const parseConfigurations: Parser<MachineConfiguration> = (stdout, asked, answered): Parsed<MachineConfiguration> => {
   const printed = readConfigurations(stdout);
   const last = printed.at(-1);
   const { byNode, unnamed, garbage } = sortByNode(
@@ -122,11 +111,7 @@ export function isImageName(text: string): boolean {
 /** What a plan of an upgrade needs of talosctl; part of the client. */
 export interface SurveyClient {
   /** What is read of nodes for a plan of an upgrade. A resource that their Talos is too old for is none. */
-  readSurvey<K extends SurveyFact>(
-    fact: K,
-    nodes: readonly string[],
-    via: Via,
-  ): Promise<Reading<SurveyValues[K]>>;
+  readSurvey<K extends SurveyFact>(fact: K, nodes: readonly string[], via: Via): Promise<Reading<SurveyValues[K]>>;
   readClusterId(node: string, via: Via): Promise<Reading<string>>;
   /** The admin kubeconfig. It contains secrets: never show, log or write it. */
   readKubeconfig(node: string, way: KubeconfigWay, via: Via): Promise<Reading<string>>;
@@ -150,9 +135,7 @@ interface SurveyClientOptions {
 
 /** A resource that the node's Talos does not know is told by the node itself: a talosctl that is too old is not. */
 function lacking<T>({ errors }: Reading<T>): readonly string[] {
-  return [...errors].flatMap(([node, { kind, answered }]) =>
-    kind === 'unimplemented' && answered ? [node] : [],
-  );
+  return [...errors].flatMap(([node, { kind, answered }]) => (kind === 'unimplemented' && answered ? [node] : []));
 }
 
 export function createSurveyClient({ runner, read, eachAlone, refusal }: SurveyClientOptions): SurveyClient {
@@ -168,10 +151,7 @@ export function createSurveyClient({ runner, read, eachAlone, refusal }: SurveyC
     return merge(reading, { ...reading, values: new Map(without.map((node) => [node, absent])) });
   }
 
-  async function readKernelArguments(
-    asked: readonly string[],
-    via: Via,
-  ): Promise<Reading<readonly string[]>> {
+  async function readKernelArguments(asked: readonly string[], via: Via): Promise<Reading<readonly string[]>> {
     const reading = await readSurvey('kernelArguments', asked, via);
     const without = lacking(reading);
     if (without.length === 0) return reading;

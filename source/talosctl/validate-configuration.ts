@@ -5,11 +5,7 @@ import { sanitizeLine, sanitizeText } from '../text/sanitize.ts';
 import { clip } from '../text/width.ts';
 import type { RunProgram } from './child.ts';
 import type { Program } from './commands.ts';
-import {
-  type ConfigurationMistake,
-  createLineFinder,
-  readDocuments,
-} from './parse/configuration-documents.ts';
+import { type ConfigurationMistake, createLineFinder, readDocuments } from './parse/configuration-documents.ts';
 import { editable } from './parse/editable-configuration.ts';
 import { withPrivateFile } from './private-file.ts';
 
@@ -33,11 +29,7 @@ function unknownFields(listed: string, kind: string): readonly (readonly string[
   const read = readDocuments(listed);
   const value = 'documents' in read ? read.documents[0]?.value : undefined;
   const paths: (readonly string[])[] = [];
-  function walk(
-    fields: unknown,
-    known: ReturnType<typeof fieldsOfKind> | undefined,
-    path: readonly string[],
-  ): void {
+  function walk(fields: unknown, known: ReturnType<typeof fieldsOfKind> | undefined, path: readonly string[]): void {
     if (!isFields(fields) || known?.fields == null) {
       paths.push(path);
       return;
@@ -84,11 +76,7 @@ const kindIn = (sentence: string): string | null => /\b([A-Z]\w+Config)\b/.exec(
  * @param text - the configuration
  * @param secrets - what must not be quoted
  */
-export function readValidation(
-  stderr: string,
-  text: string,
-  secrets: readonly string[],
-): readonly ValidationMistake[] {
+export function readValidation(stderr: string, text: string, secrets: readonly string[]): readonly ValidationMistake[] {
   const find = createLineFinder(text);
   const hidden = (words: string): string => {
     const masked = secrets

@@ -4,14 +4,7 @@ import type { TerminalOutput } from './output.ts';
 import { createPaintPace, type PaintPace } from './paint-pace.ts';
 import { createPainter, type Painter } from './painter/painter.ts';
 import { createQuestions } from './questions.ts';
-import {
-  backgroundHint,
-  backgroundOf,
-  type Environment,
-  type ThemeName,
-  themeNames,
-  themeOf,
-} from './theme.ts';
+import { backgroundHint, backgroundOf, type Environment, type ThemeName, themeNames, themeOf } from './theme.ts';
 
 /** The terminal as Ink sees it: it draws frames and reads keys; what is written and asked is no matter of its own. */
 export interface InkTerminal

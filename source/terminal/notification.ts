@@ -32,15 +32,10 @@ function sequenceOf(protocol: Protocol, text: string): string {
 }
 
 /** tmux hands on what is in this envelope, with each ESC doubled, if its `allow-passthrough` is on. */
-const throughTmux = (sequence: string): string =>
-  `\x1bPtmux;${sequence.replaceAll('\x1b', '\x1b\x1b')}\x1b\\`;
+const throughTmux = (sequence: string): string => `\x1bPtmux;${sequence.replaceAll('\x1b', '\x1b\x1b')}\x1b\\`;
 
 /** The bytes that have the terminal show a desktop notification; null if it certainly cannot. */
-export function notificationSequence(
-  text: string,
-  wanted: Protocol | 'auto',
-  environment: Environment,
-): string | null {
+export function notificationSequence(text: string, wanted: Protocol | 'auto', environment: Environment): string | null {
   const { TERM = '', TMUX, STY } = environment;
   if (isConsole(TERM)) return null;
   const sequence = sequenceOf(wanted === 'auto' ? protocolOf(environment) : wanted, sanitizeLine(text));

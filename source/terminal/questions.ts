@@ -45,8 +45,7 @@ const trustingPatience = 3000;
 export function createQuestions(environment: Readonly<Record<string, string | undefined>>): Questions {
   const now = () => performance.now();
   // macOS Terminal prints the last letter of DECRQM (neovim/neovim#28453).
-  const printsModes =
-    environment.TERM_PROGRAM === 'Apple_Terminal' || withoutModes.test(environment.TERM ?? '');
+  const printsModes = environment.TERM_PROGRAM === 'Apple_Terminal' || withoutModes.test(environment.TERM ?? '');
   const asksModes = !environment.TMUX && !printsModes;
   let askedAt = Number.NEGATIVE_INFINITY;
   /** How many are not answered yet. */

@@ -116,12 +116,7 @@ type Replacements = Readonly<Record<string, string>>;
  * @param start - what the selected row looks like before its own colours
  * @param problems - what a row with a problem gets in place of its background; by default the same as other rows
  */
-function themeFrom(
-  usual: Replacements,
-  selected: Replacements,
-  start: string,
-  problems: Replacements = {},
-): Theme {
+function themeFrom(usual: Replacements, selected: Replacements, start: string, problems: Replacements = {}): Theme {
   const known = new Map<Style, Style>();
   const replaced = (style: Style): Style => {
     const parameters = style.split(';');
@@ -142,10 +137,7 @@ function themeFrom(
 
 const parametersOf = (palette: Palette): Replacements =>
   Object.fromEntries(
-    Object.entries(colourNames).map(([name, parameter]) => [
-      parameter,
-      `38;5;${palette[name as keyof Palette]}`,
-    ]),
+    Object.entries(colourNames).map(([name, parameter]) => [parameter, `38;5;${palette[name as keyof Palette]}`]),
   );
 
 const noColours: Replacements = Object.fromEntries(Object.values(colourNames).map((one) => [one, '']));
@@ -155,12 +147,7 @@ const inInverse: Replacements = { ...noColours, [bar]: '', 7: '4' };
 
 /** The sixteen colours that users can choose in their terminal. */
 const ownColours = themeFrom({}, inInverse, '7', problemBars);
-const ownStrongColours = themeFrom(
-  { [colourNames.faint]: '', [colourNames.gray]: '' },
-  inInverse,
-  '7',
-  problemBars,
-);
+const ownStrongColours = themeFrom({ [colourNames.faint]: '', [colourNames.gray]: '' }, inInverse, '7', problemBars);
 
 const withoutColours = themeFrom(noColours, inInverse, '7');
 
@@ -194,9 +181,7 @@ export function themeOf(name: ThemeName, background: Background | null, environm
 export function backgroundOf(colour: string): Background | null {
   const parts = /^rgba?:([\da-f]{1,4})\/([\da-f]{1,4})\/([\da-f]{1,4})/i.exec(colour)?.slice(1);
   if (!parts) return null;
-  const [red = 0, green = 0, blue = 0] = parts.map(
-    (part) => Number.parseInt(part, 16) / (16 ** part.length - 1),
-  );
+  const [red = 0, green = 0, blue = 0] = parts.map((part) => Number.parseInt(part, 16) / (16 ** part.length - 1));
   return 0.299 * red + 0.587 * green + 0.114 * blue > 0.5 ? 'light' : 'dark';
 }
 

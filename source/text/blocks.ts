@@ -11,11 +11,7 @@ const consoles = /^(?:linux|vt\d+|ansi)(?:-|$)/;
  * @param share - of the full height, 0 to 1; null is a gap
  * @param term - the type of terminal
  */
-export function blockColumn(
-  share: number | null,
-  height: number,
-  term = process.env.TERM ?? '',
-): readonly string[] {
+export function blockColumn(share: number | null, height: number, term = process.env.TERM ?? ''): readonly string[] {
   const blocks = consoles.test(term) ? halves : eighths;
   const level = share === null ? 0 : Math.max(1, Math.ceil(share * height * blocks.length));
   return Array.from({ length: height }, (_, row) => {

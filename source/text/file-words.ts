@@ -51,15 +51,12 @@ export function whyFailed(error: unknown): string {
   if (code === 'ENOENT') return 'no such file or directory';
   const known = words[String(code)];
   // "ENODEV: no such device, open '/dev/…'"
-  return (
-    known?.why ?? (sanitizeLine(error.message.replace(/^E[A-Z\d]+: ([^,]+).*$/s, '$1')) || 'unknown reason')
-  );
+  return known?.why ?? (sanitizeLine(error.message.replace(/^E[A-Z\d]+: ([^,]+).*$/s, '$1')) || 'unknown reason');
 }
 
 /** The same for the words of another process of ours: "spawn make ENOENT", "ENOSPC: no space left on device, write". */
 export function whyTold(words: string): string {
-  const [, program, ofProgram, ofFile] =
-    /^(?:spawn (?:(.+) )?(E[A-Z\d]+)|(E[A-Z\d]+): .*)$/s.exec(words) ?? [];
+  const [, program, ofProgram, ofFile] = /^(?:spawn (?:(.+) )?(E[A-Z\d]+)|(E[A-Z\d]+): .*)$/s.exec(words) ?? [];
   const code = ofProgram ?? ofFile;
   if (code === undefined) return sanitizeLine(words);
   const why = whyFailed(Object.assign(new Error(words), { code }));

@@ -8,8 +8,7 @@ import type { EverydaySources } from './core/data-sources.ts';
 import type { DeployEnd, DeploySource, ExportSource, UpgradeSource } from './core/screen.ts';
 import { type StartOptions, startScreen } from './start.tsx';
 
-export interface AskDeployOptions
-  extends Pick<StartOptions, 'terminal' | 'output' | 'colours' | 'keys' | 'mouse'> {
+export interface AskDeployOptions extends Pick<StartOptions, 'terminal' | 'output' | 'colours' | 'keys' | 'mouse'> {
   readonly source: DeploySource;
   readonly shutdown: Shutdown;
 }

@@ -10,14 +10,7 @@ import { expiryNotice, withShortRemedy } from './certificate/certificate-page.ts
 import { noticeLines, noticeOf } from './components/notice.tsx';
 import type { EverydaySources } from './core/data-sources.ts';
 import { deployPages } from './core/page-names.ts';
-import type {
-  Deploying,
-  ExportSource,
-  Faults,
-  ReadContainers,
-  Screen,
-  UpgradeSource,
-} from './core/screen.ts';
+import type { Deploying, ExportSource, Faults, ReadContainers, Screen, UpgradeSource } from './core/screen.ts';
 import { orderServices } from './core/services.ts';
 import type { ClusterSource, LogsSource } from './core/stores.tsx';
 import {
@@ -219,10 +212,7 @@ function keysOf(keys: OwnKeys, isDeploy: boolean): Pick<Screen, 'bindings' | 'bi
 }
 
 /** Draws the deployment after each of its changes, from the page where it is. */
-function followDeployment(
-  screen: Screen,
-  { source: { store } }: Deploying,
-): ReturnType<typeof createSilence> {
+function followDeployment(screen: Screen, { source: { store } }: Deploying): ReturnType<typeof createSilence> {
   const questions = createSilence(deployQuestions(screen), screen.later);
   screen.view.subscribe(questions.settle);
   store.subscribe(() => screen.view.setState({}));
@@ -248,8 +238,7 @@ function createNoticeReader(
     const expiring = expiryNotice(state, focus);
     const all = expiring === null ? warnings : [expiring, ...warnings];
     const away =
-      onlyNodeAwayWords(upgrade.run.getState(), state) ??
-      restoringWords(everyday.recovery.getState().session);
+      onlyNodeAwayWords(upgrade.run.getState(), state) ?? restoringWords(everyday.recovery.getState().session);
     const { sort, filter } = view.getState();
     const byOrder = sort.column === 'health' && !sort.reversed ? null : 'order';
     const hiddenBy = focus !== 'table' ? null : filter === '' ? byOrder : 'filter';

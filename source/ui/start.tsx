@@ -11,14 +11,7 @@ import { unmountInk } from '../terminal/restore.ts';
 import { createSuspension, type Suspension, suspensionEffects } from '../terminal/suspend.ts';
 import { App } from './app.tsx';
 import type { DataSource, EverydaySources } from './core/data-sources.ts';
-import type {
-  Deploying,
-  ExportSource,
-  Faults,
-  ReadContainers,
-  Screen,
-  UpgradeSource,
-} from './core/screen.ts';
+import type { Deploying, ExportSource, Faults, ReadContainers, Screen, UpgradeSource } from './core/screen.ts';
 import { type ClusterSource, type LogsSource, StoresProvider } from './core/stores.tsx';
 import { createMouseHandler } from './keys/handle-mouse.ts';
 import { makeScreen } from './make-screen.ts';

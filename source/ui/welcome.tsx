@@ -21,13 +21,7 @@ const HeadingsContext = createContext<readonly string[]>([]);
  * ink-table pads by string length, which misaligns wide characters, and it fixes its components on creation. So these
  * components pad by display width themselves and get the widths from a context.
  */
-function Cell({
-  column,
-  children,
-}: {
-  readonly column: number;
-  readonly children?: ReactNode;
-}): ReactElement {
+function Cell({ column, children }: { readonly column: number; readonly children?: ReactNode }): ReactElement {
   const width = useContext(WidthsContext)[column] ?? 0;
   return <Text wrap="truncate">{` ${toWidth(String(children).trim(), width)} `}</Text>;
 }
@@ -57,8 +51,7 @@ const wholeWidths = ({ headings, rows }: Omit<ShortTableProps, 'columns'>): read
     Math.max(displayWidth(heading), ...rows.map((row) => displayWidth(row[index] ?? ''))),
   );
 
-const totalOf = (widths: readonly number[]): number =>
-  widths.reduce((sum, width) => sum + width + cellPadding, 0);
+const totalOf = (widths: readonly number[]): number => widths.reduce((sum, width) => sum + width + cellPadding, 0);
 
 /** Whether the table fits without cuts. */
 export function isTableWhole(props: ShortTableProps): boolean {
@@ -75,9 +68,7 @@ function widthsOf(props: ShortTableProps): readonly number[] {
 /** A short table without a cursor, drawn by ink-table. Long or live tables draw their own rows. */
 export function ShortTable(props: ShortTableProps): ReactElement {
   const { headings, rows } = props;
-  const data = rows.map((row) =>
-    Object.fromEntries(headings.map((heading, index) => [heading, row[index] || ' '])),
-  );
+  const data = rows.map((row) => Object.fromEntries(headings.map((heading, index) => [heading, row[index] || ' '])));
   return (
     <HeadingsContext value={headings}>
       <WidthsContext value={widthsOf(props)}>
@@ -138,9 +129,7 @@ function choiceLines({ isWithoutCluster }: MissingWords): readonly Line[] {
   return [
     blank,
     choice('p', 'practice cluster', ': try everything on simulated nodes'),
-    ...(isWithoutCluster
-      ? [choice('d', 'deploy a cluster', ' on machines that have booted the Talos ISO')]
-      : []),
+    ...(isWithoutCluster ? [choice('d', 'deploy a cluster', ' on machines that have booted the Talos ISO')] : []),
     choice('q', 'quit'),
   ];
 }
@@ -160,9 +149,7 @@ export function Welcome({ missing, onChoice }: WelcomeProps): ReactElement {
     <Box flexDirection="column" width="100%" height={rows} overflow="hidden">
       <Box flexDirection="column" overflow="hidden">
         <Box flexDirection="column" flexShrink={0}>
-          <LineText
-            line={[piece(' talos-tui', 'accent'), piece(' · watch and maintain Talos clusters', 'dim')]}
-          />
+          <LineText line={[piece(' talos-tui', 'accent'), piece(' · watch and maintain Talos clusters', 'dim')]} />
           <Text> </Text>
           <Paragraph text={missing.message} columns={columns} />
           <Text> </Text>

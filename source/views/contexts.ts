@@ -43,8 +43,7 @@ const looks = {
   unknown: ['○', 'plain'],
 } as const;
 
-const toneOf = (check: ContextCheck): SheetTone =>
-  check.kind === 'checked' ? looks[check.health][1] : 'plain';
+const toneOf = (check: ContextCheck): SheetTone => (check.kind === 'checked' ? looks[check.health][1] : 'plain');
 
 function healthCell(check: ContextCheck): string {
   if (check.kind === 'checking') return '… checking';
@@ -71,11 +70,7 @@ function certificateDetail({ certificateNotAfter: notAfter }: ContextEntry, now:
 function detailsOf(entry: ContextEntry, check: ContextCheck, now: number): readonly Detail[] {
   const { problem, endpoints, nodes } = entry;
   const told =
-    check.kind === 'checked'
-      ? check.summary
-      : check.kind === 'unknown'
-        ? `unknown: ${check.why}`
-        : 'checking';
+    check.kind === 'checked' ? check.summary : check.kind === 'unknown' ? `unknown: ${check.why}` : 'checking';
   const versions = check.kind === 'checked' ? check.versions.join(', ') : '';
   return [
     ...(problem === null ? [] : [{ label: null, text: sanitizeLine(problem), tone: 'bad' } as const]),

@@ -2,13 +2,7 @@ import { timeSince } from '../domain/age.ts';
 import { talosTuiLine } from '../domain/command-line.ts';
 import type { Happening } from '../domain/doctor/changes-before.ts';
 import type { Diagnosis, FindingGroup } from '../domain/doctor/diagnose.ts';
-import {
-  type DoctorCheck,
-  type DoctorFinding,
-  evidenceFor,
-  isFailure,
-  readerOf,
-} from '../domain/doctor/finding.ts';
+import { type DoctorCheck, type DoctorFinding, evidenceFor, isFailure, readerOf } from '../domain/doctor/finding.ts';
 import { isAwaited } from '../domain/doctor/unexplained.ts';
 import { type FindingName, isApart } from '../domain/finding-kinds.ts';
 import { userKey } from '../domain/own-keys.ts';
@@ -71,8 +65,7 @@ const pageRows = (input: Input): readonly DoctorRow[] => [...rowsOf(input), ...r
 const sentence = ({ finding, nodes }: Pick<DoctorRow, 'finding' | 'nodes'>): string =>
   nodes.length === 0 ? finding.text : `${listed(nodes)}: ${finding.text}`;
 
-const sinceText = ({ since }: DoctorFinding, now: number): string =>
-  since == null ? '' : timeSince(since, now);
+const sinceText = ({ since }: DoctorFinding, now: number): string => (since == null ? '' : timeSince(since, now));
 
 /** "2 h ago: ryzen started", "2 h ago: ryzen, API server to v1.34.5". */
 function changeText(change: Happening, input: Input): string {
@@ -103,9 +96,7 @@ const newEvidence = ({ evidence = [], text }: DoctorFinding) =>
 function detailsOf({ finding, group, isCause }: DoctorRow, input: Input): readonly Detail[] {
   const undo = group.before[0]?.undo;
   return [
-    ...(isCause
-      ? []
-      : [{ label: 'caused by', text: sentence({ finding: group.cause, nodes: group.nodes }) }]),
+    ...(isCause ? [] : [{ label: 'caused by', text: sentence({ finding: group.cause, nodes: group.nodes }) }]),
     ...findingDetails({ ...finding, evidence: newEvidence(finding) }, input.now),
     ...(isCause ? group.before.map((change) => ({ label: 'before', text: changeText(change, input) })) : []),
     ...(isCause && undo !== undefined ? [{ label: 'undo', text: undo }] : []),
@@ -129,13 +120,7 @@ const columnsFor = (rows: readonly DoctorRow[]): readonly SheetColumn[] => [
 function sheetRow(row: DoctorRow, input: Input, details: typeof detailsOf): SheetRow {
   const { key, finding, isCause } = row;
   const { glyph, tone } = isCause ? signOf(finding) : ({ glyph: '  ↳', tone: 'dim' } as const);
-  const kind = !isCause
-    ? ''
-    : finding.gravity === 'notice'
-      ? 'notice: '
-      : isApart(finding)
-        ? 'application: '
-        : '';
+  const kind = !isCause ? '' : finding.gravity === 'notice' ? 'notice: ' : isApart(finding) ? 'application: ' : '';
   return {
     key,
     cells: [`${glyph} ${kind}${sentence(row)}`, sinceText(finding, input.now)],
@@ -219,10 +204,7 @@ function dueDetails({ cluster }: Input, isShort: boolean): readonly Detail[] {
   const short = due.map((one) => `${one.product} ${one.version} ${releaseMarks(one)[0]}`);
   return isShort
     ? [{ label: 'notice', text: listed(short), tone: 'dim' }]
-    : [
-        ...due.map(({ text }) => ({ label: 'notice', text })),
-        { label: 'what to do', text: upgradeKeyText() },
-      ];
+    : [...due.map(({ text }) => ({ label: 'notice', text })), { label: 'what to do', text: upgradeKeyText() }];
 }
 
 /** The checks that have read something, and on how many nodes. */
@@ -382,8 +364,7 @@ export const doctorReport: Report<DoctorState> = {
     const isOpen = !isComplete(input) && groupsOf(input).length === 0;
     return [`doctor: ${isOpen ? 'nothing found so far' : verdict(input).text}`];
   },
-  warnings: (input) =>
-    isComplete(input) ? [] : ['not everything could be read in time, so more may be wrong'],
+  warnings: (input) => (isComplete(input) ? [] : ['not everything could be read in time, so more may be wrong']),
   sections(input) {
     // The head tells if there is nothing.
     return [{ ...table(input, rowsOf(input), printedDetails), isList: true, none: '' }];
@@ -420,8 +401,7 @@ export const doctorReport: Report<DoctorState> = {
     const isAnswered = selectNodes(input.cluster.nodes).some(({ contact }) => contact.state === 'answering');
     if (!isAnswered) return exitCodes.nothingRead;
     // What was not read in time may be wrong.
-    const isWell =
-      groupsOf(input).length === 0 && isComplete(input) && examined(input).unreadStorage.length === 0;
+    const isWell = groupsOf(input).length === 0 && isComplete(input) && examined(input).unreadStorage.length === 0;
     return isWell ? exitCodes.healthy : exitCodes.notHealthy;
   },
 };

@@ -1,12 +1,7 @@
 import type { ActionRequest } from '../domain/actions/types.ts';
 import { timeSince } from '../domain/age.ts';
 import { bytesText } from '../domain/bytes.ts';
-import {
-  fragmentationOf,
-  type MemberStanding,
-  type MemberView,
-  memberToAsk,
-} from '../domain/etcd-members.ts';
+import { fragmentationOf, type MemberStanding, type MemberView, memberToAsk } from '../domain/etcd-members.ts';
 import {
   adviceOnAlarm,
   alarmAdvice,
@@ -109,17 +104,13 @@ function troubles(view: MemberView, clock: number, all: readonly MemberView[]): 
   const wasSeen = silentSince !== null && status !== null;
   const since = wasSeen ? `; last seen ${timeSince(silentSince, clock)} ago` : '';
   const adviceOn = (alarm: string): string =>
-    alarm === 'CORRUPT' && all.every((one) => one.alarms.includes(alarm))
-      ? corruptEverywhere
-      : alarmAdvice(alarm);
+    alarm === 'CORRUPT' && all.every((one) => one.alarms.includes(alarm)) ? corruptEverywhere : alarmAdvice(alarm);
   const others = status?.errors.filter((error) => error !== reason) ?? [];
   const [glyph, tone] = standings[standing];
   const said = (text: string, of: SheetTone = 'plain'): Detail => ({ label: null, text, tone: of });
   return [
     ...(standing === 'not allowed' ? [said(`– ${statusNotAllowed}`)] : []),
-    ...(standing === 'healthy' || standing === 'not allowed'
-      ? []
-      : [said(`${glyph} ${label ?? ''}${since}`, tone)]),
+    ...(standing === 'healthy' || standing === 'not allowed' ? [] : [said(`${glyph} ${label ?? ''}${since}`, tone)]),
     ...others.map((error) => said(`✖ ${error}`, 'bad')),
     ...alarms.flatMap((alarm) => [said(`▲ alarm ${alarm}`, 'warning'), said(`  → ${adviceOn(alarm)}`)]),
   ];
@@ -136,10 +127,7 @@ function detailsOf(view: MemberView, clock: number, all: readonly MemberView[]):
     ['peers', peerHosts.join(', ') || null],
     ['clients', clientHosts.join(', ') || null],
   ];
-  return [
-    ...troubles(view, clock, all),
-    ...facts.flatMap(([label, text]) => (text === null ? [] : [{ label, text }])),
-  ];
+  return [...troubles(view, clock, all), ...facts.flatMap(([label, text]) => (text === null ? [] : [{ label, text }]))];
 }
 
 /** @param own - address of the node whose tab it is */
@@ -158,11 +146,7 @@ function statusSection(members: readonly MemberView[], clock: number, own?: stri
 }
 
 /** A table for the command alone. */
-const table = (
-  key: string,
-  titles: readonly string[],
-  rows: readonly (readonly string[])[],
-): ReportSection => ({
+const table = (key: string, titles: readonly string[], rows: readonly (readonly string[])[]): ReportSection => ({
   key,
   columns: titles.map((title) => ({ title })),
   rows: rows.map((cells, at) => ({ key: String(at), cells })),
@@ -214,11 +198,7 @@ function remark(cluster: ClusterState): Detail {
     leader
       ? `${leader.name} ${leader.silentSince === null ? 'is leader' : 'was leader when last seen'}`
       : 'leader unknown',
-    etcd.alarms === null
-      ? 'alarms unknown'
-      : alarms.length === 0
-        ? 'no alarms'
-        : `alarms: ${alarms.join(', ')}`,
+    etcd.alarms === null ? 'alarms unknown' : alarms.length === 0 ? 'no alarms' : `alarms: ${alarms.join(', ')}`,
     ...(etcd.list === 'failed' ? [unreadList] : []),
   ];
   const isGood =

@@ -26,8 +26,7 @@ export interface ExtensionRow extends Pick<SchematicEdit, 'kind' | 'name'> {
 const shortName = ({ kind, name }: Pick<SchematicEdit, 'kind' | 'name'>): string =>
   kind === 'extension' ? extensionName(name) : name;
 
-export const extensionKey = (one: Pick<SchematicEdit, 'kind' | 'name'>): string =>
-  `${one.kind} ${shortName(one)}`;
+export const extensionKey = (one: Pick<SchematicEdit, 'kind' | 'name'>): string => `${one.kind} ${shortName(one)}`;
 
 export const nodesInView = ({ cluster, nodes }: ViewInput<unknown>): readonly NodeRecord[] =>
   selectNodes(cluster.nodes).filter(({ address }) => nodes.includes(address));
@@ -50,12 +49,8 @@ function rowsOf(input: Input): readonly ExtensionRow[] {
     ),
   );
   const byKey = Map.groupBy(installed, extensionKey);
-  const listedByKey = new Map(
-    (official ?? []).map((one) => [extensionKey({ ...one, kind: 'extension' }), one]),
-  );
-  const own = [...installed, ...edits].toSorted(
-    (a, b) => b.kind.localeCompare(a.kind) || a.name.localeCompare(b.name),
-  );
+  const listedByKey = new Map((official ?? []).map((one) => [extensionKey({ ...one, kind: 'extension' }), one]));
+  const own = [...installed, ...edits].toSorted((a, b) => b.kind.localeCompare(a.kind) || a.name.localeCompare(b.name));
   const all = [...own, ...(official ?? []).map(({ name }) => ({ kind: 'extension' as const, name }))];
   return [...new Map(all.map((one) => [extensionKey(one), one]))].map(([key, { kind, name }]) => ({
     key,
@@ -73,9 +68,7 @@ const maxSingleColumns = 5;
 function columnsOf(nodes: readonly NodeRecord[]): readonly (readonly NodeRecord[])[] {
   const keyOf = ({ address, facts }: NodeRecord): string => {
     const read = lastValue(facts.extensions);
-    return nodes.length <= maxSingleColumns
-      ? address
-      : `${read?.schematic} ${read?.list.map(({ name }) => name)}`;
+    return nodes.length <= maxSingleColumns ? address : `${read?.schematic} ${read?.list.map(({ name }) => name)}`;
   };
   return [...Map.groupBy(nodes, keyOf).values()];
 }
@@ -126,8 +119,7 @@ function tableOf(input: Input): Section {
 function remarkOf({ isAsking, problem, edits }: ExtensionsDraft): Detail {
   if (isAsking) return { label: null, text: '… waiting for the Image Factory', tone: 'dim' };
   if (problem !== null) return { label: null, text: `✖ ${problem}`, tone: 'bad' };
-  if (edits.length > 0)
-    return { label: null, text: `marked: ${editsText(edits)} · ↵ shows the new schematics` };
+  if (edits.length > 0) return { label: null, text: `marked: ${editsText(edits)} · ↵ shows the new schematics` };
   const text =
     'A schematic lists the extensions and kernel arguments of an image. To change it, a node installs a new image and reboots.';
   return { label: null, text, tone: 'dim' };

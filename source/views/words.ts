@@ -62,10 +62,7 @@ export function momentText(at: number | null, now: number): string {
 const reachNode = 'Check its power, its console, and whether its port 50000 is reachable.';
 
 /** What to do about a failed read; null if you can only retry. */
-export function failureAdvice(
-  { kind, message, hint }: Failure,
-  { address, contact }: NodeRecord,
-): string | null {
+export function failureAdvice({ kind, message, hint }: Failure, { address, contact }: NodeRecord): string | null {
   if (hint !== null) return hint;
   switch (kind) {
     case 'no-route':
@@ -172,11 +169,7 @@ export function whyNot(loaded: Loaded<unknown>, { contact }: NodeRecord): TonedT
 }
 
 /** The last value read; otherwise why there is none. */
-export function toldOf<T>(
-  loaded: Loaded<T>,
-  node: NodeRecord,
-  words: (value: NonNullable<T>) => TonedText,
-): TonedText {
+export function toldOf<T>(loaded: Loaded<T>, node: NodeRecord, words: (value: NonNullable<T>) => TonedText): TonedText {
   const value = lastValue(loaded);
   return value === null || value === undefined ? whyNot(loaded, node) : words(value);
 }

@@ -40,8 +40,7 @@ export function usageOf(pid: number): Usage {
   const ticks = statOf(pid);
   if (!ticks) throw new Error(`there is no process ${pid}`);
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
-  const megabytes = (key: string): number =>
-    Number(new RegExp(`^${key}:\\s+(\\d+) kB$`, 'm').exec(status)?.[1]) / 1000;
+  const megabytes = (key: string): number => Number(new RegExp(`^${key}:\\s+(\\d+) kB$`, 'm').exec(status)?.[1]) / 1000;
   return {
     ownMs: (ticks(14) + ticks(15)) * tickMs,
     childrenMs: (ticks(16) + ticks(17) + runningTicks(pid)) * tickMs,
@@ -60,9 +59,7 @@ export interface TreeUsage {
 
 function proportionalMb(pid: number): number {
   try {
-    return (
-      Number(/^Pss:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'))?.[1] ?? 0) / 1000
-    );
+    return Number(/^Pss:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'))?.[1] ?? 0) / 1000;
   } catch {
     // It has ended meanwhile.
     return 0;
@@ -73,9 +70,7 @@ export function treeUsageOf(pid: number): TreeUsage {
   const ticks = statOf(pid);
   // Its parent counts what has ended.
   if (!ticks) return { cpuMs: 0, memoryMb: 0 };
-  const children = readdirSync('/proc').filter(
-    (name) => /^\d+$/.test(name) && statOf(Number(name))?.(4) === pid,
-  );
+  const children = readdirSync('/proc').filter((name) => /^\d+$/.test(name) && statOf(Number(name))?.(4) === pid);
   const below = children.map((name) => treeUsageOf(Number(name)));
   const own = (ticks(14) + ticks(15) + ticks(16) + ticks(17)) * tickMs;
   return {

@@ -45,9 +45,7 @@ async function bounded(run: Bench): Promise<readonly Figure[]> {
 async function main(names: readonly string[]): Promise<void> {
   const unknown = names.filter((name) => !Object.hasOwn(benches, name));
   if (unknown.length > 0) {
-    process.stderr.write(
-      `There is no bench ${unknown.join(', ')}; there are ${Object.keys(benches).join(', ')}.\n`,
-    );
+    process.stderr.write(`There is no bench ${unknown.join(', ')}; there are ${Object.keys(benches).join(', ')}.\n`);
     process.exitCode = 64;
     return;
   }

@@ -115,10 +115,7 @@ describe('the command line', () => {
     ],
     [['kubeconfig', '--print'], { path: null, merge: false, print: true, force: false, contextName: null }],
     [['support'], { nodes: [], file: null, encrypts: true }],
-    [
-      ['support', 'ryzen', 'intel', '-O', 'x.zip'],
-      { nodes: ['ryzen', 'intel'], file: 'x.zip', encrypts: true },
-    ],
+    [['support', 'ryzen', 'intel', '-O', 'x.zip'], { nodes: ['ryzen', 'intel'], file: 'x.zip', encrypts: true }],
     [['support', '--no-encryption'], { nodes: [], file: null, encrypts: false }],
   ])('%j is read as %j', (argv, request) => {
     expect(readArguments(argv).command.name).toBe(argv[0]);
@@ -219,10 +216,7 @@ describe('the command line', () => {
     [['--fps', '0'], '--fps takes a number from 0.1 to 30, not "0"'],
     [['--fps', '31'], '--fps takes a number from 0.1 to 30'],
     [['--fps', 'fast'], '--fps takes a number from 0.1 to 30'],
-    [
-      ['--demo=moon'],
-      'unknown practice cluster "moon"; use homelab, storage, fleet, aged, bare, 1.14 or FILE.json',
-    ],
+    [['--demo=moon'], 'unknown practice cluster "moon"; use homelab, storage, fleet, aged, bare, 1.14 or FILE.json'],
     [['--demo='], 'unknown practice cluster ""; use homelab, storage, fleet, aged, bare, 1.14 or FILE.json'],
     [['--demo', 'moon'], 'unknown command "moon"'],
     [['\u001b[31mx'], 'unknown command "x"'],

@@ -97,9 +97,7 @@ it('does not take a folder that cannot be read for one that is converted', () =>
   const mistakes = [{ file: 'a.yaml', line: 1, reason: 'a tab' }];
   const nothing = { ...shown, files: [], machines: [] };
   expect(conversionLines(nothing).map(({ text }) => text)).toContain('nothing to convert');
-  expect(conversionLines({ ...nothing, mistakes }).map(({ text }) => text)).toContain(
-    'no configuration could be read',
-  );
+  expect(conversionLines({ ...nothing, mistakes }).map(({ text }) => text)).toContain('no configuration could be read');
 });
 
 it.each<Partial<ShownConversion>>([

@@ -25,9 +25,7 @@ it('has the pages that messages name', () => {
     .filter((name) => /\.tsx?$/.test(name))
     .flatMap((name) => readFileSync(join('source', name), 'utf8').split('\n'))
     .filter((line) => !/^\s*(\/?\*|\/\/)/.test(line));
-  const named = messages.flatMap((line) =>
-    [...line.matchAll(/talos-tui docs ([\w-]+)/g)].map(([, page]) => page),
-  );
+  const named = messages.flatMap((line) => [...line.matchAll(/talos-tui docs ([\w-]+)/g)].map(([, page]) => page));
   expect(named.length).toBeGreaterThan(5);
   expect(named.filter((page) => pageNamed(page ?? '') === null)).toEqual([]);
   // An installation need not have the files.

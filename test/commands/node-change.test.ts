@@ -41,10 +41,7 @@ describe('a command that changes one node', () => {
     [['reboot', 'a', 'b'], 'reboot takes one node at a time; run it once for each node'],
     [['reboot', 'a,b'], 'reboot takes one node at a time; run it once for each node'],
     [['reboot', 'a', '-n', 'b'], 'reboot takes one node at a time; run it once for each node'],
-    [
-      ['reboot', 'a', '--mode', 'fast'],
-      '--mode takes default, powercycle, force; see talos-tui reboot --help',
-    ],
+    [['reboot', 'a', '--mode', 'fast'], '--mode takes default, powercycle, force; see talos-tui reboot --help'],
     [['restart', 'kubelet'], 'restart needs a node and a service; run: talos-tui restart NODE SERVICE'],
     [['restart', '-n', 'a'], 'restart needs a node and a service; run: talos-tui restart NODE SERVICE'],
     [['drain', 'a', '--json'], '--json works only with --dry-run; see talos-tui drain --help'],

@@ -3,16 +3,8 @@ import { consequences } from '../../source/commands/trust/run.ts';
 
 it.each([
   [['sops', '--decrypt', 'secrets.yaml'], 'once for each file', 'It decrypts these files.'],
-  [
-    ['talhelper', 'genconfig', '-o', '{output}'],
-    'once for each change',
-    'It generates machine configurations.',
-  ],
-  [
-    ['sops', 'exec-env', 'x.env', './render.sh {node}'],
-    'once for each node',
-    'It generates machine configurations.',
-  ],
+  [['talhelper', 'genconfig', '-o', '{output}'], 'once for each change', 'It generates machine configurations.'],
+  [['sops', 'exec-env', 'x.env', './render.sh {node}'], 'once for each node', 'It generates machine configurations.'],
   [['./render.sh', '{node}'], 'once for each node', 'It generates machine configurations.'],
 ])('%j runs %s', (command, when, does) => {
   expect(consequences(command)).toEqual({ when, does });

@@ -46,12 +46,7 @@ it('wraps the cells of a table, and turns its rows into records on a narrow term
     'a|b  opens the log of the     new',
     '     selected service',
   ]);
-  expect(plain(24, ...table)).toEqual([
-    'a|b',
-    '  does: opens the log of',
-    '  the selected service',
-    '  note: new',
-  ]);
+  expect(plain(24, ...table)).toEqual(['a|b', '  does: opens the log of', '  the selected service', '  note: new']);
 });
 
 it('never breaks a command, but moves its comment above it', () => {

@@ -56,14 +56,11 @@ contexts:
   });
 
   it('refuses what is no talosconfig with a certificate', () => {
-    expect(() => withNewCertificate(source, 'work', 'contexts: {x: {crt: "a b"}}')).toThrow(
-      'without a certificate',
-    );
+    expect(() => withNewCertificate(source, 'work', 'contexts: {x: {crt: "a b"}}')).toThrow('without a certificate');
   });
 });
 
-const made =
-  'context: homelab\ncontexts:\n  homelab:\n    endpoints: []\n    ca: Q0E=\n    crt: Q1JU\n    key: S0VZ\n';
+const made = 'context: homelab\ncontexts:\n  homelab:\n    endpoints: []\n    ca: Q0E=\n    crt: Q1JU\n    key: S0VZ\n';
 const entry = { name: 'homelab', endpoints: ['10.0.0.1'], nodes: ['10.0.0.1', '10.0.0.2'] };
 const context = {
   ...{ ca: 'Q0E=', crt: 'Q1JU', key: 'S0VZ' },

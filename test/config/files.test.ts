@@ -11,8 +11,7 @@ describe('findConfigFile', () => {
   it('takes --config, TALOS_TUI_CONFIG, the XDG folder, then the working directory', async () => {
     const places = await temporaryPlaces();
     const { root, homeDirectory, workingDirectory, environment } = places;
-    const found = async (flag?: string) =>
-      (await findConfigFile(places, flag))?.path.replace(root, '') ?? null;
+    const found = async (flag?: string) => (await findConfigFile(places, flag))?.path.replace(root, '') ?? null;
     expect(await found()).toBeNull();
     await put(join(workingDirectory, 'config.json'), ours);
     expect(await found()).toBe('/work/config.json');
@@ -256,9 +255,7 @@ describe('mistakes', () => {
   });
 
   it('counts what is more than twenty', async () => {
-    const error = await errorFor(
-      Object.fromEntries(Array.from({ length: 25 }, (_, index) => [`x${index}`, 1])),
-    );
+    const error = await errorFor(Object.fromEntries(Array.from({ length: 25 }, (_, index) => [`x${index}`, 1])));
     expect(error).toContain('\nand 5 more\n');
   });
 });

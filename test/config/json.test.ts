@@ -30,10 +30,7 @@ describe('parseJson', () => {
     ['```json\n{}', '1:1 remove the ``` lines of Markdown'],
     ['{"a": 1 /* one }', '1:9 this comment is not closed: */ is missing'],
     ['{"a": 1} x', '1:10 nothing may follow the closing }'],
-    [
-      '{"a": "x\n"}',
-      '1:7 this string is not closed on its line, or has a control character or an unknown \\ sequence',
-    ],
+    ['{"a": "x\n"}', '1:7 this string is not closed on its line, or has a control character or an unknown \\ sequence'],
     ['{"a": 1, "b": 2, "\\u0061": 3}', '1:18 duplicate key'],
     ['['.repeat(200), '1:102 nested too deeply'],
   ])('tells the place and the remedy of %j', (text, expected) => {
@@ -108,10 +105,7 @@ function isJson(text: string): boolean {
 
 it.each([
   ['{}\n', '{\n  "a": [\n    1\n  ]\n}\n'],
-  [
-    '// mine {\r\n{\r\n  "b": 2, // why\r\n}',
-    '// mine {\r\n{\r\n  "a": [\r\n    1\r\n  ],\r\n  "b": 2, // why\r\n}',
-  ],
+  ['// mine {\r\n{\r\n  "b": 2, // why\r\n}', '// mine {\r\n{\r\n  "a": [\r\n    1\r\n  ],\r\n  "b": 2, // why\r\n}'],
   ['{ "b": { "a": 0 }, "a": /* old */ {"x": 1} }', '{ "b": { "a": 0 }, "a": /* old */ [\n    1\n  ] }'],
 ])('setting a key keeps the rest of %j', (source, result) => {
   expect(withJsonKey(source, 'a', [1])).toBe(result);

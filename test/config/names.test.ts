@@ -10,16 +10,12 @@ describe('cleanAddresses', () => {
     ]);
   });
 
-  it.each([
-    'node-1',
-    'n1.example.org',
-    '::1',
-    '[fd00::1]:50000',
-    'fe80::1%eth0',
-    'https://lab.omni.siderolabs.io',
-  ])('takes %s', (entry) => {
-    expect(cleanAddresses([entry], '--nodes')).toEqual([entry]);
-  });
+  it.each(['node-1', 'n1.example.org', '::1', '[fd00::1]:50000', 'fe80::1%eth0', 'https://lab.omni.siderolabs.io'])(
+    'takes %s',
+    (entry) => {
+      expect(cleanAddresses([entry], '--nodes')).toEqual([entry]);
+    },
+  );
 
   it.each([
     '',
@@ -38,15 +34,11 @@ describe('cleanAddresses', () => {
     'a\u202eb',
     'x'.repeat(256),
   ])('refuses %j', (entry) => {
-    expect(() => cleanAddresses(['192.168.1.101', entry], '--nodes')).toThrow(
-      'is not an address or a host name',
-    );
+    expect(() => cleanAddresses(['192.168.1.101', entry], '--nodes')).toThrow('is not an address or a host name');
   });
 
   it('says which entry, where from, and what to do', async () => {
-    expect(
-      await errorOf('', () => cleanAddresses(['192.168.1.101,192.168.1.102'], '--nodes')),
-    ).toMatchInlineSnapshot(`
+    expect(await errorOf('', () => cleanAddresses(['192.168.1.101,192.168.1.102'], '--nodes'))).toMatchInlineSnapshot(`
       "--nodes: "192.168.1.101,192.168.1.102" is not an address or a host name (letters, digits and . : - _ % / [ ], not starting with -).
       → Write each one as a separate entry."
     `);

@@ -57,9 +57,7 @@ describe('own keys', () => {
     const own = { 'log-pane': 'o', sort: 'O' };
     expect(keyMistakes(own)).toEqual([]);
     const keysOf = (name: string) =>
-      withOwnKeys(bindings, own).flatMap((row) =>
-        row.name === name && row.focus.includes('table') ? row.keys : [],
-      );
+      withOwnKeys(bindings, own).flatMap((row) => (row.name === name && row.focus.includes('table') ? row.keys : []));
     expect([keysOf('cordon'), keysOf('drain'), keysOf('log-pane')]).toEqual([[], [], ['o']]);
   });
 
@@ -88,20 +86,16 @@ describe('own keys', () => {
     });
     const { keys, warnings } = await practiceKeys(await placesWith({ help: 'q' }), undefined);
     expect(keys).toEqual({});
-    expect(warnings[0]).toMatch(
-      /^Your custom keys are ignored\. .*config\.json has a mistake: keys\.help: found "q"/,
-    );
+    expect(warnings[0]).toMatch(/^Your custom keys are ignored\. .*config\.json has a mistake: keys\.help: found "q"/);
   });
 });
 
 it('texts name the standard key of an action', () => {
-  const files = readdirSync('source', { recursive: true, encoding: 'utf8' }).filter((file) =>
-    /\.tsx?$/.test(file),
-  );
+  const files = readdirSync('source', { recursive: true, encoding: 'utf8' }).filter((file) => /\.tsx?$/.test(file));
   const named = files.flatMap((file) =>
-    [
-      ...readFileSync(join('source', file), 'utf8').matchAll(/(?:keyOf|userKey)\('([^']+)', '([^']+)'\)/g),
-    ].map(([, name = '', key = '']) => ({ name, key })),
+    [...readFileSync(join('source', file), 'utf8').matchAll(/(?:keyOf|userKey)\('([^']+)', '([^']+)'\)/g)].map(
+      ([, name = '', key = '']) => ({ name, key }),
+    ),
   );
   expect(named.length).toBeGreaterThan(30);
   for (const { name, key } of named) expect({ name, key }).toEqual({ name, key: standard[name] });

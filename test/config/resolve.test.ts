@@ -251,9 +251,7 @@ describe('finding the talosconfig', () => {
       nodes: ['10.0.0.1'],
       roles: null,
     });
-    expect(
-      settings.lookedFor.map((looked) => lookedText(looked).replace(places.root, '')),
-    ).toMatchInlineSnapshot(`
+    expect(settings.lookedFor.map((looked) => lookedText(looked).replace(places.root, ''))).toMatchInlineSnapshot(`
       [
         "--talosconfig: not given",
         "TALOSCONFIG: not set",
@@ -301,17 +299,9 @@ describe('a talosconfig on the jump host', () => {
 
   it('is used for the context whose jump host it lies on, chosen or current', async () => {
     const config = { jumpHosts: { homelab: there } };
-    expect(await settle(config, { context: 'homelab' })).toEqual([
-      '/there/config',
-      'homelab',
-      '.talos/config',
-    ]);
+    expect(await settle(config, { context: 'homelab' })).toEqual(['/there/config', 'homelab', '.talos/config']);
     expect(await settle(config)).toEqual(['/there/config', 'homelab', '.talos/config']);
-    expect(await settle(config, { context: 'expired' })).toEqual([
-      '/home/.talos/config',
-      'expired',
-      undefined,
-    ]);
+    expect(await settle(config, { context: 'expired' })).toEqual(['/home/.talos/config', 'expired', undefined]);
   });
 
   it('has a talosctl for a minor beside it, in the home folder there', async () => {
@@ -370,10 +360,7 @@ describe('the practice cluster', () => {
     const { root, homeDirectory, workingDirectory, environment } = await setUp({ nodez: 'a mistake' });
     environment.TALOSCONFIG = join(homeDirectory, '.talos/config');
     const places = { homeDirectory, workingDirectory, environment, practice: true };
-    const own = await put(
-      join(root, 'practice'),
-      'context: practice\ncontexts: {practice: {endpoints: [127.0.0.1]}}',
-    );
+    const own = await put(join(root, 'practice'), 'context: practice\ncontexts: {practice: {endpoints: [127.0.0.1]}}');
     expect(await resolveSettings({ ...places, flags: { talosconfig: own } })).toMatchObject({
       configFile: null,
       warnings: [],
@@ -382,8 +369,6 @@ describe('the practice cluster', () => {
       nodesFrom: 'none',
     });
     expect((await resolveSettings({ ...places, flags: {} })).talosconfig).toBeNull();
-    await expect(resolveSettings({ ...places, flags: { talosconfig: '/none' } })).rejects.toThrow(
-      'does not exist',
-    );
+    await expect(resolveSettings({ ...places, flags: { talosconfig: '/none' } })).rejects.toThrow('does not exist');
   });
 });

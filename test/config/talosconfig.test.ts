@@ -135,10 +135,7 @@ describe('readTalosconfig', () => {
   });
 
   it('does not unfold aliases without end', async () => {
-    const lines = [
-      'a0: &a0 [x, x]',
-      ...Array.from({ length: 30 }, (_, i) => `a${i + 1}: &a${i + 1} [*a${i}, *a${i}]`),
-    ];
+    const lines = ['a0: &a0 [x, x]', ...Array.from({ length: 30 }, (_, i) => `a${i + 1}: &a${i + 1} [*a${i}, *a${i}]`)];
     expect(await error(lines.join('\n'))).toContain('aliases cannot be resolved');
   });
 });

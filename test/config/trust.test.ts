@@ -157,9 +157,7 @@ describe('the list of trusted folders', () => {
   it('says so when it cannot be written', async () => {
     const places = await temporaryPlaces();
     places.environment.XDG_STATE_HOME = await put(join(places.root, 'state'), 'a file');
-    expect(
-      await errorOf(places.root, () => addTrust(places, places.homeDirectory, 'a')),
-    ).toMatchInlineSnapshot(`
+    expect(await errorOf(places.root, () => addTrust(places, places.homeDirectory, 'a'))).toMatchInlineSnapshot(`
       "The list of trusted folders /state/talos-tui/trusted.json cannot be written: part of the path is a file, not a directory.
       → Check the permissions and free space of its directory."
     `);
@@ -201,8 +199,7 @@ it('allows SOPS file by file, so that one more encrypted file closes no other', 
   const places = await temporaryPlaces();
   const folder = join(places.root, 'talos');
   await put(join(folder, 'x'), '');
-  const isTrusted = (...files: readonly string[]) =>
-    isCommandTrusted(places, folder, ['sops', '--decrypt', ...files]);
+  const isTrusted = (...files: readonly string[]) => isCommandTrusted(places, folder, ['sops', '--decrypt', ...files]);
   await trustCommand(places, folder, ['sops', '--decrypt', 'secrets.yaml', 'patches/all.yaml']);
   expect(await isTrusted('secrets.yaml', 'patches/all.yaml')).toBe(true);
   expect(await isTrusted('patches/all.yaml')).toBe(true);

@@ -17,12 +17,7 @@ it.each([
 });
 
 it('tells addresses from names', () => {
-  expect(['10.0.0.1', 'fd00::1', 'cp1.lan', '10.cluster.local'].map(isAddress)).toEqual([
-    true,
-    true,
-    false,
-    false,
-  ]);
+  expect(['10.0.0.1', 'fd00::1', 'cp1.lan', '10.cluster.local'].map(isAddress)).toEqual([true, true, false, false]);
 });
 
 it.each([

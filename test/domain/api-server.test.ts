@@ -71,9 +71,7 @@ describe('the API server of a real machine', () => {
   });
 
   it('has no problem in a healthy cluster, or a minute after the boot', async () => {
-    const containers = await containersIn(
-      'real-healthy/containers-k-n-10.77.0.11-10.77.0.12-10.77.0.13-10.77.0.14',
-    );
+    const containers = await containersIn('real-healthy/containers-k-n-10.77.0.11-10.77.0.12-10.77.0.13-10.77.0.14');
     const now = Date.parse('2026-12-21T04:25:07Z');
     for (const state of ['real-healthy', 'real-starting']) {
       const pods = await podsIn(`${state}/get-staticpodstatus-n-10.77.0.11-o-json`);
@@ -86,11 +84,7 @@ describe('the API server of a real machine', () => {
 describe('health', () => {
   const stopped = { kind: 'stopped', exitCode: 1 } as const;
   const clusterWith = (...problems: readonly (ApiServerProblem | null)[]) =>
-    clusterOf(
-      homelabNodes
-        .slice(0, problems.length)
-        .map((node, at) => ({ ...node, apiServer: problems[at] ?? null })),
-    );
+    clusterOf(homelabNodes.slice(0, problems.length).map((node, at) => ({ ...node, apiServer: problems[at] ?? null })));
   const verdictWith = (...problems: readonly (ApiServerProblem | null)[]) =>
     snapshotOf(clusterWith(...problems), readAt).cluster;
 
@@ -100,9 +94,9 @@ describe('health', () => {
       health: 'degraded',
       reasons: ['intel: API server restarting: exit code 255'],
     });
-    expect(
-      selectTalosChecks(clusterWith(...problems)).filter(({ state }) => state === 'failed'),
-    ).toMatchObject([{ id: 'api-servers' }]);
+    expect(selectTalosChecks(clusterWith(...problems)).filter(({ state }) => state === 'failed')).toMatchObject([
+      { id: 'api-servers' },
+    ]);
   });
 
   it('15b: the cluster is unhealthy if no API server is serving', () => {

@@ -32,18 +32,14 @@ const view = (changes: Partial<DiskReadings>) =>
 describe('disks', () => {
   it('stand as the kernel counts them, be there dozens, as do their partitions', () => {
     const names = ['nvme10n1', 'nvme1n1', 'sda', 'sdaa', 'sdb'];
-    const partitions = ['/dev/sda1', '/dev/sda10', '/dev/sda2'].map((path) =>
-      partition(path, '/dev/sda', null),
-    );
+    const partitions = ['/dev/sda1', '/dev/sda10', '/dev/sda2'].map((path) => partition(path, '/dev/sda', null));
     const shown = view({ disks: names.map((name) => disk(name)), partitions });
     expect(shown.map(({ id }) => id)).toEqual(['nvme1n1', 'nvme10n1', 'sda', 'sdb', 'sdaa']);
     expect(shown[2]?.volumes?.map(({ path }) => path)).toEqual(['/dev/sda1', '/dev/sda2', '/dev/sda10']);
   });
 
   it('have what is on them; loop devices are none, nor is what an encrypted volume is once it is unlocked', () => {
-    const mounts = [
-      { device: '/dev/dm-0', place: '/var', totalBytes: 4e9, availableBytes: 1e9, usedPercent: 75 },
-    ];
+    const mounts = [{ device: '/dev/dm-0', place: '/var', totalBytes: 4e9, availableBytes: 1e9, usedPercent: 75 }];
     const shown = view({
       disks: [disk('loop0'), disk('sda'), disk('sdb'), disk('dm-0')],
       systemDisk: 'sda',

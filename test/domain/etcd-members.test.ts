@@ -165,12 +165,7 @@ describe('whom etcd is asked through', () => {
   it.each<[string, readonly NodeRecord[], Name | undefined, string | undefined]>([
     ['the one that is preferred, where it is well', homelabNodes, 'm1mac', 'm1mac'],
     ['the first that is well', [silentNode('ryzen'), ...homelabNodes.slice(1)], 'ryzen', 'intel'],
-    [
-      'no learner',
-      [member('ryzen', { learner: true }), homelabNode('intel'), homelabNode('m1mac')],
-      'ryzen',
-      'intel',
-    ],
+    ['no learner', [member('ryzen', { learner: true }), homelabNode('intel'), homelabNode('m1mac')], 'ryzen', 'intel'],
     ['one that answers, where not all are asked', homelabNodes.slice(0, 2), 'intel', 'intel'],
     [
       'one that may not tell',
@@ -178,12 +173,7 @@ describe('whom etcd is asked through', () => {
       'intel',
       'intel',
     ],
-    [
-      'nobody, where none answers',
-      [silentNode('ryzen'), silentNode('intel'), silentNode('m1mac')],
-      'ryzen',
-      undefined,
-    ],
+    ['nobody, where none answers', [silentNode('ryzen'), silentNode('intel'), silentNode('m1mac')], 'ryzen', undefined],
   ])('%s', (_, nodes, preferred, expected) => {
     expect(nameOf(nodes, preferred)).toBe(expected);
   });
@@ -226,12 +216,7 @@ describe('how etcd stands, in words', () => {
       '3 of 3 members healthy, can lose 1',
       'warning',
     ],
-    [
-      'some nodes only',
-      words(homelabNodes.slice(0, 2)),
-      'the status of some members is unknown',
-      'not known',
-    ],
+    ['some nodes only', words(homelabNodes.slice(0, 2)), 'the status of some members is unknown', 'not known'],
     ['nobody', words([], loading), 'unknown', 'not known'],
   ] as const)('%s', (_, told, text, gravity) => {
     expect(told).toEqual({ text, gravity });

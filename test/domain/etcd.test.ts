@@ -91,11 +91,7 @@ describe('etcd as a whole', () => {
       ...failingContact(2),
       error: { kind: 'jump-host', message: 'lost', hint: null },
     } as const;
-    const nodes = [
-      homelabNode('ryzen'),
-      homelabNode('intel', {}, { contact }),
-      homelabNode('m1mac', {}, { contact }),
-    ];
+    const nodes = [homelabNode('ryzen'), homelabNode('intel', {}, { contact }), homelabNode('m1mac', {}, { contact })];
     expect(summarizeEtcd(nodes, ok(homelabMembers))).toMatchObject({
       quorum: null,
       error: { kind: 'jump-host' },
@@ -179,8 +175,7 @@ describe('the leader', () => {
         error: timeout,
       },
     });
-  const leaderOf = (nodes: Parameters<typeof summarizeEtcd>[0]) =>
-    summarizeEtcd(nodes, ok(homelabMembers)).leaderId;
+  const leaderOf = (nodes: Parameters<typeof summarizeEtcd>[0]) => summarizeEtcd(nodes, ok(homelabMembers)).leaderId;
 
   it('is whom the others name, also while its own status cannot be read', () => {
     expect(leaderOf([stale('ryzen'), homelabNode('intel'), homelabNode('m1mac')])).toBe(memberId('ryzen'));
@@ -217,9 +212,7 @@ describe('the member of a node', () => {
     const silent = { etcdMemberId: loading, etcdStatus: loading, hostname: loading } as const;
     expect(memberIdOf(homelabNode('intel'), null)).toBe(memberId('intel'));
     expect(memberIdOf(makeNode('192.168.1.102', silent), homelabMembers)).toBe(memberId('intel'));
-    expect(memberIdOf(makeNode('10.0.0.9', { ...silent, hostname: 'm1mac' }), homelabMembers)).toBe(
-      memberId('m1mac'),
-    );
+    expect(memberIdOf(makeNode('10.0.0.9', { ...silent, hostname: 'm1mac' }), homelabMembers)).toBe(memberId('m1mac'));
     expect(memberIdOf(makeNode('10.0.0.9', silent), homelabMembers)).toBeNull();
   });
 });

@@ -1,13 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { cpuPercent } from '../../source/domain/cpu.ts';
-import {
-  errorOf,
-  isNotAllowed,
-  lastValue,
-  loading,
-  withError,
-  withValue,
-} from '../../source/domain/loaded.ts';
+import { errorOf, isNotAllowed, lastValue, loading, withError, withValue } from '../../source/domain/loaded.ts';
 import { hasBooted } from '../../source/domain/node.ts';
 import { denied, makeNode, ok } from '../helpers/nodes.ts';
 
@@ -40,9 +33,11 @@ describe('a remote value', () => {
   });
 
   it('that may not be read is told from one that failed', () => {
-    expect([isNotAllowed(denied), isNotAllowed(withError(loading, timeout, 1)), isNotAllowed(ok(1))]).toEqual(
-      [true, false, false],
-    );
+    expect([isNotAllowed(denied), isNotAllowed(withError(loading, timeout, 1)), isNotAllowed(ok(1))]).toEqual([
+      true,
+      false,
+      false,
+    ]);
   });
 });
 
@@ -69,10 +64,10 @@ describe('boots', () => {
     const at = (bootMarker: string | null) =>
       makeNode('a', { machineStatus: { stage: 'running', ready: true, unmetConditions: [], bootMarker } });
     expect(hasBooted(at('x'), at('y'))).toBe(true);
-    expect([
-      hasBooted(at('x'), at('x')),
-      hasBooted(at(null), at('y')),
-      hasBooted(undefined, at('y')),
-    ]).toEqual([false, false, false]);
+    expect([hasBooted(at('x'), at('x')), hasBooted(at(null), at('y')), hasBooted(undefined, at('y'))]).toEqual([
+      false,
+      false,
+      false,
+    ]);
   });
 });

@@ -149,9 +149,7 @@ describe('the health of a node', () => {
   });
 
   it('9: a node that is not in Kubernetes, or no etcd member, misses nothing', () => {
-    expect(assessNode(makeNode('a', { kubernetes: null, etcdMemberId: null, etcdStatus: loading }))).toEqual(
-      healthy,
-    );
+    expect(assessNode(makeNode('a', { kubernetes: null, etcdMemberId: null, etcdStatus: loading }))).toEqual(healthy);
   });
 });
 
@@ -194,9 +192,7 @@ describe('the health of the cluster', () => {
   it('12: an etcd alarm degrades it, though every node is healthy', () => {
     const alarms = [{ memberId: memberId('intel'), alarm: 'NOSPACE' }];
     const etcdStatus = { ...etcdStatusOf('intel'), alarms };
-    const verdict = assessEtcd(
-      etcdOf([three[0], homelabNode('intel', { etcdStatus }), three[2]] as typeof three),
-    );
+    const verdict = assessEtcd(etcdOf([three[0], homelabNode('intel', { etcdStatus }), three[2]] as typeof three));
     expect(verdict).toEqual({ health: 'degraded', reasons: ['etcd alarm NOSPACE on intel'] });
   });
 
@@ -210,11 +206,7 @@ describe('the health of the cluster', () => {
   });
 
   it('14: a lost member degrades it', () => {
-    const etcd = etcdOf([
-      three[0],
-      three[1],
-      homelabNode('m1mac', {}, { contact: failingContact(2) }),
-    ] as typeof three);
+    const etcd = etcdOf([three[0], three[1], homelabNode('m1mac', {}, { contact: failingContact(2) })] as typeof three);
     expect(assessEtcd(etcd)).toEqual({
       health: 'degraded',
       reasons: ['etcd member m1mac is not responding'],
@@ -300,8 +292,7 @@ describe('the worst', () => {
 });
 
 it('keeps a short last log in the event of an exit, but not a usage text', () => {
-  const exit = (log: string) =>
-    lastEventOf({ message: `task "etcd" failed: exit code 2 (last log "${log}")` });
+  const exit = (log: string) => lastEventOf({ message: `task "etcd" failed: exit code 2 (last log "${log}")` });
   expect(exit('exec format error')).toBe('exit code 2 (last log "exec format error")');
   expect(exit('Usage:\\n\\n etcd [flags]')).toBe('exit code 2');
 });

@@ -21,14 +21,8 @@ it.each([
     'reset --reboot --system-labels-to-wipe=ETCD',
     { kind: 'reset', wipesEtcd: true, keepsConfiguration: true, restarts: true },
   ],
-  [
-    'reset --wipe-mode user-disks --user-disks-to-wipe /dev/sdb',
-    { wipesEtcd: false, keepsConfiguration: true },
-  ],
-  [
-    'apply-config --file /dev/fd/3 --mode try --timeout 300s',
-    { kind: 'configure', mode: 'try', restarts: false },
-  ],
+  ['reset --wipe-mode user-disks --user-disks-to-wipe /dev/sdb', { wipesEtcd: false, keepsConfiguration: true }],
+  ['apply-config --file /dev/fd/3 --mode try --timeout 300s', { kind: 'configure', mode: 'try', restarts: false }],
   ['apply-config --file /dev/fd/3 --mode staged', { kind: 'configure', restarts: false }],
   ['apply-config --file /dev/fd/3 --mode reboot', { kind: 'configure', restarts: true }],
   [

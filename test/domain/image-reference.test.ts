@@ -75,12 +75,7 @@ describe('installerOf', () => {
     ['factory.talos.dev/installer/ID:v1.9.5', 'installer', null, false],
     ['factory.talos.dev/installer-secureboot/ID:v1.9.5', 'installer-secureboot', null, true],
     ['factory.talos.dev/metal-installer/ID:v1.13.9', 'metal-installer', 'metal', false],
-    [
-      'factory.talos.dev/digital-ocean-installer/ID:v1.13.9',
-      'digital-ocean-installer',
-      'digital-ocean',
-      false,
-    ],
+    ['factory.talos.dev/digital-ocean-installer/ID:v1.13.9', 'digital-ocean-installer', 'digital-ocean', false],
     ['harbor.lan:8443/talos/aws-installer-secureboot/ID:v1', 'aws-installer-secureboot', 'aws', true],
   ])('%s is of a factory', (text, name, platform, secureBoot) => {
     const reference = parsed(text.replace('ID', emptySchematic));

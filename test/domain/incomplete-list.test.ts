@@ -15,9 +15,7 @@ const listed = {
 it('interrupts no screen if discovery is off, but does if it lacks a node that responds', () => {
   expect(whyIncomplete([ryzen], ok([]), loading)).toBeNull();
   expect(whyUncertain([ryzen], ok([]), loading)).toBe('Talos discovery lists no members');
-  expect(whyIncomplete([ryzen, worker], ok([listed]), loading)).toBe(
-    'Talos discovery does not list worker-1',
-  );
+  expect(whyIncomplete([ryzen, worker], ok([listed]), loading)).toBe('Talos discovery does not list worker-1');
 });
 
 it('is silent where all are listed, before the list was read, and for nodes that the user chose', () => {

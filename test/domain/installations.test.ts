@@ -68,9 +68,7 @@ describe('a plan', () => {
   });
 
   it('blocks an upgrade, which would delete the installation that works', () => {
-    expect(said(makePlan(broken))).toContain(
-      `${blocked}: an upgrade deletes v1.13.1, which runs, and keeps v1.13.3`,
-    );
+    expect(said(makePlan(broken))).toContain(`${blocked}: an upgrade deletes v1.13.1, which runs, and keeps v1.13.3`);
   });
 
   it('allows the rollback that repairs it', () => {
@@ -83,9 +81,7 @@ describe('a plan', () => {
     expect(said(planOf(reboot, inputWith(newer, upgrade(5, newer))))).toContain(
       'warning: intel has v1.13.3 installed: its next boot starts v1.13.3, not v1.13.1',
     );
-    expect(said(planOf(reboot, inputWith(newer))).join()).toContain(
-      'warning: v1.13.3 is the default on intel',
-    );
+    expect(said(planOf(reboot, inputWith(newer))).join()).toContain('warning: v1.13.3 is the default on intel');
   });
 
   it('says nothing of a healthy node, whether its default is known or not', () => {
@@ -94,9 +90,7 @@ describe('a plan', () => {
   });
 
   it('says that a second rollback goes forward', () => {
-    expect(
-      said(planOf({ kind: 'rollback' }, inputWith(running, upgrade(-30, newer), rollback(-2)))),
-    ).toContain(
+    expect(said(planOf({ kind: 'rollback' }, inputWith(running, upgrade(-30, newer), rollback(-2))))).toContain(
       'warning: this rollback goes forward: intel runs v1.13.1, and its other installation is v1.13.3',
     );
   });

@@ -9,11 +9,7 @@ function member(hostname: string, address: string, role: Member['role'] = 'contr
   return { nodeId: `identity-${hostname}`, hostname, role, addresses: [address] };
 }
 
-const members = [
-  member('ryzen', '192.168.1.101'),
-  member('intel', '192.168.1.102'),
-  member('m1mac', '192.168.1.103'),
-];
+const members = [member('ryzen', '192.168.1.101'), member('intel', '192.168.1.102'), member('m1mac', '192.168.1.103')];
 
 function nodesOf(...records: readonly NodeRecord[]): Nodes {
   return {
@@ -26,11 +22,7 @@ const summary = ({ ids, byId }: Nodes) => ids.map((id) => `${id} ${byId[id]?.sou
 
 describe('the inventory', () => {
   it('adds the members that the talosconfig does not name, control planes first, then by name', () => {
-    const more = [
-      member('worker-10', '10.0.0.10', 'worker'),
-      member('worker-9', '10.0.0.9', 'worker'),
-      ...members,
-    ];
+    const more = [member('worker-10', '10.0.0.10', 'worker'), member('worker-9', '10.0.0.9', 'worker'), ...members];
     const merged = mergeInventory(nodesOf(homelabNode('intel')), { members: more, etcdMembers: null }, false);
     expect(summary(merged)).toEqual([
       '192.168.1.102 talosconfig+members',
@@ -48,11 +40,7 @@ describe('the inventory', () => {
   });
 
   it('adds none when the user has named the nodes', () => {
-    const merged = mergeInventory(
-      nodesOf(homelabNode('intel')),
-      { members, etcdMembers: homelabMembers },
-      true,
-    );
+    const merged = mergeInventory(nodesOf(homelabNode('intel')), { members, etcdMembers: homelabMembers }, true);
     expect(summary(merged)).toEqual(['192.168.1.102 talosconfig+members+etcd']);
   });
 
@@ -119,9 +107,7 @@ describe('the inventory', () => {
       '192.168.1.103',
       '192.168.1.101',
     ]);
-    expect(mergeInventory(nodesOf(virtual), { members: [], etcdMembers: null }, false).ids).toEqual([
-      '192.168.1.100',
-    ]);
+    expect(mergeInventory(nodesOf(virtual), { members: [], etcdMembers: null }, false).ids).toEqual(['192.168.1.100']);
   });
 
   it('keeps an endpoint that is a member', () => {
@@ -136,11 +122,7 @@ describe('the inventory', () => {
       { identity: 'identity-gone' },
       { sources: ['members'], contact: failingContact(2) },
     );
-    const silent = makeNode(
-      '10.0.0.8',
-      { identity: 'x' },
-      { sources: ['talosconfig'], contact: failingContact(9) },
-    );
+    const silent = makeNode('10.0.0.8', { identity: 'x' }, { sources: ['talosconfig'], contact: failingContact(9) });
     const merged = mergeInventory(nodesOf(gone, silent), { members: [], etcdMembers: null }, false);
     expect(merged.ids).toEqual(['10.0.0.8']);
   });
@@ -168,11 +150,7 @@ describe('the inventory', () => {
   it('finds the control planes in etcd with discovery off', () => {
     const lists = { members: [], etcdMembers: homelabMembers };
     const merged = mergeInventory(nodesOf(homelabNode('ryzen')), lists, false);
-    expect(summary(merged)).toEqual([
-      '192.168.1.101 talosconfig+etcd',
-      '192.168.1.102 etcd',
-      '192.168.1.103 etcd',
-    ]);
+    expect(summary(merged)).toEqual(['192.168.1.101 talosconfig+etcd', '192.168.1.102 etcd', '192.168.1.103 etcd']);
   });
 
   it('gives one machine one row while it has not said who it is, once another of its names is known', () => {

@@ -1,12 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import {
-  compareMinors,
-  isStable,
-  isVersion,
-  minorAfter,
-  minorDistance,
-  minorOf,
-} from '../../source/domain/minors.ts';
+import { compareMinors, isStable, isVersion, minorAfter, minorDistance, minorOf } from '../../source/domain/minors.ts';
 
 describe('a version', () => {
   it.each([

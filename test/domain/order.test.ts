@@ -21,11 +21,7 @@ describe('an order', () => {
   });
 
   it('of names is that of people', () => {
-    expect(['worker-10', 'worker-9', 'control-1'].sort(compareNames)).toEqual([
-      'control-1',
-      'worker-9',
-      'worker-10',
-    ]);
+    expect(['worker-10', 'worker-9', 'control-1'].sort(compareNames)).toEqual(['control-1', 'worker-9', 'worker-10']);
   });
 
   it('of versions is theirs, with what is none behind them', () => {

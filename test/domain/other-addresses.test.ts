@@ -72,8 +72,7 @@ describe('by the cluster’s lists, a command that changes a machine goes', () =
 
   it('where the user says if there are none: the machine there is asked', () => {
     const nothing = { members: null, etcdMembers: null };
-    for (const named of [intel, 'intel.lan'])
-      expect(addressBook([at(named)], nothing)(at(named)).own).toBe(named);
+    for (const named of [intel, 'intel.lan']) expect(addressBook([at(named)], nothing)(at(named)).own).toBe(named);
   });
 });
 

@@ -9,18 +9,10 @@ const table = [
   { keys: ['escape', 'n'], focus: ['question'] },
   { keys: ['1'], focus: ['nodes'] },
 ];
-const keysWith = (own: Readonly<Record<string, string>>) =>
-  withOwnKeys(table, own).map(({ keys }) => keys.join(' '));
+const keysWith = (own: Readonly<Record<string, string>>) => withOwnKeys(table, own).map(({ keys }) => keys.join(' '));
 
 it('an own key replaces the letter of its action', () => {
-  expect(keysWith({ down: 'n', back: 'b' })).toEqual([
-    'n down',
-    ': ctrl+p',
-    'p',
-    'escape b',
-    'escape n',
-    '1',
-  ]);
+  expect(keysWith({ down: 'n', back: 'b' })).toEqual(['n down', ': ctrl+p', 'p', 'escape b', 'escape n', '1']);
 });
 
 it('a further letter gives way to another action of the same place', () => {

@@ -36,9 +36,7 @@ describe('the release table', () => {
   });
 
   it('may know only a pre-release of the newest minor', () => {
-    expect(releases.releases.filter(({ latest }) => !isStable(latest)).map(({ minor }) => minor)).toEqual([
-      '1.14',
-    ]);
+    expect(releases.releases.filter(({ latest }) => !isStable(latest)).map(({ minor }) => minor)).toEqual(['1.14']);
     expect(latestStable(releases, '1.14')).toBeNull();
     expect(latestStable(releases, '1.13')).toBe('v1.13.9');
     expect(latestStable(releases, '1.15')).toBeNull();
@@ -123,9 +121,7 @@ describe('the release table of config.json', () => {
   });
 
   it('is overtaken by a newer table', () => {
-    expect(extendReleases(releases, [{ minor: '1.13', latest: 'v1.13.4', kubernetes: null }])).toEqual(
-      releases,
-    );
+    expect(extendReleases(releases, [{ minor: '1.13', latest: 'v1.13.4', kubernetes: null }])).toEqual(releases);
   });
 });
 

@@ -55,9 +55,7 @@ it('read-only leaves what changes nothing', () => {
 
 it('says what is missing', () => {
   const reader = { readOnly: false, roles: ['os:reader'] };
-  expect(whyNotAllowed(reader, 'reboot')).toBe(
-    'the talosconfig has os:reader, a reboot needs os:operator or os:admin',
-  );
+  expect(whyNotAllowed(reader, 'reboot')).toBe('the talosconfig has os:reader, a reboot needs os:operator or os:admin');
   expect(whyNotAllowed(reader, 'reset')).toBe('the talosconfig has os:reader, a reset needs os:admin');
   expect(whyNotAllowed({ readOnly: false, roles: [] }, 'etcd snapshot')).toBe(
     'the talosconfig has no role, an etcd snapshot needs os:etcd:backup, os:operator or os:admin',

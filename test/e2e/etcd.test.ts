@@ -157,10 +157,7 @@ describe.concurrent('talos-tui etcd', () => {
   it.concurrent('a job is warned before its certificate ends', async () => {
     const args = ['etcd', 'snapshot', 'backups/', '--demo', '--fault', 'certificate-ends-soon', '--json'];
     const { exitCode, stderr } = await runProgram(openSandbox(), args);
-    expect([exitCode, stderr]).toEqual([
-      0,
-      expect.stringContaining('the client certificate expires in 12 days'),
-    ]);
+    expect([exitCode, stderr]).toEqual([0, expect.stringContaining('the client certificate expires in 12 days')]);
     expect(stderr).toContain('→ renew it with an os:admin talosconfig: talosctl -n 192.168.1.101 config new');
     expect(stderr).not.toContain('belong to another cluster');
   });

@@ -92,9 +92,7 @@ describe.concurrent('an endpoint that fails', () => {
 async function whenStreaming({ talosctl }: Lab, kind: 'events' | 'logs', endpoint: string): Promise<void> {
   const check = () => {
     const pids = talosctl.pids();
-    const open = talosctl
-      .calls()
-      .filter((call, index) => call.startsWith(`${kind} `) && isRunning(pids[index] ?? 0));
+    const open = talosctl.calls().filter((call, index) => call.startsWith(`${kind} `) && isRunning(pids[index] ?? 0));
     expect(
       open.filter((call) => call.includes(` -e ${endpoint} `)),
       open.join('\n'),
@@ -183,9 +181,8 @@ async function whenReadAgain({ calls }: TalosctlProgram, times: number): Promise
 
 /** Of all three nodes: the load is a difference of two readings, so that it comes last. */
 const loads = (terminal: Terminal): boolean =>
-  /ryzen .* \d+ % .* \d+ % .*\n.*intel .* \d+ % .* \d+ % .*\n.*m1mac .* \d+ % .* \d+ % /.test(
-    terminal.text(),
-  ) && !terminal.text().includes('since boot');
+  /ryzen .* \d+ % .* \d+ % .*\n.*intel .* \d+ % .* \d+ % .*\n.*m1mac .* \d+ % .* \d+ % /.test(terminal.text()) &&
+  !terminal.text().includes('since boot');
 
 /** The homelab, whose counters of processor time go on (every 30 s since the boot) 15 s from now: once is enough. */
 function countedSoon(): Scenario['nodes'] {

@@ -65,26 +65,23 @@ describe.concurrent('a node that is away from the start', () => {
     ['node-refused', '192.168.1.103', 'connection refused'],
     ['node-blackholed', '192.168.1.101', 'no response within 2 s'],
     ['node-blackholed', '192.168.1.103', 'no response within 2 s'],
-  ])(
-    '%s %s: the others are there, it has its row and its error, and comes back',
-    async (name, node, error) => {
-      const lab = openLab({ faults: [`${name}:${node}`], poll });
-      const terminal = lab.view(size);
-      const others = addresses.filter((address) => address !== node);
-      for (const address of others) await terminal.waitFor(healthyRow(address));
-      await terminal.waitFor(new RegExp(`${node} .*✖ not responding`));
-      // It is selected, and its card has the error.
-      await terminal.waitFor(new RegExp(`^ ▸ .*${node} [^]*^ ✖ .*${error}`, 'm'));
-      await terminal.waitFor(/etcd 2\/3, can lose 0 +✖ 1 unhealthy *$/m);
-      await terminal.waitFor(/▲ etcd member \S+ is not responding/);
-      for (const address of others) expect(terminal.text()).toMatch(healthyRow(address));
-      lab.practice.clearFaults();
-      await whenHealthy(terminal);
-      await terminal.waitFor(/etcd 3\/3, can lose 1 +● healthy *$/m);
-      expect(terminal.text()).not.toContain(error);
-      await quit(terminal);
-    },
-  );
+  ])('%s %s: the others are there, it has its row and its error, and comes back', async (name, node, error) => {
+    const lab = openLab({ faults: [`${name}:${node}`], poll });
+    const terminal = lab.view(size);
+    const others = addresses.filter((address) => address !== node);
+    for (const address of others) await terminal.waitFor(healthyRow(address));
+    await terminal.waitFor(new RegExp(`${node} .*✖ not responding`));
+    // It is selected, and its card has the error.
+    await terminal.waitFor(new RegExp(`^ ▸ .*${node} [^]*^ ✖ .*${error}`, 'm'));
+    await terminal.waitFor(/etcd 2\/3, can lose 0 +✖ 1 unhealthy *$/m);
+    await terminal.waitFor(/▲ etcd member \S+ is not responding/);
+    for (const address of others) expect(terminal.text()).toMatch(healthyRow(address));
+    lab.practice.clearFaults();
+    await whenHealthy(terminal);
+    await terminal.waitFor(/etcd 3\/3, can lose 1 +● healthy *$/m);
+    expect(terminal.text()).not.toContain(error);
+    await quit(terminal);
+  });
 });
 
 describe.concurrent('a node that goes down while it is watched', () => {

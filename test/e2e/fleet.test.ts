@@ -14,12 +14,7 @@ function names(terminal: Terminal): readonly string[] {
     .filter((name) => name !== undefined);
 }
 
-const faults = [
-  'service-failed:worker-117',
-  'not-ready:worker-233',
-  'cordoned:worker-042',
-  'node-down:worker-404',
-];
+const faults = ['service-failed:worker-117', 'not-ready:worker-233', 'cordoned:worker-042', 'node-down:worker-404'];
 
 describe('a fleet of 500 nodes', () => {
   it('is sorted and filtered, and the selection stays', async () => {
@@ -38,13 +33,7 @@ describe('a fleet of 500 nodes', () => {
     // By health: who is not well comes first.
     terminal.write('s');
     await terminal.waitFor(/ by health · 1–\d+ of 500$/m);
-    expect(names(terminal).slice(0, 5)).toEqual([
-      'worker-404',
-      'worker-117',
-      'worker-233',
-      'control-1',
-      'control-2',
-    ]);
+    expect(names(terminal).slice(0, 5)).toEqual(['worker-404', 'worker-117', 'worker-233', 'control-1', 'control-2']);
     expect(selectedNode(terminal)).toBe('control-2');
 
     // The other way round: it is still selected, and on the screen.

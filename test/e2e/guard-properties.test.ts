@@ -8,14 +8,7 @@ import type { Workload } from '../../source/domain/run/workloads.ts';
 import { homelab } from '../../source/simulator/scenario.ts';
 import { reboot, reset, resetVar, rollback, shutdown } from '../domain/run/power-lab.ts';
 import { passUntil } from '../helpers/hands-lab.ts';
-import {
-  applyRun,
-  openWholeLab,
-  type Program,
-  stateIn,
-  talosRun,
-  type WholeLab,
-} from '../helpers/whole-lab.ts';
+import { applyRun, openWholeLab, type Program, stateIn, talosRun, type WholeLab } from '../helpers/whole-lab.ts';
 import { degraded, lastCopy, vault } from '../state/run/storage-world.ts';
 
 const target = { address: '192.168.1.103', name: 'm1mac' };
@@ -72,12 +65,7 @@ interface Moments {
 const waitSeconds = 8;
 
 /** A cluster with a volume of two replicas, a pod with a budget, and a DaemonSet. Each of its waits takes time. */
-function clusterParts(
-  lab: WholeLab,
-  isBroken: (breakage: Breakage) => boolean,
-  moments: Moments,
-  clock: () => number,
-) {
+function clusterParts(lab: WholeLab, isBroken: (breakage: Breakage) => boolean, moments: Moments, clock: () => number) {
   const own = () => lab.runner.world().byName.get(target.address);
   const firstBoot = own()?.bootedAt;
   const asked = new Map<string, number>();
@@ -97,9 +85,7 @@ function clusterParts(
   ];
   return {
     readKubernetes: async (): Promise<KubernetesReport> => ({
-      nodes: lab.runner
-        .world()
-        .nodes.map(({ hostname, cordoned }) => ({ name: hostname, cordoned, ready: true })),
+      nodes: lab.runner.world().nodes.map(({ hostname, cordoned }) => ({ name: hostname, cordoned, ready: true })),
       evictable: { [target.name]: 1 },
       blocked: [],
       storage: storage(),
@@ -128,8 +114,7 @@ function clusterParts(
 
 function breakMachines(lab: WholeLab, breakage: Breakage | null): void {
   if (breakage === 'etcd member') lab.runner.fault({ name: 'node-refused', node: others[1] });
-  if (breakage === 'API servers')
-    for (const node of others) lab.runner.fault({ name: 'api-server-crashes', node });
+  if (breakage === 'API servers') for (const node of others) lab.runner.fault({ name: 'api-server-crashes', node });
 }
 
 async function openCluster({ task }: RunKind): Promise<WholeLab> {
@@ -253,9 +238,7 @@ describe.each(Object.entries(runKinds))('%s', (_, kind) => {
 
   it('neither takes the last of something down nor verifies what is broken, whenever it breaks', async () => {
     await fc.assert(
-      fc.asyncProperty(anyTrouble, async (trouble) =>
-        expectSafe(kind, trouble, (await play(kind, trouble)).moments),
-      ),
+      fc.asyncProperty(anyTrouble, async (trouble) => expectSafe(kind, trouble, (await play(kind, trouble)).moments)),
       { numRuns: Number(process.env.TALOS_TUI_PROPERTY_RUNS ?? 8), endOnFailure: true },
     );
   });

@@ -42,10 +42,7 @@ describe.concurrent('on the screen', () => {
   it('is merged into the user’s own, without a word of its secrets', async () => {
     const sandbox = recorded('v1.13.3/healthy');
     const config = join(homeOf(sandbox), '.kube', 'config');
-    sandbox.put(
-      'home/.kube/config',
-      '# mine\nclusters:\n- name: work\n  cluster: {server: s}\ncurrent-context: w\n',
-    );
+    sandbox.put('home/.kube/config', '# mine\nclusters:\n- name: work\n  cluster: {server: s}\ncurrent-context: w\n');
     const terminal = openProgram(sandbox, [], { columns: 120, rows: 40 });
     await terminal.waitFor('intel');
     terminal.write('K');
@@ -55,10 +52,7 @@ describe.concurrent('on the screen', () => {
     await terminal.waitFor('has the context admin@homelab');
     const text = readFileSync(config, 'utf8');
     expect(text).toContain('# mine');
-    expect(parse(text).clusters.map(({ name }: { readonly name: string }) => name)).toEqual([
-      'work',
-      'homelab',
-    ]);
+    expect(parse(text).clusters.map(({ name }: { readonly name: string }) => name)).toEqual(['work', 'homelab']);
     expect(modeOf(config)).toBe(0o600);
     terminal.write('qq');
     expect((await terminal.waitForExit()).exitCode).toBe(0);
@@ -110,10 +104,7 @@ describe.concurrent('without the screen', () => {
     const sandbox = recorded('v1.13.3/healthy');
     const config = join(homeOf(sandbox), '.kube', 'config');
     const first = await runProgram(sandbox, ['kubeconfig']);
-    expect([first.exitCode, first.stdout]).toEqual([
-      0,
-      expect.stringContaining('has the context admin@homelab'),
-    ]);
+    expect([first.exitCode, first.stdout]).toEqual([0, expect.stringContaining('has the context admin@homelab')]);
     const text = readFileSync(config, 'utf8');
     for (const secret of secretsOf(text)) expect(first.stdout + first.stderr).not.toContain(secret);
     sandbox.put('home/.kube/config', text.replaceAll(/client-key-data: .*/g, 'client-key-data: b2xk'));

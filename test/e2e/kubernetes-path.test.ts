@@ -45,9 +45,7 @@ it('Kubernetes goes up three minors with the Talos upgrades in between, and one 
   for (let stage = await nextStage(lab); stage; stage = await nextStage(lab)) {
     const { kind, to } = stage;
     const program = lab.open();
-    const plan = await (kind === 'talos'
-      ? talosRun(lab, program, to)
-      : kubernetesRun(lab, program, to, to === goal));
+    const plan = await (kind === 'talos' ? talosRun(lab, program, to) : kubernetesRun(lab, program, to, to === goal));
     expect(program.runner.begin(plan)).toBeNull();
     const end = await runToEnd(lab, program);
     expect([end.phase, end.outcome, end.reasons], `${kind} ${to}`).toEqual(['ended', 'complete', []]);
@@ -80,10 +78,7 @@ function openLastStep(workers = 1): Promise<WholeLab> {
     scheduler: image('kube-scheduler'),
   };
   return openWholeLab({
-    nodes: [
-      { ...server, kubernetesVersion: 'v1.35.8', components },
-      ...fleetScenario(3 + workers, 0).nodes.slice(3),
-    ],
+    nodes: [{ ...server, kubernetesVersion: 'v1.35.8', components }, ...fleetScenario(3 + workers, 0).nodes.slice(3)],
   });
 }
 
@@ -124,9 +119,7 @@ it('each known failure of a step has its verdict and a way out', async () => {
   await tryElsewhere(lab, node);
   expect(runner.begin(plan)).toBeNull();
   const { reasons } = await runToEnd(lab, program);
-  expect(reasons).toEqual([
-    expect.stringMatching(/another configuration is on trial: wait until it reverts/),
-  ]);
+  expect(reasons).toEqual([expect.stringMatching(/another configuration is on trial: wait until it reverts/)]);
   runner.choose('abort');
   await lab.until(() => isReported(program), 'reported');
   await vi.advanceTimersByTimeAsync(60_000);

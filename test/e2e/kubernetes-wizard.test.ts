@@ -54,8 +54,5 @@ it('Kubernetes is upgraded on the screen, resumes after a kill, and ends with it
   await sees(/manifests: homelab/);
   key('\r');
   await sees('The manifests are updated.');
-  expect(calls()).toEqual([
-    expect.stringContaining('--dry-run'),
-    expect.stringContaining('--manifests-no-prune'),
-  ]);
+  expect(calls()).toEqual([expect.stringContaining('--dry-run'), expect.stringContaining('--manifests-no-prune')]);
 });

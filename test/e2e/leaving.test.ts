@@ -185,9 +185,7 @@ describe.concurrent('stopped and continued', () => {
     terminal.kill('SIGSTOP');
     const before = terminal.raw().length;
     terminal.kill('SIGCONT');
-    await terminal.waitFor(() =>
-      /homelab[\s\S]*ryzen[\s\S]*m1mac[\s\S]*quit/.test(terminal.raw().slice(before)),
-    );
+    await terminal.waitFor(() => /homelab[\s\S]*ryzen[\s\S]*m1mac[\s\S]*quit/.test(terminal.raw().slice(before)));
     await terminal.waitFor(() => /^ homelab · 3 nodes/.test(terminal.screen()[0] ?? ''));
     terminal.write('q');
     expect((await terminal.waitForExit()).exitCode).toBe(0);

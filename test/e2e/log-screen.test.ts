@@ -30,9 +30,7 @@ async function openKubelet(lab: Lab, view: Parameters<Lab['view']>[0] = size): P
   const terminal = lab.view(view);
   await whenHealthy(terminal);
   terminal.write('lf');
-  await terminal.waitFor(
-    () => title(terminal) === 'ryzen · kubelet log · following' && lines(terminal).length > 5,
-  );
+  await terminal.waitFor(() => title(terminal) === 'ryzen · kubelet log · following' && lines(terminal).length > 5);
   return terminal;
 }
 
@@ -41,8 +39,7 @@ describe.concurrent('the log page', () => {
     const terminal = await openKubelet(openLab({ scenario: { life: true } }));
     terminal.write('P');
     await terminal.waitFor(
-      () =>
-        title(terminal) === 'ryzen · previous-boot log' && /stopAllPods/.test(lines(terminal).at(-1) ?? ''),
+      () => title(terminal) === 'ryzen · previous-boot log' && /stopAllPods/.test(lines(terminal).at(-1) ?? ''),
     );
     terminal.write('P');
     await terminal.waitFor(() => title(terminal) === 'ryzen · kernel log · following');
@@ -90,10 +87,7 @@ describe.concurrent('the log page', () => {
     const terminal = await openKubelet(lab);
     terminal.write('kkkvkky');
     await terminal.waitFor('copied 3 lines to the clipboard; also in ');
-    const copied = readFileSync(
-      join(lab.sandbox.environment.XDG_STATE_HOME ?? '', 'talos-tui/copied.txt'),
-      'utf8',
-    );
+    const copied = readFileSync(join(lab.sandbox.environment.XDG_STATE_HOME ?? '', 'talos-tui/copied.txt'), 'utf8');
     expect(copied.match(/^[IWE]\d{4} /gm)).toHaveLength(3);
     const sequence = `\x1b]52;c;${Buffer.from(copied).toString('base64')}\x07`;
     expect(terminal.raw()).toContain(sequence);

@@ -1,13 +1,6 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { closeLabs, openLab } from '../helpers/lab.ts';
-import {
-  logPane,
-  newestLogLine,
-  quit,
-  selectedNode,
-  whenHealthy,
-  whenLogShown,
-} from '../helpers/live-view.ts';
+import { logPane, newestLogLine, quit, selectedNode, whenHealthy, whenLogShown } from '../helpers/live-view.ts';
 import { isRunning } from '../helpers/program.ts';
 import type { Terminal } from '../helpers/pty.ts';
 
@@ -35,10 +28,7 @@ describe.concurrent('the log pane', () => {
     terminal.write('jj');
     await whenLogShown(terminal, 'intel · containerd log · following');
     // Soon after midnight the lines of yesterday have their day as well.
-    await whenEachLine(
-      terminal,
-      /^(?:\d\d-\d\d )?\S+ [IW] (?:connecting|StopPod|container event|cleanup|ImageUpdate)/,
-    );
+    await whenEachLine(terminal, /^(?:\d\d-\d\d )?\S+ [IW] (?:connecting|StopPod|container event|cleanup|ImageUpdate)/);
     // Back in the nodes, the service is still the one that was chosen.
     terminal.write('\x1b');
     await terminal.waitFor(/^─ intel ─/m);
@@ -118,9 +108,7 @@ describe.concurrent('the log pane', () => {
       Number((/paused, ([\d,]+) new/.exec(logPane(terminal)?.title ?? '')?.[1] ?? '0').replaceAll(',', ''));
     await terminal.waitFor(() => unseen() > 1000);
     terminal.write('G');
-    await terminal.waitFor(
-      () => logPane(terminal)?.title.startsWith('▸ ryzen · kubelet log · following') === true,
-    );
+    await terminal.waitFor(() => logPane(terminal)?.title.startsWith('▸ ryzen · kubelet log · following') === true);
     const newest = newestLogLine(terminal);
     await terminal.waitFor(() => isFlood() && newestLogLine(terminal) !== newest);
     await quit(terminal);
@@ -133,9 +121,7 @@ describe.concurrent('the log pane', () => {
     await whenHealthy(terminal);
     await whenLogShown(terminal, 'ryzen · kubelet log · following');
     const { pids, calls } = lab.talosctl;
-    const stalled = pids().filter(
-      (pid, index) => calls()[index]?.startsWith('logs kubelet ') && isRunning(pid),
-    );
+    const stalled = pids().filter((pid, index) => calls()[index]?.startsWith('logs kubelet ') && isRunning(pid));
     expect(stalled).toHaveLength(1);
     terminal.write('j');
     await whenLogShown(terminal, 'intel · kubelet log · following');

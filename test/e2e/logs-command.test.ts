@@ -72,9 +72,7 @@ describe.concurrent('lines of logs, once', () => {
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
     const lines = linesOf(stdout);
     expect(lines).toHaveLength(120);
-    const times = lines.map(
-      (line) => /^(?:ryzen|intel|m1mac) etcd: \{.*"ts":"([^"]+)"/.exec(line)?.[1] ?? '',
-    );
+    const times = lines.map((line) => /^(?:ryzen|intel|m1mac) etcd: \{.*"ts":"([^"]+)"/.exec(line)?.[1] ?? '');
     expect(times).not.toContain('');
     expect(times).toEqual(times.toSorted());
     expect(left(lab)).toEqual([]);
@@ -88,9 +86,7 @@ describe.concurrent('lines of logs, once', () => {
     const { exitCode, stdout } = await lab.run('logs', '192.168.1.102', '-s', 'kubelet', '--tail', '3');
     expect(exitCode).toBe(0);
     expect(linesOf(stdout)).toEqual(Array(3).fill(expect.stringMatching(/^[IWE]\d{4} /)));
-    expect(lab.talosctl.calls()).toEqual([
-      expect.stringMatching(/^logs kubelet --tail 3 .*-n 192\.168\.1\.102 /),
-    ]);
+    expect(lab.talosctl.calls()).toEqual([expect.stringMatching(/^logs kubelet --tail 3 .*-n 192\.168\.1\.102 /)]);
   });
 
   it.concurrent('are those that match, that are severe enough, that were written since then', async () => {
@@ -100,9 +96,7 @@ describe.concurrent('lines of logs, once', () => {
     expect(linesOf(small.stdout).every((line) => line.includes('SyncLoop (probe'))).toBe(true);
     const severe = await lab.run('logs', 'ryzen', 'intel', '-s', 'kubelet', '--level', 'warn');
     expect(linesOf(severe.stdout).length).toBeGreaterThan(10);
-    expect(linesOf(severe.stdout).every((line) => /^(ryzen|intel) kubelet: [WE]\d{4} /.test(line))).toBe(
-      true,
-    );
+    expect(linesOf(severe.stdout).every((line) => /^(ryzen|intel) kubelet: [WE]\d{4} /.test(line))).toBe(true);
     const since = await lab.run('logs', 'ryzen', '-s', 'etcd', '--since', '1h', '--json');
     const times = linesOf(since.stdout).map((line) => Date.parse(JSON.parse(line).time));
     expect(times.length).toBeGreaterThan(10);
@@ -149,9 +143,7 @@ describe.concurrent('lines of logs, once', () => {
     const { exitCode, stdout, stderr } = await lab.run('logs', '-s', 'kubelet', '--tail', '5');
     expect(exitCode).toBe(1);
     expect(linesOf(stdout)).toHaveLength(10);
-    expect(stderr).toBe(
-      'talos-tui: m1mac kubelet: dial tcp 192.168.1.103:50000: connect: no route to host\n',
-    );
+    expect(stderr).toBe('talos-tui: m1mac kubelet: dial tcp 192.168.1.103:50000: connect: no route to host\n');
   });
 
   it.concurrent('come through the next endpoint where one is dead', async () => {
@@ -216,10 +208,7 @@ describe.concurrent('wrong usage of logs', () => {
   const lab = () => openLab();
 
   it.concurrent.each([
-    [
-      ['logs'],
-      'choose what to print: --service NAME, --dmesg, --events or --container ID; the services are apid, ',
-    ],
+    [['logs'], 'choose what to print: --service NAME, --dmesg, --events or --container ID; the services are apid, '],
     [['logs', 'moon', '-s', 'etcd'], 'no node "moon"; nodes: ryzen (192.168.1.101), intel (192.168.1.102), '],
     [['logs', '-k', 'nonsense'], 'no container matches "nonsense"; the closest matches are '],
     [['logs', 'kubelet', '--dmesg'], 'no node "kubelet"; kubelet is a service: -s kubelet\n'],
@@ -288,9 +277,7 @@ describe.concurrent('lines of logs, followed', () => {
     expect(await running.ended).toEqual({ exitCode: 143, signal: null });
     const all = linesOf(running.stdout());
     expect(all).toEqual([...new Set(all)]);
-    expect(running.stderr()).toMatch(
-      /^talos-tui: m1mac kubelet: interrupted; no lines missing \(.* to .*\)$/m,
-    );
+    expect(running.stderr()).toMatch(/^talos-tui: m1mac kubelet: interrupted; no lines missing \(.* to .*\)$/m);
     expect(left(lab)).toEqual([]);
   });
 

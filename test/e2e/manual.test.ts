@@ -14,8 +14,7 @@ function runsUnattended(args: readonly string[]): boolean {
   const [command = ''] = args;
   // They need a jump host or secrets of the reader's own, or never exit.
   if (command === 'talosconfig' || args.includes('--jump') || args.includes('-f')) return false;
-  const asks =
-    asking.includes(command) || (command === 'extensions' && ['add', 'remove'].includes(args[1] ?? ''));
+  const asks = asking.includes(command) || (command === 'extensions' && ['add', 'remove'].includes(args[1] ?? ''));
   return !asks || args.includes('--dry-run') || args.includes('--yes');
 }
 

@@ -49,10 +49,7 @@ it.concurrent('a reboot goes on after Ctrl+C, and the same command watches it un
   const terminal = lab.open(['reboot', 'm1mac']);
   await answerPlainly(terminal, /Type m1mac to reboot it/, 'm1mac', /m1mac: drain: evicting pod/);
   const busy = await lab.run('reboot', 'intel', '--yes', 'intel');
-  expect([busy.exitCode, busy.stdout]).toEqual([
-    1,
-    expect.stringContaining('another talos-tui is rebooting'),
-  ]);
+  expect([busy.exitCode, busy.stdout]).toEqual([1, expect.stringContaining('another talos-tui is rebooting')]);
   terminal.write('\x03');
   expect((await terminal.waitForExit()).exitCode).toBe(130);
   expect(terminal.text()).toContain('to watch it again, run: talos-tui reboot m1mac');
@@ -74,10 +71,7 @@ it.concurrent('a reboot that is blocked begins nothing; one that fails says what
   lab.practice.clearFaults();
   lab.fault('budget:m1mac');
   const failed = await lab.run('reboot', 'm1mac', '--yes', 'm1mac');
-  expect([failed.exitCode, failed.stdout]).toEqual([
-    1,
-    expect.stringContaining('left: m1mac stays cordoned'),
-  ]);
+  expect([failed.exitCode, failed.stdout]).toEqual([1, expect.stringContaining('left: m1mac stays cordoned')]);
   const uncordoned = await lab.run('uncordon', 'm1mac', '--yes', 'm1mac');
   expect(uncordoned.exitCode).toBe(0);
 });

@@ -36,15 +36,12 @@ async function loseNode(lab: Lab, notify: unknown): Promise<Terminal> {
   return terminal;
 }
 
-it.concurrent('a node that goes down is told once, by the terminal and by the command', async ({
-  expect,
-}) => {
+it.concurrent('a node that goes down is told once, by the terminal and by the command', async ({ expect }) => {
   const lab = openLab();
   const file = join(lab.sandbox.temporary, 'told');
   const terminal = await loseNode(lab, { bell: true, desktop: 'osc9', command: appendTo(file) });
   // In one line, unless etcd is read much later than the node.
-  const told = (): readonly string[] =>
-    existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : [];
+  const told = (): readonly string[] => (existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : []);
   const news = ['unhealthy: m1mac (not responding)', 'degraded: etcd ('];
   const isTold = () => expect(news.every((one) => told().join('\n').includes(one))).toBe(true);
   await vi.waitFor(isTold, { timeout: 120_000, interval: 200 });

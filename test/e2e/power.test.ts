@@ -250,9 +250,7 @@ it.concurrent('only EPHEMERAL is wiped: the node comes back as a member of etcd'
   await sees(/✔ intel .*verified: version, boot id, .*services, etcd in sync, Ready/);
   await sees('complete: 1 node reset');
   await sees('etcd 3/3, can lose 1');
-  expect(
-    lab.talosctl.calls().filter((call) => call.includes('--system-labels-to-wipe EPHEMERAL')),
-  ).toHaveLength(1);
+  expect(lab.talosctl.calls().filter((call) => call.includes('--system-labels-to-wipe EPHEMERAL'))).toHaveLength(1);
   expect(await run.quit()).toEqual(left);
 });
 
@@ -411,22 +409,19 @@ const older: readonly (readonly [string, Partial<Scenario>, readonly [string, st
   ],
 ];
 
-it.concurrent.each(older)(
-  'with talosctl %s a node is rebooted, and another one reset',
-  async (_, scenario, names) => {
-    const run = await openTable({ scenario });
-    const { lab, sees } = run;
-    const [first, second] = names;
-    await openPage(run, first, 'R', 'Reboot', isReady);
-    await begin(run, first);
-    await sees(new RegExp(`✔ ${first} .*verified: version, .*services, etcd in sync, Ready`));
-    await sees('complete: 1 node rebooted');
-    await backToTable(run);
-    await openPage(run, second, 'W', 'Reset', isReady);
-    await begin(run, second);
-    await sees(new RegExp(`✔ ${second} .*reset, now offline`));
-    await sees('etcd 2/2, can lose 0');
-    expect([started(lab, 'reboot'), started(lab, 'reset')].map(({ length }) => length)).toEqual([1, 1]);
-    expect(await run.quit()).toEqual(left);
-  },
-);
+it.concurrent.each(older)('with talosctl %s a node is rebooted, and another one reset', async (_, scenario, names) => {
+  const run = await openTable({ scenario });
+  const { lab, sees } = run;
+  const [first, second] = names;
+  await openPage(run, first, 'R', 'Reboot', isReady);
+  await begin(run, first);
+  await sees(new RegExp(`✔ ${first} .*verified: version, .*services, etcd in sync, Ready`));
+  await sees('complete: 1 node rebooted');
+  await backToTable(run);
+  await openPage(run, second, 'W', 'Reset', isReady);
+  await begin(run, second);
+  await sees(new RegExp(`✔ ${second} .*reset, now offline`));
+  await sees('etcd 2/2, can lose 0');
+  expect([started(lab, 'reboot'), started(lab, 'reset')].map(({ length }) => length)).toEqual([1, 1]);
+  expect(await run.quit()).toEqual(left);
+});

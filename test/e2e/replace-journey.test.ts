@@ -58,9 +58,7 @@ async function labWithDeadPlane(): Promise<Lab> {
   const { actions, talosconfig } = await deployed();
   const scenario = bareScenario(Date.now() - hour);
   // The fourth machine has no Talos on its disk.
-  const bare = scenario.bare?.map((one) =>
-    one.kind === 'halted' ? { ...one, kind: 'waiting' as const } : one,
-  );
+  const bare = scenario.bare?.map((one) => (one.kind === 'halted' ? { ...one, kind: 'waiting' as const } : one));
   const lab = openLab({ scenario: { ...scenario, ...(bare && { bare }), life: true, pace: 0.1 } });
   const { directory, talosconfigPath } = lab.practice;
   for (const action of actions) appendAction(directory, action);

@@ -11,8 +11,7 @@ const ofDeadNode = { faults: ['node-down:m1mac'] };
 
 it('a member is removed once, also if talos-tui was killed after that', async () => {
   const lab = openLab(ofDeadNode);
-  const removals = (): number =>
-    lab.talosctl.calls().filter((call) => call.includes('etcd remove-member')).length;
+  const removals = (): number => lab.talosctl.calls().filter((call) => call.includes('etcd remove-member')).length;
   const first = lab.view({ args: ['replace', 'm1mac'] });
   // This cluster has no Kubernetes API.
   await first.waitFor('Kubernetes cannot be read');
@@ -49,13 +48,8 @@ it('a dry run prints the steps without a terminal, and changes nothing', async (
     action: 'replace',
     verdict: 'ready',
     node: { name: 'm1mac' },
-    steps: [
-      { action: 'snapshot' },
-      { action: 'remove member', command: expect.stringContaining('remove-member') },
-    ],
-    findings: expect.arrayContaining([
-      expect.objectContaining({ reason: expect.stringContaining('Kubernetes') }),
-    ]),
+    steps: [{ action: 'snapshot' }, { action: 'remove member', command: expect.stringContaining('remove-member') }],
+    findings: expect.arrayContaining([expect.objectContaining({ reason: expect.stringContaining('Kubernetes') })]),
   });
   expect(exitCode).toBe(0);
   expect(await lab.run('replace', 'intel', '--dry-run')).toMatchObject({

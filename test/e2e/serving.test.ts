@@ -14,15 +14,11 @@ import {
 } from '../helpers/whole-lab.ts';
 
 const neverServes = { name: 'api-server-never-serves', node: null } as const;
-const exited = expect.stringMatching(
-  /kube-apiserver-\w+ exited with code 255; last log line: E\d+ .*"command failed"/,
-);
+const exited = expect.stringMatching(/kube-apiserver-\w+ exited with code 255; last log line: E\d+ .*"command failed"/);
 
 /** The node and the mode of each configuration that was applied. */
 const applied = ({ steps }: WholeLab): readonly string[] =>
-  steps.started.map(
-    ({ command: { arguments: words } }) => `${words.at(-1)} ${words[words.indexOf('--mode') + 1]}`,
-  );
+  steps.started.map(({ command: { arguments: words } }) => `${words.at(-1)} ${words[words.indexOf('--mode') + 1]}`);
 
 async function upgrade(lab: WholeLab, program: Program) {
   expect(program.runner.begin(await kubernetesRun(lab, program, 'v1.35.8'))).toBeNull();
@@ -72,9 +68,7 @@ it('a confirmed step does not start if another API server has gone down since it
   const first = await upgrade(lab, program);
   await lab.until(() => stateIn(program).phase === 'confirming', 'asked');
   isDown = true;
-  expect((await runToEnd(lab, program)).reasons).toEqual([
-    expect.stringMatching(/^this step restarts the API server/),
-  ]);
+  expect((await runToEnd(lab, program)).reasons).toEqual([expect.stringMatching(/^this step restarts the API server/)]);
   expect(applied(lab)).toEqual([]);
 });
 

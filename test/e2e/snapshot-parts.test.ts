@@ -109,11 +109,7 @@ describe('--json, when talosctl cannot be trusted', () => {
     const { stdout, stderr } = await lab.run('--json');
     const snapshot = readSnapshot(stdout);
     expect(stdout + stderr).not.toMatch(/[^\x0a\x20-\x7e\xa0-\uffff]/);
-    expect(snapshot.nodes.map(({ hostname }) => hostname)).toEqual([
-      'ryzen ryzen',
-      'intel intel',
-      'm1mac m1mac',
-    ]);
+    expect(snapshot.nodes.map(({ hostname }) => hostname)).toEqual(['ryzen ryzen', 'intel intel', 'm1mac m1mac']);
     // Extensions are cut half-way, at whichever node stands there: they are asked in the order in which they answer.
     const cut = snapshot.nodes.filter(({ extensions }) => extensions === null);
     expect(cut.length).toBeGreaterThan(0);

@@ -84,8 +84,7 @@ const away = [
 ];
 
 /** A reader's recordings differ in what is refused, and nothing of that is read: once is enough. */
-const wellScenarios = (talosctl: string) =>
-  talosctl === 'v1.13.3' ? ['healthy', 'role-reader'] : ['healthy'];
+const wellScenarios = (talosctl: string) => (talosctl === 'v1.13.3' ? ['healthy', 'role-reader'] : ['healthy']);
 
 describe.concurrent.each(versions)('--json on the recordings of $talosctl', (version) => {
   const { talosctl, talosVersion, kubernetesVersion, memberIds } = version;
@@ -189,44 +188,41 @@ describe.concurrent.each(versions)('--json on the recordings of $talosctl', (ver
     expect(snapshot.errors).toEqual([]);
   });
 
-  it.concurrent.each(away)(
-    '$scenario: two nodes are whole, the third is named with its error',
-    async (one) => {
-      const { exitCode, snapshot } = await replaySnapshot(`${talosctl}/${one.scenario}`, ...one.order);
-      expect(exitCode).toBe(1);
-      const error = { kind: one.kind, message: one.message, hint: null };
-      expect(snapshot.cluster).toMatchObject({
-        health: 'unhealthy',
-        reasons: ['etcd member m1mac is not responding', `m1mac: ${one.message}`],
-        etcd: { ...healthyEtcd, healthy: 2, tolerates: 0 },
+  it.concurrent.each(away)('$scenario: two nodes are whole, the third is named with its error', async (one) => {
+    const { exitCode, snapshot } = await replaySnapshot(`${talosctl}/${one.scenario}`, ...one.order);
+    expect(exitCode).toBe(1);
+    const error = { kind: one.kind, message: one.message, hint: null };
+    expect(snapshot.cluster).toMatchObject({
+      health: 'unhealthy',
+      reasons: ['etcd member m1mac is not responding', `m1mac: ${one.message}`],
+      etcd: { ...healthyEtcd, healthy: 2, tolerates: 0 },
+    });
+    expect(snapshot.errors).toEqual([{ ...error, node: '192.168.1.103' }]);
+    expect(snapshot.nodes).toHaveLength(3);
+    expect(nodeAt(snapshot, '192.168.1.103')).toMatchObject({
+      ...unknownFacts,
+      // Discovery and etcd know it.
+      hostname: 'm1mac',
+      role: 'controlplane',
+      health: 'unhealthy',
+      reasons: [one.message],
+      etcd: { memberId: memberIds[2], leader: false },
+      error,
+    });
+    for (const { address, hostname, architecture, schematic } of machines.slice(0, 2)) {
+      expect(nodeAt(snapshot, address)).toMatchObject({
+        hostname,
+        architecture,
+        schematic,
+        health: 'healthy',
+        talosVersion,
+        kubernetesVersion,
+        services: { up: 11, total: 11 },
+        kubernetes: { ready: true },
+        error: null,
       });
-      expect(snapshot.errors).toEqual([{ ...error, node: '192.168.1.103' }]);
-      expect(snapshot.nodes).toHaveLength(3);
-      expect(nodeAt(snapshot, '192.168.1.103')).toMatchObject({
-        ...unknownFacts,
-        // Discovery and etcd know it.
-        hostname: 'm1mac',
-        role: 'controlplane',
-        health: 'unhealthy',
-        reasons: [one.message],
-        etcd: { memberId: memberIds[2], leader: false },
-        error,
-      });
-      for (const { address, hostname, architecture, schematic } of machines.slice(0, 2)) {
-        expect(nodeAt(snapshot, address)).toMatchObject({
-          hostname,
-          architecture,
-          schematic,
-          health: 'healthy',
-          talosVersion,
-          kubernetesVersion,
-          services: { up: 11, total: 11 },
-          kubernetes: { ready: true },
-          error: null,
-        });
-      }
-    },
-  );
+    }
+  });
 
   it.concurrent('no-quorum: etcd is lost, and the one node that answers is shown', async () => {
     const { exitCode, snapshot } = await replaySnapshot(`${talosctl}/no-quorum`);

@@ -38,9 +38,7 @@ describe('a terminal that stops reading', () => {
       () => {
         const since = calls().slice(sofar);
         const alone = since.filter((call) => call.includes(' -n 192.168.1.103 '));
-        const good = since.filter((call) =>
-          /^service .* -n 192\.168\.1\.10[12],192\.168\.1\.10[12] /.test(call),
-        );
+        const good = since.filter((call) => /^service .* -n 192\.168\.1\.10[12],192\.168\.1\.10[12] /.test(call));
         expect(alone.length).toBeGreaterThanOrEqual(2);
         expect(good.length).toBeGreaterThanOrEqual(3);
       },

@@ -49,21 +49,13 @@ it.concurrent('leaves no half file when the page is left, and none of the progra
   await terminal.waitFor('the unfinished bundle is deleted');
   terminal.write('q');
   expect((await terminal.waitForExit()).exitCode).toBe(0);
-  expect([sandbox.temporary, sandbox.workingDirectory].map((folder) => readdirSync(folder))).toEqual([
-    [],
-    [],
-  ]);
+  expect([sandbox.temporary, sandbox.workingDirectory].map((folder) => readdirSync(folder))).toEqual([[], []]);
 });
 
 it.concurrent('writes them without the screen', async () => {
   const sandbox = openSandbox();
   const args = ['support', '--demo', 'ryzen', 'm1mac', '-O', 'b.zip'];
-  const { exitCode, stdout } = await runProgram(sandbox, [
-    ...args,
-    '--fault',
-    'support-fails:m1mac',
-    '--json',
-  ]);
+  const { exitCode, stdout } = await runProgram(sandbox, [...args, '--fault', 'support-fails:m1mac', '--json']);
   expect(exitCode).toBe(1);
   const { bundles } = JSON.parse(stdout) as {
     readonly bundles: readonly { readonly problems: readonly string[] }[];

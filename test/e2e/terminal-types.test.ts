@@ -60,8 +60,7 @@ async function lookAround(terminal: Terminal): Promise<void> {
 
 function isAsBefore(terminal: Terminal): boolean {
   const screen = terminal.screen();
-  const rowsOf = (name: string) =>
-    screen.filter((line) => new RegExp(`^ [▸ ] ${name} .*● healthy`).test(line));
+  const rowsOf = (name: string) => screen.filter((line) => new RegExp(`^ [▸ ] ${name} .*● healthy`).test(line));
   return (
     /↵ open .*q quit$/.test(screen.at(-1) ?? '') &&
     !screen.some((line) => line.includes('─ all keys')) &&

@@ -107,8 +107,7 @@ describe.concurrent('a resize', () => {
     await fresh.waitFor('etcd 3/3');
     await vi.waitFor(() => expect(lasting(terminal)).toEqual(lasting(fresh)), { timeout: 60_000 });
     // Nor is there anything of another size in the log.
-    for (const line of logPane(terminal)?.lines.slice(0, -1) ?? [])
-      expect(line).toMatch(/^\d\d:\d\d:\d\d\S* E .*…$/);
+    for (const line of logPane(terminal)?.lines.slice(0, -1) ?? []) expect(line).toMatch(/^\d\d:\d\d:\d\d\S* E .*…$/);
     await quit(fresh);
     await quit(terminal);
   });
@@ -150,9 +149,7 @@ describe.concurrent('hostile host names', () => {
     for (const line of screen) expect(displayWidth(line)).toBeLessThanOrEqual(100);
     // Neither a window title nor a hyperlink, a bell, a screen cleared by them, nor a turned direction.
     // The program’s own question is the only one.
-    expect(terminal.raw().replace(backgroundQuestion, '')).not.toMatch(
-      /owned|click|\x1b\]|[\x00\x07\u009b\u202e]/,
-    );
+    expect(terminal.raw().replace(backgroundQuestion, '')).not.toMatch(/owned|click|\x1b\]|[\x00\x07\u009b\u202e]/);
     await quit(terminal);
   });
 });

@@ -51,14 +51,7 @@ it.concurrent('every API server is upgraded after one confirmation, and a killed
   await answerPlainly(terminal, /Type "start"/, 'start', question);
   await answerPlainly(terminal, question, 'intel', /step 1 of 12: intel is being/);
   await terminal.waitFor(/step 4 of 12: intel: waiting for confirmation/, patience);
-  expect(applied(lab)).toEqual([
-    '102 try',
-    '102 no-reboot',
-    '103 try',
-    '103 no-reboot',
-    '101 try',
-    '101 no-reboot',
-  ]);
+  expect(applied(lab)).toEqual(['102 try', '102 no-reboot', '103 try', '103 no-reboot', '101 try', '101 no-reboot']);
   expect(asked.most).toBe(1);
   expect(outagesSince(begun, lab)).toEqual(['intel', 'm1mac', 'ryzen']);
   terminal.kill('SIGKILL');
@@ -87,10 +80,7 @@ it.concurrent('the manifests are updated once it was seen what goes, and the nam
   const keep = [/"keep them"/, 'keep them', asked] as const;
   await answerPlainly(failing, ...keep);
   await answerPlainly(failing, ...typed, /Install its latest patch/);
-  expect(calls()).toEqual([
-    expect.stringContaining('--dry-run'),
-    expect.stringContaining('--manifests-no-prune'),
-  ]);
+  expect(calls()).toEqual([expect.stringContaining('--dry-run'), expect.stringContaining('--manifests-no-prune')]);
   expect((await failing.waitForExit()).exitCode).toBe(0);
   lab.practice.clearFaults();
 

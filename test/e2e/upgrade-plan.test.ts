@@ -230,9 +230,7 @@ describe.concurrent('a dry run on the practice clusters', () => {
     expect(ended).toMatchObject({ exitCode: 0, stderr: '' });
     expect(ended.stdout).toContain('\n# these work only on this practice cluster\n');
     const upgrades = commandsOf(ended).match(/^talosctl upgrade .*$/gm);
-    expect(upgrades).toEqual(
-      Array(3).fill(expect.stringMatching(/ --progress plain --drain-timeout 300s -e /)),
-    );
+    expect(upgrades).toEqual(Array(3).fill(expect.stringMatching(/ --progress plain --drain-timeout 300s -e /)));
   });
 
   it('goes to the newest release that the cluster can reach where no target is named, and says so', async () => {
@@ -243,9 +241,7 @@ describe.concurrent('a dry run on the practice clusters', () => {
     expect(JSON.parse(ended.stdout).target).toEqual({ version: newest, image: null });
   });
 
-  it('of an aged cluster keeps its data, and takes the schematic or the stock image as it runs', async ({
-    expect,
-  }) => {
+  it('of an aged cluster keeps its data, and takes the schematic or the stock image as it runs', async ({ expect }) => {
     const ended = await runProgram(openSandbox(), ['upgrade', '--to', '1.13', '--dry-run', '--demo=aged']);
     expect(ended).toMatchObject({ exitCode: 0, stderr: '' });
     expect(commandsOf(ended).match(/^talosctl upgrade .*$/gm)).toMatchInlineSnapshot(`
@@ -302,9 +298,7 @@ describe.concurrent('a dry run on the practice clusters', () => {
   it('of a cordoned node does not drain it', async () => {
     const lab = openLab({ faults: ['cordoned:intel'] });
     const { stdout } = await lab.run('upgrade', '--to', '1.13', '--nodes', 'intel', '--dry-run');
-    expect(short(stdout)).toMatch(
-      /^\S+talosctl upgrade .*--drain=false -e 192\.168\.1\.101 -n 192\.168\.1\.102 /m,
-    );
+    expect(short(stdout)).toMatch(/^\S+talosctl upgrade .*--drain=false -e 192\.168\.1\.101 -n 192\.168\.1\.102 /m);
     expect(stdout.match(/^\S+talosctl upgrade /gm)).toHaveLength(1);
   });
 
@@ -370,9 +364,7 @@ it.concurrent('knows the cordons that an interrupted run has left, as the wizard
   const { stdout } = await lab.run('upgrade', '--dry-run', '--to', 'v1.13.3');
   expect(stdout).toContain('intel is still cordoned from an interrupted run');
   // It is drained like any other.
-  const command = stdout
-    .split('\n')
-    .find((line) => line.includes(' upgrade --image ') && line.includes(`-n ${intel}`));
+  const command = stdout.split('\n').find((line) => line.includes(' upgrade --image ') && line.includes(`-n ${intel}`));
   expect(command).toContain('--drain-timeout');
 });
 
@@ -386,9 +378,6 @@ it('with one API server left, its node is blocked and the others are named', asy
     run('diagnostics', 'ryzen'),
   ]);
   expect([upgrade.exitCode, lastLine(upgrade)]).toEqual([1, '✖ blocked by: API servers']);
-  expect([reboot.exitCode, reboot.stdout]).toEqual([
-    1,
-    expect.stringContaining('--override last-api-server'),
-  ]);
+  expect([reboot.exitCode, reboot.stdout]).toEqual([1, expect.stringContaining('--override last-api-server')]);
   expect(diagnostics.stdout).toContain('API server restarting');
 });

@@ -19,19 +19,13 @@ const fastPoll = { machineStatus: 1, services: 1, kubernetes: 2, etcd: 2 };
 
 /** The names in the rows of the node page, in order, with the number of each. */
 function nodeRows(terminal: Terminal): readonly string[] {
-  return [...terminal.text().matchAll(/^ [▸ ] (\d|–) {2}(\w+) /gm)].map(
-    ([, place, name]) => `${place} ${name}`,
-  );
+  return [...terminal.text().matchAll(/^ [▸ ] (\d|–) {2}(\w+) /gm)].map(([, place, name]) => `${place} ${name}`);
 }
 
 const footer = (terminal: Terminal): string => terminal.screen().at(-1) ?? '';
 const verdict = (terminal: Terminal): string => terminal.screen()[1]?.split(/ {3,}/).at(-1) ?? '';
 
-async function when(
-  terminal: Terminal,
-  read: (terminal: Terminal) => unknown,
-  value: unknown,
-): Promise<void> {
+async function when(terminal: Terminal, read: (terminal: Terminal) => unknown, value: unknown): Promise<void> {
   await terminal.waitFor(() => JSON.stringify(read(terminal)) === JSON.stringify(value));
 }
 
@@ -50,10 +44,7 @@ const pulls = ({ talosctl }: Lab): readonly string[] =>
   talosctl.calls().filter((call) => call.startsWith('image pull '));
 
 /** A cluster that is known, with the live view of it. */
-async function openView(
-  options: LabOptions = {},
-  view: LabView = size,
-): Promise<{ lab: Lab; terminal: Terminal }> {
+async function openView(options: LabOptions = {}, view: LabView = size): Promise<{ lab: Lab; terminal: Terminal }> {
   const lab = openLab({ poll: {}, ...options });
   const terminal = lab.view(view);
   await terminal.waitFor(/Talos v1\.13\.1 .*etcd 3\/3/);
@@ -118,10 +109,7 @@ describe('the wizard of an upgrade', () => {
     await terminal.waitFor('1 of 3: ryzen');
     terminal.write('y');
     await terminal.waitFor(/copied \d+ lines to the clipboard/);
-    const copied = readFileSync(
-      join(lab.sandbox.environment.XDG_STATE_HOME ?? '', 'talos-tui/copied.txt'),
-      'utf8',
-    );
+    const copied = readFileSync(join(lab.sandbox.environment.XDG_STATE_HOME ?? '', 'talos-tui/copied.txt'), 'utf8');
     const upgrades = copied.split('\n').filter((line) => line.includes(' upgrade --image '));
     expect(upgrades.map((line) => / -n (\S+) /.exec(line)?.[1])).toEqual([
       '192.168.1.101',
@@ -318,9 +306,7 @@ describe('leaving the wizard', () => {
     await terminal.waitFor('stopped pulling the images');
     const pulling = (): readonly number[] => {
       const calls = lab.talosctl.calls();
-      return lab.talosctl
-        .pids()
-        .filter((pid, index) => calls[index]?.startsWith('image pull ') && isRunning(pid));
+      return lab.talosctl.pids().filter((pid, index) => calls[index]?.startsWith('image pull ') && isRunning(pid));
     };
     await vi.waitFor(() => expect(pulling()).toEqual([]), { timeout: 60_000 });
     goOn();
@@ -378,8 +364,7 @@ it('the secrets of the cluster are nowhere to be seen, whatever breaks', async (
   terminal.write('\r3');
   await when(terminal, verdict, '✔ ready');
   await terminal.waitFor(/✔ \d+ checks passed/);
-  const readings = (): number =>
-    lab.talosctl.calls().filter((call) => call.startsWith('get machineconfig ')).length;
+  const readings = (): number => lab.talosctl.calls().filter((call) => call.startsWith('get machineconfig ')).length;
   for (const fault of ['api-down', 'garbage', 'half']) {
     const before = readings();
     lab.fault(fault);

@@ -32,16 +32,8 @@ describe.concurrent('wrong usage', () => {
 
   it.each([
     [['--fault', 'frob'], 'unknown fault "frob"', 'known faults: node-down, '],
-    [
-      ['--fault', 'node-down:nobody'],
-      'the practice cluster has no node "nobody"',
-      'it has ryzen, intel, m1mac',
-    ],
-    [
-      ['--fault', 'certificate-expired:ryzen'],
-      'certificate-expired breaks the whole cluster',
-      'it takes no node',
-    ],
+    [['--fault', 'node-down:nobody'], 'the practice cluster has no node "nobody"', 'it has ryzen, intel, m1mac'],
+    [['--fault', 'certificate-expired:ryzen'], 'certificate-expired breaks the whole cluster', 'it takes no node'],
   ])('--demo %j names what there is', async (args, message, remedy) => {
     const { stderr, ...rest } = await runProgram(openSandbox(), ['--demo', ...args]);
     expect(rest).toEqual(nothingPrinted);
@@ -98,9 +90,7 @@ describe.concurrent('a wrong config.json', () => {
     sandbox.put('config/talos-tui/config.json', '{\n  "readOnly": yes\n}\n');
     const { stderr, ...rest } = await runProgram(sandbox, []);
     expect(rest).toEqual(nothingPrinted);
-    expect(stderr).toMatch(
-      /\/config\/talos-tui\/config\.json is not valid JSON:\nline 2, column \d+: .+\n→ Fix it/,
-    );
+    expect(stderr).toMatch(/\/config\/talos-tui\/config\.json is not valid JSON:\nline 2, column \d+: .+\n→ Fix it/);
   });
 
   it.each([
@@ -128,8 +118,7 @@ describe.concurrent('a wrong config.json', () => {
 
 describe.concurrent('a Node that is too old', () => {
   const checkPath = resolve('bin/check-node.cjs');
-  const words =
-    /^talos-tui needs Node\.js 22 or newer; this is v20\.20\.0 \(.+\)\.\nInstall a newer Node\.js/;
+  const words = /^talos-tui needs Node\.js 22 or newer; this is v20\.20\.0 \(.+\)\.\nInstall a newer Node\.js/;
 
   it('is told what is needed, before anything newer is read', () => {
     const script = `

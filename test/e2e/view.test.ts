@@ -20,8 +20,7 @@ async function openView(options: Omit<TerminalOptions, 'args' | 'command' | 'cwd
   return terminal;
 }
 
-const waitForSelected = (terminal: Terminal, name: string) =>
-  terminal.waitFor(() => selectedNode(terminal) === name);
+const waitForSelected = (terminal: Terminal, name: string) => terminal.waitFor(() => selectedNode(terminal) === name);
 
 const sizes = [
   [80, 24],

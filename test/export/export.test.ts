@@ -3,11 +3,7 @@ import { chmod, mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:
 import { basename, dirname, join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { createExporter } from '../../source/export/export.ts';
-import {
-  type ProgramEnd,
-  type StartProgram,
-  startForeground,
-} from '../../source/export/foreground-program.ts';
+import { type ProgramEnd, type StartProgram, startForeground } from '../../source/export/foreground-program.ts';
 import { put, temporaryPlaces } from '../config/temporary-places.ts';
 
 const exited = (exitCode: number): ProgramEnd => ({ kind: 'exited', exitCode });
@@ -196,10 +192,7 @@ describe('save', () => {
     ['file/b', 'not saved, part of the path is a file, not a directory. Choose another path. (/work/file/b)'],
     ['pipe', 'not saved, the file already exists: choose a name other than /work/pipe'],
     ['n'.repeat(256), `not saved, its name is too long. Choose a shorter one. (/work/${'n'.repeat(256)})`],
-    [
-      'a\x1b[31m/b',
-      'not saved, its directory does not exist. Create it first, or choose another. (/work/a/b)',
-    ],
+    ['a\x1b[31m/b', 'not saved, its directory does not exist. Create it first, or choose another. (/work/a/b)'],
   ])('%j is told', async (typed, sentence) => {
     const { takeAway, inWork, root, homeDirectory } = await setUp();
     await writeFile(inWork('file'), '');
@@ -246,9 +239,7 @@ describe('open', () => {
   it('runs the program on a private file, which is gone afterwards', async () => {
     const { takeAway, environment, started, files, temporaryFolder } = await setUp();
     environment.PAGER = `less -R "+G x"`;
-    expect(
-      await takeAway.open('pager', ['one', 'two'], 'ryzen · kubelet; $(reboot) log', () => 1),
-    ).toBeNull();
+    expect(await takeAway.open('pager', ['one', 'two'], 'ryzen · kubelet; $(reboot) log', () => 1)).toBeNull();
     expect(started).toHaveLength(1);
     expect(started[0]?.slice(0, -1)).toEqual(['less', '-R', '+G x']);
     const path = started[0]?.at(-1) ?? '';
@@ -293,9 +284,7 @@ describe('open', () => {
     environment.EDITOR = editor;
     const path = await put(join(root, 'nodes/ryzen.yaml'), 'machine: {}\n');
     expect(await takeAway.edit(path, 7)).toBeNull();
-    expect(await takeAway.edit(`${path}${'x'.repeat(300)}`, 7)).toMatch(
-      /^not opened: .*yamlx+ does not exist$/,
-    );
+    expect(await takeAway.edit(`${path}${'x'.repeat(300)}`, 7)).toMatch(/^not opened: .*yamlx+ does not exist$/);
     expect(started).toHaveLength(1);
     expect(started[0]?.slice(1)).toEqual(words.map((word) => word.replace('FILE', path)));
     expect(await readFile(path, 'utf8')).toBe('machine: {}\n');
@@ -344,9 +333,7 @@ describe('open', () => {
     expect(await first).toBeNull();
     expect(started).toHaveLength(1);
     const suspended = await setUp({ handOver: async () => {} });
-    expect(await suspended.takeAway.open('pager', ['one'], 'log', () => 1)).toBe(
-      'another program is already opening',
-    );
+    expect(await suspended.takeAway.open('pager', ['one'], 'log', () => 1)).toBe('another program is already opening');
     expect(await readdir(suspended.temporaryFolder)).toEqual([]);
   });
 
@@ -370,9 +357,7 @@ describe('a real program', () => {
       root,
       'const [to, from] = process.argv.slice(2); require("fs").copyFileSync(from, to); process.exitCode = 3;',
     )} '${copy}'`;
-    expect(await takeAway.open('pager', ['one', 'two'], 'log', () => 1)).toBe(
-      `${process.execPath} exited with code 3`,
-    );
+    expect(await takeAway.open('pager', ['one', 'two'], 'log', () => 1)).toBe(`${process.execPath} exited with code 3`);
     expect(await readFile(copy, 'utf8')).toBe('one\ntwo\n');
   });
 
@@ -383,9 +368,7 @@ describe('a real program', () => {
       'found neither less nor more: set $PAGER to your pager',
     );
     environment.EDITOR = 'no-such-editor -w';
-    expect(await takeAway.open('editor', ['one'], 'log', () => 1)).toBe(
-      'program not found: no-such-editor ($EDITOR)',
-    );
+    expect(await takeAway.open('editor', ['one'], 'log', () => 1)).toBe('program not found: no-such-editor ($EDITOR)');
     await chmod(await put(join(root, 'data'), 'no program'), 0o600);
     environment.EDITOR = join(root, 'data');
     expect(await takeAway.open('editor', ['one'], 'log', () => 1)).toBe(

@@ -96,26 +96,23 @@ const run: RunProgram = async ({ arguments: argv }) => {
   };
 };
 
-it.each(['v1.11', 'v1.13.3'])(
-  'writes what Talos accepts in a cluster that was made with %s',
-  async (contract) => {
-    const running = {
-      ...{ name: 'lab', endpoint: 'https://10.0.0.9:6443', contract, talos: 'v1.13.3' },
-      ...{ kubernetes: 'v1.36.1', controlPlanes: 3, nodes: [], isInFolder: false },
-    };
-    // The image that runs has nothing to do with it.
-    const machines = [machineOf({ talos: 'v1.14.7' })];
-    const folder = openSandbox().workingDirectory;
-    const choices = defaultChoices(machines, releases, running);
-    await writeFiles(folder, await planFiles(folder, choices, machines, { factory: 'factory.lan', running }));
-    const tools = {
-      ...{ run, signal: new AbortController().signal },
-      talosctl: { file: 'talosctl', leadingArguments: [], environment: {} },
-    };
-    writeFileSync(path.join(folder, 'secrets.yaml'), await generateSecrets(contract, null, tools));
-    const machine = { address: '192.168.1.101', hostname: 'worker-1', role: 'worker' } as const;
-    const text = await withRendered(folder, machine, tools, async (file) => readFileSync(file, 'utf8'));
-    expect(text).toContain('hostname: worker-1');
-    expect(text.includes('kind: HostnameConfig')).toBe(contract !== 'v1.11');
-  },
-);
+it.each(['v1.11', 'v1.13.3'])('writes what Talos accepts in a cluster that was made with %s', async (contract) => {
+  const running = {
+    ...{ name: 'lab', endpoint: 'https://10.0.0.9:6443', contract, talos: 'v1.13.3' },
+    ...{ kubernetes: 'v1.36.1', controlPlanes: 3, nodes: [], isInFolder: false },
+  };
+  // The image that runs has nothing to do with it.
+  const machines = [machineOf({ talos: 'v1.14.7' })];
+  const folder = openSandbox().workingDirectory;
+  const choices = defaultChoices(machines, releases, running);
+  await writeFiles(folder, await planFiles(folder, choices, machines, { factory: 'factory.lan', running }));
+  const tools = {
+    ...{ run, signal: new AbortController().signal },
+    talosctl: { file: 'talosctl', leadingArguments: [], environment: {} },
+  };
+  writeFileSync(path.join(folder, 'secrets.yaml'), await generateSecrets(contract, null, tools));
+  const machine = { address: '192.168.1.101', hostname: 'worker-1', role: 'worker' } as const;
+  const text = await withRendered(folder, machine, tools, async (file) => readFileSync(file, 'utf8'));
+  expect(text).toContain('hostname: worker-1');
+  expect(text.includes('kind: HostnameConfig')).toBe(contract !== 'v1.11');
+});

@@ -35,8 +35,7 @@ it('the configuration of a control plane has them, too; that of a worker has not
 
 it('the Kubernetes endpoint is not taken for the address of a control plane', async () => {
   copy = copyOf('just-jinja');
-  const network =
-    '  network:\n    interfaces:\n      - addresses: [10.0.0.1/24]\n        vip: {ip: 10.0.0.9}\n';
+  const network = '  network:\n    interfaces:\n      - addresses: [10.0.0.1/24]\n        vip: {ip: 10.0.0.9}\n';
   const cluster = 'cluster:\n  controlPlane:\n    endpoint: https://10.0.0.9:6443\n';
   const file = `${copy.top}/made/cp-1.yaml`;
   copy.put('made/cp-1.yaml', `${configuration('controlplane', 'S0VZ')}${cluster}`);

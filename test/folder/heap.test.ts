@@ -3,12 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { answerStore } from '../../source/config/patch-answers.ts';
-import {
-  type Assignment,
-  answerLines,
-  assignmentLines,
-  reassigned,
-} from '../../source/domain/drift/assignment.ts';
+import { type Assignment, answerLines, assignmentLines, reassigned } from '../../source/domain/drift/assignment.ts';
 import { type FolderOptions, openFolder } from '../../source/folder/open-folder.ts';
 import type { RunningCluster } from '../../source/folder/running.ts';
 import { matchFolder } from '../../source/state/apply/from-folder.ts';
@@ -181,10 +176,7 @@ describe('the answer', () => {
 
   it('counts in ./config.json only if that is trusted', async () => {
     const configPatches = { '.': { 'a.yaml': 'all' } };
-    writeFileSync(
-      join(top, 'config.json'),
-      JSON.stringify({ $schema: './config.schema.json', configPatches }),
-    );
+    writeFileSync(join(top, 'config.json'), JSON.stringify({ $schema: './config.schema.json', configPatches }));
     expect(await store().read(top)).toEqual({});
     await expect(store().keep(top, {})).rejects.toThrow('not trusted');
   });

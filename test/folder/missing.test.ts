@@ -14,11 +14,7 @@ const untrusted = { isTrusted, add: async () => {} };
 async function missingOf(name: string, options: Partial<FolderOptions>, files: Record<string, string> = {}) {
   copy = copyOf(name);
   for (const [file, text] of Object.entries(files)) copy.put(file, text);
-  const { state } = await openCompared(
-    copy.top,
-    (node) => expectedOf('plain-patches', node),
-    options,
-  ).compare();
+  const { state } = await openCompared(copy.top, (node) => expectedOf('plain-patches', node), options).compare();
   const [one] = Object.values(state.nodes);
   return one?.kind === 'compared' ? one.missing : one;
 }
@@ -61,9 +57,7 @@ describe('what is missing of a configuration that was not read whole', () => {
     const made = expectedOf('plain-patches', 'ryzen');
     const run: FolderOptions['run'] = async ({ arguments: words }) =>
       answer({
-        stdout: words.includes('secrets')
-          ? 'certs: {}\n'
-          : made.replace(/token: \S+/g, 'token: FAKE-SECRET.c'),
+        stdout: words.includes('secrets') ? 'certs: {}\n' : made.replace(/token: \S+/g, 'token: FAKE-SECRET.c'),
       });
     const own = `${made.trimEnd()}\n`.replace(/^nameservers:\n/m, '$&    - address: 127.0.0.27\n');
     const compared = await openCompared(copy.top, () => own, { run, trust: untrusted }).compare();
@@ -118,9 +112,7 @@ describe('what is missing of a configuration that was not read whole', () => {
         reason: 'ryzen.yaml does not have what patches/all.yaml says',
       });
       expect(await missingOf('whole-configurations', {}, { 'worker.patch.yaml': sysctl })).toBeUndefined();
-      expect(
-        await missingOf('whole-configurations', {}, { 'patches/nodes/intel.yaml': sysctl }),
-      ).toBeUndefined();
+      expect(await missingOf('whole-configurations', {}, { 'patches/nodes/intel.yaml': sysctl })).toBeUndefined();
       expect(await missingOf('whole-configurations', {}, { 'patches/all.yaml': 'a: [' })).toMatchObject({
         reason: expect.stringMatching(/^patches\/all\.yaml, line 1: /),
       });

@@ -124,10 +124,7 @@ describe('a folder of complete configurations', () => {
   it('names the file and the line of what it cannot read', async () => {
     put('ryzen.yaml', 'machine:\n  type: controlplane\n\tnetwork: {}\n');
     put('worker.yaml', 'machine:\n  type: worker\n  token: "canary\n');
-    put(
-      'utf16.yaml',
-      new Uint8Array([0xff, 0xfe, ...Buffer.from('machine: {type: worker, token: a.b}', 'utf16le')]),
-    );
+    put('utf16.yaml', new Uint8Array([0xff, 0xfe, ...Buffer.from('machine: {type: worker, token: a.b}', 'utf16le')]));
     put('latin.yaml', Buffer.from('machine:\n  type: worker # für', 'latin1'));
     const reading = await readWith(open());
     expect(reading).toMatchObject({
@@ -254,9 +251,7 @@ describe('secrets with patches', () => {
     expect(await folder.writeDown()).toBeNull();
     put('cluster.yaml', written.replace('v1.36.1', '1.35.0').replace('https://', ''));
     expect(await readWith(folder)).toMatchObject({
-      mistakes: [
-        { file: 'cluster.yaml', reason: 'endpoint must be an address, e.g. https://10.0.0.10:6443' },
-      ],
+      mistakes: [{ file: 'cluster.yaml', reason: 'endpoint must be an address, e.g. https://10.0.0.10:6443' }],
     });
     expect(started.at(-1)).toContain(' --kubernetes-version 1.35.0 ');
   });
@@ -339,11 +334,7 @@ describe('a command of the user', () => {
     expect(started).toEqual(['just render ryzen', 'just render intel']);
     const reason = 'its message has a secret in it: run it yourself to read it';
     expect(reading).toMatchObject({
-      entries: [
-        `just render ryzen: ${reason}`,
-        `just render intel: ${reason}`,
-        `just render ryzen: ${reason}`,
-      ],
+      entries: [`just render ryzen: ${reason}`, `just render intel: ${reason}`, `just render ryzen: ${reason}`],
       mistakes: [{ file: 'just render ryzen', reason }],
     });
   });
@@ -358,10 +349,7 @@ describe('a command of the user', () => {
   });
 
   it.each([
-    [
-      'render-config-broken-node',
-      'unexpected `:`, expected end of variable block (in nodes/ryzen.yaml.j2:6)',
-    ],
+    ['render-config-broken-node', 'unexpected `:`, expected end of variable block (in nodes/ryzen.yaml.j2:6)'],
     ['render-config-broken-node-one-document', 'unexpected `:`, expected end of variable block'],
     ['render-config-not-signed-in', 'not signed in'],
   ])('%s: its own words say why', async (recording, reason) => {

@@ -68,9 +68,7 @@ describe('the place of a difference', () => {
       new RegExp(`max_user_instances"\\]\\n +folder +8192\\n +node +1\\n +file +intel\\.yaml:${line}\\n`),
     );
     const [{ differences }] = JSON.parse(reportJson(driftView, input).text).nodes;
-    expect(differences).toContainEqual(
-      expect.objectContaining({ folder: '8192', from: { file: 'intel.yaml', line } }),
-    );
+    expect(differences).toContainEqual(expect.objectContaining({ folder: '8192', from: { file: 'intel.yaml', line } }));
   });
 });
 
@@ -102,15 +100,11 @@ describe('a patch that talosctl refuses', () => {
 
   it('may be a JSON patch, which talosctl takes only for configurations with one document', async () => {
     const { top, put } = open();
-    put(
-      'patches/all.yaml',
-      '- op: add\n  path: /machine/sysctls/fs.inotify.max_user_instances\n  value: "8192"\n',
-    );
+    put('patches/all.yaml', '- op: add\n  path: /machine/sysctls/fs.inotify.max_user_instances\n  value: "8192"\n');
     const { of, folder } = await openCompared(top, changed, { run: talosctl() }).compare();
     expect(folder).toMatchObject({ mistakes: [] });
     expect(of('intel')).toContainEqual(expect.stringContaining('"8192" / "1" (patches/all.yaml:2)'));
-    const words =
-      'error patching configs: JSON6902 patches are not supported for multi-document machine configuration';
+    const words = 'error patching configs: JSON6902 patches are not supported for multi-document machine configuration';
     const run = talosctl((line) => (line.includes('all.yaml') ? words : null));
     expect((await openCompared(top, changed, { run }).compare()).folder).toMatchObject({
       mistakes: [{ file: 'patches/all.yaml', next: expect.stringContaining('strategic merge patch') }],
@@ -204,10 +198,7 @@ describe('secrets that SOPS has encrypted', () => {
   it('are decrypted with the patches that are encrypted, too, after one question for all', async () => {
     const { top, put, text, clear } = openEncrypted();
     const patch = text('patches/all.yaml');
-    put(
-      'patches/all.yaml',
-      `${patch.replace('"8192"', 'ENC[AES256_GCM,data:x,type:str]')}sops:\n  version: 3.13.3\n`,
-    );
+    put('patches/all.yaml', `${patch.replace('"8192"', 'ENC[AES256_GCM,data:x,type:str]')}sops:\n  version: 3.13.3\n`);
     const command = ['sops', '--decrypt', 'secrets.yaml', 'patches/all.yaml'];
     expect(await commandOfSecrets(top)).toEqual(command);
     const trust = { isTrusted: async () => false, add: async () => {} };
@@ -249,18 +240,13 @@ describe('secrets that SOPS has encrypted', () => {
     // A JSON patch may add to a list that another one fills.
     put('patches/all.yaml', 'machine: {time: {servers: [one]}}\n');
     put('patches/controlplane.yaml', '- {op: add, path: /machine/time/servers/-, value: two}\n');
-    const onNode = (node: string) =>
-      made(node).replace(/^machine:\n/m, 'machine:\n    time: {servers: [one, two]}\n');
+    const onNode = (node: string) => made(node).replace(/^machine:\n/m, 'machine:\n    time: {servers: [one, two]}\n');
     const { of } = await openCompared(top, onNode, options).compare();
     expect(of('ryzen').filter((one) => one.includes('servers'))).toEqual([]);
   });
 
   it.each([
-    [
-      'no key could decrypt the data',
-      'cannot be decrypted: no key could decrypt the data',
-      'Check that `sops',
-    ],
+    ['no key could decrypt the data', 'cannot be decrypted: no key could decrypt the data', 'Check that `sops'],
     [
       'Failed to get the data key required to decrypt the SOPS file.\n\nGroup 0: FAILED',
       'encrypted with SOPS, and the key is missing',

@@ -87,13 +87,7 @@ describe('the configuration of a machine', () => {
       return { ...ended, stdout: stringify({ machine: { type: 'controlplane' }, cluster: made }) };
     };
     const read = async (file: string) => parse(readFileSync(file, 'utf8'));
-    const made = await withRendered(
-      folder,
-      ryzen,
-      { talosctl, run, signal },
-      read,
-      stringify({ cluster: own }),
-    );
+    const made = await withRendered(folder, ryzen, { talosctl, run, signal }, read, stringify({ cluster: own }));
     expect(made.cluster).toEqual({ clusterName: 'homelab', ...own });
   });
 
@@ -160,9 +154,9 @@ describe('the configuration of a machine', () => {
       exitCode: 128,
       stderr: 'no key could decrypt the data',
     });
-    await expect(
-      withRendered(folder, ryzen, { talosctl, run: lost, signal }, async () => {}),
-    ).rejects.toThrow('secrets.yaml cannot be decrypted: no key could decrypt the data');
+    await expect(withRendered(folder, ryzen, { talosctl, run: lost, signal }, async () => {})).rejects.toThrow(
+      'secrets.yaml cannot be decrypted: no key could decrypt the data',
+    );
   });
 });
 

@@ -19,8 +19,7 @@ afterEach(() => {
 const untrusted = { trust: { isTrusted: async () => false, add: async () => {} } };
 
 /** The nodes after an upgrade to Talos 1.13.4 and Kubernetes 1.36.2. */
-const upgraded = (text: string): string =>
-  text.replaceAll('v1.13.3', 'v1.13.4').replaceAll('v1.36.1', 'v1.36.2');
+const upgraded = (text: string): string => text.replaceAll('v1.13.3', 'v1.13.4').replaceAll('v1.36.1', 'v1.36.2');
 
 async function find(top: string, onNode: (node: string) => string) {
   const { compare, folder } = openCompared(top, onNode, untrusted);
@@ -31,9 +30,7 @@ async function find(top: string, onNode: (node: string) => string) {
 const shown = (found: Awaited<ReturnType<typeof find>>): unknown =>
   typeof found === 'string'
     ? found
-    : found.edits.map(
-        ({ file, line, before, after }) => `${file}:${line} ${before.trim()} → ${after.trim()}`,
-      );
+    : found.edits.map(({ file, line, before, after }) => `${file}:${line} ${before.trim()} → ${after.trim()}`);
 
 it('after an upgrade, only the lines with the old versions are written', async () => {
   const { top, text } = open('talhelper');

@@ -8,12 +8,7 @@ const patience = { timeoutMs: 120_000 };
  *
  * @param next - what follows the answer
  */
-export async function answerPlainly(
-  terminal: Terminal,
-  question: RegExp,
-  text: string,
-  next: RegExp,
-): Promise<void> {
+export async function answerPlainly(terminal: Terminal, question: RegExp, text: string, next: RegExp): Promise<void> {
   await terminal.waitFor(question, patience);
   const known = terminal.text().length;
   /** What was printed since; all of a page that has taken the place of the lines. */

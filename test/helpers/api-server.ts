@@ -103,9 +103,7 @@ export function kubeconfigOf(parts: KubeconfigParts): string {
     kind: 'Config',
     clusters: [{ name: 'homelab', cluster }],
     users: [{ name: 'admin@homelab', user }],
-    contexts: [
-      { name: 'admin@homelab', context: { cluster: 'homelab', namespace: 'default', user: 'admin@homelab' } },
-    ],
+    contexts: [{ name: 'admin@homelab', context: { cluster: 'homelab', namespace: 'default', user: 'admin@homelab' } }],
     'current-context': 'admin@homelab',
   });
 }

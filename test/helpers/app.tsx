@@ -134,8 +134,7 @@ export async function renderApp(state: ClusterState, options: AppFrameOptions = 
     showLogs: (sources) => {
       logs.push(sources.length === 0 ? 'none' : sources.map(nameOf).join(', '));
       for (const ring of archive.rings) {
-        if (!sources.some((source) => sourceKey(source) === sourceKey(ring.source)))
-          archive.close(ring.source);
+        if (!sources.some((source) => sourceKey(source) === sourceKey(ring.source))) archive.close(ring.source);
       }
       for (const source of sources) archive.open(source);
       log.setState({
@@ -146,8 +145,7 @@ export async function renderApp(state: ClusterState, options: AppFrameOptions = 
     readContainers: options.readContainers ?? (async () => []),
     takeAway: { ...strictTakeAway(asked), ...options.takeAway },
     faults,
-    upgrade:
-      options.upgrade ?? fakeUpgrade((chosen) => planFor(selectNodes(cluster.getState().nodes), chosen)),
+    upgrade: options.upgrade ?? fakeUpgrade((chosen) => planFor(selectNodes(cluster.getState().nodes), chosen)),
     everyday: fakeEveryday(options.everyday),
     warnings,
     deploy: options.deploy ?? null,
@@ -171,9 +169,7 @@ export async function renderApp(state: ClusterState, options: AppFrameOptions = 
   const setStatus = (source: LogSource, status: FollowedLog['status'], error: string | null) =>
     log.setState(({ sources }) => ({
       version: archive.version,
-      sources: sources.map((one) =>
-        sourceKey(one.source) === sourceKey(source) ? { source, status, error } : one,
-      ),
+      sources: sources.map((one) => (sourceKey(one.source) === sourceKey(source) ? { source, status, error } : one)),
     }));
   return {
     ...frame,

@@ -52,10 +52,7 @@ export async function generateAll(bench: Workbench, addresses: readonly string[]
   const commands = ['gen secrets -o secrets.yaml', `${config} -t talosconfig -o new`, 'config merge new'];
   for (const [at] of addresses.entries()) {
     const host = hosts[at] ?? '';
-    bench.files.set(
-      `${host}.patch`,
-      `apiVersion: v1alpha1\nkind: HostnameConfig\nauto: "off"\nhostname: ${host}\n`,
-    );
+    bench.files.set(`${host}.patch`, `apiVersion: v1alpha1\nkind: HostnameConfig\nauto: "off"\nhostname: ${host}\n`);
     commands.push(
       `${config} --install-disk ${disks[at]} --config-patch @${host}.patch -t controlplane -o ${host}.yaml`,
     );

@@ -7,8 +7,7 @@ import { readDocuments } from '../../source/talosctl/parse/configuration-documen
 const folder = 'test/fixtures/configurations';
 
 /** What `talosctl gen config` wrote, or `get machineconfig` printed. */
-export const recorded = (version: string, file: string): string =>
-  readFileSync(`${folder}/${version}/${file}`, 'utf8');
+export const recorded = (version: string, file: string): string => readFileSync(`${folder}/${version}/${file}`, 'utf8');
 
 export function documentsOf(text: string): readonly ConfigurationDocument[] {
   const read = readDocuments(text);

@@ -56,8 +56,7 @@ function settingsIn(value: unknown, path: Path = []): readonly (readonly [Path, 
 /** undefined removes the setting. */
 function withValue(within: unknown, [step, ...more]: Path, value: unknown): unknown {
   if (step === undefined) return value;
-  if (Array.isArray(within))
-    return within.map((one, at) => (at === step ? withValue(one, more, value) : one));
+  if (Array.isArray(within)) return within.map((one, at) => (at === step ? withValue(one, more, value) : one));
   const fields = isFields(within) ? within : {};
   const entries = Object.entries({ ...fields, [step]: withValue(fields[step], more, value) });
   return Object.fromEntries(entries.filter(([, one]) => one !== undefined));
@@ -132,13 +131,9 @@ export function digestsOf(cases: readonly ConversionCase[]): Record<string, stri
   const digest = (setting: string): string =>
     createHash('sha256')
       .update(
-        JSON.stringify(
-          cases.filter((one) => one.setting === setting).map(({ before, after }) => [before, after]),
-        ),
+        JSON.stringify(cases.filter((one) => one.setting === setting).map(({ before, after }) => [before, after])),
       )
       .digest('hex')
       .slice(0, 8);
-  return Object.fromEntries(
-    [...new Set(cases.map(({ setting }) => setting))].map((one) => [one, digest(one)]),
-  );
+  return Object.fromEntries([...new Set(cases.map(({ setting }) => setting))].map((one) => [one, digest(one)]));
 }

@@ -1,10 +1,6 @@
 import type { Damage, StorageReading } from '../../source/domain/storage/types.ts';
 
-export const damageOf = (
-  subject: string,
-  gravity: Damage['gravity'],
-  more: Partial<Damage> = {},
-): Damage => ({
+export const damageOf = (subject: string, gravity: Damage['gravity'], more: Partial<Damage> = {}): Damage => ({
   key: `longhorn/${gravity}/${subject}`,
   subject,
   gravity,

@@ -25,9 +25,7 @@ export async function fileReadings(
       const wanted: WantedPart = { part, words: part === 'mounts' ? [] : [path] };
       const { stdout, exitCode } = await simulate(`${commandOf(wanted).join(' ')} -n ${ryzen}`);
       const isFile = part === 'usage' && exitCode === 0 && stdout.split('\n').length < 3;
-      return isFile
-        ? []
-        : [[wantedKey(part, ...wanted.words), told(partValue(wanted, stdout, start))] as const];
+      return isFile ? [] : [[wantedKey(part, ...wanted.words), told(partValue(wanted, stdout, start))] as const];
     }),
   );
   return Object.fromEntries(readings.flat());

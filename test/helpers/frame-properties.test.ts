@@ -5,12 +5,7 @@ describe('columns', () => {
   const table = (...rows: readonly string[]) => ['   NODE      SERVICES  K8S', ...rows].join('\n');
 
   it('are in line with their titles on the left or on the right, also beside wide characters', () => {
-    const rows = [
-      ' ▸ 节点一号       4/4  Ready',
-      '     more of it',
-      '   e\u0301toile       14/14  –',
-      '   Links · 1',
-    ];
+    const rows = [' ▸ 节点一号       4/4  Ready', '     more of it', '   e\u0301toile       14/14  –', '   Links · 1'];
     expect(columnsOutOfLine(table(...rows))).toEqual([]);
   });
 
@@ -23,12 +18,10 @@ describe('columns', () => {
 });
 
 describe('what is whole on a small terminal', () => {
-  const small =
-    ' ryzen  kubelet failed\n a long path: /var/lib/\n   kubelet\n─ services ─────\n   apid  running  1 d';
+  const small = ' ryzen  kubelet failed\n a long path: /var/lib/\n   kubelet\n─ services ─────\n   apid  running  1 d';
 
   it('may be wrapped elsewhere, and be cut beside another pane', () => {
-    const large =
-      ' ryzen  kubelet failed\n a long path: /var/lib/kubelet\n─ services ──┬─ log ──\n   apid  ru… │';
+    const large = ' ryzen  kubelet failed\n a long path: /var/lib/kubelet\n─ services ──┬─ log ──\n   apid  ru… │';
     expect(lostWithMoreRoom(small, large)).toEqual([]);
   });
 

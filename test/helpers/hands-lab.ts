@@ -107,9 +107,7 @@ export function openHands(
     const world = runner.world();
     const own = world.byName.get(host);
     const isReached = own && !world.faults.some(({ name }) => name === 'api-down');
-    return isReached && servesKubernetes(own, world)
-      ? { kind: 'serving' }
-      : { kind: 'silent', problem: 'no response' };
+    return isReached && servesKubernetes(own, world) ? { kind: 'serving' } : { kind: 'silent', problem: 'no response' };
   };
   const { askReadyz = askPractice } = options;
   const survey: SurveyReader = createSurvey({
@@ -131,8 +129,7 @@ export function openHands(
     publicKeyOf: () => null,
     releases: table,
     readFolder: async () => ({ kind: 'none' }),
-    editedText:
-      options.editedText ?? (async () => ({ kind: 'blocked', reason: 'nothing was edited', remedy: null })),
+    editedText: options.editedText ?? (async () => ({ kind: 'blocked', reason: 'nothing was edited', remedy: null })),
   });
   const hands = createHands({
     configurations,
@@ -160,10 +157,7 @@ export function openHands(
 }
 
 /** The hands on the practice cluster of three control planes, on the test's clock: all was read once. */
-export async function startHandsLab(
-  options: Partial<HandsOptions> = {},
-  odd = createAddresses(),
-): Promise<HandsLab> {
+export async function startHandsLab(options: Partial<HandsOptions> = {}, odd = createAddresses()): Promise<HandsLab> {
   const feedLab = startLab({ addresses: odd });
   await vi.advanceTimersByTimeAsync(5000);
   const folder = mkdtempSync(path.join(tmpdir(), 'hands-'));

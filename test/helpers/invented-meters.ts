@@ -1,11 +1,5 @@
 import { type Meters, noGauges } from '../../source/domain/meters/meters.ts';
-import {
-  awayMark,
-  emptySeries,
-  keptMinutes,
-  minuteOf,
-  type Series,
-} from '../../source/domain/meters/series.ts';
+import { awayMark, emptySeries, keptMinutes, minuteOf, type Series } from '../../source/domain/meters/series.ts';
 import { busySeconds, memoryShare } from '../../source/simulator/meters/load.ts';
 import type { Scenario, SimulatedNode } from '../../source/simulator/scenario.ts';
 

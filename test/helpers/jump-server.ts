@@ -1,14 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
-import {
-  appendFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -49,9 +41,7 @@ export interface JumpServer {
 const server = '/usr/sbin/sshd';
 
 /** Why no jump host can be had here; null when it can. */
-export const whyNoJumpServer = existsSync(server)
-  ? null
-  : 'no OpenSSH server is installed (.ci/run installs it)';
+export const whyNoJumpServer = existsSync(server) ? null : 'no OpenSSH server is installed (.ci/run installs it)';
 
 /** Below those that the system gives to whoever connects: a server that is started again gets its port back. */
 const freePort = (): Promise<number> =>
@@ -186,9 +176,7 @@ export async function openJumpServer(): Promise<JumpServer> {
       execFileSync('ssh-keygen', ['-q', '-p', '-P', '', '-N', passphrase, '-f', at('user')]);
     },
     greet: () =>
-      own.force(
-        `echo "Permission denied to all but you"; echo mind the gap >&2; exec sh -c "$SSH_ORIGINAL_COMMAND"`,
-      ),
+      own.force(`echo "Permission denied to all but you"; echo mind the gap >&2; exec sh -c "$SSH_ORIGINAL_COMMAND"`),
     force: (command) => appendFileSync(at('sshd_config'), `ForceCommand ${command}\n`),
     onlyForward: () => appendFileSync(at('sshd_config'), 'MaxSessions 0\n'),
     refuseKeys: () => writeFileSync(at('authorized'), ''),

@@ -7,8 +7,7 @@ import { expectRestored } from './terminal-state.ts';
 export const addresses = ['192.168.1.101', '192.168.1.102', '192.168.1.103'] as const;
 
 /** The node's row: healthy, and wholly read. From 150 columns on. */
-export const healthyRow = (address: string): RegExp =>
-  new RegExp(`${address} +control plane +● healthy .* 11/11 `);
+export const healthyRow = (address: string): RegExp => new RegExp(`${address} +control plane +● healthy .* 11/11 `);
 
 /** Waits until all three rows are healthy and wholly read. */
 export async function whenHealthy(terminal: Terminal): Promise<void> {
@@ -35,8 +34,7 @@ export function selectedNode(terminal: Terminal): string | null {
 export async function selectNode(terminal: Terminal, name: string): Promise<void> {
   for (let presses = 0; presses < 3 && selectedNode(terminal) !== name; presses++) {
     const before = selectedNode(terminal);
-    const rowOf = (node: string | null) =>
-      terminal.screen().findIndex((line) => line.slice(3).startsWith(`${node} `));
+    const rowOf = (node: string | null) => terminal.screen().findIndex((line) => line.slice(3).startsWith(`${node} `));
     terminal.write(rowOf(name) >= 0 && rowOf(name) < rowOf(before) ? 'k' : 'j');
     await terminal.waitFor(() => selectedNode(terminal) !== before);
   }

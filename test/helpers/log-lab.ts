@@ -2,12 +2,7 @@ import { createArchive, type LogArchive } from '../../source/domain/logs/archive
 import type { LogMark } from '../../source/domain/logs/ring.ts';
 import type { LogSource } from '../../source/domain/logs/source.ts';
 import type { Channel, Stream } from '../../source/state/channel.ts';
-import {
-  createLogStore,
-  createLogTail,
-  type LogState,
-  type LogTailOptions,
-} from '../../source/state/logs/log-tail.ts';
+import { createLogStore, createLogTail, type LogState, type LogTailOptions } from '../../source/state/logs/log-tail.ts';
 import type { Runner, StreamEnd } from '../../source/talosctl/runner.ts';
 
 export const ended = (stderr = '', exitCode: number | null = 1): StreamEnd => ({

@@ -41,10 +41,7 @@ export const imageOf = (change: Partial<BootedImage> = {}): BootedImage => ({
 });
 
 /** A machine that waits for its configuration. */
-export const machineOf = ({
-  address = '192.168.1.101',
-  ...change
-}: Partial<BareMachine> = {}): BareMachine => ({
+export const machineOf = ({ address = '192.168.1.101', ...change }: Partial<BareMachine> = {}): BareMachine => ({
   address,
   talos: 'v1.13.3',
   architecture: 'amd64',

@@ -37,13 +37,11 @@ function nodesOf(value: unknown, found: Syntax[] = []): Syntax[] {
 const sentenceNames =
   'message|reason|remedy|hint|text|words|why|problem|sentence|title|summary|detail|note|warning|advice|cure|said|question';
 const holdsSentence = new RegExp(`(^|_)(${sentenceNames})s?$`);
-const searches =
-  /^(startsWith|endsWith|includes|indexOf|lastIndexOf|replace|replaceAll|split|match|matchAll|search)$/;
+const searches = /^(startsWith|endsWith|includes|indexOf|lastIndexOf|replace|replaceAll|split|match|matchAll|search)$/;
 
 /** Without what leaves the text as it is: `?.`, `!`, `?? ''`, `.trim()`, `[0]`. */
 function bare(node: Syntax | undefined): Syntax | undefined {
-  if (node?.expression && /^(Chain|Parenthesized|TS\w+)Expression$/.test(node.type))
-    return bare(node.expression);
+  if (node?.expression && /^(Chain|Parenthesized|TS\w+)Expression$/.test(node.type)) return bare(node.expression);
   if (node?.operator === '??') return bare(node.left);
   if (typeof node?.property?.value === 'number') return bare(node.object);
   const isTidied = /^(trim\w*|toLowerCase|at|join)$/.test(node?.callee?.property?.name ?? '');
@@ -52,9 +50,7 @@ function bare(node: Syntax | undefined): Syntax | undefined {
 
 function isSentence(node: Syntax | undefined): boolean {
   const { name, property } = bare(node) ?? {};
-  return holdsSentence.test(
-    (name ?? property?.name ?? '').replace(/[A-Z]/g, (big) => `_${big.toLowerCase()}`),
-  );
+  return holdsSentence.test((name ?? property?.name ?? '').replace(/[A-Z]/g, (big) => `_${big.toLowerCase()}`));
 }
 
 /** The text of a string, a template or a regular expression, the last without escapes and character classes. */
@@ -65,9 +61,7 @@ function textOf(node: Syntax | null | undefined): string | null {
 }
 
 /** What a node compares or searches, and with what. */
-function pairsOf(
-  node: Syntax,
-): readonly (readonly [subject: Syntax | undefined, other: Syntax | null | undefined])[] {
+function pairsOf(node: Syntax): readonly (readonly [subject: Syntax | undefined, other: Syntax | null | undefined])[] {
   const { operator, left, right, callee, discriminant, cases } = node;
   if (operator === '===' || operator === '!==') {
     return [
@@ -79,8 +73,7 @@ function pairsOf(
   const method = callee?.property?.name ?? '';
   const [first] = node.arguments ?? [];
   if (method === 'test' || method === 'exec') return [[first, callee?.object]];
-  if (callee?.object?.elements && method === 'includes')
-    return callee.object.elements.map((one) => [first, one]);
+  if (callee?.object?.elements && method === 'includes') return callee.object.elements.map((one) => [first, one]);
   return searches.test(method) ? [[callee?.object, first]] : [];
 }
 
@@ -132,14 +125,10 @@ export function findMatchedWords(sources: ReadonlyMap<string, string>): readonly
     };
     return nodes.flatMap((node) => {
       const searched = searchedFor(node) ?? '';
-      const compared = pairsOf(node).flatMap(([subject, other]) =>
-        isSentence(subject) ? resolved(other) : [],
-      );
+      const compared = pairsOf(node).flatMap(([subject, other]) => (isSentence(subject) ? resolved(other) : []));
       const found = [
         ...(typed.has(searched) ? [] : (searched.match(phrases) ?? [])),
-        ...compared.flatMap((text) =>
-          typed.has(text) ? [] : (text.match(phrases) ?? text.match(shortPhrases) ?? []),
-        ),
+        ...compared.flatMap((text) => (typed.has(text) ? [] : (text.match(phrases) ?? text.match(shortPhrases) ?? []))),
       ];
       return [...new Set(found)].map((words) => ({
         file,

@@ -1,11 +1,5 @@
 import { type Loaded, lastValue } from '../../source/domain/loaded.ts';
-import {
-  type Contact,
-  type EtcdStatus,
-  type FactValues,
-  type NodeRecord,
-  newNode,
-} from '../../source/domain/node.ts';
+import { type Contact, type EtcdStatus, type FactValues, type NodeRecord, newNode } from '../../source/domain/node.ts';
 
 /** The schematic of the nodes, with amd-ucode. */
 export const schematic = 'b8e8fbbe1b520989e6c52c8dc8303070cb42095997e76e812fa8892393e1d176';

@@ -1,14 +1,7 @@
 import { summarizeEtcd } from '../../source/domain/etcd.ts';
 import { lastValue } from '../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../source/domain/node.ts';
-import type {
-  Check,
-  CheckId,
-  Choices,
-  ImageChoice,
-  Plan,
-  PlanInput,
-} from '../../source/domain/preflight/plan.ts';
+import type { Check, CheckId, Choices, ImageChoice, Plan, PlanInput } from '../../source/domain/preflight/plan.ts';
 import type {
   ClusterSurvey,
   KubernetesReport,
@@ -129,9 +122,7 @@ export function makeInput(options: InputOptions = {}): PlanInput {
     production: false,
     trouble: null,
     survey: {
-      nodes: Object.fromEntries(
-        nodes.map(({ address }) => [address, surveys[address] ?? readSurvey(survey)]),
-      ),
+      nodes: Object.fromEntries(nodes.map(({ address }) => [address, surveys[address] ?? readSurvey(survey)])),
       cluster: { ...readCluster(nodes), ...cluster },
       ownCordons: [],
       pulls,

@@ -159,8 +159,7 @@ export class Terminal {
         clearTimeout(timer);
         this.#changed.delete(check);
         if (problem === null) resolveWait();
-        else
-          reject(new Error(`${problem} while waiting for ${String(expectation)}. Screen:\n${this.#frame()}`));
+        else reject(new Error(`${problem} while waiting for ${String(expectation)}. Screen:\n${this.#frame()}`));
       };
       const check = () => {
         if (this.#matches(expectation)) finish(null);
@@ -256,9 +255,7 @@ export class Terminal {
 
   #matches(expectation: Expectation): boolean {
     if (typeof expectation === 'function') return expectation(this);
-    return typeof expectation === 'string'
-      ? this.text().includes(expectation)
-      : expectation.test(this.text());
+    return typeof expectation === 'string' ? this.text().includes(expectation) : expectation.test(this.text());
   }
 
   #frame(): string {

@@ -1,11 +1,6 @@
 import type { Action } from '../../source/simulator/actions.ts';
 import type { FaultName } from '../../source/simulator/fault-catalogue.ts';
-import {
-  homelab,
-  type Scenario,
-  type SimulatedNode,
-  type TalosctlVersion,
-} from '../../source/simulator/scenario.ts';
+import { homelab, type Scenario, type SimulatedNode, type TalosctlVersion } from '../../source/simulator/scenario.ts';
 import { type Recording, readRecordings } from './recordings.ts';
 
 /** The simulator's inputs under which it must print what was recorded. */
@@ -58,9 +53,7 @@ export function recordedLab(version: string, scenario: string, recording: Record
       nodes: labNodes(version, all, base.nodes, ageDifference(recording)),
       endpoints: ['127.0.0.1'],
       role: scenario === 'role-reader' ? 'os:reader' : 'os:admin',
-      certificateExpiresAt: Date.parse(
-        scenario === 'cert-expired' ? '2026-11-22T05:00:00Z' : '2027-11-23T05:00:00Z',
-      ),
+      certificateExpiresAt: Date.parse(scenario === 'cert-expired' ? '2026-11-22T05:00:00Z' : '2027-11-23T05:00:00Z'),
       faults: (faults[scenario] ?? []).map(([name, node]) => ({ name, node })),
     },
     actions: actionsBefore(scenario, recording),

@@ -12,9 +12,7 @@ export function outputOf(recording: Recording, nodes: readonly string[]): string
   const own = (node: string) =>
     recorded.includes(node)
       ? parts.filter((part) => part.node === node).map(({ text }) => text)
-      : parts
-          .filter((part) => part.node === recorded[0])
-          .map(({ text }) => renamed(text, recorded[0] ?? '', node));
+      : parts.filter((part) => part.node === recorded[0]).map(({ text }) => renamed(text, recorded[0] ?? '', node));
   return head + nodes.flatMap(own).join('');
 }
 

@@ -15,9 +15,7 @@ function staticPods(): ReturnType<typeof replay> {
   if (words[1] !== 'staticpodstatus') return null;
   const real = replay(['get', 'staticpodstatus', '-n', '10.77.0.11', '-o', 'json'], 'v1.13.3/real-healthy');
   const nodes = words[words.indexOf('-n') + 1]?.split(',') ?? [];
-  return (
-    real && { ...real, stdout: nodes.map((node) => real.stdout.replaceAll('10.77.0.11', node)).join('') }
-  );
+  return real && { ...real, stdout: nodes.map((node) => real.stdout.replaceAll('10.77.0.11', node)).join('') };
 }
 
 const answer = replay(words, file ? 'v1.13.3/healthy' : (process.env.TALOS_TUI_REPLAY ?? '')) ?? staticPods();

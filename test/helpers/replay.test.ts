@@ -22,10 +22,7 @@ describe('replay', () => {
   });
 
   it('takes the scenario first, then healthy', () => {
-    const degraded = ask(
-      'get nodestatus -o json -n 192.168.1.101,192.168.1.102,192.168.1.103',
-      'v1.6.4/degraded',
-    );
+    const degraded = ask('get nodestatus -o json -n 192.168.1.101,192.168.1.102,192.168.1.103', 'v1.6.4/degraded');
     expect(degraded?.stdout).toContain('"unschedulable": true');
     expect(ask('get identity -o json -n 192.168.1.101', 'v1.6.4/degraded')?.exitCode).toBe(0);
   });

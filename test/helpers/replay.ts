@@ -69,8 +69,7 @@ export function replay(argv: readonly string[], place: string): Replayed | null 
   if (question.key.startsWith('get bootedentry')) return { stdout: '', stderr: '', exitCode: 0 };
   const isAway = (node: string) => away[scenario]?.nodes.includes(node) ?? false;
   const up = question.nodes.filter((node) => !isAway(node));
-  const recording =
-    choose(own, question, up, place) ?? choose(readRecordings(version, 'healthy'), question, up, place);
+  const recording = choose(own, question, up, place) ?? choose(readRecordings(version, 'healthy'), question, up, place);
   if (!recording) {
     const next = newest[newest.indexOf(place) + 1];
     return next === undefined || !alike.test(question.key) ? null : replay(argv, next);
@@ -112,12 +111,8 @@ function isTooOld({ words }: Question, version: string): boolean {
 }
 
 function notRegistered({ words }: Question, version: string): Replayed | null {
-  const recorded = readRecordings(version, 'healthy').find(({ argv }) =>
-    argv.join(' ').startsWith('get nosuch'),
-  );
-  return recorded
-    ? { stdout: '', stderr: recorded.stderr.replace('nosuch', words[1] ?? ''), exitCode: 1 }
-    : null;
+  const recorded = readRecordings(version, 'healthy').find(({ argv }) => argv.join(' ').startsWith('get nosuch'));
+  return recorded ? { stdout: '', stderr: recorded.stderr.replace('nosuch', words[1] ?? ''), exitCode: 1 } : null;
 }
 
 function isExact(recording: Recording, { key, nodes }: Question): boolean {
@@ -141,8 +136,7 @@ function choose(
   });
   const whole = candidates.find(({ argv }) => up.every((node) => questionOf(argv).nodes.includes(node)));
   // Before the bootstrap all nodes wait alike. Otherwise the answer would depend on whether the first is asked alone.
-  const standsForAll =
-    clusterWide.test(question.key) || alike.test(question.key) || place.endsWith('/bootstrap');
+  const standsForAll = clusterWide.test(question.key) || alike.test(question.key) || place.endsWith('/bootstrap');
   return whole ?? (standsForAll ? (candidates[0] ?? null) : null);
 }
 

@@ -102,11 +102,7 @@ export interface DriveOptions extends RunPracticeOptions {
 }
 
 /** A practice cluster, and the wizard of its upgrade. */
-export async function driveRun({
-  args = upgrade,
-  terminal,
-  ...options
-}: DriveOptions = {}): Promise<RunDriver> {
+export async function driveRun({ args = upgrade, terminal, ...options }: DriveOptions = {}): Promise<RunDriver> {
   const lab = await openRunPractice(options);
   return drive(lab, lab.open(args, terminal));
 }

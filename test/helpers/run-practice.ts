@@ -3,13 +3,7 @@ import { join } from 'node:path';
 import type { RunEvent } from '../../source/domain/run/types.ts';
 import { actionReader } from '../../source/simulator/folder.ts';
 import { type KubernetesApi, startKubernetesApi } from '../../source/simulator/kubernetes-api.ts';
-import {
-  createPractice,
-  homelab,
-  type Practice,
-  parseFault,
-  type Scenario,
-} from '../../source/simulator/practice.ts';
+import { createPractice, homelab, type Practice, parseFault, type Scenario } from '../../source/simulator/practice.ts';
 import { type RunRecord, readJournalLines } from '../../source/state/run/journal.ts';
 import { cleanUp, type Ended, isRunning, openProgram, runProgram } from './program.ts';
 import type { Terminal, TerminalOptions } from './pty.ts';
@@ -93,9 +87,7 @@ export async function openRunPractice(options: RunPracticeOptions = {}): Promise
           /\/supervise(-step)?\.[jt]s$/.test(program) && folder.startsWith(stateFolder),
       ),
     mutating: () =>
-      processes(
-        (words) => words.slice(0, 2).some((one) => one.startsWith(talosctl.path)) && words.some(isMutating),
-      ),
+      processes((words) => words.slice(0, 2).some((one) => one.startsWith(talosctl.path)) && words.some(isMutating)),
   };
   opened.push(lab);
   return lab;
@@ -109,8 +101,7 @@ function journalOf(folder: string): Pick<RunPractice, 'journals' | 'journal' | '
           .sort()
       : [];
   // Tests ask a hundred times a second: what was read holds until a line is added.
-  let last: { readonly name: string; readonly bytes: number; readonly record: RunRecord | null } | null =
-    null;
+  let last: { readonly name: string; readonly bytes: number; readonly record: RunRecord | null } | null = null;
   const journal = () => {
     const name = journals().at(-1);
     if (name === undefined) return null;
@@ -123,30 +114,21 @@ function journalOf(folder: string): Pick<RunPractice, 'journals' | 'journal' | '
   return { journals, journal, events: () => journal()?.entries.map(({ event }) => event.type) ?? [] };
 }
 
-function upgradesOf(
-  practice: Practice,
-  talosctl: TalosctlProgram,
-): Pick<RunPractice, 'installs' | 'upgradeCalls'> {
+function upgradesOf(practice: Practice, talosctl: TalosctlProgram): Pick<RunPractice, 'installs' | 'upgradeCalls'> {
   const read = actionReader(practice.directory);
   return {
     // Taking back what was installed is no installation.
     installs: () =>
-      counted(
-        read().flatMap((action) => ('install' in action && action.install !== null ? action.node : [])),
-      ),
+      counted(read().flatMap((action) => ('install' in action && action.install !== null ? action.node : []))),
     upgradeCalls: () =>
       counted(
-        talosctl
-          .calls()
-          .flatMap((call) => (/(^| )upgrade /.test(call) ? (/ -n (\S+)/.exec(call)?.[1] ?? []) : [])),
+        talosctl.calls().flatMap((call) => (/(^| )upgrade /.test(call) ? (/ -n (\S+)/.exec(call)?.[1] ?? []) : [])),
       ),
   };
 }
 
 function counted(names: readonly string[]): Readonly<Record<string, number>> {
-  return Object.fromEntries(
-    [...new Set(names)].map((name) => [name, names.filter((one) => one === name).length]),
-  );
+  return Object.fromEntries([...new Set(names)].map((name) => [name, names.filter((one) => one === name).length]));
 }
 
 const isMutating = (word: string): boolean =>

@@ -117,8 +117,7 @@ async function openSurvivor(): Promise<Survivor> {
     held = null;
   }
 
-  const isNow = ({ at, node }: Blow): boolean =>
-    stageOf(lab) === at && (node === undefined || nodeOf(lab) === node);
+  const isNow = ({ at, node }: Blow): boolean => stageOf(lab) === at && (node === undefined || nodeOf(lab) === node);
 
   /** What is to be done: a blow, a word to be said, or nothing any more; null while it has to be waited for. */
   function due(blow: Blow | undefined): Due | null {
@@ -142,9 +141,7 @@ async function openSurvivor(): Promise<Survivor> {
       () => {
         const what = due(blow);
         if (what !== null) return what;
-        throw new Error(
-          `nothing to be done at ${stageOf(lab)}, waiting for ${blow?.at}:\n${terminal.text()}`,
-        );
+        throw new Error(`nothing to be done at ${stageOf(lab)}, waiting for ${blow?.at}:\n${terminal.text()}`);
       },
       { timeout: 120_000, interval: 10 },
     );
@@ -195,8 +192,7 @@ async function openSurvivor(): Promise<Survivor> {
 const isLongWait = (state: RunState | null): boolean =>
   state?.phase === 'working' && turnOf(state)?.own.condition === 'perhaps installed';
 
-const isLeft = (kills: readonly Victim[]): boolean =>
-  kills.includes('talos-tui') || kills.includes('terminal');
+const isLeft = (kills: readonly Victim[]): boolean => kills.includes('talos-tui') || kills.includes('terminal');
 
 /** As the closing of a window: the program gets HUP, and ends by itself. */
 async function hangUp(terminal: Terminal): Promise<void> {
@@ -207,9 +203,7 @@ async function hangUp(terminal: Terminal): Promise<void> {
 /** Whether each run has its report, in both forms. */
 function isReported(lab: RunPractice): boolean {
   const files = readdirSync(join(lab.stateFolder, 'runs'));
-  return lab
-    .journals()
-    .every((name) => ['md', 'json'].every((form) => files.includes(name.replace(/jsonl$/, form))));
+  return lab.journals().every((name) => ['md', 'json'].every((form) => files.includes(name.replace(/jsonl$/, form))));
 }
 
 function nodeOf(lab: RunPractice): string | null {

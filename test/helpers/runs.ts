@@ -11,11 +11,7 @@ import { check, checksWith, finding } from './upgrade.ts';
 
 /** The homelab's run: two control planes, the leader last. */
 export const homelabPlan = runPlan({
-  nodes: [
-    runNode('m1mac', '192.168.1.103'),
-    runNode('intel', '192.168.1.102'),
-    runNode('ryzen', '192.168.1.101'),
-  ],
+  nodes: [runNode('m1mac', '192.168.1.103'), runNode('intel', '192.168.1.102'), runNode('ryzen', '192.168.1.101')],
 });
 
 export const journalPath = '/home/ada/.local/state/talos-tui/runs/2026-11-23T0420-homelab.jsonl';

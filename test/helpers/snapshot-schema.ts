@@ -135,9 +135,7 @@ const node = z.strictObject({
   cpuPercentSinceBoot: z.number().min(0).max(100).nullable(),
   memory: z.strictObject({ usedBytes: count.nullable(), totalBytes: count.nullable() }),
   bootMarker: z.iso.datetime().nullable(),
-  sources: z
-    .array(z.enum(['configuration', 'talosconfig', 'endpoint', 'members', 'etcd', 'kubernetes']))
-    .min(1),
+  sources: z.array(z.enum(['configuration', 'talosconfig', 'endpoint', 'members', 'etcd', 'kubernetes'])).min(1),
   error: error.nullable(),
   ageMs: count.nullable(),
 });

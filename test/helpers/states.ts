@@ -55,10 +55,9 @@ export const states: Readonly<Record<string, ClusterState>> = {
     homelabNode('intel', { kubernetes: { name: 'intel', ready: true, cordoned: true } }),
     homelabNode('m1mac'),
   ]),
-  'a dead node': clusterOf(
-    [...homelabNodes.slice(0, 2), homelabNode('m1mac', {}, { contact: failingContact(2) })],
-    { answeredAt: { '192.168.1.103': readAt - 12 * minute, '192.168.1.101': readAt } },
-  ),
+  'a dead node': clusterOf([...homelabNodes.slice(0, 2), homelabNode('m1mac', {}, { contact: failingContact(2) })], {
+    answeredAt: { '192.168.1.103': readAt - 12 * minute, '192.168.1.101': readAt },
+  }),
   'mixed versions': clusterOf([
     homelabNode('ryzen', version('v1.13.3')),
     homelabNode('intel', { ...version('v1.12.11'), kubernetesVersion: 'v1.33.2' }),

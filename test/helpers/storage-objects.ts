@@ -52,10 +52,7 @@ export const longhornObject = (kind: string, name: string, rest: object): ApiObj
   apiObject('longhorn.io/v1beta2', kind, `longhorn-system/${name}`, rest);
 
 /** A node as Longhorn sees it, with one disk. By default that is the disk of the node's replicas. */
-export function longhornNode(
-  name: string,
-  { ready = true, diskReady = true, disk = `disk-${name}` } = {},
-): ApiObject {
+export function longhornNode(name: string, { ready = true, diskReady = true, disk = `disk-${name}` } = {}): ApiObject {
   const diskStatus = { default: { diskUUID: disk, conditions: readiness(diskReady) } };
   return longhornObject('Node', name, {
     spec: { allowScheduling: true },
@@ -64,10 +61,7 @@ export function longhornNode(
 }
 
 /** Longhorn without volumes. */
-export function longhornInstall({
-  nodes = threeNodes,
-  policy = 'block-if-contains-last-replica',
-} = {}): ApiObject[] {
+export function longhornInstall({ nodes = threeNodes, policy = 'block-if-contains-last-replica' } = {}): ApiObject[] {
   return [
     longhornObject('Setting', 'node-drain-policy', { value: policy }),
     ...nodes.flatMap((node) => {
@@ -93,13 +87,7 @@ export interface VolumeParts {
 
 /** A volume with its engine and replicas; by default media/photos, healthy on three nodes. */
 export function longhornVolume(parts: VolumeParts = {}): ApiObject[] {
-  const {
-    name = 'photos',
-    good = threeNodes,
-    failed = [],
-    rebuilding = {},
-    attachedTo = good[0] ?? null,
-  } = parts;
+  const { name = 'photos', good = threeNodes, failed = [], rebuilding = {}, attachedTo = good[0] ?? null } = parts;
   const volumeName = `pvc-${name}`;
   const time = '2026-12-01T10:00:00Z';
   const running = attachedTo === null ? 'stopped' : 'running';
@@ -153,10 +141,7 @@ export function cephCluster({
   monitors = threeNodes,
   ...parts
 }: CephParts = {}): ApiObject[] {
-  const details = Object.entries(checks).map(([code, message]) => [
-    code,
-    { severity: 'HEALTH_WARN', message },
-  ]);
+  const details = Object.entries(checks).map(([code, message]) => [code, { severity: 'HEALTH_WARN', message }]);
   const health = details.length === 0 ? 'HEALTH_OK' : 'HEALTH_WARN';
   const ceph = {
     health,
@@ -223,9 +208,7 @@ function listsOf(objects: readonly ApiObject[]): (path: string) => readonly ApiO
   const pathOf = ({ apiVersion, kind }: ApiObject) =>
     `/${apiVersion === 'v1' ? 'api' : 'apis'}/${apiVersion}/${kind.toLowerCase()}s`;
   const all = [...threeNodes.map((name) => kubeNode(name)), ...objects];
-  const latest = new Map(
-    all.map((one) => [`${pathOf(one)}/${one.metadata.namespace}/${one.metadata.name}`, one]),
-  );
+  const latest = new Map(all.map((one) => [`${pathOf(one)}/${one.metadata.namespace}/${one.metadata.name}`, one]));
   const lists = Map.groupBy(latest.values(), pathOf);
   return (path) => lists.get(path) ?? [];
 }

@@ -38,10 +38,7 @@ const aborted: Answer = answer({
 
 /** As the runner does it: what is not wanted any more is over at once. */
 export function untilAborted<T>(signal: AbortSignal | undefined, work: Promise<T>, otherwise: T): Promise<T> {
-  return Promise.race([
-    work,
-    new Promise<T>((resolve) => signal?.addEventListener('abort', () => resolve(otherwise))),
-  ]);
+  return Promise.race([work, new Promise<T>((resolve) => signal?.addEventListener('abort', () => resolve(otherwise)))]);
 }
 
 /** The survey of the lab's three nodes, as talosctl 1.13.3 was recorded. The kubeconfig is of no matter. */

@@ -78,8 +78,7 @@ export function recordedReadings(
   );
 }
 
-const nodesOf = (argv: readonly string[]): readonly string[] =>
-  argv[argv.indexOf('-n') + 1]?.split(',') ?? [];
+const nodesOf = (argv: readonly string[]): readonly string[] => argv[argv.indexOf('-n') + 1]?.split(',') ?? [];
 
 /** The command of a recording that asked ryzen, alone or before others. */
 function withoutNodes(argv: readonly string[]): string {
@@ -133,8 +132,7 @@ export function fakeTabs(readings: Readings) {
     ...fakeEveryday().tabs,
     getState: store.getState,
     subscribe: store.subscribe,
-    want: (wanted) =>
-      asked.push(wanted === null ? 'nothing' : wanted.parts.map(({ part }) => part).join(' ')),
+    want: (wanted) => asked.push(wanted === null ? 'nothing' : wanted.parts.map(({ part }) => part).join(' ')),
     again: () => asked.push('again'),
     async readFile(_, path) {
       asked.push(`read ${path}`);

@@ -29,10 +29,7 @@ export function installReplay(sandbox: Sandbox, place: string): TalosctlProgram 
 export function installSimulator(sandbox: Sandbox, practiceFolder: string): TalosctlProgram {
   const log = join(sandbox.binaries, 'calls');
   const portFile = join(sandbox.binaries, 'port');
-  const script = sandbox.put(
-    'bin/talosctl.cjs',
-    nodeProgram('simulator', folderVariable, practiceFolder, null),
-  );
+  const script = sandbox.put('bin/talosctl.cjs', nodeProgram('simulator', folderVariable, practiceFolder, null));
   const executable = process.env.TALOS_TUI_COMMAND?.split(' ').at(-1);
   // On a machine without Node, the executable has the simulator in it. It goes by the name of talosctl, as the script does.
   const own =
@@ -49,12 +46,7 @@ const scripts = {
 };
 
 /** @param log - gets a line for each call: its pid and its words; null: somebody else cares for that */
-function nodeProgram(
-  script: keyof typeof scripts,
-  variable: string,
-  value: string,
-  log: string | null,
-): string {
+function nodeProgram(script: keyof typeof scripts, variable: string, value: string, log: string | null): string {
   const lines = [
     `#!${process.execPath}`,
     `process.env[${JSON.stringify(variable)}] = ${JSON.stringify(value)};`,

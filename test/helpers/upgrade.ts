@@ -57,9 +57,7 @@ export function check(id: CheckId, findings: readonly Finding[] = [], reading: s
 
 /** All checks passed, but for these. */
 export function checksWith(...others: readonly Check[]): readonly Check[] {
-  return checkIds
-    .filter((id) => id !== 'storage')
-    .map((id) => others.find((one) => one.id === id) ?? check(id));
+  return checkIds.filter((id) => id !== 'storage').map((id) => others.find((one) => one.id === id) ?? check(id));
 }
 
 function commandOf(node: string, command: readonly string[]): PlannedCommand {
@@ -76,15 +74,7 @@ function upgraded(node: NodeRecord, index: number): NodePlan {
     from: lastValue(facts.version)?.talosVersion ?? null,
     to: 'v1.13.9',
     image: keptImage,
-    command: commandOf(address, [
-      'upgrade',
-      '--image',
-      image,
-      '--progress',
-      'plain',
-      '--drain-timeout',
-      '300s',
-    ]),
+    command: commandOf(address, ['upgrade', '--image', image, '--progress', 'plain', '--drain-timeout', '300s']),
     place: index === 2 ? 'etcd leader, last of the control planes' : null,
     meanwhile: ['etcd 2/3, can lose 0', '2 of 3 control planes'],
     confirmation: roleOfNode(node) === 'worker' ? 'y' : 'name',
@@ -108,11 +98,7 @@ function stepsOf(nodes: readonly NodePlan[]): readonly PlannedStep[] {
 }
 
 /** A plan as one would come of these choices, made by simple rules of its own: the pages draw whatever a plan says. */
-export function planFor(
-  nodes: readonly NodeRecord[],
-  chosen: Choices,
-  checks: readonly Check[] = checksWith(),
-): Plan {
+export function planFor(nodes: readonly NodeRecord[], chosen: Choices, checks: readonly Check[] = checksWith()): Plan {
   const place = (address: string): number => {
     const by = [chosen.canary === address ? -1 : 0, chosen.sequence.indexOf(address)] as const;
     return by[0] < 0 ? -1 : by[1] < 0 ? 1000 : by[1];
@@ -126,9 +112,7 @@ export function planFor(
     const none = { image: null, command: null, place: null, meanwhile: [] } as const;
     return { ...plan, ...none, part, to: plan.from };
   });
-  const going = parts
-    .filter(({ part }) => part === 'upgrade')
-    .toSorted((a, b) => place(a.address) - place(b.address));
+  const going = parts.filter(({ part }) => part === 'upgrade').toSorted((a, b) => place(a.address) - place(b.address));
   const all = [...going, ...parts.filter(({ part }) => part !== 'upgrade')];
   const step = { kind: 'talos', from: 'v1.13.1', to: 'v1.13.9', why: 'target', etcd: null } as const;
   const has = (status: Check['status']): boolean => checks.some((one) => one.status === status);
@@ -203,7 +187,6 @@ export function fakeUpgrade(
       }));
     },
     plan: (chosen) => plan(chosen, survey.getState()),
-    shown: ({ program, command, endpoint, node }) =>
-      [program, '-e', endpoint, '-n', node, ...command].join(' '),
+    shown: ({ program, command, endpoint, node }) => [program, '-e', endpoint, '-n', node, ...command].join(' '),
   };
 }

@@ -82,9 +82,7 @@ export async function openWholeLab(scenario: Partial<Scenario> = {}): Promise<Wh
   /** As somebody else sees it who asks each API server once a second. */
   const asking = setInterval(() => {
     const world = talosctl.world();
-    const away = world.nodes.filter(
-      (state) => state.node.role === 'controlplane' && !servesKubernetes(state, world),
-    );
+    const away = world.nodes.filter((state) => state.node.role === 'controlplane' && !servesKubernetes(state, world));
     down.most = Math.max(down.most, away.length);
     down.seconds += away.length;
   }, 1000);
@@ -223,9 +221,7 @@ export async function talosRun(
   const made = makePlan(input);
   const plan = runPlanOf(made, input, options);
   if (plan) return plan;
-  throw new Error(
-    JSON.stringify(made.checks.filter(({ status }) => status === 'blocked' || status === 'reading')),
-  );
+  throw new Error(JSON.stringify(made.checks.filter(({ status }) => status === 'blocked' || status === 'reading')));
 }
 
 /** The run in progress. */

@@ -45,12 +45,7 @@ describe('why a jump host cannot be reached', () => {
   });
 
   it('has the last words of ssh where nobody knows them, without what they could do to a terminal', () => {
-    const { message } = sshFailure(
-      'h\u001b[31m',
-      'one\n\u001b]0;x\u0007client_loop: send disconnect: Broken pipe\n',
-    );
-    expect(message).toBe(
-      'the connection to the jump host h is lost: client_loop: send disconnect: Broken pipe',
-    );
+    const { message } = sshFailure('h\u001b[31m', 'one\n\u001b]0;x\u0007client_loop: send disconnect: Broken pipe\n');
+    expect(message).toBe('the connection to the jump host h is lost: client_loop: send disconnect: Broken pipe');
   });
 });

@@ -24,9 +24,7 @@ function openRunner(end: StreamEnd | null) {
     follow({ command, signal }) {
       followed.push(command.join(' '));
       if (end) return Promise.resolve(end);
-      return new Promise((resolve) =>
-        signal.addEventListener('abort', () => resolve({ ...refused, exitCode: null })),
-      );
+      return new Promise((resolve) => signal.addEventListener('abort', () => resolve({ ...refused, exitCode: null })));
     },
     stop: async () => {},
   };

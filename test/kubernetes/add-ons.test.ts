@@ -32,13 +32,9 @@ interface Checked {
 async function plansWith(objects: readonly ApiObject[], forbidden: string | null = null) {
   const serve = serveObjects([...['cp-1', 'cp-2', 'cp-3'].map((name) => kubeNode(name)), ...objects]);
   const answer: Answer = (request, response) =>
-    forbidden !== null && request.url?.includes(forbidden)
-      ? status(response, 403, 'no')
-      : serve(request, response);
+    forbidden !== null && request.url?.includes(forbidden) ? status(response, 403, 'no') : serve(request, response);
   const { port } = await openApiServer(answer, { certificate: null });
-  const report = await read(
-    kubeconfigOf({ server: `http://127.0.0.1:${port}`, client: null, token: 'token' }),
-  );
+  const report = await read(kubeconfigOf({ server: `http://127.0.0.1:${port}`, client: null, token: 'token' }));
   const plain = makeInput({ nodes });
   const input = {
     ...plain,
@@ -55,24 +51,17 @@ const linesOf = ({ checks }: Checked, id: string): readonly string[] =>
 
 describe('storage drivers', () => {
   const driver = (name: string) => apiObject('storage.k8s.io/v1', 'CSIDriver', name);
-  const volume = (name: string) =>
-    apiObject('v1', 'PersistentVolume', name, { spec: { csi: { driver: name } } });
+  const volume = (name: string) => apiObject('v1', 'PersistentVolume', name, { spec: { csi: { driver: name } } });
 
   it('of replicated storage are named once, with the way to add a gate', async () => {
     const linstor = 'linstor.csi.linbit.com';
-    const { upgrade, power } = await plansWith([
-      driver(linstor),
-      volume(linstor),
-      volume('io.openebs.csi-mayastor'),
-    ]);
+    const { upgrade, power } = await plansWith([driver(linstor), volume(linstor), volume('io.openebs.csi-mayastor')]);
     const expected = [/^warning: .* LINSTOR → .*upgrade\.gateCommand/, /Mayastor/].map((line) =>
       expect.stringMatching(line),
     );
     expect([linesOf(upgrade, 'storage'), linesOf(power(drained), 'storage')]).toEqual([expected, expected]);
     expect(upgrade.verdict).toBe('ready');
-    expect(linesOf(power(resetVar), 'wipe')[0]).toContain(
-      'last replica of a volume: talos-tui does not check LINSTOR',
-    );
+    expect(linesOf(power(resetVar), 'wipe')[0]).toContain('last replica of a volume: talos-tui does not check LINSTOR');
   });
 
   it('of local, external or checked storage are not named', async () => {
@@ -88,11 +77,7 @@ describe('storage drivers', () => {
       'org.democratic-csi.tank',
       'driver.longhorn.io',
     ];
-    const { upgrade } = await plansWith([
-      ...longhornInstall(),
-      ...names.map(volume),
-      driver('csi.spiffe.io'),
-    ]);
+    const { upgrade } = await plansWith([...longhornInstall(), ...names.map(volume), driver('csi.spiffe.io')]);
     expect(linesOf(upgrade, 'storage')).toEqual([]);
   });
 
@@ -136,10 +121,7 @@ describe('another upgrader', () => {
   });
 
   it('counts a plan of system-upgrade-controller only if it is about Talos', async () => {
-    const { upgrade } = await plansWith([
-      plan('os', 'ghcr.io/jfroy/tnu:1'),
-      plan('firmware', 'example.com/fwupd:1'),
-    ]);
+    const { upgrade } = await plansWith([plan('os', 'ghcr.io/jfroy/tnu:1'), plan('firmware', 'example.com/fwupd:1')]);
     expect(linesOf(upgrade, 'other-upgrade')).toEqual([expect.stringContaining('(Plan system/os)')]);
   });
 });
@@ -170,19 +152,13 @@ describe('a virtual machine', () => {
       spec: { configuration: { evictionStrategy: 'LiveMigrate' } },
     });
     const { upgrade, power, input } = await plansWith([...machine('', false), budget, cluster]);
-    expect(linesOf(upgrade, 'drain')).toEqual([
-      expect.stringMatching(/^blocked: .* vms\/desk cannot migrate/),
-    ]);
-    expect(linesOf(power(drained), 'kubernetes')).toEqual([
-      expect.stringContaining('vms/desk cannot migrate'),
-    ]);
+    expect(linesOf(upgrade, 'drain')).toEqual([expect.stringMatching(/^blocked: .* vms\/desk cannot migrate/)]);
+    expect(linesOf(power(drained), 'kubernetes')).toEqual([expect.stringContaining('vms/desk cannot migrate')]);
     expect(planDrain(input, address).warnings).toEqual([expect.stringContaining('vms/desk cannot migrate')]);
   });
 
   it('needs an open node to migrate to', async () => {
-    const others = ['cp-2', 'cp-3', 'ryzen', 'intel', 'm1mac'].map((name) =>
-      kubeNode(name, { cordoned: true }),
-    );
+    const others = ['cp-2', 'cp-3', 'ryzen', 'intel', 'm1mac'].map((name) => kubeNode(name, { cordoned: true }));
     const { upgrade } = await plansWith([...machine('LiveMigrate', true), ...others]);
     expect(linesOf(upgrade, 'drain')[0]).toContain('vms/desk has no node to migrate to');
   });
@@ -197,8 +173,6 @@ describe('a virtual machine', () => {
 
   it('that cannot be read is unknown', async () => {
     const { upgrade } = await plansWith(machine('None', true), 'virtualmachineinstances');
-    expect(linesOf(upgrade, 'drain')).toEqual([
-      expect.stringContaining('unknown whether the virtual machines'),
-    ]);
+    expect(linesOf(upgrade, 'drain')).toEqual([expect.stringContaining('unknown whether the virtual machines')]);
   });
 });

@@ -74,9 +74,7 @@ describe('an answer that is no list', () => {
       const more = (): void => void (response.destroyed || response.write(piece, more));
       more();
     });
-    expect(await toldOf(answer)).toBe(
-      'output-limit: the Kubernetes API at API sent a response that is too large',
-    );
+    expect(await toldOf(answer)).toBe('output-limit: the Kubernetes API at API sent a response that is too large');
   });
 
   it('a list without an end', async () => {
@@ -91,9 +89,7 @@ describe('an answer that is no list', () => {
   it('never repeats the token, also where the server hides it in what it says', async () => {
     const token = 'secret-token-0123456789';
     const { port } = await openApiServer(
-      nodesAre((_, response) =>
-        status(response, 403, `User ${token} or secret\u200b-token-0123456789 may not`),
-      ),
+      nodesAre((_, response) => status(response, 403, `User ${token} or secret\u200b-token-0123456789 may not`)),
       { certificate: null },
     );
     const server = `http://127.0.0.1:${port}`;
@@ -104,11 +100,7 @@ describe('an answer that is no list', () => {
 });
 
 describe('a certificate', () => {
-  async function readWith(parts: {
-    authority?: string;
-    client?: string;
-    certificate?: string;
-  }): Promise<string> {
+  async function readWith(parts: { authority?: string; client?: string; certificate?: string }): Promise<string> {
     const { certificate = 'server', ...others } = parts;
     const { port } = await openApiServer((_, response) => json(response, { items: [] }), { certificate });
     return told(read(kubeconfigOf({ server: `https://127.0.0.1:${port}`, ...others })));
@@ -155,9 +147,7 @@ describe('a certificate', () => {
     const unauthorized: Answer = (_, response) => status(response, 401, 'Unauthorized');
     const { port } = await openApiServer(unauthorized, { isStrict: false });
     const server = `https://127.0.0.1:${port}`;
-    expect(await told(read(kubeconfigOf({ server, client: 'expired-client' })))).toMatch(
-      /^certificate-expired: /,
-    );
+    expect(await told(read(kubeconfigOf({ server, client: 'expired-client' })))).toMatch(/^certificate-expired: /);
     expect(await told(read(kubeconfigOf({ server })))).toMatch(/^permission: .* these credentials/);
   });
 });
@@ -221,12 +211,7 @@ describe('a server that does not answer', () => {
   });
 
   it.each([
-    [
-      'speaks no TLS',
-      'HTTP/1.1 400 Bad Request\r\n\r\n',
-      'https',
-      /^certificate: .* does not speak TLS as expected$/,
-    ],
+    ['speaks no TLS', 'HTTP/1.1 400 Bad Request\r\n\r\n', 'https', /^certificate: .* does not speak TLS as expected$/],
     ['speaks no HTTP', 'SSH-2.0-OpenSSH_9.6\r\n', 'http', /^parse: .* sent a response that is not HTTP$/],
   ])('%s', async (_, words, scheme, expected) => {
     const port = await listen(createServer((socket) => void socket.once('data', () => socket.end(words))));

@@ -56,9 +56,7 @@ users:
 
 describe('a new file', () => {
   it('is what Talos writes, and can be read again', () => {
-    expect(parse(merged(null))).toEqual(
-      parse(kubeconfigOf({ server, client: null, authority: null, token: secret })),
-    );
+    expect(parse(merged(null))).toEqual(parse(kubeconfigOf({ server, client: null, authority: null, token: secret })));
     expect(openOffer(merged(null)).offered).toEqual(offer.offered);
   });
 

@@ -91,14 +91,8 @@ describe('a kubeconfig', () => {
     ['has a server URL without https', kubeconfigOf({ server: `file:///${secret}` })],
     ['has a server URL without https', kubeconfigOf({ server: secret })],
     ['has a password in its server URL', kubeconfigOf({ server: `https://u:${secret}@127.0.0.1` })],
-    [
-      'has a server without TLS, to which no credentials are sent',
-      kubeconfigOf({ server: 'http://192.0.2.1:8080' }),
-    ],
-    [
-      'has a server without TLS, to which no credentials are sent',
-      kubeconfigOf({ server: 'http://localhost:8080' }),
-    ],
+    ['has a server without TLS, to which no credentials are sent', kubeconfigOf({ server: 'http://192.0.2.1:8080' })],
+    ['has a server without TLS, to which no credentials are sent', kubeconfigOf({ server: 'http://localhost:8080' })],
   ])('%s: says so, and quotes nothing of it', async (expected, text) => {
     const { kind, message, hint, cause } = await failure(text);
     expect({ kind, message, cause }).toEqual({

@@ -28,8 +28,7 @@ export const healthy: Answer = (request, response) => {
 
 /** Answers the nodes this way, and all else well. */
 export function nodesAre(answer: Answer): Answer {
-  return (request, response) =>
-    (request.url?.startsWith('/api/v1/nodes') ? answer : healthy)(request, response);
+  return (request, response) => (request.url?.startsWith('/api/v1/nodes') ? answer : healthy)(request, response);
 }
 
 const never = new AbortController().signal;

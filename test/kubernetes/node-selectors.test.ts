@@ -20,11 +20,7 @@ it.each([
   ['a selector of all nodes', { nodeSelector: { size: '4' } }, 2],
   ['an affinity to two nodes', required(onHost('a'), onHost('b')), 1],
   ['both', { nodeSelector: { host: 'a' }, ...required(onHost('a'), onHost('b')) }, 0],
-  [
-    'an affinity by name',
-    required({ matchFields: [{ key: 'metadata.name', operator: 'In', values: ['a'] }] }),
-    0,
-  ],
+  ['an affinity by name', required({ matchFields: [{ key: 'metadata.name', operator: 'In', values: ['a'] }] }), 0],
   ['a comparison', required({ matchExpressions: [{ key: 'size', operator: 'Gt', values: ['2'] }] }), 2],
 ])('counts the nodes that can take a pod with %s', (_, spec, count) => {
   const pod = podSchema.parse({

@@ -30,14 +30,7 @@ interface PodParts {
 }
 
 export function podObject(parts: PodParts): object {
-  const {
-    name,
-    node = 'ryzen',
-    kind = 'ReplicaSet',
-    annotations,
-    labels = { app: 'web' },
-    tolerations,
-  } = parts;
+  const { name, node = 'ryzen', kind = 'ReplicaSet', annotations, labels = { app: 'web' }, tolerations } = parts;
   return {
     metadata: {
       namespace: 'default',

@@ -24,16 +24,14 @@ async function open(answer: Answer) {
     client: null,
     token: 'secret-token',
   });
-  const storage = (signal = new AbortController().signal) =>
-    readStorage(kubeconfig, { signal, timeoutMs: 15_000 });
+  const storage = (signal = new AbortController().signal) => readStorage(kubeconfig, { signal, timeoutMs: 15_000 });
   return { kubeconfig, requests, storage };
 }
 
 /** All three systems, with another answer for one path. */
 function except(path: string, answer: Answer): Answer {
   const rest = serveObjects(all);
-  return (request, response) =>
-    (request.url?.split('?')[0]?.endsWith(path) ? answer : rest)(request, response);
+  return (request, response) => (request.url?.split('?')[0]?.endsWith(path) ? answer : rest)(request, response);
 }
 
 const refuse =

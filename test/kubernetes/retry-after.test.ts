@@ -10,10 +10,7 @@ const limits = { signal: new AbortController().signal, timeoutMs: 60_000 };
 async function busyServer(times: number, code: number, retryAfter: string) {
   const { port, requests } = await openApiServer((_, response) => {
     if (requests.length > times) json(response, { items: [] });
-    else
-      response
-        .writeHead(code, { 'retry-after': retryAfter })
-        .end('Too many requests, please try again later.');
+    else response.writeHead(code, { 'retry-after': retryAfter }).end('Too many requests, please try again later.');
   });
   return { requests, kubeconfig: kubeconfigOf({ server: `https://127.0.0.1:${port}` }) };
 }
@@ -55,11 +52,6 @@ it.each([
     response.setHeader('retry-after', '10');
     json(response, { message: 'not now', details: { causes: [{ reason, message }] } }, code);
   });
-  const left = await evictPods(
-    kubeconfigOf({ server: `https://127.0.0.1:${port}` }),
-    'ryzen',
-    limits,
-    () => {},
-  );
+  const left = await evictPods(kubeconfigOf({ server: `https://127.0.0.1:${port}` }), 'ryzen', limits, () => {});
   expect([left, requests.length]).toEqual([[{ pod: 'default/web', refusal: message }], 2]);
 });

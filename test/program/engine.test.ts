@@ -68,9 +68,7 @@ async function readOnce(scenario: Scenario, showsHealth = false) {
 
 it('has read the cluster for --once after 5 s, though two of four machines have no power', async () => {
   const scenario = fleetScenario(4, now);
-  const faults = [1, 3].map(
-    (at) => ({ name: 'node-blackholed', node: scenario.nodes[at]?.address ?? '' }) as const,
-  );
+  const faults = [1, 3].map((at) => ({ name: 'node-blackholed', node: scenario.nodes[at]?.address ?? '' }) as const);
   const { tookMs, read } = await readOnce({ ...scenario, faults });
   expect(tookMs).toBeLessThanOrEqual(5000);
   const silent = read.filter(({ contact }) => contact.failures >= 2);
@@ -78,15 +76,10 @@ it('has read the cluster for --once after 5 s, though two of four machines have 
 });
 
 it('asks the workers of a large cluster less for a snapshot, and knows the same of them', async () => {
-  const [brief, whole] = [
-    await readOnce(fleetScenario(110, now), true),
-    await readOnce(fleetScenario(110, now)),
-  ];
+  const [brief, whole] = [await readOnce(fleetScenario(110, now), true), await readOnce(fleetScenario(110, now))];
   const known = ({ read }: typeof brief) =>
     read.map(({ facts }) =>
-      [facts.machineType, facts.identity, facts.etcdMemberId, facts.hostname].map((one) =>
-        lastValue<unknown>(one),
-      ),
+      [facts.machineType, facts.identity, facts.etcdMemberId, facts.hostname].map((one) => lastValue<unknown>(one)),
     );
   const asked = ({ calls }: typeof brief, type: string) =>
     calls.filter(({ text }) => text.includes(type)).flatMap(({ text }) => text.split(',')).length;

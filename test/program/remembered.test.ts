@@ -31,8 +31,7 @@ const view = { sort: { column: 'health', reversed: true }, filter: 'ryzen' };
 const nothing = { nodes: {}, view: {} };
 
 /** As when the live view of this cluster ends. */
-const write = (names: ReturnType<typeof namesOf>) =>
-  writeRemembered(folder, settings, { names, before: {}, view });
+const write = (names: ReturnType<typeof namesOf>) => writeRemembered(folder, settings, { names, before: {}, view });
 
 const fileIn = (): string => path.join(folder, 'names', readdirSync(path.join(folder, 'names'))[0] ?? '');
 
@@ -61,10 +60,7 @@ describe('names from the last time', () => {
     ['null', 'null'],
     ['another form', '{"at":1,"nodes":{}}'],
     ['a time to come', '{"at":99999999999999,"nodes":[["10.0.0.1","ryzen","worker"]]}'],
-    [
-      'odd entries',
-      '{"at":1,"nodes":[null,[],["a"],["a","b","king"],["a",1,"worker"],["a","\\u0007","worker"]]}',
-    ],
+    ['odd entries', '{"at":1,"nodes":[null,[],["a"],["a","b","king"],["a",1,"worker"],["a","\\u0007","worker"]]}'],
     ['much too much', `{"at":1,"nodes":[["a","${'b'.repeat(300_000)}","worker"]]}`],
   ])('are none in a file with %s', async (_, text) => {
     await write(namesOf(named('10.0.0.1', 'ryzen')));

@@ -63,9 +63,7 @@ describe('a command in advice', () => {
     const named = "--talosconfig /c/t --context 'my lab' --endpoints 10.0.0.9";
     expect(talosctlLine('health')).toBe(`talosctl health ${named}`);
     expect(talosTuiLine('doctor')).toBe(`talos-tui doctor ${named} --config /etc/tui.json`);
-    expect(talosTuiLine('trust', '--folder')).toBe(
-      `talos-tui trust ${named} --config /etc/tui.json --folder`,
-    );
+    expect(talosTuiLine('trust', '--folder')).toBe(`talos-tui trust ${named} --config /etc/tui.json --folder`);
   });
 });
 
@@ -164,9 +162,7 @@ describe('with a jump host', () => {
     open({ ...sent, jump: { ...sent.jump, sentFrom: '/c/t' } });
     expect(talosctlLine('config', 'node', 'a')).toBe('talosctl config node a --talosconfig /c/t');
     open({ talosconfig: '/there/t', jump: { mode: 'remote', ssh: ['bastion'] } });
-    expect(talosctlLine('config', 'node', 'a')).toBe(
-      "ssh bastion 'talosctl config node a --talosconfig /there/t'",
-    );
+    expect(talosctlLine('config', 'node', 'a')).toBe("ssh bastion 'talosctl config node a --talosconfig /there/t'");
     expect(talosTuiLine('etcd')).toBe('talos-tui etcd');
   });
 

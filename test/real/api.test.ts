@@ -53,10 +53,7 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
       for (const name of ['old.example.com', 'kept']) await addNode(cluster, name);
       await deleteNode(cluster.kubeconfig, 'old.example.com', unhurried);
       await deleteNode(cluster.kubeconfig, 'old.example.com', unhurried);
-      expect([await nodeNamed('old.example.com'), await nodeNamed('kept')]).toEqual([
-        undefined,
-        expect.anything(),
-      ]);
+      expect([await nodeNamed('old.example.com'), await nodeNamed('kept')]).toEqual([undefined, expect.anything()]);
       const { kind } = await failureOf(cordonNode(cluster.kubeconfig, 'old.example.com', true, unhurried));
       expect(kind).toBe('unimplemented');
     });
@@ -65,8 +62,7 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
   describe('a list that is longer than a page', () => {
     const names = Array.from({ length: 260 }, (_, index) => `pod-${String(index).padStart(3, '0')}`);
     const list = { ...podsList, path: podsPath('many') };
-    const create = (name: string) =>
-      cluster.must('POST', list.path, { metadata: { name }, spec: podSpec('full') });
+    const create = (name: string) => cluster.must('POST', list.path, { metadata: { name }, spec: podSpec('full') });
 
     beforeAll(async () => {
       await addNamespace(cluster, 'many');
@@ -108,9 +104,7 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
     await addNode(cluster, 'patient');
     const rejected = async () => {
       const metrics = await withApi(cluster.kubeconfig, unhurried, (api) => api.text('/metrics', 'metrics'));
-      return Number(
-        /^apiserver_flowcontrol_rejected_requests_total\{.*one-seat.*\} (\d+)/m.exec(metrics ?? '')?.[1],
-      );
+      return Number(/^apiserver_flowcontrol_rejected_requests_total\{.*one-seat.*\} (\d+)/m.exec(metrics ?? '')?.[1]);
     };
     const before = await rejected();
     const cordoning = cordonNode(realKubeconfig(access), 'patient', true, unhurried);

@@ -132,11 +132,7 @@ const cases: readonly (readonly [string, 'held' | 'evicted', Case])[] = [
   ['a budget without a selector', 'evicted', { budgets: [{ minAvailable: 1 }], healthy: 0 }],
   ['a budget for other pods', 'evicted', { budgets: [{ ...one, selector: without('app') }], healthy: 0 }],
   ['an empty selector', 'held', { budgets: [{ ...one, selector: {} }], healthy: 1 }],
-  [
-    'no labels, an empty selector',
-    'held',
-    { pod: { metadata: {} }, budgets: [{ ...one, selector: {} }], healthy: 1 },
-  ],
+  ['no labels, an empty selector', 'held', { pod: { metadata: {} }, budgets: [{ ...one, selector: {} }], healthy: 1 }],
   [
     'no labels, DoesNotExist',
     'held',
@@ -155,11 +151,7 @@ const cases: readonly (readonly [string, 'held' | 'evicted', Case])[] = [
     'held',
     { pod: notReady, budgets: [{ selector, minAvailable: 0 }], healthy: 0 },
   ],
-  [
-    'maxUnavailable for a pod without a controller',
-    'held',
-    { budgets: [{ selector, maxUnavailable: 1 }], healthy: 1 },
-  ],
+  ['maxUnavailable for a pod without a controller', 'held', { budgets: [{ selector, maxUnavailable: 1 }], healthy: 1 }],
 ];
 
 describe.skipIf(lacksKubernetes)('with a real API server and real disruption budgets', () => {
@@ -198,9 +190,7 @@ describe.skipIf(lacksKubernetes)('with a real API server and real disruption bud
     await cordonNode(cluster.kubeconfig, place, true, unhurried);
     const { said, ended } = startDrain(place);
 
-    await expect
-      .poll(() => said.at(-1))
-      .toMatch(/^2 pods left: .* The disruption budget web needs 1 healthy/);
+    await expect.poll(() => said.at(-1)).toMatch(/^2 pods left: .* The disruption budget web needs 1 healthy/);
     await stopTerminatingPods(cluster, place);
     await expect.poll(() => said.at(-1)).toMatch(/^1 pod left: .* The disruption budget web needs 1 healthy/);
 

@@ -76,11 +76,7 @@ const refusals = (kubeconfig: string) =>
 /** The sizes of the pages of a list with three Nodes. */
 async function pages(kubeconfig: string): Promise<readonly unknown[]> {
   const { body: first } = await ask(kubeconfig, 'GET', '/api/v1/nodes?limit=2');
-  const { body: last } = await ask(
-    kubeconfig,
-    'GET',
-    `/api/v1/nodes?limit=2&continue=${first.metadata.continue}`,
-  );
+  const { body: last } = await ask(kubeconfig, 'GET', `/api/v1/nodes?limit=2&continue=${first.metadata.continue}`);
   return [first.items.length, last.items.length, last.metadata.continue];
 }
 

@@ -30,8 +30,7 @@ describe.skipIf(lacksEtcd)('the reader of snapshots, with a live etcd', () => {
     empty = await save();
     await put('/registry/minions/ryzen', '{}');
     // Values of up to five pages, so that the tree has branches and overflow pages.
-    for (let index = 0; index < 20; index++)
-      await put(`/registry/secrets/${index}`, 'x'.repeat(1 + index * 1000));
+    for (let index = 0; index < 20; index++) await put(`/registry/secrets/${index}`, 'x'.repeat(1 + index * 1000));
   });
   afterAll(() => etcd?.stop());
 

@@ -30,8 +30,8 @@ const ownedBy = (kind: string) => ({
 });
 const podNames = async () => (await podsOn(cluster, name)).map(({ metadata }) => metadata.name);
 const isCordoned = async () =>
-  (await cluster.must<{ spec: { unschedulable?: boolean } }>('GET', `/api/v1/nodes/${name}`)).spec
-    .unschedulable === true;
+  (await cluster.must<{ spec: { unschedulable?: boolean } }>('GET', `/api/v1/nodes/${name}`)).spec.unschedulable ===
+  true;
 
 /** Checks and confirms an upgrade of the node, and starts the drain of the run. A kubelet stops the evicted pods. */
 async function startDrain(command = byTalosctl) {
@@ -41,13 +41,7 @@ async function startDrain(command = byTalosctl) {
   const { address } = node;
   const found = foundAt(address);
   let state: RunState = { ...begin(runPlan({ nodes: [node] })).state, phase: 'checking' };
-  const asked = withDrainFirst(
-    state,
-    'upgrade',
-    { ...found, command: { ...found.command, command } },
-    report,
-    name,
-  );
+  const asked = withDrainFirst(state, 'upgrade', { ...found, command: { ...found.command, command } }, report, name);
   ({ state } = advance(state, { type: 'checked', address, ticket: state.ticket, blocked: [], found: asked }));
   ({ state } = advance(state, { type: 'confirmed', address, ticket: state.ticket, typed: name }));
 
@@ -109,10 +103,7 @@ describe.skipIf(lacksKubernetes)('the drain of a node with storage', () => {
   afterEach(async () => {
     await cordonNode(cluster.kubeconfig, name, false, unhurried);
     for (const { metadata } of await podsOn(cluster, name)) {
-      await cluster.request(
-        'DELETE',
-        `${podsPath(metadata.namespace)}/${metadata.name}?gracePeriodSeconds=0`,
-      );
+      await cluster.request('DELETE', `${podsPath(metadata.namespace)}/${metadata.name}?gracePeriodSeconds=0`);
     }
   });
 
@@ -147,11 +138,7 @@ describe.skipIf(lacksKubernetes)('the drain of a node with storage', () => {
     await says('media/stuck');
     skipMinutes(2);
     const warning = 'gave up waiting for volumes to detach after 2 min: media/stuck';
-    expect([await ended, warnings, audit.at(-1)]).toEqual([
-      null,
-      [warning],
-      `drain intel: continued: ${warning}`,
-    ]);
+    expect([await ended, warnings, audit.at(-1)]).toEqual([null, [warning], `drain intel: continued: ${warning}`]);
     await detachVolume(cluster, 'stuck');
   });
 
@@ -275,17 +262,17 @@ describe.skipIf(lacksKubernetes)('the drain of a node with storage', () => {
       metadata: { name: 'plugin' },
       spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: podSpec('') } },
     });
-    expect(
-      await listWorkloads(cluster.kubeconfig, name, ['shop/owner', 'shop/plugin', 'shop/old'], unhurried),
-    ).toEqual({
-      workloads: [
-        {
-          ...{ kind: 'DaemonSet pod', id: 'shop/owner', name: 'shop/agent-1', restarts: 6 },
-          ...{ problem: 'CrashLoopBackOff, exit code 3', failure: 'backing off' },
-        },
-        { kind: 'static pod', id: 'shop/proxy', name: `shop/proxy-${name}`, problem: null, restarts: 0 },
-      ],
-      deletedDaemonSets: ['shop/old'],
-    });
+    expect(await listWorkloads(cluster.kubeconfig, name, ['shop/owner', 'shop/plugin', 'shop/old'], unhurried)).toEqual(
+      {
+        workloads: [
+          {
+            ...{ kind: 'DaemonSet pod', id: 'shop/owner', name: 'shop/agent-1', restarts: 6 },
+            ...{ problem: 'CrashLoopBackOff, exit code 3', failure: 'backing off' },
+          },
+          { kind: 'static pod', id: 'shop/proxy', name: `shop/proxy-${name}`, problem: null, restarts: 0 },
+        ],
+        deletedDaemonSets: ['shop/old'],
+      },
+    );
   });
 });

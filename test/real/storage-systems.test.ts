@@ -33,8 +33,7 @@ describe.skipIf(lacksKubernetes)('storage systems on a real API server', () => {
     await addNode(real, 'ryzen');
     const nodes = ['ryzen'];
     const objects = [...cephCluster({ osds: nodes, monitors: nodes }), ...postgresCluster({ nodes })];
-    for (const name of ['rook-ceph', 'data'])
-      await real.must('POST', '/api/v1/namespaces', { metadata: { name } });
+    for (const name of ['rook-ceph', 'data']) await real.must('POST', '/api/v1/namespaces', { metadata: { name } });
     for (const object of objects) {
       const { apiVersion, kind, metadata } = object;
       const namespace = String(metadata.namespace);

@@ -33,8 +33,5 @@ describe('the executable, without Node', () => {
   });
 
   it('upgrades three nodes, killed with kill -9 on the way', () =>
-    endsWell([
-      working('install', 'intel', 'talos-tui'),
-      working('reboot', 'm1mac', 'talos-tui', 'supervisor'),
-    ]));
+    endsWell([working('install', 'intel', 'talos-tui'), working('reboot', 'm1mac', 'talos-tui', 'supervisor')]));
 });

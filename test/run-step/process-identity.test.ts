@@ -3,13 +3,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { describe, expect, it } from 'vitest';
-import {
-  askPs,
-  presenceOf,
-  processIdentityOf,
-  readPs,
-  toIdentity,
-} from '../../source/run-step/process-identity.ts';
+import { askPs, presenceOf, processIdentityOf, readPs, toIdentity } from '../../source/run-step/process-identity.ts';
 
 describe('a process', () => {
   it('is told from another one by when it started, and where it runs', () => {

@@ -32,8 +32,7 @@ describe('a step', () => {
     await startStep(lab.folder, lab.command);
     const { begun, stdout, stderr, child, supervisor, complaints } = stepFiles(lab.folder);
     expect(modeOf(lab.folder)).toBe(0o700);
-    for (const file of [begun, stdout, stderr, child, supervisor, complaints])
-      expect(modeOf(file)).toBe(0o600);
+    for (const file of [begun, stdout, stderr, child, supervisor, complaints]) expect(modeOf(file)).toBe(0o600);
     lab.letGo();
     await lab.untilState('ended');
     expect(modeOf(stepFiles(lab.folder).exit)).toBe(0o600);
@@ -69,15 +68,7 @@ describe('a step', () => {
     ['TypeError: x is not a function', /^TypeError: x is not a function$/],
   ])('says why its supervisor cannot run: %s', async (error, reason) => {
     const program = path.join(lab.root, 'node');
-    const printed = [
-      'node:internal/modules:1',
-      '  throw err;',
-      '',
-      error,
-      '    at x',
-      '',
-      'Node.js v26.10.0',
-    ];
+    const printed = ['node:internal/modules:1', '  throw err;', '', error, '    at x', '', 'Node.js v26.10.0'];
     writeFileSync(program, `#!/bin/sh\ncat >&2 <<'END'\n${printed.join('\n')}\nEND\nexit 1\n`, {
       mode: 0o755,
     });

@@ -43,12 +43,13 @@ describe.each(['v1.13.3', 'v1.14.0-rc.1'])('as talosctl %s and its Talos', (vers
     }
   });
 
-  it.each(
-    recordings.filter(({ argv }) => argv[0] === 'get').map((one) => [one.argv.join(' '), one] as const),
-  )('%s has the same form', async (command, recording) => {
-    const { stdout, exitCode } = await recordedBench(version).run(command);
-    expect(exitCode).toBe(0);
-    if (command.endsWith('json')) expect(shapeOf(stdout)).toEqual(shapeOf(recording.stdout));
-    else expect(stdout.split('\n')).toEqual(expect.arrayContaining(recording.stdout.split('\n')));
-  });
+  it.each(recordings.filter(({ argv }) => argv[0] === 'get').map((one) => [one.argv.join(' '), one] as const))(
+    '%s has the same form',
+    async (command, recording) => {
+      const { stdout, exitCode } = await recordedBench(version).run(command);
+      expect(exitCode).toBe(0);
+      if (command.endsWith('json')) expect(shapeOf(stdout)).toEqual(shapeOf(recording.stdout));
+      else expect(stdout.split('\n')).toEqual(expect.arrayContaining(recording.stdout.split('\n')));
+    },
+  );
 });

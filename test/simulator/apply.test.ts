@@ -51,9 +51,7 @@ describe('a configuration on a node', () => {
     expect(await values()).toEqual(['262144', '111']);
     const [disk, active] = await kept();
     expect(disk?.metadata.id).toBe('persistent');
-    expect(Date.parse(active?.metadata.updated ?? '')).toBeGreaterThan(
-      Date.parse(disk?.metadata.updated ?? ''),
-    );
+    expect(Date.parse(active?.metadata.updated ?? '')).toBeGreaterThan(Date.parse(disk?.metadata.updated ?? ''));
     pass(89);
     expect(await values()).toEqual(['262144', '111']);
     pass(1);
@@ -110,15 +108,10 @@ describe('a configuration on a node', () => {
 
   it('reboots the node where it must, and is refused where it may not', async () => {
     const { applied, pass, files, specs } = opened();
-    files.set(
-      'env.yaml',
-      (files.get('own.yaml') ?? '').replace(/^cluster:/m, '    env:\n        A: b\ncluster:'),
-    );
+    files.set('env.yaml', (files.get('own.yaml') ?? '').replace(/^cluster:/m, '    env:\n        A: b\ncluster:'));
     for (const mode of ['try', 'no-reboot']) {
       const refusal = await applied('env.yaml', `--mode ${mode}`);
-      expect(refusal).toContain(
-        "this config change can't be applied in immediate mode\ndiff:\n--- a\n+++ b\n",
-      );
+      expect(refusal).toContain("this config change can't be applied in immediate mode\ndiff:\n--- a\n+++ b\n");
       expect(refusal).toContain('+    env:\n+        A: b\n');
       // What takes effect at once is no part of it.
       expect(refusal).not.toContain('kubelet');

@@ -35,8 +35,6 @@ describe('the command line of the simulated talosctl', () => {
 
   it('prints tables of resources with their own columns', async () => {
     const { stdout } = await simulate('get extensions -n 192.168.1.101');
-    expect(stdout.split('\n')[1]).toMatch(
-      /^192\.168\.1\.101 +runtime +ExtensionStatus +0 +1 +amd-ucode +20251125$/,
-    );
+    expect(stdout.split('\n')[1]).toMatch(/^192\.168\.1\.101 +runtime +ExtensionStatus +0 +1 +amd-ucode +20251125$/);
   });
 });

@@ -21,40 +21,32 @@ interface Document {
 /** The names of the fields, without those that only some devices have. */
 function shapeOf({ metadata, spec }: Document): readonly string[] {
   const optional = ['driver', 'bootSpeedMhz', 'status', 'product', 'speedMbit', 'rotational'];
-  return [...Object.keys(metadata), ...Object.keys(spec)]
-    .filter((name) => !optional.includes(name))
-    .toSorted();
+  return [...Object.keys(metadata), ...Object.keys(spec)].filter((name) => !optional.includes(name)).toSorted();
 }
 
-describe.each(['v1.13.3', 'v1.14.0-rc.1'])(
-  'machines without a configuration, as talosctl %s sees them',
-  (version) => {
-    const recordings = readRecordings(version, 'maintenance');
-    const ofJson = recordings.filter(({ argv, exitCode }) => argv.includes('json') && exitCode === 0);
-    const others = recordings.filter((recording) => !ofJson.includes(recording));
+describe.each(['v1.13.3', 'v1.14.0-rc.1'])('machines without a configuration, as talosctl %s sees them', (version) => {
+  const recordings = readRecordings(version, 'maintenance');
+  const ofJson = recordings.filter(({ argv, exitCode }) => argv.includes('json') && exitCode === 0);
+  const others = recordings.filter((recording) => !ofJson.includes(recording));
 
-    it.each(others.map((recording) => [recording.argv.join(' '), recording] as const))(
-      '%s',
-      async (_, recording) => {
-        const { exitCode, stdout, stderr } = await simulated(recording, version);
-        expect({ exitCode, stdout: masked(stdout), stderr: masked(stderr) }).toEqual({
-          exitCode: recording.exitCode,
-          stdout: masked(recording.stdout),
-          stderr: masked(recording.stderr),
-        });
-      },
-    );
+  it.each(others.map((recording) => [recording.argv.join(' '), recording] as const))('%s', async (_, recording) => {
+    const { exitCode, stdout, stderr } = await simulated(recording, version);
+    expect({ exitCode, stdout: masked(stdout), stderr: masked(stderr) }).toEqual({
+      exitCode: recording.exitCode,
+      stdout: masked(recording.stdout),
+      stderr: masked(recording.stderr),
+    });
+  });
 
-    it.each(ofJson.map((recording) => [recording.argv.join(' '), recording] as const))(
-      '%s: the same fields',
-      async (_, recording) => {
-        const { exitCode, stdout, stderr } = await simulated(recording, version);
-        expect([exitCode, stderr]).toEqual([0, recording.stderr]);
-        const shapes = documents<Document>(stdout).map(shapeOf);
-        const recorded = new Set(documents<Document>(recording.stdout).map((one) => shapeOf(one).join()));
-        expect(shapes.length).toBeGreaterThan(0);
-        expect(shapes.filter((shape) => recorded.has(shape.join())).length).toBeGreaterThan(0);
-      },
-    );
-  },
-);
+  it.each(ofJson.map((recording) => [recording.argv.join(' '), recording] as const))(
+    '%s: the same fields',
+    async (_, recording) => {
+      const { exitCode, stdout, stderr } = await simulated(recording, version);
+      expect([exitCode, stderr]).toEqual([0, recording.stderr]);
+      const shapes = documents<Document>(stdout).map(shapeOf);
+      const recorded = new Set(documents<Document>(recording.stdout).map((one) => shapeOf(one).join()));
+      expect(shapes.length).toBeGreaterThan(0);
+      expect(shapes.filter((shape) => recorded.has(shape.join())).length).toBeGreaterThan(0);
+    },
+  );
+});

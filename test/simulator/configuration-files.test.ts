@@ -11,11 +11,7 @@ import { readDocuments } from '../../source/talosctl/parse/configuration-documen
 import { simulate, start } from '../helpers/simulate.ts';
 
 /** What the folder and the nodes of a practice cluster do not agree on, by host name. */
-async function differences(
-  scenario: Scenario,
-  fileOf: (hostname: string) => string,
-  actions: readonly Action[] = [],
-) {
+async function differences(scenario: Scenario, fileOf: (hostname: string) => string, actions: readonly Action[] = []) {
   const now = start + 600_000;
   const files = configurationFiles(scenario);
   const addresses = scenario.nodes.map(({ address }) => address);
@@ -33,8 +29,7 @@ async function differences(
       kubernetes: node.kubernetesVersion,
       schematic: node.schematic,
     };
-    const drift =
-      'documents' in folder ? nodeDrift(folder.documents, { active, disk }, running, () => null) : null;
+    const drift = 'documents' in folder ? nodeDrift(folder.documents, { active, disk }, running, () => null) : null;
     expect(drift).toMatchObject({ isThisCluster: true, pending: null });
     const said = drift?.differences.map((one) => `${placeText(one)}: ${one.folder} → ${one.node}`);
     return [node.hostname, said ?? []] as const;

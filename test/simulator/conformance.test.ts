@@ -4,8 +4,7 @@ import { readRecordings, recordedScenarios, recordedVersions } from '../helpers/
 import { simulate } from '../helpers/simulate.ts';
 
 /** Streams, which stream-conformance.test.ts looks at, and commands that the practice cluster does not have. */
-const notHere =
-  /^(logs|dmesg|events|read \/proc\/uptime|bootstrap|kubeconfig|support)\b|--watch|^reboot .*--progress/;
+const notHere = /^(logs|dmesg|events|read \/proc\/uptime|bootstrap|kubeconfig|support)\b|--watch|^reboot .*--progress/;
 
 /**
  * What upgrade-conformance.test.ts looks at, for it takes time, bare-conformance.test.ts and generate.test.ts, for there is no
@@ -32,8 +31,7 @@ const ofOtherMachines = [
 
 /** Where the simulator prints something else than the recording, and why. */
 const differences: Readonly<Record<string, string>> = {
-  'v1.13.3/fleet-50/version --json':
-    'the recorder itself failed: its certificate was signed by another authority',
+  'v1.13.3/fleet-50/version --json': 'the recorder itself failed: its certificate was signed by another authority',
   'v1.13.3/actions/service etcd stop':
     'Talos refuses to stop etcd through its API; what was recorded with let everything be stopped',
   ...Object.fromEntries(

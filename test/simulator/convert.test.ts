@@ -46,9 +46,7 @@ it('a practice cluster of Talos 1.14 takes its converted configuration, and make
     ...{ run, signal, publicKeyOf: () => null, isQuick: false },
     talosctlFor: () => talosctl,
   });
-  expect(machines).toEqual(
-    ['ryzen', 'intel', 'm1mac'].map((name) => ({ name, refused: null, unchecked: null })),
-  );
+  expect(machines).toEqual(['ryzen', 'intel', 'm1mac'].map((name) => ({ name, refused: null, unchecked: null })));
   const file = files.find((one) => one.file === 'ryzen.yaml');
   expect(file?.moves.map(({ subsystem }) => subsystem)).toEqual(
     expect.arrayContaining(['sysctls', 'cluster', 'kubernetes-ca', 'service-account']),
@@ -62,9 +60,7 @@ it('a practice cluster of Talos 1.14 takes its converted configuration, and make
     return printed.map(({ metadata: { id }, spec }) => ({ id, spec }));
   };
   const derived = async () => {
-    const all = Object.keys(comparedTypes).map(async (type) =>
-      derivedFrom(type, await get(type), (secret) => secret),
-    );
+    const all = Object.keys(comparedTypes).map(async (type) => derivedFrom(type, await get(type), (secret) => secret));
     return Object.assign({}, ...(await Promise.all(all))) as Readonly<Record<string, string>>;
   };
   const before = await derived();

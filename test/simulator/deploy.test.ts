@@ -40,9 +40,7 @@ describe('a machine that gets its first configuration', () => {
     const asked = `get machinestatus -n ${ryzen} -e ${ryzen}`;
     expect((await run(asked)).stderr).toMatch(unknownAuthority);
     expect((await run(`get disks --insecure -n ${ryzen}`)).stderr).toMatch(certificateRequired);
-    expect((await run(`apply-config --insecure -n ${ryzen} -f ryzen.yaml`)).stderr).toMatch(
-      certificateRequired,
-    );
+    expect((await run(`apply-config --insecure -n ${ryzen} -f ryzen.yaml`)).stderr).toMatch(certificateRequired);
     pass(8);
     expect((await run(asked)).stderr).toMatch(/connection refused/);
     pass(installed);
@@ -83,9 +81,7 @@ describe('bootstrap', () => {
     const { run, pass, stage } = await deployed();
     pass(16);
     expect((await run(`services -n ${ryzen} -e ${ryzen}`)).stdout).toMatch(/ etcd +Waiting /);
-    expect((await run(`bootstrap -n ${ryzen} -e ${ryzen}`)).stderr).toContain(
-      'bootstrap is not available yet',
-    );
+    expect((await run(`bootstrap -n ${ryzen} -e ${ryzen}`)).stderr).toContain('bootstrap is not available yet');
     pass(installed);
     expect((await run(`services -n ${ryzen} -e ${ryzen}`)).stdout).toMatch(/ etcd +Preparing /);
     expect((await run(`etcd members -n ${ryzen} -e ${ryzen}`)).exitCode).toBe(1);
@@ -185,9 +181,7 @@ describe('faults on the way', () => {
     pass(installed);
     expect((await run(`bootstrap -n ${ryzen} -e ${ryzen}`)).stderr).toContain('time is not in sync yet');
     expect((await run(`services -n ${ryzen} -e ${ryzen}`)).stdout).toMatch(/ etcd +Waiting .*time sync/);
-    expect((await run(`get machinestatus -n ${ryzen} -e ${ryzen} -o json`)).stdout).toContain(
-      '"name": "time"',
-    );
+    expect((await run(`get machinestatus -n ${ryzen} -e ${ryzen} -o json`)).stdout).toContain('"name": "time"');
     expect(await run(`bootstrap -n ${intel} -e ${intel}`)).toMatchObject({ exitCode: 0 });
     pass(12);
     expect((await run(`etcd members -n ${intel} -e ${intel}`)).stdout).not.toContain(' ryzen ');

@@ -25,9 +25,7 @@ describe.each([
     const disks = await read('disks');
     const volumes = await read('discoveredvolumes');
     for (const { address, installation } of scenario.nodes) {
-      const disk = disks.find(
-        ({ node, metadata }) => node === address && metadata.id === installation.systemDisk,
-      );
+      const disk = disks.find(({ node, metadata }) => node === address && metadata.id === installation.systemDisk);
       const own = volumes.filter(({ node }) => node === address);
       const used = own.reduce((sum, { spec }) => sum + spec.size, 0);
       expect(own.length).toBeGreaterThan(3);

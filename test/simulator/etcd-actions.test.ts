@@ -94,11 +94,7 @@ describe('etcd remove-member', () => {
   });
 
   it.each([
-    [
-      'an unknown member',
-      '00000000000000aa',
-      'rpc error: code = NotFound desc = etcdserver: member not found',
-    ],
+    ['an unknown member', '00000000000000aa', 'rpc error: code = NotFound desc = etcdserver: member not found'],
     ['what is no id', 'm1mac', 'error parsing member ID: strconv.ParseUint: parsing "m1mac": invalid syntax'],
   ])('refuses %s', async (_, text, words) => {
     const cluster = practised();
@@ -174,17 +170,16 @@ describe('who may change etcd', () => {
   };
   const roles = ['os:admin', 'os:operator', 'os:reader'] as const;
 
-  it.each(
-    Object.entries(commands).flatMap(([command, allowed]) =>
-      roles.map((role) => ({ command, role, allowed })),
-    ),
-  )('$command as $role', async ({ command, role, allowed }) => {
-    const cluster = practised({ ...homelab(start), role });
-    const { exitCode, stderr } = await cluster.run(`${command} -n ${ryzen}`);
-    const isAllowed = allowed.includes(role);
-    expect(exitCode).toBe(isAllowed ? 0 : 1);
-    expect(stderr.includes(notAuthorized)).toBe(!isAllowed);
-  });
+  it.each(Object.entries(commands).flatMap(([command, allowed]) => roles.map((role) => ({ command, role, allowed }))))(
+    '$command as $role',
+    async ({ command, role, allowed }) => {
+      const cluster = practised({ ...homelab(start), role });
+      const { exitCode, stderr } = await cluster.run(`${command} -n ${ryzen}`);
+      const isAllowed = allowed.includes(role);
+      expect(exitCode).toBe(isAllowed ? 0 : 1);
+      expect(stderr.includes(notAuthorized)).toBe(!isAllowed);
+    },
+  );
 
   it('is no worker', async () => {
     const { nodes, ...rest } = homelab(start);
@@ -194,8 +189,6 @@ describe('who may change etcd', () => {
       nodes: nodes.map((node, at) => (at === 2 ? { ...node, ...worker } : node)),
     });
     const { stderr } = await cluster.run(`etcd remove-member ${id.intel} -n ${m1mac}`);
-    expect(stderr).toContain(
-      'code = Unimplemented desc = etcd remove member is only available on control plane nodes',
-    );
+    expect(stderr).toContain('code = Unimplemented desc = etcd remove member is only available on control plane nodes');
   });
 });

@@ -16,8 +16,7 @@ interface Status {
   };
 }
 
-const installer =
-  'factory.talos.dev/metal-installer/ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515';
+const installer = 'factory.talos.dev/metal-installer/ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515';
 
 it('every fault has one sentence for the user', () => {
   expect(Object.keys(faultDescriptions)).toEqual(faultNames);
@@ -36,10 +35,7 @@ describe('a node in trouble', () => {
   });
 
   it('service-failed at run time: a change is counted, and the kubelet is younger after it', async () => {
-    const actions = [
-      on('service-failed', 'ryzen', start + minute),
-      off('service-failed', start + 2 * minute, 'ryzen'),
-    ];
+    const actions = [on('service-failed', 'ryzen', start + minute), off('service-failed', start + 2 * minute, 'ryzen')];
     const lab = { actions, now: start + 3 * minute };
     const status = await simulate('get machinestatus -o json -n 192.168.1.101', lab);
     const [machine] = documents<Status>(status.stdout);
@@ -169,9 +165,7 @@ describe('a talosctl that misbehaves', () => {
 
 describe('at run time', () => {
   const commands = [
-    ...['machinestatus', 'nodestatus', 'etcdmember', 'hostname', 'cpustat'].map(
-      (type) => `get ${type} -o json`,
-    ),
+    ...['machinestatus', 'nodestatus', 'etcdmember', 'hostname', 'cpustat'].map((type) => `get ${type} -o json`),
     ...['etcd status', 'etcd members', 'etcd alarm list', 'service', 'memory', 'version', 'config info'],
     ...['logs kubelet --tail 3', 'logs etcd --tail 3', 'events --tail 2'],
     ...['dnsupstreams', 'linkspecs', 'operatorspecs', 'kubespanpeerstatuses', 'oomactions'].map(
@@ -225,11 +219,7 @@ describe('at run time', () => {
   });
 
   it('one fault ends while another goes on', async () => {
-    const actions = [
-      on('cordoned', 'intel'),
-      on('cordoned', 'm1mac'),
-      off('cordoned', start + minute, 'intel'),
-    ];
+    const actions = [on('cordoned', 'intel'), on('cordoned', 'm1mac'), off('cordoned', start + minute, 'intel')];
     const { stdout } = await simulate(`get nodestatus -o json -n ${all}`, { actions, now: start + minute });
     const cordoned = documents<KubernetesStatus>(stdout).map(({ spec }) => spec.unschedulable);
     expect(cordoned).toEqual([false, false, true]);

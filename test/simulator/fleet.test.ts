@@ -7,9 +7,7 @@ describe('the fleet', () => {
   it('is 3 control planes and 497 workers, each with its own name, address and identity', () => {
     const { nodes, endpoints } = livedInFleet(start);
     expect(nodes).toHaveLength(500);
-    expect(nodes.filter(({ role }) => role === 'controlplane').map(({ address }) => address)).toEqual(
-      endpoints,
-    );
+    expect(nodes.filter(({ role }) => role === 'controlplane').map(({ address }) => address)).toEqual(endpoints);
     for (const key of ['address', 'hostname', 'nodeId'] as const) {
       expect(new Set(nodes.map((node) => node[key])).size).toBe(500);
     }

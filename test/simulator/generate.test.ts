@@ -12,9 +12,7 @@ const generated = join(import.meta.dirname, '..', 'fixtures', 'generated', 'v1.1
 const recordedFile = (name: string) => readFileSync(join(generated, name), 'utf8');
 
 const masked = (text: string) =>
-  text
-    .replaceAll(/FAKE-SECRET-[\w-]+|RkFLRS1TRUNSRVQt[\w+/=]+/g, 'SECRET')
-    .replaceAll(`${process.cwd()}/`, '');
+  text.replaceAll(/FAKE-SECRET-[\w-]+|RkFLRS1TRUNSRVQt[\w+/=]+/g, 'SECRET').replaceAll(`${process.cwd()}/`, '');
 
 /** A folder after `gen secrets`, and what it is run in. */
 async function folder(...commands: readonly string[]) {
@@ -45,8 +43,7 @@ describe('the simulated talosctl', () => {
     'prints what talosctl printed: %s',
     async (command, recording) => {
       // The files of a folder in which this was not run yet, but what comes before it.
-      const isFirst =
-        recording.argv[0] === 'gen' && !command.includes('--force') && !command.startsWith('gen secrets');
+      const isFirst = recording.argv[0] === 'gen' && !command.includes('--force') && !command.startsWith('gen secrets');
       const files = await folder(...(isFirst ? [] : [configuration]));
       for (const [name, text] of [...files]) files.set(name.replace(`${process.cwd()}/`, ''), text);
       const { exitCode, stdout, stderr } = await simulate(command, { files });
@@ -58,23 +55,17 @@ describe('the simulated talosctl', () => {
     },
   );
 
-  it.each(['controlplane.yaml', 'worker.yaml', 'secrets.yaml', 'talosconfig'])(
-    'writes the same %s',
-    async (name) => {
-      const files = await folder(`${configuration} --install-disk /dev/nvme0n1 -o full`);
-      const text = files.get(`full/${name}`) ?? files.get(name) ?? '';
-      const documentsOf = (yaml: string) =>
-        [parseAllDocuments(yaml)].flat().map((one): unknown => one.toJS());
-      expect(documentsOf(masked(text))).toEqual(documentsOf(recordedFile(name)));
-    },
-  );
+  it.each(['controlplane.yaml', 'worker.yaml', 'secrets.yaml', 'talosconfig'])('writes the same %s', async (name) => {
+    const files = await folder(`${configuration} --install-disk /dev/nvme0n1 -o full`);
+    const text = files.get(`full/${name}`) ?? files.get(name) ?? '';
+    const documentsOf = (yaml: string) => [parseAllDocuments(yaml)].flat().map((one): unknown => one.toJS());
+    expect(documentsOf(masked(text))).toEqual(documentsOf(recordedFile(name)));
+  });
 
   it('names a document that it does not know as talosctl does', async () => {
     const text = 'machine: {type: worker}\n---\napiVersion: v1alpha1\nkind: HostnameConfigg\n';
     const { stderr } = await simulate('validate -m metal -c a.yaml', { files: new Map([['a.yaml', text]]) });
-    const [recorded] = readRecordings('v1.13.3', 'validate').filter((one) =>
-      one.stderr.includes('HostnameConfigg'),
-    );
+    const [recorded] = readRecordings('v1.13.3', 'validate').filter((one) => one.stderr.includes('HostnameConfigg'));
     expect(stderr.replace(/line \d+/, '')).toBe(recorded?.stderr.replace(/line \d+/, ''));
   });
 

@@ -31,25 +31,20 @@ describe('the simulated `kubeconfig`', () => {
     expect(cluster.files.size).toBe(0);
   });
 
-  it.each(['1.6.4', '1.9.5'] as const)(
-    'writes a file called - before, as recorded of %s',
-    async (version) => {
-      const cluster = lab(version);
-      const answer = await simulate(`${command} - -n 192.168.1.101`, cluster);
-      const { exitCode, stdout, stderr } = recorded('v1.9.5', 'healthy');
-      expect(answer).toMatchObject({ exitCode, stdout, stderr });
-      expect([...cluster.files]).toEqual([['-', text]]);
-      const again = await simulate(`${command} - -n 192.168.1.101`, cluster);
-      expect(again).toMatchObject({ exitCode: 1, stderr: recorded(`v${version}`, 'role-reader').stderr });
-    },
-  );
+  it.each(['1.6.4', '1.9.5'] as const)('writes a file called - before, as recorded of %s', async (version) => {
+    const cluster = lab(version);
+    const answer = await simulate(`${command} - -n 192.168.1.101`, cluster);
+    const { exitCode, stdout, stderr } = recorded('v1.9.5', 'healthy');
+    expect(answer).toMatchObject({ exitCode, stdout, stderr });
+    expect([...cluster.files]).toEqual([['-', text]]);
+    const again = await simulate(`${command} - -n 192.168.1.101`, cluster);
+    expect(again).toMatchObject({ exitCode: 1, stderr: recorded(`v${version}`, 'role-reader').stderr });
+  });
 
   it('replaces a file with --force only', async () => {
     const cluster = lab('1.9.5', { '/dev/fd/3': '' });
     const path = '/dev/fd/3 -n 192.168.1.101';
-    expect((await simulate(`${command} ${path}`, cluster)).stderr).toContain(
-      'use --force to overwrite: "/dev/fd/3"',
-    );
+    expect((await simulate(`${command} ${path}`, cluster)).stderr).toContain('use --force to overwrite: "/dev/fd/3"');
     expect((await simulate(`${command} --force ${path}`, cluster)).exitCode).toBe(0);
     expect([...cluster.files]).toEqual([['/dev/fd/3', text]]);
   });
@@ -88,9 +83,7 @@ describe('the simulated `kubeconfig`', () => {
 
   it('is not given out by a worker', async () => {
     const { scenario, ...rest } = lab('1.13.3');
-    const nodes = scenario.nodes.map((node, index) =>
-      index === 2 ? { ...node, role: 'worker' as const } : node,
-    );
+    const nodes = scenario.nodes.map((node, index) => (index === 2 ? { ...node, role: 'worker' as const } : node));
     const answer = await simulate(`${command} - -n 192.168.1.103`, {
       ...rest,
       scenario: { ...scenario, nodes },

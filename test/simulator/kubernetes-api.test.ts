@@ -20,8 +20,7 @@ async function open(options: Parameters<typeof createPractice>[0] = {}) {
   onTestFinished(api.stop);
   const path = join(practice.directory, 'kubeconfig');
   const kubeconfig = readFileSync(path, 'utf8');
-  const read = (text = kubeconfig) =>
-    readKubernetes(text, { signal: new AbortController().signal, timeoutMs: 15_000 });
+  const read = (text = kubeconfig) => readKubernetes(text, { signal: new AbortController().signal, timeoutMs: 15_000 });
   return { practice, api, path, kubeconfig, read };
 }
 
@@ -83,9 +82,7 @@ describe('the Kubernetes API of the practice cluster', () => {
     const { practice, read } = await open(faults('budget:intel'));
     const { evictable, blocked } = await read();
     expect(evictable).toEqual({ ryzen: 1, intel: 2, m1mac: 1 });
-    expect(blocked).toEqual([
-      { node: 'intel', pod: 'default/database-intel-0', budget: 'default/database-intel' },
-    ]);
+    expect(blocked).toEqual([{ node: 'intel', pod: 'default/database-intel-0', budget: 'default/database-intel' }]);
     practice.clearFaults();
     expect((await read()).blocked).toEqual([]);
   });

@@ -29,8 +29,7 @@ describe('a living cluster', () => {
     const [restart] = restarts(scenario, start + hour);
     if (!restart) throw new Error('no restart within an hour');
     const { address, service, at } = restart;
-    const ask = (command: string, after: number) =>
-      simulate(`${command} -n ${address}`, { scenario, now: at + after });
+    const ask = (command: string, after: number) => simulate(`${command} -n ${address}`, { scenario, now: at + after });
     const row = async (after: number) =>
       (await ask('service', after)).stdout.split('\n').find((line) => line.includes(` ${service} `));
     expect(await row(-1)).toMatch(/ Running +OK /);
@@ -39,8 +38,7 @@ describe('a living cluster', () => {
     );
     expect(await row(5500)).toMatch(/ Running +\? .* Started task /);
     expect(await row(9000)).toMatch(/ Running +OK +3s ago +Health check successful/);
-    const ready = async (after: number) =>
-      (await ask('get machinestatus', after)).stdout.trim().split(/ +/).slice(-3);
+    const ready = async (after: number) => (await ask('get machinestatus', after)).stdout.trim().split(/ +/).slice(-3);
     const version = async (after: number) => Number((await ready(after))[0]);
     expect((await ready(2000)).slice(1)).toEqual(['running', 'false']);
     expect((await ready(9000)).slice(1)).toEqual(['running', 'true']);
@@ -62,9 +60,7 @@ describe('a living cluster', () => {
       now: at - 1000,
       later,
     });
-    expect(log.stdout).toContain(
-      `[talos] service[${service}](Waiting): Error running Containerd(${service})`,
-    );
+    expect(log.stdout).toContain(`[talos] service[${service}](Waiting): Error running Containerd(${service})`);
   });
 
   it('lets other troubles come first', async () => {

@@ -19,8 +19,7 @@ interface Lab {
   readonly now?: number;
 }
 
-const run = (command: string, lab: Lab = {}) =>
-  simulateOverTime(`${command} -n ${address}`, { scenario, ...lab });
+const run = (command: string, lab: Lab = {}) => simulateOverTime(`${command} -n ${address}`, { scenario, ...lab });
 
 /** As a later process computes it, from what was recorded alone. */
 function stateAfter({ actions, now }: Run, later = 0, of = address): NodeState {
@@ -34,14 +33,10 @@ const ask = (command: string, { actions, now }: Run, later = 0) =>
   simulate(command, { scenario, actions, now: now + later });
 
 /** The phases that talosctl saw begin. */
-const phases = ({ stderr }: Run) =>
-  [...stderr.matchAll(/phase: (\w+) action: START/g)].map((match) => match[1]);
+const phases = ({ stderr }: Run) => [...stderr.matchAll(/phase: (\w+) action: START/g)].map((match) => match[1]);
 
 /** Two seconds later it is off, and switched on. */
-const switchedOn = (
-  { actions, now }: Run,
-  clear: 'powered-off' | 'maintenance' | 'all' = 'powered-off',
-): Run => {
+const switchedOn = ({ actions, now }: Run, clear: 'powered-off' | 'maintenance' | 'all' = 'powered-off'): Run => {
   const at = now + 2 * second;
   const action: Action = { at, clear, node: clear === 'all' ? null : address };
   return { exitCode: 0, stdout: '', stderr: '', now: at, actions: [...actions, action] };
@@ -130,8 +125,7 @@ describe('switching on', () => {
   it('a plug that was pulled, and a practice that began with it', () => {
     const began = { ...scenario, faults: [{ name: 'powered-off' as const, node: address }] };
     const at = start + 60 * second;
-    const later = (now: number) =>
-      worldAt(began, [{ at, clear: 'powered-off', node: null }], now).byName.get(address);
+    const later = (now: number) => worldAt(began, [{ at, clear: 'powered-off', node: null }], now).byName.get(address);
     expect(later(at - 1)?.reachability).toBe('no-route');
     expect(later(at)).toMatchObject({ reachability: 'answers', booting: true, bootedAt: at });
     expect(later(at + 12 * second)?.booting).toBe(false);
@@ -308,10 +302,7 @@ describe('reset', () => {
     const operator = await run('reset', { actions: [on('role-operator')] });
     expect([operator.exitCode, operator.stderr]).toEqual([1, expect.stringContaining('PermissionDenied')]);
     const several = await simulateOverTime(`reset -n ${all}`, { scenario });
-    expect([several.exitCode, several.stderr]).toEqual([
-      1,
-      expect.stringContaining('not supported with multiple'),
-    ]);
+    expect([several.exitCode, several.stderr]).toEqual([1, expect.stringContaining('not supported with multiple')]);
   });
 
   it('--wait=false prints nothing and goes on by itself, also when talosctl is killed', async () => {

@@ -167,20 +167,10 @@ describe('the simulated talosctl as a program', () => {
 
   it('streams what happens until it is asked to end', async () => {
     const cluster = practice();
-    const { child, printed, ended } = start(
-      cluster,
-      'events',
-      '-n',
-      '192.168.1.101,192.168.1.102',
-      '--tail',
-      '1',
-    );
+    const { child, printed, ended } = start(cluster, 'events', '-n', '192.168.1.101,192.168.1.102', '--tail', '1');
     await vi.waitFor(() => expect(printed()).toContain('RUNNING '), waiting);
     cluster.applyFault(parseFault('service-failed:intel'));
-    await vi.waitFor(
-      () => expect(printed()).toContain('kubelet                WAITING: Error running'),
-      waiting,
-    );
+    await vi.waitFor(() => expect(printed()).toContain('kubelet                WAITING: Error running'), waiting);
     cluster.clearFaults();
     await vi.waitFor(
       () => expect(printed()).toMatch(/WAITING: Error running[\s\S]*RUNNING: Health check successful/),
@@ -203,13 +193,9 @@ describe('the simulated talosctl as a program', () => {
       faults: [parseFault('garbage')],
       scenario: { startedAt: Date.now() - 60_000 },
     });
-    const { stdout } = spawnSync(
-      process.execPath,
-      [program, 'logs', 'kubelet', '--tail', '6', '-n', '192.168.1.101'],
-      {
-        env: environmentOf(cluster.environment),
-      },
-    );
+    const { stdout } = spawnSync(process.execPath, [program, 'logs', 'kubelet', '--tail', '6', '-n', '192.168.1.101'], {
+      env: environmentOf(cluster.environment),
+    });
     expect(stdout.includes(Buffer.from([0xff, 0xfe, 0xc3, 0x28]))).toBe(true);
   });
 

@@ -52,9 +52,7 @@ describe('a node that cannot be reached', () => {
   it('fails as an RPC to it alone does', async () => {
     const { exitCode, stdout, stderr } = await simulate('services -n 192.168.1.103', during(on('node-down')));
     expect({ exitCode, stdout }).toEqual({ exitCode: 1, stdout: '' });
-    expect(stderr).toMatch(
-      /^error listing services: 1 error occurred:\n\t\* 192\.168\.1\.103: rpc error.*\n\n\n$/,
-    );
+    expect(stderr).toMatch(/^error listing services: 1 error occurred:\n\t\* 192\.168\.1\.103: rpc error.*\n\n\n$/);
   });
 
   it('fails every call through it as an endpoint, with its own words', async () => {
@@ -90,9 +88,7 @@ describe('the connection of the whole cluster', () => {
     expect(version.stderr).toBe(
       'error getting version: rpc error: code = Unavailable desc = connection error: desc = "error reading server preface: remote error: tls: expired certificate"\n',
     );
-    expect((await simulate('config info', lab)).stdout).toContain(
-      'Certificate expires: 1 day ago (2026-11-22)',
-    );
+    expect((await simulate('config info', lab)).stdout).toContain('Certificate expires: 1 day ago (2026-11-22)');
   });
 
   it('endpoint-dead: one endpoint refuses, and another one still leads to its node', async () => {
@@ -115,8 +111,6 @@ describe('the connection of the whole cluster', () => {
     const base = homelab(start);
     const old = { ...base, nodes: base.nodes.map((node) => ({ ...node, talosVersion: 'v1.9.5' })) };
     const refused = await simulate('etcd status -n 192.168.1.101', { ...lab, scenario: old });
-    expect(refused.stderr).toContain(
-      '192.168.1.101: rpc error: code = PermissionDenied desc = not authorized',
-    );
+    expect(refused.stderr).toContain('192.168.1.101: rpc error: code = PermissionDenied desc = not authorized');
   });
 });

@@ -71,9 +71,7 @@ const comparisons: Readonly<Record<string, (name: string) => Promise<void>>> = {
     const mine = shapes((await ask(`service kubelet -n ${ryzen}`, actions)).replace('EVENTS', ''));
     expect(mine.slice(3, 11)).toEqual([...real.slice(3, 5), ...real.slice(6, 12)]);
     const events = await ask(`events --duration 20s -n ${ryzen}`, actions);
-    expect(events.match(/(RUNNING|WAITING)(?=: )/g)?.join()).toBe(
-      'RUNNING,WAITING,RUNNING,WAITING,RUNNING,WAITING',
-    );
+    expect(events.match(/(RUNNING|WAITING)(?=: )/g)?.join()).toBe('RUNNING,WAITING,RUNNING,WAITING,RUNNING,WAITING');
   },
 
   async 'real-kubelet-image-missing'(name) {
@@ -93,9 +91,7 @@ const comparisons: Readonly<Record<string, (name: string) => Promise<void>>> = {
 
   async 'real-etcd-nospace'(name) {
     const actions = [on('etcd-alarm', m1mac), on('etcd-learner', m1mac)];
-    expect(shapes(await ask(`etcd status -n ${all}`, actions))).toEqual(
-      shapes(recorded(name, 'etcd status').stdout),
-    );
+    expect(shapes(await ask(`etcd status -n ${all}`, actions))).toEqual(shapes(recorded(name, 'etcd status').stdout));
     expect(shapes(await ask(`etcd alarm list -n ${ryzen}`, actions))).toEqual(
       shapes(recorded(name, 'alarm list').stdout),
     );
@@ -115,21 +111,15 @@ const comparisons: Readonly<Record<string, (name: string) => Promise<void>>> = {
 
   // The practice cluster has no firewall. To `etcd status`, members that cannot reach each other look healthy.
   async 'real-firewall-two-members'(name) {
-    expect(shapes(await ask(`etcd status -n ${all}`, []))).toEqual(
-      shapes(recorded(name, 'etcd status').stdout),
-    );
+    expect(shapes(await ask(`etcd status -n ${all}`, []))).toEqual(shapes(recorded(name, 'etcd status').stdout));
   },
 
   async 'real-troubles'(name) {
     const actions = [on('etcd-alarm', intel), on('request-pending'), on('name-servers-down')];
-    expect(shapes(await ask(`etcd status -n ${all}`, actions))).toEqual(
-      shapes(recorded(name, 'etcd status').stdout),
-    );
+    expect(shapes(await ask(`etcd status -n ${all}`, actions))).toEqual(shapes(recorded(name, 'etcd status').stdout));
     for (const type of ['diagnostics', 'dnsupstreams']) {
       const first = (text: string) => shapes(JSON.stringify(specsOf(text)[0]).replace(/csr-\w+/, 'csr'));
-      expect(first(await ask(`get ${type} -o json -n ${ryzen}`, actions))).toEqual(
-        first(recorded(name, type).stdout),
-      );
+      expect(first(await ask(`get ${type} -o json -n ${ryzen}`, actions))).toEqual(first(recorded(name, type).stdout));
     }
   },
 
@@ -165,9 +155,7 @@ const comparisons: Readonly<Record<string, (name: string) => Promise<void>>> = {
           /^(updating| [<>] (?!configured)|---|\+\+\+|@@)/.test(line),
         ),
       );
-    expect(outline(await ask(`${words} -n ${ryzen}`, []))).toEqual(
-      outline(recorded(name, 'upgrade-k8s').stdout),
-    );
+    expect(outline(await ask(`${words} -n ${ryzen}`, []))).toEqual(outline(recorded(name, 'upgrade-k8s').stdout));
   },
 };
 

@@ -69,8 +69,7 @@ describe('the practice cluster without quorum is like real machines', () => {
 
 it('a machine without power is waited for at first, as real ones are', async () => {
   const actions = [{ at: start, fault: 'powered-off' as const, node: '192.168.1.103' }];
-  const ask = (now: number) =>
-    simulate(`service -n ${ryzen},192.168.1.103`, { scenario: practice, actions, now });
+  const ask = (now: number) => simulate(`service -n ${ryzen},192.168.1.103`, { scenario: practice, actions, now });
   const [soon, later] = [await ask(start + 5000), await ask(start + minute)];
   expect(soon.waited).toBeGreaterThan(5000);
   expect(soon.stderr).toContain('dial tcp 192.168.1.103:50000: i/o timeout');
@@ -109,9 +108,7 @@ describe('the practice cluster after a reboot is like real machines', () => {
         .map(([, state]) => state)
         .filter((state, index, all) => state !== all[index - 1]);
     const real = statesOf(recorded('real-healthy', `service ${service}`).stdout);
-    expect(statesOf((await ask(`service ${service}`, start + 40_000)).stdout).slice(0, real.length)).toEqual(
-      real,
-    );
+    expect(statesOf((await ask(`service ${service}`, start + 40_000)).stdout).slice(0, real.length)).toEqual(real);
   });
 });
 

@@ -87,12 +87,7 @@ describe('a drain', () => {
   });
 
   it('leaves a volume behind with volume-never-detaches', () => {
-    const moves = [
-      on(1, 'cordoned', 'm1mac'),
-      evict(2, 'cloud/files-0'),
-      ...drain,
-      evict(20, 'cloud/files-0'),
-    ];
+    const moves = [on(1, 'cordoned', 'm1mac'), evict(2, 'cloud/files-0'), ...drain, evict(20, 'cloud/files-0')];
     expect(at(3600, moves).attachedToRyzen).toBe(0);
     expect(at(3600, [...moves, on(9, 'volume-never-detaches', null)]).attachedToRyzen).toBe(1);
   });

@@ -61,23 +61,20 @@ function expectGarbage(lines: readonly string[], recorded: readonly string[]): v
 }
 
 describe.each(recordedVersions())('the streams of talosctl %s', (version) => {
-  it.each(recordingsOf(version, 'events'))(
-    '$scenario: $command',
-    async ({ scenario, command, recording }) => {
-      const simulated = await simulate(command, recordedLab(version, scenario, recording));
-      const events = (stdout: string) => {
-        const masked = stdout.replaceAll(/\b[0-9a-v]{20}\b/g, 'i'.repeat(20));
-        const [header, ...lines] = masked.split('\n').slice(0, -1);
-        const pairs = lines.flatMap((line, at) =>
-          at % 2 === 0 ? [[line.split(' ')[0] ?? '', `${line}\n${lines[at + 1]}`] as const] : [],
-        );
-        return { header, events: byNode(pairs) };
-      };
-      expect(events(simulated.stdout)).toEqual(events(recording.stdout));
-      expect(errors(simulated)).toBe(errors(recording));
-      if (recording.exitCode !== null) expect(simulated.exitCode).toBe(recording.exitCode);
-    },
-  );
+  it.each(recordingsOf(version, 'events'))('$scenario: $command', async ({ scenario, command, recording }) => {
+    const simulated = await simulate(command, recordedLab(version, scenario, recording));
+    const events = (stdout: string) => {
+      const masked = stdout.replaceAll(/\b[0-9a-v]{20}\b/g, 'i'.repeat(20));
+      const [header, ...lines] = masked.split('\n').slice(0, -1);
+      const pairs = lines.flatMap((line, at) =>
+        at % 2 === 0 ? [[line.split(' ')[0] ?? '', `${line}\n${lines[at + 1]}`] as const] : [],
+      );
+      return { header, events: byNode(pairs) };
+    };
+    expect(events(simulated.stdout)).toEqual(events(recording.stdout));
+    expect(errors(simulated)).toBe(errors(recording));
+    if (recording.exitCode !== null) expect(simulated.exitCode).toBe(recording.exitCode);
+  });
 
   it.each(recordingsOf(version, 'dmesg'))('$scenario: $command', async ({ scenario, command, recording }) => {
     const lab = recordedLab(version, scenario, recording);
@@ -89,10 +86,8 @@ describe.each(recordedVersions())('the streams of talosctl %s', (version) => {
         .replaceAll(/(?<!^)192\.168\.1\.101: /gm, '')
         .split('\n')
         .slice(0, -1);
-    const grammar =
-      /^192\.168\.1\.101: kern: +(info|warning|err): \[\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{1,9}Z\]: \S/;
-    for (const line of [...lines(simulated.stdout), ...lines(recording.stdout)])
-      expect(line).toMatch(grammar);
+    const grammar = /^192\.168\.1\.101: kern: +(info|warning|err): \[\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{1,9}Z\]: \S/;
+    for (const line of [...lines(simulated.stdout), ...lines(recording.stdout)]) expect(line).toMatch(grammar);
     // A healthy machine that is not followed tells all of its 400 messages; only new ones come with `--tail`.
     if (!command.includes('-f')) {
       expect(lines(simulated.stdout)).toHaveLength(lines(recording.stdout).length);
@@ -124,8 +119,7 @@ describe.each(recordedVersions())('the streams of talosctl %s', (version) => {
         continue;
       }
       expect(said[node]).toHaveLength(Number(tail));
-      for (const line of [...(realLines[service] ?? recorded), ...(said[node] ?? [])])
-        expect(line).toMatch(grammar);
+      for (const line of [...(realLines[service] ?? recorded), ...(said[node] ?? [])]) expect(line).toMatch(grammar);
     }
     expect(errors(simulated)).toBe(errors(recording));
     if (recording.exitCode !== null) expect(simulated.exitCode).toBe(recording.exitCode);

@@ -65,10 +65,7 @@ describe('talosctl events', () => {
   });
 
   it('tells of a reboot until the machine goes, and is not subscribed again', async () => {
-    const { stdout, stderr, exitCode } = await stream(
-      `events -n ${all}`,
-      on('rebooting', 'm1mac', start + 1000),
-    );
+    const { stdout, stderr, exitCode } = await stream(`events -n ${all}`, on('rebooting', 'm1mac', start + 1000));
     expect(told(stdout).slice(0, 2)).toEqual([
       'm1mac reboot: START',
       'm1mac REBOOTING: ready: false, unmet conditions: []',
@@ -159,10 +156,7 @@ describe('talosctl events', () => {
       'events --tail many',
       'invalid argument "many" for "--tail" flag: strconv.ParseInt: parsing "many": invalid syntax',
     ],
-    [
-      'events --duration soon',
-      'invalid argument "soon" for "--duration" flag: time: invalid duration "soon"',
-    ],
+    ['events --duration soon', 'invalid argument "soon" for "--duration" flag: time: invalid duration "soon"'],
     ['logs', 'accepts 1 arg(s), received 0'],
   ])('refuses %s', async (command, message) => {
     expect(await simulate(command)).toMatchObject({ exitCode: 1, stdout: '', stderr: `${message}\n` });
@@ -245,8 +239,7 @@ describe('talosctl logs', () => {
     const tail = await simulate('logs kubelet -n 192.168.1.102', { actions, now: start + minute });
     expect(lines(tail.stdout)).toHaveLength(5000);
     expect(
-      (await simulate('logs kubelet -f --tail 0 -n 192.168.1.101', { actions, later: looks(actions, 1) }))
-        .stdout,
+      (await simulate('logs kubelet -f --tail 0 -n 192.168.1.101', { actions, later: looks(actions, 1) })).stdout,
     ).toBe('');
   });
 
@@ -262,9 +255,7 @@ describe('talosctl logs', () => {
     expect(lines).toBeGreaterThan(3000);
     expect(lines).toBeLessThan(41_000);
     expect(cut.stdout.endsWith('\n')).toBe(false);
-    const [other] = (await simulate('logs kubelet --tail 2 -n 192.168.1.101', { actions })).stdout.split(
-      '\n',
-    );
+    const [other] = (await simulate('logs kubelet --tail 2 -n 192.168.1.101', { actions })).stdout.split('\n');
     expect(other).toContain('192.168.1.101: ');
   });
 
@@ -277,9 +268,7 @@ describe('talosctl logs', () => {
       expect(line).toMatch(/^192\.168\.1\.101: \d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{9}Z stderr F [IW]\d{4} /);
     }
     expect((await simulate(`logs -k ${id} --tail 3 -n 192.168.1.102`)).stderr).toContain('not found');
-    expect((await simulate('logs controller-runtime --tail 1 -n 192.168.1.101')).stdout).toContain(
-      'controller',
-    );
+    expect((await simulate('logs controller-runtime --tail 1 -n 192.168.1.101')).stdout).toContain('controller');
   });
 
   it('dmesg: all messages of each node, then what comes; the errors of nodes at the end', async () => {

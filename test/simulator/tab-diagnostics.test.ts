@@ -19,10 +19,7 @@ it('Talos finds the request that nobody approves, on the node that has it', asyn
       id: 'kubelet-csr',
       since: expect.any(Number),
       message: expect.stringContaining('CSR is not approved'),
-      details: [
-        'kubelet API error: remote error: tls: internal error',
-        expect.stringMatching(/^pending CSRs: csr-/),
-      ],
+      details: ['kubelet API error: remote error: tls: internal error', expect.stringMatching(/^pending CSRs: csr-/)],
     },
   ]);
   expect(await diagnosticsOf('192.168.1.102', 'ryzen')).toEqual([]);

@@ -14,13 +14,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
 };
 
 /** What talos-tui reads out of what the practice cluster says of one node. */
-async function read<T>(
-  name: PartName,
-  node: string,
-  scenario: Scenario,
-  after = 0,
-  words: string[] = [],
-): Promise<T> {
+async function read<T>(name: PartName, node: string, scenario: Scenario, after = 0, words: string[] = []): Promise<T> {
   const part = partOf(name);
   if (part.kind !== 'read') throw new Error(`${name} is not read`);
   const { command, parse } = part.reader(words);
@@ -74,11 +68,7 @@ describe.each(Object.entries(scenarios))('in the practice %s', (_, scenario) => 
 
 it('the control planes of the fleet have thousands of connections', async () => {
   const [first] = scenarios.fleet?.nodes ?? [];
-  const all = await read<readonly Connection[]>(
-    'connections',
-    first?.address ?? '',
-    scenarios.fleet as Scenario,
-  );
+  const all = await read<readonly Connection[]>('connections', first?.address ?? '', scenarios.fleet as Scenario);
   expect(all.length).toBeGreaterThan(2500);
 });
 

@@ -31,9 +31,7 @@ describe.each(Object.entries(scenarios))('in the practice %s', (_, scenario) => 
     });
     expect(await read('memoryModules', node, scenario, start)).toHaveLength(2);
     expect(await read('timeStatus', node, scenario, start)).toEqual({ synced: true, syncDisabled: false });
-    const loads = await Promise.all(
-      [0, 60_000].map((after) => read('loadAverage', node, scenario, start + after)),
-    );
+    const loads = await Promise.all([0, 60_000].map((after) => read('loadAverage', node, scenario, start + after)));
     expect(loads[0]).not.toEqual(loads[1]);
   });
 

@@ -39,10 +39,7 @@ describe('a watch', () => {
     const later = [1, 2, 3].map((seconds) => ({ actions: fault, now: start + seconds * 1000 }));
     const { stdout, exitCode } = await simulate(command, { later });
     const told = documents<Watched>(stdout);
-    expect(told.map(({ event, metadata }) => `${event} ${metadata.version}`)).toEqual([
-      'created 1',
-      'updated 2',
-    ]);
+    expect(told.map(({ event, metadata }) => `${event} ${metadata.version}`)).toEqual(['created 1', 'updated 2']);
     expect(told[1]?.spec).toMatchObject({ stage: 'running', status: { ready: false } });
     expect(exitCode).toBe(0);
   });
@@ -90,15 +87,7 @@ describe('every type that is listed', () => {
     // As recorded, an old Talos lists types that it does not have.
     expect(refused.map((type) => type.split('.')[0])).toEqual(
       name === 'old machines'
-        ? [
-            'diagnostics',
-            'discoveredvolumes',
-            'disks',
-            'kernelcmdlines',
-            'systemdisks',
-            'versions',
-            'volumestatuses',
-          ]
+        ? ['diagnostics', 'discoveredvolumes', 'disks', 'kernelcmdlines', 'systemdisks', 'versions', 'volumestatuses']
         : [],
     );
   });

@@ -69,10 +69,7 @@ const masks: readonly (readonly [pattern: RegExp, replacement: string])[] = [
 ];
 
 const masked = (text: string) =>
-  masks.reduce(
-    (so, [pattern, replacement]) => so.replaceAll(pattern, replacement),
-    withoutGuessedEvents(text),
-  );
+  masks.reduce((so, [pattern, replacement]) => so.replaceAll(pattern, replacement), withoutGuessedEvents(text));
 
 function labOf({ version, scenario, fault, talosVersion }: Case, recording: Recording) {
   const { scenario: base } = recordedLab(version, scenario, recording);

@@ -73,15 +73,13 @@ describe('the simulated talosctl as a process of its own', () => {
     const read = actionReader(practice.directory);
     const now = () => worldAt(scenario, read(), Date.now()).byName.get(node);
     expect((await endAfter(words, 'SIGKILL', upgrade)).signal).toBe('SIGKILL');
-    await vi.waitFor(
-      () => expect(now()).toMatchObject({ rebooting: false, booting: false, reachability: 'answers' }),
-      { timeout: 60_000, interval: 20 },
-    );
+    await vi.waitFor(() => expect(now()).toMatchObject({ rebooting: false, booting: false, reachability: 'answers' }), {
+      timeout: 60_000,
+      interval: 20,
+    });
     const state = now();
     const { talosVersion: version } = state?.node ?? {};
-    expect({ version, next: state?.releases.next?.talosVersion, cordoned: state?.cordoned }).toEqual(
-      expected,
-    );
+    expect({ version, next: state?.releases.next?.talosVersion, cordoned: state?.cordoned }).toEqual(expected);
   });
 
   it('collects a support bundle, which holds what a real one does', async () => {

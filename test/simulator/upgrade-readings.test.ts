@@ -70,10 +70,7 @@ describe('the machine configuration', () => {
       scenario: scenario({ talosVersion: 'v1.9.6' }),
     });
     expect(old.stdout.match(/^ {4}id: \w+$/gm)).toEqual(['    id: v1alpha1']);
-    const refused = await simulate(
-      'get machineconfig v1alpha1 -n 192.168.1.101 -o yaml',
-      during(on('role-reader')),
-    );
+    const refused = await simulate('get machineconfig v1alpha1 -n 192.168.1.101 -o yaml', during(on('role-reader')));
     expect(refused).toMatchObject({ exitCode: 1, stdout: '' });
     expect(refused.stderr).toContain('code = PermissionDenied desc = not authorized');
     const none = await simulate('get machineconfig nosuch -n 192.168.1.101');
@@ -114,9 +111,7 @@ describe('faults that an upgrade meets', () => {
       bootedWithUKI: true,
     });
     expect(await spec('get securitystate -n 192.168.1.101', lab)).toMatchObject({ secureBoot: true });
-    expect((await configuration(lab)).spec.machine.install.image).toContain(
-      '/metal-installer-secureboot/b8e8',
-    );
+    expect((await configuration(lab)).spec.machine.install.image).toContain('/metal-installer-secureboot/b8e8');
   });
 
   it('grub: no UKI, a partition BOOT, and kernel arguments of its own', async () => {
@@ -155,8 +150,7 @@ describe('faults that an upgrade meets', () => {
   });
 });
 
-const image =
-  'factory.talos.dev/metal-installer/ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515';
+const image = 'factory.talos.dev/metal-installer/ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515';
 
 describe('image pull', () => {
   const pull = (tag: string, lab: Parameters<typeof simulate>[1] = {}) =>
@@ -265,9 +259,7 @@ describe('health', () => {
     const named = await simulate(`${command} --control-plane-nodes 192.168.1.101,192.168.1.102`, lab);
     expect(named.exitCode).toBe(0);
     expect(named.stderr).not.toContain('discovered nodes');
-    expect((await simulate(`health -n ${all}`)).stderr).toBe(
-      'command "health" is not supported with multiple nodes\n',
-    );
+    expect((await simulate(`health -n ${all}`)).stderr).toBe('command "health" is not supported with multiple nodes\n');
     const gone = await simulate('health -n 192.168.1.103', lab);
     expect(gone).toMatchObject({
       exitCode: 1,
@@ -286,9 +278,7 @@ describe('the aged cluster', () => {
     expect((await simulate('version --client', lab)).stdout).toContain('v1.6.4');
     const { stdout: types } = await simulate(`get machinetype -n ${nodes}`, lab);
     expect(types.match(/controlplane/g)).toHaveLength(3);
-    expect((await simulate(`get kubeletspec -n 192.168.7.11 -o json`, lab)).stdout).toContain(
-      'kubelet:v1.29.1',
-    );
+    expect((await simulate(`get kubeletspec -n 192.168.7.11 -o json`, lab)).stdout).toContain('kubelet:v1.29.1');
   });
 
   it('does not tell what boots it, and runs two schematics and a stock image', async () => {

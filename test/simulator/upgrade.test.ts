@@ -94,14 +94,15 @@ describe('talosctl killed in a step leaves', () => {
     ['reboot', /stopDBus/, { version: 'v1.13.3', next: undefined, cordoned: true }],
     ['boot', /startEverything action: START\n/, { version: 'v1.13.3', next: undefined, cordoned: true }],
   ] as const;
-  it.each(
-    cases.flatMap((one) => (['SIGTERM', 'SIGKILL'] as const).map((signal) => [signal, ...one] as const)),
-  )('%s in the %s', async (signal, _step, endAfter, expected) => {
-    const run = await simulateOverTime(upgrade(m1mac), { scenario, endAfter, signal });
-    expect(run.exitCode).toBe(signal === 'SIGTERM' ? 1 : 137);
-    const { node, releases, cordoned } = left(run);
-    expect({ version: node.talosVersion, next: releases.next?.talosVersion, cordoned }).toEqual(expected);
-  });
+  it.each(cases.flatMap((one) => (['SIGTERM', 'SIGKILL'] as const).map((signal) => [signal, ...one] as const)))(
+    '%s in the %s',
+    async (signal, _step, endAfter, expected) => {
+      const run = await simulateOverTime(upgrade(m1mac), { scenario, endAfter, signal });
+      expect(run.exitCode).toBe(signal === 'SIGTERM' ? 1 : 137);
+      const { node, releases, cordoned } = left(run);
+      expect({ version: node.talosVersion, next: releases.next?.talosVersion, cordoned }).toEqual(expected);
+    },
+  );
 
   it('reboot finishes what was installed, and rollback takes it back', async () => {
     const killed = await simulateOverTime(upgrade(m1mac), { scenario, endAfter: /evicting pod/ });
@@ -290,9 +291,7 @@ describe('what else changes the cluster', () => {
   it('etcd snapshot: writes as many bytes as it says', async () => {
     const files = new Map<string, string>();
     const { stdout } = await simulate(`etcd snapshot /here/it.db -n ${ryzen}`, { files });
-    expect(stdout).toContain(
-      `etcd snapshot saved to "/here/it.db" (${files.get('/here/it.db')?.length} bytes)`,
-    );
+    expect(stdout).toContain(`etcd snapshot saved to "/here/it.db" (${files.get('/here/it.db')?.length} bytes)`);
   });
 
   it('a pulled image is there for an hour', async () => {

@@ -100,8 +100,7 @@ export async function lookClosely(terminal: Terminal): Promise<readonly string[]
   // Also after Ctrl+C: among them is the shell that ends the others.
   process.once('exit', goOn);
   try {
-    if (!(await isQuiet(terminal, count)) || terminal.hasEnded() || !terminal.isAlternateScreen())
-      return null;
+    if (!(await isQuiet(terminal, count)) || terminal.hasEnded() || !terminal.isAlternateScreen()) return null;
     const wide = terminal.wrapped().map((row) => `row ${row + 1} goes on one that is too wide`);
     const held = count();
     const torn = await tornRows(terminal);

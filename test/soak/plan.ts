@@ -66,19 +66,7 @@ const letters = [..."abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPRSTUVWXYZ01234567
 const controls = [...'\x02\x04\x06\x0b\x0c\x1a'];
 
 /** Words that questions ask for, and others. */
-const words = [
-  'ryzen',
-  'intel',
-  'm1mac',
-  'homelab',
-  'y',
-  'etcd',
-  'kube',
-  '日本語',
-  'e\u0301🚀',
-  '12:30',
-  '([',
-];
+const words = ['ryzen', 'intel', 'm1mac', 'homelab', 'y', 'etcd', 'kube', '日本語', 'e\u0301🚀', '12:30', '(['];
 
 const pastes = [
   'kubelet',
@@ -108,8 +96,7 @@ const ways = [
   '/',
 ];
 
-const pause = (chance: Chance): number =>
-  chance.below(4) === 0 ? 200 + chance.below(1500) : chance.below(150);
+const pause = (chance: Chance): number => (chance.below(4) === 0 ? 200 + chance.below(1500) : chance.below(150));
 
 function typed(chance: Chance): string {
   const kind = chance.below(20);
@@ -142,10 +129,7 @@ export function planSession(seed: number): Session {
   const drawn = chance.of(['--demo', '--demo', '--demo', '--demo', '--demo=aged', '--demo=fleet']);
   // Only this practice cluster has that node.
   const demo = command.includes('192.168.1.101') ? '--demo' : drawn;
-  const actions = Array.from(
-    { length: 10 + chance.below(40) },
-    () => [pause(chance), actionOf(chance)] as const,
-  );
+  const actions = Array.from({ length: 10 + chance.below(40) }, () => [pause(chance), actionOf(chance)] as const);
   return {
     args: [...command, ...(isCluster ? [demo, ...faultsOf(chance)] : [])],
     size: chance.of(sizes),

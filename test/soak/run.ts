@@ -62,9 +62,7 @@ async function main(): Promise<void> {
     looks += ended.looks;
   }
   const seconds = Math.round((Date.now() - startedAt) / 1000);
-  console.log(
-    `${sessions - failed} passed, ${failed} failed in ${seconds} s; ${looks} screens were looked at closely`,
-  );
+  console.log(`${sessions - failed} passed, ${failed} failed in ${seconds} s; ${looks} screens were looked at closely`);
   process.exitCode = failed === 0 ? 0 : 1;
 }
 

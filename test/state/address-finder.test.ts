@@ -66,11 +66,7 @@ it('a machine that comes back with another address is followed, and its etcd mem
   odd.listed.set(m1mac, [moved]);
   odd.peers.set(m1mac, moved);
   await pass(60);
-  expect(rows()).toEqual([
-    `${ryzen} ryzen answering`,
-    `${intel} intel answering`,
-    `${moved} m1mac answering`,
-  ]);
+  expect(rows()).toEqual([`${ryzen} ryzen answering`, `${intel} intel answering`, `${moved} m1mac answering`]);
   expect(lab.state().moved).toEqual({ [m1mac]: moved });
   expect(selectEtcd(lab.state())).toMatchObject({ healthyVoters: 3, memberCount: 3 });
   expect(selectClusterVerdict(lab.state()).health).toBe('healthy');

@@ -45,8 +45,7 @@ describe('the audit log', () => {
 
   it('tells what was begun, and how it ended if that is known', () => {
     const { note } = openAudit(path.join(folder, 'state'), now);
-    for (const outcome of ['begun', 'exit code 1', 'begun', 'exit code 0', 'begun'])
-      note({ ...entry, outcome });
+    for (const outcome of ['begun', 'exit code 1', 'begun', 'exit code 0', 'begun']) note({ ...entry, outcome });
     const change = { at: now(), node: '10.0.0.1', kind: 'reboot' };
     expect(changes()).toMatchObject(['failed', 'succeeded', 'unknown'].map((end) => ({ ...change, end })));
   });

@@ -105,13 +105,10 @@ it('a practice snapshot of an earlier version, whose pages had no numbers, still
   expect(await check(old)).toEqual({ isCopy: false, revision: 70_000 });
 });
 
-it.each(['', 'a text', snapshotFile(), Buffer.alloc(9216, 255)])(
-  'other files are none: %#',
-  async (content) => {
-    expect(await check(content)).toHaveProperty('kind', 'other');
-    expect(await revisionOf(written(content))).toBeNull();
-  },
-);
+it.each(['', 'a text', snapshotFile(), Buffer.alloc(9216, 255)])('other files are none: %#', async (content) => {
+  expect(await check(content)).toHaveProperty('kind', 'other');
+  expect(await revisionOf(written(content))).toBeNull();
+});
 
 it('nodes are found, also where a piece of the file ends', async () => {
   const keys = '/registry/minions/first\n/registry/minions/second.example.org\x10';

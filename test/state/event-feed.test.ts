@@ -57,9 +57,7 @@ function open(nodes: readonly string[]) {
     },
   });
   const contact = (address: string, isUp: boolean) =>
-    update(store, (state) =>
-      applyContacts(state, new Map([[address, isUp ? answeringContact : failingContact(1)]])),
-    );
+    update(store, (state) => applyContacts(state, new Map([[address, isUp ? answeringContact : failingContact(1)]])));
   feed.start();
   return { store, streams, heard, feed, contact, gaps: () => gaps };
 }

@@ -147,32 +147,27 @@ describe.each([
 });
 
 describe('a node that goes away later', () => {
-  it.each(['node-down', 'node-blackholed'] as const)(
-    'by %s keeps its row and delays nobody',
-    async (fault) => {
-      lab = startLab();
-      await pass(10 * second);
-      lab.runner.fault(on(fault, ryzen));
-      await pass(20 * second);
-      expect(lastValue(lab.node(ryzen).facts.version)?.talosVersion).toBe('v1.13.1');
-      expect(selectVerdict(lab.node(ryzen)).health).toBe('unhealthy');
-      const before = Date.now();
-      await pass(30 * second);
-      for (const address of [intel, m1mac]) {
-        expect(contact(address).state).toBe('answering');
-        expect(lab.state().answeredAt[address]).toBeGreaterThan(before + 20 * second);
-      }
-    },
-  );
+  it.each(['node-down', 'node-blackholed'] as const)('by %s keeps its row and delays nobody', async (fault) => {
+    lab = startLab();
+    await pass(10 * second);
+    lab.runner.fault(on(fault, ryzen));
+    await pass(20 * second);
+    expect(lastValue(lab.node(ryzen).facts.version)?.talosVersion).toBe('v1.13.1');
+    expect(selectVerdict(lab.node(ryzen)).health).toBe('unhealthy');
+    const before = Date.now();
+    await pass(30 * second);
+    for (const address of [intel, m1mac]) {
+      expect(contact(address).state).toBe('answering');
+      expect(lab.state().answeredAt[address]).toBeGreaterThan(before + 20 * second);
+    }
+  });
 
   it('is probed alone with growing pauses, and never given up', async () => {
     lab = startLab();
     await pass(10 * second);
     lab.runner.fault(on('node-down', m1mac));
     await pass(10 * minute);
-    const alone = lab.runner.calls.filter(({ text }) =>
-      text.startsWith(`get machinestatus -o json -n ${m1mac} `),
-    );
+    const alone = lab.runner.calls.filter(({ text }) => text.startsWith(`get machinestatus -o json -n ${m1mac} `));
     const pauses = alone.slice(1).map(({ at }, index) => at - (alone[index]?.at ?? 0));
     expect(pauses[10]).toBeGreaterThanOrEqual(15 * second);
     expect(pauses[10]).toBeLessThan(17 * second);
@@ -383,20 +378,17 @@ describe('a member that leaves etcd', () => {
 });
 
 describe('slow answers', () => {
-  const late =
-    (ms: number, isLate: (call: Call) => boolean) => async (call: Call, answer: () => Promise<Answer>) => {
-      if (!isLate(call)) return answer();
-      await new Promise((resolve) => setTimeout(resolve, ms));
-      const given = await answer();
-      return { ...given, durationMs: given.durationMs + ms };
-    };
+  const late = (ms: number, isLate: (call: Call) => boolean) => async (call: Call, answer: () => Promise<Answer>) => {
+    if (!isLate(call)) return answer();
+    await new Promise((resolve) => setTimeout(resolve, ms));
+    const given = await answer();
+    return { ...given, durationMs: given.durationMs + ms };
+  };
 
   it('of a whole batch are looked into once, not at every poll', async () => {
     lab = startLab({ intercept: late(3000, ({ command }) => command[0] === 'service') });
     await pass(10 * minute);
-    const probes = lab.runner.calls.filter(({ text }) =>
-      /^get machinestatus -o json -n [\d.]+ -e/.test(text),
-    );
+    const probes = lab.runner.calls.filter(({ text }) => /^get machinestatus -o json -n [\d.]+ -e/.test(text));
     expect(probes.length).toBeLessThanOrEqual(9);
     expect(selectClusterVerdict(lab.state()).health).toBe('healthy');
   });

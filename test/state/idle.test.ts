@@ -16,9 +16,7 @@ const minute = 60_000;
 /** The most starts of talosctl in any minute since then. */
 function mostInAMinute(since: number): number {
   const at = lab.runner.calls.map((call) => call.at).filter((moment) => moment >= since);
-  return Math.max(
-    ...at.map((from) => at.filter((moment) => moment >= from && moment < from + minute).length),
-  );
+  return Math.max(...at.map((from) => at.filter((moment) => moment >= from && moment < from + minute).length));
 }
 
 function begunEvery(text: RegExp): number {
@@ -65,22 +63,19 @@ describe('500 nodes that nothing is known of', () => {
     expect(lab.runner.calls.length).toBeLessThan(60);
   });
 
-  it.each(['node-refused', 'node-blackholed'] as const)(
-    'take a few for each that is gone (%s)',
-    async (name) => {
-      const scenario = fleetScenario(500, now);
-      const gone = scenario.nodes.map(({ address }) => address).filter((_, index) => index % 10 === 9);
-      const nodes = ['10.64.0.1', '10.64.0.2', '10.64.0.3'];
-      const faults = gone.map((node) => ({ name, node }));
-      lab = startLab({ scenario, faults, poll: standardPoll, nodes, endpoints: nodes });
-      await pass(25_000);
-      const { ids, byId } = lab.state().nodes;
-      const silent = ids.filter((id) => byId[id]?.contact.state !== 'answering');
-      expect(ids).toHaveLength(500);
-      expect(new Set(silent)).toEqual(new Set(gone));
-      const whole = ids.filter((id) => byId[id]?.facts.services.status === 'ok');
-      expect(whole).toHaveLength(450);
-      expect(lab.runner.calls.length).toBeLessThan(400);
-    },
-  );
+  it.each(['node-refused', 'node-blackholed'] as const)('take a few for each that is gone (%s)', async (name) => {
+    const scenario = fleetScenario(500, now);
+    const gone = scenario.nodes.map(({ address }) => address).filter((_, index) => index % 10 === 9);
+    const nodes = ['10.64.0.1', '10.64.0.2', '10.64.0.3'];
+    const faults = gone.map((node) => ({ name, node }));
+    lab = startLab({ scenario, faults, poll: standardPoll, nodes, endpoints: nodes });
+    await pass(25_000);
+    const { ids, byId } = lab.state().nodes;
+    const silent = ids.filter((id) => byId[id]?.contact.state !== 'answering');
+    expect(ids).toHaveLength(500);
+    expect(new Set(silent)).toEqual(new Set(gone));
+    const whole = ids.filter((id) => byId[id]?.facts.services.status === 'ok');
+    expect(whole).toHaveLength(450);
+    expect(lab.runner.calls.length).toBeLessThan(400);
+  });
 });

@@ -26,14 +26,7 @@ import { diagnosticsTab } from '../../source/views/tabs/diagnostics-tab.ts';
 import { clusterOf } from '../helpers/cluster.ts';
 import { addresses, doctorInput } from '../helpers/doctor.ts';
 import { ago, every, iso } from '../helpers/doctor-findings.ts';
-import {
-  etcdStatusOf,
-  type FactOverrides,
-  failingContact,
-  homelabNode,
-  ok,
-  readAt,
-} from '../helpers/nodes.ts';
+import { etcdStatusOf, type FactOverrides, failingContact, homelabNode, ok, readAt } from '../helpers/nodes.ts';
 import { makeInput } from '../helpers/plans.ts';
 
 const names = ['ryzen', 'intel', 'm1mac'] as const;
@@ -120,8 +113,7 @@ function examined(faultOf: Partial<Record<Name, Fault>>) {
 
 type Examined = ReturnType<typeof examined>;
 const healthy = examined({});
-const recordOf = (cluster: ClusterState, name: Name) =>
-  cluster.nodes.byId[addresses[name]] ?? expect.unreachable();
+const recordOf = (cluster: ClusterState, name: Name) => cluster.nodes.byId[addresses[name]] ?? expect.unreachable();
 
 /** What the upgrade, and a reboot of another node, say about this node. */
 function plans({ cluster }: Examined, name: Name) {
@@ -195,9 +187,7 @@ function pausesRun({ cluster }: Examined): boolean {
 
 function tabOf({ cluster }: Examined, name: Name): string {
   const read = () => ({ loaded: { status: 'loading' } });
-  return JSON.stringify(
-    diagnosticsTab.json?.({ node: recordOf(cluster, name), cluster, now: readAt, read } as never),
-  );
+  return JSON.stringify(diagnosticsTab.json?.({ node: recordOf(cluster, name), cluster, now: readAt, read } as never));
 }
 
 function expectNamed(now: Examined, name: Name, problem: DoctorFinding): void {
@@ -209,9 +199,7 @@ function expectNamed(now: Examined, name: Name, problem: DoctorFinding): void {
   );
   expect(header.reasons.join(), 'header').toContain(name);
   const checks = [...selectTalosChecks(cluster), ...otherProblemChecks(cluster)];
-  expect(checks.flatMap(({ findings }) => findings.map(({ reason }) => reason)).join(), 'health').toContain(
-    name,
-  );
+  expect(checks.flatMap(({ findings }) => findings.map(({ reason }) => reason)).join(), 'health').toContain(name);
   expect(tabOf(now, name), 'diagnostics').toContain(`"id":"${problem.key}"`);
 
   const { upgrade, reboot } = plans(now, name);
@@ -223,9 +211,7 @@ function expectNamed(now: Examined, name: Name, problem: DoctorFinding): void {
     ).toContain('blocked');
   if (row.afterStep !== 'ignore') expect(verdictOn(now, name), 'verdict').not.toEqual([]);
   if (row.duringRun === 'pause')
-    expect(pausesRun(now) || names.some((one) => recordOf(cluster, one).contact.failures > 0), 'pause').toBe(
-      true,
-    );
+    expect(pausesRun(now) || names.some((one) => recordOf(cluster, one).contact.failures > 0), 'pause').toBe(true);
 }
 
 const problemOn = ({ cluster, own }: Examined, name: Name, kind: FindingName) =>
@@ -235,10 +221,7 @@ it.each([
   ['cordon', (name: Name) => ({ kubernetes: { name, ready: true, cordoned: true } })],
   ['reboots', status({ ready: true, bootMarker: iso(1) })],
 ] as const)('%s pauses a run, as its row says', (kind, facts) => {
-  expect([pausesRun(examined({ intel: { kind, facts } })), findingKinds[kind].duringRun]).toEqual([
-    true,
-    'pause',
-  ]);
+  expect([pausesRun(examined({ intel: { kind, facts } })), findingKinds[kind].duringRun]).toEqual([true, 'pause']);
 });
 
 it('the rules do not run again for a load sample, unless it shows full memory', () => {
@@ -256,11 +239,7 @@ it.each(faults.flatMap((fault) => (fault.kind ? [[fault.kind, fault] as const] :
   '%s alone gets exactly what its row says',
   (kind, fault) => {
     const now = examined({ intel: fault });
-    expectNamed(
-      now,
-      'intel',
-      problemOn(now, 'intel', kind) ?? expect.unreachable('the doctor does not find it'),
-    );
+    expectNamed(now, 'intel', problemOn(now, 'intel', kind) ?? expect.unreachable('the doctor does not find it'));
     const row = findingKinds[kind];
     expect(verdictOn(now, 'intel').length > 0).toBe(row.afterStep !== 'ignore');
     expect(pausesRun(now)).toBe(row.duringRun === 'pause');
@@ -286,9 +265,7 @@ it('for random faults, every judge names each problem or its row says "ignore", 
   fc.assert(
     fc.property(fc.record({ ryzen: fault, intel: fault, m1mac: fault }, { requiredKeys: [] }), (faultOf) => {
       const now = examined(faultOf);
-      const kinds = names.flatMap((name) =>
-        faultOf[name]?.kind ? [[name, faultOf[name].kind] as const] : [],
-      );
+      const kinds = names.flatMap((name) => (faultOf[name]?.kind ? [[name, faultOf[name].kind] as const] : []));
       const exitCode = doctorReport.exitCode({ ...now, nodes: [], now: readAt });
       expect([exitCode === 0, selectClusterVerdict(now.cluster).health === 'healthy']).toEqual([
         kinds.length === 0,
@@ -299,8 +276,7 @@ it('for random faults, every judge names each problem or its row says "ignore", 
       for (const [name, kind] of kinds) {
         const problem = problemOn(now, name, kind);
         // Two clocks that agree outvote the third.
-        if (kind !== 'clock' || problem)
-          expectNamed(now, name, problem ?? expect.unreachable(`no ${kind} on ${name}`));
+        if (kind !== 'clock' || problem) expectNamed(now, name, problem ?? expect.unreachable(`no ${kind} on ${name}`));
       }
     }),
     { numRuns: 200, seed: 1 },

@@ -41,39 +41,34 @@ function hang({ timeoutMs, signal }: Call): Promise<Answer> {
 }
 
 describe('a node that hangs on one reading', () => {
-  it.each(['service', 'memory', 'etcd'])(
-    '(%s) is on the screen like the others, and delays nobody',
-    async (word) => {
-      let hangs = false;
-      lab = startLab({
-        poll: standardPoll,
-        intercept: (call, answer) =>
-          hangs && call.command[0] === word && call.nodes.includes(m1mac) ? hang(call) : answer(),
-      });
-      await pass(2 * minute);
-      hangs = true;
-      const away: string[] = [];
-      lab.store.subscribe(({ nodes: { ids, byId } }) => {
-        away.push(...ids.filter((id) => byId[id]?.contact.state === 'failing'));
-      });
-      await pass(10 * minute);
-      expect(away).toEqual([]);
-      const since = Date.now();
-      await pass(10 * minute);
-      expect(startsSince(since)).toBeLessThan(120);
-      expect(lab.node(m1mac).facts.services.status).toBe(word === 'service' ? 'stale' : 'ok');
-      // The others' services are read as ever: alone they are not held up.
-      lab.runner.fault({ name: 'service-failed', node: ryzen });
-      await pass(4 * minute);
-      const kubelet = lab.node(ryzen).facts.services;
-      expect(kubelet.status === 'ok' && kubelet.value.find(({ id }) => id === 'kubelet')?.state).toBe(
-        'Waiting',
-      );
-      hangs = false;
-      await pass(4 * minute);
-      expect(lab.node(m1mac).facts.services.status).toBe('ok');
-    },
-  );
+  it.each(['service', 'memory', 'etcd'])('(%s) is on the screen like the others, and delays nobody', async (word) => {
+    let hangs = false;
+    lab = startLab({
+      poll: standardPoll,
+      intercept: (call, answer) =>
+        hangs && call.command[0] === word && call.nodes.includes(m1mac) ? hang(call) : answer(),
+    });
+    await pass(2 * minute);
+    hangs = true;
+    const away: string[] = [];
+    lab.store.subscribe(({ nodes: { ids, byId } }) => {
+      away.push(...ids.filter((id) => byId[id]?.contact.state === 'failing'));
+    });
+    await pass(10 * minute);
+    expect(away).toEqual([]);
+    const since = Date.now();
+    await pass(10 * minute);
+    expect(startsSince(since)).toBeLessThan(120);
+    expect(lab.node(m1mac).facts.services.status).toBe(word === 'service' ? 'stale' : 'ok');
+    // The others' services are read as ever: alone they are not held up.
+    lab.runner.fault({ name: 'service-failed', node: ryzen });
+    await pass(4 * minute);
+    const kubelet = lab.node(ryzen).facts.services;
+    expect(kubelet.status === 'ok' && kubelet.value.find(({ id }) => id === 'kubelet')?.state).toBe('Waiting');
+    hangs = false;
+    await pass(4 * minute);
+    expect(lab.node(m1mac).facts.services.status).toBe('ok');
+  });
 });
 
 it.each([

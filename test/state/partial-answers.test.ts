@@ -22,9 +22,7 @@ function wrongFacts(): readonly string[] {
   const { ids, byId } = lab.state().nodes;
   return ids
     .filter((id) => id !== dead)
-    .flatMap((id) =>
-      facts.filter((fact) => byId[id]?.facts[fact].status !== 'ok').map((fact) => `${id} ${fact}`),
-    );
+    .flatMap((id) => facts.filter((fact) => byId[id]?.facts[fact].status !== 'ok').map((fact) => `${id} ${fact}`));
 }
 
 describe('talosctl 1.14, which asks no node where one is away', () => {

@@ -25,9 +25,7 @@ describe('batches', () => {
 
   it('share a few processes if nearly all nodes are slow', () => {
     const slow = Array.from({ length: 20 }, (_, index) => node(String(index), true));
-    expect(planBatches([...slow, node('a')], 25).map((batch) => batch.length)).toEqual([
-      1, 3, 3, 3, 3, 3, 3, 2,
-    ]);
+    expect(planBatches([...slow, node('a')], 25).map((batch) => batch.length)).toEqual([1, 3, 3, 3, 3, 3, 3, 2]);
   });
 });
 
@@ -113,11 +111,9 @@ describe('endpoints', () => {
     endpoints.answered('a', 5);
     endpoints.failed('b');
     expect(endpoints.current()).toBe('a');
-    expect([
-      endpoints.answeredSince('a', 5),
-      endpoints.answeredSince('a', 6),
-      endpoints.answeredSince('b', 0),
-    ]).toEqual([true, false, false]);
+    expect([endpoints.answeredSince('a', 5), endpoints.answeredSince('a', 6), endpoints.answeredSince('b', 0)]).toEqual(
+      [true, false, false],
+    );
   });
 });
 

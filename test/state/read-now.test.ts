@@ -45,9 +45,7 @@ describe('everything, now', () => {
       'etcd status',
     ]) {
       expect(
-        calls.some(
-          ({ text }) => text.startsWith(words) && [ryzen, intel, m1mac].every((node) => text.includes(node)),
-        ),
+        calls.some(({ text }) => text.startsWith(words) && [ryzen, intel, m1mac].every((node) => text.includes(node))),
         words,
       ).toBe(true);
     }
@@ -96,8 +94,7 @@ describe('everything, now', () => {
   it('ends at once when it is not wanted any more', async () => {
     let isHung = false;
     await begin({
-      intercept: (call, answer) =>
-        isHung && call.command[0] === 'service' ? new Promise<Answer>(() => {}) : answer(),
+      intercept: (call, answer) => (isHung && call.command[0] === 'service' ? new Promise<Answer>(() => {}) : answer()),
     });
     isHung = true;
     const abort = new AbortController();
@@ -124,8 +121,7 @@ it('does not wait for an etcd without data, which blocks `etcd status` and `etcd
   await begin({
     faults: [{ name: 'quorum-lost', node: null }],
     async intercept(call, answer) {
-      const isBlocked =
-        /\betcd\b/.test(JSON.stringify(call)) && /\.10[23]\b/.test(JSON.stringify(call.nodes));
+      const isBlocked = /\betcd\b/.test(JSON.stringify(call)) && /\.10[23]\b/.test(JSON.stringify(call.nodes));
       if (isBlocked) await new Promise((resolve) => setTimeout(resolve, 30_000));
       return answer();
     },

@@ -15,9 +15,7 @@ const addresses = homelabNodes.map(({ address }) => address);
 
 describe('late data', () => {
   const answers = (...minutesAgo: readonly number[]) =>
-    Object.fromEntries(
-      addresses.map((address, index) => [address, readAt - (minutesAgo[index] ?? 0) * minute]),
-    );
+    Object.fromEntries(addresses.map((address, index) => [address, readAt - (minutesAgo[index] ?? 0) * minute]));
 
   it('is told of each node that has it, and of the cluster only when no newer came', () => {
     const state = clusterOf(homelabNodes, { answeredAt: answers(0, 6, 1) });

@@ -99,11 +99,7 @@ describe('endpoints', () => {
     wait(5);
     expect(endpoints.better(isOwn)).toBe('own-1');
     endpoints.use('own-1');
-    expect([endpoints.current(), endpoints.for('x'), endpoints.better(isOwn)]).toEqual([
-      'own-1',
-      'own-1',
-      null,
-    ]);
+    expect([endpoints.current(), endpoints.for('x'), endpoints.better(isOwn)]).toEqual(['own-1', 'own-1', null]);
   });
 
   it('offer none where none is better', () => {
@@ -189,9 +185,7 @@ describe('reasons to begin a stream again', () => {
     contact(intel.contact);
     expect(count).toBe(3);
     const booted = { stage: 'running', ready: true, unmetConditions: [], bootMarker: 'another' };
-    update(store, (state) =>
-      applyReading(state, 'machineStatus', new Map([[intel.address, booted]]), new Map(), 0),
-    );
+    update(store, (state) => applyReading(state, 'machineStatus', new Map([[intel.address, booted]]), new Map(), 0));
     expect(count).toBe(4);
     stop();
     change({ refreshed: 2 });

@@ -59,20 +59,14 @@ it.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('a role that may not: %s', async (versi
 
 describe('what may have been done all the same', () => {
   it.each([
-    [
-      'the connection breaks',
-      failed('rpc error: code = Unavailable desc = error reading from server: EOF\n'),
-    ],
+    ['the connection breaks', failed('rpc error: code = Unavailable desc = error reading from server: EOF\n')],
     ['the transport closes', failed('rpc error: code = Unavailable desc = transport is closing\n')],
     ['the server gives up', failed('rpc error: code = DeadlineExceeded desc = context deadline exceeded\n')],
     [
       'it takes too long',
       answer({ exitCode: null, failure: { kind: 'timeout', message: 'no response within 1 s', hint: null } }),
     ],
-    [
-      'it was ended',
-      answer({ exitCode: null, failure: { kind: 'cancelled', message: 'ended', hint: null } }),
-    ],
+    ['it was ended', answer({ exitCode: null, failure: { kind: 'cancelled', message: 'ended', hint: null } })],
     [
       'talosctl is killed, as for want of memory',
       answer({

@@ -22,9 +22,7 @@ describe('the audited runner', () => {
 
   it('says why one did not end by itself', async () => {
     const failure = { kind: 'timeout', message: 'no response', hint: null } as const;
-    const { notes, runner } = audited(
-      expectCalls([['reboot -n n -e e', answer({ exitCode: null, failure })]]),
-    );
+    const { notes, runner } = audited(expectCalls([['reboot -n n -e e', answer({ exitCode: null, failure })]]));
     await runner.run(call('reboot'));
     expect(notes[1]?.outcome).toBe('no response');
   });

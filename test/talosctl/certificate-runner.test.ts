@@ -22,9 +22,7 @@ const failure = async (client: ReturnType<typeof clientWith>) => {
   return errors.get(node);
 };
 
-const brokenPipe = readRecordings('v1.13.3', 'cert-expired').find(({ stderr }) =>
-  stderr.includes('broken pipe'),
-);
+const brokenPipe = readRecordings('v1.13.3', 'cert-expired').find(({ stderr }) => stderr.includes('broken pipe'));
 const hungUp = { stderr: brokenPipe?.stderr ?? 'none recorded', exitCode: 1 };
 const late = {
   exitCode: null,

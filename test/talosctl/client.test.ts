@@ -46,22 +46,13 @@ describe.each(versions)('reading the recordings of %s', (version) => {
     });
     const etcd = await client.readFact('etcdStatus', all, via);
     expect(etcd.values.get(m1mac)?.learner).toBe(true);
-    expect(etcd.values.get(intel)?.alarms).toEqual([
-      { memberId: etcd.values.get(intel)?.memberId, alarm: 'NOSPACE' },
-    ]);
+    expect(etcd.values.get(intel)?.alarms).toEqual([{ memberId: etcd.values.get(intel)?.memberId, alarm: 'NOSPACE' }]);
     expect((await client.readFact('kubernetes', all, via)).values.get(intel)?.cordoned).toBe(true);
   });
 
   it('keeps the good nodes when a later one is down, whatever the exit code is', async () => {
     const client = createClient(replayRunner(`${version}/node-down`));
-    for (const fact of [
-      'version',
-      'services',
-      'memory',
-      'etcdStatus',
-      'machineStatus',
-      'kubernetes',
-    ] as const) {
+    for (const fact of ['version', 'services', 'memory', 'etcdStatus', 'machineStatus', 'kubernetes'] as const) {
       const reading = await client.readFact(fact, all, via);
       expect([...reading.values.keys()].sort(), fact).toEqual([ryzen, intel]);
       expect([...reading.errors.keys()], fact).toEqual([m1mac]);
@@ -83,11 +74,7 @@ describe.each(versions)('reading the recordings of %s', (version) => {
 
   it('knows an endpoint that is dead from a node that is', async () => {
     const dead = { ...via, endpoint: '127.0.0.9' };
-    const reading = await createClient(replayRunner(`${version}/endpoint-dead`)).readFact(
-      'version',
-      [ryzen],
-      dead,
-    );
+    const reading = await createClient(replayRunner(`${version}/endpoint-dead`)).readFact('version', [ryzen], dead);
     expect(reading.endpointFailure).toMatchObject({ kind: 'refused', connection: true });
     expect(reading.endpointAnswered).toBe(false);
   });
@@ -162,18 +149,10 @@ describe('answers that are not as they should be', () => {
       [`version --json -n ${nodes.join()} -e 127.0.0.1`, answer({ stdout: json.repeat(2) })],
       [`version -n ${nodes.join()} -e 127.0.0.1`, answer({ stdout: text })],
       [`version --json -n ${ryzen},${intel} -e 127.0.0.1`, answer({ stdout: line('amd64').repeat(2) })],
-      [
-        `version --json -n ${nodes.slice(2).join()} -e 127.0.0.1`,
-        answer({ stdout: line('arm64').repeat(2) }),
-      ],
+      [`version --json -n ${nodes.slice(2).join()} -e 127.0.0.1`, answer({ stdout: line('arm64').repeat(2) })],
     ]);
     const reading = await createClient(runner).readFact('version', nodes, via);
-    expect(nodes.map((node) => reading.values.get(node)?.architecture)).toEqual([
-      'amd64',
-      'amd64',
-      'arm64',
-      'arm64',
-    ]);
+    expect(nodes.map((node) => reading.values.get(node)?.architecture)).toEqual(['amd64', 'amd64', 'arm64', 'arm64']);
     runner.verify();
   });
 
@@ -255,8 +234,7 @@ describe('answers that are not as they should be', () => {
   });
 
   it('do not take a table that is cut off within a line for the whole', async () => {
-    const row = (node: string, id: string) =>
-      `${node}   ${id.padEnd(9)}   Running   OK       1s ago        ok\n`;
+    const row = (node: string, id: string) => `${node}   ${id.padEnd(9)}   Running   OK       1s ago        ok\n`;
     const header = 'NODE            SERVICE     STATE     HEALTH   LAST CHANGE   LAST EVENT\n';
     const whole = row(ryzen, 'apid') + row(ryzen, 'etcd') + row(intel, 'apid');
     const stdout = header + whole + row(intel, 'etcd').slice(0, 30);
@@ -297,9 +275,7 @@ describe('answers that are not as they should be', () => {
       metadata: { id: 'hostname', version: 1 },
       spec: { hostname: 'ryzen\u001b]0;owned\u0007\u001b[31m\u202e' },
     });
-    const runner = expectCalls([
-      [`get hostname -o json -n ${ryzen} -e 127.0.0.1`, answer({ stdout: hostile })],
-    ]);
+    const runner = expectCalls([[`get hostname -o json -n ${ryzen} -e 127.0.0.1`, answer({ stdout: hostile })]]);
     const reading = await createClient(runner).readFact('hostname', [ryzen], via);
     expect(reading.values.get(ryzen)).toBe('ryzen');
   });
@@ -359,8 +335,7 @@ describe('whose failure it is', () => {
   });
 
   it('a name that the endpoint cannot resolve is the node’s', async () => {
-    const stderr =
-      'rpc error: code = Unavailable desc = dial tcp: lookup cp3.lan on 10.96.0.10:53: no such host\n';
+    const stderr = 'rpc error: code = Unavailable desc = dial tcp: lookup cp3.lan on 10.96.0.10:53: no such host\n';
     const runner = expectCalls([
       ['get machinestatus -o json -n cp3.lan -e 192.168.1.101', answer({ exitCode: 1, stderr })],
     ]);
@@ -381,9 +356,7 @@ describe('workers', () => {
       metadata: { id: 'local', version: 1 },
       spec: { memberID: '1f' },
     });
-    const runner = expectCalls([
-      [`get etcdmember -o json -n ${ryzen},${worker} -e 127.0.0.1`, answer({ stdout })],
-    ]);
+    const runner = expectCalls([[`get etcdmember -o json -n ${ryzen},${worker} -e 127.0.0.1`, answer({ stdout })]]);
     const reading = await createClient(runner).readFact('etcdMemberId', [ryzen, worker], via);
     expect(reading.values.get(worker)).toBeNull();
     expect(reading.values.get(ryzen)).toBe('000000000000001f');

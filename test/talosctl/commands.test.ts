@@ -40,13 +40,10 @@ describe('which commands only read', () => {
     expect(isMutating(command)).toBe(true);
   });
 
-  it.each([['read', '/proc/uptime'], ['kubeconfig', '-'], ['health']])(
-    '%s reads, and needs one node',
-    (...command) => {
-      expect(needsOneNode(command)).toBe(true);
-      expect(isMutating(command)).toBe(false);
-    },
-  );
+  it.each([['read', '/proc/uptime'], ['kubeconfig', '-'], ['health']])('%s reads, and needs one node', (...command) => {
+    expect(needsOneNode(command)).toBe(true);
+    expect(isMutating(command)).toBe(false);
+  });
 
   it('knows the commands that talk to no node', () => {
     expect(isLocal(['config', 'info'])).toBe(true);

@@ -22,8 +22,7 @@ it.each(['v1.13.3', 'v1.14.0-rc.1'])(
 );
 
 it('stops at the first type that a node does not answer', async () => {
-  const stderr =
-    'rpc error: code = Unavailable desc = dial tcp 192.168.1.101:50000: connect: no route to host';
+  const stderr = 'rpc error: code = Unavailable desc = dial tcp 192.168.1.101:50000: connect: no route to host';
   const runner = expectCalls([
     ['get staticpods -o json -n 192.168.1.101 -e 127.0.0.1', answer({ exitCode: 1, stderr })],
   ]);

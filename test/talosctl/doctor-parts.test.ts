@@ -1,11 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import {
-  doctorParts,
-  parseConfigurationDates,
-  parseLogLines,
-} from '../../source/talosctl/tabs/doctor-parts.ts';
+import { doctorParts, parseConfigurationDates, parseLogLines } from '../../source/talosctl/tabs/doctor-parts.ts';
 import { readRecordings } from '../helpers/recordings.ts';
 
 const node = '192.168.1.101';

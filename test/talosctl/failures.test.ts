@@ -12,12 +12,7 @@ describe('classifying what talosctl says', () => {
     ['… dial tcp 192.168.1.103:50000: i/o timeout"', 'timeout', true, '192.168.1.103'],
     ['… dial tcp [fd00::3]:50000: connect: network is unreachable"', 'no-route', true, 'fd00::3'],
     ['… dial tcp: lookup m1mac on 10.0.0.1:53: no such host"', 'name', true, 'm1mac'],
-    [
-      '"error reading server preface: remote error: tls: expired certificate"',
-      'certificate-expired',
-      true,
-      null,
-    ],
+    ['"error reading server preface: remote error: tls: expired certificate"', 'certificate-expired', true, null],
     ['x509: certificate signed by unknown authority', 'certificate', true, null],
     // talosctl 1.14.0-rc.1, while what it calls accepts connections and cuts them off.
     [
@@ -45,12 +40,7 @@ describe('classifying what talosctl says', () => {
     ['rpc error: code = Unimplemented desc = unknown method X', 'unimplemented', false, null],
     ['rpc error: code = NotFound desc = resource "version" is not registered', 'unimplemented', false, null],
     ['error constructing client: failed to determine endpoints', 'configuration', false, null],
-    [
-      'code = Unavailable desc = failed to create etcd client: … context deadline exceeded',
-      'unavailable',
-      false,
-      null,
-    ],
+    ['code = Unavailable desc = failed to create etcd client: … context deadline exceeded', 'unavailable', false, null],
     ['rpc error: code = DeadlineExceeded desc = context deadline exceeded', 'timeout', false, null],
     ['something nobody has ever seen', 'other', false, null],
   ])('%s', (text, kind, connection, dialled) => {
@@ -67,16 +57,11 @@ describe('classifying what talosctl says', () => {
     const text =
       'rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: dial tcp 1.2.3.4:50000: connect: no route to host"';
     expect(classify(text).message).toBe('dial tcp 1.2.3.4:50000: connect: no route to host');
-    expect(classify(`1 error occurred:\n ${text}\n`).message).toBe(
-      'dial tcp 1.2.3.4:50000: connect: no route to host',
-    );
+    expect(classify(`1 error occurred:\n ${text}\n`).message).toBe('dial tcp 1.2.3.4:50000: connect: no route to host');
     // The words of `upgrade-k8s`, whose library counts in another form.
     const refused = 'DaemonSet.apps "kube-proxy" is invalid: spec.selector: field is immutable';
     const said = `1 error(s) occurred:\n\t${refused}`;
-    expect([classify(said), ...readErrors(said).unnamed].map(({ message }) => message)).toEqual([
-      refused,
-      refused,
-    ]);
+    expect([classify(said), ...readErrors(said).unnamed].map(({ message }) => message)).toEqual([refused, refused]);
     const foreign =
       'rpc error: code = Unavailable desc = connection error: desc = "transport: authentication handshake failed: tls: failed to verify certificate: x509: certificate signed by unknown authority (possibly because of \\"x509: Ed25519 verification failure\\" while trying to verify candidate authority certificate \\"talos\\")"';
     expect(classify(foreign).message).toBe('x509: certificate signed by unknown authority');
@@ -98,9 +83,7 @@ it.each([
 });
 
 it('a machine that awaits its configuration has a certificate of its own: that is named first', () => {
-  const { kind, hint } = classify(
-    'tls: failed to verify certificate: x509: certificate signed by unknown authority',
-  );
+  const { kind, hint } = classify('tls: failed to verify certificate: x509: certificate signed by unknown authority');
   expect(kind).toBe('certificate');
   expect(hint).toMatch(/^the machine may be waiting for its configuration \(maintenance mode\)/);
 });
@@ -108,9 +91,7 @@ it('a machine that awaits its configuration has a certificate of its own: that i
 it('a talosctl that has no `disks` any more leads an old Talos nowhere: another one is named', () => {
   const told = readRecordings('v1.9.5', 'healthy').find(({ argv }) => argv[0] === 'disks');
   const { unnamed } = readErrors(told?.stderr ?? '');
-  expect(unnamed).toMatchObject([
-    { kind: 'configuration', message: expect.stringMatching(/--talosctl PATH$/) },
-  ]);
+  expect(unnamed).toMatchObject([{ kind: 'configuration', message: expect.stringMatching(/--talosctl PATH$/) }]);
 });
 
 it.each([
@@ -123,10 +104,7 @@ it.each([
   ['unknown command "time" for "talosctl"', /--talosctl PATH$/],
   ['rpc error: code = Unimplemented desc = unknown method Netstat', /^the Talos version of this node/],
   ['rpc error: code = PermissionDenied desc = not authorized', /os:admin allows it$/],
-  [
-    'tls: failed to verify certificate: x509: certificate signed by unknown authority',
-    /apply-config --insecure/,
-  ],
+  ['tls: failed to verify certificate: x509: certificate signed by unknown authority', /apply-config --insecure/],
 ])('%s: what to do is said', (text, next) => {
   expect(classify(text).hint).toMatch(next);
 });
@@ -205,8 +183,7 @@ describe('as talosctl 1.13.3 says it', () => {
 });
 
 it('says why Talos 1.14 refused a configuration, without the prefixes of talosctl and gRPC', () => {
-  const said =
-    '192.168.1.101: error applying configuration: rpc error: code = InvalidArgument desc = decode error';
+  const said = '192.168.1.101: error applying configuration: rpc error: code = InvalidArgument desc = decode error';
   expect(classify(said).message).toBe('decode error');
 });
 

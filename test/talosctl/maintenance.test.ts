@@ -65,9 +65,7 @@ describe('a machine in maintenance mode', () => {
   it('tells its version and architecture also if it was booted from 1.12', async () => {
     const run = answering({
       'versions.runtime.talos.dev': [{ version: 'v1.12.4' }],
-      'processors.hardware.talos.dev': [
-        { manufacturer: 'GenuineIntel', productName: 'Intel(R) Core(TM) i5' },
-      ],
+      'processors.hardware.talos.dev': [{ manufacturer: 'GenuineIntel', productName: 'Intel(R) Core(TM) i5' }],
     });
     const machine = await createMaintenanceClient(program, run).read('10.0.0.1', signal);
     expect(machine).toMatchObject({ talos: 'v1.12.4', architecture: 'amd64', unread: [] });
@@ -85,17 +83,9 @@ describe('a machine in maintenance mode', () => {
     ['a table', () => ({ stdout: 'NODE   ID\n       sda\n' }), '"NODE ID"'],
     ['half an answer', (stdout) => ({ stdout: stdout.slice(0, -20) }), 'unreadable output'],
     ['an unknown object', (stdout) => ({ stdout: `${stdout}{"more": 1}` }), 'unreadable output'],
-    [
-      'other fields',
-      () => ({ stdout: '{"metadata": {"id": "a", "version": 1}, "spec": 1}' }),
-      'not understood',
-    ],
+    ['other fields', () => ({ stdout: '{"metadata": {"id": "a", "version": 1}, "spec": 1}' }), 'not understood'],
     ['an error', () => ({ exitCode: 1, stderr: 'read: connection reset by peer' }), 'connection reset'],
-    [
-      'a timeout',
-      () => ({ failure: { kind: 'timeout', message: 'no response', hint: null } }),
-      'no response',
-    ],
+    ['a timeout', () => ({ failure: { kind: 'timeout', message: 'no response', hint: null } }), 'no response'],
   ])('does not take %s for a machine without disks', async (_, change, problem) => {
     const { unread } = await readWith(/^disks/, change);
     expect(unread).toEqual([{ part: 'disks', problem: expect.stringContaining(problem) }]);
@@ -141,10 +131,7 @@ describe('a machine in maintenance mode', () => {
     ['desc = write tcp 10.77.0.1:55170->10.77.0.11:50000: write: broken pipe', 'configured'],
     ['rpc error: code = Unimplemented desc = API is not implemented in maintenance mode', 'too old'],
     ['dial tcp 10.0.0.1:50000: connect: connection refused', 'refused'],
-    [
-      'transport: authentication handshake failed: tls: first record does not look like a TLS handshake',
-      'occupied',
-    ],
+    ['transport: authentication handshake failed: tls: first record does not look like a TLS handshake', 'occupied'],
     ['dial tcp 10.0.0.1:50000: connect: no route to host', 'silent'],
   ])('%s means: %s', async (stderr, standing) => {
     const client = createMaintenanceClient(program, async () => answer({ stderr }));

@@ -21,10 +21,7 @@ function healthSteps(text: string): unknown {
 
 describe('a message loses its secrets where it is parsed', () => {
   it.each<[string, () => unknown]>([
-    [
-      'a service',
-      () => readService({ SERVICE: 'a', STATE: 'Failed', HEALTH: '?', 'LAST EVENT': message }, 0),
-    ],
+    ['a service', () => readService({ SERVICE: 'a', STATE: 'Failed', HEALTH: '?', 'LAST EVENT': message }, 0)],
     ['the events of a service', () => readServiceEvents(`EVENTS   [Failed]: ${message} (1s ago)`, 0)],
     [
       'an event of Talos',
@@ -39,10 +36,7 @@ describe('a message loses its secrets where it is parsed', () => {
     ['an error of talosctl', () => classify(`rpc error: code = Unknown desc = ${message}`)],
     ['the output of an upgrade', () => readUpgradeLine(`error: ${message}`)],
     ['output that is not understood', () => quoteOutput('as abcdef.hunter0123456789')],
-    [
-      'a log of the doctor',
-      () => parseLogLines(`${node}: ${message}\n`, [node], () => true, 0).values.get(node),
-    ],
+    ['a log of the doctor', () => parseLogLines(`${node}: ${message}\n`, [node], () => true, 0).values.get(node)],
     [
       'the state of a pod',
       () =>

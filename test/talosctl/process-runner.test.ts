@@ -1,12 +1,4 @@
-import {
-  chmodSync,
-  existsSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
@@ -147,21 +139,15 @@ describe('a child', () => {
   });
 
   it('that was killed says by what', async () => {
-    const answer = await runnerOf("process.kill(process.pid, 'SIGKILL'); setInterval(() => {}, 1000);").run(
-      call,
-    );
+    const answer = await runnerOf("process.kill(process.pid, 'SIGKILL'); setInterval(() => {}, 1000);").run(call);
     expect(answer.failure).toMatchObject({ kind: 'other', message: 'talosctl killed by SIGKILL' });
     expect(answer.isKilled).toBe(true);
   });
 
   it('never comes to be for a command that must not be run', async () => {
     const file = path.join(folder, 'ran');
-    const runner = runnerOf(
-      `await import('node:fs').then((fs) => fs.writeFileSync(${JSON.stringify(file)}, ''));`,
-    );
-    await expect(runner.run({ ...call, command: ['reset'], nodes: ['a', 'b'] })).rejects.toThrow(
-      'exactly one node',
-    );
+    const runner = runnerOf(`await import('node:fs').then((fs) => fs.writeFileSync(${JSON.stringify(file)}, ''));`);
+    await expect(runner.run({ ...call, command: ['reset'], nodes: ['a', 'b'] })).rejects.toThrow('exactly one node');
     expect(existsSync(file)).toBe(false);
   });
 });
@@ -209,9 +195,7 @@ describe('stop', () => {
       `await import('node:fs').then((fs) => fs.writeFileSync(${JSON.stringify(file)}, String(process.pid))); ${deaf}`,
     );
     const answer = runner.run(call);
-    await expect
-      .poll(() => existsSync(file) && readFileSync(file, 'utf8'), { timeout: 60_000 })
-      .toMatch(/^\d+$/);
+    await expect.poll(() => existsSync(file) && readFileSync(file, 'utf8'), { timeout: 60_000 }).toMatch(/^\d+$/);
     await runner.stop();
     expect((await answer).failure?.kind).toBe('cancelled');
     expect(isAlive(Number(readFileSync(file, 'utf8')))).toBe(false);

@@ -120,22 +120,17 @@ describe('real machines', () => {
   it.each(['real-healthy', 'real-worker-without-power'])('send events: %s', (scenario) => {
     const stdout = readRecordings('v1.13.3', scenario).find(({ argv }) => argv[0] === 'events')?.stdout ?? '';
     const events = createEventReader().push(stdout.split('\n'));
-    const last = new Map(
-      events.map(({ node, kind, subject, message }) => [node, { kind, subject, message }]),
-    );
+    const last = new Map(events.map(({ node, kind, subject, message }) => [node, { kind, subject, message }]));
     expect([...last].toSorted()).toMatchSnapshot();
   });
 
-  it.each(['real-healthy', 'real-no-quorum'])(
-    'go through the checks of `talosctl health`: %s',
-    (scenario) => {
-      const progress = createHealthProgress();
-      const told = readRecordings('v1.13.3', scenario).find(({ argv }) => argv[0] === 'health');
-      progress.push(told?.stderr ?? '');
-      const steps = progress.steps();
-      expect(steps.map(({ name, state, message }) => [name, state, message])).toMatchSnapshot();
-    },
-  );
+  it.each(['real-healthy', 'real-no-quorum'])('go through the checks of `talosctl health`: %s', (scenario) => {
+    const progress = createHealthProgress();
+    const told = readRecordings('v1.13.3', scenario).find(({ argv }) => argv[0] === 'health');
+    progress.push(told?.stderr ?? '');
+    const steps = progress.steps();
+    expect(steps.map(({ name, state, message }) => [name, state, message])).toMatchSnapshot();
+  });
 
   it('list members and etcd’s members', async () => {
     const client = clientOf('real-healthy');
@@ -251,11 +246,7 @@ describe('every real recording of a command that is read', () => {
 
 describe('real etcd members with faults', () => {
   it('report the alarm of a learner that is out of space', async () => {
-    const { values } = await clientOf('real-etcd-nospace').readFact(
-      'etcdStatus',
-      [first, second, worker],
-      via,
-    );
+    const { values } = await clientOf('real-etcd-nospace').readFact('etcdStatus', [first, second, worker], via);
     const alarms = [{ alarm: 'NOSPACE', memberId: 'dffeeb7b5cd4e042' }];
     expect(values.get(worker)).toMatchObject({
       memberId: 'dffeeb7b5cd4e042',
@@ -277,9 +268,7 @@ it.each([
   ['between two starts', first, /^kubelet failed: exit code 1/],
   ['just after a start', second, /^kubelet not healthy/],
 ])('a real node whose kubelet keeps restarting is degraded %s', (_, address, reason) => {
-  const recording = readRecordings('v1.13.3', 'real-kubelet-restart-loop').find(
-    ({ argv }) => argv[0] === 'services',
-  );
+  const recording = readRecordings('v1.13.3', 'real-kubelet-restart-loop').find(({ argv }) => argv[0] === 'services');
   const { values } = parseServices(recording?.stdout ?? '', [first, second, third], () => true, readAt);
   expect(assessNode(makeNode(address, { services: values.get(address) ?? [] }))).toEqual({
     health: 'degraded',

@@ -59,21 +59,14 @@ describe.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('the recordings of %s', (version)
 
 describe('the kernel command line', () => {
   it('is a resource of a newer Talos', async () => {
-    const reading = await createClient(replayRunner('v1.13.3/healthy')).readSurvey(
-      'kernelArguments',
-      all,
-      via,
-    );
+    const reading = await createClient(replayRunner('v1.13.3/healthy')).readSurvey('kernelArguments', all, via);
     expect(reading.values.get(m1mac)?.slice(0, 2)).toEqual(['talos.platform=metal', 'console=tty0']);
   });
 
   it('of an older one is read from its file, one node a call', async () => {
     const runner = expectCalls([
       [`get cmdline -o json -n ${ryzen},${intel} -e 127.0.0.1`, notRegistered],
-      [
-        `read /proc/cmdline -n ${ryzen} -e 127.0.0.1`,
-        answer({ stdout: 'talos.platform=metal  talos.board=x\n' }),
-      ],
+      [`read /proc/cmdline -n ${ryzen} -e 127.0.0.1`, answer({ stdout: 'talos.platform=metal  talos.board=x\n' })],
       [`read /proc/cmdline -n ${intel} -e 127.0.0.1`, denied],
     ]);
     const reading = await createClient(runner).readSurvey('kernelArguments', [ryzen, intel], via);
@@ -111,8 +104,7 @@ describe('the tables', () => {
     const runner = { ...expectCalls([]), run: async () => answer({ stdout }) };
     return createClient(runner).readSurvey(fact, [ryzen], via);
   };
-  const mounts =
-    'NODE            FILESYSTEM       SIZE(GB)   USED(GB)   AVAILABLE(GB)   PERCENT USED   MOUNTED ON\n';
+  const mounts = 'NODE            FILESYSTEM       SIZE(GB)   USED(GB)   AVAILABLE(GB)   PERCENT USED   MOUNTED ON\n';
 
   it('of images may be empty', async () => {
     const { values } = await read('systemImages', 'NODE   IMAGE   DIGEST   SIZE   CREATED\n');
@@ -120,14 +112,12 @@ describe('the tables', () => {
   });
 
   it('of mounts without /var', async () => {
-    const row =
-      '192.168.1.101   devtmpfs         0.07       0.00       0.07            0.00%          /dev\n';
+    const row = '192.168.1.101   devtmpfs         0.07       0.00       0.07            0.00%          /dev\n';
     expect((await read('ephemeral', mounts + row)).values.get(ryzen)).toBeNull();
   });
 
   it('of mounts whose numbers are none', async () => {
-    const row =
-      '192.168.1.101   /dev/sda4        full       0.00       -1              0.00%          /var\n';
+    const row = '192.168.1.101   /dev/sda4        full       0.00       -1              0.00%          /var\n';
     expect((await read('ephemeral', mounts + row)).errors.get(ryzen)?.kind).toBe('parse');
   });
 
@@ -231,9 +221,7 @@ describe('pulling an image', () => {
 
   it('is done of a registry that is an address', async () => {
     const name = '[fd00::1]:5000/talos/installer:v1.13.9';
-    const runner = expectCalls([
-      [`image pull --namespace system ${name} -n ${ryzen} -e 127.0.0.1`, answer({})],
-    ]);
+    const runner = expectCalls([[`image pull --namespace system ${name} -n ${ryzen} -e 127.0.0.1`, answer({})]]);
     expect((await createClient(runner).pullImage(ryzen, name, via)).values.get(ryzen)).toBe(true);
   });
 

@@ -60,9 +60,7 @@ describe('a cell in which talosctl 1.15 has escaped what cannot be printed', () 
     expect(events('a\\x1b[0m\\x0ab')).toEqual(events('a\x1b[0m\nb'));
     const { parse } = serviceParts.serviceEvents.reader(['etcd']);
     const ofService = (message: string) =>
-      read(parse, `NODE     ${node}\nEVENTS   [Failed]: ${message} (3s ago)\n`)?.map(
-        (event) => event.message,
-      );
+      read(parse, `NODE     ${node}\nEVENTS   [Failed]: ${message} (3s ago)\n`)?.map((event) => event.message);
     expect(ofService('a\\x0ab')).toEqual(ofService('a\nb'));
   });
 });
@@ -95,10 +93,7 @@ describe('the containers of Kubernetes', () => {
   const commands = ['containers -k', 'logs -k kube-system/a:b --tail 3', 'stats -k', 'logs etcd'];
 
   it.each(['v1.6.4', 'v1.14.8', 'v1.15.0-alpha.0'])('are named by -k for talosctl %s', async (tag) => {
-    const runner = expectCalls([
-      version(tag),
-      ...commands.map((words) => [asked(words), answer({})] as const),
-    ]);
+    const runner = expectCalls([version(tag), ...commands.map((words) => [asked(words), answer({})] as const)]);
     const named = namingKubernetes(runner);
     for (const words of commands) await named.run({ ...call, command: words.split(' ') });
     runner.verify();

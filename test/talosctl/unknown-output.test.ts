@@ -60,14 +60,7 @@ const reads: readonly (readonly [string, Read])[] = [
     ([part]) => partOf(part).kind !== 'stream' && !freeText.includes(part),
   ),
   ...(
-    [
-      'readMembers',
-      'readEtcdMembers',
-      'readClusterName',
-      'readClusterId',
-      'readContainers',
-      'readBootId',
-    ] as const
+    ['readMembers', 'readEtcdMembers', 'readClusterName', 'readClusterId', 'readContainers', 'readBootId'] as const
   ).map((name) => [name, (client: Client) => client[name](node, via)] as const),
   ['readConfigurations', (client) => client.readConfigurations([node], via)],
 ];
@@ -86,9 +79,7 @@ describe.each(Object.entries(unknownOutputs))('unknown %s with exit code 0', (_,
   });
 
   it('is reported by the streams', () => {
-    expect(readEvents(noEventsRead, stdout).notUnderstood).toBe(
-      `"${stdout.split('\n', 1)[0]?.replace(/ +/g, ' ')}"`,
-    );
+    expect(readEvents(noEventsRead, stdout).notUnderstood).toBe(`"${stdout.split('\n', 1)[0]?.replace(/ +/g, ' ')}"`);
     expect(readWatch(noWatchRead, stdout).hasGaps).toBe(true);
   });
 });

@@ -94,26 +94,15 @@ describe('the mouse', () => {
 describe('an answer', () => {
   const answers = '\x1b[?2026;2$y\x1b[0n';
 
-  it.each(cuts(answers))(
-    'is taken out from between the keys, also if it is cut after %i characters',
-    (at) => {
-      const cut = read([`j${answers.slice(0, at)}`, `${answers.slice(at)}k`]);
-      expect(cut.answers).toEqual(['2', 'status']);
-      expect(cut.keys.join('').replace('\x1b', '')).toBe('jk');
-    },
-  );
+  it.each(cuts(answers))('is taken out from between the keys, also if it is cut after %i characters', (at) => {
+    const cut = read([`j${answers.slice(0, at)}`, `${answers.slice(at)}k`]);
+    expect(cut.answers).toEqual(['2', 'status']);
+    expect(cut.keys.join('').replace('\x1b', '')).toBe('jk');
+  });
 });
 
 it('leaves other input and pasted text as they are', () => {
-  const pieces = [
-    '\x1b',
-    '\x1b[A',
-    '\x1b[3~',
-    '\x1b[1;5C',
-    `\x1b[200~a${click}`,
-    `${answer}\x1b[`,
-    '\x1b[201~j',
-  ];
+  const pieces = ['\x1b', '\x1b[A', '\x1b[3~', '\x1b[1;5C', `\x1b[200~a${click}`, `${answer}\x1b[`, '\x1b[201~j'];
   expect(read(pieces)).toMatchObject({ keys: pieces, colours: [], events: [] });
 });
 

@@ -24,11 +24,7 @@ function setUp({ debug = false, reads = (): boolean => true } = {}) {
     print: (message, screenIsBack) => printed.push([message, screenIsBack]),
     debug,
   });
-  const cleanUp = (
-    phase: Parameters<typeof shutdown.onCleanUp>[0],
-    name: string,
-    run: () => unknown = () => {},
-  ) =>
+  const cleanUp = (phase: Parameters<typeof shutdown.onCleanUp>[0], name: string, run: () => unknown = () => {}) =>
     shutdown.onCleanUp(phase, () => {
       events.push(name);
       return run();

@@ -65,11 +65,7 @@ const kinds = ['normal', 'high-contrast'] as const;
 const cases = kinds.flatMap((kind) => modes.map((mode) => [kind, mode] as const));
 
 /** The pairs that are harder to read than this, each with its ratio. */
-function tooFaint(
-  colours: Readonly<Record<string, number>>,
-  behind: Readonly<Record<string, Rgb>>,
-  least: number,
-) {
+function tooFaint(colours: Readonly<Record<string, number>>, behind: Readonly<Record<string, Rgb>>, least: number) {
   return Object.entries(behind).flatMap(([place, background]) =>
     Object.entries(colours)
       .map(([name, number]) => ({ name, place, ratio: contrast(rgbOf(number), background) }))
@@ -111,23 +107,12 @@ const modern = { TERM: 'xterm-256color' };
 describe('a theme', () => {
   it('has its own colours, and replaces faint text with a colour', () => {
     const dark = themeOf('dark', null, modern);
-    expect(['', '1', '1;31', '2', '2;31', '7'].map(dark)).toEqual([
-      '',
-      '1',
-      '1;38;5;210',
-      '38;5;248',
-      '38;5;210',
-      '7',
-    ]);
+    expect(['', '1', '1;31', '2', '2;31', '7'].map(dark)).toEqual(['', '1', '1;38;5;210', '38;5;248', '38;5;210', '7']);
   });
 
   it('shades the selected row, which keeps its colours', () => {
     const dark = themeOf('dark', null, modern);
-    expect(['44', '32;44', '31;45'].map(dark)).toEqual([
-      '48;5;237',
-      '38;5;114;48;5;237',
-      '38;5;210;48;5;237',
-    ]);
+    expect(['44', '32;44', '31;45'].map(dark)).toEqual(['48;5;237', '38;5;114;48;5;237', '38;5;210;48;5;237']);
   });
 
   it('draws it in the colours of the opposite palette with high contrast', () => {

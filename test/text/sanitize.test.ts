@@ -131,9 +131,7 @@ describe('sanitizeText', () => {
   });
 
   it('expands tabs to columns of eight, by display width', () => {
-    expect(sanitizeText('a\tb\n节点\tb\n12345678\tb\n\tb')).toBe(
-      'a       b\n节点    b\n12345678        b\n        b',
-    );
+    expect(sanitizeText('a\tb\n节点\tb\n12345678\tb\n\tb')).toBe('a       b\n节点    b\n12345678        b\n        b');
   });
 
   it('lets only line feeds through, and does nothing the second time', () => {

@@ -182,9 +182,7 @@ describe('what concerns the cluster', () => {
     expect((await renderApp(troubled, { warnings })).lastFrame()).toContain(
       'expired certificate → press N to create a new one',
     );
-    expect((await renderApp(degraded, { warnings })).lastFrame()).toContain(
-      'etcd member m1mac is not responding',
-    );
+    expect((await renderApp(degraded, { warnings })).lastFrame()).toContain('etcd member m1mac is not responding');
     expect((await renderApp(healthy, { warnings })).lastFrame()).toContain('! ./config.json is not trusted');
   });
 

@@ -80,14 +80,12 @@ function List(): ReactElement {
   );
 }
 
-const listFrom = (first: number, rows: number) =>
-  Array.from({ length: rows }, (_, row) => `節点 ${first + row}`);
+const listFrom = (first: number, rows: number) => Array.from({ length: rows }, (_, row) => `節点 ${first + row}`);
 
 it('understands all that Ink writes, and keeps the answers of the terminal from it', async () => {
   const { screen, stdin, stdout, terminal, raw } = openTerminal();
   const instance = render(<List />, { ...inkOptions(terminal), patchConsole: false });
-  const shows = (rows: string[]) =>
-    vi.waitFor(() => expect(screen.rows()).toEqual(rows), { timeout: 60_000 });
+  const shows = (rows: string[]) => vi.waitFor(() => expect(screen.rows()).toEqual(rows), { timeout: 60_000 });
   await shows(listFrom(1, 6));
   await vi.waitFor(() => expect(screen.takesPaste()).toBe(true), { timeout: 60_000 });
   for (let first = 2; first <= 12; first++) {
@@ -114,8 +112,7 @@ it('understands all that Ink writes, and keeps the answers of the terminal from 
 it('stays in raw mode between two screens, so that no answer is echoed, and leaves it for another program', async () => {
   const { screen, stdin, terminal, isRaw, answers } = openTerminal();
   const options = { ...inkOptions(terminal), patchConsole: false };
-  const shows = (rows: string[]) =>
-    vi.waitFor(() => expect(screen.rows()).toEqual(rows), { timeout: 60_000 });
+  const shows = (rows: string[]) => vi.waitFor(() => expect(screen.rows()).toEqual(rows), { timeout: 60_000 });
   const first = render(<List />, options);
   await shows(listFrom(1, 6));
   await unmountInk(first);

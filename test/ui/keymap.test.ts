@@ -91,17 +91,15 @@ it('the footer has what fits, the way out first', () => {
   expect(footerText('log', 80, () => ({ canAct: true, isUrgent: false }))).toBe(
     ' / search   n next   N previous   & filter   a logs   Tab pane   ? help   q quit',
   );
-  expect(footerText('sources', 80, () => ({ canAct: true, isUrgent: false }))).toBe(
-    ' ↵ show   Space mark   esc back',
-  );
+  expect(footerText('sources', 80, () => ({ canAct: true, isUrgent: false }))).toBe(' ↵ show   Space mark   esc back');
   expect(footerText('dialog', 80, () => ({ canAct: true, isUrgent: false }))).toBe(
     ' a all keys   / search   esc back   ? help',
   );
   for (const focus of focuses) {
     for (let columns = 0; columns < 90; columns++) {
-      expect(
-        displayWidth(footerText(focus, columns, () => ({ canAct: true, isUrgent: false }))),
-      ).toBeLessThanOrEqual(columns);
+      expect(displayWidth(footerText(focus, columns, () => ({ canAct: true, isUrgent: false })))).toBeLessThanOrEqual(
+        columns,
+      );
     }
   }
   expect(footerText('table', 17, () => ({ canAct: true, isUrgent: false }))).toBe(' ? help   q quit');

@@ -13,9 +13,7 @@ it('tears no tag apart where it fits on a line of its own', () => {
 });
 
 it('indents what belongs to the command above', () => {
-  const [first, ...others] = commandLines(`talosctl -e 192.168.1.101 upgrade --image ${image}`, 60).map(
-    textOf,
-  );
+  const [first, ...others] = commandLines(`talosctl -e 192.168.1.101 upgrade --image ${image}`, 60).map(textOf);
   expect(first).toMatch(/^ {3}talosctl/);
   for (const line of others) expect(line).toMatch(/^ {7}\S/);
 });

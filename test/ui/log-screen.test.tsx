@@ -32,8 +32,7 @@ const kubeletLines = range(20).map(
     `I1123 04:00:${String(index * 3 + 1).padStart(2, '0')}.000000    2089 kubelet_volumes.go:163] "Cleaned up" podUID="${index}" path="/var/节点-${index}/👍/e\u0301"`,
 );
 const kernelLines = range(20).map(
-  (index) =>
-    `kern: ${index % 6 === 0 ? 'err' : 'info'}: [${timeOf(index * 3 + 2)}]: nvme0: request ${index} timed out`,
+  (index) => `kern: ${index % 6 === 0 ? 'err' : 'info'}: [${timeOf(index * 3 + 2)}]: nvme0: request ${index} timed out`,
 );
 
 /** The log of the kubelet as a page of its own, with lines 1 to `count`. */
@@ -122,10 +121,7 @@ describe('at every size', () => {
 
 describe('the smallest terminals', () => {
   const name = '节点'.repeat(30);
-  const hostile = clusterOf([
-    homelabNode('ryzen', { hostname: name }),
-    homelabNode('intel', { hostname: `${name}2` }),
-  ]);
+  const hostile = clusterOf([homelabNode('ryzen', { hostname: name }), homelabNode('intel', { hostname: `${name}2` })]);
 
   it.each([
     [20, 5],
@@ -437,10 +433,7 @@ describe('lines that are taken away', () => {
     await app.paste('all.log\n');
     await app.press('\r');
     const line = (number: number) => `${timeOf(number)} line ${number}.`;
-    expect(app.asked).toEqual([
-      `save here.log: ${line(2)}`,
-      `save all.log: ${line(1)}|${line(2)}|${line(3)}`,
-    ]);
+    expect(app.asked).toEqual([`save here.log: ${line(2)}`, `save all.log: ${line(1)}|${line(2)}|${line(3)}`]);
     expect(titleOf(app)).toContain('& "line 2": 1 line');
   });
 
@@ -534,8 +527,7 @@ describe('the page where logs are chosen', () => {
   });
 
   it('reads the containers of a few nodes at once, and says why not', async () => {
-    const answers: ((read: readonly { id: string; isRunning: boolean }[] | { message: string }) => void)[] =
-      [];
+    const answers: ((read: readonly { id: string; isRunning: boolean }[] | { message: string }) => void)[] = [];
     const app = await openLog(3, {
       readContainers: () =>
         new Promise((resolve) => {
@@ -653,8 +645,7 @@ describe('a log that is opened at a moment', () => {
 
 it('shows only warnings on the first screen, and every line once the user turns to the log', async () => {
   const app = await renderApp(homelab, { columns: 120, rows: 40 });
-  const line = (level: string, text: string) =>
-    `${level}1123 04:00:01.000000    2089 kubelet.go:163] "${text}"`;
+  const line = (level: string, text: string) => `${level}1123 04:00:01.000000    2089 kubelet.go:163] "${text}"`;
   app.showLines(kubelet, [line('I', 'chatter')]);
   await app.press('');
   expect(app.lastFrame()).toContain('No warnings or errors since');

@@ -16,18 +16,13 @@ import { failingContact, makeNode } from '../helpers/nodes.ts';
 
 const gibibyte = 1024 ** 3;
 
-function node(
-  hostname: string,
-  facts: Parameters<typeof makeNode>[1] = {},
-  rest: Parameters<typeof makeNode>[2] = {},
-) {
+function node(hostname: string, facts: Parameters<typeof makeNode>[1] = {}, rest: Parameters<typeof makeNode>[2] = {}) {
   return makeNode(hostname, { hostname, ...facts }, rest);
 }
 
 const booted = (bootMarker: string | null) =>
   ({ machineStatus: { stage: 'running', ready: true, unmetConditions: [], bootMarker } }) as const;
-const version = (talosVersion: string) =>
-  ({ version: { talosVersion, architecture: null, platform: null } }) as const;
+const version = (talosVersion: string) => ({ version: { talosVersion, architecture: null, platform: null } }) as const;
 
 function orderOf(nodes: readonly NodeRecord[], column: SortColumn): readonly string[] {
   return [false, true].map((reversed) => addressesOf(sortNodes(nodes, { column, reversed })).join(' '));
@@ -70,11 +65,7 @@ describe('the table sorted', () => {
       shown: { cpuPercent, memory: { usedBytes: used * gibibyte, totalBytes: 100 * gibibyte } },
       cpuPercent: 99,
     });
-    const nodes = [
-      node('a', {}, loaded(5, 30)),
-      node('b', {}, loaded(null, 20)),
-      node('c', {}, loaded(50, 25)),
-    ];
+    const nodes = [node('a', {}, loaded(5, 30)), node('b', {}, loaded(null, 20)), node('c', {}, loaded(50, 25))];
     expect(orderOf(nodes, 'cpu')).toEqual(['c a b', 'a c b']);
     expect(orderOf(nodes, 'memory')).toEqual(['a c b', 'b c a']);
   });

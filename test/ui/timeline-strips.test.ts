@@ -32,7 +32,5 @@ it('draws what happened to a node, and leaves the time that nobody watched empty
 });
 
 it('reaches back to the oldest entry', () => {
-  expect([59, 61, 2000].map((minutes) => stripSpan([entry(minutes, {})], now) / 3_600_000)).toEqual([
-    1, 6, 168,
-  ]);
+  expect([59, 61, 2000].map((minutes) => stripSpan([entry(minutes, {})], now) / 3_600_000)).toEqual([1, 6, 168]);
 });

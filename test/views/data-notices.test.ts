@@ -120,10 +120,7 @@ describe('the live view and snapshots', () => {
   it('say that the storage is unknown if Kubernetes cannot be reached', () => {
     const kubernetesNodes = withError(loading, { kind: 'timeout', message: 'timed out', hint: null }, readAt);
     const { text, exitCode } = tableOutput(clusterOf(homelabNodes, { kubernetesNodes }), readAt);
-    expect([text, exitCode]).toEqual([
-      expect.stringContaining('○ the state of the storage is unknown: timed out'),
-      0,
-    ]);
+    expect([text, exitCode]).toEqual([expect.stringContaining('○ the state of the storage is unknown: timed out'), 0]);
   });
 
   it('say that a status is too old', () => {

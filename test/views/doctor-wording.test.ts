@@ -13,8 +13,7 @@ import { homelabNode, readAt } from '../helpers/nodes.ts';
 
 const ago = (minutes: number): number => readAt - minutes * 60_000;
 const names = ['ryzen', 'intel', 'm1mac'] as const;
-const each = (read: (name: string) => Partial<Exam>) =>
-  Object.fromEntries(names.map((name) => [name, read(name)]));
+const each = (read: (name: string) => Partial<Exam>) => Object.fromEntries(names.map((name) => [name, read(name)]));
 
 function groupsOf(wanted: Case) {
   const { cluster, own } = doctorInput(wanted);
@@ -90,12 +89,7 @@ describe('the same problem on several nodes', () => {
 describe('causes', () => {
   const killed = [{ kind: 'container', name: 'cilium', wasKilled: true }] as const;
   it.each([
-    [
-      'a pod that is killed',
-      'out-of-memory',
-      finding('network-pod', { since: ago(120), witness: killed }),
-      1,
-    ],
+    ['a pod that is killed', 'out-of-memory', finding('network-pod', { since: ago(120), witness: killed }), 1],
     ['an older crash', 'out-of-memory', finding('network-pod', { since: ago(120) }), 2],
     ['a service that stops', 'stuck', finding('service', { key: 'service:kubelet' }), 1],
     ['a service that crashes', 'stuck', finding('service', { key: 'service:kubelet', hasFailed: true }), 2],
@@ -134,9 +128,7 @@ it('has one line for a change on all nodes, and offers to undo it only if the pr
   const { cluster, own } = doctorInput({ read: each(() => ({ configurationAt: ago(50) })) });
   const before = (since: number) =>
     changesBefore({ cause: { since }, addresses: [] }, [], patientsOf(cluster, own), readAt);
-  expect(before(ago(48))).toMatchObject([
-    { what: expect.stringMatching(/^3 nodes, /), undo: expect.any(String) },
-  ]);
+  expect(before(ago(48))).toMatchObject([{ what: expect.stringMatching(/^3 nodes, /), undo: expect.any(String) }]);
   expect(before(ago(1)).map(({ undo }) => undo)).toEqual([undefined]);
 });
 

@@ -32,11 +32,7 @@ describe('the page of the doctor', () => {
 
   it('does not call a cluster well while it waits for a machine that restarts', () => {
     const contact = { ...failingContact(3), since: readAt - 120_000 };
-    const cluster = clusterOf([
-      homelabNode('ryzen'),
-      homelabNode('intel'),
-      homelabNode('m1mac', {}, { contact }),
-    ]);
+    const cluster = clusterOf([homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac', {}, { contact })]);
     const input = inputOf({
       cluster,
       changes: [pastChange(readAt - 180_000, addresses.m1mac, 'reboot')],
@@ -94,15 +90,11 @@ describe('the command', () => {
   it('quotes what follows if the cause has no evidence', () => {
     const input = inputOf({ cluster: dead, read: { ryzen: { kubeSpanPeers: [peer] } } });
     const cluster = { ...dead, etcdMembers: { status: 'loading' } } as const;
-    expect(reportText(doctorReport, { ...input, cluster }).text).toMatch(
-      /↳ ryzen: KubeSpan.*\n +state +down/,
-    );
+    expect(reportText(doctorReport, { ...input, cluster }).text).toMatch(/↳ ryzen: KubeSpan.*\n +state +down/);
   });
 
   it('has everything as JSON', () => {
     const json = JSON.parse(JSON.stringify(doctorReport.json(inputOf({ cluster: dead }))));
-    expect(json.troubles).toMatchObject([
-      { name: 'not-responding', nodes: ['192.168.1.103'], names: ['m1mac'] },
-    ]);
+    expect(json.troubles).toMatchObject([{ name: 'not-responding', nodes: ['192.168.1.103'], names: ['m1mac'] }]);
   });
 });

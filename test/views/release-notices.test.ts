@@ -14,13 +14,11 @@ import { tabInput } from '../helpers/tabs.tsx';
 const behind = clusterOf(homelabNodes, { releases });
 const withdrawn = { ...behind, releases: { ...releases, withdrawn: ['v1.13.1'] } };
 const muted = { ...withdrawn, muted: ['behind', 'withdrawn', 'unsupported'] };
-const sentence =
-  'v1.13.1 was withdrawn and is at least 8 patches behind v1.13.9 (built-in list of 2026-08-31)';
+const sentence = 'v1.13.1 was withdrawn and is at least 8 patches behind v1.13.9 (built-in list of 2026-08-31)';
 
 const placed = (state: ClusterState, columns: number, isPractice = false) =>
   placeHeader([...(isPractice ? [practicePart('PRACTICE')] : []), ...selectHeader(state).parts], columns);
-const talosIn = (...given: Parameters<typeof placed>) =>
-  placed(...given).find(({ kind }) => kind === 'talos')?.text;
+const talosIn = (...given: Parameters<typeof placed>) => placed(...given).find(({ kind }) => kind === 'talos')?.text;
 
 describe('the header', () => {
   it('says as much as fits', () => {
@@ -73,8 +71,7 @@ describe('a withdrawn release', () => {
 
   it('stays in the security tab if it is muted, but is no warning', () => {
     const rowIn = (cluster: ClusterState) =>
-      securityTab.sheet(tabInput({}, { state: cluster })).sections.find(({ key }) => key === 'releases')
-        ?.rows[0];
+      securityTab.sheet(tabInput({}, { state: cluster })).sections.find(({ key }) => key === 'releases')?.rows[0];
     expect(rowIn(withdrawn)?.cells[1]).toBe(`▲ ${sentence}`);
     expect(rowIn(muted)?.cells[1]).toBe(`– ${sentence}`);
   });

@@ -9,12 +9,7 @@ it.each([
     'ghcr.io/siderolabs/kubelet:v1.34.1',
     ['…v1.33.5', '…v1.34.1'],
   ],
-  [
-    'one alone by both ends',
-    'ghcr.io/siderolabs/kubelet:v1.33.5',
-    undefined,
-    ['ghcr.io/side…let:v1.33.5', '–'],
-  ],
+  ['one alone by both ends', 'ghcr.io/siderolabs/kubelet:v1.33.5', undefined, ['ghcr.io/side…let:v1.33.5', '–']],
   [
     'lists from where they differ',
     ['a.example.org', 'b'],

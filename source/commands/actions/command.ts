@@ -57,12 +57,7 @@ export interface ChangeRequest {
 type Typed = SharedValues & { readonly yes?: string | undefined; readonly 'dry-run'?: boolean | undefined };
 
 /** @param words - nodes; there may be more in `--nodes` */
-function requestOf(
-  change: RequestedChange,
-  values: Typed,
-  words: readonly string[],
-  example: string,
-): ChangeRequest {
+function requestOf(change: RequestedChange, values: Typed, words: readonly string[], example: string): ChangeRequest {
   const { yes = null, 'dry-run': dryRun = false } = values;
   const [node, ...others] = nodesOf([...words, ...(values.nodes ?? [])]);
   if (node === undefined) throw usage(`${change.kind} needs a node`, `run: talos-tui ${example}`);
@@ -129,11 +124,7 @@ const restart = defineCommand({
   run,
 });
 
-function schedulingCommand(
-  kind: 'cordon' | 'drain' | 'uncordon',
-  summary: string,
-  details: string,
-): AnyCommand {
+function schedulingCommand(kind: 'cordon' | 'drain' | 'uncordon', summary: string, details: string): AnyCommand {
   return defineCommand({
     ...common,
     name: kind,

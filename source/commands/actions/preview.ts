@@ -44,10 +44,7 @@ export function previewOfPlan({ nodes, checks, verdict }: PowerPlan, shown: Show
   return {
     verdict,
     command: node?.command ? shown(node.command) : null,
-    does: [
-      ...(node?.does ?? []),
-      ...(node?.meanwhile ?? []).map((sentence) => `While it is down: ${sentence}`),
-    ],
+    does: [...(node?.does ?? []), ...(node?.meanwhile ?? []).map((sentence) => `While it is down: ${sentence}`)],
     findings: [
       ...checks.flatMap(({ findings }) =>
         findings.map(({ status, reason, remedy, key, isOverridden }) => ({
@@ -125,11 +122,7 @@ export function previewLines(
 }
 
 /** One JSON object: docs/dev/json.md lists the fields. */
-export function previewJson(
-  { kind }: RequestedChange,
-  { name, address }: ActionTarget,
-  preview: Preview,
-): string {
+export function previewJson({ kind }: RequestedChange, { name, address }: ActionTarget, preview: Preview): string {
   const { verdict, command, does, findings } = preview;
   return jsonText({ action: kind, verdict, node: { name, address }, command, does, findings });
 }

@@ -40,10 +40,7 @@ async function whenIdentified({ surveyStore }: Engine): Promise<string | null> {
 }
 
 /** What an earlier talos-tui has left unfinished: this very reboot, or something that is in its way. */
-async function earlierRun(
-  { engine, found, target }: ActionJob,
-  run: RunSource,
-): Promise<'same' | Preview | null> {
+async function earlierRun({ engine, found, target }: ActionJob, run: RunSource): Promise<'same' | Preview | null> {
   const { clusterName, context } = engine.store.getState();
   const words = run.unfinished(lastValue(clusterName) ?? context);
   if (words === null) return null;
@@ -61,11 +58,7 @@ async function earlierRun(
  * Answers the questions of a run. Its only node was confirmed already, so that it is asked again only if `news` has
  * something to say; and a failure ends the run, because nobody is asked what to do about it.
  */
-function answersOf(
-  { voice, target: { name } }: ActionJob,
-  run: RunSource,
-  news: () => readonly string[],
-): RunDialogue {
+function answersOf({ voice, target: { name } }: ActionJob, run: RunSource, news: () => readonly string[]): RunDialogue {
   let key: string | null = null;
 
   /** The answer that ends a run that cannot continue without the user. */

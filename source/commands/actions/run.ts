@@ -160,10 +160,6 @@ async function changeFound(
  *
  * @throws AppError `configuration` for wrong usage, and without a talosconfig
  */
-export async function runChange(
-  program: ProgramOptions,
-  request: ChangeRequest,
-  shutdown: Shutdown,
-): Promise<void> {
+export async function runChange(program: ProgramOptions, request: ChangeRequest, shutdown: Shutdown): Promise<void> {
   await withCluster(program, shutdown, (found) => changeFound(program, request, found, shutdown));
 }

@@ -1,11 +1,5 @@
 import { imageTrial } from '../../domain/apply/change.ts';
-import {
-  type AnyCommand,
-  defineCommand,
-  overrideOption,
-  type SharedValues,
-  type Values,
-} from '../command.ts';
+import { type AnyCommand, defineCommand, overrideOption, type SharedValues, type Values } from '../command.ts';
 import { needsTerminal, nodesOf, usage } from '../usage.ts';
 
 const options = {
@@ -62,9 +56,7 @@ function read(values: Values<typeof options> & SharedValues, words: readonly str
 async function run(...[program, request, shutdown]: Parameters<AnyCommand['run']>): Promise<void> {
   const wanted = request as ApplyRequest;
   if (wanted.dryRun) return (await import('./dry-run.ts')).planApply(program, wanted, shutdown);
-  needsTerminal(
-    `${wanted.upgrade ? 'upgrade-k8s' : 'apply'} needs a terminal; --dry-run prints the plan without one`,
-  );
+  needsTerminal(`${wanted.upgrade ? 'upgrade-k8s' : 'apply'} needs a terminal; --dry-run prints the plan without one`);
   return (await import('./run.ts')).runApply(program, wanted, shutdown);
 }
 
@@ -104,20 +96,11 @@ export const upgradeKubernetes = defineCommand({
   refusesOnce: '--dry-run prints the plan',
   checksAllNodes: true,
   read(values, words): ApplyRequest {
-    const {
-      'dry-run': dryRun = false,
-      to = null,
-      drain = false,
-      'workers-in-a-row': workersInRow = false,
-    } = values;
+    const { 'dry-run': dryRun = false, to = null, drain = false, 'workers-in-a-row': workersInRow = false } = values;
     if (words.length > 0 || values.nodes) {
-      throw usage(
-        'upgrade-k8s takes no nodes: Kubernetes is upgraded as a whole',
-        'give the version with --to',
-      );
+      throw usage('upgrade-k8s takes no nodes: Kubernetes is upgraded as a whole', 'give the version with --to');
     }
-    if (to !== null && !/^v?\d+\.\d+(\.\d+(-[\w.]+)?)?$/.test(to))
-      throw usage('--to takes a version, e.g. v1.36.3');
+    if (to !== null && !/^v?\d+\.\d+(\.\d+(-[\w.]+)?)?$/.test(to)) throw usage('--to takes a version, e.g. v1.36.3');
     if (values.json && !dryRun) throw usage('--json works only with --dry-run');
     return {
       nodes: [],

@@ -68,11 +68,7 @@ function planJson(
  *
  * @throws AppError `configuration` without a talosconfig
  */
-export async function planApply(
-  program: ProgramOptions,
-  wanted: ApplyRequest,
-  shutdown: Shutdown,
-): Promise<void> {
+export async function planApply(program: ProgramOptions, wanted: ApplyRequest, shutdown: Shutdown): Promise<void> {
   await withCluster(program, shutdown, async (given) => {
     const found = wanted.upgrade ? withAllNodes(given) : given;
     const engine = startEngine({ ...found, keepUp: false });
@@ -81,9 +77,7 @@ export async function planApply(
     const { plan, changes, outlook } = await readPlan(engine, opened, wanted);
     const { shown } = opened.upgrade;
     const lines = [...(outlook ? outlookLines(outlook) : []), ...planLines(plan, shown)];
-    const text = program.json
-      ? planJson(plan, changes, outlook, shown)
-      : `${lines.map(sanitizeText).join('\n')}\n`;
+    const text = program.json ? planJson(plan, changes, outlook, shown) : `${lines.map(sanitizeText).join('\n')}\n`;
     const isUnread = Object.values(changes).some((one) => one.kind === 'blocked' && one.isUnread);
     if (plan.verdict === 'reading' || isUnread) return { text, exitCode: exitCodes.nothingRead };
     const isReady = plan.verdict === 'ready' || plan.nodes.length === 0;

@@ -138,10 +138,7 @@ export function planLines(plan: PowerPlan, shown: (command: PlannedCommand) => s
     ]),
     ...checks.filter(needsWords).flatMap(checkLines),
     ...(verdict === 'ready'
-      ? [
-          ...afterwards.map(({ words }) => `Afterwards: ${words}`),
-          `${counted(nodes.length, 'node')} to change`,
-        ]
+      ? [...afterwards.map(({ words }) => `Afterwards: ${words}`), `${counted(nodes.length, 'node')} to change`]
       : []),
     ...withoutBlocked(plan),
     ...wayLines(plan.request),

@@ -87,8 +87,7 @@ async function finishFirst(
   if (run.getState().kind === 'none') return false;
   const { clusterName, context } = engine.store.getState();
   const found = run.unfinished(lastValue(clusterName) ?? context) ?? 'another run has not ended yet';
-  const next =
-    nodes.length === 0 ? 'the nodes are' : `${nodes.join(', ')} ${nodes.length === 1 ? 'is' : 'are'}`;
+  const next = nodes.length === 0 ? 'the nodes are' : `${nodes.join(', ')} ${nodes.length === 1 ? 'is' : 'are'}`;
   const then = wanted ? 'the images on the nodes are read' : `${next} compared with the folder`;
   await dialogue.say([found, `this comes first; then ${then}`]);
   const exitCode = await finishRun(upgrade, dialogue, Date.now);
@@ -121,11 +120,7 @@ async function applyFound(found: ClusterSetup, wanted: ApplyRequest, shutdown: S
  *
  * @throws AppError `configuration` without a talosconfig
  */
-export async function runApply(
-  program: ProgramOptions,
-  wanted: ApplyRequest,
-  shutdown: Shutdown,
-): Promise<void> {
+export async function runApply(program: ProgramOptions, wanted: ApplyRequest, shutdown: Shutdown): Promise<void> {
   await withCluster(program, shutdown, (found) =>
     applyFound(wanted.upgrade ? withAllNodes(found) : found, wanted, shutdown),
   );

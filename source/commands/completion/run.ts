@@ -61,10 +61,7 @@ const optionsOf = (command: AnyCommand | undefined): readonly Candidate[] =>
  * @param line - the words after `talos-tui`; the last one is incomplete, and may be empty
  * @returns none where only a file could stand: the shell knows those
  */
-export async function complete(
-  line: readonly string[],
-  known: CompletionNames,
-): Promise<readonly Candidate[]> {
+export async function complete(line: readonly string[], known: CompletionNames): Promise<readonly Candidate[]> {
   const current = line.at(-1) ?? '';
   const { option, values, words } = parseUnfinished(line);
   const command = commands.find(({ name }) => name === words[0]);

@@ -77,8 +77,7 @@ export interface ConvertRequest {
 function read(values: Values<typeof options> & SharedValues, words: readonly string[]): ConvertRequest {
   const { offline: talos, 'dry-run': dryRun = false } = values;
   if (values.verify) {
-    if (dryRun || values.only || talos !== undefined || values.json)
-      throw usage('--verify takes only names of nodes');
+    if (dryRun || values.only || talos !== undefined || values.json) throw usage('--verify takes only names of nodes');
     return { only: null, talosVersion: null, dryRun, verify: words };
   }
   refuseWords('convert', words, ': it converts the whole folder');
@@ -88,9 +87,7 @@ function read(values: Values<typeof options> & SharedValues, words: readonly str
   if (unknown !== undefined) {
     const meant = didYouMean(unknown, subsystemNames);
     throw usage(
-      meant === null
-        ? `--only takes ${subsystemNames.join(', ')}`
-        : `--only: no such part; did you mean ${meant}?`,
+      meant === null ? `--only takes ${subsystemNames.join(', ')}` : `--only: no such part; did you mean ${meant}?`,
     );
   }
   const version = /^v?(1\.\d{1,2})(\.\d+\S*)?$/.exec(talos ?? '');

@@ -134,10 +134,7 @@ export async function runConvert(
   if (talosVersion !== null) {
     const found = await find(program, program.demo, (work) => work());
     shutdown.onCleanUp('files', found.remove);
-    return endWith(
-      async () => end(await openConversion(found, { version: talosVersion }, { only })),
-      shutdown,
-    );
+    return endWith(async () => end(await openConversion(found, { version: talosVersion }, { only })), shutdown);
   }
   const { found, missing } = await findPlainly(program, shutdown);
   return endWith(async () => {

@@ -18,9 +18,7 @@ export const docs = defineCommand({
     const page = pageNamed(name);
     if (page) return page;
     const meant = didYouMean(name, manualPages);
-    throw usage(
-      `no such page; ${meant === null ? `use ${manualPages.join(', ')}` : `did you mean ${meant}?`}`,
-    );
+    throw usage(`no such page; ${meant === null ? `use ${manualPages.join(', ')}` : `did you mean ${meant}?`}`);
   },
   run: async (_program, page, shutdown) => (await import('./run.ts')).printPage(page, shutdown),
 });

@@ -42,8 +42,7 @@ const replacing = (text: string, pattern: RegExp, by: (groups: Groups, whole: st
   text.replace(pattern, (whole, ...rest) => by(rest.at(-1) as Groups, whole));
 
 /** Each word is styled separately, so that a line can break at any space. */
-export const eachWord = (text: string, style: (text: string) => string): string =>
-  text.split(' ').map(style).join(' ');
+export const eachWord = (text: string, style: (text: string) => string): string => text.split(' ').map(style).join(' ');
 
 /** One paragraph or cell of Markdown, without its markup and images. */
 export function inlineText(markdown: string, pen: Pen): string {

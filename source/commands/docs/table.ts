@@ -44,12 +44,7 @@ function rowLines(row: Row, widths: readonly number[]): readonly string[] {
 }
 
 /** A row as its first cell, and a labelled line for each of the others. */
-function recordLines(
-  [first = '', ...others]: Row,
-  header: Row,
-  columns: number,
-  pen: Pen,
-): readonly string[] {
+function recordLines([first = '', ...others]: Row, header: Row, columns: number, pen: Pen): readonly string[] {
   const labelled = others.flatMap((cell, at) => {
     const label = others.length > 1 && header[at + 1] ? `${eachWord(`${header[at + 1]}:`, pen.dim)} ` : '';
     return cell === '' ? [] : wrapAfter('  ', label + cell, columns);

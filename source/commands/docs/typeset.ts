@@ -39,11 +39,7 @@ function blocksOf(markdown: string): readonly Block[] {
 }
 
 /** A comment that does not fit moves above its command. Code is never broken, so that it can be copied. */
-function codeLines(
-  [opening = '', ...lines]: readonly string[],
-  columns: number,
-  pen: Pen,
-): readonly string[] {
+function codeLines([opening = '', ...lines]: readonly string[], columns: number, pen: Pen): readonly string[] {
   const margin = opening.indexOf('`');
   const indent = ' '.repeat(margin + 2);
   const paint = (code: string): string => (code === '' ? '' : indent + (pen.code?.(code) ?? code));
@@ -57,19 +53,14 @@ function codeLines(
   return parts.flatMap(({ code, comment }) => {
     if (comment === '') return [paint(code)];
     if (fits) return [(paint(code) || indent) + pen.dim(`# ${comment}`)];
-    const above = wrapStyled(comment, columns - indent.length - 2).map(
-      (line) => indent + pen.dim(`# ${line}`),
-    );
+    const above = wrapStyled(comment, columns - indent.length - 2).map((line) => indent + pen.dim(`# ${line}`));
     return code.trim() === '' ? above : [...above, paint(code.trimEnd())];
   });
 }
 
 function headingLines(line: string, columns: number, pen: Pen): readonly string[] {
   const [, marks = '', title = ''] = heading.exec(line) ?? [];
-  const lines = wrapStyled(
-    eachWord(title.replaceAll('`', ''), marks.length > 2 ? pen.bold : pen.heading),
-    columns,
-  );
+  const lines = wrapStyled(eachWord(title.replaceAll('`', ''), marks.length > 2 ? pen.bold : pen.heading), columns);
   const rule = ['═', '─'][marks.length - 1];
   return rule ? [...lines, pen.dim(rule.repeat(Math.max(...lines.map(styledWidth))))] : lines;
 }

@@ -58,17 +58,10 @@ async function editsOf(
 }
 
 /** The new schematics of the chosen nodes, and the version to install; that is null if it stays. */
-async function proposalFor(
-  request: ExtensionsRequest,
-  found: ClusterSetup,
-  engine: Engine,
-  choices: Choices,
-) {
+async function proposalFor(request: ExtensionsRequest, found: ClusterSetup, engine: Engine, choices: Choices) {
   await whenWhole(engine, settleDeadlineMs);
   const factory = imageFactoryOf(found);
-  const nodes = selectNodes(engine.store.getState().nodes).filter(
-    ({ address }) => !choices.leftOut.includes(address),
-  );
+  const nodes = selectNodes(engine.store.getState().nodes).filter(({ address }) => !choices.leftOut.includes(address));
   // A target in config.json is meant for upgrades.
   const version = request.to === null ? null : choices.target.version;
   const edits = await editsOf(factory, request.edits, nodes, version ?? newestVersion(nodes));

@@ -31,10 +31,7 @@ export interface ExtensionsRequest {
 
 const verbs = ['add', 'remove', 'search'];
 
-function read(
-  values: Values<typeof options> & SharedValues,
-  [verb, ...names]: readonly string[],
-): ExtensionsRequest {
+function read(values: Values<typeof options> & SharedValues, [verb, ...names]: readonly string[]): ExtensionsRequest {
   const { 'kernel-arg': kernelArguments = [], to = null, 'dry-run': dryRun = false } = values;
   const request = { nodes: listOf(values.nodes) ?? [], search: null, edits: [], to, dryRun };
   if (verb !== undefined && !verbs.includes(verb)) {
@@ -69,10 +66,8 @@ export const extensions = defineCommand({
   checksAllNodes: true,
   read,
   async run(program, request, shutdown) {
-    if (request.edits.length === 0)
-      return (await import('./list.ts')).listExtensions(program, request, shutdown);
-    if (!request.dryRun)
-      needsTerminal('changing extensions needs a terminal; --dry-run prints the plan without one');
+    if (request.edits.length === 0) return (await import('./list.ts')).listExtensions(program, request, shutdown);
+    if (!request.dryRun) needsTerminal('changing extensions needs a terminal; --dry-run prints the plan without one');
     return (await import('./change.ts')).changeExtensions(program, request, shutdown);
   },
 });

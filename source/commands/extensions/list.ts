@@ -35,11 +35,7 @@ async function search(
 }
 
 /** Prints the extensions of the nodes, or searches those of the factory. */
-export function listExtensions(
-  program: ProgramOptions,
-  request: ExtensionsRequest,
-  shutdown: Shutdown,
-): Promise<void> {
+export function listExtensions(program: ProgramOptions, request: ExtensionsRequest, shutdown: Shutdown): Promise<void> {
   return withCluster(program, shutdown, async (found) => {
     const { engine, nodes } = await readNodes(found, request.nodes, shutdown);
     if (request.search) return search(found, nodes, request.search, program.json);

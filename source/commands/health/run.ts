@@ -64,8 +64,7 @@ async function check({ engine, talosOnly, say }: Job): Promise<HealthOutcome> {
   const talosctl = await runTalosctl(engine, (one) => say?.(checkLines(one, nameOf)));
   const { steps, error } = talosctl;
   say?.(steps.filter((one) => one.state !== 'passed').flatMap((one) => checkLines(one, nameOf)));
-  if (error)
-    say?.([`✖ did not run: ${error.message}`, ...(error.hint === null ? [] : [`  → ${error.hint}`])]);
+  if (error) say?.([`✖ did not run: ${error.message}`, ...(error.hint === null ? [] : [`  → ${error.hint}`])]);
   return { ...outcome, talosctl };
 }
 
@@ -94,11 +93,7 @@ function createSayer(
  *
  * @throws AppError `configuration` without a talosconfig.
  */
-export async function runHealthCommand(
-  program: ProgramOptions,
-  talosOnly: boolean,
-  shutdown: Shutdown,
-): Promise<void> {
+export async function runHealthCommand(program: ProgramOptions, talosOnly: boolean, shutdown: Shutdown): Promise<void> {
   const { found, missing } = await findPlainly(program, shutdown);
   await endWith(async () => {
     if (missing) return exitCodes.nothingRead;
@@ -106,8 +101,7 @@ export async function runHealthCommand(
     const engine = await readCluster({ ...found, readsStorage: true }, shutdown);
     await engine.apiServers.read();
     await engine.storage.whenRead();
-    if (!talosOnly && process.stderr.isTTY)
-      warn('talosctl health waits up to a minute if something is unhealthy');
+    if (!talosOnly && process.stderr.isTTY) warn('talosctl health waits up to a minute if something is unhealthy');
     const outcome = await check({ engine, talosOnly, say: program.json ? null : sayer.say });
     sayer.say(program.json ? [healthJson(outcome).trimEnd()] : ['', healthSummary(outcome)]);
     await sayer.done();

@@ -42,6 +42,5 @@ export const kubeconfig = defineCommand({
   summary: 'add the cluster to your kubeconfig, or write one to PATH',
   options,
   read,
-  run: async (program, request, shutdown) =>
-    (await import('./run.ts')).runKubeconfig(program, request, shutdown),
+  run: async (program, request, shutdown) => (await import('./run.ts')).runKubeconfig(program, request, shutdown),
 });

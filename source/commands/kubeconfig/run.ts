@@ -138,7 +138,6 @@ export async function runKubeconfig(
   wanted: KubeconfigFlags,
   shutdown: Shutdown,
 ): Promise<void> {
-  if (wanted.print && program.json)
-    throw usage('--json does not work with --print, because a kubeconfig is YAML');
+  if (wanted.print && program.json) throw usage('--json does not work with --print, because a kubeconfig is YAML');
   await withCluster(program, shutdown, (found) => run(program, wanted, found, shutdown));
 }

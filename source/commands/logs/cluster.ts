@@ -57,9 +57,7 @@ export function openCluster(settings: Settings, way: Transport, named: readonly 
   let stopped: Promise<void> | null = null;
   return {
     client,
-    channel: explainedChannel(channel, settings.endpoints, [
-      { sources: [isNamed ? 'configuration' : 'endpoint'] },
-    ]),
+    channel: explainedChannel(channel, settings.endpoints, [{ sources: [isNamed ? 'configuration' : 'endpoint'] }]),
     stop() {
       stopped ??= stop();
       return stopped;

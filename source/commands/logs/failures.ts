@@ -14,9 +14,7 @@ function logName(source: LogSource): string {
 
 /** Failures of a log that another node has: a worker has no etcd. */
 function absentElsewhere(readings: readonly LogReading[]): ReadonlySet<LogReading> {
-  const there = new Set(
-    readings.filter(({ failure }) => failure === null).map(({ source }) => logName(source)),
-  );
+  const there = new Set(readings.filter(({ failure }) => failure === null).map(({ source }) => logName(source)));
   return new Set(readings.filter((reading) => hasNoLog(reading) && there.has(logName(reading.source))));
 }
 
@@ -44,11 +42,7 @@ function nowhereNotes(
   return [...Map.groupBy(nowhere, ({ source }) => source.name)].map(([name, absent]) => {
     const asked = readings.filter(({ source }) => source.name === name).length;
     const who =
-      asked > absent.length
-        ? 'no responding node'
-        : asked > 1
-          ? 'no node'
-          : nodeNames(absent[0]?.source.address ?? '');
+      asked > absent.length ? 'no responding node' : asked > 1 ? 'no node' : nodeNames(absent[0]?.source.address ?? '');
     const meant = services.includes(name) ? null : nearestName(name, services);
     const hint = services.includes(name)
       ? ''

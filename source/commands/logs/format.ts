@@ -100,9 +100,7 @@ function rawFormat(sources: readonly LogSource[], style: LineStyle): LineFormat 
 /** "04:58:06.551 W ryzen message  rest": times in the local zone, names as short as they can be. */
 function columnFormat(sources: readonly LogSource[], style: LineStyle): LineFormat {
   const { nodeNames, colours, clock } = style;
-  const widest = Math.max(
-    ...[...nameSources(sources, nodeNames).values()].map(({ text }) => displayWidth(text)),
-  );
+  const widest = Math.max(...[...nameSources(sources, nodeNames).values()].map(({ text }) => displayWidth(text)));
   const width = Math.min(widest, mostOfSource);
   const prefix = prefixesOf(sources, style, (_, shortest) => padEnd(shortest, width));
   const dim = (text: string): string => (colours && text !== '' ? coloured('dim', text) : text);

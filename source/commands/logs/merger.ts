@@ -68,12 +68,7 @@ function lastWanted(ring: LogRing, { until }: MergerOptions): number {
 }
 
 /** Those of the lines [from, to) of a chunk that are given: what passes the test in time, and marks. */
-function givenLines(
-  { test, since }: MergerOptions,
-  chunk: LogChunk,
-  from: number,
-  to: number,
-): readonly number[] {
+function givenLines({ test, since }: MergerOptions, chunk: LogChunk, from: number, to: number): readonly number[] {
   const lines: number[] = [];
   scanLines(test, chunk, from, to, (line) => {
     if (since === null || (chunk.times[line] ?? since) >= since) lines.push(chunk.first + line);

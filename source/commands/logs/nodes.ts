@@ -89,10 +89,7 @@ async function readNodes(settings: Settings, cluster: LoggedCluster, isFixed: bo
 }
 
 /** The nodes with their names: without discovery, only they know them. */
-async function withNames(
-  { channel }: LoggedCluster,
-  nodes: readonly NodeRecord[],
-): Promise<readonly NodeRecord[]> {
+async function withNames({ channel }: LoggedCluster, nodes: readonly NodeRecord[]): Promise<readonly NodeRecord[]> {
   const unnamed = nodes.filter(({ announced }) => announced.hostname === null);
   if (unnamed.length === 0) return nodes;
   const { values } = await channel.readFact(
@@ -114,11 +111,7 @@ function whatThereIs(name: string, nodes: readonly NodeRecord[], services: reado
   return `; nodes: ${nodeNamesText(nodes)}`;
 }
 
-async function unknownNode(
-  name: string,
-  { nodes, failure }: Known,
-  cluster: LoggedCluster,
-): Promise<AppError> {
+async function unknownNode(name: string, { nodes, failure }: Known, cluster: LoggedCluster): Promise<AppError> {
   if (failure) {
     const message = `cannot find the node ${sanitizeLine(name)}: ${failure.message}`;
     return new AppError(failure.kind, message, failure.hint ?? 'use IP addresses for the nodes');

@@ -45,9 +45,7 @@ function absentOf(
   if (!first || anonymous.length !== silent.length) return null;
   if (!anonymous.every(({ message }) => saysNoLog(message))) return null;
   const { kind, message, hint } = first;
-  return new Map(
-    silent.map((taking) => [taking, { kind, message, hint, connection: false, answered: true }]),
-  );
+  return new Map(silent.map((taking) => [taking, { kind, message, hint, connection: false, answered: true }]));
 }
 
 function toldOf(takings: readonly Taking[], endpoint: string, { end }: Run): Told {
@@ -57,8 +55,7 @@ function toldOf(takings: readonly Taking[], endpoint: string, { end }: Run): Tol
   if (ofEndpoint.some(({ dialled }) => dialled === hostOf(endpoint))) return none;
   const hosts = new Set(takings.map(({ source }) => hostOf(source.address)));
   const dialled = new Set(unnamed.map((failure) => failure.dialled));
-  const isFailed = ({ source: { address } }: Taking): boolean =>
-    byNode.has(address) || dialled.has(hostOf(address));
+  const isFailed = ({ source: { address } }: Taking): boolean => byNode.has(address) || dialled.has(hostOf(address));
   const failed = takings.filter(isFailed);
   const others = takings.filter((taking) => !isFailed(taking));
   const isSaid = end.exitCode === 0 || byNode.size + unnamed.length > 0;
@@ -125,10 +122,7 @@ function groupsOf(sources: readonly LogSource[]): readonly (readonly LogSource[]
 }
 
 /** Reads each log once, into the archive. In the order of the sources. */
-export async function readAll(
-  sources: readonly LogSource[],
-  options: ReadLogOptions,
-): Promise<readonly LogReading[]> {
+export async function readAll(sources: readonly LogSource[], options: ReadLogOptions): Promise<readonly LogReading[]> {
   const limit = pLimit(readingsAtOnce);
   // The order in which they are opened decides where times are the same.
   for (const source of sources) options.archive.open(source);
@@ -139,10 +133,7 @@ export async function readAll(
     const takings = group.map((source) => createTaking(source, options));
     const { done, open } = await limit(() => readGroup(takings, options));
     if (options.signal.aborted) return done;
-    return [
-      ...done,
-      ...(await Promise.all(open.map((one) => limit(() => readLog(one.source, options, one))))),
-    ];
+    return [...done, ...(await Promise.all(open.map((one) => limit(() => readLog(one.source, options, one)))))];
   }
 
   const readings = (await Promise.all(groupsOf(sources).map(readSome))).flat();

@@ -200,21 +200,14 @@ async function readPrevious(taking: Taking, { cluster, tail, signal }: ReadLogOp
   return { source, failure: errors.get(address) ?? null };
 }
 
-function readingOf(
-  node: string,
-  endpoint: string,
-  end: StreamEnd,
-  isWhole: boolean,
-  isSilent: boolean,
-): Reading<true> {
+function readingOf(node: string, endpoint: string, end: StreamEnd, isWhole: boolean, isSilent: boolean): Reading<true> {
   const silent = {
     kind: 'timeout',
     message: 'talosctl stalled and sent nothing more',
     hint: null,
   } as const;
   const why = isSilent ? silent : end.failure;
-  const unreadable =
-    end.stderr.trim() === '' ? new Map([[node, 'the log was cut off']]) : new Map<string, string>();
+  const unreadable = end.stderr.trim() === '' ? new Map([[node, 'the log was cut off']]) : new Map<string, string>();
   const values = new Map<string, true>(isWhole ? [[node, true]] : []);
   const parse = () => ({ values, unreadable, unnamed: false, garbage: false });
   const answer = { ...end, failure: isWhole ? null : why, stdout: '', exitCode: isWhole ? 0 : end.exitCode };

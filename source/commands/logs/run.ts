@@ -97,12 +97,7 @@ async function printOn(job: Job, found: ClusterSetup, shutdown: Shutdown): Promi
   await followAll({ engine, sources, merger, printer, nodeNames, note: warn, signal });
 }
 
-async function prepare(
-  program: ProgramOptions,
-  wanted: LogsWanted,
-  found: ClusterSetup,
-  cluster: LoggedCluster,
-) {
+async function prepare(program: ProgramOptions, wanted: LogsWanted, found: ClusterSetup, cluster: LoggedCluster) {
   const typedNames = program.flags.nodes === undefined ? null : found.typedNames;
   const nodes = await resolveNodes(wanted.nodes, typedNames, found.settings, cluster, warn);
   const { services, containers, kernel, previous, events } = wanted;

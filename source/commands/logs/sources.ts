@@ -61,9 +61,7 @@ const mostCompared = 200;
 
 function unknownContainer(wanted: string, ids: readonly string[]): AppError {
   const names = [...new Set(ids.map((id) => sanitizeLine(shortName(containerLog('', id)))))].toSorted();
-  const far = new Map(
-    names.map((name) => [name, farFrom(wanted.slice(0, mostCompared), name.slice(0, mostCompared))]),
-  );
+  const far = new Map(names.map((name) => [name, farFrom(wanted.slice(0, mostCompared), name.slice(0, mostCompared))]));
   const near = names.toSorted((a, b) => (far.get(a) ?? 0) - (far.get(b) ?? 0)).slice(0, mostNear);
   const list = near.length === 0 ? '; none are running' : `; the closest matches are ${near.join(', ')}`;
   return new AppError('configuration', `no container matches ${JSON.stringify(sanitizeLine(wanted))}${list}`);

@@ -8,11 +8,7 @@ import { keepTalking } from './keep-talking.ts';
 import { plainGuide, sayResult } from './plain-guide.ts';
 
 /** The restore in plain lines. @returns the exit code */
-export async function restoreEtcd(
-  job: RecoveryJob,
-  snapshot: OpenedSnapshot,
-  signal: AbortSignal,
-): Promise<number> {
+export async function restoreEtcd(job: RecoveryJob, snapshot: OpenedSnapshot, signal: AbortSignal): Promise<number> {
   const voice = keepTalking(job.voice);
   signal.addEventListener('abort', voice.stop);
   const result = await restoreFrom({ ...job, guide: plainGuide(voice, voice.doing) }, snapshot, signal);

@@ -36,8 +36,7 @@ export function plainGuide(voice: RecoveryVoice, onDoing?: (words: string) => vo
     progress: (words) => void voice.say([words]),
     async tell(kind, ...lines) {
       const prefix = prefixes[kind] ?? '';
-      if (kind !== 'warning')
-        await voice.say(lines.map((line) => (typeof line === 'string' ? prefix + line : line)));
+      if (kind !== 'warning') await voice.say(lines.map((line) => (typeof line === 'string' ? prefix + line : line)));
       else for (const line of lines) warn(typeof line === 'string' ? line : line.command);
     },
     confirm: voice.confirm,

@@ -1,12 +1,7 @@
 import { stillReady } from '../../domain/actions/dead-machine.ts';
 import type { ActionStep } from '../../domain/actions/types.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
-import {
-  nextReplacement,
-  nothingReplaced,
-  type Removal,
-  removalsOf,
-} from '../../domain/recovery/replacement.ts';
+import { nextReplacement, nothingReplaced, type Removal, removalsOf } from '../../domain/recovery/replacement.ts';
 import { openActions } from '../../program/actions/actions.ts';
 import { whenIn } from '../../program/actions/when-in.ts';
 import type { Engine } from '../../program/engine.ts';

@@ -23,11 +23,7 @@ function nodeNamed(typed: string, { store }: Engine): NodeRecord {
 }
 
 /** `talos-tui replace NODE --dry-run`. @throws AppError `configuration` for wrong usage, and without a talosconfig */
-export async function runReplaceDry(
-  program: ProgramOptions,
-  typed: string,
-  shutdown: Shutdown,
-): Promise<void> {
+export async function runReplaceDry(program: ProgramOptions, typed: string, shutdown: Shutdown): Promise<void> {
   await withCluster(program, shutdown, async (given) => {
     const found = withAllNodes(given);
     const engine = startEngine({ ...found, keepUp: true });

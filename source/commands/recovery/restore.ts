@@ -60,9 +60,7 @@ export async function planRestore(
   const step = restoreOutlook(sight, preview);
   const exitCode = exitCodeOf[step];
   if (!isJson) {
-    const wrapped = lines.flatMap((line) =>
-      typeof line === 'string' ? wrapWords(line, 80) : [`  ${line.command}`],
-    );
+    const wrapped = lines.flatMap((line) => (typeof line === 'string' ? wrapWords(line, 80) : [`  ${line.command}`]));
     return { text: `${wrapped.join('\n')}\n`, exitCode };
   }
   const { file, encrypted, revision, isCopy, why } = opened;

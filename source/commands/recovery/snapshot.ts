@@ -16,8 +16,7 @@ export async function saveSnapshot(
   isJson: boolean,
 ): Promise<Output> {
   const cluster = engine.store.getState();
-  const isUnread =
-    etcdView.exitCode({ cluster, own: null, nodes: [], now: Date.now() }) === exitCodes.nothingRead;
+  const isUnread = etcdView.exitCode({ cluster, own: null, nodes: [], now: Date.now() }) === exitCodes.nothingRead;
   if (process.stderr.isTTY) warn('saving an etcd snapshot');
   const saved = await backUp(engine, found, wanted, warn);
   if (saved === null) return { text: '', exitCode: isUnread ? exitCodes.nothingRead : exitCodes.notHealthy };

@@ -30,8 +30,7 @@ function stateWords({ name, state, startedAt, endedAt, words }: StepRow): string
 }
 
 /** A growing count is not news. */
-const withoutNumbers = (words: string | null): string | null =>
-  words?.replaceAll(/\d+([.,]\d+)*/g, '#') ?? null;
+const withoutNumbers = (words: string | null): string | null => words?.replaceAll(/\d+([.,]\d+)*/g, '#') ?? null;
 
 function isNews(old: StepRow | undefined, row: StepRow): boolean {
   if (old === undefined) return row.state !== 'waiting';
@@ -75,8 +74,7 @@ function problemLines(before: RunProgress | null, { step, state }: RunProgress):
 }
 
 /** Words with the node they are about, said once. */
-export const aboutNode = (name: string, words: string): string =>
-  words.includes(name) ? words : `${name}: ${words}`;
+export const aboutNode = (name: string, words: string): string => (words.includes(name) ? words : `${name}: ${words}`);
 
 /** At most this many reasons per line; Enter shows the others. */
 const reasonsAtMost = 3;
@@ -145,13 +143,9 @@ function nodeLines(before: RunState | null, run: RunProgress): readonly string[]
   return plan.nodes.flatMap((node, index) => {
     const [old, own] = [before?.nodes[index], nodes[index]];
     if (!own) return [];
-    const told = (one: NodeState | undefined) => [
-      one?.state,
-      one?.state === 'failed' && [one.condition, one.reasons],
-    ];
+    const told = (one: NodeState | undefined) => [one?.state, one?.state === 'failed' && [one.condition, one.reasons]];
     if (isChanged(told(old), told(own))) return verdictLines(run, index, node, own);
-    const isWaiting =
-      own.state === 'working' && own.reasons.length > 0 && isChanged(old?.reasons, own.reasons);
+    const isWaiting = own.state === 'working' && own.reasons.length > 0 && isChanged(old?.reasons, own.reasons);
     return isWaiting ? [`${node.name}: waiting: ${someOf(own.reasons, reasonsAtMost)}`] : [];
   });
 }
@@ -227,17 +221,10 @@ function activityLines(before: RunProgress | null, { activity }: RunProgress, at
 
 function remedyLines(before: RunState | null, now: RunState): readonly string[] {
   const said = before ? remediesOf(awaitedNow(before)) : [];
-  return remediesOf(awaitedNow(now)).flatMap((remedy) =>
-    said.includes(remedy) ? [] : [`what to do: ${remedy}`],
-  );
+  return remediesOf(awaitedNow(now)).flatMap((remedy) => (said.includes(remedy) ? [] : [`what to do: ${remedy}`]));
 }
 
-function runLines(
-  before: RunProgress | null,
-  now: RunProgress,
-  at: number,
-  isUnattended: boolean,
-): readonly string[] {
+function runLines(before: RunProgress | null, now: RunProgress, at: number, isUnattended: boolean): readonly string[] {
   const old = before?.state ?? null;
   return [
     ...(before === null ? headLines(now) : []),
@@ -250,9 +237,7 @@ function runLines(
     ...nodeLines(old, now),
     ...phaseLines(old, now, isUnattended),
     ...reportLines(before, now),
-    ...(now.trouble === null || now.trouble === before?.trouble
-      ? []
-      : [`the run cannot continue: ${now.trouble}`]),
+    ...(now.trouble === null || now.trouble === before?.trouble ? [] : [`the run cannot continue: ${now.trouble}`]),
   ];
 }
 
@@ -262,12 +247,7 @@ function runLines(
  * @param at - now, in ms since the epoch
  * @param isUnattended - nobody is asked, so no line says that the run waits for an answer
  */
-export function nextLines(
-  before: RunView,
-  now: RunView,
-  at: number,
-  isUnattended = false,
-): readonly string[] {
+export function nextLines(before: RunView, now: RunView, at: number, isUnattended = false): readonly string[] {
   const run = runOf(now);
   return [
     ...kindLines(before, now),

@@ -50,8 +50,7 @@ function endOf(view: RunView, isReportAwaited: boolean): RunEnd | null {
   const { run } = view;
   if (!run) return view.kind === 'theirs' ? null : 'incomplete';
   if (run.state.phase !== 'ended') return null;
-  const isReportComing =
-    run.report === null && run.trouble === null && isReportAwaited && view.kind === 'ours';
+  const isReportComing = run.report === null && run.trouble === null && isReportAwaited && view.kind === 'ours';
   if (isReportComing) return null;
   return hasSucceeded(run.state) ? 'complete' : 'incomplete';
 }

@@ -33,12 +33,7 @@ export interface RunChoiceWanted {
 
 /** Changes when another node, another phase or another question has its turn, or an override would cover something else. */
 export const standOf = (state: RunState): string =>
-  [
-    state.phase,
-    state.at,
-    state.ticket,
-    ...awaitedNow(state).flatMap(({ key, extent }) => [key, extent]),
-  ].join(' ');
+  [state.phase, state.at, state.ticket, ...awaitedNow(state).flatMap(({ key, extent }) => [key, extent])].join(' ');
 
 type Offer = readonly [QuestionOption, Intent];
 
@@ -94,9 +89,7 @@ function confirming({ state, checks }: RunProgress, shown: Shown): RunQuestion |
   const text = [
     ...(checks.length === 0
       ? []
-      : [
-          `Before ${name} ${actions[state.action].takesDown ? 'goes down' : 'is changed'}: ${countsOf(checks)}.`,
-        ]),
+      : [`Before ${name} ${actions[state.action].takesDown ? 'goes down' : 'is changed'}: ${countsOf(checks)}.`]),
     ...asked.warnings.map((warning) => `Warning: ${warning}`),
     ...asked.does,
     ...asked.meanwhile.map((sentence) => `While ${name} is down: ${sentence}`),
@@ -117,10 +110,7 @@ function failed({ state, step }: RunProgress): RunQuestion {
     const { does } = choiceWords(choice, state, step?.told ?? null);
     return [option(choice, does), intentOf(choice)];
   });
-  const support: Offer = [
-    option('support bundle', 'Collects one from this node, for support.'),
-    { kind: 'support' },
-  ];
+  const support: Offer = [option('support bundle', 'Collects one from this node, for support.'), { kind: 'support' }];
   return from(`failed ${standOf(state)} ${choices.join()}`, ['What you can do:'], [...offers, support]);
 }
 
@@ -145,11 +135,7 @@ function wordQuestion({ state, step }: RunProgress, choice: Choice): RunQuestion
     ? choiceQuestion(choice, state)
     : { word: choice, purpose: `${choice} ${name}` };
   const { does } = choiceWords(choice, state, step?.told ?? null);
-  const { question, options } = from(
-    `${word} ${standOf(state)}`,
-    [does],
-    [[option('back'), { kind: 'back' }]],
-  );
+  const { question, options } = from(`${word} ${standOf(state)}`, [does], [[option('back'), { kind: 'back' }]]);
   return {
     question: { ...question, typed: { word, prompt: `Type ${word} to ${purpose}` } },
     typed: { kind: 'choose', choice },
@@ -160,8 +146,7 @@ function wordQuestion({ state, step }: RunProgress, choice: Choice): RunQuestion
 function ofRun(run: RunProgress, wanted: RunChoiceWanted | null, shown: Shown): RunQuestion | null {
   const { state, trouble } = run;
   if (trouble !== null) return from('trouble', [], [[option('quit'), { kind: 'quit' }]]);
-  const isWanted =
-    wanted !== null && wanted.stand === standOf(state) && choicesOf(state).includes(wanted.choice);
+  const isWanted = wanted !== null && wanted.stand === standOf(state) && choicesOf(state).includes(wanted.choice);
   if (isWanted) return wordQuestion(run, wanted.choice);
   switch (state.phase) {
     case 'ended':

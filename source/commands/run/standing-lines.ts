@@ -74,20 +74,14 @@ export function signOfLife(view: RunView, moment: Moment): readonly string[] {
   const run = runOf(view);
   if (view.kind === 'looking') return ['still looking for an unfinished upgrade'];
   if (!run || ['paused', 'failed', 'confirming', 'ended'].includes(run.state.phase)) return [];
-  const lines = [
-    ...rowLines(run, moment.at),
-    ...activityLines(run, moment.at),
-    ...drainLines(run, moment, false),
-  ];
+  const lines = [...rowLines(run, moment.at), ...activityLines(run, moment.at), ...drainLines(run, moment, false)];
   return lines.length > 0 ? lines : [phaseWords(run.state)];
 }
 
 /** How long the nodes that are done took. */
 const durationsOf = ({ state, turns }: RunProgress): readonly number[] =>
   turns.flatMap(({ startedAt, endedAt }, index) =>
-    state.nodes[index]?.state === 'done' && startedAt !== null && endedAt !== null
-      ? [endedAt - startedAt]
-      : [],
+    state.nodes[index]?.state === 'done' && startedAt !== null && endedAt !== null ? [endedAt - startedAt] : [],
   );
 
 /** What Enter on an empty line says. */

@@ -25,11 +25,7 @@ export function leavingLines(view: RunView, left: readonly string[]): readonly s
   if (view.kind !== 'ours' || !run) return ['left: nothing was started'];
   if (run.state.phase === 'ended') return [];
   const { task } = run.state.plan;
-  const command = upgradeIn(task)
-    ? ['upgrade-k8s']
-    : task.kind === 'apply'
-      ? ['apply']
-      : ['upgrade', '--plain'];
+  const command = upgradeIn(task) ? ['upgrade-k8s'] : task.kind === 'apply' ? ['apply'] : ['upgrade', '--plain'];
   return [
     ...(left.length === 0 ? ['left: nothing is in progress; no node goes down on its own'] : []),
     ...left.map((sentence) => `left: ${sentence}`),

@@ -33,9 +33,7 @@ const withoutComment = (line: string): string => line.replace(/\s#.*$/, '').trim
 
 /** The parts of Kubernetes whose images only the nodes name. */
 function partsLeftOut({ nodes }: DriftState): readonly string[] {
-  const differences = Object.values(nodes).flatMap((one) =>
-    one.kind === 'compared' ? one.drift.differences : [],
-  );
+  const differences = Object.values(nodes).flatMap((one) => (one.kind === 'compared' ? one.drift.differences : []));
   return partsIn(differences.filter(({ folder }) => folder === undefined));
 }
 
@@ -49,10 +47,7 @@ export interface FolderOfUpgrade extends Pick<DriftSource, 'getState' | 'findVer
  * Offers to write the versions that run into the user's folder: its next apply could take them back. What cannot be written safely is
  * named with its line.
  */
-export async function offerVersions(
-  dialogue: Pick<Dialogue, 'say' | 'ask'>,
-  source: FolderOfUpgrade,
-): Promise<void> {
+export async function offerVersions(dialogue: Pick<Dialogue, 'say' | 'ask'>, source: FolderOfUpgrade): Promise<void> {
   await source.read();
   const { folder } = source.getState();
   if (folder.kind === 'none' || folder.kind === 'reading') return;
@@ -92,8 +87,7 @@ async function askToWrite(
     text: [
       `${path} has the versions from before the upgrade. These lines get the new ones:`,
       ...edits.map(
-        ({ file, line, before, after }) =>
-          `${file}:${line}: ${withoutComment(before)} → ${withoutComment(after)}`,
+        ({ file, line, before, after }) => `${file}:${line}: ${withoutComment(before)} → ${withoutComment(after)}`,
       ),
     ],
     typed: null,

@@ -102,8 +102,7 @@ export function plainLine(text: string): string {
 }
 
 /** Lines as they are printed. */
-export const plainText = (lines: readonly string[]): string =>
-  lines.map((line) => `${plainLine(line)}\n`).join('');
+export const plainText = (lines: readonly string[]): string => lines.map((line) => `${plainLine(line)}\n`).join('');
 
 /** Prints lines, asks one question at a time, and reads the answers. */
 export interface Dialogue {
@@ -205,8 +204,7 @@ export function createDialogue({ source, write, onEnd, now }: DialogueOptions): 
     setTimeout(() => {
       if (open !== current) return;
       open.isLive = true;
-      if (reader.forget())
-        void say(['Dropped what you typed before the question. Type it again.', ...promptAgain()]);
+      if (reader.forget()) void say(['Dropped what you typed before the question. Type it again.', ...promptAgain()]);
     }, flushMs);
   };
 

@@ -56,9 +56,7 @@ export function createNotifier(options: NotifierOptions): (text: string) => void
   };
 }
 
-export interface NotifyOptions
-  extends Pick<NotifierOptions, 'write' | 'onFailure'>,
-    Omit<OwnWorkOptions, 'now'> {
+export interface NotifyOptions extends Pick<NotifierOptions, 'write' | 'onFailure'>, Omit<OwnWorkOptions, 'now'> {
   readonly settings: NotifySettings;
   readonly cluster: ClusterStore;
   /** When the user last typed something here, in ms since the epoch; 0 for never. */

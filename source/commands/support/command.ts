@@ -31,6 +31,5 @@ export const support = defineCommand({
   summary: 'collect a support bundle',
   options,
   read,
-  run: async (program, request, shutdown) =>
-    (await import('./run.ts')).runSupport(program, request, shutdown),
+  run: async (program, request, shutdown) => (await import('./run.ts')).runSupport(program, request, shutdown),
 });

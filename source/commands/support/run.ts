@@ -37,11 +37,7 @@ function ofNode(file: string, name: string, isOne: boolean): string {
 }
 
 /** Where the bundle of each goes. @param typed - null for the working directory */
-function targetsOf(
-  nodes: readonly NamedNode[],
-  typed: string | null,
-  isEncrypted: boolean,
-): readonly SupportTarget[] {
+function targetsOf(nodes: readonly NamedNode[], typed: string | null, isEncrypted: boolean): readonly SupportTarget[] {
   const { workingDirectory, homeDirectory } = userPlaces();
   const place = expandPath(typed ?? '.', workingDirectory, homeDirectory);
   const isPlace = typed === null || typed.endsWith('/') || isFolder(place);
@@ -63,8 +59,7 @@ function tell(files: SupportFiles): () => void {
   });
 }
 
-const bundleOf = ({ collected }: SupportPart) =>
-  collected && 'bundle' in collected ? collected.bundle : null;
+const bundleOf = ({ collected }: SupportPart) => (collected && 'bundle' in collected ? collected.bundle : null);
 
 function problemsOf({ collected }: SupportPart): readonly string[] {
   if (!collected) return ['it was not collected'];
@@ -135,8 +130,7 @@ async function run(
   stopTelling();
   const { parts } = files.getState();
   for (const part of parts) for (const problem of problemsOf(part)) warn(`${part.name}: ${problem}`);
-  if (parts.some((part) => bundleOf(part) !== null))
-    warn(isEncrypted ? onlyForSideroLabs : beforeItIsGivenAway);
+  if (parts.some((part) => bundleOf(part) !== null)) warn(isEncrypted ? onlyForSideroLabs : beforeItIsGivenAway);
   return { text: program.json ? jsonOf(parts) : linesOf(parts), exitCode: exitCodeOf(parts) };
 }
 
@@ -146,10 +140,6 @@ async function run(
  *
  * @throws AppError `configuration` for wrong usage, and without a talosconfig.
  */
-export async function runSupport(
-  program: ProgramOptions,
-  wanted: SupportFlags,
-  shutdown: Shutdown,
-): Promise<void> {
+export async function runSupport(program: ProgramOptions, wanted: SupportFlags, shutdown: Shutdown): Promise<void> {
   await withCluster(program, shutdown, (found) => run(program, wanted, found, shutdown));
 }

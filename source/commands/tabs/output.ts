@@ -19,12 +19,7 @@ export interface ToldNode {
   readonly state: TabsState;
 }
 
-function inputOf(
-  { node, state }: ToldNode,
-  cluster: ClusterState,
-  choices: TabChoices,
-  now: number,
-): TabInput {
+function inputOf({ node, state }: ToldNode, cluster: ClusterState, choices: TabChoices, now: number): TabInput {
   return {
     node,
     cluster,
@@ -120,9 +115,7 @@ function linesOf(sections: readonly OfNode[]): readonly string[] {
 /** Once, where it is the same of every node. */
 function nothingOf(sections: readonly OfNode[]): readonly string[] {
   const words = [...new Set(sections.map(({ section }) => section.none ?? ''))];
-  return words.length === 1
-    ? words
-    : plainTable(sections.map(({ name, section }) => [name, section.none ?? '']));
+  return words.length === 1 ? words : plainTable(sections.map(({ name, section }) => [name, section.none ?? '']));
 }
 
 const isTree = ({ rows }: Section): boolean => rows.some(({ depth = 0 }) => depth > 0);
@@ -164,12 +157,7 @@ function withReason(section: Section, { state }: ToldNode): Section {
 }
 
 /** Tables, one a section, with the node of each row; below them, what could not be read. */
-export function tabText(
-  nodes: readonly ToldNode[],
-  command: TabCommand,
-  cluster: ClusterState,
-  now: number,
-): Output {
+export function tabText(nodes: readonly ToldNode[], command: TabCommand, cluster: ClusterState, now: number): Output {
   const told = nodes.flatMap((node): readonly OfNode[] => {
     const sheet = tabs[command.tab].sheet(inputOf(node, cluster, command.choices, now));
     return sectionsOf(sheet, command)
@@ -201,12 +189,7 @@ function valuesOf({ state }: ToldNode): Readonly<Record<string, unknown>> {
 }
 
 /** One JSON object: documented in docs/dev/json.md. */
-export function tabJson(
-  nodes: readonly ToldNode[],
-  command: TabCommand,
-  cluster: ClusterState,
-  now: number,
-): Output {
+export function tabJson(nodes: readonly ToldNode[], command: TabCommand, cluster: ClusterState, now: number): Output {
   const { json } = tabs[command.tab];
   const all = nodes.map((node) => ({
     address: node.node.address,

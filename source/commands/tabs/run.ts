@@ -14,11 +14,7 @@ import { readNodes } from '../shared/read-cluster.ts';
 import type { TabCommand } from './command.ts';
 import { partsOfSection, type ToldNode, tabJson, tabText } from './output.ts';
 
-function wantedParts(
-  nodes: readonly NodeRecord[],
-  command: TabCommand,
-  engine: Engine,
-): readonly WantedPart[] {
+function wantedParts(nodes: readonly NodeRecord[], command: TabCommand, engine: Engine): readonly WantedPart[] {
   const tab = tabs[command.tab];
   const [first = null] = nodes;
   // Nodes of another version or role may need other parts; parts that a node does not support are not read.
@@ -52,11 +48,7 @@ async function toldBy(
  *
  * @throws AppError `configuration` without a talosconfig.
  */
-export async function runTab(
-  program: ProgramOptions,
-  command: TabCommand,
-  shutdown: Shutdown,
-): Promise<void> {
+export async function runTab(program: ProgramOptions, command: TabCommand, shutdown: Shutdown): Promise<void> {
   await withCluster(program, shutdown, async (found) => {
     // They judge the etcd member of a node by the others.
     const isWhole = command.tab === 'diagnostics';

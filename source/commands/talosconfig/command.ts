@@ -26,6 +26,5 @@ export const talosconfig = defineCommand({
     const named = roles?.split(',').flatMap((role) => oneOf('roles', role.trim(), talosRoles) ?? []);
     return { from: from ?? null, roles: named ? [...new Set(named)] : null };
   },
-  run: async (program, request, shutdown) =>
-    (await import('./run.ts')).runTalosconfig(program, request, shutdown),
+  run: async (program, request, shutdown) => (await import('./run.ts')).runTalosconfig(program, request, shutdown),
 });

@@ -19,6 +19,5 @@ export const timeline = defineCommand({
     since: { type: 'string', value: 'TIME', help: 'only events since 2d, 12h, 04:20 or 2026-11-23' },
   },
   read: (values, words): TimelineRequest => ({ nodes: nodesOf(words), since: values.since ?? null }),
-  run: async (program, request, shutdown) =>
-    (await import('./run.ts')).runTimeline(program, request, shutdown),
+  run: async (program, request, shutdown) => (await import('./run.ts')).runTimeline(program, request, shutdown),
 });

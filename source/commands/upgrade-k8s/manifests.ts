@@ -30,10 +30,7 @@ export async function finishManifests(
 ): Promise<void> {
   const { engine, opened, dialogue } = talk;
   talk.conclude();
-  const end = await offerManifests(
-    { engine, found, upgrade: opened.upgrade, guide: inLines(dialogue) },
-    after,
-  );
+  const end = await offerManifests({ engine, found, upgrade: opened.upgrade, guide: inLines(dialogue) }, after);
   // The nodes have a new image of kube-proxy afterwards.
   if (end === 'updated') await updateFolder(talk, found);
 }

@@ -20,8 +20,7 @@ function commandObject(command: PlannedCommand, identity: Identity) {
 }
 
 function imageObject(choice: ImageChoice) {
-  const { image, how, schematicBefore, schematicAfter, extensions, extensionsAfter, notes, refusals } =
-    choice;
+  const { image, how, schematicBefore, schematicAfter, extensions, extensionsAfter, notes, refusals } = choice;
   return { image, how, schematicBefore, schematicAfter, extensions, extensionsAfter, notes, refusals };
 }
 

@@ -7,13 +7,7 @@ import type { Identity } from '../../talosctl/commands.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import { roleText } from '../../ui/format/cells.ts';
-import {
-  countsText,
-  findingLines,
-  pathLines,
-  planVerdict,
-  upgradePathText,
-} from '../../ui/pages/plan-lines.ts';
+import { countsText, findingLines, pathLines, planVerdict, upgradePathText } from '../../ui/pages/plan-lines.ts';
 import { statusGlyphs, textOf } from '../../ui/text/lines.ts';
 
 /** A plan of a dry run, and how sure it is. */
@@ -93,11 +87,7 @@ export interface Heading {
 
 function pathSection({ path, step }: Plan): readonly string[] {
   if (path.steps.length === 0) return [];
-  return [
-    `Path: ${upgradePathText(path, step)}`,
-    ...pathLines(path, columns).map((line) => ` ${textOf(line)}`),
-    '',
-  ];
+  return [`Path: ${upgradePathText(path, step)}`, ...pathLines(path, columns).map((line) => ` ${textOf(line)}`), ''];
 }
 
 /** A check that has passed is one line; the others say what was found, and what to do. */

@@ -80,9 +80,7 @@ interface Job {
 }
 
 function choose({ upgrade, found, target }: Job, state: ClusterState): Choices {
-  return whileAnswered(state, () =>
-    choicesFrom(target, upgrade, found.settings.upgrade, selectNodes(state.nodes)),
-  );
+  return whileAnswered(state, () => choicesFrom(target, upgrade, found.settings.upgrade, selectNodes(state.nodes)));
 }
 
 const isNamed = ({ version, image }: UpgradeTarget): boolean => version !== null || image !== null;
@@ -90,9 +88,7 @@ const isNamed = ({ version, image }: UpgradeTarget): boolean => version !== null
 /** The default target, as in the wizard: the newest release that the cluster can reach. */
 function withTarget(job: Job, state: ClusterState): Job {
   if (isNamed(job.target)) return job;
-  const versions = selectNodes(state.nodes).map(
-    ({ facts }) => lastValue(facts.version)?.talosVersion ?? null,
-  );
+  const versions = selectNodes(state.nodes).map(({ facts }) => lastValue(facts.version)?.talosVersion ?? null);
   const found = defaultTarget(versions, job.releases);
   if (found === null) return job;
   const { version, isNewer } = found;
@@ -135,8 +131,7 @@ function headingOf({ way, faults }: ClusterSetup, state: ClusterState): Heading 
 async function planned(job: Job, isJson: boolean, shutdown: Shutdown): Promise<Output> {
   const engine = startEngine({ ...job.found, keepUp: false });
   shutdown.onCleanUp('processes', engine.stop);
-  if (process.stderr.isTTY)
-    warn('reading the cluster; this takes up to a few minutes if something does not respond');
+  if (process.stderr.isTTY) warn('reading the cluster; this takes up to a few minutes if something does not respond');
   const outcome = await readPlan(job, engine);
   const heading = headingOf(job.found, engine.store.getState());
   if (isJson) return planJson(outcome, heading, job.releases, outcome.json);

@@ -143,11 +143,7 @@ async function begin(
 }
 
 /** Shows the cluster. @param onContext - the user has chosen another one */
-async function showCluster(
-  showing: Showing,
-  surface: Surface,
-  onContext: (context: string) => void,
-): Promise<void> {
+async function showCluster(showing: Showing, surface: Surface, onContext: (context: string) => void): Promise<void> {
   const { found, first, picture } = showing;
   const { viewTerminal, shutdown } = surface;
   const remembered = readRemembered(found.stateFolder, found.settings);
@@ -162,14 +158,14 @@ async function showCluster(
   const engine = await begin({ ...showing, asked }, remembered.nodes, surface);
   // What the nodes say is read between the parts.
   await setImmediate();
-  const { openUpgrade, openEveryday, createExporter, startForeground, keepUpReleases, showReleases } =
-    await import('./sources.ts');
+  const { openUpgrade, openEveryday, createExporter, startForeground, keepUpReleases, showReleases } = await import(
+    './sources.ts'
+  );
   await setImmediate();
   const { startScreen, wordsAfterQuit } = await import('./screen.ts');
   const opened = openUpgrade(engine, found, first !== null && 'upgrade' in first ? first.upgrade : null);
   const { upgrade, warnings } = opened;
-  for (const stop of [showReleases(engine.store, found), keepUpReleases(found)])
-    engine.beforeStop(async () => stop());
+  for (const stop of [showReleases(engine.store, found), keepUpReleases(found)]) engine.beforeStop(async () => stop());
   isLoaded();
   const everyday = openEveryday(engine, found, opened, onContext);
   const screen = startScreen({

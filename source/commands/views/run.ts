@@ -34,8 +34,7 @@ function detailLines(details: readonly Detail[]): readonly string[] {
   const width = Math.max(...details.map(({ label }) => (label ?? '').length)) + 2;
   return details.flatMap((detail) => {
     const shown = linesOfDetail(detail, mostLines, (lines) => `… ${counted(lines - mostLines, 'more line')}`);
-    const lines =
-      detail.kind === 'value' ? shown : shown.flatMap((line) => wrapWords(line, columns - width - 4));
+    const lines = detail.kind === 'value' ? shown : shown.flatMap((line) => wrapWords(line, columns - width - 4));
     return lines.map((line, at) => `  ${(at === 0 ? (detail.label ?? '') : '').padEnd(width)}${line}`);
   });
 }
@@ -44,9 +43,7 @@ function detailLines(details: readonly Detail[]): readonly string[] {
 const listLines = ({ rows }: ReportSection): readonly string[] =>
   rows.flatMap(({ cells, details, depth = 0 }, at) => [
     ...(at === 0 || depth > 0 ? [] : ['']),
-    ...[cells.join('  ').trimEnd(), ...detailLines(details?.() ?? [])].map(
-      (line) => '  '.repeat(depth) + line,
-    ),
+    ...[cells.join('  ').trimEnd(), ...detailLines(details?.() ?? [])].map((line) => '  '.repeat(depth) + line),
   ]);
 
 function linesOf(section: ReportSection): readonly string[] {
@@ -84,11 +81,7 @@ export const reportJson = <Own>(report: Report<Own>, input: ViewInput<Own>): Out
 const doctorMs = { least: 60_000, perNode: 250 };
 
 /** The folder, and how the nodes compare with it. */
-async function readDrift(
-  engine: Engine,
-  found: ClusterSetup,
-  { nodes = [] }: ReportWanted,
-): Promise<DriftState> {
+async function readDrift(engine: Engine, found: ClusterSetup, { nodes = [] }: ReportWanted): Promise<DriftState> {
   const { reader } = openDrift(engine, folderOpener(found, true));
   await reader.read();
   const { folder, nodes: compared } = reader.store.getState();

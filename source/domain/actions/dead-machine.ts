@@ -46,8 +46,7 @@ export function nodeObjectsOf<T extends NodeObjectFacts>(
 export const stillReady = (name: string): string =>
   `${name} is still Ready in Kubernetes, so it may be running; if it has just failed, try again in a minute`;
 
-export const stillChecking = (name: string): string =>
-  `still checking whether ${name} responds; try again in a moment`;
+export const stillChecking = (name: string): string => `still checking whether ${name} responds; try again in a moment`;
 
 /** @param why - the reason why Kubernetes cannot be read */
 export const deathUnconfirmed = (name: string, why: string): string =>

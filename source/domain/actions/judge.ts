@@ -42,18 +42,14 @@ function judgeLeadership(looked: Looked): Judgement {
   if (leaderId === null) return notYet('etcd has no leader yet');
   if (old === null) return notYet('its etcd member is not responding');
   const name = members?.find(({ id }) => id === leaderId)?.name ?? leaderId;
-  return leaderId === old
-    ? notYet(`${name} is still the leader`)
-    : so(told(`${name} is the etcd leader now`, looked));
+  return leaderId === old ? notYet(`${name} is still the leader`) : so(told(`${name} is the etcd leader now`, looked));
 }
 
 function judgeDisarmed(looked: Looked): Judgement {
   const { alarms } = looked.now;
   if (alarms === null) return notYet('etcd alarms unknown');
   const names = [...new Set(alarms.map(({ alarm }) => alarm))];
-  return names.length > 0
-    ? notYet(`still active: ${names.join(', ')}`)
-    : so(told('etcd has no more alarms', looked));
+  return names.length > 0 ? notYet(`still active: ${names.join(', ')}`) : so(told('etcd has no more alarms', looked));
 }
 
 function judgeRemoved(memberId: string, looked: Looked): Judgement {
@@ -94,15 +90,12 @@ function isNewer({ changedAt }: Service, { before, startedAt, isLost }: Looked):
 }
 
 /** The last change is known and happened before the command. */
-const isOlder = (service: Service, looked: Looked): boolean =>
-  service.changedAt !== null && !isNewer(service, looked);
+const isOlder = (service: Service, looked: Looked): boolean => service.changedAt !== null && !isNewer(service, looked);
 
 function stopped(service: Service): Judgement {
   const { state, id } = service;
   if (state === 'Finished' || state === 'Skipped') return so(`${id} is stopped`);
-  return state === 'Failed'
-    ? so(`${id} is stopped, but failed: ${service.message}`)
-    : notYet(eventText(service));
+  return state === 'Failed' ? so(`${id} is stopped, but failed: ${service.message}`) : notYet(eventText(service));
 }
 
 /** E.g. "kubelet runs and is healthy: since 12 s after the request". */
@@ -150,11 +143,7 @@ function judgeService(name: string, verb: ServiceVerb, looked: Looked): Judgemen
 function judgeDeleted(name: string, { now, isLost }: Looked): Judgement {
   if (now.nodeNames === null) return notYet('the Kubernetes API does not list its nodes');
   if (now.nodeNames.includes(name)) return notYet('the Node object still exists');
-  return so(
-    isLost
-      ? 'the response was lost; checked again: the Node object is deleted'
-      : 'the Node object is deleted',
-  );
+  return so(isLost ? 'the response was lost; checked again: the Node object is deleted' : 'the Node object is deleted');
 }
 
 /** @param isWanted - whether the node should be cordoned */
@@ -197,9 +186,7 @@ function judgeWiped(looked: Looked): Judgement {
     return never(`not wiped: etcd has stopped, but it has not restarted for ${durationText(heldMs)}`);
   }
   if (state === 'Finished') return notYet('etcd has stopped; waiting for the restart');
-  return notYet(
-    state === 'Preparing' && !isSettled ? 'checking that etcd has no data' : `etcd: ${eventText(service)}`,
-  );
+  return notYet(state === 'Preparing' && !isSettled ? 'checking that etcd has no data' : `etcd: ${eventText(service)}`);
 }
 
 function judgeGone({ now: { answers, service } }: Looked): Judgement {
@@ -213,8 +200,7 @@ export function serviceTargetOf(request: ActionRequest, step: ActionStep): Servi
   if (request.kind !== 'service') return null;
   return (
     request.targets.find(
-      ({ service, address }) =>
-        address === step.address && step.key === `${request.verb} ${service} ${address}`,
+      ({ service, address }) => address === step.address && step.key === `${request.verb} ${service} ${address}`,
     ) ?? null
   );
 }
@@ -254,12 +240,7 @@ export function judge(request: ActionRequest, step: ActionStep, looked: Looked):
  * @param limitMs - how long we waited
  * @param forLog - how to open the log of the service
  */
-export function lateWords(
-  request: ActionRequest,
-  last: Judgement,
-  limitMs: number,
-  forLog = logHint(),
-): string {
+export function lateWords(request: ActionRequest, last: Judgement, limitMs: number, forLog = logHint()): string {
   const words = `not done after ${durationText(limitMs)}: ${last.words}`;
   return request.kind === 'service' ? `${words}; ${forLog}` : words;
 }

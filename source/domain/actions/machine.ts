@@ -103,8 +103,7 @@ const toNext = (state: ActionState): ActionAdvance => toCheck({ ...state, at: st
 function checked(state: ActionState, { step }: Of<'checked'>): ActionAdvance {
   const planned = state.plan.steps[state.at];
   // Planning returned a different step than requested, so do not run it.
-  if (planned?.key !== step.key)
-    return stay(failed(state, ['the action has changed since you confirmed it']));
+  if (planned?.key !== step.key) return stay(failed(state, ['the action has changed since you confirmed it']));
   const steps = state.plan.steps.map((one, index) => (index === state.at ? step : one));
   const next = { ...state, plan: { ...state.plan, steps } };
   const blocked = whyNot(step);

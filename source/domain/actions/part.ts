@@ -12,9 +12,7 @@ import { type GuardedCommand, whyNotAllowed } from '../roles.ts';
 import type { ActionStep } from './types.ts';
 
 /** A step with defaults for everything not given. */
-export function actionStep(
-  step: Pick<ActionStep, 'key' | 'name' | 'word'> & Partial<ActionStep>,
-): ActionStep {
+export function actionStep(step: Pick<ActionStep, 'key' | 'name' | 'word'> & Partial<ActionStep>): ActionStep {
   const empty = { address: null, about: null, command: null, machine: null, instead: null } as const;
   return { ...empty, does: [], blocked: [], warnings: [], ...step };
 }
@@ -23,11 +21,7 @@ export function actionStep(
  * The exact command, with the configured talosctl and through another control plane if there is one; null if no
  * endpoint reaches the node.
  */
-export function commandFor(
-  input: PlanInput,
-  node: NodeRecord,
-  command: readonly string[],
-): PlannedCommand | null {
+export function commandFor(input: PlanInput, node: NodeRecord, command: readonly string[]): PlannedCommand | null {
   const { endpoint } = endpointFor(node.address, input);
   if (endpoint === null) return null;
   const { path } = programFor(null, input.survey.cluster.programs);

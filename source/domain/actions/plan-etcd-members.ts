@@ -130,9 +130,7 @@ function againstLife(member: MemberCondition, node: NodeRecord | null): readonly
   // Two machines may have used the same address.
   const own = memberIdOf(node, null);
   if (own !== null && own !== member.id && node.facts.etcdStatus.status === 'ok') return [];
-  return isWithoutEtcd(node)
-    ? []
-    : [`${name} ${member.reason ?? 'is not healthy'}, but its node responds; ${instead}`];
+  return isWithoutEtcd(node) ? [] : [`${name} ${member.reason ?? 'is not healthy'}, but its node responds; ${instead}`];
 }
 
 /** A booting machine can be silent this long, in ms; most need less. */

@@ -90,11 +90,7 @@ function planOne(input: PlanInput, address: string): ActionStep {
       gainWords(status),
       'The member is unavailable for seconds, or for minutes if its database is large.',
     ],
-    blocked: [
-      ...forbidden(input, 'etcd defragment'),
-      ...blocked,
-      ...againstIt(input, own?.member.id ?? null, name),
-    ],
+    blocked: [...forbidden(input, 'etcd defragment'), ...blocked, ...againstIt(input, own?.member.id ?? null, name)],
     warnings: warningsFor(input, node, status),
     word: wordFor(input, node),
   });

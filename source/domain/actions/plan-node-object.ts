@@ -43,9 +43,7 @@ export function planCordon(input: PlanInput, address: string): ActionStep {
     instead: kubectlLine('cordon', name),
     does: [`Kubernetes starts no new pods on ${name}.`, `The pods on ${name} keep running.`],
     blocked: forbidden(input, 'cordon'),
-    warnings: isLastOpen(input, address)
-      ? ['no other node is Ready and uncordoned, so new pods have to wait']
-      : [],
+    warnings: isLastOpen(input, address) ? ['no other node is Ready and uncordoned, so new pods have to wait'] : [],
     word: name,
   });
 }
@@ -107,12 +105,7 @@ function doesWords(name: string, report: KubernetesReport | null): readonly stri
   ];
 }
 
-function warningsOf(
-  report: KubernetesReport,
-  name: string,
-  address: string,
-  timeout: number,
-): readonly string[] {
+function warningsOf(report: KubernetesReport, name: string, address: string, timeout: number): readonly string[] {
   const isAway = report.nodes.some((node) => node.name === name && !node.ready);
   const node = { address, kubernetes: name, isDrained: true, drainsItself: false };
   // A drain can be undone, and may be the very cure: some drain policies move replicas away. So storage only warns.
@@ -129,14 +122,10 @@ function warningsOf(
       (eviction) =>
         `disruption budget ${eviction.budget} blocks the eviction of ${eviction.pod} now, so the drain would time out: ${eviction.remedy}`,
     ),
-    ...unmanagedOn(report, name).map(
-      (pod) => `${pod} has no controller, so it is deleted and does not come back`,
-    ),
+    ...unmanagedOn(report, name).map((pod) => `${pod} has no controller, so it is deleted and does not come back`),
     ...stuckFindings(report, { name, address, kubernetes: name }).map(({ reason }) => reason),
     ...(isAway
-      ? [
-          `${name} is not Ready: if its kubelet is down, its pods stay until it is back, and the drain times out`,
-        ]
+      ? [`${name} is not Ready: if its kubelet is down, its pods stay until it is back, and the drain times out`]
       : []),
   ];
 }

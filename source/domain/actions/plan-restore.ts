@@ -1,12 +1,5 @@
 import { restoreEtcdCommand, wipeEtcdCommand } from '../etcd.ts';
-import {
-  corruptionOf,
-  hasOnePlane,
-  isEtcdAlive,
-  isEtcdEmpty,
-  isWellWithoutStatus,
-  planesOf,
-} from '../etcd-members.ts';
+import { corruptionOf, hasOnePlane, isEtcdAlive, isEtcdEmpty, isWellWithoutStatus, planesOf } from '../etcd-members.ts';
 import { isContainer, nodeName, nodeNames } from '../node.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { actionStep, commandFor, forbidden, nodeAt, notReachable, unknownNode } from './part.ts';
@@ -26,9 +19,7 @@ export function planWipeEtcd(input: PlanInput, { address, isApart, isCorrupt }: 
   if (node === null) return unknownNode(key, 'etcd on', address);
   const name = nodeName(node);
   const isEmpty = isEtcdEmpty(node) ? [`etcd has no data on ${name}`] : [];
-  const well = isWellWithoutStatus(node)
-    ? [`etcd on ${name} is healthy, although its status cannot be read`]
-    : [];
+  const well = isWellWithoutStatus(node) ? [`etcd on ${name} is healthy, although its status cannot be read`] : [];
   const inContainer = isContainer(node)
     ? [`${name} runs in a container, which a reset only stops; delete the etcd data from its volume`]
     : [];

@@ -25,8 +25,7 @@ function againstService(
   if (services === null) return [`the services of ${name} are not loaded yet; try again in a moment`];
   const found = services.find(({ id }) => id === service);
   if (!found) return [`${name} has no service ${service}`];
-  if (verb === 'start' && isRunning(found))
-    return [`${service} is already running on ${name}; restart it instead`];
+  if (verb === 'start' && isRunning(found)) return [`${service} is already running on ${name}; restart it instead`];
   if (verb === 'stop' && !isRunning(found)) return [`${service} is not running on ${name}`];
   return [];
 }

@@ -77,15 +77,7 @@ export interface ActionPlan {
 }
 
 export interface ActionProgress {
-  readonly state:
-    | 'waiting'
-    | 'checking'
-    | 'confirming'
-    | 'working'
-    | 'watching'
-    | 'done'
-    | 'failed'
-    | 'skipped';
+  readonly state: 'waiting' | 'checking' | 'confirming' | 'working' | 'watching' | 'done' | 'failed' | 'skipped';
   /** What the step is waiting for, or its result; null if there is nothing to say. */
   readonly words: string | null;
   /** Why Talos refused the command, if the step failed that way. */

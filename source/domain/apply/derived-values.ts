@@ -44,8 +44,7 @@ const cut = (text: string): string =>
   text.length <= longestText ? text : `${text.slice(0, longestText)}… ${checksum(text)}`;
 
 /** What identifies an entry of a list; else its number. */
-const labelOf = (entry: Fields, index: number): string =>
-  String(entry.name ?? entry.key ?? entry.mountPath ?? index);
+const labelOf = (entry: Fields, index: number): string => String(entry.name ?? entry.key ?? entry.mountPath ?? index);
 
 /** `--name=value` of a list of arguments, as a value of its own. */
 function argumentOf(path: string, entry: unknown): [string, string] {
@@ -65,9 +64,7 @@ function valuesIn(value: unknown, path: string, skips: RegExp | undefined): read
   }
   if (!isFields(value)) return [[path, String(value)]];
   return Object.entries(value).flatMap(([key, one]) =>
-    skippedEverywhere.test(key) || skips?.test(key)
-      ? []
-      : valuesIn(one, path === '' ? key : `${path}.${key}`, skips),
+    skippedEverywhere.test(key) || skips?.test(key) ? [] : valuesIn(one, path === '' ? key : `${path}.${key}`, skips),
   );
 }
 
@@ -75,26 +72,16 @@ type Values = readonly (readonly [place: string, text: string])[];
 
 /** Several values at one place are a list. */
 const withLists = (values: Values): Values =>
-  [...Map.groupBy(values, ([place]) => place)].map(([place, own]) => [
-    place,
-    own.map(([, text]) => text).join(', '),
-  ]);
+  [...Map.groupBy(values, ([place]) => place)].map(([place, own]) => [place, own.map(([, text]) => text).join(', ')]);
 
 /** All values of a resource by their places. The type may be written with its group, e.g. "nodelabelspecs.k8s.talos.dev". */
 const valuesOf = (type: string, { spec }: PrintedResource): Values =>
   withLists(valuesIn(spec, '', skipped[type.split('.', 1)[0] ?? '']));
 
 /** The same with something else in the place of each value that has a secret in it. */
-export function valuesWithout(
-  type: string,
-  resource: PrintedResource,
-  standIn: (secret: string) => string,
-): Values {
+export function valuesWithout(type: string, resource: PrintedResource, standIn: (secret: string) => string): Values {
   const shown = new Map(valuesOf(type, withoutSecrets(resource)));
-  return valuesOf(type, resource).map(([place, text]) => [
-    place,
-    shown.get(place) === text ? text : standIn(text),
-  ]);
+  return valuesOf(type, resource).map(([place, text]) => [place, shown.get(place) === text ? text : standIn(text)]);
 }
 
 /** One value for each Kubernetes object: it may hold anything, so none of it is shown. */
@@ -103,10 +90,7 @@ function objectsIn(spec: unknown): Values {
     const { name, namespace } = isFields(object.metadata) ? object.metadata : {};
     const place = [namespace, name].filter((part) => part !== undefined).join('/');
     const { spec: shown } = withoutSecrets({ id: 'object', spec: object });
-    return [
-      `${object.kind} ${place}`,
-      object.kind === 'Secret' ? hiddenMark : checksum(JSON.stringify(shown)),
-    ];
+    return [`${object.kind} ${place}`, object.kind === 'Secret' ? hiddenMark : checksum(JSON.stringify(shown))];
   });
 }
 

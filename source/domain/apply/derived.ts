@@ -34,18 +34,12 @@ const shownBy: readonly (readonly [place: RegExp, types: string])[] = [
     /^v1alpha1 (machine\.controlPlane|cluster\.(?!allow|coreDNS|discovery|etcd|id\b|proxy|secret\b|\w+Manifests))/,
     controlPlane,
   ],
-  [
-    /^Kube(A|Cluster|ControllerManager|EtcdEncryption|Network|Scheduler|ServiceAccount)\w*Config\b/,
-    controlPlane,
-  ],
+  [/^Kube(A|Cluster|ControllerManager|EtcdEncryption|Network|Scheduler|ServiceAccount)\w*Config\b/, controlPlane],
   // KubePrism is in the kubeconfigs of these pods, and an unregistered node advertises no address.
   [/^(v1alpha1 machine\.features\.kubePrism|KubePrismConfig)\b/, controlPlane],
   [/^(v1alpha1 machine\.kubelet\.|KubeNodeConfig )skipNodeRegistration\b/, controlPlane],
   [/^v1alpha1 cluster\.(coreDNS|externalCloudProvider|network|proxy|token|\w+Manifests)\b/, 'manifests'],
-  [
-    /^Kube(CoreDNS|ExternalManifest|FlannelCNI|InlineManifest|Network|Proxy|TalosAPIAccess)Config\b/,
-    'manifests',
-  ],
+  [/^Kube(CoreDNS|ExternalManifest|FlannelCNI|InlineManifest|Network|Proxy|TalosAPIAccess)Config\b/, 'manifests'],
   [/^v1alpha1 cluster\.etcd\b/, 'etcdspecs'],
   [/^(v1alpha1 machine\.(disks|systemDiskEncryption)|\w*VolumeConfig)\b/, 'volumestatuses'],
   [/^ExtensionServiceConfig\b/, 'extensionserviceconfigstatuses'],
@@ -72,10 +66,7 @@ function moduleType(talosVersion: string | null): string {
  *
  * @param talosVersion - of the node; null if unknown
  */
-export function derivedTypes(
-  differences: readonly Difference[],
-  talosVersion: string | null,
-): readonly string[] {
+export function derivedTypes(differences: readonly Difference[], talosVersion: string | null): readonly string[] {
   const places = differences.flatMap(placesOf);
   const found = shownBy.filter(([pattern]) => places.some((place) => pattern.test(place)));
   const types = new Set(found.flatMap(([, names]) => names.split(' ')));
@@ -86,10 +77,7 @@ export function derivedTypes(
 export type ChangedPods = readonly ('control plane' | 'own')[];
 
 /** The static pods that the trial of a change may restart. */
-export function podsChangedBy(
-  { differences, withMoves, method }: NodeChange,
-  role: Role | null,
-): ChangedPods {
+export function podsChangedBy({ differences, withMoves, method }: NodeChange, role: Role | null): ChangedPods {
   const places = method === 'trial' ? (withMoves ?? differences).flatMap(placesOf) : [];
   const shows = (wanted: string): boolean =>
     shownBy.some(([pattern, types]) => types === wanted && places.some((place) => pattern.test(place)));
@@ -172,8 +160,7 @@ export function derivedChanges(before: readonly [Derived, Derived], now: Derived
     if (found.length > 1 && !known?.has(resource)) return [`${subjectOf(resource)}: new`];
     if (found.length > 1 && !present?.has(resource)) return [`${subjectOf(resource)}: removed`];
     const shown = found.filter(({ key }) => !key.endsWith(`: ${podInputs}`));
-    if (shown.length === 0)
-      return [`${subjectOf(resource)}: restarts with new configuration files or secrets`];
+    if (shown.length === 0) return [`${subjectOf(resource)}: restarts with new configuration files or secrets`];
     return shown.map(({ key, was, is }) => changeText(key, was, is));
   });
 }

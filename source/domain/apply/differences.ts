@@ -55,8 +55,7 @@ interface NeededUpgrade {
 const shortest = (value: unknown): string => String(value).replace(/^([\da-f]{8})[\da-f]{56}$/, '$1…');
 
 /** Whether an upgrade changes it: Talos itself, with its extensions and kernel arguments. */
-export const isOfUpgrade = ({ kind, path }: Difference): boolean =>
-  kind === 'running' && path[0] !== 'Kubernetes';
+export const isOfUpgrade = ({ kind, path }: Difference): boolean => kind === 'running' && path[0] !== 'Kubernetes';
 
 /** Whether an upgrade has left the folder behind: its version would be a downgrade. */
 const isBehind = (difference: Difference): boolean => behindOf(difference) === 'folder';
@@ -68,10 +67,7 @@ function withTag(image: string | null, tag: string): string | null {
 }
 
 /** @param written - the image that the folder installs; null if it does not say */
-export function neededUpgrade(
-  differences: readonly Difference[],
-  written: string | null,
-): NeededUpgrade | null {
+export function neededUpgrade(differences: readonly Difference[], written: string | null): NeededUpgrade | null {
   const found = differences.filter((one) => isOfUpgrade(one) && !isBehind(one));
   if (found.length === 0) return null;
   const running = differences.find((one) => isOfUpgrade(one) && isBehind(one))?.node;
@@ -123,8 +119,7 @@ const notesOn = (left: readonly Difference[]): readonly string[] =>
  * them: most folders are behind after an upgrade.
  */
 export function selectDifferences(differences: readonly Difference[], withKubernetes: boolean): Selected {
-  const isLeft = (one: Difference): boolean =>
-    one.kind === 'running' || (!withKubernetes && isKubernetesVersion(one));
+  const isLeft = (one: Difference): boolean => one.kind === 'running' || (!withKubernetes && isKubernetesVersion(one));
   return {
     applied: differences.filter((one) => !isLeft(one)),
     notes: notesOn(differences.filter((one) => isLeft(one) && (!isOfUpgrade(one) || isBehind(one)))),

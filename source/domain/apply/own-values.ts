@@ -49,8 +49,7 @@ function withoutDeleted(
 
 /** Where a static host name is, in the old form and in the new one. */
 const nameOf = (documents: Documents): unknown =>
-  valueAt(documents, 'HostnameConfig', 'hostname') ??
-  valueAt(documents, 'v1alpha1', 'machine', 'network', 'hostname');
+  valueAt(documents, 'HostnameConfig', 'hostname') ?? valueAt(documents, 'v1alpha1', 'machine', 'network', 'hostname');
 
 /**
  * The folder's documents, with the node's own host name if they have none: `gen config` then writes `auto: stable`, which would give the
@@ -140,9 +139,7 @@ export function withOwnValues(
     if (Array.isArray(one) && Array.isArray(other))
       return one.length === other.length && one.every((entry, at) => isSame(entry, other[at]));
     if (isFields(one) && isFields(other))
-      return [...new Set([...Object.keys(one), ...Object.keys(other)])].every((key) =>
-        isSame(one[key], other[key]),
-      );
+      return [...new Set([...Object.keys(one), ...Object.keys(other)])].every((key) => isSame(one[key], other[key]));
     return isSameValue(one, other, publicKeyOf);
   }
 

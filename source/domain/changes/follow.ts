@@ -20,8 +20,7 @@ export interface Followed<T extends Look> {
 
 const isSame = (a: Look | null, b: Look | null): boolean => a?.key === b?.key;
 
-const isWorse = (look: Look | null, told: Look | null): boolean =>
-  (look?.gravity ?? -1) > (told?.gravity ?? -1);
+const isWorse = (look: Look | null, told: Look | null): boolean => (look?.gravity ?? -1) > (told?.gravity ?? -1);
 
 /**
  * Takes in a new look.

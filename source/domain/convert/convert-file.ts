@@ -46,8 +46,7 @@ export function placesIn(main: Fields, subsystem: Subsystem): readonly string[] 
   });
 }
 
-const keyOf = ({ kind, name }: Pick<NewDocument, 'kind' | 'name'>): string =>
-  `${kind} ${name ?? ''}`.trimEnd();
+const keyOf = ({ kind, name }: Pick<NewDocument, 'kind' | 'name'>): string => `${kind} ${name ?? ''}`.trimEnd();
 
 /** The fields that a document in this file has already. */
 function takenFields(documents: readonly NewDocument[], { documents: there }: FolderFile): readonly string[] {
@@ -61,8 +60,7 @@ function takenFields(documents: readonly NewDocument[], { documents: there }: Fo
   });
 }
 
-const mainOf = ({ documents }: FolderFile): Fields =>
-  documents.find(({ kind }) => kind === 'v1alpha1')?.value ?? {};
+const mainOf = ({ documents }: FolderFile): Fields => documents.find(({ kind }) => kind === 'v1alpha1')?.value ?? {};
 
 function endpointIn({ documents }: FolderFile): string | null {
   const found =
@@ -83,9 +81,7 @@ function attempt(file: FolderFile, subsystem: Subsystem, context: Context): Atte
     ? [`${deletes} has a $patch: write that for the new documents by hand`]
     : [
         ...old.refusals,
-        ...(documents.some(({ name }) => name === '')
-          ? [`an entry of ${places.join(' or ')} has no name`]
-          : []),
+        ...(documents.some(({ name }) => name === '') ? [`an entry of ${places.join(' or ')} has no name`] : []),
         ...old.left(places, othersIn(subsystem)).map((place) => `${place} has no equivalent in the new form`),
         ...takenFields(documents, file),
       ];
@@ -99,14 +95,11 @@ const kindsOf = ({ takes }: Subsystem): readonly string[] =>
   );
 
 const isIn = (file: FolderFile, subsystem: Subsystem): boolean =>
-  placesIn(mainOf(file), subsystem).length > 0 ||
-  file.documents.some(({ kind }) => kindsOf(subsystem).includes(kind));
+  placesIn(mainOf(file), subsystem).length > 0 || file.documents.some(({ kind }) => kindsOf(subsystem).includes(kind));
 
 const otherFiles = (files: readonly FolderFile[]): OtherFiles => ({
   values: (place) =>
-    files
-      .map((file) => valueIn(mainOf(file), fieldPath(place)))
-      .filter((one) => one !== undefined && one !== null),
+    files.map((file) => valueIn(mainOf(file), fieldPath(place))).filter((one) => one !== undefined && one !== null),
   has: (kind, name) =>
     files.some(({ documents }) =>
       documents.some((one) => one.kind === kind && (name === undefined || one.name === name)),

@@ -85,10 +85,7 @@ function isHarmless({ place, before, after }: DerivedChange): boolean {
 }
 
 /** A reboot hands a virtual IP to another node, so its operator is compared instead of its address. */
-function withoutVirtualAddresses(
-  changes: readonly DerivedChange[],
-  now: DerivedValues,
-): readonly DerivedChange[] {
+function withoutVirtualAddresses(changes: readonly DerivedChange[], now: DerivedValues): readonly DerivedChange[] {
   const addresses = Object.entries(now)
     .filter(([place]) => place.startsWith(operators) && place.endsWith(': vip.ip'))
     .map(([, ip]) => `/${ip}/${ip.includes(':') ? 128 : 32}: `);

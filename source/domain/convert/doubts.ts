@@ -13,10 +13,7 @@ export const isWithin = (place: string, other: string): boolean =>
   other === '' || place === other || place.startsWith(`${other}.`);
 
 export function isInDoubt({ subsystem, documents }: Attempt, { places }: Doubt): boolean {
-  const needed = [
-    ...subsystem.takes,
-    ...documents.flatMap(({ kind }) => [kind, ...(excludedBy[kind] ?? [])]),
-  ];
+  const needed = [...subsystem.takes, ...documents.flatMap(({ kind }) => [kind, ...(excludedBy[kind] ?? [])])];
   return needed.some((one) => places.some((place) => isWithin(one, place) || isWithin(place, one)));
 }
 

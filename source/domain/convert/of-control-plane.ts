@@ -98,9 +98,7 @@ const ofApiServer: Subsystem = {
       }),
       ...server.in('admissionControl').entries().flatMap(pluginFor),
       ...document('KubeAuditPolicyConfig', { configuration: given(server.take('auditPolicy')) }),
-      ...(isFirst
-        ? document('KubeAuthenticationConfig', { configuration: { anonymous: { enabled: false } } })
-        : []),
+      ...(isFirst ? document('KubeAuthenticationConfig', { configuration: { anonymous: { enabled: false } } }) : []),
       ...authorizersFor(old, context),
     ];
   },
@@ -142,8 +140,7 @@ const ofEncryption: Subsystem = {
       given(old.at('cluster').take(`${name}EncryptionSecret`)),
     );
     if (!secretbox && !aescbc) return [];
-    if (ofEncryption.takes.flatMap(earlier.values).some(Boolean))
-      refuseSplit(old, 'the encryption of Secrets');
+    if (ofEncryption.takes.flatMap(earlier.values).some(Boolean)) refuseSplit(old, 'the encryption of Secrets');
     const providers = [
       ...(secretbox ? [{ secretbox: { keys: [{ name: 'key2', secret: secretbox }] } }] : []),
       ...(aescbc ? [{ aescbc: { keys: [{ name: 'key1', secret: aescbc }] } }] : []),
@@ -161,8 +158,7 @@ const ofServiceAccount: Subsystem = {
   isForControlPlanes: true,
   makes(old, { endpoint, others }) {
     const privateKey = pemIn(old, old.at('cluster.serviceAccount'), 'key');
-    if (endpoint === null)
-      old.refuse('the endpoint of the cluster, which issues the tokens, is not in this file');
+    if (endpoint === null) old.refuse('the endpoint of the cluster, which issues the tokens, is not in this file');
     if (others.values('cluster.controlPlane.endpoint').some((other) => other !== endpoint)) {
       old.refuse('the endpoint of the cluster, which issues the tokens, is different in another file');
     }
@@ -214,8 +210,7 @@ export const ofControlPlane: readonly Subsystem[] = [
         same(old.at(place), 'allowedRoles', 'allowedKubernetesNamespaces'),
       );
       if (!isSwitchedOn(old, place, context)) return [];
-      if (found.length === 0 && context.isFirst)
-        old.refuse(`${place} is enabled, but allows no role or namespace`);
+      if (found.length === 0 && context.isFirst) old.refuse(`${place} is enabled, but allows no role or namespace`);
       return found;
     },
   },

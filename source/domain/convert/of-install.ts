@@ -37,9 +37,7 @@ function selectorFor(old: OldForm, selector: Fields): string {
     selector[name] ? `glob(${JSON.stringify(String(selector[name]))}, disk.${field})` : '',
   );
   const usual = ['disk.transport != ""', '!disk.readonly', '!disk.cdrom'];
-  return [sizeFor(old, selector.size), ...found, types[String(selector.type)], ...usual]
-    .filter(Boolean)
-    .join(' && ');
+  return [sizeFor(old, selector.size), ...found, types[String(selector.type)], ...usual].filter(Boolean).join(' && ');
 }
 
 /** A link such as /dev/disk/by-id/… is not the device's own path. What a template puts there may be either. */
@@ -88,9 +86,7 @@ export const ofInstall: Subsystem = {
     }
     if (!keepsKernelArguments(old, context)) {
       const other =
-        context.bootsWithUki === null
-          ? ', or run convert against the cluster, which detects systemd-boot'
-          : '';
+        context.bootsWithUki === null ? ', or run convert against the cluster, which detects systemd-boot' : '';
       old.refuse(
         `a machine that boots with GRUB would get the kernel arguments of the installer image at its next upgrade: to accept that, set ${install}.grubUseUKICmdline to true${other}`,
       );

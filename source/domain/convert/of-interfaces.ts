@@ -83,9 +83,7 @@ function vlanFor(old: OldForm, vlan: OldSection, parent: string): readonly NewDo
   if (!id?.value) old.refuse(`${fieldPathWords(vlan.path)} has no vlanId`);
   // nethelpers.VLANLinkName
   if (parent.length > 10)
-    old.refuse(
-      `the VLANs of ${parent} would get different names, because Talos shortens a name of that length`,
-    );
+    old.refuse(`the VLANs of ${parent} would get different names, because Talos shortens a name of that length`);
   const name = `${parent}.${String(id?.value)}`;
   return [
     ...document('VLANConfig', { vlanID: id, parent, ...linkFields(old, vlan) }, name),
@@ -178,8 +176,7 @@ function interfaceFor(old: OldForm, link: OldSection, earlier: OtherFiles): read
   const selector = link.in('deviceSelector');
   const alias = selector.value === null ? null : aliasFor(old, selector);
   const name = String(link.read('interface') || (alias?.name ?? ''));
-  if (link.read('ignore') === true)
-    old.refuse(`${fieldPathWords(link.path)}.ignore has no equivalent in the new form`);
+  if (link.read('ignore') === true) old.refuse(`${fieldPathWords(link.path)}.ignore has no equivalent in the new form`);
   const kind = kindOf(old, link, name, earlier);
   if (alias && (kind !== 'LinkConfig' || link.in('vlans').entries().length > 0)) {
     old.refuse(

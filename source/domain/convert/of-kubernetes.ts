@@ -35,9 +35,7 @@ function taintFor(old: OldForm, { role, isFirst, earlier }: Context) {
   // The newer setting wins, in whichever file it is.
   const isOpen = (own[0] ?? before[0] ?? own[1] ?? before[1]) === true;
   const wasOpen = isFirst || (before[0] ?? before[1]) === true;
-  const isWritten = earlier
-    .values('machine.nodeTaints')
-    .some((one) => isFields(one) && ofControlPlane in one);
+  const isWritten = earlier.values('machine.nodeTaints').some((one) => isFields(one) && ofControlPlane in one);
   if (isWritten && isOpen !== wasOpen) refuseSplit(old, `the taint ${ofControlPlane}`);
   const isOwn = old.at('machine.nodeTaints').in(ofControlPlane).isThere;
   if (isOpen) return wasOpen || isOwn ? undefined : { $patch: 'delete' };
@@ -59,9 +57,7 @@ const ofNode: Subsystem = {
   ],
   makes(old, context) {
     if (context.role === null && context.isFirst) {
-      old.refuse(
-        'control planes need a label and a taint in the new form, but this file is also for workers',
-      );
+      old.refuse('control planes need a label and a taint in the new form, but this file is also for workers');
     }
     const labels = textsIn(old.at('machine.nodeLabels'));
     const hasLabel = context.role === 'controlplane' && (context.isFirst || ofControlPlane in labels);
@@ -86,8 +82,7 @@ const ofKubelet: Subsystem = {
     const kubelet = old.at('machine.kubelet');
     const isDisabled =
       kubelet.read('disableManifestsDirectory') ??
-      (earlier.has('KubeletConfig') ||
-        others.values('machine.kubelet.disableManifestsDirectory').includes(true));
+      (earlier.has('KubeletConfig') || others.values('machine.kubelet.disableManifestsDirectory').includes(true));
     // The advice would be in vain while extra mounts keep the kubelet in the old form.
     if (isDisabled !== true && kubelet.in('extraMounts').entries().length === 0) {
       old.refuse(
@@ -119,12 +114,8 @@ function cniOf(old: OldForm, context: Context): readonly NewDocument[] {
   // Workers have no use for it, and refuse the new document. They ignore that it is deleted.
   if (role === 'worker' || !(isFirst || cni.isThere)) return [];
   if (name === 'flannel') {
-    if (role === null)
-      old.refuse('cluster.network.cni is for control planes, but this file is also for workers');
-    return [
-      ...document('KubeFlannelCNIConfig', { backendType: 'vxlan', backendPort: 4789, ...flannel }),
-      ...manifests,
-    ];
+    if (role === null) old.refuse('cluster.network.cni is for control planes, but this file is also for workers');
+    return [...document('KubeFlannelCNIConfig', { backendType: 'vxlan', backendPort: 4789, ...flannel }), ...manifests];
   }
   const hadFlannel = !isFirst && before === 'flannel';
   return [...(hadFlannel ? document('KubeFlannelCNIConfig', { $patch: 'delete' }) : []), ...manifests];
@@ -190,8 +181,7 @@ export const ofKubernetes: readonly Subsystem[] = [
         .at('machine.pods')
         .entries()
         .flatMap((pod) => {
-          if (!isDocumentName(podName(pod)))
-            old.refuse(`${fieldPathWords(pod.path)} needs a valid name and namespace`);
+          if (!isDocumentName(podName(pod))) old.refuse(`${fieldPathWords(pod.path)} needs a valid name and namespace`);
           return document('KubeStaticPodConfig', { pod: pod.whole() }, podName(pod));
         }),
   },
@@ -199,11 +189,8 @@ export const ofKubernetes: readonly Subsystem[] = [
     name: 'kubeprism',
     takes: ['machine.features.kubePrism'],
     makes(old, context) {
-      const port =
-        given(old.at('machine.features.kubePrism').take('port')) ?? (context.isFirst ? 7445 : undefined);
-      return isSwitchedOn(old, 'machine.features.kubePrism', context)
-        ? document('KubePrismConfig', { port })
-        : [];
+      const port = given(old.at('machine.features.kubePrism').take('port')) ?? (context.isFirst ? 7445 : undefined);
+      return isSwitchedOn(old, 'machine.features.kubePrism', context) ? document('KubePrismConfig', { port }) : [];
     },
   },
   {
@@ -231,8 +218,7 @@ export const ofKubernetes: readonly Subsystem[] = [
         given(old.at(`${registries}.service`).take('endpoint')) ??
         (isFirst ? 'https://discovery.talos.dev/' : undefined);
       if (!isSwitchedOn(old, 'cluster.discovery', context)) return [];
-      if (hasKubernetes)
-        old.refuse(`${registries}.kubernetes is not disabled, and has no equivalent in the new form`);
+      if (hasKubernetes) old.refuse(`${registries}.kubernetes is not disabled, and has no equivalent in the new form`);
       if (!hasService && others.values('cluster.discovery').length > 0) refuseSplit(old, 'cluster.discovery');
       return hasService && endpoint ? document('DiscoveryServiceConfig', { endpoint }, 'default') : [];
     },
@@ -251,9 +237,7 @@ export const ofKubernetes: readonly Subsystem[] = [
           'cluster.serviceAccount must move with it, or Talos 1.14.0 crashes, but it was not found in these files',
         );
       }
-      if (
-        others.values('cluster.controlPlane').some((one) => isFields(one) && Object.keys(one).length === 0)
-      ) {
+      if (others.values('cluster.controlPlane').some((one) => isFields(one) && Object.keys(one).length === 0)) {
         old.refuse(
           'another file has an empty cluster.controlPlane, which Talos refuses without the endpoint: remove it first',
         );

@@ -41,8 +41,7 @@ function fileFor(old: OldForm, file: OldSection, earlier: OtherFiles): readonly 
   const name = path.replace(/^\/etc\//, '');
   if (isWhole && name !== path && !managed.test(name)) {
     const mode = given(file.take('permissions'));
-    if (!mode)
-      old.refuse(`${path} has no permissions, so everybody could read it in the new form: set them first`);
+    if (!mode) old.refuse(`${path} has no permissions, so everybody could read it in the new form: set them first`);
     return document('EtcFileConfig', { mode, contents }, name);
   }
   old.refuse(`${fieldPathWords(file.path)} writes ${path}, which has no equivalent in the new form`);
@@ -58,8 +57,7 @@ function mirrorFor(old: OldForm, mirror: OldSection, earlier: OtherFiles): reado
     const other = isFields(mirrors) ? mirrors[name] : undefined;
     return isFields(other) && (other.overridePath === true) !== (overrides === true);
   };
-  if (earlier.values('machine.registries.mirrors').some(differs))
-    refuseSplit(old, fieldPathWords(mirror.path));
+  if (earlier.values('machine.registries.mirrors').some(differs)) refuseSplit(old, fieldPathWords(mirror.path));
   const endpoints = mirror.in('endpoints').entries();
   if (overridePath && endpoints.length === 0) {
     old.refuse(`${fieldPathWords(mirror.path)}.overridePath is for endpoints in another file`);
@@ -85,9 +83,7 @@ function registryFor(old: OldForm, registry: OldSection, earlier: OtherFiles): r
     refuseSplit(old, fieldPathWords(tls.path));
   const login = group(same(auth, 'username', 'password', 'auth', 'identityToken'));
   if ([login?.username, login?.auth, login?.identityToken].filter(Boolean).length > 1) {
-    old.refuse(
-      `${fieldPathWords(auth.path)} has more than one of username, auth and identityToken: keep one`,
-    );
+    old.refuse(`${fieldPathWords(auth.path)} has more than one of username, auth and identityToken: keep one`);
   }
   const [cert, key] = [pemIn(old, identity, 'crt'), pemIn(old, identity, 'key')];
   if (!cert !== !key) old.refuse(`${fieldPathWords(identity.path)} needs both crt and key`);
@@ -121,9 +117,7 @@ const ofEncryption: Subsystem = {
       // Any document for EPHEMERAL makes Talos mount /var with nosuid and nodev, unless it says otherwise.
       const isNew = name === 'EPHEMERAL' && !has('VolumeConfig', name);
       if (isNew && others.has('VolumeConfig', name) && !earlier.has('VolumeConfig', name)) {
-        old.refuse(
-          `${place} belongs in the VolumeConfig EPHEMERAL of a later file: move it to that file first`,
-        );
+        old.refuse(`${place} belongs in the VolumeConfig EPHEMERAL of a later file: move it to that file first`);
       }
       const mount = isNew && !others.has('VolumeConfig', name) ? { secure: false } : undefined;
       return document('VolumeConfig', { encryption, mount }, name);
@@ -142,8 +136,7 @@ const ofModules: Subsystem = {
       .flatMap((module) => {
         const name = contentText(module.take('name')) ?? '';
         // The last entry replaces the parameters in the old form, and adds to them in the new one.
-        const hasParameters = (one: unknown): boolean =>
-          isFields(one) && one.name === name && Boolean(one.parameters);
+        const hasParameters = (one: unknown): boolean => isFields(one) && one.name === name && Boolean(one.parameters);
         if (earlier.values('machine.kernel.modules').flat().some(hasParameters))
           refuseSplit(old, `the kernel module ${name}`);
         return document('KernelModuleConfig', same(module, 'parameters'), name);

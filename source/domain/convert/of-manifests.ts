@@ -60,9 +60,7 @@ function externalFor(
     refuseSplit(old, `${place} with ${headers}`);
   }
   const own = given(old.at(headers).whole());
-  return urls.flatMap((url) =>
-    document('KubeExternalManifestConfig', { url, headers: own }, freeName(url?.value)),
-  );
+  return urls.flatMap((url) => document('KubeExternalManifestConfig', { url, headers: own }, freeName(url?.value)));
 }
 
 /** The manifests of a custom network plugin. */
@@ -74,8 +72,7 @@ export const ofManifests: Subsystem = {
   takes: [extra, headers, inline],
   isTogether: true,
   // The network plugin may stay in the old form, and then still needs the headers.
-  keeps: (old, { others }) =>
-    [old.at(cni).value ?? [], ...others.values(cni)].flat().length > 0 ? [headers] : [],
+  keeps: (old, { others }) => ([old.at(cni).value ?? [], ...others.values(cni)].flat().length > 0 ? [headers] : []),
   makes(old, context) {
     if (given(old.at(headers).whole()) && context.others.values(extra).flat().length > 0) {
       refuseSplit(old, `${extra} with ${headers}`);
@@ -86,9 +83,7 @@ export const ofManifests: Subsystem = {
       .flatMap((one) => {
         const name = contentText(one.take('name')) ?? '';
         if (!isDocumentName(name))
-          old.refuse(
-            `${fieldPathWords(one.path)} needs a name of lower-case letters, digits, dots and hyphens`,
-          );
+          old.refuse(`${fieldPathWords(one.path)} needs a name of lower-case letters, digits, dots and hyphens`);
         return document('KubeInlineManifestConfig', { manifest: one.take('contents') }, name);
       });
     return [...externalFor(old, context, extra, nameFor), ...inlined];

@@ -14,8 +14,7 @@ export const ofNetwork: readonly Subsystem[] = [
       const isStable = old.at('machine.features').read('stableHostname');
       // Another file may have the automatic one, which excludes this.
       if (hostname) return document('HostnameConfig', { hostname, ...(!isFirst && { auto: 'off' }) });
-      if (isStable === false)
-        old.refuse('machine.features.stableHostname: false has no equivalent in the new form');
+      if (isStable === false) old.refuse('machine.features.stableHostname: false has no equivalent in the new form');
       if (earlier.values(`${network}.hostname`).some(Boolean)) refuseSplit(old, 'the hostname');
       return isStable === true ? document('HostnameConfig', { auto: 'stable' }) : [];
     },
@@ -56,13 +55,8 @@ export const ofNetwork: readonly Subsystem[] = [
         .at(`${network}.extraHostEntries`)
         .entries()
         .flatMap((host) => {
-          if (host.in('aliases').entries().length === 0)
-            old.refuse(`${fieldPathWords(host.path)} has no aliases`);
-          return document(
-            'StaticHostConfig',
-            { hostnames: host.take('aliases') },
-            String(host.read('ip') ?? ''),
-          );
+          if (host.in('aliases').entries().length === 0) old.refuse(`${fieldPathWords(host.path)} has no aliases`);
+          return document('StaticHostConfig', { hostnames: host.take('aliases') }, String(host.read('ip') ?? ''));
         }),
   },
   {

@@ -55,9 +55,7 @@ export interface OldForm {
 const keyOf = (path: FieldPath): string => JSON.stringify(path);
 
 const childOf = (value: unknown, step: string | number): unknown =>
-  typeof value === 'object' && value !== null
-    ? (value as Readonly<Record<string | number, unknown>>)[step]
-    : undefined;
+  typeof value === 'object' && value !== null ? (value as Readonly<Record<string | number, unknown>>)[step] : undefined;
 
 export const fieldPath = (place: string): FieldPath => place.split('.');
 

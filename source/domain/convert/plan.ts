@@ -150,18 +150,13 @@ function has(content: unknown, [step, ...more]: readonly string[]): boolean {
 }
 
 /** What Talos would miss in a new document, as far as all files of the machine say it. */
-function againstGaps(
-  { documents, file }: Part,
-  its: readonly Part[],
-  all: readonly FolderFile[],
-): Cause | null {
+function againstGaps({ documents, file }: Part, its: readonly Part[], all: readonly FolderFile[]): Cause | null {
   const made = its.filter((one) => !stays(one)).flatMap((one) => one.documents);
   for (const { kind } of documents) {
     const alone = companionsOf[kind]?.find(
       (other) => ![...made, ...all.flatMap((one) => one.documents)].some((one) => one.kind === other),
     );
-    if (alone !== undefined)
-      return { file: file.file, reason: `${kind} needs ${alone}: write that by hand first` };
+    if (alone !== undefined) return { file: file.file, reason: `${kind} needs ${alone}: write that by hand first` };
     const same = [
       ...made.filter((one) => one.kind === kind).map(({ content }) => content),
       ...all.flatMap((one) => one.documents.filter((one) => one.kind === kind).map(({ value }) => value)),
@@ -178,11 +173,7 @@ function againstGaps(
 }
 
 /** Finds what stays because of something else that stays, until nothing more follows. */
-function settle(
-  parts: readonly Part[],
-  files: readonly FolderFile[],
-  machines: readonly ConvertedMachine[],
-): void {
+function settle(parts: readonly Part[], files: readonly FolderFile[], machines: readonly ConvertedMachine[]): void {
   let isSettled = false;
   while (!isSettled) {
     isSettled = true;
@@ -191,8 +182,7 @@ function settle(
       const all = files.filter(({ file }) => machine.files.includes(file));
       for (const part of its) {
         if (stays(part)) continue;
-        part.cause =
-          againstOthers(part, its, machine) ?? againstOldForm(part, its) ?? againstGaps(part, its, all);
+        part.cause = againstOthers(part, its, machine) ?? againstOldForm(part, its) ?? againstGaps(part, its, all);
         if (stays(part)) isSettled = false;
       }
     }
@@ -220,8 +210,7 @@ export function planConversion(
     const later = files.filter((one) => after.includes(one.file));
     const known = { role: roleOf(users), bootsWithUki: allBootWithUki(users) };
     return attemptsFor(file, known, earlier, later).map((one) => {
-      const own = (reason: string | null | undefined): Cause | null =>
-        reason ? { file: file.file, reason } : null;
+      const own = (reason: string | null | undefined): Cause | null => (reason ? { file: file.file, reason } : null);
       const cause =
         own(againstWish(one, only) ?? file.fixed ?? againstProgram(one, users)) ??
         againstDoubts(one, [file, ...earlier, ...later]) ??

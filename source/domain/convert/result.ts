@@ -28,9 +28,7 @@ function without(value: unknown, [step = '', ...more]: readonly (string | number
   if (!isFields(value) || !(step in value)) return value;
   const { [step]: inner, ...others } = value;
   const left = more.length === 0 ? undefined : without(inner, more);
-  return left === undefined || (isFields(left) && Object.keys(left).length === 0)
-    ? others
-    : { ...value, [step]: left };
+  return left === undefined || (isFields(left) && Object.keys(left).length === 0) ? others : { ...value, [step]: left };
 }
 
 /** What the documents of a file become. */
@@ -49,23 +47,16 @@ export function converted(documents: Documents, { moves }: Pick<FilePlan, 'moves
 }
 
 /** Files that are merged, in their order. */
-export const merged = ([first = [], ...patches]: readonly Documents[]): Documents =>
-  withLayers(first, patches);
+export const merged = ([first = [], ...patches]: readonly Documents[]): Documents => withLayers(first, patches);
 
 /** Whether both forms are there, so that Talos refuses it, or ignores the old one. */
 const isMixed = (documents: Documents): boolean => {
   const main = documents.find(isMain)?.value ?? {};
-  return documents.some(({ kind }) =>
-    excludedBy[kind]?.some((place) => valueIn(main, fieldPath(place)) !== undefined),
-  );
+  return documents.some(({ kind }) => excludedBy[kind]?.some((place) => valueIn(main, fieldPath(place)) !== undefined));
 };
 
 /** The whole configuration of a machine with these subsystems in the new form, as far as they can move. */
-export function convertedWhole(
-  machine: ConvertedMachine,
-  documents: Documents,
-  only: readonly string[],
-): Documents {
+export function convertedWhole(machine: ConvertedMachine, documents: Documents, only: readonly string[]): Documents {
   const file = machine.name;
   const [plan] = planConversion([{ file, documents }], [{ ...machine, files: [file] }], only);
   return plan ? converted(documents, plan) : documents;
@@ -106,9 +97,7 @@ export function prove(
   const moves = [...plans, ...(plan ? [plan] : [])].flatMap((one) => one.moves);
   const isOf = (move: Move, { kind, path }: Difference): boolean =>
     kind === 'v1alpha1'
-      ? move.places.some((place) =>
-          place.startsWith(path.filter((step) => typeof step === 'string').join('.')),
-        )
+      ? move.places.some((place) => place.startsWith(path.filter((step) => typeof step === 'string').join('.')))
       : move.documents.some((one) => one.kind === kind);
   const wrong = differences.flatMap((one) =>
     moves.filter((move) => isOf(move, one)).map(({ subsystem }) => [subsystem, placeText(one)]),

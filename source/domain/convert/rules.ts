@@ -8,12 +8,7 @@ import type { Subsystem } from './subsystem.ts';
  * Every part of the old form that has a new place. What is in none of them stays by design, e.g. the machine's type, its token and
  * etcd. Checked against Talos 1.14.0-rc.1: paths in the comments are below pkg/machinery/config, internal/app/machined/pkg and cmd.
  */
-export const subsystems: readonly Subsystem[] = [
-  ...ofNetwork,
-  ...ofMachine,
-  ...ofKubernetes,
-  ...ofControlPlane,
-];
+export const subsystems: readonly Subsystem[] = [...ofNetwork, ...ofMachine, ...ofKubernetes, ...ofControlPlane];
 
 const apiServer = ['cluster.apiServer', 'cluster.controlPlane.localAPIServerPort'];
 
@@ -23,9 +18,7 @@ const apiServer = ['cluster.apiServer', 'cluster.controlPlane.localAPIServerPort
  */
 export const excludedBy: Readonly<Record<string, readonly string[]>> = {
   HostnameConfig: ['machine.network.hostname', 'machine.features.stableHostname'],
-  ResolverConfig: ['nameservers', 'searchDomains', 'disableSearchDomain'].map(
-    (name) => `machine.network.${name}`,
-  ),
+  ResolverConfig: ['nameservers', 'searchDomains', 'disableSearchDomain'].map((name) => `machine.network.${name}`),
   KubeSpanConfig: ['machine.network.kubespan'],
   TimeSyncConfig: ['machine.time'],
   UdevRulesConfig: ['machine.udev'],

@@ -71,9 +71,7 @@ export const group = (content: Fields): Fields | undefined =>
 /** The old form reads "", 0 and {} as "not set". The new one often takes them at their word, or refuses them. */
 export function given(field: Moved | undefined): Moved | undefined {
   const value = field?.value;
-  return value === '' || value === 0 || (isFields(value) && Object.keys(value).length === 0)
-    ? undefined
-    : field;
+  return value === '' || value === 0 || (isFields(value) && Object.keys(value).length === 0) ? undefined : field;
 }
 
 /** For settings whose new documents Talos merges by other rules than the old form. */
@@ -104,9 +102,7 @@ export function enabledBy(section: OldSection): boolean | undefined {
 /** The entries of a map, each as it is written; undefined if there are none. */
 export function fieldsIn(section: OldSection): Fields | undefined {
   const entries = section.entries().map(({ path }) => String(path.at(-1)));
-  return entries.length === 0
-    ? undefined
-    : Object.fromEntries(entries.map((name) => [name, section.take(name)]));
+  return entries.length === 0 ? undefined : Object.fromEntries(entries.map((name) => [name, section.take(name)]));
 }
 
 /** Manifests and static pods need a DNS name in the new form. */
@@ -129,9 +125,7 @@ export function pemIn(old: OldForm, section: OldSection, name: string): string |
   if (typeof value !== 'string' || value === '') return undefined;
   const text = value.includes(pemStart) ? value : decoded(value);
   if (text.includes(pemStart)) return text;
-  old.refuse(
-    `${fieldPathWords([...section.path, name])} is not readable here, and the new form needs it as PEM`,
-  );
+  old.refuse(`${fieldPathWords([...section.path, name])} is not readable here, and the new form needs it as PEM`);
   return undefined;
 }
 

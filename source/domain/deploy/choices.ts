@@ -98,9 +98,7 @@ function defaultTalos(machines: readonly BareMachine[], releases: ReleaseTable):
   if (booted === null)
     return releases.releases.flatMap(({ minor }) => latestStable(releases, minor) ?? []).at(-1) ?? '';
   const patch = latestStable(releases, minorOf(booted) ?? '');
-  return patch !== null && (compareVersions(patch, booted) > 0 || isWithdrawn(releases, booted))
-    ? patch
-    : booted;
+  return patch !== null && (compareVersions(patch, booted) > 0 || isWithdrawn(releases, booted)) ? patch : booted;
 }
 
 export const defaultKubernetes = (talos: string, releases: ReleaseTable): string =>
@@ -121,11 +119,7 @@ function machineDefaults(machine: BareMachine, role: MachineRole, hostname: stri
 }
 
 /** @param count - how many of them become control planes */
-function machinesWith(
-  machines: readonly BareMachine[],
-  count: number,
-  names: KnownNames,
-): readonly MachineChoices[] {
+function machinesWith(machines: readonly BareMachine[], count: number, names: KnownNames): readonly MachineChoices[] {
   const placeOf = (index: number): readonly [string, number] =>
     index < count ? [prefixes.controlplane, index + 1] : [prefixes.worker, index + 1 - count];
   const hostnames = proposeHostnames(machines, placeOf, names);
@@ -241,9 +235,7 @@ export function preparedChoices(
   prepared: readonly PreparedMachine[],
   joins: boolean,
 ): DeployChoices {
-  const byAddress = machines.map(({ address }) =>
-    prepared.find(({ addresses }) => addresses.includes(address)),
-  );
+  const byAddress = machines.map(({ address }) => prepared.find(({ addresses }) => addresses.includes(address)));
   const left = prepared.filter((one) => !byAddress.includes(one));
   const none = { name: '', endpoint: null, isVirtual: false, talos: '', kubernetes: '', contract: '' };
   return {

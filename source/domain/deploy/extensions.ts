@@ -88,8 +88,7 @@ export const proposeExtensions = (machine: BareMachine): readonly Proposed[] =>
         .map(({ extension, reason }) => ({ extension, reason }));
 
 /** Whether extensions can be added to its image without losing anything else that was made into it. */
-export const canExtend = ({ schematic, contents }: BootedImage): boolean =>
-  schematic === null || contents !== null;
+export const canExtend = ({ schematic, contents }: BootedImage): boolean => schematic === null || contents !== null;
 
 /** The extensions for a machine: those of its image, and what its hardware needs, if that can be added. */
 export function defaultExtensions(machine: BareMachine): readonly string[] {
@@ -117,8 +116,7 @@ export function schematicText(extensions: readonly string[], base: string | null
   const kept = extensionsIn(before).filter((name) => extensions.includes(name));
   const added = [...new Set(extensions)].filter((name) => !kept.includes(name)).sort();
   const names = [...kept, ...added].map((name) => `            - ${name}\n`);
-  const part =
-    names.length === 0 ? '' : `    systemExtensions:\n        officialExtensions:\n${names.join('')}`;
+  const part = names.length === 0 ? '' : `    systemExtensions:\n        officialExtensions:\n${names.join('')}`;
   const rest = before.replace(extensionsPart, '').replace(/^customization: \{\}$/m, 'customization:');
   const at = laterPart.exec(rest)?.index ?? rest.length;
   return `${rest.slice(0, at)}${part}${rest.slice(at)}`.replace(/^customization:\n$/m, emptySchematic);
@@ -135,8 +133,7 @@ export interface WantedImage {
 /** The image it was booted from, with other extensions. */
 export function wantedImage({ image }: BareMachine, extensions: readonly string[]): WantedImage {
   const isSame =
-    extensions.length === image.extensions.length &&
-    extensions.every((name) => image.extensions.includes(name));
+    extensions.length === image.extensions.length && extensions.every((name) => image.extensions.includes(name));
   return {
     text: isSame && !canExtend(image) ? null : schematicText(extensions, image.contents),
     isSigned: image.isSigned === true,

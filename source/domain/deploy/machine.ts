@@ -92,9 +92,7 @@ export function guessArchitecture(
   system: SystemInformation | null,
   schematic: string | null,
 ): string | null {
-  const names = [...processors.map(({ product }) => product), system?.manufacturer, system?.product].join(
-    ' ',
-  );
+  const names = [...processors.map(({ product }) => product), system?.manufacturer, system?.product].join(' ');
   if (/\bIntel\b|\bAMD\b|\bRyzen\b|\bEPYC\b|\bXeon\b|\bQ35\b|i440FX/i.test(names)) return 'amd64';
   // Overlays exist for boards with ARM processors only.
   const isArm = /\bApple\b|\bARM\b|Ampere|Cortex|Neoverse|Raspberry|\bvirt-\d/i.test(names);
@@ -193,10 +191,7 @@ const isFor = ({ text }: NamedPatch, { disks }: BareMachine): boolean =>
   disks.some(({ serial, wwid }) => [serial, wwid].some((mark) => mark && text.includes(mark)));
 
 /** The first one that is not taken, as in "worker-2" for ["worker", 1]. */
-export function freeName(
-  [prefix, first]: readonly [string, number],
-  taken: ReadonlySet<string | null>,
-): string {
+export function freeName([prefix, first]: readonly [string, number], taken: ReadonlySet<string | null>): string {
   let number = first;
   while (taken.has(`${prefix}-${number}`)) number++;
   return `${prefix}-${number}`;

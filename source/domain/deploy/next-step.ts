@@ -160,8 +160,7 @@ export type DeployStep =
 /** A machine that restarts forgets the order to bootstrap; after this time it is offered again. In ms. */
 const bootstrapMs = 120_000;
 
-const names = (machines: readonly DeployedMachine[]): string =>
-  machines.map(({ hostname }) => hostname).join(', ');
+const names = (machines: readonly DeployedMachine[]): string => machines.map(({ hostname }) => hostname).join(', ');
 
 const isStuck = ({ situation }: DeployedMachine): boolean =>
   ['returned', 'late', 'foreign', 'expired', 'too old', 'occupied', 'refused', 'silent'].includes(situation);
@@ -199,9 +198,7 @@ function aboutEtcd(
  */
 export function nextStep(all: readonly DeployedMachine[], history: DeployHistory, now: number): DeployStep {
   const machines = all.filter(({ isLeftOut }) => !isLeftOut);
-  const hasCore = history.isAddition
-    ? machines.length > 0
-    : machines.some(({ role }) => role === 'controlplane');
+  const hasCore = history.isAddition ? machines.length > 0 : machines.some(({ role }) => role === 'controlplane');
   if (!hasCore) return { kind: 'empty' };
   const waiting = machines.find(({ situation }) => situation === 'waiting');
   if (waiting) return { kind: 'configure', address: waiting.address };

@@ -1,12 +1,6 @@
 import type { LinkAddress } from '../address.ts';
 import { compareMinors } from '../minors.ts';
-import {
-  controlPlanes,
-  type DeployChoices,
-  endpointHost,
-  type MachineChoices,
-  type PatchDocument,
-} from './choices.ts';
+import { controlPlanes, type DeployChoices, endpointHost, type MachineChoices, type PatchDocument } from './choices.ts';
 import { type BareMachine, type DiskMark, markOf, ownAddress } from './machine.ts';
 
 /**
@@ -83,8 +77,7 @@ function networkOf(choices: DeployChoices, choice: MachineChoices, machine: Bare
     isFixed,
     gateway: isFixed ? gateway : null,
     nameservers: isFixed ? nameservers : [],
-    virtualAddress:
-      choices.cluster.isVirtual && choice.role === 'controlplane' ? endpointHost(choices) : null,
+    virtualAddress: choices.cluster.isVirtual && choice.role === 'controlplane' ? endpointHost(choices) : null,
   };
 }
 

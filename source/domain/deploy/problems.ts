@@ -10,29 +10,13 @@ import {
   type JoinedCluster,
   type MachineChoices,
 } from './choices.ts';
-import {
-  type BareMachine,
-  hasAddress,
-  hostnamePattern,
-  ownAddress,
-  type UnreadPart,
-  whyUnread,
-} from './machine.ts';
+import { type BareMachine, hasAddress, hostnamePattern, ownAddress, type UnreadPart, whyUnread } from './machine.ts';
 import { contractMinor } from './patches.ts';
 
 /** What is wrong with the choices. @param about - the address of the machine; null for the cluster */
 export interface ChoiceProblem {
   readonly about: string | null;
-  readonly what:
-    | 'name'
-    | 'endpoint'
-    | 'talos'
-    | 'kubernetes'
-    | 'role'
-    | 'hostname'
-    | 'disk'
-    | 'network'
-    | 'extensions';
+  readonly what: 'name' | 'endpoint' | 'talos' | 'kubernetes' | 'role' | 'hostname' | 'disk' | 'network' | 'extensions';
   readonly text: string;
 }
 
@@ -130,11 +114,7 @@ function endpointRules(choices: DeployChoices, { machines }: Known): readonly Ru
 
 const clusterProblems = (choices: DeployChoices, known: Known): readonly ChoiceProblem[] => [
   ...problemsIn(null, [
-    [
-      'name',
-      !hostnamePattern.test(choices.cluster.name),
-      'use lowercase letters, digits and hyphens, e.g. homelab',
-    ],
+    ['name', !hostnamePattern.test(choices.cluster.name), 'use lowercase letters, digits and hyphens, e.g. homelab'],
     ...endpointRules(choices, known),
     ...versionRules(choices.cluster, known),
   ]),

@@ -35,13 +35,10 @@ const defaults: Fields = {
 const own = (value: unknown): Fields =>
   Object.fromEntries(
     Object.entries(isFields(value) ? value : {})
-      .map(([name, one]): [string, unknown] =>
-        name === 'disabled' ? ['enabled', one !== true] : [name, one],
-      )
+      .map(([name, one]): [string, unknown] => (name === 'disabled' ? ['enabled', one !== true] : [name, one]))
       .filter(
         ([name, one]) =>
-          !['apiVersion', 'kind', 'image'].includes(name) &&
-          JSON.stringify(one) !== JSON.stringify(defaults[name]),
+          !['apiVersion', 'kind', 'image'].includes(name) && JSON.stringify(one) !== JSON.stringify(defaults[name]),
       ),
   );
 
@@ -66,8 +63,7 @@ function settingsIn(documents: readonly ConfigurationDocument[]): ClusterSetting
     proxy: { ...own(old('proxy')), ...own(found('KubeProxyConfig')) },
     hasOldArguments: !isEmpty(own(old('proxy', 'extraArgs'))),
     dns: { ...own(old('coreDNS')), ...own(found('KubeCoreDNSConfig')) },
-    schedules:
-      node === undefined ? old('allowSchedulingOnControlPlanes') === true : !(ofControlPlane in taints),
+    schedules: node === undefined ? old('allowSchedulingOnControlPlanes') === true : !(ofControlPlane in taints),
   };
 }
 
@@ -92,8 +88,7 @@ function oldForm({ network, plugin, pluginUrls, flannel, proxy, dns, schedules }
         return [];
       }),
     );
-  const cluster = (fields: Fields): readonly PatchDocument[] =>
-    isEmpty(fields) ? [] : [{ cluster: fields }];
+  const cluster = (fields: Fields): readonly PatchDocument[] => (isEmpty(fields) ? [] : [{ cluster: fields }]);
   const cni = {
     ...unlessEmpty('flannel', written('KubeFlannelCNIConfig', flannel)),
     ...(pluginUrls.length === 0 ? {} : { urls: pluginUrls }),
@@ -154,10 +149,7 @@ function virtualAddressOf(documents: readonly ConfigurationDocument[]): string |
  * @param documents - the configuration of a control plane that runs, in whatever form
  * @param contract - the Talos version that the new configurations are made for
  */
-export function sharedSettings(
-  documents: readonly ConfigurationDocument[],
-  contract: string,
-): SharedSettings {
+export function sharedSettings(documents: readonly ConfigurationDocument[], contract: string): SharedSettings {
   const settings = settingsIn(documents);
   const written = hasDocuments(contract) ? newForm(settings) : oldForm(settings);
   return { ...written, virtualAddress: virtualAddressOf(documents) };

@@ -71,8 +71,7 @@ function whyAllSilent(patients: readonly Patient[]): Failure | null {
       withoutCredentials === 'configured' ||
       (withoutCredentials === 'refused' && node.contact.error?.kind === 'timeout'));
   if (patients.length < 2 || !patients.every(isUnheard)) return null;
-  const hint =
-    'Check the endpoint and the network from here, e.g. a VPN, and whether this computer is too busy.';
+  const hint = 'Check the endpoint and the network from here, e.g. a VPN, and whether this computer is too busy.';
   return { kind: 'unavailable', message: 'no machine responds', hint };
 }
 

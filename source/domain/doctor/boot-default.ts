@@ -21,8 +21,7 @@ export function bootDefaultCheck({ node, exam }: Patient, own: readonly PastChan
   const isCertain = next.state === 'did not boot';
   // Somebody else's upgrade looks the same while it drains the node.
   const isBusy =
-    lastValue(node.facts.kubernetes)?.cordoned === true ||
-    lastValue(node.facts.machineStatus)?.stage !== 'running';
+    lastValue(node.facts.kubernetes)?.cordoned === true || lastValue(node.facts.machineStatus)?.stage !== 'running';
   if (!isCertain && isBusy) return null;
   const { version } = next;
   const finding: DoctorFinding = {

@@ -51,8 +51,7 @@ function startOf({ node }: Patient, changes: readonly PastChange[]): readonly Ha
   const at = bootedAt(node);
   if (at === null) return [];
   const isOurs = changes.some(
-    (one) =>
-      one.node === node.address && one.restarts && one.at < at && at < (one.endedAt ?? one.at) + readsItMs,
+    (one) => one.node === node.address && one.restarts && one.at < at && at < (one.endedAt ?? one.at) + readsItMs,
   );
   return isOurs ? [] : [{ kind: 'boot', at, node: node.address, what: 'started' }];
 }
@@ -137,10 +136,7 @@ const heldMs = 15 * minute;
 
 /** What happened to these nodes in the hour before a problem began, newest first. */
 export function changesBefore(
-  {
-    cause,
-    addresses,
-  }: { readonly cause: Pick<DoctorFinding, 'since'>; readonly addresses: readonly string[] },
+  { cause, addresses }: { readonly cause: Pick<DoctorFinding, 'since'>; readonly addresses: readonly string[] },
   changes: readonly PastChange[],
   patients: readonly Patient[],
   now: number,

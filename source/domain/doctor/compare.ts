@@ -90,14 +90,13 @@ function sharing(patients: readonly Patient[], valuesOf: (patient: Patient) => r
 }
 
 const sameNodeNames = (patients: readonly Patient[]): readonly DoctorFinding[] =>
-  sharing(patients, ({ node }) => [lastValue(node.facts.kubernetes)?.name ?? []].flat()).flatMap(
-    ({ value, same }) =>
-      same.map((patient) =>
-        wrongSetting(patient, 'name', {
-          text: `several machines register in Kubernetes as ${value}, and overwrite each other’s Node object`,
-          next: 'Give each machine its own host name.',
-        }),
-      ),
+  sharing(patients, ({ node }) => [lastValue(node.facts.kubernetes)?.name ?? []].flat()).flatMap(({ value, same }) =>
+    same.map((patient) =>
+      wrongSetting(patient, 'name', {
+        text: `several machines register in Kubernetes as ${value}, and overwrite each other’s Node object`,
+        next: 'Give each machine its own host name.',
+      }),
+    ),
   );
 
 /** Only addresses at which a machine is asked: pod networks, virtual IPs and load balancers repeat on purpose. */

@@ -32,9 +32,7 @@ const ofOthers =
   /:10250|:2379|etcdserver|Authorization error|Unauthorized|no sync for|occurred:\s+timeout$|nodes? "[^"]*" not found|the server (?:is currently|was) unable|an error on the server|^[^"]*deadline exceeded/;
 
 const usesApi = ({ controller }: TalosMessage): boolean =>
-  /^(?:k8s\.(?!ExtraManifest)|etcd\.|kubeaccess\.|cluster\.Kubernetes|network\.Operator)/.test(
-    controller ?? '',
-  );
+  /^(?:k8s\.(?!ExtraManifest)|etcd\.|kubeaccess\.|cluster\.Kubernetes|network\.Operator)/.test(controller ?? '');
 
 const isOfApi = (one: TalosMessage): boolean =>
   usesApi(one) && (unanswered.test(one.error) || ofOthers.test(one.error));
@@ -108,9 +106,7 @@ function ownFindings(messages: readonly TalosMessage[], patient: Patient): reado
 
 /** Talos stays with a time server that responds. It reports its clock as synchronised for ever after the first response. */
 function timeFindings(messages: readonly TalosMessage[], { exam, now }: Patient): readonly NodeFinding[] {
-  const errors = messages.filter(
-    ({ controller, error }) => controller === 'time.SyncController' && error !== '',
-  );
+  const errors = messages.filter(({ controller, error }) => controller === 'time.SyncController' && error !== '');
   const streak = streakOf(errors, now);
   if (!streak || streak.count < 5 || streak.lastsMs < 5 * minute) return [];
   if (lastValue(exam('timeStatus'))?.synced === false) return [];
@@ -137,9 +133,7 @@ function apiFindings(messages: readonly TalosMessage[], patient: Patient): reado
   const byHost = Map.groupBy(failed, ({ error }) => unanswered.exec(error)?.[1] ?? '');
   const lasting = [...byHost].flatMap(([host, all]): readonly (Streak & { host: string })[] => {
     const streak = streakOf(all, patient.now);
-    return streak && streak.count >= leastFailures && streak.lastsMs >= apiAwayMs
-      ? [{ ...streak, host }]
-      : [];
+    return streak && streak.count >= leastFailures && streak.lastsMs >= apiAwayMs ? [{ ...streak, host }] : [];
   });
   // The cluster endpoint says more than KubePrism, which only passes requests on.
   const best =
@@ -176,13 +170,6 @@ function apiFindings(messages: readonly TalosMessage[], patient: Patient): reado
 }
 
 /** Controllers of Talos that fail again and again, whichever they are. */
-export function controllerFindings(
-  messages: readonly TalosMessage[],
-  patient: Patient,
-): readonly NodeFinding[] {
-  return [
-    ...ownFindings(messages, patient),
-    ...timeFindings(messages, patient),
-    ...apiFindings(messages, patient),
-  ];
+export function controllerFindings(messages: readonly TalosMessage[], patient: Patient): readonly NodeFinding[] {
+  return [...ownFindings(messages, patient), ...timeFindings(messages, patient), ...apiFindings(messages, patient)];
 }

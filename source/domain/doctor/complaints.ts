@@ -42,9 +42,7 @@ function taskFindings(messages: Messages, patient: Patient): readonly NodeFindin
   const output = own.findLast(
     ({ at, text }) => isInstaller && at <= failure.at && failure.at - at < minute && /\bError: /.test(text),
   );
-  const reason = cleanError(
-    output ? unescaped(output.text.replace(/^.*?Error: |"\}$/g, '')) : (error ?? failure.text),
-  );
+  const reason = cleanError(output ? unescaped(output.text.replace(/^.*?Error: |"\}$/g, '')) : (error ?? failure.text));
   const what = task === 'upgrade' ? 'upgrade' : 'installation';
   return [
     {
@@ -165,9 +163,7 @@ const unanswered = {
 function retryFindings(messages: Messages, patient: Patient): readonly NodeFinding[] {
   const errors = messages.filter(
     (one) =>
-      soundsBad.test(`${one.text} ${one.error}`) &&
-      !one.text.startsWith('service[') &&
-      imageIn(one) === undefined,
+      soundsBad.test(`${one.text} ${one.error}`) && !one.text.startsWith('service[') && imageIn(one) === undefined,
   );
   const kinds = Map.groupBy(errors, ({ text }) => kindOfMessage(text));
   return [...kinds].flatMap(([kind, all]): readonly NodeFinding[] => {

@@ -294,9 +294,7 @@ function splitMuted(findings: readonly DoctorFinding[], muted: readonly string[]
 
 /** The problems alone, without their evidence and grouping. */
 export const listProblems = (cluster: ExaminedCluster, muted: readonly string[]): readonly Trouble[] =>
-  splitMuted(currentFindings(cluster, findingsOf(checksOfCluster(cluster))).left, muted).open.filter(
-    includesProblem,
-  );
+  splitMuted(currentFindings(cluster, findingsOf(checksOfCluster(cluster))).left, muted).open.filter(includesProblem);
 
 /**
  * What is wrong with the cluster, causes first.

@@ -44,8 +44,7 @@ function wipedAdvice(missing: readonly Patient[]): Partial<Pick<DoctorFinding, '
 function quorumCheck(planes: readonly Patient[], etcd: EtcdSummary): DoctorCheck {
   const check = clusterEtcdCheck(etcd);
   const running = planes.filter(({ node }) => freshStatus(node) !== null);
-  const isLeaderless =
-    running.length > 0 && running.every(({ node }) => freshStatus(node)?.leaderId === null);
+  const isLeaderless = running.length > 0 && running.every(({ node }) => freshStatus(node)?.leaderId === null);
   if (!isLeaderless || etcd.isPending) return check;
   const voters = votersInLogs(running);
   const alive = running.filter(({ member }) => voters.has(member?.id ?? '')).length;
@@ -114,8 +113,7 @@ function leftovers(planes: readonly Patient[], members: readonly EtcdMember[]): 
       (one) =>
         freshStatus(one.node) !== null &&
         one.member?.id !== id &&
-        (peerHosts.some((host) => hostsOfPatient(one).includes(hostOf(host))) ||
-          hostnameOf(one.node) === name),
+        (peerHosts.some((host) => hostsOfPatient(one).includes(hostOf(host))) || hostnameOf(one.node) === name),
     );
     const isOnlyInEtcd = knowsKubernetes && !own?.object && own?.node.sources.every((one) => one === 'etcd');
     const wasSeen = own !== undefined && lastValue(own.node.facts.machineStatus) !== null;
@@ -149,10 +147,7 @@ export function etcdClusterChecks(
   return [
     quorumCheck(planes, etcd),
     ...clusterAlarmChecks(etcd),
-    ...checkIfFound('etcd members', 'etcd members', [
-      ...twoClusters(planes, members),
-      ...leftovers(planes, members),
-    ]),
+    ...checkIfFound('etcd members', 'etcd members', [...twoClusters(planes, members), ...leftovers(planes, members)]),
     ...checkIfFound('etcd logs', 'logs etcd', [...etcdDataFindings(planes), ...peerFindings(planes)]),
   ];
 }

@@ -99,8 +99,7 @@ function damageAdvice(patient: Patient, isMajorityLeft: boolean): Pick<DoctorFin
       run: [...(id ? [talosctlLine('-n', teller, 'etcd', 'remove-member', id)] : []), run].join('\n'),
     };
   }
-  if (isMajorityLeft)
-    return { next: 'Wipe nothing yet. Bring the other members back first: they have the data.' };
+  if (isMajorityLeft) return { next: 'Wipe nothing yet. Bring the other members back first: they have the data.' };
   return {
     next: 'Too few of the known members have intact data to form a quorum. Check the disks and any other control plane, then restore a snapshot. The command only shows the steps.',
     run: talosTuiLine('etcd', 'restore', 'SNAPSHOT', '--dry-run'),

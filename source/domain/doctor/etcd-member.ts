@@ -40,8 +40,7 @@ export function bootstrapCheck(patients: readonly Patient[]): DoctorCheck {
   const planes = patients.filter(({ node }) => roleOfNode(node) === 'controlplane');
   const [first] = planes;
   const since = Math.max(...planes.map((one) => preparesSince(one) ?? 0));
-  const isOpen =
-    awaitsBootstrap(planes.map(({ node }) => node)) && first && first.now - since > startsWithinMs;
+  const isOpen = awaitsBootstrap(planes.map(({ node }) => node)) && first && first.now - since > startsWithinMs;
   return {
     name: 'bootstrap',
     command: 'service etcd',
@@ -107,9 +106,7 @@ function joinFinding(patient: Patient, since: number | null): DoctorFinding {
     node: node.address,
     gravity: isLate && since !== null ? 'bad' : 'warning',
     text:
-      since === null
-        ? `its etcd member ${learnerTrouble.says}, without a vote`
-        : 'its etcd has not joined the others',
+      since === null ? `its etcd member ${learnerTrouble.says}, without a vote` : 'its etcd has not joined the others',
     next: isLate
       ? 'Check its etcd log, and that it and the other control planes can reach each other on port 2380.'
       : learnerTrouble.next,
@@ -136,10 +133,7 @@ function memberFindings(
   const { node, etcd } = patient;
   const preparing = preparesSince(patient);
   const others = etcd.quorum?.held === false ? (etcd.members ?? []).filter(({ healthy }) => !healthy) : [];
-  const about = (
-    { says, ...trouble }: MemberTrouble,
-    rest: Pick<DoctorFinding, 'key' | 'opens'>,
-  ): DoctorFinding => ({
+  const about = ({ says, ...trouble }: MemberTrouble, rest: Pick<DoctorFinding, 'key' | 'opens'>): DoctorFinding => ({
     ...trouble,
     ...rest,
     node: node.address,
@@ -189,8 +183,7 @@ export function memberChecks(patient: Patient): readonly DoctorCheck[] {
       command: 'etcd status',
       state: isRead ? 'read' : standing === 'reading' ? 'reading' : 'not read',
       fine: isRead ? 'healthy' : standing === 'not known' ? reason : null,
-      error:
-        standing === 'not allowed' ? { kind: 'permission', message: statusNotAllowed, hint: null } : null,
+      error: standing === 'not allowed' ? { kind: 'permission', message: statusNotAllowed, hint: null } : null,
       findings: memberFindings(patient, member),
     },
   ];

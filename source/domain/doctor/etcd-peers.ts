@@ -69,8 +69,7 @@ function movedAmong(disputes: readonly Dispute[], planes: readonly Patient[]): r
   const all = new Set(astray.map(({ last }) => last.peerHost));
   const byCaller = [...Map.groupBy(astray, ({ from }) => from).values()];
   const haveAllMoved =
-    byCaller.length > 1 &&
-    byCaller.every((own) => own.length < all.size && !own.some(({ from }) => isWell(from)));
+    byCaller.length > 1 && byCaller.every((own) => own.length < all.size && !own.some(({ from }) => isWell(from)));
   return astray.filter(({ to }) => (to ? to.exam('addresses').status === 'ok' : haveAllMoved));
 }
 

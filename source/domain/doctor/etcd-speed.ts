@@ -34,9 +34,7 @@ function slowEntries(patient: Patient): readonly EtcdEntry[] {
     const took = milliseconds(entry.took);
     if (at === null || now - at >= slow.withinMs || took < slow.tookMs) return [];
     const hasWaited = elections.some((one) => one >= at - took - afterElectionMs && one <= at + took);
-    return isSlowWrite(entry) || (message.includes('took too long') && isInTouch && !hasWaited)
-      ? [entry]
-      : [];
+    return isSlowWrite(entry) || (message.includes('took too long') && isInTouch && !hasWaited) ? [entry] : [];
   });
 }
 

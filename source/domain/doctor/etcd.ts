@@ -99,20 +99,14 @@ export function etcdTroubles(etcd: EtcdSummary): readonly TroubleOfMember[] {
   const all = members ?? [];
   const nameless = (id: string) => ({ id, name: id, address: null });
   const teller = all.find(({ healthy, address }) => healthy && address !== null)?.address;
-  const removal = (id: string) =>
-    talosctlLine(...(teller ? ['-n', teller] : []), 'etcd', 'remove-member', id);
+  const removal = (id: string) => talosctlLine(...(teller ? ['-n', teller] : []), 'etcd', 'remove-member', id);
   return [
     ...(alarms ?? []).map((raised) => {
       const { alarm, memberId } = raised;
       const member = all.find(({ id }) => id === memberId) ?? nameless(memberId);
       const trouble = alarmTrouble(alarm, 'learner' in member && member.learner ? null : member.address);
       const next = adviceOnAlarm(raised, etcd);
-      return troubleOf(
-        member,
-        { ...trouble, next },
-        alarm,
-        `${trouble.says} ${alarmPlace(raised, member.name)}`,
-      );
+      return troubleOf(member, { ...trouble, next }, alarm, `${trouble.says} ${alarmPlace(raised, member.name)}`);
     }),
     ...all
       .filter(({ healthy }) => !healthy)

@@ -7,15 +7,7 @@ import { isSilent, type NodeRecord } from '../node.ts';
 /** Where to see more: a tab of the node, the log of a Talos service, or a resource. */
 export type FindingPlace =
   | {
-      readonly tab:
-        | 'overview'
-        | 'services'
-        | 'containers'
-        | 'etcd'
-        | 'network'
-        | 'disks'
-        | 'processes'
-        | 'events';
+      readonly tab: 'overview' | 'services' | 'containers' | 'etcd' | 'network' | 'disks' | 'processes' | 'events';
     }
   | { readonly log: string }
   | { readonly type: string; readonly id: string };
@@ -89,8 +81,7 @@ export function remedyOf({ next, run }: Pick<DoctorFinding, 'next' | 'run'>): st
 }
 
 /** The commands that help, to copy. */
-export const commandsOf = ({ run }: { readonly run?: string | undefined }): readonly string[] =>
-  run?.split('\n') ?? [];
+export const commandsOf = ({ run }: { readonly run?: string | undefined }): readonly string[] => run?.split('\n') ?? [];
 
 /** The whole command that reads it, to copy. */
 export function readerOf({ command, node }: Pick<DoctorFinding, 'command' | 'node'>): string | null {
@@ -140,9 +131,7 @@ export const checkIfFound = (
 
 /** All that the checks have found, each with the command of its check. */
 export const findingsOf = (checks: readonly DoctorCheck[]): readonly DoctorFinding[] =>
-  checks.flatMap(({ command, findings }) =>
-    findings.map((one) => ({ ...one, ...(command !== '' && { command }) })),
-  );
+  checks.flatMap(({ command, findings }) => findings.map((one) => ({ ...one, ...(command !== '' && { command }) })));
 
 interface Reading<T> extends Pick<DoctorCheck, 'name' | 'command'> {
   readonly loaded: Loaded<T>;

@@ -3,11 +3,7 @@ type Place = 'kernel' | 'service' | 'event';
 
 /** What working clusters say, and who says it. test/fixtures/matched-words.txt has the exact sources. */
 const harmless: readonly (readonly [place: Place, source: string, words: RegExp])[] = [
-  [
-    'kernel',
-    'pods that come and go',
-    /\b(?:veth|lxc|cali|cni)\w*[:)]|renamed from|(?:promiscuous|allmulticast) mode/,
-  ],
+  ['kernel', 'pods that come and go', /\b(?:veth|lxc|cali|cni)\w*[:)]|renamed from|(?:promiscuous|allmulticast) mode/],
   ['kernel', 'containers that start', /^(?:audit|kauditd|overlayfs: )/],
   [
     'kernel',
@@ -51,11 +47,7 @@ const harmless: readonly (readonly [place: Place, source: string, words: RegExp]
   ],
   ['service', 'any Kubernetes client', /is deprecated|has been deprecated|too old resource version/],
   ['service', 'runc, and usage texts', /a copy of the executable|^(?:See|Run|Try) '.*--help'/],
-  [
-    'event',
-    'the kubelet and the endpoint controller',
-    /InvalidDiskCapacity|DNSConfigForming|FailedToUpdateEndpoint/,
-  ],
+  ['event', 'the kubelet and the endpoint controller', /InvalidDiskCapacity|DNSConfigForming|FailedToUpdateEndpoint/],
 ];
 
 export const isHarmlessIn = (place: Place, text: string): boolean =>

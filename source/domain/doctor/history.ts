@@ -24,9 +24,7 @@ export function isAwayToRestart(patient: Patient, changes: readonly PastChange[]
   const { node, now } = patient;
   const silent = silentSince(patient) ?? node.contact.since;
   // Only a machine that responds is restarted, however long Kubernetes has had it as not Ready.
-  const running = changes.findLast(
-    (one) => one.node === node.address && one.restarts && one.endedAt === null,
-  );
+  const running = changes.findLast((one) => one.node === node.address && one.restarts && one.endedAt === null);
   const since = silent === null ? null : Math.max(silent, running?.at ?? 0);
   if (!isSilent(node) || since === null || now - since > awayMs) return false;
   const isOver = ({ at, end, waits }: PastChange): boolean =>
@@ -97,9 +95,7 @@ export function removedCheck(
 
 /** These decide which Talos a machine runs. */
 const setsVersion = (change: PastChange): boolean =>
-  change.kind === 'reset'
-    ? !change.keepsConfiguration
-    : ['upgrade', 'rollback', 'install'].includes(change.kind);
+  change.kind === 'reset' ? !change.keepsConfiguration : ['upgrade', 'rollback', 'install'].includes(change.kind);
 
 /**
  * An upgrade after which the machine has started again, with an older version than it got.

@@ -39,8 +39,7 @@ export const kernelComplaints: readonly KernelComplaint[] = [
   {
     name: 'network-card',
     key: 'hang',
-    words:
-      /NETDEV WATCHDOG: (\S+) \(|(\S+): (?:NETDEV WATCHDOG|Reset adapter|PCIe link lost|T[Xx] timeout|tx_timeout)/,
+    words: /NETDEV WATCHDOG: (\S+) \(|(\S+): (?:NETDEV WATCHDOG|Reset adapter|PCIe link lost|T[Xx] timeout|tx_timeout)/,
     times: 1,
     problemTimes: 2,
     minutes: 30,
@@ -71,8 +70,7 @@ export const kernelComplaints: readonly KernelComplaint[] = [
   {
     name: 'hardware',
     key: 'uncorrected',
-    words:
-      /^EDAC .* UE |Hardware Error.*(?:[Uu]ncorrected|severity: fatal)|^Memory failure: |severity=Uncorrect/,
+    words: /^EDAC .* UE |Hardware Error.*(?:[Uu]ncorrected|severity: fatal)|^Memory failure: |severity=Uncorrect/,
     times: 1,
     minutes: 6 * 60,
     lingers: true,

@@ -92,9 +92,7 @@ export function diskFinder(
     if (/^(?:rbd|nbd|drbd|ublkb|dm-|connection)\d*/.test(id) || (disk ? isOverNetwork(disk) : wasRemote(id)))
       return 'volume';
     const places = placesOf(id);
-    return places.length > 0 && places.every((place) => place.startsWith('/var/lib/kubelet/'))
-      ? 'volume'
-      : 'data';
+    return places.length > 0 && places.every((place) => place.startsWith('/var/lib/kubelet/')) ? 'volume' : 'data';
   }
 
   return (device) => {

@@ -22,10 +22,7 @@ const complaints: readonly DiskEvent[] = ['dead', 'stopped', 'corrupt', 'error',
 const events: readonly (readonly [DiskEvent, RegExp])[] = [
   // A disk that cannot discard or zero a range is not broken.
   ['detail', /error, dev ([\w-]+), sector .*\((?:DISCARD|WRITE_ZEROES)\)/],
-  [
-    'dead',
-    /^nvme (nvme\d+): (?:Disabling device after|Removing after probe|Device not ready; aborting init)/,
-  ],
+  ['dead', /^nvme (nvme\d+): (?:Disabling device after|Removing after probe|Device not ready; aborting init)/],
   ['dead', /^(ata\d+)[.\d]*: (?:disable device|reset failed, giving up)/],
   ['dead', /^sd ([\d:]+): .*(?:rejecting I\/O to offline device|Device offlined)/],
   // EUCLEAN: another mount would fail the same way.
@@ -104,8 +101,7 @@ const advice = {
   dead: 'Power-cycle the machine: a reboot may not reset the disk. Then check its cable, cooling and firmware, and replace it if it fails again.',
   errors:
     'Back up its data. Then check its cable, power supply and controller, or the storage of the hypervisor. Replace the disk only if its SMART data or another machine confirms the errors.',
-  stopped:
-    'Reboot the node to mount the file system again. If it stops again, check the disk and the memory.',
+  stopped: 'Reboot the node to mount the file system again. If it stops again, check the disk and the memory.',
   corrupt:
     'Back up what is still readable, and check the disk and the memory. Then repair the file system while it is unmounted (xfs_repair, e2fsck).',
 };
@@ -155,9 +151,7 @@ function lastingVerdict(disk: NamedDisk, all: readonly DiskMessage[], patient: P
 /** Errors and resets of a disk that still works. */
 function faultVerdict(disk: NamedDisk, all: readonly DiskMessage[], patient: Patient): DiskVerdict | null {
   // The kernel resets ports, and reads from empty card readers, while it probes them.
-  const faults = all.filter(
-    ({ isOfBoot, event }) => !isOfBoot || (disk.use === 'system' && event === 'error'),
-  );
+  const faults = all.filter(({ isOfBoot, event }) => !isOfBoot || (disk.use === 'system' && event === 'error'));
   const errors = ofLastMinutes(only(faults, 'error'), day, patient);
   const resets = ofLastMinutes(only(faults, 'reset'), 30, patient);
   const verdict = (what: string, proof: readonly DiskMessage[]): DiskVerdict => ({
@@ -168,9 +162,7 @@ function faultVerdict(disk: NamedDisk, all: readonly DiskMessage[], patient: Pat
   });
   if (ofLastMinutes(errors, 30, patient).length > 0) return verdict('has I/O errors', errors);
   if (occasionsOf(resets) >= 3) return verdict('keeps timing out or resetting', resets);
-  return occasionsOf(errors) >= 3
-    ? { ...verdict('had I/O errors in the last 24 h', errors), isOver: true }
-    : null;
+  return occasionsOf(errors) >= 3 ? { ...verdict('had I/O errors in the last 24 h', errors), isOver: true } : null;
 }
 
 function diskFinding(disk: NamedDisk, all: readonly DiskMessage[], patient: Patient): NodeFinding | null {
@@ -191,10 +183,7 @@ function diskFinding(disk: NamedDisk, all: readonly DiskMessage[], patient: Pati
 }
 
 /** One finding for each disk that the kernel complains about, the system disk first. */
-export function kernelDiskFindings(
-  messages: readonly KernelMessage[],
-  patient: Patient,
-): readonly NodeFinding[] {
+export function kernelDiskFindings(messages: readonly KernelMessage[], patient: Patient): readonly NodeFinding[] {
   const told = diskMessagesOf(messages);
   if (told.length === 0) return [];
   const diskOf = diskFinder(patient, messages);

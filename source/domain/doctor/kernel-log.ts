@@ -55,11 +55,7 @@ export function ofLastMinutes<T extends KernelMessage>(
 }
 
 /** Those up to a moment by our clock. A container has none: its kernel log is the host's. */
-export function kernelMessagesBefore(
-  at: number,
-  withinMs: number,
-  { node, exam }: Patient,
-): readonly KernelMessage[] {
+export function kernelMessagesBefore(at: number, withinMs: number, { node, exam }: Patient): readonly KernelMessage[] {
   const lines = isContainer(node) ? null : lastValue(exam('kernelLog'));
   const end = at + node.clockDifferenceMs;
   return kernelMessagesOf(lines ?? []).filter((one) => one.at <= end && end - one.at < withinMs);
@@ -69,9 +65,7 @@ const episodeGapMs = 6 * 3_600_000;
 
 /** Those since the last long silence: a link that went down once last month has not been flapping since then. */
 export function lastEpisode(messages: readonly KernelMessage[]): readonly KernelMessage[] {
-  const start = messages.findLastIndex(
-    ({ at }, index) => at - (messages[index - 1]?.at ?? at) > episodeGapMs,
-  );
+  const start = messages.findLastIndex(({ at }, index) => at - (messages[index - 1]?.at ?? at) > episodeGapMs);
   return messages.slice(Math.max(0, start));
 }
 

@@ -54,10 +54,7 @@ const wording = {
 const ofApplication = { name: 'application', gravity: 'warning', isAlone: true } as const;
 
 /** What the kernel killed to free memory. A pod that hit its own limit once or twice is not the cluster's problem. */
-export function kernelMemoryFindings(
-  messages: readonly KernelMessage[],
-  patient: Patient,
-): readonly NodeFinding[] {
+export function kernelMemoryFindings(messages: readonly KernelMessage[], patient: Patient): readonly NodeFinding[] {
   const recent = ofLastMinutes(killsOf(messages), 6 * 60, patient);
   const groups = Map.groupBy(recent, ({ limit, process }) => (limit === 'pod' ? `pod:${process}` : limit));
   return [...groups].flatMap(([key, kills]): readonly NodeFinding[] => {

@@ -83,14 +83,10 @@ function isStorm(same: readonly KernelMessage[], patient: Patient): boolean {
 }
 
 /** The evidence has the whole message. */
-const headlineOf = (text: string): string =>
-  text.length > 140 ? `${text.slice(0, 139).toWellFormed()}…` : text;
+const headlineOf = (text: string): string => (text.length > 140 ? `${text.slice(0, 139).toWellFormed()}…` : text);
 
 /** One finding for all storms, because one fault usually prints several lines. */
-function stormFindings(
-  patterns: Iterable<readonly KernelMessage[]>,
-  patient: Patient,
-): readonly NodeFinding[] {
+function stormFindings(patterns: Iterable<readonly KernelMessage[]>, patient: Patient): readonly NodeFinding[] {
   const storms = [...patterns]
     .filter((same) => isStorm(same, patient))
     .map(lastEpisode)
@@ -122,13 +118,10 @@ const ofDevice = /^([\w-]+):? (\w{4}:\w\w:\w\w\.\d): /;
 /** `dev_err_probe` prints "error -ENODEV: " before the reason. */
 const gaveUp = /[Ff]atal error|probe (?:with driver \S+ )?failed|: error -E[A-Z]+: |declaring it wedged/;
 /** These drivers fail on many healthy machines, which need none of them. */
-const dispensable =
-  /^(?:snd_|iwl|mei|i801|piix4|ccp|shpchp|pcieport|intel|proc_thermal|lpc_|skx_|serial|nouveau)/;
+const dispensable = /^(?:snd_|iwl|mei|i801|piix4|ccp|shpchp|pcieport|intel|proc_thermal|lpc_|skx_|serial|nouveau)/;
 
 const failedDriversIn = oncePerLog((messages: readonly KernelMessage[]) => {
-  const failures = messages.filter(
-    ({ text, level }) => level >= error && ofDevice.test(text) && gaveUp.test(text),
-  );
+  const failures = messages.filter(({ text, level }) => level >= error && ofDevice.test(text) && gaveUp.test(text));
   return Map.groupBy(failures, ({ text }) => ofDevice.exec(text)?.[1] ?? '');
 });
 
@@ -167,9 +160,7 @@ function kernelFindings(lines: readonly string[], patient: Patient): readonly No
 
 /** A program only learns an error number, and the kernel logs why. @param at - by our clock */
 export function kernelErrorsBefore(at: number, patient: Patient): NonNullable<NodeFinding['evidence']> {
-  const errors = kernelMessagesBefore(at, 10_000, patient).filter(
-    (one) => one.level >= error && !isKernelNoise(one),
-  );
+  const errors = kernelMessagesBefore(at, 10_000, patient).filter((one) => one.level >= error && !isKernelNoise(one));
   return quoteKernel(errors.slice(-2), patient).evidence;
 }
 

@@ -25,8 +25,7 @@ const withoutNetwork = /cni plugin not initialized|NetworkPluginNotReady/;
 type Asked = Pick<Patient, 'node' | 'exam' | 'object'>;
 
 /** The kubelet's words when it cannot report to the API server, and those of Go when a request hangs. */
-const cannotReport =
-  /Failed to update lease|Failed to ensure lease|Error updating node status|Unable to register node/;
+const cannotReport = /Failed to update lease|Failed to ensure lease|Error updating node status|Unable to register node/;
 const hangs = /deadline exceeded|Client\.Timeout|use of closed network connection/;
 
 /** A restart only helps a kubelet that waits on dead connections to an API server that serves others. */
@@ -112,8 +111,7 @@ export function withWayBack(check: DoctorCheck, node: NodeRecord, wayBack: WayBa
   const { from, to } = wayBack;
   const version = kubernetesVersionOf(node);
   // The kubelets are upgraded last.
-  const isNew = ({ key }: DoctorFinding): boolean =>
-    version === to || (version === from && key !== 'service:kubelet');
+  const isNew = ({ key }: DoctorFinding): boolean => version === to || (version === from && key !== 'service:kubelet');
   const findings = check.findings.map((one) =>
     isOfKubernetes(one) && isNew(one)
       ? {
@@ -152,8 +150,7 @@ function diagnosticFinding(diagnostic: Diagnostic, node: NodeRecord): NodeFindin
     key: `diagnostic:${id}`,
     gravity: 'warning',
     text: message,
-    next:
-      [known?.next.replace(/\.$/, ''), more].filter(Boolean).join('. ') || 'Talos gives no further details.',
+    next: [known?.next.replace(/\.$/, ''), more].filter(Boolean).join('. ') || 'Talos gives no further details.',
     opens: known?.opens ?? { type: 'diagnostics.runtime.talos.dev', id },
     // Talos has already said what is wrong.
     witness: [],
@@ -256,13 +253,7 @@ const podTroubles: readonly (readonly [
     { name: 'pod-security', next: 'If its pods need these rights, allow them in the namespace.' },
     (namespace) => `Pod Security refuses pods in the namespace ${namespace}`,
     (namespace) =>
-      kubectlLine(
-        'label',
-        'namespace',
-        namespace,
-        'pod-security.kubernetes.io/enforce=privileged',
-        '--overwrite',
-      ),
+      kubectlLine('label', 'namespace', namespace, 'pod-security.kubernetes.io/enforce=privileged', '--overwrite'),
   ],
   [
     /failed calling webhook/,

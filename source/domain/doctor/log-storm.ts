@@ -55,9 +55,7 @@ function runningOn({ node, exam }: Patient): readonly Running[] {
     .map(({ id }): Running => ({ id, part: 'serviceLog', name: id }));
   const rank = ({ id, name }: Running): number =>
     id === 'coredns' ? 0 : name.startsWith('kube-system/') || name === id ? 1 : 2;
-  return [...containers, ...extensions]
-    .filter(({ name }) => isUsableName(name))
-    .toSorted((a, b) => rank(a) - rank(b));
+  return [...containers, ...extensions].filter(({ name }) => isUsableName(name)).toSorted((a, b) => rank(a) - rank(b));
 }
 
 const isSettled = ({ node, now }: Patient): boolean =>
@@ -67,10 +65,7 @@ const isSettled = ({ node, now }: Patient): boolean =>
 const mostLogs = 18;
 
 /** The logs in which to look for storms: every API server, one of each other workload, and all on nodes with a problem. */
-export function logsOfRunning(
-  patients: readonly Patient[],
-  found: readonly DoctorFinding[],
-): readonly LogToRead[] {
+export function logsOfRunning(patients: readonly Patient[], found: readonly DoctorFinding[]): readonly LogToRead[] {
   const ill = found.flatMap(({ node }) => node ?? []);
   const rank = ({ node }: Patient): number => (ill.includes(node.address) ? 0 : 1);
   const all = patients
@@ -95,12 +90,7 @@ export function logsOfRunning(
 const ofApiServer = /:(?:6443|7445|443)\b/;
 
 /** Only the end of a log is read, and a fast storm fills it within seconds. */
-function isStorm(
-  said: readonly string[],
-  { times, lastsMs }: Recurrence,
-  read: number,
-  isPod: boolean,
-): boolean {
+function isStorm(said: readonly string[], { times, lastsMs }: Recurrence, read: number, isPod: boolean): boolean {
   if (said.length >= 0.8 * Math.max(read, 200) || (times.length >= 10 && lastsMs >= 3 * minute)) return true;
   if (!isPod || ofApiServer.test(said.at(-1) ?? '')) return false;
   if (times.length >= 5 && lastsMs >= 2 * minute) return true;
@@ -153,10 +143,7 @@ const services = ['kubelet', 'cri', 'etcd'].map((id): Running => ({ id, part: 's
 const ofPodNetwork: readonly FindingName[] = ['system-pod', 'network-pod', 'cni', 'condition'];
 
 /** Errors that keep coming on nodes without another problem. An outage of the cluster makes every node complain. */
-export function logStorms(
-  patients: readonly Patient[],
-  found: readonly DoctorFinding[],
-): readonly DoctorFinding[] {
+export function logStorms(patients: readonly Patient[], found: readonly DoctorFinding[]): readonly DoctorFinding[] {
   if (found.some(({ gravity }) => gravity === 'bad')) return [];
   const explaining = found.filter(({ isAlone }) => !isAlone);
   const ill = new Set(explaining.map(({ node }) => node));

@@ -8,13 +8,7 @@ import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { isMemoryFull } from '../tabs/diagnostics.ts';
 import { isClockOff, type TimeCheck, timeCheckText } from '../tabs/overview.ts';
 import { counted, listed } from '../words.ts';
-import {
-  checkOf,
-  type DoctorCheck,
-  type DoctorFinding,
-  type FindingPlace,
-  type NodeFinding,
-} from './finding.ts';
+import { checkOf, type DoctorCheck, type DoctorFinding, type FindingPlace, type NodeFinding } from './finding.ts';
 import { lacksAddress, type MemoryAction, type Patient, silentSince } from './patient.ts';
 import { stuckBoot, stuckEnding } from './stuck.ts';
 
@@ -102,10 +96,7 @@ const conditions: Readonly<Record<string, readonly [next: string, opens: Finding
   ],
   services: ['It is waiting for services. Those that are not up are listed first.', { tab: 'services' }],
   staticPods: ['The control plane pods are not ready. Check their logs.', { tab: 'containers' }],
-  nodeReady: [
-    'Talos does not see the node as Ready in Kubernetes. Check the kubelet log.',
-    { log: 'kubelet' },
-  ],
+  nodeReady: ['Talos does not see the node as Ready in Kubernetes. Check the kubelet log.', { log: 'kubelet' }],
 };
 
 /** The two things that make a machine connected (network/status.go). */
@@ -265,9 +256,7 @@ export function clockChecks({ node, exam }: Patient): readonly DoctorCheck[] {
     command: 'time',
     loaded: asked,
     findings: (check) =>
-      isClockOff(check) && off.length === 0
-        ? [{ ...clockProblem, text: `its clock is ${timeCheckText(check)}` }]
-        : [],
+      isClockOff(check) && off.length === 0 ? [{ ...clockProblem, text: `its clock is ${timeCheckText(check)}` }] : [],
     fine: timeCheckText,
   });
   return [time, compared];

@@ -94,8 +94,7 @@ export function virtualAddressCheck(patients: readonly Patient[]): DoctorCheck {
   const failure = (missing.length > 0 ? asked : [])
     .flatMap(talosMessagesOf)
     .findLast(({ text }) => text === 'campaign failure');
-  const isUnknown =
-    asked.length === 0 || error !== null || (missing.length > 0 && asked.length < controlPlanes.length);
+  const isUnknown = asked.length === 0 || error !== null || (missing.length > 0 && asked.length < controlPlanes.length);
   return {
     name: 'virtual IP',
     command: 'get addresses',

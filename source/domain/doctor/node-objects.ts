@@ -8,8 +8,7 @@ const advice: Readonly<Record<string, string>> = {
   DiskPressure: 'The kubelet evicts pods until space is free. The disks tab shows what fills the disk.',
   MemoryPressure: 'The kubelet evicts pods until memory is free. Set memory limits for the largest pods.',
   PIDPressure: 'Find the pod that starts too many processes in the processes tab.',
-  NetworkUnavailable:
-    'Check the CNI pod on this node, and the routes of the cloud controller if there is one.',
+  NetworkUnavailable: 'Check the CNI pod on this node, and the routes of the cloud controller if there is one.',
 };
 
 /** A node can be Ready and still evict or refuse pods. */

@@ -27,11 +27,7 @@ export function isBetweenCrashes({ restarts, running, lastExit }: PodFailure, no
 }
 
 /** It is ready now, but its last run was short and ended long after the boot, so the next exit is due. */
-export function restartsOften(
-  { restarts, running, lastExit }: PodFailure,
-  now: number,
-  bootAt: number,
-): boolean {
+export function restartsOften({ restarts, running, lastExit }: PodFailure, now: number, bootAt: number): boolean {
   if (!running || (restarts ?? 0) < 5 || !lastExit?.ranMs || lastExit.code === 0) return false;
   const { ranMs } = lastExit;
   return ranMs < 60 * minute && running.since - bootAt > longRunMs && now - running.since < 2 * ranMs;
@@ -41,14 +37,10 @@ export function restartsOften(
  * How often a pod has just crashed in a row, by the kubelet's pause before the next start, which doubles from 10 s. Its log
  * says so also while Kubernetes is down.
  */
-export function crashesInLog(
-  id: string,
-  { node, now, exam }: Pick<Patient, 'node' | 'now' | 'exam'>,
-): number {
+export function crashesInLog(id: string, { node, now, exam }: Pick<Patient, 'node' | 'now' | 'exam'>): number {
   const pod = ` pod=${id.split('/').toReversed().join('_')}(`;
   const line = lastValue(exam('serviceLog', 'kubelet'))?.findLast((one) => one.includes(pod)) ?? '';
-  const [, minutes = '0', seconds] =
-    /back-off (?:(\d+)m)?(\d+)s restarting failed container/.exec(line) ?? [];
+  const [, minutes = '0', seconds] = /back-off (?:(\d+)m)?(\d+)s restarting failed container/.exec(line) ?? [];
   const age = now + node.clockDifferenceMs - (readLine(line, now).time ?? 0);
   if (seconds === undefined || age > 3 * minute) return 0;
   return 1 + Math.round(Math.log2((60 * Number(minutes) + Number(seconds)) / 10));
@@ -77,10 +69,7 @@ function witnessesOfPod(pod: PodFailure, containers: readonly Container[]): read
     ...(hash && container ? [`${id}:${container}:${hash}`] : []),
     ...listed.filter(hasEnded).map((one) => one.id),
   ];
-  const others = [
-    ...listed.filter(isRunning).map((one) => one.id),
-    ...(container ? [`${id}:${container}`] : []),
-  ];
+  const others = [...listed.filter(isRunning).map((one) => one.id), ...(container ? [`${id}:${container}`] : [])];
   const isStopped = lastExit !== undefined && pod.running === undefined;
   const logs = [...new Set([...ended, ...others])].filter(isUsableName).map(
     (name): Witness => ({
@@ -117,9 +106,7 @@ function adviceFor({ waiting, lastExit, running }: PodFailure, hasCrashed: boole
   if (hasCrashed) {
     return 'Fix the error in its log, or undo the last change to its configuration or version. Restarting it will not help.';
   }
-  return running
-    ? 'It is running but fails its readiness probe. Check its log.'
-    : 'Check its log and the kubelet log.';
+  return running ? 'It is running but fails its readiness probe. Check its log.' : 'Check its log and the kubelet log.';
 }
 
 /** What every finding about a pod has: advice that follows from how it fails, its exit, and the logs that say why. */

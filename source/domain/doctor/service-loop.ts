@@ -120,10 +120,7 @@ export function orderlyLoopOf(service: Service, machine: Machine): Repeated | nu
   const loop = repeatedEvent(service, machine, leastStops, ({ state }) => state === 'Finished');
   if (!loop) return null;
   const { node, now, exam, changes = [] } = machine;
-  const logged = [
-    ...(lastValue(exam('kernelLog')) ?? []),
-    ...(lastValue(exam('serviceLog', 'machined')) ?? []),
-  ]
+  const logged = [...(lastValue(exam('kernelLog')) ?? []), ...(lastValue(exam('serviceLog', 'machined')) ?? [])]
     .filter((line) => request.test(line))
     .map((line) => (readLine(line, now).time ?? 0) - node.clockDifferenceMs);
   const requests = [...logged, ...changes.filter(({ kind }) => kind !== 'read').map(({ at }) => at)];
@@ -138,8 +135,7 @@ export const flappingOf = (service: Service, machine: Machine): Repeated | null 
     service,
     machine,
     3,
-    ({ message }, before) =>
-      message.startsWith('Health check failed') && before?.message === 'Health check successful',
+    ({ message }, before) => message.startsWith('Health check failed') && before?.message === 'Health check successful',
   );
 
 /** The services of a healthy machine are up by then, and do not change any more. */
@@ -157,9 +153,7 @@ export function historiesToRead(
   const suspects = nodes.flatMap((node) => {
     const from = Math.max(now - longestGapMs, (bootedAt(node) ?? 0) + settlesMs);
     return (lastValue(node.facts.services) ?? [])
-      .filter(
-        (one) => isExit(one) || (one.state === 'Running' && (isDown(one) || (one.changedAt ?? 0) > from)),
-      )
+      .filter((one) => isExit(one) || (one.state === 'Running' && (isDown(one) || (one.changedAt ?? 0) > from)))
       .map((service) => ({ service, address: node.address }));
   });
   const downFirst = suspects.toSorted(

@@ -22,8 +22,7 @@ function ofFile(path: string): Advice {
 }
 
 function ofService(id: string, services: readonly Service[]): Advice {
-  if (services.some((one) => one.id === id))
-    return { next: `It starts once ${id} is up. Check ${id} first.` };
+  if (services.some((one) => one.id === id)) return { next: `It starts once ${id} is up. Check ${id} first.` };
   return id.startsWith('ext-')
     ? { next: `The machine has no service ${id}. Upgrade to an image with that extension.`, fix: upgrade }
     : {
@@ -35,10 +34,7 @@ function ofService(id: string, services: readonly Service[]): Advice {
 const conditions: readonly (readonly [words: RegExp, next: string])[] = [
   [/\bvolumes .* to be mounted/, 'It starts once its volumes are mounted. Check them in the disks tab.'],
   [/\bnetwork\b/, 'It needs an address, a route and a host name. Check them in the network tab.'],
-  [
-    /\btime sync/,
-    'It starts once the clock is synchronised. Check that the machine can reach a time server.',
-  ],
+  [/\btime sync/, 'It starts once the clock is synchronised. Check that the machine can reach a time server.'],
   [
     /\betcd spec/,
     'Talos has found no address for etcd. Check that cluster.etcd.advertisedSubnets matches an address of the machine.',

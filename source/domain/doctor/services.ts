@@ -46,11 +46,7 @@ const reasons: readonly Reason[] = [
 const withLog: readonly string[] = ['Running', 'Stopping'];
 
 /** What failed before it ran, e.g. because its image is missing, has written nothing. */
-export const placeOfService = ({
-  id,
-  state,
-  message,
-}: Pick<Service, 'id' | 'state' | 'message'>): FindingPlace =>
+export const placeOfService = ({ id, state, message }: Pick<Service, 'id' | 'state' | 'message'>): FindingPlace =>
   (withLog.includes(state) || hasServiceFailed({ state, message }) || isExit({ message })) &&
   !/failed to run pre stage/i.test(message)
     ? { log: id }
@@ -117,8 +113,7 @@ function exitFinding(service: Service, loop: RestartLoop | null): NodeFinding {
 function adviceFor(service: Service, services: readonly Service[]): Pick<NodeFinding, 'next' | 'fix'> {
   const { id, state, message } = service;
   if (state === 'Waiting') return adviceForWait(service, services);
-  if (state === 'Stopping')
-    return { next: 'Talos is stopping it. If that takes minutes, check the kernel log.' };
+  if (state === 'Stopping') return { next: 'Talos is stopping it. If that takes minutes, check the kernel log.' };
   if (state !== 'Running' && state !== 'Failed') {
     return {
       next: 'Talos is preparing it, which usually means pulling its image. If that takes minutes, check the machined log for the error that Talos keeps retrying.',

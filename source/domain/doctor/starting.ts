@@ -34,13 +34,7 @@ function isNormal(name: FindingName, transition: Transition): boolean {
 }
 
 /** Found elsewhere, but only about the machines in `concerns`. */
-const aboutOthers: readonly FindingName[] = [
-  'kubespan',
-  'virtual-ip',
-  'data-degraded',
-  'unknown',
-  'api-down',
-];
+const aboutOthers: readonly FindingName[] = ['kubespan', 'virtual-ip', 'data-degraded', 'unknown', 'api-down'];
 
 function isUpFor({ facts }: NodeRecord, ms: number, now: number): boolean {
   const needed = (lastValue(facts.services) ?? []).filter(({ id }) => id === 'kubelet' || id === 'etcd');

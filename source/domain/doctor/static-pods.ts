@@ -28,8 +28,7 @@ function isInLoop(pod: PodFailure, { node, now }: Pick<Patient, 'node' | 'now'>)
 
 /** The scheduler and the controller manager exit a few times while they wait for their API server, which waits for nothing. */
 const failureOf = (id: string, patient: Patient) =>
-  crashesInLog(id, patient) >= (componentOf(id) === 'kube-apiserver' ? 3 : 5) &&
-  ({ hasFailed: true } as const);
+  crashesInLog(id, patient) >= (componentOf(id) === 'kube-apiserver' ? 3 : 5) && ({ hasFailed: true } as const);
 
 function podFinding(
   pod: PodFailure & Partial<StaticPod>,
@@ -52,8 +51,7 @@ function podFinding(
     name: 'static-pods',
     key: `static-pod:${name}`,
     // It exits whenever it loses its lease, and another control plane takes over.
-    gravity:
-      isReady && container !== 'kube-apiserver' && (lastExit?.ranMs ?? 0) >= longRunMs ? 'notice' : 'warning',
+    gravity: isReady && container !== 'kube-apiserver' && (lastExit?.ranMs ?? 0) >= longRunMs ? 'notice' : 'warning',
     ...failureOf(id, patient),
     text: `${name} ${hasCrashed && pod.waiting === undefined ? 'keeps crashing' : 'is not ready'}`,
     since: isReady ? null : toOurClock(node, changedAt),
@@ -116,9 +114,7 @@ export function staticPodsCheck(patient: Patient): readonly DoctorCheck[] {
   function findings(pods: readonly StaticPod[]): readonly NodeFinding[] {
     const failing = pods.filter((pod) => pod.isReady === false || isInLoop(pod, { node, now }));
     const found =
-      pods.length === 0
-        ? unreported(patient, containers)
-        : failing.map((pod) => podFinding(pod, patient, containers));
+      pods.length === 0 ? unreported(patient, containers) : failing.map((pod) => podFinding(pod, patient, containers));
     if (!isServerKnown && !found.some(({ key }) => key === apiServerKey)) return found;
     const next = 'It needs the API server on this node. Fix that first.';
     return found
@@ -132,8 +128,7 @@ export function staticPodsCheck(patient: Patient): readonly DoctorCheck[] {
       command: 'get staticpodstatus',
       loaded: exam('staticPods'),
       findings,
-      fine: (pods) =>
-        pods.length === 0 ? 'not reported by the kubelet' : `${counted(pods.length, 'pod')} ready`,
+      fine: (pods) => (pods.length === 0 ? 'not reported by the kubelet' : `${counted(pods.length, 'pod')} ready`),
     }),
   ];
 }

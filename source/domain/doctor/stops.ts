@@ -50,9 +50,7 @@ function failedBootFindings({ node, now }: Patient, boots: readonly KnownBoot[])
 
 /** @param boots - those that followed an unexpected stop or a failure of Talos, oldest first */
 export function stopsCheck(patient: Patient, boots: readonly KnownBoot[] = []): readonly DoctorCheck[] {
-  const { failed = [], stopped = [] } = Object.groupBy(boots, ({ cause }) =>
-    cause === 'failed' ? cause : 'stopped',
-  );
+  const { failed = [], stopped = [] } = Object.groupBy(boots, ({ cause }) => (cause === 'failed' ? cause : 'stopped'));
   const findings = [...failedBootFindings(patient, failed), ...stopFindings(patient, stopped)];
   return checkIfFound('earlier boots', 'read /var/log/kernel.log', findings);
 }
@@ -90,8 +88,7 @@ function stopFindings({ node, now }: Patient, boots: readonly KnownBoot[]): read
 /** What XFS said of a volume that was not unmounted. Those of pods are only mounted after the kubelet has started. */
 const recoveryBefore = (kubeletAt: number, patient: Patient): string | undefined =>
   kernelMessagesBefore(kubeletAt, 5 * minute, patient).find(
-    ({ at, text }) =>
-      at < kubeletAt + patient.node.clockDifferenceMs && /^XFS .*: Starting recovery/.test(text),
+    ({ at, text }) => at < kubeletAt + patient.node.clockDifferenceMs && /^XFS .*: Starting recovery/.test(text),
   )?.text;
 
 /** A machine forgets its earlier boots, but its kubelet reports each as an event, which Kubernetes keeps for an hour. */
@@ -118,7 +115,5 @@ export function rebootFindings(
     const failure = text ? ({ gravity: 'bad', hasFailed: true } as const) : ({ gravity: 'notice' } as const);
     return [{ ...about, ...failure, text: 'keeps rebooting', next, evidence }];
   }
-  return text
-    ? [{ ...about, ...single, isAlone: true, evidence: [...evidence, { label: 'kernel', text }] }]
-    : [];
+  return text ? [{ ...about, ...single, isAlone: true, evidence: [...evidence, { label: 'kernel', text }] }] : [];
 }

@@ -50,10 +50,7 @@ export const fileSystemsCheck = ({ node, exam }: Patient): DoctorCheck =>
 /** What helps, by the words of Talos' volume manager. The first that matches counts. */
 const volumeAdvice: readonly (readonly [RegExp, string])[] = [
   [/input\/output error/, 'Check its disk: the kernel log shows why it cannot be read or written.'],
-  [
-    /still in use|resource busy/,
-    'Something still uses it, usually a pod or a network volume. Its data is intact.',
-  ],
+  [/still in use|resource busy/, 'Something still uses it, usually a pod or a network volume. Its data is intact.'],
   [
     /type mismatch: \w+ != luks/,
     'Talos can only encrypt an empty partition, and this one has data. Undo the change to its encryption settings.',

@@ -165,9 +165,7 @@ export function stuckPodFindings(
   away: ReadonlySet<string>,
   now: number,
 ): readonly DoctorFinding[] {
-  const pods = stuckPodsIn(warnings, now).filter(({ node }) =>
-    node === '' ? away.size === 0 : !away.has(node),
-  );
+  const pods = stuckPodsIn(warnings, now).filter(({ node }) => (node === '' ? away.size === 0 : !away.has(node)));
   // A pod that is not ready often waits for one that cannot run.
   const ordered = pods.toSorted((a, b) => Number(a.state === 'not ready') - Number(b.state === 'not ready'));
   return [...Map.groupBy(ordered, ({ state, reason }) => `${state}:${reason}`)].flatMap(([key, same]) =>
@@ -198,8 +196,7 @@ export function eventFindings(warnings: readonly PodWarning[], now: number): rea
       .toSorted()
       .join(),
     node: null,
-    gravity:
-      /Fail/.test(reason) && same.some(({ object }) => platformObjects.test(object)) ? 'warning' : 'notice',
+    gravity: /Fail/.test(reason) && same.some(({ object }) => platformObjects.test(object)) ? 'warning' : 'notice',
     text: `Kubernetes keeps warning: ${reason}`,
     next: 'Fix the error that Kubernetes reports. It then retries automatically.',
     isAlone: true,
@@ -219,9 +216,7 @@ const minFailedRuns = 3;
 export function jobFindings(warnings: readonly PodWarning[]): readonly DoctorFinding[] {
   const failed = warnings.filter(({ reason }) => reason === 'BackoffLimitExceeded');
   // A CronJob appends the scheduled time to the name of each run.
-  const byJob = Map.groupBy(failed, ({ namespace, object }) =>
-    object.replace('Job', namespace).replace(/-\d{8}$/, ''),
-  );
+  const byJob = Map.groupBy(failed, ({ namespace, object }) => object.replace('Job', namespace).replace(/-\d{8}$/, ''));
   return [...byJob].map(([job, runs]) => ({
     name: 'application',
     key: 'application:jobs',

@@ -74,11 +74,7 @@ const hintFor = (task: OpenTask | null): string =>
   hints.find(([name]) => name.test(task?.name ?? ''))?.[1] ??
   'Check its kernel log or its console for what it is waiting for.';
 
-function adviceFor(
-  { node }: Machine,
-  stage: string,
-  task: OpenTask | null,
-): Pick<NodeFinding, 'next' | 'run'> {
+function adviceFor({ node }: Machine, stage: string, task: OpenTask | null): Pick<NodeFinding, 'next' | 'run'> {
   if (writesDisk.test(task?.name ?? '')) {
     return {
       next: 'It is writing to its disk, which can take a long time. Watch its kernel log, and keep it powered on.',

@@ -3,14 +3,7 @@ import { type Loaded, lastValue } from '../loaded.ts';
 import { checkIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import type { PodWarning } from './kubernetes.ts';
 import type { Patient } from './patient.ts';
-import {
-  aboutPod,
-  crashesInLog,
-  exitedPods,
-  isBetweenCrashes,
-  longRunMs,
-  type PodFailure,
-} from './pod-failure.ts';
+import { aboutPod, crashesInLog, exitedPods, isBetweenCrashes, longRunMs, type PodFailure } from './pod-failure.ts';
 import { componentOf } from './static-pods.ts';
 import { cleanMessage } from './witness-line.ts';
 
@@ -82,22 +75,21 @@ function findingsOfNode(patient: Patient, reported: readonly Failing[]): readonl
   const exited = exitedPods(lastValue(node.facts.kubernetes)?.cordoned ? [] : containers)
     .filter(({ id }) => isSystemPod(id))
     .map((pod): Failing => ({ pod, hasCrashed: true, since: null }));
-  return [...Map.groupBy([...reported, ...exited], ({ pod }) => workloadOf(pod.id))].flatMap(
-    ([workload, same]) =>
-      same.slice(0, 1).map(
-        ({ pod, hasCrashed, since, event }): DoctorFinding => ({
-          ...aboutPod(pod, containers, hasCrashed),
-          ...(event && { evidence: [{ label: 'event', text: cleanMessage(event) }] }),
-          name: isNetworkWorkload(workload) ? 'network-pod' : 'system-pod',
-          key: `pod:${workload}`,
-          node: node.address,
-          namespace: pod.id.replace(/\/.*/, ''),
-          gravity: 'warning',
-          text: `${workload} ${hasCrashed ? 'keeps crashing' : 'is not ready'}`,
-          since,
-          ...(hasCrashed && (keepsExiting(pod) || crashesInLog(pod.id, patient) >= 5) && { hasFailed: true }),
-        }),
-      ),
+  return [...Map.groupBy([...reported, ...exited], ({ pod }) => workloadOf(pod.id))].flatMap(([workload, same]) =>
+    same.slice(0, 1).map(
+      ({ pod, hasCrashed, since, event }): DoctorFinding => ({
+        ...aboutPod(pod, containers, hasCrashed),
+        ...(event && { evidence: [{ label: 'event', text: cleanMessage(event) }] }),
+        name: isNetworkWorkload(workload) ? 'network-pod' : 'system-pod',
+        key: `pod:${workload}`,
+        node: node.address,
+        namespace: pod.id.replace(/\/.*/, ''),
+        gravity: 'warning',
+        text: `${workload} ${hasCrashed ? 'keeps crashing' : 'is not ready'}`,
+        since,
+        ...(hasCrashed && (keepsExiting(pod) || crashesInLog(pod.id, patient) >= 5) && { hasFailed: true }),
+      }),
+    ),
   );
 }
 
@@ -110,9 +102,7 @@ export function systemPodChecks(
   const byNode = Map.groupBy(all.filter(servesNode), ({ pod }) => pod?.node);
   return patients.flatMap((patient) => {
     const { node, now } = patient;
-    const reported = (byNode.get(kubernetesNameOf(node) ?? '') ?? []).flatMap((one) =>
-      failingOf(one, all, now),
-    );
+    const reported = (byNode.get(kubernetesNameOf(node) ?? '') ?? []).flatMap((one) => failingOf(one, all, now));
     const findings = node.contact.state === 'answering' ? findingsOfNode(patient, reported) : [];
     return checkIfFound('system pods', 'containers -k', findings);
   });

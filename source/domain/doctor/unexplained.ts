@@ -27,8 +27,7 @@ const addressesOf = (nodes: readonly NodeRecord[]): readonly string[] => nodes.m
 
 /** Its first response is still on the way. */
 export const isAwaited = (node: NodeRecord): boolean =>
-  !isSilent(node) &&
-  [node.facts.machineStatus, node.facts.services].some(({ status }) => status === 'loading');
+  !isSilent(node) && [node.facts.machineStatus, node.facts.services].some(({ status }) => status === 'loading');
 
 function ofNode(node: NodeRecord): readonly DoctorFinding[] {
   const { health, reasons } = nodeAssessment(node);
@@ -41,9 +40,7 @@ function ofNode(node: NodeRecord): readonly DoctorFinding[] {
       key: name,
       node: node.address,
       gravity: 'warning',
-      text: reasons
-        .map(({ key, short, text }) => (key === 'contact' ? `${short}: ${text}` : text))
-        .join('; '),
+      text: reasons.map(({ key, short, text }) => (key === 'contact' ? `${short}: ${text}` : text)).join('; '),
       next: isUnknown ? tryAgain : 'The cause is unknown. Check the events of the node.',
       opens: isUnknown ? { log: 'machined' } : { tab: 'events' },
     },
@@ -54,15 +51,13 @@ function ofNode(node: NodeRecord): readonly DoctorFinding[] {
 function unreadEtcd({ nodes, etcd }: LiveView, planes: readonly NodeRecord[]): readonly DoctorFinding[] {
   // With `--nodes`, the other members are left out on purpose.
   const isPart = nodes.some(({ sources }) => sources.includes('configuration'));
-  if (planes.every(isSilent) || etcd.notAllowed || etcd.isPending || (isPart && etcd.error === null))
-    return [];
+  if (planes.every(isSilent) || etcd.notAllowed || etcd.isPending || (isPart && etcd.error === null)) return [];
   const down = planes.flatMap((node) => {
     const service = isSilent(node) ? undefined : etcdServiceOf(node);
     return service && isDown(service) ? [service] : [];
   });
   const voters = etcd.memberCount ?? (isPart ? null : planes.length);
-  const isLost =
-    voters !== null && down.some(hasServiceFailed) && !quorumOf(voters, voters - down.length).held;
+  const isLost = voters !== null && down.some(hasServiceFailed) && !quorumOf(voters, voters - down.length).held;
   const common = {
     node: null,
     gravity: 'bad',
@@ -111,10 +106,7 @@ function ofEtcd(view: LiveView, planes: readonly NodeRecord[], found: readonly D
   return [finding];
 }
 
-function ofApi(
-  { nodes, etcd, machines, warnings }: LiveView,
-  planes: readonly NodeRecord[],
-): readonly DoctorFinding[] {
+function ofApi({ nodes, etcd, machines, warnings }: LiveView, planes: readonly NodeRecord[]): readonly DoctorFinding[] {
   const common = {
     name: 'api-down',
     key: 'api-down',

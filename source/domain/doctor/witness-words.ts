@@ -94,8 +94,7 @@ function statementsIn(lines: readonly string[], now: number): readonly Statement
       .filter(isNew)
       .filter(
         ({ text, weight }) =>
-          weight === 'fatal' ||
-          !(isHarmlessIn('service', text) || backsOff.test(text) || farewell.test(text)),
+          weight === 'fatal' || !(isHarmlessIn('service', text) || backsOff.test(text) || farewell.test(text)),
       );
   parsed.set(lines, statements);
   return statements;

@@ -39,17 +39,12 @@ function quoted(finding: DoctorFinding, patient: Asked): DoctorFinding {
       .map((text) => ({ label: labelOf(witness), text }));
     return { ...finding, evidence: [...quotes, ...evidence] };
   }
-  const read = witnesses.find(
-    ({ kind, name, about }) => !about && patient.exam(parts[kind], name).status === 'ok',
-  );
+  const read = witnesses.find(({ kind, name, about }) => !about && patient.exam(parts[kind], name).status === 'ok');
   return read ? { ...finding, cleanLog: labelOf(read) } : finding;
 }
 
 /** The same checks, with the last words of a log as the first evidence of each finding. */
-export function withWitnesses(
-  checks: readonly DoctorCheck[],
-  patients: readonly Asked[],
-): readonly DoctorCheck[] {
+export function withWitnesses(checks: readonly DoctorCheck[], patients: readonly Asked[]): readonly DoctorCheck[] {
   const byAddress = new Map<string | null, Asked>(patients.map((one) => [one.node.address, one]));
   return checks.map((check) => {
     if (check.findings.length === 0) return check;

@@ -58,8 +58,7 @@ export function assignmentLines(patches: readonly Assignment[]): readonly string
 export const answerLines = (folder: string, patches: readonly Assignment[]): readonly string[] => [
   `"configPatches": { ${JSON.stringify(folder)}: {`,
   ...patches.map(
-    ({ file, nodes }, at) =>
-      `  ${JSON.stringify(file)}: ${JSON.stringify(nodes)}${at < patches.length - 1 ? ',' : ''}`,
+    ({ file, nodes }, at) => `  ${JSON.stringify(file)}: ${JSON.stringify(nodes)}${at < patches.length - 1 ? ',' : ''}`,
   ),
   '} }',
 ];

@@ -88,8 +88,7 @@ function isNothing(value: unknown, place: Place): boolean {
   return Object.entries(value).every(([key, one]) => isNothing(one, into(place, key)));
 }
 
-const hasHidden = (value: unknown): boolean =>
-  value !== undefined && JSON.stringify(value).includes(hiddenMark);
+const hasHidden = (value: unknown): boolean => value !== undefined && JSON.stringify(value).includes(hiddenMark);
 
 function differenceAt({ document, path, holder, entry }: Place, folder: unknown, node: unknown): Difference {
   const shown = (value: unknown): unknown => shownField(holder.field, holder.key, value);
@@ -108,11 +107,7 @@ function missing(value: unknown, place: Place, isInFolder: boolean): readonly Di
   return [isInFolder ? differenceAt(place, value, undefined) : differenceAt(place, undefined, value)];
 }
 
-function differInLists(
-  folder: readonly unknown[],
-  node: readonly unknown[],
-  place: Place,
-): readonly Difference[] {
+function differInLists(folder: readonly unknown[], node: readonly unknown[], place: Place): readonly Difference[] {
   const { pairs, isReordered } = pairEntries(
     folder,
     node,
@@ -187,8 +182,6 @@ export function compareConfigurations(
       entry: null,
       publicKeyOf,
     };
-    return one && other
-      ? differ(one.value, other.value, place)
-      : [differenceAt(place, one?.value, other?.value)];
+    return one && other ? differ(one.value, other.value, place) : [differenceAt(place, one?.value, other?.value)];
   });
 }

@@ -65,10 +65,7 @@ export function fixOf(difference: Difference): Patch | NoPatch {
   if (isSecret) return { why: 'this is a secret: apply the configuration of the folder instead' };
   const steps = path.map((step) => (typeof step === 'string' ? step : null));
   const listAt = steps.indexOf(null);
-  if (
-    listAt !== -1 &&
-    (listAt !== steps.length - 1 || folder === undefined || difference.node !== undefined)
-  ) {
+  if (listAt !== -1 && (listAt !== steps.length - 1 || folder === undefined || difference.node !== undefined)) {
     return { why: 'talosctl appends to lists: apply the configuration of the folder instead' };
   }
   if (Array.isArray(folder) && difference.node !== undefined) {

@@ -8,9 +8,7 @@ export function valueAt(
 ): unknown {
   return path.reduce<unknown>(
     (value, key) =>
-      typeof value === 'object' && value !== null
-        ? (value as Readonly<Record<string, unknown>>)[key]
-        : undefined,
+      typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>)[key] : undefined,
     documents.find((one) => one.kind === kind)?.value,
   );
 }
@@ -37,13 +35,10 @@ function addressesOf(documents: readonly ConfigurationDocument[]): readonly stri
   const linked = documents
     .filter(
       ({ kind }) =>
-        kind.endsWith('LinkConfig') ||
-        ['LinkConfig', 'BondConfig', 'VLANConfig', 'BridgeConfig'].includes(kind),
+        kind.endsWith('LinkConfig') || ['LinkConfig', 'BondConfig', 'VLANConfig', 'BridgeConfig'].includes(kind),
     )
     .flatMap(({ value }) => listOf(value.addresses).map((one) => fieldOf(one, 'address')));
-  return [...written, ...linked].flatMap((one) =>
-    typeof one === 'string' ? [one.replace(/\/\d+$/, '')] : [],
-  );
+  return [...written, ...linked].flatMap((one) => (typeof one === 'string' ? [one.replace(/\/\d+$/, '')] : []));
 }
 
 export function factsOf(documents: readonly ConfigurationDocument[]): ConfigurationFacts {

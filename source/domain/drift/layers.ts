@@ -43,9 +43,7 @@ const names = [
 /** What an entry is called, with the field that says so; null if nothing identifies it. */
 export function entryName(entry: unknown): string | null {
   const field = isFields(entry) ? names.find((name) => entry[name] !== undefined) : undefined;
-  return field === undefined
-    ? null
-    : `${field} ${String((entry as Readonly<Record<string, unknown>>)[field])}`;
+  return field === undefined ? null : `${field} ${String((entry as Readonly<Record<string, unknown>>)[field])}`;
 }
 
 /** The field that has another value in each of these entries; null if there is none. */
@@ -96,8 +94,7 @@ export function pairEntries(
   isSame: (one: unknown, other: unknown) => boolean,
 ): Paired {
   const { here, there, isInOrder } = withoutSame(folder, node, isSame);
-  if (here.length + there.length === 0)
-    return { pairs: [], isReordered: !isInOrder && ordered.includes(field) };
+  if (here.length + there.length === 0) return { pairs: [], isReordered: !isInOrder && ordered.includes(field) };
   const name = nameOf((here.length > 0 ? here : there).map(({ value }) => value));
   const label = ({ value, index }: Entry): string =>
     name !== null && isFields(value) && value[name] !== undefined ? String(value[name]) : String(index);
@@ -282,15 +279,11 @@ export function deletionsIn(documents: Documents): readonly Deletion[] {
   function pathsIn(value: unknown, path: readonly string[]): readonly (readonly string[])[] {
     if (isDeletion(value)) return [path];
     if (!Array.isArray(value)) {
-      return isFields(value)
-        ? Object.entries(value).flatMap(([key, one]) => pathsIn(one, [...path, key]))
-        : [];
+      return isFields(value) ? Object.entries(value).flatMap(([key, one]) => pathsIn(one, [...path, key])) : [];
     }
     return value.filter(isDeletion).map((entry) => [...path, String(selectorOf(entry)[1])]);
   }
-  return documents.flatMap(({ kind, name, value }) =>
-    pathsIn(value, []).map((path) => ({ kind, name, path })),
-  );
+  return documents.flatMap(({ kind, name, value }) => pathsIn(value, []).map((path) => ({ kind, name, path })));
 }
 
 /** The documents without the values of these fields: something that cannot be read may set them later. */
@@ -298,10 +291,7 @@ export function withOpenFields(documents: Documents, names: ReadonlySet<string>)
   const opened = (value: unknown): unknown => {
     if (!isFields(value)) return value;
     return Object.fromEntries(
-      Object.entries(value).map(([key, one]) => [
-        key,
-        names.has(key) && !isFields(one) ? openText : opened(one),
-      ]),
+      Object.entries(value).map(([key, one]) => [key, names.has(key) && !isFields(one) ? openText : opened(one)]),
     );
   };
   return documents.map((one) => ({ ...one, value: opened(one.value) as Fields }));

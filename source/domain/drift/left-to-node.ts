@@ -49,10 +49,7 @@ export function filledIn(
     const { kind, name } = document;
     const value = open
       .filter(([of]) => of === kind)
-      .reduce<Fields>(
-        (fields, [, ...path]) => put(fields, path, valueAt(node, kind, ...path)),
-        document.value,
-      );
+      .reduce<Fields>((fields, [, ...path]) => put(fields, path, valueAt(node, kind, ...path)), document.value);
     return { kind, name, value };
   });
 }

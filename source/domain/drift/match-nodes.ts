@@ -40,8 +40,7 @@ const isFor = (entry: FolderEntry, node: MatchedNode): boolean =>
 
 function isForItsPlace({ addresses, file }: FolderEntry, node: MatchedNode): boolean {
   const own = node.hostname === null ? null : firstLabel(node.hostname);
-  if (addresses.length > 0)
-    return addresses.some((one) => one === node.address || node.addresses.includes(one));
+  if (addresses.length > 0) return addresses.some((one) => one === node.address || node.addresses.includes(one));
   const stem = stemOf(file);
   return own !== null && (stem === own || stem.endsWith(`-${own}`));
 }
@@ -50,17 +49,10 @@ const namesMachine = (entry: FolderEntry, nodes: readonly MatchedNode[]): boolea
   entry.hostname !== null || entry.addresses.length > 0 || nodes.some((node) => isFor(entry, node));
 
 /** Which configuration is for which node: by name and address; one that names no machine is for all of its type. */
-export function matchNodes<T extends FolderEntry>(
-  entries: readonly T[],
-  nodes: readonly MatchedNode[],
-): Matches<T> {
-  const [named, shared] = [true, false].map((wanted) =>
-    entries.filter((one) => namesMachine(one, nodes) === wanted),
-  );
+export function matchNodes<T extends FolderEntry>(entries: readonly T[], nodes: readonly MatchedNode[]): Matches<T> {
+  const [named, shared] = [true, false].map((wanted) => entries.filter((one) => namesMachine(one, nodes) === wanted));
   // The host name may be what has changed.
-  const renamed = named?.filter(
-    ({ hostname }) => hostname && !nodes.some((node) => isCalled(node, hostname)),
-  );
+  const renamed = named?.filter(({ hostname }) => hostname && !nodes.some((node) => isCalled(node, hostname)));
   const found = nodes.map((node) => {
     const candidates = [
       named?.filter((one) => isFor(one, node)),
@@ -72,9 +64,7 @@ export function matchNodes<T extends FolderEntry>(
   const used = new Set(found.flatMap(({ own }) => own));
   return {
     entries: Object.fromEntries(
-      found.flatMap(({ node, own: [one, ...more] }) =>
-        one && more.length === 0 ? [[node.address, one]] : [],
-      ),
+      found.flatMap(({ node, own: [one, ...more] }) => (one && more.length === 0 ? [[node.address, one]] : [])),
     ),
     ambiguous: Object.fromEntries(
       found.flatMap(({ node, own }) => (own.length > 1 ? [[node.address, own.map(({ file }) => file)]] : [])),

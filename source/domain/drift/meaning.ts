@@ -82,8 +82,7 @@ function effectAt(place: string, minor: number | null): Effect {
 }
 
 /** Modules are never unloaded. */
-const staysUntilReboot = (place: string): boolean =>
-  /^(v1alpha1 machine\.kernel\b|KernelModuleConfig$)/.test(place);
+const staysUntilReboot = (place: string): boolean => /^(v1alpha1 machine\.kernel\b|KernelModuleConfig$)/.test(place);
 
 /** A difference whose values may be unknown: then only its own place counts. */
 type Located = Pick<Difference, 'kind' | 'path'> & Partial<Pick<Difference, 'folder' | 'node'>>;
@@ -168,10 +167,7 @@ const subjects: readonly (readonly [place: RegExp, subject: string])[] = [
     'how the node is reached',
   ],
   [/^v1alpha1 cluster\.etcd/, 'a setting of etcd'],
-  [
-    /^v1alpha1 cluster\.(inline|extra)Manifests|^KubeInlineManifest/,
-    'a manifest that Talos applies when it starts',
-  ],
+  [/^v1alpha1 cluster\.(inline|extra)Manifests|^KubeInlineManifest/, 'a manifest that Talos applies when it starts'],
 ];
 
 const effects: Readonly<Record<Effect, string>> = {
@@ -191,8 +187,7 @@ export function meaningOf(difference: Difference, talosVersion: string | null): 
   const place = `${kind} ${path.filter((step) => typeof step === 'string').join('.')}`;
   const subject = subjects.find(([pattern]) => pattern.test(place))?.[1];
   const older = behindOf(difference);
-  const side =
-    folder === undefined ? 'only the node has it' : node === undefined ? 'only the folder has it' : null;
+  const side = folder === undefined ? 'only the node has it' : node === undefined ? 'only the folder has it' : null;
   return [
     ...(subject === undefined ? [] : [subject]),
     ...(side === null ? [] : [side]),
@@ -204,8 +199,7 @@ export function meaningOf(difference: Difference, talosVersion: string | null): 
 const withoutV = (value: unknown): string => versionIn(value).replace(/^v/, '');
 
 /** Schematics have no order, so only the user knows which side is outdated. */
-export const isOtherSchematic = ({ kind, path }: Difference): boolean =>
-  kind === 'running' && path[0] === 'schematic';
+export const isOtherSchematic = ({ kind, path }: Difference): boolean => kind === 'running' && path[0] === 'schematic';
 
 /** The versions of both sides, without a "v", or their schematics, if an upgrade may have left the folder behind; else null. */
 export const leftBehind = (difference: Difference): { readonly from: string; readonly to: string } | null =>

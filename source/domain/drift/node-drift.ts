@@ -101,9 +101,7 @@ const withoutV = (version: string): string => version.replace(/^v/, '');
 /** The versions that a node with this configuration should run. */
 export function wantedBy(folder: readonly ConfigurationDocument[]): RunningVersions {
   const { installImage, kubeletImage } = factsOf(folder);
-  const [installer, kubelet] = [installImage, kubeletImage].map((image) =>
-    image === null ? null : parseImage(image),
-  );
+  const [installer, kubelet] = [installImage, kubeletImage].map((image) => (image === null ? null : parseImage(image)));
   // A custom image may have any tag.
   const tag = installer?.tag ?? '';
   return {
@@ -121,9 +119,7 @@ function runningDifferences(wanted: RunningVersions, running: RunningVersions): 
     ['Kubernetes', wanted.kubernetes, running.kubernetes],
   ] as const;
   return versions.flatMap(([name, here, there]) =>
-    here === null || there === null || withoutV(here) === withoutV(there)
-      ? []
-      : [runningDifference(name, here, there)],
+    here === null || there === null || withoutV(here) === withoutV(there) ? [] : [runningDifference(name, here, there)],
   );
 }
 
@@ -143,13 +139,10 @@ export function nodeDrift(
   const kept = keptOf(configurations);
   if (!kept) return null;
   const pending = pendingOf(configurations, publicKeyOf);
-  if (isSameCluster(folder, kept, publicKeyOf) === false)
-    return { differences: [], pending, isThisCluster: false };
+  if (isSameCluster(folder, kept, publicKeyOf) === false) return { differences: [], pending, isThisCluster: false };
   const written = compareConfigurations(folder, kept, publicKeyOf);
   // The image of the kubelet is in both: one difference is enough.
   const isNamed = written.some(({ path }) => path.at(-1) === 'image' && path.includes('kubelet'));
-  const runs = runningDifferences(wanted, running).filter(
-    ({ path }) => !(isNamed && path[0] === 'Kubernetes'),
-  );
+  const runs = runningDifferences(wanted, running).filter(({ path }) => !(isNamed && path[0] === 'Kubernetes'));
   return { differences: [...written, ...runs], pending, isThisCluster: true };
 }

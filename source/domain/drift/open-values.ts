@@ -153,10 +153,7 @@ interface Closed {
 }
 
 /** The configuration of the folder with the node's own values where the folder is open. */
-export function closeValues(
-  folder: readonly ConfigurationDocument[],
-  node: readonly ConfigurationDocument[],
-): Closed {
+export function closeValues(folder: readonly ConfigurationDocument[], node: readonly ConfigurationDocument[]): Closed {
   if (!folder.some(({ value }) => hasOpen(value))) return { documents: folder, open: null };
   let open: Closed['open'] = null;
   const documents = folder.map(({ kind, name, value }) => {

@@ -23,10 +23,7 @@ function withArguments(schematic: string, lines: readonly string[]): string {
   const part = lines.length === 0 ? '' : `    extraKernelArgs:\n${lines.join('')}`;
   const rest = schematic.replace(argumentsPart, '').replace(/^customization: \{\}$/m, 'customization:');
   const at = laterPart.exec(rest)?.index ?? rest.length;
-  return `${rest.slice(0, at)}${part}${rest.slice(at)}`.replace(
-    /^customization:\n(?! )/m,
-    'customization: {}\n',
-  );
+  return `${rest.slice(0, at)}${part}${rest.slice(at)}`.replace(/^customization:\n(?! )/m, 'customization: {}\n');
 }
 
 /** The schematic after one edit. Everything else stays byte for byte, because the id is a hash of the text. */
@@ -54,8 +51,7 @@ export function editSchematic(
   const { extension = [], argument = [] } = Object.groupBy(wanted, ({ kind }) => kind);
   for (const edit of [...extension.toSorted((a, b) => (a.name < b.name ? -1 : 1)), ...argument]) {
     const next = edited(text, edit);
-    if (next !== text)
-      edits.push(edit.kind === 'argument' ? { ...edit, name: hideSecrets(edit.name) } : edit);
+    if (next !== text) edits.push(edit.kind === 'argument' ? { ...edit, name: hideSecrets(edit.name) } : edit);
     text = next;
   }
   return { text, edits };

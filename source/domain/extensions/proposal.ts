@@ -42,10 +42,7 @@ export function choicesFor(proposal: Proposal, choices: Choices, version: string
   return { ...choices, target: { version: version ?? proposal.version, image: null, schematics } };
 }
 
-function differenceLines(
-  { nodes, from, to, edits, text }: NewSchematic,
-  isWhole: boolean,
-): readonly string[] {
+function differenceLines({ nodes, from, to, edits, text }: NewSchematic, isWhole: boolean): readonly string[] {
   if (edits.length === 0) return [`${listed(nodes)}: nothing to change`];
   const others = otherParts(text);
   const head = `${listed(nodes)}: ${editsText(edits)}`;
@@ -62,9 +59,7 @@ export const proposalLines = (proposal: Proposal, isWhole: boolean): readonly st
 
 /** Says so if the nodes do not all keep their version. */
 export const versionLines = ({ older, version }: Proposal): readonly string[] =>
-  older.length === 0
-    ? []
-    : [`The run also upgrades ${listed(older)} to Talos ${version}, like the other nodes.`];
+  older.length === 0 ? [] : [`The run also upgrades ${listed(older)} to Talos ${version}, like the other nodes.`];
 
 /** What the user must know before the schematics are sent. */
 export const sendingNotice = ({ factory }: Proposal): string =>

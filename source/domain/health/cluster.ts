@@ -51,12 +51,6 @@ export function assessCluster(
   };
 }
 
-function nodeReasons({
-  name,
-  verdict,
-}: {
-  readonly name: string;
-  readonly verdict: HealthVerdict;
-}): string[] {
+function nodeReasons({ name, verdict }: { readonly name: string; readonly verdict: HealthVerdict }): string[] {
   return verdict.reasons.map((reason) => `${name}: ${reason}`);
 }

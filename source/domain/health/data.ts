@@ -30,9 +30,7 @@ export function unknownStorage(storage: Storage): readonly string[] {
  */
 export function storageHealthChecks(storage: Storage, isMuted: boolean): readonly HealthCheck[] {
   const titles = (lastValue(storage) ?? []).map(({ title }) => title);
-  const degraded = damagesIn(storage).filter(
-    (one) => one.gravity === 'degraded' && one.problem === undefined,
-  );
+  const degraded = damagesIn(storage).filter((one) => one.gravity === 'degraded' && one.problem === undefined);
   const findings = [
     ...unavailableDamages(storage).map(({ message, remedy }) =>
       healthFinding(isMuted ? 'warning' : 'failed', message, null, remedy),
@@ -41,7 +39,5 @@ export function storageHealthChecks(storage: Storage, isMuted: boolean): readonl
     ...degraded.map(({ message, remedy }) => healthFinding('warning', message, null, remedy)),
   ];
   if (titles.length + findings.length === 0) return [];
-  return [
-    concludeCheck({ id: 'storage', title: 'storage', passed: listed(titles), findings, reading: null }),
-  ];
+  return [concludeCheck({ id: 'storage', title: 'storage', passed: listed(titles), findings, reading: null })];
 }

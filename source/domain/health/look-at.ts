@@ -15,11 +15,7 @@ function nodeCalled(word: string, nodes: readonly NodeRecord[]): NodeRecord | un
 }
 
 /** Where talosctl names nodes: at the start, as `node "ADDRESS"`, or in a printed Go list. */
-const places: readonly RegExp[] = [
-  /^(?:active diagnostics: )?([^\s"]+): /,
-  /\bnode ["']([^"']+)["']/,
-  /\[([^\]]+)\]/g,
-];
+const places: readonly RegExp[] = [/^(?:active diagnostics: )?([^\s"]+): /, /\bnode ["']([^"']+)["']/, /\[([^\]]+)\]/g];
 
 function nodeIn(part: string, nodes: readonly NodeRecord[]): NodeRecord | undefined {
   const words = places.flatMap((place) => {

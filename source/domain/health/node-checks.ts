@@ -38,10 +38,7 @@ function findingsOf(node: NodeRecord, { findings, error }: DoctorCheck): readonl
   if (error.kind === 'permission') {
     return [...found, healthFinding('not allowed', `${name}: the role of the talosconfig cannot read it`)];
   }
-  return [
-    ...found,
-    healthFinding('failed', `${name}: cannot be read: ${error.message}`, { kind: 'node', address }),
-  ];
+  return [...found, healthFinding('failed', `${name}: cannot be read: ${error.message}`, { kind: 'node', address })];
 }
 
 /** One of the doctor's checks on all nodes. */

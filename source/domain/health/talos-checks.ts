@@ -22,12 +22,7 @@ export interface TalosView {
 
 function certificateCheck(view: TalosView): HealthCheck {
   const { certificateNotAfter: notAfter } = view;
-  const unknown = healthFinding(
-    'warning',
-    'expiry date unknown',
-    null,
-    `run: ${talosctlLine('config', 'info')}`,
-  );
+  const unknown = healthFinding('warning', 'expiry date unknown', null, `run: ${talosctlLine('config', 'info')}`);
   const findings = talosconfigCheck(view, issuerIn(view.nodes)).findings.map((one) =>
     healthFinding(one.gravity === 'bad' ? 'failed' : 'warning', one.text, null, remedyOf(one)),
   );
@@ -61,10 +56,7 @@ function versionsCheck({ nodes }: TalosView): HealthCheck {
     return version === undefined ? [] : [{ version, name: nodeName(node) }];
   });
   const byVersion = new Map(
-    [...Map.groupBy(known, ({ version }) => version)].map(([version, list]) => [
-      version,
-      list.map(({ name }) => name),
-    ]),
+    [...Map.groupBy(known, ({ version }) => version)].map(([version, list]) => [version, list.map(({ name }) => name)]),
   );
   const isReading =
     answering.some(({ facts }) => facts.version.status === 'loading') ||
@@ -77,9 +69,7 @@ function versionsCheck({ nodes }: TalosView): HealthCheck {
     return [healthFinding(state, `${nodeName(node)}: cannot be read: ${error.message}`)];
   });
   const nobody =
-    answering.length === 0 && !isReading
-      ? [healthFinding('warning', 'unknown, because no node responds')]
-      : [];
+    answering.length === 0 && !isReading ? [healthFinding('warning', 'unknown, because no node responds')] : [];
   const mixed = byVersion.size > 1 ? [healthFinding('warning', versionWords(byVersion))] : [];
   return concludeCheck({
     id: 'versions',

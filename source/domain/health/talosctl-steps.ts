@@ -88,9 +88,7 @@ export function talosctlSteps(
   const { steps, isOver, problem } = report;
   const isLeftOut = ({ name, state }: HealthStep): boolean =>
     name === schedulableStep && state !== 'passed' && cordoned.length > 0;
-  const checks = steps.map((step) =>
-    isLeftOut(step) ? cordonedCheck(step, cordoned) : checkOf(step, isOver, nodes),
-  );
+  const checks = steps.map((step) => (isLeftOut(step) ? cordonedCheck(step, cordoned) : checkOf(step, isOver, nodes)));
   // talosctl timed out waiting for the cordon.
   const isExplained = steps.some(isLeftOut) && gravest(checks.map(({ state }) => state)) !== 'failed';
   const isSilent = isOver && steps.length === 0 && problem === null;

@@ -90,8 +90,7 @@ function blockedBy(
   const { context } = draft;
   const problem = nameProblem(context.name);
   if (problem !== null) return problem;
-  if (isAllThere({ entries: entriesOf(draft) }))
-    return isCurrentKept ? 'already up to date; nothing to change' : null;
+  if (isAllThere({ entries: entriesOf(draft) })) return isCurrentKept ? 'already up to date; nothing to change' : null;
   if (freeName === null || overwrites) return null;
   const what = isRenewal ? 'renew it, as the server is the same' : 'replace it';
   return `the context ${context.name} already exists: ${what}, or use another name, e.g. ${freeName}`;
@@ -124,16 +123,9 @@ function entriesOf({ cluster, user, context }: Drafted): KubeconfigPlan['entries
   };
 }
 
-function draftOf(
-  offered: Offered,
-  file: FileSummary,
-  wishes: Wishes,
-  listed: readonly ListedKubeconfig[],
-): Drafted {
+function draftOf(offered: Offered, file: FileSummary, wishes: Wishes, listed: readonly ListedKubeconfig[]): Drafted {
   const { overwrites } = wishes;
-  const isSameServer = file.clusters.some(
-    ({ name, server }) => name === offered.cluster && server === offered.server,
-  );
+  const isSameServer = file.clusters.some(({ name, server }) => name === offered.cluster && server === offered.server);
   const cluster = planEntry(
     offered.cluster,
     file.clusters,

@@ -59,11 +59,7 @@ export function certificateWords({ certificateNotAfter }: Offered, now: number):
 
 /** What was written, one sentence each. */
 export function writtenWords(
-  {
-    path,
-    backup,
-    plan,
-  }: { readonly path: string; readonly backup: string | null; readonly plan: KubeconfigPlan },
+  { path, backup, plan }: { readonly path: string; readonly backup: string | null; readonly plan: KubeconfigPlan },
   { server }: Offered,
 ): readonly string[] {
   const { context } = plan.entries;
@@ -88,11 +84,8 @@ const loopback = /^(127\.|::1$|localhost$)/;
 export function serverWarning(server: string, nodes: readonly NodeRecord[]): string | null {
   if (!URL.canParse(server)) return 'the server URL is invalid; kubectl cannot connect';
   const host = new URL(server).hostname.replace(/^\[|\]$/g, '');
-  if (loopback.test(host))
-    return `the server ${host} is this machine; it works only through a tunnel or proxy`;
-  const owner = nodes.find(
-    ({ address, announced }) => hostOf(address) === host || announced.addresses.includes(host),
-  );
+  if (loopback.test(host)) return `the server ${host} is this machine; it works only through a tunnel or proxy`;
+  const owner = nodes.find(({ address, announced }) => hostOf(address) === host || announced.addresses.includes(host));
   if (owner) {
     const better = 'if that matters, use a virtual IP or load balancer as the cluster endpoint';
     return `the server ${host} is ${nodeName(owner)}, so kubectl fails while that node is down; ${better}`;

@@ -57,13 +57,7 @@ export function hasRoom({ used, count }: LogChunk, length: number, chunkBytes: n
 }
 
 /** Adds the line `source[from, to)`. The chunk grows automatically, up to about `chunkBytes`. */
-export function pushLine(
-  chunk: LogChunk,
-  source: Uint8Array,
-  from: number,
-  to: number,
-  chunkBytes: number,
-): void {
+export function pushLine(chunk: LogChunk, source: Uint8Array, from: number, to: number, chunkBytes: number): void {
   const { used } = chunk;
   const needed = used + to - from + 1;
   if (needed > chunk.bytes.length) {

@@ -61,10 +61,7 @@ export function matches(pattern: Pattern, line: string): boolean {
 }
 
 /** Matches in a line as UTF-16 offsets; never empty, never half a character. */
-export function findIn(
-  pattern: Pattern,
-  line: string,
-): readonly { readonly from: number; readonly to: number }[] {
+export function findIn(pattern: Pattern, line: string): readonly { readonly from: number; readonly to: number }[] {
   const ranges: { from: number; to: number }[] = [];
   for (const match of prepared(pattern, line).matchAll(pattern.regex)) {
     if (match[0] === '') continue;

@@ -131,8 +131,7 @@ function fieldLevel(text: string, key: string, from: number, to: number): Level 
 /** The text of a line with these fields; null if none of them is its message. */
 export function fieldWords(text: string, fields: readonly Field[], head: TimeAndLevel): Words | null {
   const message =
-    fields.find(({ key }) => key !== 'content' && isMessageKey(key)) ??
-    fields.find(({ key }) => isMessageKey(key));
+    fields.find(({ key }) => key !== 'content' && isMessageKey(key)) ?? fields.find(({ key }) => isMessageKey(key));
   if (message === undefined) return null;
   const others = fields.filter((field) => field !== message);
   return { message: valueText(text, message), rest: fieldsText(text, others, head) };
@@ -148,13 +147,10 @@ export function fieldsText(text: string, fields: readonly Field[], head: TimeAnd
     ({ key, from, to }) => time !== null && timeKeys.has(key) && timeOf(text, from, to) === time,
   );
   const levelField = fields.find(
-    ({ key, from, to }) =>
-      level !== noLevel && levelKeys.has(key) && fieldLevel(text, key, from, to) === level,
+    ({ key, from, to }) => level !== noLevel && levelKeys.has(key) && fieldLevel(text, key, from, to) === level,
   );
   const others = fields.filter((field) => field !== timeField && field !== levelField);
-  const [rest, callers] = [false, true].map((isCaller) =>
-    others.filter(({ key }) => (key === 'caller') === isCaller),
-  );
+  const [rest, callers] = [false, true].map((isCaller) => others.filter(({ key }) => (key === 'caller') === isCaller));
   return [...(rest ?? []), ...(callers ?? [])].map((field) => fieldText(text, field)).join(' ');
 }
 

@@ -75,9 +75,7 @@ function logfmtWords(text: string, head: Head): Words {
   const tail = text.slice(end);
   const words = fieldWords(text, fields, head);
   if (words === null) {
-    return tail === ''
-      ? { message: text, rest: '' }
-      : { message: tail, rest: fieldsText(text, fields, head) };
+    return tail === '' ? { message: text, rest: '' } : { message: tail, rest: fieldsText(text, fields, head) };
   }
   return { message: words.message, rest: [words.rest, tail].filter((part) => part !== '').join(' ') };
 }

@@ -34,10 +34,7 @@ export function readLine(text: string, near: number): LogLine {
 }
 
 /** The same time and level as `readLine`, but cheap enough for every arriving line. */
-export function readHead(
-  text: string,
-  near: number,
-): { readonly time: number | null; readonly level: Level } {
+export function readHead(text: string, near: number): { readonly time: number | null; readonly level: Level } {
   const cri = criPrefix(text);
   if (cri === null) {
     const { time, level } = headOf(text, near);

@@ -13,21 +13,13 @@ export interface Lane {
 type LaneOnwards = Pick<Lane, 'ring' | 'atOrAfter'>;
 
 /** The next places after this one (null: from the start), nearest first. */
-export function placesAfter(
-  lanes: readonly Lane[],
-  place: LinePlace | null,
-  count: number,
-): readonly LinePlace[] {
+export function placesAfter(lanes: readonly Lane[], place: LinePlace | null, count: number): readonly LinePlace[] {
   const cuts = place === null ? lanes.map(({ ring }) => ring.first) : cutsAt(lanes, place);
   return walkOn(lanes, place === null ? cuts : stepOver(lanes, cuts, place), count);
 }
 
 /** The places before this one (null: from the end), latest first. */
-export function placesBefore(
-  lanes: readonly Lane[],
-  place: LinePlace | null,
-  count: number,
-): readonly LinePlace[] {
+export function placesBefore(lanes: readonly Lane[], place: LinePlace | null, count: number): readonly LinePlace[] {
   const cuts = place === null ? lanes.map(({ ring }) => ring.next) : cutsAt(lanes, place);
   return walk(lanes, cuts, count, backwards);
 }
@@ -39,11 +31,7 @@ export function placesFrom(lanes: readonly Lane[], time: number, count: number):
 }
 
 /** The next places, earliest first, where each lane begins at its cut. */
-export function walkOn(
-  lanes: readonly LaneOnwards[],
-  cuts: readonly number[],
-  count: number,
-): readonly LinePlace[] {
+export function walkOn(lanes: readonly LaneOnwards[], cuts: readonly number[], count: number): readonly LinePlace[] {
   return walk(lanes, cuts, count, forwards);
 }
 
@@ -156,7 +144,6 @@ function wholeLane(ring: LogRing): Lane {
   return {
     ring,
     atOrAfter: (line) => (line < ring.next && ring.first < ring.next ? Math.max(line, ring.first) : null),
-    atOrBefore: (line) =>
-      line >= ring.first && ring.first < ring.next ? Math.min(line, ring.next - 1) : null,
+    atOrBefore: (line) => (line >= ring.first && ring.first < ring.next ? Math.min(line, ring.next - 1) : null),
   };
 }

@@ -134,8 +134,7 @@ function mostOf(least: string, range: string | undefined, most: string | undefin
 
 function repeat(atom: string, least: number, most: number, lazy: string): string | null {
   const more = most - least;
-  if (least * atom.length > mostLength || (more > mostCount && most !== Number.POSITIVE_INFINITY))
-    return null;
+  if (least * atom.length > mostLength || (more > mostCount && most !== Number.POSITIVE_INFINITY)) return null;
   const always = least > mostCount ? atom.repeat(least) : `${atom}{${least}}`;
   if (more === 0) return always;
   return always + atom + (most === Number.POSITIVE_INFINITY ? '*' : `{0,${more}}`) + lazy;

@@ -55,14 +55,7 @@ export interface LogRing {
 
 /** The archive's view of a ring. */
 export interface OwnedRing extends LogRing {
-  append(
-    bytes: Uint8Array,
-    from: number,
-    to: number,
-    at: number | null,
-    level: LineLevel,
-    arrivedAt: number,
-  ): void;
+  append(bytes: Uint8Array, from: number, to: number, at: number | null, level: LineLevel, arrivedAt: number): void;
   appendMark(mark: LogMark): void;
   /** Ignored if the line is not kept or is not a mark. */
   remark(line: number, mark: LogMark): void;
@@ -248,9 +241,7 @@ export function chunkIndex(chunks: readonly LogChunk[], line: number): number {
 export function firstLineFrom(ring: LogRing, time: number, strictly: boolean): number {
   const { chunks } = ring;
   const isThere = (other: number): boolean => (strictly ? other > time : other >= time);
-  const behind = firstIndex(0, chunks.length, (index) =>
-    isThere((chunks[index] as LogChunk).times[0] as number),
-  );
+  const behind = firstIndex(0, chunks.length, (index) => isThere((chunks[index] as LogChunk).times[0] as number));
   const chunk = chunks[behind - 1];
   if (chunk === undefined) return ring.first;
   return chunk.first + firstIndex(0, chunk.count, (index) => isThere(chunk.times[index] as number));

@@ -61,8 +61,7 @@ const named = new RegExp(
 /** Enough of a value to judge it, in characters. */
 const judged = 120;
 const bareValue = new RegExp(String.raw`(?:(?![&;,][\w.-]{1,40}[=:]|</)${bare})*`, 'y');
-const noValue =
-  /^(?:$|\[hidden|[{<]|(?:bearer|basic|token) \[hidden|(?:true|false|null|nil|none|bearer|basic|\*+)$)/i;
+const noValue = /^(?:$|\[hidden|[{<]|(?:bearer|basic|token) \[hidden|(?:true|false|null|nil|none|bearer|basic|\*+)$)/i;
 const pathOrObject = /^(?:\/[a-z]+\/[a-z\d_./-]+|[a-z-]+\/[a-z][a-z\d]*[.-][a-z\d.-]+)$/;
 /** The first words of errors, as in "invalid token: expired". */
 const errorWord =

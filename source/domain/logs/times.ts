@@ -32,9 +32,7 @@ export function shortClockText(time: number | null, mode: TimeMode, now: number)
 
 function momentText(time: number, mode: 'local' | 'utc', now: number): string {
   const shown = dateTimeText(time, mode);
-  return shown.slice(0, 10) === dateTimeText(now, mode).slice(0, 10)
-    ? shown.slice(11, 23)
-    : shown.slice(5, 16);
+  return shown.slice(0, 10) === dateTimeText(now, mode).slice(0, 10) ? shown.slice(11, 23) : shown.slice(5, 16);
 }
 
 /** `2026-11-23 04:58:06.551` */
@@ -61,8 +59,7 @@ function agoText(ago: number): string {
 
 const span = /^-?(?:(\d{1,5})d)?(?:(\d{1,6})h)?(?:(\d{1,7})m)?(?:(\d{1,8})s)?$/;
 const clock = /^(\d{1,2}):(\d\d)(?::(\d\d)(\.\d{1,9})?)?(?: ?(Z|UTC))?$/i;
-const moment =
-  /^(\d{4})-(\d\d)-(\d\d)(?:[T ](\d{1,2}):(\d\d)(?::(\d\d)(\.\d{1,9})?)?)?(?: ?(Z|UTC|[+-]\d\d:?\d\d))?$/i;
+const moment = /^(\d{4})-(\d\d)-(\d\d)(?:[T ](\d{1,2}):(\d\d)(?::(\d\d)(\.\d{1,9})?)?)?(?: ?(Z|UTC|[+-]\d\d:?\d\d))?$/i;
 
 const problem = 'not a time: 04:20, 2026-11-23 04:20 (with Z for UTC), or 10m, 2h30m, 1d for that long ago';
 

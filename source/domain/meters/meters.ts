@@ -101,9 +101,7 @@ export function largeGraphOf(
   const { values, minutes } = graphOf(meters, address, name, columns);
   const { recent } = metersOf(meters, address);
   const isFilled = 2 * values.filter((value) => value !== null).length >= columns;
-  return isFilled || recent === null
-    ? { values, seconds: 60 * minutes }
-    : recentColumns(recent, name, columns);
+  return isFilled || recent === null ? { values, seconds: 60 * minutes } : recentColumns(recent, name, columns);
 }
 
 /** The CPU figure to show. `isRough`: it is the average since boot, because there is only one sample so far. */

@@ -28,8 +28,7 @@ export function withLoadSample(before: RecentLoad | null, { at, cpu, memory }: L
   if (before && passed === 0) return before;
   const kept = passed > 0 && passed <= maxPauseSeconds ? before : null;
   const added = kept ? passed : 1;
-  const extend = (series: Series, value: number): Series =>
-    fillNewest(shiftSeries(series, added), value, added);
+  const extend = (series: Series, value: number): Series => fillNewest(shiftSeries(series, added), value, added);
   return {
     second,
     seconds: Math.min(keptSeconds, (kept?.seconds ?? 0) + added),

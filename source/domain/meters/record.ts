@@ -2,15 +2,7 @@ import type { Nodes } from '../inventory.ts';
 import { isSilent, type NodeRecord } from '../node.ts';
 import { memoryPercent } from '../steady.ts';
 import { type Gauges, type Meters, metersOf, type NodeMeters, noGauges } from './meters.ts';
-import {
-  awayMark,
-  fillFrom,
-  fillNewest,
-  minuteOf,
-  type Series,
-  shiftSeries,
-  unmeasuredMark,
-} from './series.ts';
+import { awayMark, fillFrom, fillNewest, minuteOf, type Series, shiftSeries, unmeasuredMark } from './series.ts';
 
 /** The cluster at one step of the clock. */
 export interface MeterStep {

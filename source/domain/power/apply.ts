@@ -1,10 +1,4 @@
-import {
-  applyCommand,
-  type ChangeStanding,
-  type Method,
-  type NodeChange,
-  trialWith,
-} from '../apply/change.ts';
+import { applyCommand, type ChangeStanding, type Method, type NodeChange, trialWith } from '../apply/change.ts';
 import { podsChangedBy } from '../apply/derived.ts';
 import { talosTuiLine } from '../command-line.ts';
 import type { Difference } from '../drift/difference.ts';
@@ -68,11 +62,7 @@ function trialOn(input: PlanInput, { trial }: ApplyTask, address: string): numbe
 }
 
 /** null while the new configuration is not ready. */
-export function applyCommandFor(
-  input: PlanInput,
-  task: ApplyTask,
-  address: string,
-): readonly string[] | null {
+export function applyCommandFor(input: PlanInput, task: ApplyTask, address: string): readonly string[] | null {
   const method = methodOn(input, address);
   return method === null ? null : applyCommand(method, trialOn(input, task, address));
 }

@@ -86,8 +86,7 @@ function stillReading(
     ({ record }) => !isSilent(record) && surveyOf(survey, record.address).configuration.status === 'loading',
   );
   const unmade = task.kind === 'apply' ? unreadChange(input, going) : loading;
-  const configurationOf = (one: Going | null | undefined) =>
-    one ? `the configuration of ${one.name}` : null;
+  const configurationOf = (one: Going | null | undefined) => (one ? `the configuration of ${one.name}` : null);
   const unbooted = going.find(
     ({ record }) =>
       !isSilent(record) &&
@@ -95,13 +94,11 @@ function stillReading(
       surveyOf(survey, record.address).defaultVersion.status === 'loading',
   );
   const ofBoot =
-    configurationOf(bootsFromDisk(task) ? loading : null) ??
-    (unbooted ? `the boot entries of ${unbooted.name}` : null);
+    configurationOf(bootsFromDisk(task) ? loading : null) ?? (unbooted ? `the boot entries of ${unbooted.name}` : null);
   return {
     nodes: ofBoot,
     endpoint: configurationOf(restartsApi(task, going) ? loading : null),
-    kubernetes:
-      survey.cluster.kubernetes.status === 'loading' && input.trouble === null ? 'Kubernetes' : null,
+    kubernetes: survey.cluster.kubernetes.status === 'loading' && input.trouble === null ? 'Kubernetes' : null,
     configuration: configurationOf(unmade),
   };
 }
@@ -142,8 +139,7 @@ export function listPowerChecks(
   const downTask = task.kind === 'apply' ? rebootOfStaged : task;
   // If the cluster is gone afterwards, nobody needs its API.
   const kept = nodes.filter(
-    ({ address, confirmation }) =>
-      confirmation !== 'cluster' && down.some(({ record }) => record.address === address),
+    ({ address, confirmation }) => confirmation !== 'cluster' && down.some(({ record }) => record.address === address),
   );
   const all = <T>(find: (one: Going) => readonly T[]): readonly T[] => going.flatMap(find);
   const stopping = stoppingServers(input, task, going, gone);

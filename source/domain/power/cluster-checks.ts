@@ -66,12 +66,7 @@ function drainFindings(
 export function kubeletDrainFindings(input: PlanInput, task: PowerTask, going: Going): readonly Finding[] {
   const report = lastValue(input.survey.cluster.kubernetes);
   if (!report || !drainsForKubelet(input, task, going)) return [];
-  return drainFindings(
-    report,
-    task,
-    going,
-    kubernetesName(input, { ...going, address: going.record.address }),
-  );
+  return drainFindings(report, task, going, kubernetesName(input, { ...going, address: going.record.address }));
 }
 
 /** Only os:admin gets the kubeconfig, so for any other role that is the reason, whatever the error says. */
@@ -92,9 +87,7 @@ export function kubernetesFindings(input: PlanInput, task: PowerTask, going: Goi
   const error = errorOf(kubernetes);
   const denied = deniedKubeconfig(input);
   return [
-    ...(drain.whyNot === null
-      ? []
-      : [finding('warning', `${name} is not drained: ${drain.whyNot}`, null, about)]),
+    ...(drain.whyNot === null ? [] : [finding('warning', `${name} is not drained: ${drain.whyNot}`, null, about)]),
     ...(!drain.isDrained && pods > 0
       ? [
           finding(
@@ -106,9 +99,7 @@ export function kubernetesFindings(input: PlanInput, task: PowerTask, going: Goi
         ]
       : []),
     ...(drain.isDrained && report ? drainFindings(report, task, going, own) : []),
-    ...(error && drain.whyNot === null
-      ? [unreachedFinding(task, going, denied ?? error, drain.isDrained)]
-      : []),
+    ...(error && drain.whyNot === null ? [unreachedFinding(task, going, denied ?? error, drain.isDrained)] : []),
   ];
 }
 
@@ -156,13 +147,7 @@ export function wipeFindings(task: PowerTask, going: readonly Going[]): readonly
   const bad = userDisks.filter((disk) => !/^\/dev\/[A-Za-z0-9/_.:-]+$/.test(disk));
   return [
     ...(wipeMode === 'user-disks' && userDisks.length === 0
-      ? [
-          finding(
-            'blocked',
-            'only user disks will be wiped, but none is set',
-            'set their devices, e.g. /dev/sdb',
-          ),
-        ]
+      ? [finding('blocked', 'only user disks will be wiped, but none is set', 'set their devices, e.g. /dev/sdb')]
       : []),
     ...(wipeMode === 'system-disk' && userDisks.length > 0
       ? [

@@ -49,10 +49,7 @@ export function powerCommand(task: PowerCommandTask, input: PowerCommandInput): 
 }
 
 /** @param mode - `default` is not passed, because every version does that anyway */
-function rebootCommand(
-  mode: string,
-  { talosctlVersion, drainSeconds }: PowerCommandInput,
-): readonly string[] {
+function rebootCommand(mode: string, { talosctlVersion, drainSeconds }: PowerCommandInput): readonly string[] {
   const isNewProgram = isFrom('1.13', talosctlVersion) === true;
   return [
     'reboot',
@@ -103,12 +100,7 @@ const rebootWords = {
 } as const;
 
 function resetWords(input: PlanInput, task: Reset, going: Going): readonly string[] {
-  return [
-    ...memberWords(input, task, going),
-    ...wipeWords(task),
-    endWords(task, going),
-    'This cannot be undone.',
-  ];
+  return [...memberWords(input, task, going), ...wipeWords(task), endWords(task, going), 'This cannot be undone.'];
 }
 
 function memberWords({ etcd }: PlanInput, task: Reset, { loss, endsCluster }: Going): readonly string[] {

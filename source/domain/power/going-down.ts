@@ -87,8 +87,7 @@ interface Drain {
  */
 export function drainOf(input: PlanInput, task: PowerTask, going: Going): Drain {
   if (!isWanted(task)) return { isDrained: false, whyNot: null };
-  const whyNot =
-    whyNoKubernetes(input, going) ?? (drainsItself(task) ? null : whyNoDrain(input, going.record));
+  const whyNot = whyNoKubernetes(input, going) ?? (drainsItself(task) ? null : whyNoDrain(input, going.record));
   return { isDrained: whyNot === null, whyNot };
 }
 
@@ -130,9 +129,6 @@ function whyNoDrain(input: PlanInput, record: Going['record']): string | null {
 export const nobodyToUncordon = 'no other control plane could uncordon it';
 
 /** The user may have selected only some nodes, but etcd lists all its members. */
-export function isOnlyControlPlane(
-  record: NodeRecord,
-  { nodes, etcd }: Pick<PlanInput, 'nodes' | 'etcd'>,
-): boolean {
+export function isOnlyControlPlane(record: NodeRecord, { nodes, etcd }: Pick<PlanInput, 'nodes' | 'etcd'>): boolean {
   return isControlPlane(record) && Math.max(nodes.filter(isControlPlane).length, etcd.memberCount ?? 0) === 1;
 }

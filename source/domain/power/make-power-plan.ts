@@ -62,8 +62,7 @@ function afterwardsOf(task: PowerTask, going: readonly Going[]): readonly Afterw
  * upgrade: the etcd leader is the last control plane. A Kubernetes upgrade starts with the API servers that it repairs.
  */
 function ordered(input: PlanInput, { task, addresses }: PowerRequest) {
-  const isLeft = (address: string): boolean =>
-    task.kind === 'apply' && changeOn(input, address).kind === 'left out';
+  const isLeft = (address: string): boolean => task.kind === 'apply' && changeOn(input, address).kind === 'left out';
   const nodes = input.nodes.filter(({ address }) => addresses.includes(address) && !isLeft(address));
   const staysDown = task.kind === 'shutdown' || task.kind === 'reset';
   const places = orderNodes({
@@ -143,11 +142,7 @@ function verdictOf(
  *
  * @param gone - nodes that a run already took down
  */
-export function makePowerPlan(
-  input: PlanInput,
-  request: PowerRequest,
-  gone: readonly Gone[] = [],
-): PowerPlan {
+export function makePowerPlan(input: PlanInput, request: PowerRequest, gone: readonly Gone[] = []): PowerPlan {
   const { task } = request;
   const places = ordered(input, request);
   const records = places.map(({ record }) => record);

@@ -86,11 +86,7 @@ export function platformFindings({ kind }: PowerCommandTask, { record, name }: G
 function modeFindings(
   { survey }: PlanInput,
   task: PowerTask,
-  {
-    name,
-    version,
-    address,
-  }: { readonly name: string; readonly version: string | null; readonly address: string },
+  { name, version, address }: { readonly name: string; readonly version: string | null; readonly address: string },
 ): readonly Finding[] {
   if (task.kind !== 'reboot' || task.mode !== 'force') return [];
   const program = programFor(version, survey.cluster.programs);
@@ -166,9 +162,7 @@ export function virtualIpFindings({ survey }: PlanInput): readonly Finding[] {
   const addresses = [...virtualHosts(survey)];
   if (addresses.length === 0) return [];
   const reason = `the virtual IP ${listed(addresses)} refuses kubectl for about 50 s whenever its holder's API server restarts, up to three times`;
-  return [
-    finding('warning', reason, 'to avoid that, point kubectl at another control plane or a load balancer'),
-  ];
+  return [finding('warning', reason, 'to avoid that, point kubectl at another control plane or a load balancer')];
 }
 
 function untilBack(task: PowerTask): string {

@@ -34,24 +34,15 @@ function outagesOf(input: PlanInput, task: PowerTask, going: readonly Going[]): 
   });
 }
 
-const staysDown = (task: PowerTask): boolean =>
-  task.kind === 'shutdown' || (task.kind === 'reset' && !comesBack(task));
+const staysDown = (task: PowerTask): boolean => task.kind === 'shutdown' || (task.kind === 'reset' && !comesBack(task));
 
 /** What the storage systems have against the task. */
-export function powerStorageFindings(
-  input: PlanInput,
-  task: PowerTask,
-  going: readonly Going[],
-): readonly Finding[] {
+export function powerStorageFindings(input: PlanInput, task: PowerTask, going: readonly Going[]): readonly Finding[] {
   return outageFindings(input, outagesOf(input, task, going), staysDown(task));
 }
 
 /** Pods that may take longer to stop than the task's drain waits. */
-export function slowDrainFindings(
-  input: PlanInput,
-  task: PowerTask,
-  going: readonly Going[],
-): readonly Finding[] {
+export function slowDrainFindings(input: PlanInput, task: PowerTask, going: readonly Going[]): readonly Finding[] {
   const report = lastValue(input.survey.cluster.kubernetes);
   const drained = outagesOf(input, task, going)
     .filter(({ isDrained }) => isDrained)
@@ -61,19 +52,12 @@ export function slowDrainFindings(
 }
 
 /** Virtual machines that will not migrate, and controllers that may undo the task. */
-export function addOnFindings(
-  input: PlanInput,
-  task: PowerTask,
-  going: readonly Going[],
-): readonly Finding[] {
+export function addOnFindings(input: PlanInput, task: PowerTask, going: readonly Going[]): readonly Finding[] {
   const report = lastValue(input.survey.cluster.kubernetes);
   const drained = outagesOf(input, task, going).filter(({ isDrained }) => isDrained);
   return [
     ...(report && drained.length > 0
-      ? [
-          ...drained.flatMap((node) => virtualMachineFindings(report, node, false)),
-          ...unreadMachineFindings(report),
-        ]
+      ? [...drained.flatMap((node) => virtualMachineFindings(report, node, false)), ...unreadMachineFindings(report)]
       : []),
     ...(task.kind === 'rollback' ? upgraderFindings(input, 'Talos', null) : []),
     ...(task.kind === 'apply' && task.upgrade ? upgraderFindings(input, 'Kubernetes', task.upgrade.to) : []),
@@ -81,11 +65,7 @@ export function addOnFindings(
 }
 
 /** The replicas that a reset wipes. A replica on an earlier node is no safety. */
-export function wipedReplicaFindings(
-  input: PlanInput,
-  task: PowerTask,
-  going: readonly Going[],
-): readonly Finding[] {
+export function wipedReplicaFindings(input: PlanInput, task: PowerTask, going: readonly Going[]): readonly Finding[] {
   const { kubernetes } = input.survey.cluster;
   if (task.kind !== 'reset') return [];
   const outages = outagesOf(input, task, going);

@@ -19,9 +19,7 @@ export function rollbackDoes(input: PlanInput, record: NodeRecord): string {
 /** Warns if the version is unknown, newer, or of an older minor on a control plane. */
 export function rollbackFindings(input: PlanInput, record: NodeRecord, name: string): readonly Finding[] {
   const [running, target] = [talosVersionOf(record), rollbackTarget(input, record)?.version];
-  const warning = (reason: string, remedy: string) => [
-    finding('warning', reason, remedy, { address: record.address }),
-  ];
+  const warning = (reason: string, remedy: string) => [finding('warning', reason, remedy, { address: record.address })];
   const isWorker = roleOfNode(record) === 'worker';
   const etcd = 'if it has an older etcd minor, etcd may not start';
   const minors = 'the etcd minor changed from 1.10 to 1.11 and from 1.13 to 1.14';

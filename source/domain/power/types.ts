@@ -135,8 +135,7 @@ export const wipesState = (task: Wiped): boolean => wipesLabel(task, 'STATE');
 export const wipesEphemeral = (task: Wiped): boolean => wipesLabel(task, 'EPHEMERAL');
 
 /** True if the whole system disk is wiped, including Talos. */
-export const wipesTalos = ({ wipeMode, labels }: Wiped): boolean =>
-  wipeMode !== 'user-disks' && labels.length === 0;
+export const wipesTalos = ({ wipeMode, labels }: Wiped): boolean => wipeMode !== 'user-disks' && labels.length === 0;
 
 /** True if the node boots after the reset and rejoins this cluster. */
 export function comesBack(task: Wiped & Pick<Reset, 'reboot'>): boolean {

@@ -70,8 +70,7 @@ function reasonOf(loaded: Loaded<unknown>, address: string, { trouble, nodes }: 
   const error = errorOf(loaded);
   const node = nodes.find((one) => one.address === address);
   // The check `nodes` already blocks and explains it.
-  if (node && isSilent(node) && trouble === null && (error || loaded.status === 'loading'))
-    return 'not responding';
+  if (node && isSilent(node) && trouble === null && (error || loaded.status === 'loading')) return 'not responding';
   if (error) return error.message;
   return loaded.status === 'loading' ? (trouble?.message ?? null) : null;
 }
@@ -110,9 +109,7 @@ export function unreadFindings(what: string, unread: readonly Unread[]): readonl
   return reasons.flatMap((reason) => {
     // Several reads of one node can fail for the same reason.
     const nodes = new Set(unread.filter((one) => one.reason === reason).map(({ node }) => node));
-    return forAll([...nodes], (names) =>
-      finding('warning', `could not check ${what} of ${names}: ${reason}`, null),
-    );
+    return forAll([...nodes], (names) => finding('warning', `could not check ${what} of ${names}: ${reason}`, null));
   });
 }
 

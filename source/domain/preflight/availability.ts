@@ -28,14 +28,12 @@ const healthyOf = (members: readonly MemberCondition[]) => members.filter(({ hea
 /** etcd without the node; empty for a worker. */
 function etcdMeanwhile({ members, list }: EtcdSummary, { role, memberId }: GoingDown): readonly string[] {
   if (role === 'worker') return [];
-  if (list !== 'read' || !members?.some(({ id }) => id === memberId))
-    return ['unknown how many etcd members stay up'];
+  if (list !== 'read' || !members?.some(({ id }) => id === memberId)) return ['unknown how many etcd members stay up'];
   const voters = votersOf(members);
   return [etcdText(healthyOf(voters.filter(({ id }) => id !== memberId)), voters.length)];
 }
 
-const isUp = ({ contact }: NodeRecord) =>
-  contact.state !== 'unasked' && contact.failures < triesUntilUnhealthy;
+const isUp = ({ contact }: NodeRecord) => contact.state !== 'unasked' && contact.failures < triesUntilUnhealthy;
 
 const isWorker = (node: NodeRecord) => roleOfNode(node) === 'worker';
 

@@ -70,8 +70,7 @@ function doubtfulFindings(routes: readonly Route[], words: string): readonly Fin
 function virtualReadings(routes: readonly Route[], controlPlanes: readonly NodeLabel[], input: PlanInput) {
   const named = new Set(input.nodes.map(({ address }) => hostOf(address)));
   const unsure = routes.filter(
-    ({ endpoint, kind }) =>
-      (kind === 'another node' || kind === 'virtual') && !named.has(hostOf(endpoint ?? '')),
+    ({ endpoint, kind }) => (kind === 'another node' || kind === 'virtual') && !named.has(hostOf(endpoint ?? '')),
   );
   const { reading, unread } = answersOf(
     unsure.length > 0 ? controlPlanes : [],
@@ -83,11 +82,7 @@ function virtualReadings(routes: readonly Route[], controlPlanes: readonly NodeL
 }
 
 /** Checks that an endpoint reaches each node, and stays up while the node is down. */
-export function checkEndpoints(
-  input: PlanInput,
-  nodes: readonly RoutedNode[],
-  policy: DownPolicy,
-): RuleResult {
+export function checkEndpoints(input: PlanInput, nodes: readonly RoutedNode[], policy: DownPolicy): RuleResult {
   const routes = nodes
     .map((node): Route => ({ ...node, ...endpointFor(node.address, input) }))
     .filter(({ kind, staysUp }) => kind === 'none' || !staysUp);

@@ -48,11 +48,7 @@ function findOverridable(
 }
 
 /** Checks for members that are unknown, unhealthy or learners, and for alarms. */
-export function checkEtcdMembers(
-  etcd: EtcdSummary,
-  nodes: readonly DownNode[],
-  policy: DownPolicy,
-): RuleResult {
+export function checkEtcdMembers(etcd: EtcdSummary, nodes: readonly DownNode[], policy: DownPolicy): RuleResult {
   if (isReading(etcd)) return stillReading;
   const hasControlPlane = nodes.some(({ loss }) => loss.role !== 'worker');
   const findings = listEtcdProblems(etcd).flatMap((problem) => {
@@ -78,10 +74,7 @@ function chooseQuorumRemedy(etcd: EtcdSummary, { loss }: DownNode, policy: DownP
 }
 
 /** The last control plane has no quorum to keep. Returns null for any other node, and if it is the only member. */
-function judgeLastMember(
-  etcd: EtcdSummary,
-  { address, name, loss, isLast, losesMember }: DownNode,
-): Finding | null {
+function judgeLastMember(etcd: EtcdSummary, { address, name, loss, isLast, losesMember }: DownNode): Finding | null {
   if (!isLast) return null;
   if (loss.leaves && loss.role !== 'worker') {
     const reason = `${name} is the last control plane, so its member cannot leave etcd`;

@@ -129,12 +129,10 @@ export function checkNodes(
       // Nodes whose requests are only pending block too, but nothing is known to be wrong with them.
       ...forAll(
         results.filter(({ outcome }) => outcome === 'overdue'),
-        (names) =>
-          finding('blocked', `still reading ${names}: no response yet`, 'wait; this check updates by itself'),
+        (names) => finding('blocked', `still reading ${names}: no response yet`, 'wait; this check updates by itself'),
       ),
     ],
-    reading:
-      waiting.length === 0 ? null : waiting.length <= 4 ? waiting.join(', ') : `${waiting.length} nodes`,
+    reading: waiting.length === 0 ? null : waiting.length <= 4 ? waiting.join(', ') : `${waiting.length} nodes`,
   };
 }
 

@@ -78,11 +78,7 @@ interface KubernetesState {
 const ended: readonly string[] = ['Succeeded', 'Failed'];
 
 /** Whether a drain evicts the pod: not if it belongs to a daemon set or is static. */
-export function isEvicted({
-  phase,
-  isStatic,
-  controller,
-}: Pick<Pod, 'phase' | 'isStatic' | 'controller'>): boolean {
+export function isEvicted({ phase, isStatic, controller }: Pick<Pod, 'phase' | 'isStatic' | 'controller'>): boolean {
   return !isStatic && controller !== 'DaemonSet' && !ended.includes(phase);
 }
 
@@ -161,18 +157,14 @@ function nodesFor({ tolerations = [], nodeTerms }: Pod, open: readonly LabelledN
   return new Set(open.filter(fits).map(({ name }) => name));
 }
 
-const withoutOne = (names: ReadonlySet<string>, name: string): number =>
-  names.size - (names.has(name) ? 1 : 0);
+const withoutOne = (names: ReadonlySet<string>, name: string): number => names.size - (names.has(name) ? 1 : 0);
 
 /**
  * Where the pods of each node can go, if taints or selectors keep some of them off other nodes; null if nothing does.
  *
  * @param pods - pods that a drain evicts
  */
-function placesOf(
-  nodes: readonly LabelledNode[],
-  pods: readonly Pod[],
-): Readonly<Record<string, PodPlaces>> | null {
+function placesOf(nodes: readonly LabelledNode[], pods: readonly Pod[]): Readonly<Record<string, PodPlaces>> | null {
   const open = nodes.filter(isOpen);
   const isTainted = open.some(({ taints = [] }) => taints.length > 0);
   if (!isTainted && !pods.some(({ nodeTerms }) => nodeTerms)) return null;

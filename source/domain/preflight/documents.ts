@@ -83,8 +83,7 @@ export function configurationAgainst(
   previous: string,
 ): string | null {
   const against = documentsAgainst(name, lastValue(configuration)?.documents ?? [], previous);
-  const mayHaveOthers =
-    isFrom(firstWithDocuments, running) === true && minorOf(previous) !== minorOf(running ?? '');
+  const mayHaveOthers = isFrom(firstWithDocuments, running) === true && minorOf(previous) !== minorOf(running ?? '');
   if (against !== null || !mayHaveOthers) return against;
   const why = configuration.status === 'loading' ? 'it is not read yet' : errorOf(configuration)?.message;
   return why === undefined

@@ -18,13 +18,7 @@ interface EndpointChoice {
 }
 
 /** Best first. */
-const byWorth: readonly EndpointKind[] = [
-  'another node',
-  'tunnel',
-  'host name',
-  'virtual',
-  'the node itself',
-];
+const byWorth: readonly EndpointKind[] = ['another node', 'tunnel', 'host name', 'virtual', 'the node itself'];
 
 /**
  * The endpoint to use for upgrading a node: another responding control plane, preferably the one in use. The node
@@ -115,8 +109,7 @@ export function undecidedEndpoints(address: string, input: PlanInput): readonly 
   return input.endpoints.flatMap((endpoint) => {
     const owner = owners.get(hostOf(endpoint));
     if (!owner || owner === target || roleOfNode(owner) !== null) return [];
-    const isAsked =
-      owner.facts.machineType.status === 'loading' && owner.contact.failures < triesUntilUnhealthy;
+    const isAsked = owner.facts.machineType.status === 'loading' && owner.contact.failures < triesUntilUnhealthy;
     return isAsked ? [owner.address] : [];
   });
 }

@@ -59,9 +59,7 @@ export function etcdAgainst(etcd: EtcdSummary, loss: Loss): EtcdAgainst {
   const notCounted = [own?.id, ...loss.down, ...loss.left];
   const ill = isLostBefore(members, loss)
     ? []
-    : etcdTroubles(etcd).filter(
-        ({ name, member }) => name === 'etcd-member' && !notCounted.includes(member.id),
-      );
+    : etcdTroubles(etcd).filter(({ name, member }) => name === 'etcd-member' && !notCounted.includes(member.id));
   const rest = restOf(members, loss);
   const isOnly = members.filter(({ learner }) => !learner).every((member) => member === own);
   if (own && isOnly) {

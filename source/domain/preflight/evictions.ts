@@ -76,11 +76,7 @@ export function slowPodFindings(
     const need = `${listed(pods.map(({ pod }) => pod))} may take up to ${durationText(slowest.seconds * 1000)} to stop`;
     const given = durationText(limit * 1000);
     return byTalos
-      ? finding(
-          'warning',
-          `${need}, but Talos kills a pod after ${given}`,
-          'if that matters, drain the node first',
-        )
+      ? finding('warning', `${need}, but Talos kills a pod after ${given}`, 'if that matters, drain the node first')
       : finding(
           'warning',
           `${need}, but the drain times out after ${given}`,

@@ -97,16 +97,12 @@ export function checkFrom<Id extends string>(
 /** The blockers that can still be overridden. Those with the same node and key count as one. */
 export function openBlockers(findings: readonly Finding[]): readonly Finding[] {
   const open = findings.filter((one) => one.status === 'blocked' && one.canOverride && !one.isOverridden);
-  return open.filter(
-    (one) => open.find(({ address, key }) => address === one.address && key === one.key) === one,
-  );
+  return open.filter((one) => open.find(({ address, key }) => address === one.address && key === one.key) === one);
 }
 
 /** Of each node, the blocker that typing its name overrides. */
 export function nextBlockers(findings: readonly Finding[]): readonly Finding[] {
-  return [...Map.groupBy(openBlockers(findings), ({ address }) => address).values()].flatMap((own) =>
-    own.slice(0, 1),
-  );
+  return [...Map.groupBy(openBlockers(findings), ({ address }) => address).values()].flatMap((own) => own.slice(0, 1));
 }
 
 /** A finding about the whole path. It belongs to no node, so it cannot be overridden. */

@@ -16,10 +16,7 @@ export function kubernetesOf({ nodes }: PlanInput, address: string): Loaded<Kube
 }
 
 /** The node's name in Kubernetes, otherwise its own. */
-export function kubernetesName(
-  input: PlanInput,
-  node: { readonly address: string; readonly name: string },
-): string {
+export function kubernetesName(input: PlanInput, node: { readonly address: string; readonly name: string }): string {
   return lastValue(kubernetesOf(input, node.address))?.name ?? node.name;
 }
 
@@ -47,9 +44,7 @@ export function stuckFindings(
   const { stuck } = podPlaces(report, kubernetes);
   if (stuck === 0) return [];
   const isAlone = report.nodes.length === 1;
-  const why = isAlone
-    ? 'there is no other node'
-    : 'every other node is cordoned, not Ready, tainted or not selected';
+  const why = isAlone ? 'there is no other node' : 'every other node is cordoned, not Ready, tainted or not selected';
   const way = isAlone ? '' : '; if that matters, uncordon a node, or change a toleration or node selector';
   return [
     finding(

@@ -39,9 +39,7 @@ export function rollbackTarget(
   if (defaultVersion !== null && defaultVersion !== running) return { version: running, isRead: true };
   const { other, upgrade } = recordedOf(input, record);
   // Which of the two is the default is unknown after an upgrade that has not booted.
-  return other === null || (upgrade !== null && defaultVersion === null)
-    ? null
-    : { version: other, isRead: false };
+  return other === null || (upgrade !== null && defaultVersion === null) ? null : { version: other, isRead: false };
 }
 
 /**
@@ -61,9 +59,7 @@ export function nextBootFindings(
   const effect = isUpgrade
     ? `an upgrade deletes ${running}, which runs, and keeps ${version}`
     : `its next boot starts ${version}, not ${running}`;
-  const warning = (reason: string, remedy: string | null) => [
-    finding('warning', reason, remedy, { address }),
-  ];
+  const warning = (reason: string, remedy: string | null) => [finding('warning', reason, remedy, { address })];
   switch (next.state) {
     case 'did not boot': {
       const reason = `${version} did not boot on ${name}, but is still the default: ${effect}`;

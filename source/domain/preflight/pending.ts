@@ -14,19 +14,13 @@ const warnings = (address: string): Readonly<Record<Pending, readonly [reason: s
     'has a staged configuration, which takes effect when it boots',
     `to see both, run: ${talosctlLine('get', 'machineconfig', '-o', 'yaml', '-n', address)}`,
   ],
-  trial: [
-    'has a configuration on trial, which is lost when it boots',
-    'keep it first, or wait until it reverts',
-  ],
+  trial: ['has a configuration on trial, which is lost when it boots', 'keep it first, or wait until it reverts'],
 });
 
 export type PendingConfiguration = Loaded<Pick<MachineConfiguration, 'pending'>>;
 
 /** Warns that a node will boot with another configuration than it has now. Talos before 1.10 does not report that. */
-function knownFindings(
-  configuration: PendingConfiguration,
-  { name, address }: NamedNode,
-): readonly Finding[] {
+function knownFindings(configuration: PendingConfiguration, { name, address }: NamedNode): readonly Finding[] {
   const pending = lastValue(configuration)?.pending;
   if (pending === undefined) return [];
   const [reason, remedy] = warnings(address)[pending];

@@ -19,10 +19,7 @@ import { surveyOf, type TalosctlProgram } from './survey.ts';
  *
  * @param programs - the default talosctl first; throws a RangeError if empty
  */
-export function programFor(
-  nodeVersion: string | null,
-  programs: readonly TalosctlProgram[],
-): TalosctlProgram {
+export function programFor(nodeVersion: string | null, programs: readonly TalosctlProgram[]): TalosctlProgram {
   const minor = nodeVersion === null ? null : minorOf(nodeVersion);
   const own = minor === null ? undefined : programs.find((program) => program.minor === minor);
   const program = own ?? programs.find((candidate) => candidate.minor === null) ?? programs[0];
@@ -97,11 +94,7 @@ export function snapshotCommand(path: string): readonly string[] {
 export const ownProgram = 'talos-tui';
 
 /** The command as it runs on a node; null if no endpoint reaches it. */
-export function commandOn(
-  input: PlanInput,
-  node: NodeRecord,
-  command: readonly string[],
-): PlannedCommand | null {
+export function commandOn(input: PlanInput, node: NodeRecord, command: readonly string[]): PlannedCommand | null {
   const { endpoint } = endpointFor(node.address, input);
   if (endpoint === null) return null;
   const { path } = programFor(talosVersionOf(node), input.survey.cluster.programs);
@@ -193,9 +186,7 @@ function gateCommand(input: PlanInput): readonly string[] {
 /** The check between two nodes, because talosctl waits for the machine but not for etcd. */
 function gateBefore(input: PlanInput, next: NodePlan, last: NodePlan, gate: readonly string[]): PlannedStep {
   const controlPlanes = input.nodes.filter(isControlPlane);
-  const stays = controlPlanes.find(
-    ({ address, contact }) => address !== next.address && contact.state === 'answering',
-  );
+  const stays = controlPlanes.find(({ address, contact }) => address !== next.address && contact.state === 'answering');
   const teller = stays ?? controlPlanes[0];
   const command = teller && commandOn(input, teller, gate);
   return {

@@ -15,8 +15,7 @@ const isRunning = (node: NodeRecord): boolean =>
 /** Unlike the doctor, a plan also counts what is muted or normal after a boot on a machine. */
 function problemsOn(node: NodeRecord, { now, etcd, problems = [] }: PlanInput): readonly DoctorFinding[] {
   const own = findingsOf(checksOfNode({ ...liveView(node, now), member: undefined, etcd })).filter(isProblem);
-  const isNew = (one: DoctorFinding): boolean =>
-    one.node === node.address && !own.some(({ key }) => key === one.key);
+  const isNew = (one: DoctorFinding): boolean => one.node === node.address && !own.some(({ key }) => key === one.key);
   return [...own, ...problems.filter(isNew)];
 }
 
@@ -30,14 +29,10 @@ interface Question {
 }
 
 /** What the known problems mean for a plan that takes nodes down, by the table of their kinds. */
-export function problemFindings(
-  input: PlanInput,
-  { nodes, canBlock, checksApiServers }: Question,
-): readonly Finding[] {
+export function problemFindings(input: PlanInput, { nodes, canBlock, checksApiServers }: Question): readonly Finding[] {
   function judge({ name, key, text, next }: DoctorFinding, node: NodeRecord | null): readonly Finding[] {
     const { beforeDown } = findingKinds[name];
-    if (beforeDown === 'guard' || beforeDown === 'ignore' || (key === apiServerKey && checksApiServers))
-      return [];
+    if (beforeDown === 'guard' || beforeDown === 'ignore' || (key === apiServerKey && checksApiServers)) return [];
     if (node === null) return [finding('warning', text, next)];
     const about = { name: nodeName(node), address: node.address };
     const reason = `${about.name}: ${text}`;
@@ -53,9 +48,7 @@ export function problemFindings(
     .flatMap((node) =>
       problemsOn(node, input)
         .slice(0, 1)
-        .map(({ text, next }) =>
-          finding('warning', `${nodeName(node)}: ${text}`, next, { address: node.address }),
-        ),
+        .map(({ text, next }) => finding('warning', `${nodeName(node)}: ${text}`, next, { address: node.address })),
     );
   return [
     ...notRunning,

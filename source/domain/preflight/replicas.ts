@@ -64,8 +64,7 @@ export function lostReplicas(
   ];
   const known = storage.flatMap((reading) => {
     const { title } = reading;
-    if (!('state' in reading))
-      return [`unknown which ${title} data is lost with ${node}: ${reading.problem}`];
+    if (!('state' in reading)) return [`unknown which ${title} data is lost with ${node}: ${reading.problem}`];
     const fates = fatesOf(reading.state, node, earlier);
     return endings.flatMap(([fate, words]) => {
       const subjects = fates.get(fate);

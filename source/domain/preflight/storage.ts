@@ -69,9 +69,7 @@ function ofState(state: StorageState, outages: readonly Outage[], first: Outage,
   const isBlocking = ({ status }: Hazard): boolean => mayBlock && status === 'blocked';
   const byNode = Map.groupBy(state.hazards, ({ node }) => node);
   return [
-    ...findingsFrom(state.damages, ({ gravity }) => mayBlock && gravity !== 'notice', first.address, {}).map(
-      ofCluster,
-    ),
+    ...findingsFrom(state.damages, ({ gravity }) => mayBlock && gravity !== 'notice', first.address, {}).map(ofCluster),
     ...outages.flatMap(({ address, kubernetes, isDrained }) => {
       const own = (byNode.get(kubernetes) ?? []).filter(({ when }) => isDrained || when === 'down');
       return findingsFrom(own, isBlocking, address, { address });
@@ -97,18 +95,13 @@ export function storageFindingsOf(
     const reason = `the state of ${reading.title} is unknown: ${reading.problem}`;
     const about = { address: first.address, key: `${reading.id}/unknown` };
     return [
-      ofCluster(
-        finding(mayBlock ? 'blocked' : 'warning', reason, 'fix that, or check its health by hand', about),
-      ),
+      ofCluster(finding(mayBlock ? 'blocked' : 'warning', reason, 'fix that, or check its health by hand', about)),
     ];
   });
 }
 
 /** Data that survives each of the outages alone, but not all of them at once. */
-function togetherFindings(
-  { storage = [] }: KubernetesReport,
-  outages: readonly Outage[],
-): readonly Finding[] {
+function togetherFindings({ storage = [] }: KubernetesReport, outages: readonly Outage[]): readonly Finding[] {
   const names = outages.map(({ kubernetes }) => kubernetes);
   return storage.flatMap((reading) =>
     outages.flatMap(({ address, kubernetes }, index) => {
@@ -154,11 +147,7 @@ function unreachableFinding(input: PlanInput, { message, hint }: Failure): Findi
  *
  * @param staysDown - true if each node is still down when the next one goes
  */
-export function outageFindings(
-  input: PlanInput,
-  outages: readonly Outage[],
-  staysDown: boolean,
-): readonly Finding[] {
+export function outageFindings(input: PlanInput, outages: readonly Outage[], staysDown: boolean): readonly Finding[] {
   const { kubernetes } = input.survey.cluster;
   const report = lastValue(kubernetes);
   const error = errorOf(kubernetes) ?? (report ? null : input.trouble);

@@ -17,10 +17,7 @@ export interface MachineInstance {
 }
 
 /** Follows KubeVirt's pod-eviction-admitter.go. With `External`, another controller removes the machine. */
-function evictionResult(
-  { strategy, canMigrate }: MachineInstance,
-  hasTarget: boolean,
-): VirtualMachine['onEviction'] {
+function evictionResult({ strategy, canMigrate }: MachineInstance, hasTarget: boolean): VirtualMachine['onEviction'] {
   if (strategy === 'External') return 'moves';
   if (strategy !== 'LiveMigrate' && strategy !== 'LiveMigrateIfPossible') return 'stops';
   if (canMigrate) return hasTarget ? 'moves' : 'no target';

@@ -57,9 +57,7 @@ export function afterRestore(
   const missing = missingMembers(nodes, order.address);
   if (missing === null) {
     const planes = nodes.filter(({ address }) => address === order.address);
-    return waitedMs < restoreLimits.broken
-      ? { kind: 'wait', what: 'leader', planes }
-      : { kind: 'leaderless', planes };
+    return waitedMs < restoreLimits.broken ? { kind: 'wait', what: 'leader', planes } : { kind: 'leaderless', planes };
   }
   const wasTold = ({ address }: NodeRecord, problem?: JoinProblem): boolean =>
     memory.advised.some((one) => one.address === address && one.problem === (problem ?? one.problem));

@@ -31,8 +31,7 @@ interface Scene {
 
 function sceneOf(sight: RestoreSight, memory: RestoreMemory): Scene {
   const { responding, silent } = planesOf(sight.nodes);
-  const where: Scene['where'] = (...states) =>
-    responding.filter((node) => states.includes(etcdOn(sight, node)));
+  const where: Scene['where'] = (...states) => responding.filter((node) => states.includes(etcdOn(sight, node)));
   return {
     sight,
     memory,
@@ -55,24 +54,15 @@ const blocked = (obstacle: RestoreObstacle, planes: readonly NodeRecord[]) =>
 /** A wiped machine that rejoins a corrupt etcd gets its data, but no alarm of its own. */
 function isCorrupt({ nodes }: RestoreSight, { accepted }: RestoreMemory): boolean {
   const corruption = corruptionOf(nodes);
-  return (
-    corruption === 'all' ||
-    corruption === 'unnamed' ||
-    (corruption === 'some' && accepted.includes('corrupt'))
-  );
+  return corruption === 'all' || corruption === 'unnamed' || (corruption === 'some' && accepted.includes('corrupt'));
 }
 
 /** Nothing is decided while a machine is on its way down or up, except that a corrupt etcd must lose its leader first. */
 function whileRestarting({ sight, away, where, hasLeader, withData }: Scene): RestoreStep | null {
   const leaving = where('leaving');
-  const hanging = leaving.filter(
-    (node) => sight.orders.wipes.has(node.address) && !isRestarting(sight, node),
-  );
+  const hanging = leaving.filter((node) => sight.orders.wipes.has(node.address) && !isRestarting(sight, node));
   const restarting = [...leaving, ...away.filter((node) => isRestarting(sight, node))];
-  return first(
-    blocked('hangs', hanging),
-    wait('restart', hasLeader && withData.length > 0 ? [] : restarting),
-  );
+  return first(blocked('hangs', hanging), wait('restart', hasLeader && withData.length > 0 ? [] : restarting));
 }
 
 /** A control plane that starts again may save etcd. One that is given up must never come back with its old data. */
@@ -111,9 +101,7 @@ function obstacles({ sight, memory, responding, where, withData, hasLeader }: Sc
 
 /** Those of these control planes that got the order to restore within this time. */
 function ordered({ now, orders: { restore } }: RestoreSight, nodes: readonly NodeRecord[], limit: number) {
-  return nodes.filter(
-    ({ address }) => address === restore?.address && !restore.hasFailed && now - restore.at < limit,
-  );
+  return nodes.filter(({ address }) => address === restore?.address && !restore.hasFailed && now - restore.at < limit);
 }
 
 /** An etcd that was just restored needs time to find its leader, and must not be wiped unless it has failed. */
@@ -129,10 +117,7 @@ function whileRestoring({ sight, memory, where, withData }: Scene): RestoreStep 
 /** An etcd that reports nothing may be starting, or even healthy. */
 function whileMute({ sight, memory, where, withData, hasLeader }: Scene): RestoreStep | null {
   const isEarly = !hasLeader && unchangedMs(sight, memory) < restoreLimits.broken;
-  return first(
-    wait('status', isEarly ? where('mute') : []),
-    blocked('healthy', withData.filter(isWellWithoutStatus)),
-  );
+  return first(wait('status', isEarly ? where('mute') : []), blocked('healthy', withData.filter(isWellWithoutStatus)));
 }
 
 /**
@@ -190,9 +175,7 @@ function nextChange(scene: Scene): RestoreStep {
 
 /** The order that started the etcd that runs now; null if it is the old one, or the restore is long over. */
 function orderOf({ now, orders: { restore } }: RestoreSight, { isRestored }: RestoreMemory) {
-  return restore && (isRestored || !restore.hasFailed) && now - restore.at < restoreLimits.resume
-    ? restore
-    : null;
+  return restore && (isRestored || !restore.hasFailed) && now - restore.at < restoreLimits.resume ? restore : null;
 }
 
 /** True if etcd has a leader and sound data. */
@@ -226,8 +209,7 @@ export function nextRestore(sight: RestoreSight, memory: RestoreMemory): Restore
 /** Changes whenever something happens that the restore may be waiting for. A crashing etcd runs for a moment every few seconds. */
 function progressKey(sight: RestoreSight, memory: RestoreMemory): string {
   const order = isEtcdUsable(sight, memory) ? orderOf(sight, memory) : null;
-  if (order)
-    return JSON.stringify(missingMembers(sight.nodes, order.address)?.map(({ address }) => address) ?? null);
+  if (order) return JSON.stringify(missingMembers(sight.nodes, order.address)?.map(({ address }) => address) ?? null);
   const states = planesOf(sight.nodes).responding.map((node) => {
     const state = etcdOn(sight, node);
     return [node.address, state === 'crashes' ? 'mute' : state];

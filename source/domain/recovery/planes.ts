@@ -36,14 +36,11 @@ const unread: PlaneDetails = {
   configuration: loading,
 };
 
-export const detailsOf = (
-  { details }: Pick<RestoreSight, 'details'>,
-  { address }: NodeRecord,
-): PlaneDetails => details.get(address) ?? unread;
+export const detailsOf = ({ details }: Pick<RestoreSight, 'details'>, { address }: NodeRecord): PlaneDetails =>
+  details.get(address) ?? unread;
 
 /** Talos restarts etcd every 5 s, and reports `Waiting` in between (system/runner/restart/restart.go). */
-export const isCrashing = (service: Service): boolean =>
-  service.state === 'Waiting' && hasServiceFailed(service);
+export const isCrashing = (service: Service): boolean => service.state === 'Waiting' && hasServiceFailed(service);
 
 /** Containerd may list it under a longer name, or by its digest alone. After an upgrade, the old image is still there. */
 export function listsEtcdImage(images: readonly string[], wanted: string | null): boolean {

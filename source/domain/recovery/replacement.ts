@@ -82,9 +82,7 @@ const targetOf = (request: Removal): string =>
 export function removalsOf(remains: Remains, { removed }: ReplacementHistory): readonly Removal[] {
   const id = remains.member?.id ?? null;
   const all: readonly Removal[] = [
-    ...(id !== null && remains.listed?.includes(id)
-      ? [{ kind: 'remove member', memberId: id } as const]
-      : []),
+    ...(id !== null && remains.listed?.includes(id) ? [{ kind: 'remove member', memberId: id } as const] : []),
     ...ownObjects(remains).map(({ name }) => ({ kind: 'delete node', name }) as const),
   ];
   return all.filter((request) => !removed.map(targetOf).includes(targetOf(request)));
@@ -102,8 +100,7 @@ function blockerOf(remains: Remains, history: ReplacementHistory, now: number): 
   const name = nodeName(node);
   if (node.contact.state === 'answering') return blocked('responds', respondsMessage(name, member));
   if (!isGivenUp(node, now)) return blocked('refused', stillChecking(name));
-  const isOutOfEtcd =
-    roleOfNode(node) === 'worker' || history.removed.some(({ kind }) => kind === 'remove member');
+  const isOutOfEtcd = roleOfNode(node) === 'worker' || history.removed.some(({ kind }) => kind === 'remove member');
   if (listed === null && !isOutOfEtcd) {
     return blocked(
       'etcd unknown',

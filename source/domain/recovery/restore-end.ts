@@ -77,11 +77,7 @@ function returnedLines(
 }
 
 /** How the restore has ended, and what to do now. */
-export function endLines(
-  sight: RestoreSight,
-  end: RestoreEnd,
-  place: RecoveryPlace = 'shell',
-): readonly SaidLine[] {
+export function endLines(sight: RestoreSight, end: RestoreEnd, place: RecoveryPlace = 'shell'): readonly SaidLine[] {
   const isOnScreen = place === 'screen';
   const isAlone = hasOnePlane(sight.nodes);
   switch (end.kind) {

@@ -15,9 +15,7 @@ export interface RestoreOrders {
 /** @param history - the oldest first */
 export function restoreOrders(history: readonly PastChange[], nodes: readonly NodeRecord[]): RestoreOrders {
   const changes = placeChanges(history, nodes);
-  const wipes = changes.flatMap((one) =>
-    one.kind === 'reset' && one.wipesEtcd && one.end !== 'failed' ? [one] : [],
-  );
+  const wipes = changes.flatMap((one) => (one.kind === 'reset' && one.wipesEtcd && one.end !== 'failed' ? [one] : []));
   const order = changes.findLast(({ kind }) => kind === 'restore');
   // Others may be wiped after it, to join the restored one.
   const isOfNow = order?.node && order.at > (wipes.findLast(({ node }) => node === order.node)?.at ?? 0);
@@ -27,9 +25,7 @@ export function restoreOrders(history: readonly PastChange[], nodes: readonly No
         ? { address: order.node, at: order.at, ...(order.end === 'failed' && { hasFailed: true }) }
         : null,
     removed: changes.flatMap((one) =>
-      one.kind === 'remove member'
-        ? [...(one.name === null ? [] : [one.name]), ...one.hosts.map(hostOf)]
-        : [],
+      one.kind === 'remove member' ? [...(one.name === null ? [] : [one.name]), ...one.hosts.map(hostOf)] : [],
     ),
     wipes: new Map(
       wipes

@@ -65,24 +65,15 @@ export interface SnapshotByHand extends SnapshotToRestore {
 function saveLines(saves: readonly SaveStep[]): readonly SaidLine[] {
   const running = saves.filter(({ canAsk }) => canAsk);
   return [
-    ...(running.length === 0
-      ? []
-      : ['Save what each control plane still has. It may be newer than your snapshot:']),
-    ...running.map(({ plane }) =>
-      talosTuiCommand('etcd', 'snapshot', 'backups/', '-n', hostOf(plane.address)),
-    ),
+    ...(running.length === 0 ? [] : ['Save what each control plane still has. It may be newer than your snapshot:']),
+    ...running.map(({ plane }) => talosTuiCommand('etcd', 'snapshot', 'backups/', '-n', hostOf(plane.address))),
     ...saves.filter(({ canAsk }) => !canAsk).flatMap(({ plane }) => unsavedLines(plane)),
   ];
 }
 
-function stepLines(
-  sight: RestoreSight,
-  preview: RestorePreview,
-  snapshot: SnapshotByHand,
-): readonly SaidLine[] {
+function stepLines(sight: RestoreSight, preview: RestorePreview, snapshot: SnapshotByHand): readonly SaidLine[] {
   const { step } = preview;
-  const wipe = (node: NodeRecord): SaidLine =>
-    talosctlOn(node, ...wipeEtcdCommand(isApartOn(sight, node) ?? false));
+  const wipe = (node: NodeRecord): SaidLine => talosctlOn(node, ...wipeEtcdCommand(isApartOn(sight, node) ?? false));
   switch (step.kind) {
     case 'wipe':
       return [
@@ -134,13 +125,8 @@ export function restorePreviewLines(
 }
 
 /** What a script must know before it runs the commands. */
-export function restoreWarnings(
-  sight: RestoreSight,
-  { questions, step, memory }: RestorePreview,
-): readonly string[] {
-  const risks = questions
-    .filter(({ kind }) => kind !== 'give up')
-    .flatMap((one) => askedLines(sight, one).slice(0, 1));
+export function restoreWarnings(sight: RestoreSight, { questions, step, memory }: RestorePreview): readonly string[] {
+  const risks = questions.filter(({ kind }) => kind !== 'give up').flatMap((one) => askedLines(sight, one).slice(0, 1));
   const ofStep =
     step.kind === 'wipe'
       ? [...wipeReasons(sight, step), ...lossWarnings(sight, memory, step.planes)]

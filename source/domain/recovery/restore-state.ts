@@ -151,11 +151,7 @@ const ends: readonly RestoreStep['kind'][] = [
 export const isRestoreEnd = (step: RestoreStep): step is RestoreEnd => ends.includes(step.kind);
 
 /** Records that the user continues. @param takesSaved - the answer to `choose` */
-export function withAnswer(
-  memory: RestoreMemory,
-  question: RestoreQuestion,
-  takesSaved = false,
-): RestoreMemory {
+export function withAnswer(memory: RestoreMemory, question: RestoreQuestion, takesSaved = false): RestoreMemory {
   switch (question.kind) {
     case 'give up':
       return { ...memory, lost: [...memory.lost, question.plane.address] };

@@ -85,8 +85,7 @@ function riskLines(sight: RestoreSight, { risk, planes }: Of<'accept'>): readonl
         'If they are permanently lost, wipe their disks before you ever start them again, or they may form a second cluster.',
       ];
     case 'corrupt':
-      if (corruptionOf(sight.nodes) === 'unnamed')
-        return [`etcd has the alarm CORRUPT. ${unnamedCorruption}`];
+      if (corruptionOf(sight.nodes) === 'unnamed') return [`etcd has the alarm CORRUPT. ${unnamedCorruption}`];
       return [
         `etcd has the alarm CORRUPT on every member that responds (${names}), so none has intact data for the others. Use a snapshot from before the damage.`,
       ];
@@ -220,9 +219,7 @@ export function whyRetry(sight: RestoreSight, plane: NodeRecord, askedAt: number
   if (!restore || restore.at < askedAt || restore.hasFailed) {
     return back.length === 0 ? null : `etcd has data again on ${nodeNames(back)}.`;
   }
-  const isEmpty = responding.some(
-    (node) => node.address === plane.address && etcdOn(sight, node) === 'empty',
-  );
+  const isEmpty = responding.some((node) => node.address === plane.address && etcdOn(sight, node) === 'empty');
   return isEmpty
     ? `etcd on ${nodeName(plane)} still has no data. A reboot interrupts the restore, so retry it on this control plane.`
     : null;

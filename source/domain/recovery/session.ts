@@ -89,9 +89,7 @@ export function inPhase(session: RecoverySession, phase: RecoveryPhase, now: num
 export function withNote(session: RecoverySession, note: RecoveryNote): RecoverySession {
   const phases = session.phases.map(
     (one): SessionPhase =>
-      note.kind === 'failed' && one.phase === 'save' && one.state === 'running'
-        ? { ...one, isIncomplete: true }
-        : one,
+      note.kind === 'failed' && one.phase === 'save' && one.state === 'running' ? { ...one, isIncomplete: true } : one,
   );
   return { ...session, phases, notes: [...session.notes, note] };
 }
@@ -117,9 +115,7 @@ export function endedSession(session: RecoverySession, result: RecoveryResult, n
 export const recoveryNouns = { backup: 'backup', restore: 'restore', replace: 'replacement' } as const;
 
 export const keyOfTask = (task: RecoveryTask): string =>
-  ({ backup: userKey('backup', 'b'), restore: userKey('restore', 'V'), replace: userKey('replace', 'P') })[
-    task
-  ];
+  ({ backup: userKey('backup', 'b'), restore: userKey('restore', 'V'), replace: userKey('replace', 'P') })[task];
 
 /** The command that does the same. */
 export function recoveryCommand(request: RecoveryRequest): string {
@@ -135,22 +131,11 @@ export function recoveryCommand(request: RecoveryRequest): string {
   }
   const { path, keep, recipients } = request;
   const keeping = keep === null ? [] : ['--keep', String(keep)];
-  return talosTuiLine(
-    'etcd',
-    'snapshot',
-    path,
-    ...keeping,
-    ...recipients.flatMap((key) => ['--age-recipient', key]),
-  );
+  return talosTuiLine('etcd', 'snapshot', path, ...keeping, ...recipients.flatMap((key) => ['--age-recipient', key]));
 }
 
 /** What is left if the session ends now, and how to continue; nothing if the cluster is as before. */
-export function unfinishedSentences({
-  request,
-  running,
-  isHalfDone,
-  result,
-}: RecoverySession): readonly string[] {
+export function unfinishedSentences({ request, running, isHalfDone, result }: RecoverySession): readonly string[] {
   if (!isHalfDone || (result !== null && result.kind !== 'stopped')) return [];
   return [
     ...(running === null ? [] : [`"${running.title}" was started, and its result is not checked.`]),

@@ -73,8 +73,7 @@ export function chooseBackup(
   const which = own.length === 1 ? 'the only snapshot' : `the newest of ${own.length} snapshots`;
   const sentences = [
     `${file} is ${which} of this cluster there${revision === 0 ? '' : `, with revision ${revision}`}.`,
-    !newest.isProven &&
-      'Its name has no CA fingerprint, so it may be from another cluster with the same name.',
+    !newest.isProven && 'Its name has no CA fingerprint, so it may be from another cluster with the same name.',
     revision > 0 &&
       highest.revision > revision &&
       `${highest.file} has a higher revision, ${highest.revision}: etcd was restored or created again after it, or a clock was wrong. If you want its data, name that file.`,
@@ -96,10 +95,7 @@ export function chooseBackup(
  */
 export function newerBackup(all: readonly Backup[], chosen: number | null, since: number): Backup | null {
   const saved = all.filter(({ at }) => at > since - day);
-  const best = saved.reduce<Backup | null>(
-    (one, next) => (next.revision > (one?.revision ?? 0) ? next : one),
-    null,
-  );
+  const best = saved.reduce<Backup | null>((one, next) => (next.revision > (one?.revision ?? 0) ? next : one), null);
   return best !== null && best.revision > (chosen ?? 0) ? best : null;
 }
 
@@ -108,9 +104,7 @@ export function newerBackup(all: readonly Backup[], chosen: number | null, since
  * last day of saving stay. So does one with a higher revision: that restore took longer, or etcd went back and lacks its data.
  */
 export function supersededSaves(all: readonly Backup[], now: number): readonly string[] {
-  const saves = all.filter(
-    (one) => one.before === 'wipe' && one.isProven && one.revision > 0 && !isInFuture(one, now),
-  );
+  const saves = all.filter((one) => one.before === 'wipe' && one.isProven && one.revision > 0 && !isInFuture(one, now));
   const since = Math.max(...saves.map(({ at }) => at)) - day;
   const highest = Math.max(...saves.filter(({ at }) => at > since).map(({ revision }) => revision));
   return saves.filter(({ at, revision }) => at <= since && revision <= highest).map(({ file }) => file);
@@ -137,10 +131,7 @@ export function hasWholeCopy(members: readonly MemberView[]): boolean {
  *
  * @param configured - addresses of the talosconfig: its role may be allowed to save a snapshot, but not to read who the members are
  */
-export function snapshotSources(
-  members: readonly MemberView[],
-  configured: readonly string[],
-): readonly string[] {
+export function snapshotSources(members: readonly MemberView[], configured: readonly string[]): readonly string[] {
   const rank = ({ standing, silentSince, lag }: MemberView): number => {
     if (standing === 'healthy') return 0;
     if (silentSince !== null) return 3;

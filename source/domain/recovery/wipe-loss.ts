@@ -18,13 +18,9 @@ const leastBytes = 1_000_000;
  * @param usage - of /var. The user's volumes are mounted there, too; those with a partition of their own are not wiped.
  */
 export function lostWithEphemeral({ folders }: Usage, volumes: readonly VolumeStatus[]): readonly string[] {
-  const apart = volumes
-    .filter(({ type }) => type !== 'directory')
-    .map(({ name }) => name.replace(/^[a-z]-/, 'mnt/'));
+  const apart = volumes.filter(({ type }) => type !== 'directory').map(({ name }) => name.replace(/^[a-z]-/, 'mnt/'));
   return folders
-    .filter(
-      ({ name }) => /^((lib|mnt)\/)?[^/]+$/.test(name) && !ownFolders.test(name) && !apart.includes(name),
-    )
+    .filter(({ name }) => /^((lib|mnt)\/)?[^/]+$/.test(name) && !ownFolders.test(name) && !apart.includes(name))
     .filter(({ bytes }) => bytes >= leastBytes)
     .toSorted((one, other) => other.bytes - one.bytes)
     .map(({ name, bytes }) => `/var/${name} (${bytesText(bytes)})`);
@@ -49,9 +45,7 @@ function bootWarnings(sight: RestoreSight, planes: readonly NodeRecord[]): reado
     .flatMap((node) =>
       bootFindings(detailsOf(sight, node).configuration, { name: nodeName(node), address: node.address }),
     )
-    .map(
-      ({ reason, remedy }) => `The wipe includes a reboot: ${reason}${remedy === null ? '' : `; ${remedy}`}`,
-    );
+    .map(({ reason, remedy }) => `The wipe includes a reboot: ${reason}${remedy === null ? '' : `; ${remedy}`}`);
 }
 
 /** What is lost or changed when these control planes are wiped, one sentence each. */
@@ -70,8 +64,7 @@ export function lossWarnings(
   if (shared.length === 0) return [...ofApart, ...ofBoot];
   const found = shared.flatMap((node) => {
     const others = measured.get(node.address);
-    if (!others)
-      return [`What else ${nodeName(node)} loses is unknown, because its disk usage could not be read.`];
+    if (!others) return [`What else ${nodeName(node)} loses is unknown, because its disk usage could not be read.`];
     return others.length === 0 ? [] : [`${nodeName(node)} also loses ${others.join(', ')}.`];
   });
   return [

@@ -45,8 +45,7 @@ function patchesAfter(version: string, latest: string | null): readonly string[]
   return all.filter((one) => compareVersions(one, version) > 0);
 }
 
-const minorsUpTo = (minor: string, newest: string | null): number =>
-  minorDistance(minor, minorOf(newest ?? '') ?? '');
+const minorsUpTo = (minor: string, newest: string | null): number => minorDistance(minor, minorOf(newest ?? '') ?? '');
 
 /**
  * null if it is not a version. Community support of a Talos minor ends when the next one is released.

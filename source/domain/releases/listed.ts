@@ -62,10 +62,7 @@ export function withListed(table: ReleaseTable, listed: ListedReleases | null): 
 }
 
 /** The same for Kubernetes. The end of life of a new minor is unknown. */
-export function withListedKubernetes(
-  known: KubernetesReleases,
-  listed: ListedReleases | null,
-): KubernetesReleases {
+export function withListedKubernetes(known: KubernetesReleases, listed: ListedReleases | null): KubernetesReleases {
   if (listed === null || listed.date < known.date) return known;
   const byMinor = new Map(known.releases.map((release) => [release.minor, release]));
   for (const newer of plausible(known.releases, listed.latest)) {
@@ -87,10 +84,7 @@ const mostMinors = 15;
  * @param newest - the newest stable version
  * @returns null if that version is not plausible
  */
-export function minorsToAsk(
-  { date, releases }: KubernetesReleases,
-  newest: string,
-): readonly string[] | null {
+export function minorsToAsk({ date, releases }: KubernetesReleases, newest: string): readonly string[] | null {
   const first = releases.find(({ endOfLife }) => endOfLife === null || endOfLife >= date) ?? releases.at(-1);
   const count = minorDistance(first?.minor ?? '', minorOf(newest) ?? '') + 1;
   if (!first || !(count > 0 && count <= mostMinors)) return null;

@@ -32,13 +32,7 @@ export function releaseNoticeOf(behind: Behind, muted: readonly string[]): Relea
 export const isDue = ({ notices }: ReleaseNotice): boolean => notices.length > 0;
 
 /** What may follow the version in one line, the longest first, e.g. "withdrawn ↑ v1.13.14" down to "↑". */
-export function releaseMarks({
-  notices,
-  version,
-  patches,
-  latest,
-  newest,
-}: ReleaseNotice): readonly string[] {
+export function releaseMarks({ notices, version, patches, latest, newest }: ReleaseNotice): readonly string[] {
   const [fact] = notices;
   if (fact === undefined) return [];
   // No patch makes an unsupported minor supported again.

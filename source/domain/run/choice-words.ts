@@ -45,8 +45,7 @@ export function endTalosctlWords(state: RunState, told: ToldProgress | null = nu
   const { step } = state;
   if (!turn || !step) return 'No talosctl is running.';
   const { name } = turn.node;
-  if (turn.own.condition === kinds[turn.task.kind].wanted)
-    return `${name} is already done; only talosctl hangs.`;
+  if (turn.own.condition === kinds[turn.task.kind].wanted) return `${name} is already done; only talosctl hangs.`;
   if (isInOwnDrain(state)) return `It has not started yet, so this stops the drain and uncordons ${name}.`;
   if (told === null) {
     return `Its progress is unknown: ${name} may stay cordoned, be installed but not rebooted, or still be in progress.`;
@@ -105,13 +104,11 @@ export function drainWords(
         ...(budget === undefined ? [] : [`disruption budget ${budget} allows no eviction`]),
         ...(reason === null ? [] : [reason]),
       ];
-      const wait =
-        reason === null ? `has been waiting for ${coarseDuration(now - since)}` : 'was not evicted';
+      const wait = reason === null ? `has been waiting for ${coarseDuration(now - since)}` : 'was not evicted';
       return `${pod} ${wait}${why.length > 0 ? `: ${why.join('; ')}` : ''}`;
     });
   const stuck = blocked.find(
-    ({ pod, isForGood }) =>
-      isForGood && evictions.some(({ namespace, name }) => `${namespace}/${name}` === pod),
+    ({ pod, isForGood }) => isForGood && evictions.some(({ namespace, name }) => `${namespace}/${name}` === pod),
   );
   const [wait = '', ...others] = options;
   const first = stuck ? `Waiting does not help: ${evictionRemedy(stuck)}.` : wait;
@@ -191,8 +188,7 @@ const says: Readonly<Record<Choice, Say>> = {
     `Lets Kubernetes schedule pods on ${node.name} again, then checks it. Nothing else on it changes.`,
   rollback: repair('rollback'),
   'end talosctl': (_turn, state, told) => `Stops the running talosctl. ${endTalosctlWords(state, told)}`,
-  keep: ({ node }) =>
-    `Checks ${node.name} and asks for confirmation; then makes its new configuration permanent.`,
+  keep: ({ node }) => `Checks ${node.name} and asks for confirmation; then makes its new configuration permanent.`,
   revert: ({ node }) =>
     `Stops asking, and watches ${node.name} until its previous configuration is back. Nothing is started.`,
   override: ({ node }, { storage, phase }) =>

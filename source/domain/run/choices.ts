@@ -69,11 +69,7 @@ const settled: readonly Condition[] = [
   'on trial, without an end',
 ];
 
-const conditionsToReboot: readonly Condition[] = [
-  'installed, not rebooted',
-  'staged',
-  'on trial, without an end',
-];
+const conditionsToReboot: readonly Condition[] = ['installed, not rebooted', 'staged', 'on trial, without an end'];
 
 const conditionsToRollBack: readonly Condition[] = ['not well', 'not as planned', 'rolled back'];
 
@@ -105,10 +101,7 @@ const isCordonOurs = ({ condition, before, seen }: NodeState): boolean =>
   condition === 'left cordoned' || isLeftCordoned(before, seen);
 
 /** The exact confirmation text: "y" only if the node is certainly a worker. */
-export function wordOf(
-  { confirmation, role, name }: RunNode,
-  { clusterName }: Pick<RunPlan, 'clusterName'>,
-): string {
+export function wordOf({ confirmation, role, name }: RunNode, { clusterName }: Pick<RunPlan, 'clusterName'>): string {
   if (confirmation === 'cluster') return clusterName;
   return confirmation === 'y' && role === 'worker' ? 'y' : name;
 }
@@ -145,8 +138,7 @@ function originalOf(state: RunState, turn: Turn, { before }: Asked): Partial<Bef
 /** Why we cannot ask for confirmation although no check blocks; null if we can. */
 function reasonAgainst({ action }: RunState, node: RunNode, found: Asked): string | null {
   const { name, address, toVersion } = node;
-  if (found.command.node !== address && !found.isAimed)
-    return `the command for ${name} targets ${found.command.node}`;
+  if (found.command.node !== address && !found.isAimed) return `the command for ${name} targets ${found.command.node}`;
   const isThere = action !== 'rollback' && isDone(node, found.before);
   return isThere ? `${name} already runs ${toVersion}` : null;
 }
@@ -174,8 +166,7 @@ export function rowAfter({ plan, at }: RunState): readonly string[] {
   return (end === -1 ? after : after.slice(0, end)).map(({ name }) => name);
 }
 
-const isInRow = ({ plan, nodes, at }: RunState): boolean =>
-  isCovered(plan, at) && nodes[at - 1]?.state === 'done';
+const isInRow = ({ plan, nodes, at }: RunState): boolean => isCovered(plan, at) && nodes[at - 1]?.state === 'done';
 
 /**
  * The answer to a question that an earlier confirmation covers, unless its check has new warnings; null for any other. In an

@@ -77,9 +77,7 @@ const says: Readonly<Record<Condition, Say>> = {
     'What runs on it is unknown. It may still be booting; if not, check its console.',
   ],
   'rolled back': rolledBack,
-  'not as planned': (_node, _course, noun) => [
-    `Not as planned: the ${noun} did not have the planned result.`,
-  ],
+  'not as planned': (_node, _course, noun) => [`Not as planned: the ${noun} did not have the planned result.`],
   'not well': () => ['Degraded: it responds, but something on it is wrong.'],
   upgraded: ({ toVersion }) => [`Upgraded to ${toVersion}, and verified.`],
   rebooted: () => ['Rebooted, and verified.'],
@@ -114,8 +112,7 @@ export function conditionWords(
 ): ConditionWords {
   const say: Say = kinds[task].says?.[condition] ?? says[condition];
   const [heading, ...sentences] = say(node, { action, installed, seen }, actions[task].noun);
-  const isFalse =
-    isPostCheckPassed && task === 'upgrade' && action === 'upgrade' && talksAgainst.includes(condition);
+  const isFalse = isPostCheckPassed && task === 'upgrade' && action === 'upgrade' && talksAgainst.includes(condition);
   const told = isFalse ? ['talosctl reported success, which is wrong.'] : [];
   return { heading, explanation: [...sentences, ...told].join(' ') };
 }
@@ -125,11 +122,7 @@ export function conditionWords(
  *
  * @param isPostCheckPassed - true if talosctl reported success
  */
-export function conditionOf(
-  { plan, nodes, step }: RunState,
-  at: number,
-  isPostCheckPassed = false,
-): ConditionWords {
+export function conditionOf({ plan, nodes, step }: RunState, at: number, isPostCheckPassed = false): ConditionWords {
   const [node, own, { kind: task }] = [plan.nodes[at], nodes[at], taskAt(plan, at)];
   if (!node || !own) return { heading: '', explanation: '' };
   const { action = task, installed = 'not known' } = step ?? {};

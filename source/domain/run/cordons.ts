@@ -1,11 +1,5 @@
 import { type Loaded, lastValue } from '../loaded.ts';
-import {
-  bootMarkerOf,
-  type KubernetesNode,
-  type NodeRecord,
-  nodeName,
-  triesUntilUnhealthy,
-} from '../node.ts';
+import { bootMarkerOf, type KubernetesNode, type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
 import { memberOn, talosVersionOf } from '../node-facts.ts';
 import { defaultVersionOf } from '../preflight/next-boot.ts';
 import type { PlanInput } from '../preflight/plan.ts';
@@ -52,13 +46,8 @@ export function cordonOf({ survey }: PlanInput, node: NodeRecord): boolean | nul
 export function withoutOwnCordons(input: PlanInput): PlanInput {
   const { ownCordons } = input.survey;
   if (ownCordons.length === 0) return input;
-  const left = input.nodes.filter(
-    (node) => ownCordons.includes(node.address) && cordonOf(input, node) === true,
-  );
-  const kubernetes = left.reduce(
-    (report, node) => uncordonedReport(report, node),
-    input.survey.cluster.kubernetes,
-  );
+  const left = input.nodes.filter((node) => ownCordons.includes(node.address) && cordonOf(input, node) === true);
+  const kubernetes = left.reduce((report, node) => uncordonedReport(report, node), input.survey.cluster.kubernetes);
   return {
     ...input,
     nodes: input.nodes.map((node) => (left.includes(node) ? withoutCordon(node) : node)),
@@ -87,7 +76,5 @@ export function withoutCordon(record: NodeRecord): NodeRecord {
 }
 
 export function mapped<T>(loaded: Loaded<T>, change: (value: T) => T): Loaded<T> {
-  return loaded.status === 'ok' || loaded.status === 'stale'
-    ? { ...loaded, value: change(loaded.value) }
-    : loaded;
+  return loaded.status === 'ok' || loaded.status === 'stale' ? { ...loaded, value: change(loaded.value) } : loaded;
 }

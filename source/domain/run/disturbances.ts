@@ -67,11 +67,7 @@ function conditionOf({ healthy, problem }: MemberCondition): VoterLook['conditio
  *
  * @param atAddress - the node in progress; null if there is none
  */
-export function disturbancesOf(
-  baseline: ClusterLook,
-  now: ClusterLook,
-  atAddress: string | null,
-): readonly string[] {
+export function disturbancesOf(baseline: ClusterLook, now: ClusterLook, atAddress: string | null): readonly string[] {
   const nodes = Object.entries(now.nodes).flatMap(([address, node]) => {
     const before = baseline.nodes[address];
     const reason = before && address !== atAddress ? disturbanceOf(before, node) : null;

@@ -18,8 +18,7 @@ export function isDrainedByTalos({ action, command }: Command): boolean {
 }
 
 /** Talos removes only a cordon that it has set. Ours would still be there when somebody starts the machine again. */
-export const leavesCordonToTalos = ({ action }: Command): boolean =>
-  action === 'shutdown' || action === 'reset';
+export const leavesCordonToTalos = ({ action }: Command): boolean => action === 'shutdown' || action === 'reset';
 
 function isWorthDraining({ plan, at }: RunState, step: Command, { nodes }: KubernetesReport): boolean {
   const task = taskAt(plan, at);
@@ -33,9 +32,7 @@ function isWorthDraining({ plan, at }: RunState, step: Command, { nodes }: Kuber
 function budgetWaits(step: Command, report: KubernetesReport, node: string | null): readonly string[] {
   const own = report.nodes.find(({ name }) => name === node);
   const isGuarded = own?.ready === true && (report.evictable[own.name] ?? 0) > 0 && isDrainedByTalos(step);
-  return isGuarded
-    ? ['Before talosctl starts, talos-tui drains the node, and asks if a pod cannot leave.']
-    : [];
+  return isGuarded ? ['Before talosctl starts, talos-tui drains the node, and asks if a pod cannot leave.'] : [];
 }
 
 /** What the user accepts by going on after a failed drain. */

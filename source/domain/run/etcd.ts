@@ -31,8 +31,7 @@ export function stoppable(told: ToldProgress | null, isEmpty = false): Stoppable
 }
 
 /** How a task takes its node down. For etcd, an upgrade is the same as a reboot. */
-const powerOf = (task: RunTask): PowerTask =>
-  isPower(task) ? task : { kind: 'reboot', mode: 'default', drain: true };
+const powerOf = (task: RunTask): PowerTask => (isPower(task) ? task : { kind: 'reboot', mode: 'default', drain: true });
 
 /** The blockers that the user has overridden for this step. */
 const overridesOf = (task: RunTask): readonly PowerOverride[] => (isPower(task) ? task.overrides : []);
@@ -51,9 +50,7 @@ export function goneOf({ plan, nodes, at }: RunState, etcd: EtcdSummary): readon
     const isDown = losesMember(powerOf(taskAt(plan, index))) && address !== plan.nodes[at]?.address;
     if (!own || !isDown || !hadItsTurn || own.starts === 0 || own.condition === 'untouched') return [];
     const memberId = own.before?.memberId ?? null;
-    const isBack = etcd.members?.some(
-      (one) => one.healthy && (one.id === memberId || one.address === address),
-    );
+    const isBack = etcd.members?.some((one) => one.healthy && (one.id === memberId || one.address === address));
     return isBack ? [] : [{ address, memberId }];
   });
   return gone.filter((one, index) => gone.findIndex(({ address }) => address === one.address) === index);

@@ -78,9 +78,7 @@ export function newProblems(run: RunState, input: PlanInput): readonly string[] 
     ({ key, address }) => !known.has(key) && !explained.has(address),
   );
   // A node that is down takes its etcd member and its API server with it, so its first problem says it all.
-  return [...Map.groupBy(found, ({ address, key }) => address ?? key).values()].flatMap(
-    ([first]) => first?.text ?? [],
-  );
+  return [...Map.groupBy(found, ({ address, key }) => address ?? key).values()].flatMap(([first]) => first?.text ?? []);
 }
 
 /** How long problems may last before the run ends with them, in ms. */

@@ -48,9 +48,7 @@ export function hasRebooted(before: Before, now: Observation): boolean | null {
 
 /** The version that the next boot starts, if that is known to be another one than the node runs. */
 export function otherDefault(seen: Observation | null): string | null {
-  return seen?.defaultVersion !== undefined && seen.defaultVersion !== seen.version
-    ? seen.defaultVersion
-    : null;
+  return seen?.defaultVersion !== undefined && seen.defaultVersion !== seen.version ? seen.defaultVersion : null;
 }
 
 /** Whether talosctl has ended, and says that it succeeded. */
@@ -78,9 +76,7 @@ export function ailmentsOf(
   const servicesDown = now.servicesDown?.filter((name) => !broken.some(({ id }) => id === name));
   return [
     ...stageReasons(now),
-    ...(now.ready === true || isExcused
-      ? []
-      : [now.ready === false ? 'not ready' : 'unknown whether it is ready']),
+    ...(now.ready === true || isExcused ? [] : [now.ready === false ? 'not ready' : 'unknown whether it is ready']),
     ...(servicesDown?.map((name) => `service ${name} is not healthy`) ?? ['its services are unknown']),
     ...memberReasons(expected, now),
     ...kubernetesReasons(before, now),
@@ -92,19 +88,13 @@ export function stageReasons({ stage }: Observation): readonly string[] {
   return [stage === null ? 'its stage is unknown' : `stage ${stage}`];
 }
 
-function memberReasons(
-  { isMember }: { readonly isMember: boolean },
-  { member }: Observation,
-): readonly string[] {
+function memberReasons({ isMember }: { readonly isMember: boolean }, { member }: Observation): readonly string[] {
   if (!isMember || member === 'healthy') return [];
   if (member === 'behind') return ['its etcd member lags behind the others or is not healthy'];
   return [member === 'not known' ? 'its etcd member cannot be read' : 'its etcd member is gone'];
 }
 
-function kubernetesReasons(
-  before: Pick<Before, 'cordoned'>,
-  { kubernetesReady }: Observation,
-): readonly string[] {
+function kubernetesReasons(before: Pick<Before, 'cordoned'>, { kubernetesReady }: Observation): readonly string[] {
   if (kubernetesReady === true) return [];
   if (kubernetesReady === false) return ['not ready in Kubernetes'];
   return before.cordoned === null ? [] : ['unknown whether it is ready in Kubernetes'];
@@ -114,9 +104,7 @@ export function cordonReasons(before: Before, { cordoned }: Observation): readon
   if (cordoned === before.cordoned) return [];
   if (cordoned === null) return ['unknown whether it is cordoned'];
   if (!cordoned) return before.cordoned === true ? ['its earlier cordon is gone'] : [];
-  return [
-    before.cordoned === false ? 'cordoned, but was not before' : 'cordoned; unknown whether it was before',
-  ];
+  return [before.cordoned === false ? 'cordoned, but was not before' : 'cordoned; unknown whether it was before'];
 }
 
 /** Only the way through the endpoint may fail, so it is named. */

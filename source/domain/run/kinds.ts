@@ -83,9 +83,7 @@ export function taskInWords(task: Task): string {
 }
 
 /** What a run is counted in: in steps if a node has several, or if they differ. */
-export const unitOf = (
-  nodes: readonly { readonly address: string; readonly task?: unknown }[],
-): 'node' | 'step' => {
+export const unitOf = (nodes: readonly { readonly address: string; readonly task?: unknown }[]): 'node' | 'step' => {
   const isEachOnce = new Set(nodes.map(({ address }) => address)).size === nodes.length;
   return isEachOnce && nodes.every(({ task }) => task === nodes[0]?.task) ? 'node' : 'step';
 };

@@ -20,16 +20,7 @@ import {
   withOwn,
   withStorage,
 } from './turn.ts';
-import type {
-  Advance,
-  Choice,
-  EventOf,
-  NodeState,
-  RunEvent,
-  RunPlan,
-  RunState,
-  StorageWait,
-} from './types.ts';
+import type { Advance, Choice, EventOf, NodeState, RunEvent, RunPlan, RunState, StorageWait } from './types.ts';
 
 /** Applies a choice of the user. Choices that are not offered are ignored. */
 function choose(state: RunState, { address, choice }: EventOf<'chosen'>): Advance {
@@ -73,10 +64,7 @@ function withStep(state: RunState, choice: Extract<Choice, 'watch' | 'uncordon' 
   if (choice === 'end talosctl') return { state, effects: [{ type: 'end step', ...about }] };
   return {
     state: { ...withOwn(state, { state: 'working', seen: null }), phase: 'working', reasons: [] },
-    effects: [
-      ...(choice === 'uncordon' ? [{ type: 'uncordon' as const, ...about }] : []),
-      { type: 'watch', ...about },
-    ],
+    effects: [...(choice === 'uncordon' ? [{ type: 'uncordon' as const, ...about }] : []), { type: 'watch', ...about }],
   };
 }
 

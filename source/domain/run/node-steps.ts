@@ -59,8 +59,7 @@ function ownWatchOf(watched: Watched): OwnWatch {
   const { before, seen: now } = turn.own;
   const toldBoot = told?.steps.some(({ name, state }) => name === 'boot' && state === 'done') ?? false;
   const isBooted =
-    (seen?.bootedAt ?? null) !== null ||
-    (before !== null && now !== null && hasRebooted(before, now) === true);
+    (seen?.bootedAt ?? null) !== null || (before !== null && now !== null && hasRebooted(before, now) === true);
   const isAway = (seen?.downAt ?? null) !== null && now?.answers !== true;
   const isRunning = isBooted && ((seen?.runningAt ?? null) !== null || now?.stage === 'running');
   const isBack = isBooted || toldBoot;
@@ -131,8 +130,7 @@ function verifyRow(row: StepRow, { turn, step, seen, told }: Watched, watch: Own
     condition === kinds[turn.task.kind].wanted || (step.action === 'rollback' && condition === 'rolled back');
   if (isAsWanted) return { ...row, ...times, state: 'done' };
   const words = reasons.length > 0 ? reasons.join('; ') : null;
-  const isPastServices =
-    told?.steps.some(({ name, state: how }) => name === 'services' && how === 'done') ?? false;
+  const isPastServices = told?.steps.some(({ name, state: how }) => name === 'services' && how === 'done') ?? false;
   // For a machine that stays down, other members still report whether its etcd member left.
   const isAwayForGood = condition === 'not well' && turn.own.seen?.answers === false;
   if (!watch.isBooted && !isPastServices && !isAwayForGood) return row;

@@ -14,8 +14,7 @@ export function withoutOverrides(plan: RunPlan, ended: readonly RunOverride[]): 
   if (ended.length === 0) return plan;
   const kept = <T extends RunOverride>(all: readonly T[]): readonly T[] =>
     all.filter((one) => !ended.some((other) => isSame(one, other)));
-  const reduced = (task: RunTask): RunTask =>
-    isPower(task) ? { ...task, overrides: kept(task.overrides) } : task;
+  const reduced = (task: RunTask): RunTask => (isPower(task) ? { ...task, overrides: kept(task.overrides) } : task);
   return {
     ...plan,
     task: reduced(plan.task),
@@ -35,9 +34,7 @@ export function withReducedObstacles(state: RunState, reduced: readonly ReducedO
   const { plan, storage } = state;
   return {
     ...state,
-    plan: plan.storage
-      ? { ...plan, storage: { ...plan.storage, accepted: kept(plan.storage.accepted) } }
-      : plan,
+    plan: plan.storage ? { ...plan, storage: { ...plan.storage, accepted: kept(plan.storage.accepted) } } : plan,
     storage: storage && { ...storage, overridden: kept(storage.overridden) },
   };
 }

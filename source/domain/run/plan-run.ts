@@ -114,9 +114,7 @@ export function kubernetesSteps<Node extends { readonly address: string }>(
   const steps = (isBack ? kubernetesParts.toReversed() : kubernetesParts).flatMap((part) =>
     nodes.filter((node) => partsIn(differencesOn(node)).includes(part)).map((node) => ({ node, part })),
   );
-  const repairs = steps.filter(
-    ({ node, part }) => part === 'kube-apiserver' && survey.repairs?.includes(node.address),
-  );
+  const repairs = steps.filter(({ node, part }) => part === 'kube-apiserver' && survey.repairs?.includes(node.address));
   return [...repairs, ...steps.filter((step) => !repairs.includes(step))];
 }
 

@@ -152,10 +152,7 @@ export function installedOf(told: ToldProgress, action: Action, end: StepEnd): I
 
 /** True if talosctl disappeared while it drained the node: it has not asked for the reboot, and nobody else does. */
 export function isLostInDrain({ generation, steps }: ToldProgress, end: StepEnd): boolean {
-  const [drain, reboot] = [
-    steps.find(({ name }) => name === 'drain'),
-    steps.find(({ name }) => name === 'reboot'),
-  ];
+  const [drain, reboot] = [steps.find(({ name }) => name === 'drain'), steps.find(({ name }) => name === 'reboot')];
   const isBegun = drain !== undefined && drain.startedAt !== null && drain.state !== 'done';
   return end.kind === 'unknown' && generation === 'client-driven' && isBegun && reboot?.state === 'waiting';
 }

@@ -28,8 +28,7 @@ import type { Action, Asked, PowerStepTask, RunNode, RunState, RunTask } from '.
 export const isWarning = ({ status, isOverridden }: Finding): boolean => status === 'warning' || isOverridden;
 
 /** With its remedy. */
-export const sentence = ({ reason, remedy }: Finding): string =>
-  remedy === null ? reason : `${reason}; ${remedy}`;
+export const sentence = ({ reason, remedy }: Finding): string => (remedy === null ? reason : `${reason}; ${remedy}`);
 
 /** Which configuration a reboot brings, where one was applied. */
 function configurationAfter({ nodes, at }: RunState, task: RunTask, action: Action): readonly string[] {
@@ -112,9 +111,7 @@ export function recheckPower(
             meanwhile: planned.meanwhile,
             warnings: [
               ...findings.filter(isWarning).map(({ reason }) => reason),
-              ...(reading.some(isUnknown)
-                ? ['its pods are unknown, because Kubernetes has not responded yet']
-                : []),
+              ...(reading.some(isUnknown) ? ['its pods are unknown, because Kubernetes has not responded yet'] : []),
               ...(isCordonKnown ? [] : [`unknown whether ${node.name} is cordoned`]),
             ],
           }

@@ -168,8 +168,7 @@ function recheckUpgrade(question: RecheckQuestion): Rechecked {
       ...reading.map(({ summary }) => `still ${summary}`),
     ],
     // Two checks may report the same silent node.
-    found:
-      before && command ? { before, command, does: [], meanwhile, warnings: [...new Set(warnings)] } : null,
+    found: before && command ? { before, command, does: [], meanwhile, warnings: [...new Set(warnings)] } : null,
     checks,
   };
 }
@@ -216,9 +215,7 @@ function againstPlan({ node, own }: RecheckQuestion, planned: NodePlan): readonl
   const isOtherWay = to !== null && to !== toVersion;
   const isOtherImage = !isOtherWay && image?.image && image.image !== node.image;
   return [
-    ...(isChanged
-      ? [`${name} runs ${from}, not ${fromVersion} as at the start of the run; ${planAnew}`]
-      : []),
+    ...(isChanged ? [`${name} runs ${from}, not ${fromVersion} as at the start of the run; ${planAnew}`] : []),
     ...(isOtherWay ? [`the path to ${toVersion} now goes through ${to}; ${planAnew}`] : []),
     ...(isOtherImage ? [`${name} would now get a different image, ${image.image}; ${planAnew}`] : []),
   ];

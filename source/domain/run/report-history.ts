@@ -112,16 +112,13 @@ function withPassage(commands: readonly CommandRecord[], passage: Passage): read
   return commands.map((one) => (one.ticket === ticket ? { ...one, ...change } : one));
 }
 
-const isOver = (state: string | undefined): boolean =>
-  state === 'done' || state === 'failed' || state === 'skipped';
+const isOver = (state: string | undefined): boolean => state === 'done' || state === 'failed' || state === 'skipped';
 
 function turnRecord(passages: readonly Passage[], index: number): TurnRecord {
   const startsOf = ({ nodes }: RunState) => nodes[index]?.confirmations ?? 0;
   const stateOf = ({ nodes }: RunState) => nodes[index]?.state;
   const first = passages.find(({ before, after }) => startsOf(before) === 0 && startsOf(after) > 0);
-  const last = passages.findLast(
-    ({ before, after }) => stateOf(before) !== stateOf(after) && isOver(stateOf(after)),
-  );
+  const last = passages.findLast(({ before, after }) => stateOf(before) !== stateOf(after) && isOver(stateOf(after)));
   return { startedAt: first?.at ?? null, endedAt: last?.at ?? null };
 }
 

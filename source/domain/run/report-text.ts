@@ -72,8 +72,7 @@ function head(report: RunReport): readonly string[] {
   const unit = unitOf(nodes);
   const hasSkipped = outcome === 'complete' && done < nodes.length;
   const ending = hasSkipped ? `ended, ${nodes.length - done} skipped` : titles[outcome];
-  const taken =
-    snapshot && `${code(snapshot.path)}, ${snapshot.bytes} bytes, SHA-256 ${code(snapshot.sha256)}`;
+  const taken = snapshot && `${code(snapshot.path)}, ${snapshot.bytes} bytes, SHA-256 ${code(snapshot.sha256)}`;
   return [
     `# ${text(title)}, ${ending}`,
     '',

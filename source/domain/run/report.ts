@@ -204,9 +204,7 @@ const seconds = (from: number, to: number): number => Math.max(0, Math.round((to
 function endOf({ end, neverStarted }: CommandRecord): Pick<ReportCommand, 'end' | 'exitCode'> {
   if (neverStarted !== null) return { end: 'never started', exitCode: null };
   if (end === null) return { end: 'not ended', exitCode: null };
-  return end.kind === 'code'
-    ? { end: 'exit code', exitCode: end.code }
-    : { end: 'not known', exitCode: null };
+  return end.kind === 'code' ? { end: 'exit code', exitCode: end.code } : { end: 'not known', exitCode: null };
 }
 
 function reportCommand(record: CommandRecord): ReportCommand {
@@ -294,8 +292,7 @@ function afterwardsOf(state: RunState): readonly string[] {
     const own = nodes[index];
     return own && own.starts > 0 && own.condition !== 'untouched' ? [address] : [];
   });
-  const isLeft = (address: string | null) =>
-    address === null ? touched.length > 0 : touched.includes(address);
+  const isLeft = (address: string | null) => (address === null ? touched.length > 0 : touched.includes(address));
   return plan.afterwards.flatMap(({ address, words }) => (isLeft(address) ? [words] : []));
 }
 
@@ -307,9 +304,7 @@ export function reportOf(input: ReportInput): RunReport {
   return {
     version: 1,
     outcome:
-      state.outcome === 'complete' && problems.length > 0
-        ? 'ended with problems'
-        : (state.outcome ?? 'not ended'),
+      state.outcome === 'complete' && problems.length > 0 ? 'ended with problems' : (state.outcome ?? 'not ended'),
     cluster: { id: plan.clusterId, name: plan.clusterName },
     task: plan.task.kind,
     title: taskTitle(plan),
@@ -327,9 +322,7 @@ export function reportOf(input: ReportInput): RunReport {
       const ofStep = commands.filter(({ at }) => at === index);
       const task = taskAt(plan, index);
       const part = upgradeIn(task)?.part;
-      return own
-        ? [{ ...reportNode(node, own, task.kind, turns[index], ofStep), ...(part && { part }) }]
-        : [];
+      return own ? [{ ...reportNode(node, own, task.kind, turns[index], ofStep), ...(part && { part }) }] : [];
     }),
     overrides: [...plan.overridden, ...overrides],
     incidents: incidents.map(({ at, words }) => ({ at: iso(at), words })),

@@ -29,8 +29,7 @@ export function advanceStep(state: RunState, event: StepEvent): Advance {
   const { step, phase } = state;
   const turn = turnOf(state);
   const counts = phase === 'working' || phase === 'failed';
-  if (!counts || !turn || step?.ticket !== event.ticket || turn.node.address !== event.address)
-    return stay(state);
+  if (!counts || !turn || step?.ticket !== event.ticket || turn.node.address !== event.address) return stay(state);
   const current = { ...turn, step };
   switch (event.type) {
     case 'started':
@@ -64,9 +63,7 @@ function notStarted(
   const before = isDrainedFor(upgradeIn(task)) ? own.before : prior.before;
   const restored = withOwn({ ...state, step: last }, { ...prior, confirmations, before });
   // What an earlier step has left, e.g. a trial, may change meanwhile.
-  const effects: readonly RunEffect[] = last
-    ? [{ type: 'watch', address: node.address, ticket: last.ticket }]
-    : [];
+  const effects: readonly RunEffect[] = last ? [{ type: 'watch', address: node.address, ticket: last.ticket }] : [];
   const failedDrain = isDrainFailed && { failedDrain: { reason, isOverridden: false } };
   return { state: fail({ ...restored, ...failedDrain }, [reason]), effects };
 }
@@ -169,12 +166,7 @@ const isWanted = ({ task, own }: Current): boolean => own.condition === kinds[ta
 
 const done = ({ end }: Step): Partial<NodeState> => ({ state: 'done', isTalosctlLeft: end === null });
 
-const notTaken: readonly Condition[] = [
-  'untouched',
-  'installed, not rebooted',
-  'perhaps installed',
-  'staged',
-];
+const notTaken: readonly Condition[] = ['untouched', 'installed, not rebooted', 'perhaps installed', 'staged'];
 
 /** The node runs as before, well or not: what a talosctl that is gone has asked for takes effect soon, or never. */
 function isNotTaken({ task, own, step }: Current, { condition }: StepVerdict, now: Observation): boolean {

@@ -90,8 +90,7 @@ export function obstaclesFor(run: RunState, answer: StorageAnswer): readonly Obs
   const isRepair = run.storage?.isRepair === true;
   if ('problem' in answer && isRepair) return [];
   return obstaclesWithin(run, answer, {
-    hazards: ({ node, when }) =>
-      'node' in answer && node === answer.node && (when === 'down' || willDrain(run)),
+    hazards: ({ node, when }) => 'node' in answer && node === answer.node && (when === 'down' || willDrain(run)),
     damages: !isRepair && !isDegradedOnPurpose(run),
     absentNodes: !isRepair && !staysAway(taskAt(run.plan, run.at)),
   });
@@ -128,8 +127,7 @@ export function lastCopyObstacles(run: RunState, answer: StorageAnswer): readonl
   return [...unaccepted(run, hazards.map(hazardObstacle)), ...wiped];
 }
 
-const damagesIn = (answer: StorageAnswer): readonly Damage[] =>
-  statesIn(answer).flatMap(({ damages }) => damages);
+const damagesIn = (answer: StorageAnswer): readonly Damage[] => statesIn(answer).flatMap(({ damages }) => damages);
 
 const nothing: ObstacleScope = { hazards: () => false, damages: false, absentNodes: false };
 
@@ -197,8 +195,7 @@ export function awaitedFor(
   before: StatusMarks,
 ): { readonly awaited: readonly Obstacle[]; readonly marks: StatusMarks } {
   const awaited = obstaclesFor(run, answer);
-  if ('problem' in answer || !run.storage?.wasNodeDown || run.storage.isRepair)
-    return { awaited, marks: before };
+  if ('problem' in answer || !run.storage?.wasNodeDown || run.storage.isRepair) return { awaited, marks: before };
   const { obstacles, marks } = outdatedStatuses(answer.readings, before);
   return {
     awaited: [...awaited, ...unaccepted(run, obstacles)],
@@ -222,8 +219,7 @@ function asWarnings(state: StorageState, run: RunState): StorageState {
     ...state,
     damages: damages
       .filter(
-        (one) =>
-          one.gravity === 'notice' || isDegradedOnPurpose(run) || isKnownObstacle(known, damageObstacle(one)),
+        (one) => one.gravity === 'notice' || isDegradedOnPurpose(run) || isKnownObstacle(known, damageObstacle(one)),
       )
       .map((one) => ({ ...one, gravity: 'notice' })),
     hazards: hazards

@@ -4,12 +4,7 @@ import { turnOf, upgradeIn } from './turn.ts';
 import type { Action, Condition, Observation, Replacement, RunState } from './types.ts';
 
 /** Nothing reverts by itself any more. */
-const decided: readonly Condition[] = [
-  'configured',
-  'not as planned',
-  'reverted',
-  'on trial, without an end',
-];
+const decided: readonly Condition[] = ['configured', 'not as planned', 'reverted', 'on trial, without an end'];
 
 /** Whether the node may have taken the configuration: what cuts it off may also cut off talosctl. */
 function mayBeOn({ step, nodes, at }: RunState): boolean {

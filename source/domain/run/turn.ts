@@ -1,16 +1,7 @@
 import { isDrainedFor, type KubernetesUpgrade } from '../upgrade-k8s/images.ts';
 import type { Turn } from './kinds/kind.ts';
 import { actions, staysAway } from './kinds.ts';
-import type {
-  Advance,
-  Condition,
-  NodeState,
-  RunEffect,
-  RunPlan,
-  RunState,
-  RunTask,
-  StorageWait,
-} from './types.ts';
+import type { Advance, Condition, NodeState, RunEffect, RunPlan, RunState, RunTask, StorageWait } from './types.ts';
 
 /** null if all steps are over. */
 export function turnOf({ plan, nodes, at }: Pick<RunState, 'plan' | 'nodes' | 'at'>): Turn | null {
@@ -36,8 +27,7 @@ export const taskAt = ({ task, nodes }: Pick<RunPlan, 'task' | 'nodes'>, at: num
   nodes[at]?.task ?? task;
 
 /** The upgrade of Kubernetes that a task is part of; null for any other task. */
-export const upgradeIn = (task: RunTask): KubernetesUpgrade | null =>
-  (task.kind === 'apply' && task.upgrade) || null;
+export const upgradeIn = (task: RunTask): KubernetesUpgrade | null => (task.kind === 'apply' && task.upgrade) || null;
 
 /** Whether the node is drained for its step. Whoever has cordoned it before has drained it, or does not want that. */
 export const isDrainedNow = ({ plan, nodes, at }: Pick<RunState, 'plan' | 'nodes' | 'at'>): boolean =>
@@ -85,12 +75,9 @@ export function proceed(state: RunState, isWaitOver = false): Advance {
   if (!turn) return end(state, 'complete', []);
   const ticket = state.ticket + 1;
   const next = { ...withStorage(state, { awaited: [] }), ticket, asked: null, reasons: [], disturbances: [] };
-  if (state.finalProblems)
-    return { state: { ...next, phase: 'between' }, effects: [{ type: 'final check', ticket }] };
-  if (!state.isPrepared)
-    return { state: { ...next, phase: 'preparing' }, effects: [{ type: 'prepare', ticket }] };
-  if (!state.isGatePassed)
-    return { state: { ...next, phase: 'between' }, effects: [{ type: 'gate', ticket }] };
+  if (state.finalProblems) return { state: { ...next, phase: 'between' }, effects: [{ type: 'final check', ticket }] };
+  if (!state.isPrepared) return { state: { ...next, phase: 'preparing' }, effects: [{ type: 'prepare', ticket }] };
+  if (!state.isGatePassed) return { state: { ...next, phase: 'between' }, effects: [{ type: 'gate', ticket }] };
   if (!isWaitOver && needsWholeData(state)) {
     const isRepair = turn.own.state === 'failed' && !stillUp.includes(turn.own.condition);
     const waiting = withStorage({ ...next, phase: 'between' }, { isRepair });
@@ -166,11 +153,7 @@ function skippedBefore({ plan, nodes, at }: RunState): readonly string[] {
 /** Ends the run with what the final check has found. */
 export const finish = (state: RunState): Advance => end({ ...state, at: state.nodes.length }, 'complete', []);
 
-export function end(
-  state: RunState,
-  outcome: NonNullable<RunState['outcome']>,
-  reasons: readonly string[],
-): Advance {
+export function end(state: RunState, outcome: NonNullable<RunState['outcome']>, reasons: readonly string[]): Advance {
   return report({ ...state, phase: 'ended', outcome, asked: null, pauseWanted: null, reasons });
 }
 

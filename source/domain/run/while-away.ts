@@ -37,9 +37,7 @@ function sameNodeWords(talosctl: string, { ticket }: Step, { step, reasons }: Ru
   if (step.end === null) {
     return step.isStarted ? `${talosctl} was still running` : `unknown whether ${talosctl} is running`;
   }
-  return step.end.kind === 'code'
-    ? `${talosctl} exited with code ${step.end.code}`
-    : `unknown how ${talosctl} exited`;
+  return step.end.kind === 'code' ? `${talosctl} exited with code ${step.end.code}` : `unknown how ${talosctl} exited`;
 }
 
 /** What changed on the node in progress. */
@@ -64,9 +62,7 @@ function runWords(before: RunState, now: RunState): readonly string[] {
   switch (now.phase) {
     case 'preparing':
       return [
-        now.snapshot === null
-          ? 'taking the snapshot again'
-          : 'the snapshot exists; pulling the missing images again',
+        now.snapshot === null ? 'taking the snapshot again' : 'the snapshot exists; pulling the missing images again',
       ];
     case 'checking':
       return [`nothing was started: ${name} is being checked again`];

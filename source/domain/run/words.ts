@@ -5,15 +5,7 @@ import { conditionLabel, conditionOf } from './condition-words.ts';
 import type { Turn } from './kinds/kind.ts';
 import { rollbackResult, wentForward } from './kinds/power.ts';
 import { actions, kinds, nounFor, participleFor, staysAway, stepName, unitOf } from './kinds.ts';
-import {
-  hasSucceeded,
-  isAwaitingStorage,
-  isComplete,
-  isInFinalCheck,
-  taskAt,
-  turnOf,
-  upgradeIn,
-} from './turn.ts';
+import { hasSucceeded, isAwaitingStorage, isComplete, isInFinalCheck, taskAt, turnOf, upgradeIn } from './turn.ts';
 import type { Before, NodeState, Observation, RunNode, RunState, RunTask, StepEnd } from './types.ts';
 
 /** Texts about a run that the screen and `--plain` share. */
@@ -125,9 +117,7 @@ export function confirmWords(state: RunState): ConfirmWords | null {
       ? `Only ${node.name} will be ${participleFor(state.action, state.plan)}.`
       : `After ${node.name}, the same follows on ${listed(row)}, unless something fails.`;
   const why =
-    word === 'y' && node.role === 'worker'
-      ? `To confirm a worker, type y. ${what}`
-      : `${nameWords(node)} ${what}`;
+    word === 'y' && node.role === 'worker' ? `To confirm a worker, type y. ${what}` : `${nameWords(node)} ${what}`;
   const purpose =
     task.kind === 'reset' && state.action === 'reset'
       ? `wipe ${wipedText(task)}`
@@ -139,8 +129,7 @@ const wellParts = (seen: Observation, before: Before | null): readonly string[] 
   ...(seen.servicesDown?.length === 0 ? ['services'] : []),
   ...(seen.member === 'healthy' ? ['etcd in sync'] : []),
   ...(seen.kubernetesReady === true ? ['Ready'] : []),
-  ...(seen.workloads?.state === 'steady' &&
-  before?.workloads?.ready.some(({ kind }) => kind === 'DaemonSet pod')
+  ...(seen.workloads?.state === 'steady' && before?.workloads?.ready.some(({ kind }) => kind === 'DaemonSet pod')
     ? ['pods']
     : []),
   ...(seen.servesKubernetes ? ['API server serves'] : []),
@@ -167,11 +156,7 @@ export function verifiedWords(node: RunNode, seen: Observation | null, before: B
   return `verified: ${found.join(', ')}`;
 }
 
-function doneWords(
-  node: RunNode,
-  { seen, before, isTalosctlLeft, condition }: NodeState,
-  task: RunTask,
-): string {
+function doneWords(node: RunNode, { seen, before, isTalosctlLeft, condition }: NodeState, task: RunTask): string {
   const left = isTalosctlLeft ? '; its talosctl was left running' : '';
   if (staysAway(task)) return `${condition}, now offline${left}`;
   const result = task.kind === 'rollback' ? rollbackResult(node.fromVersion, seen) : null;
@@ -195,12 +180,8 @@ function stepWords(state: RunState, index: number, isBrief: boolean): string {
   if (!node || !own) return '';
   const isOver = phase === 'ended';
   if (own.state === 'done') return doneWords(node, own, task);
-  if (own.state === 'skipped')
-    return own.starts === 0 ? 'skipped' : `skipped: ${conditionLabel(own.condition)}`;
+  if (own.state === 'skipped') return own.starts === 0 ? 'skipped' : `skipped: ${conditionLabel(own.condition)}`;
   if (index === at && !isOver && phase !== 'failed') return phaseWords(state);
-  if (own.starts === 0)
-    return isOver || own.state === 'failed' ? `not ${participleFor(task.kind, plan)}` : 'waiting';
-  return isBrief && index === at && !isOver
-    ? conditionLabel(own.condition)
-    : conditionOf(state, index).heading;
+  if (own.starts === 0) return isOver || own.state === 'failed' ? `not ${participleFor(task.kind, plan)}` : 'waiting';
+  return isBrief && index === at && !isOver ? conditionLabel(own.condition) : conditionOf(state, index).heading;
 }

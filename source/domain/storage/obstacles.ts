@@ -94,9 +94,7 @@ export function outdatedStatuses(
       const status = `${id}${suffix}`;
       if (!marks.has(status)) marks.set(status, time);
       const message = `waiting for ${title}${suffix} to refresh its status`;
-      return marks.get(status) === time
-        ? [{ key: `${status} outdated`, extent: 0, message, remedy: null }]
-        : [];
+      return marks.get(status) === time ? [{ key: `${status} outdated`, extent: 0, message, remedy: null }] : [];
     });
   });
   return { obstacles, marks };

@@ -14,8 +14,7 @@ export const whatBundlesHold: readonly string[] = [
 ];
 
 /** What to consider before sharing it. */
-export const beforeItIsGivenAway =
-  'It has host names, addresses and full logs. Check it before you share it.';
+export const beforeItIsGivenAway = 'It has host names, addresses and full logs. Check it before you share it.';
 
 /** For encrypted bundles. */
 export const onlyForSideroLabs =

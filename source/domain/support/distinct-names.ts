@@ -7,8 +7,6 @@ interface Named {
 export function distinctNames<T extends Named>(nodes: readonly T[]): readonly T[] {
   const shared = (name: string): boolean => nodes.filter((node) => node.name === name).length > 1;
   return nodes.map((node) =>
-    shared(node.name) && node.name !== node.address
-      ? { ...node, name: `${node.name}-${node.address}` }
-      : node,
+    shared(node.name) && node.name !== node.address ? { ...node, name: `${node.name}-${node.address}` } : node,
   );
 }

@@ -45,9 +45,7 @@ export function sortConnections(connections: readonly Connection[]): readonly Co
   const others = connections.filter((one) => !isListening(one));
   return [
     ...listeners.toSorted((a, b) => port(a.local) - port(b.local) || compare(a.protocol, b.protocol)),
-    ...others.toSorted(
-      (a, b) => compare(a.remote.address, b.remote.address) || port(a.remote) - port(b.remote),
-    ),
+    ...others.toSorted((a, b) => compare(a.remote.address, b.remote.address) || port(a.remote) - port(b.remote)),
   ];
 }
 
@@ -112,10 +110,7 @@ export interface ServedPort {
 }
 
 /** @param listened - from `listenedPorts`, because random client ports overlap with those of Talos (50000 …) */
-export function servedPort(
-  { protocol, local, remote }: Connection,
-  listened: ReadonlySet<string>,
-): ServedPort {
+export function servedPort({ protocol, local, remote }: Connection, listened: ReadonlySet<string>): ServedPort {
   const way = listened.has(portKey(protocol, local.port)) || remote.port === null ? 'in' : 'out';
   const { port } = way === 'in' ? local : remote;
   return { way, protocol: protocol.replace(/6$/, ''), port, purpose: portPurpose(protocol, port) };
@@ -175,9 +170,7 @@ export function groupByPeer(connections: readonly Connection[]): readonly PeerGr
   const others = connections.filter((one) => !isListening(one));
   return [...Map.groupBy(others, ({ remote }) => remote.address)]
     .map(([address, same]) => {
-      const ports = new Map(
-        same.map((one) => servedPort(one, listened)).map((served) => [keyOf(served), served]),
-      );
+      const ports = new Map(same.map((one) => servedPort(one, listened)).map((served) => [keyOf(served), served]));
       return { ...groupOf(address, same), address, ports: [...ports.values()] };
     })
     .toSorted((a, b) => b.connections.length - a.connections.length || (a.address < b.address ? -1 : 1));

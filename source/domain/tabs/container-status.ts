@@ -23,9 +23,7 @@ interface ContainerStatus {
   readonly lastState?: Maybe<ContainerState>;
 }
 
-export function processesOf(
-  statuses: readonly ContainerStatus[],
-): Pick<StaticPod, 'running' | 'lastExit' | 'waiting'> {
+export function processesOf(statuses: readonly ContainerStatus[]): Pick<StaticPod, 'running' | 'lastExit' | 'waiting'> {
   const running = statuses.find(({ state }) => state?.running);
   const since = momentOf(running?.state?.running?.startedAt);
   const [exit] = statuses.flatMap(({ state, lastState }) => state?.terminated ?? lastState?.terminated ?? []);

@@ -89,8 +89,7 @@ export function statusWord(status: string): string {
   return words[status] ?? status.toLowerCase().replaceAll('_', ' ');
 }
 
-export const isRunning = ({ status }: Container): boolean =>
-  ['running', 'ready'].includes(statusWord(status));
+export const isRunning = ({ status }: Container): boolean => ['running', 'ready'].includes(statusWord(status));
 
 /**
  * Pods of which nothing runs but the sandbox, by their IDs: their image cannot be pulled, or they end again and again. The

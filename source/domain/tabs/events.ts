@@ -40,10 +40,7 @@ export function eventWeight(event: MachineEvent): 'bad' | 'warning' | 'plain' {
 }
 
 /** Adds new events, each only once. */
-export function withEvents(
-  events: readonly MachineEvent[],
-  more: readonly MachineEvent[],
-): readonly MachineEvent[] {
+export function withEvents(events: readonly MachineEvent[], more: readonly MachineEvent[]): readonly MachineEvent[] {
   if (more.length === 0) return events;
   const known = new Map([...events, ...more].map((event) => [event.id, event]));
   return [...known.values()].slice(-mostEvents);

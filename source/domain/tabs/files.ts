@@ -53,8 +53,7 @@ export function pathFrom(folder: string, typed: string): string {
   return `/${parts.join('/')}`;
 }
 
-export const pathIn = (folder: string, name: string): string =>
-  folder === '/' ? `/${name}` : `${folder}/${name}`;
+export const pathIn = (folder: string, name: string): string => (folder === '/' ? `/${name}` : `${folder}/${name}`);
 
 /** The parent directory and the name in it; null for `/`. */
 export function parentOf(path: string): { readonly folder: string; readonly name: string } | null {
@@ -65,8 +64,7 @@ export function parentOf(path: string): { readonly folder: string; readonly name
 
 /** The file system of a path: the deepest mount point above it; if several mounts share it, the last one. */
 export function mountOf(path: string, mounts: readonly Mount[]): Mount | null {
-  const isAbove = ({ place }: Mount): boolean =>
-    place === '/' || path === place || path.startsWith(`${place}/`);
+  const isAbove = ({ place }: Mount): boolean => place === '/' || path === place || path.startsWith(`${place}/`);
   return mounts
     .filter(isAbove)
     .reduce<Mount | null>(

@@ -6,8 +6,7 @@
  * `a` may be shown · `a!` is secret · `a~` holds any fields, which are judged by their names and values · `a(b c)` has
  * these fields · `a!(b c)` is secret except for these · `*` is any name. Lists are left out.
  */
-const link =
-  'up mtu addresses(address routePriority) routes(destination gateway source metric mtu table) multicast';
+const link = 'up mtu addresses(address routePriority) routes(destination gateway source metric mtu table) multicast';
 const encryption =
   'encryption(provider keys(slot static(passphrase!) nodeID kms(endpoint) tpm(checkSecurebootStatusOnEnroll options(pcrs)) lockToState) cipher keySize blockSize options allowDiscards)';
 

@@ -32,18 +32,12 @@ export function processCpuPercent(seconds: number, before: number, elapsedMs: nu
  * CPU usage of each process between two readings, in percent of one CPU like in top, by PID. If the command changed or
  * the CPU time decreased, the PID belongs to a new process.
  */
-export function processorShares({
-  now,
-  at,
-  before,
-  beforeAt,
-}: Two<readonly Process[]>): ReadonlyMap<number, number> {
+export function processorShares({ now, at, before, beforeAt }: Two<readonly Process[]>): ReadonlyMap<number, number> {
   const known = new Map(before.map((process) => [process.pid, process]));
   return new Map(
     now.flatMap(({ pid, command, cpuSeconds }) => {
       const old = known.get(pid);
-      const share =
-        old?.command === command ? processCpuPercent(cpuSeconds, old.cpuSeconds, at - beforeAt) : null;
+      const share = old?.command === command ? processCpuPercent(cpuSeconds, old.cpuSeconds, at - beforeAt) : null;
       return share === null ? [] : [[pid, share] as const];
     }),
   );

@@ -72,8 +72,7 @@ const secretKey =
  * Fields that may hold anything: files written to the machine, Kubernetes manifests, arguments of programs and virtual
  * machines, HTTP request headers.
  */
-const holdsAnything =
-  /^(contents?|stringData|binaryData|userData|kubeconfig|env|environment|variables|\w*headers?)$/i;
+const holdsAnything = /^(contents?|stringData|binaryData|userData|kubeconfig|env|environment|variables|\w*headers?)$/i;
 
 /** Whether the values below a field, or in a column, with this name are secret, whatever the type. */
 export const isSecretKey = (key: string): boolean => secretKey.test(key) || holdsAnything.test(key);
@@ -82,8 +81,7 @@ export const isSecretKey = (key: string): boolean => secretKey.test(key) || hold
  * Credentials in a URL: `https://user:password@host`, `?jointoken=…`, `&sig=…`. All repeats in these patterns are
  * limited, because the text may be long or made to be slow.
  */
-const inUrl =
-  /:\/\/[^/\s@]{1,500}@|[?&][^?=&\s]{0,60}(?:token|secret|passw|key|auth|credential|sig)[^?=&\s]{0,60}=/i;
+const inUrl = /:\/\/[^/\s@]{1,500}@|[?&][^?=&\s]{0,60}(?:token|secret|passw|key|auth|credential|sig)[^?=&\s]{0,60}=/i;
 /** In an argument of the kernel or a program: `--token=…`, `password: …`. */
 const inArgument = /(?:token|secret|passw|passphrase|api-?key|auth-?key)[\w.-]{0,60}[=:]\s{0,60}[^\s]/i;
 /** The same with the value as a separate word, also in a list: `--token …`. */
@@ -199,10 +197,7 @@ export function withWatchEvents(watch: ResourceWatch, events: readonly WatchEven
  * @param known - "ID version" of each resource known to exist; null: unknown, so leave out everything reported as
  * created
  */
-export function newChanges(
-  { changes }: ResourceWatch,
-  known: ReadonlySet<string> | null,
-): readonly ResourceChange[] {
+export function newChanges({ changes }: ResourceWatch, known: ReadonlySet<string> | null): readonly ResourceChange[] {
   const wasTouched = new Set<string>();
   const isNew = ({ event, id, version }: ResourceChange): boolean => {
     if (event === 'created') {

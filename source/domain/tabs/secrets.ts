@@ -87,9 +87,7 @@ function withoutFields(value: unknown, field: KnownField, mark: string): unknown
   return mapFields(value, (key, one) => {
     const known = field.fields?.get(key) ?? field.fields?.get('*');
     if (known === undefined) return hideAll(one, mark);
-    return known.rule === 'secret' && isEnvironment(key, one)
-      ? one.map(hideVariable)
-      : shown(one, known, mark);
+    return known.rule === 'secret' && isEnvironment(key, one) ? one.map(hideVariable) : shown(one, known, mark);
   });
 }
 

@@ -73,8 +73,7 @@ function plannedBoot(absence: Absence, boot: KnownBoot, down: readonly string[])
   }
   const to = boot.version ?? target;
   if (from !== null && to !== null && from !== to) return calm('upgrade', `Talos ${from} → ${to}${by}`, down);
-  if (deed === 'upgrade')
-    return calm('upgrade', `Talos upgraded${to === null ? '' : ` to ${to}`}${by}`, down);
+  if (deed === 'upgrade') return calm('upgrade', `Talos upgraded${to === null ? '' : ` to ${to}`}${by}`, down);
   if (boot.cause === 'power-button' && ours.length === 0) {
     return calm('boot', 'shut down with the power button', [
       ...down,
@@ -112,9 +111,7 @@ function unexpectedStop({ hardware, detail }: KnownBoot, down: string | null): W
 /** @param down - e.g. "down for 4 min"; null if that is unknown */
 function unplannedBoot({ from, isFirst, spell }: Absence, boot: KnownBoot, down: string | null): Words {
   const versions =
-    from !== null && boot.version !== null && from !== boot.version
-      ? `Talos ${from} → ${boot.version}`
-      : null;
+    from !== null && boot.version !== null && from !== boot.version ? `Talos ${from} → ${boot.version}` : null;
   if (boot.cause === 'unexpected') {
     const words = unexpectedStop(boot, down);
     return versions === null ? words : { ...words, details: [versions, ...words.details] };
@@ -122,9 +119,7 @@ function unplannedBoot({ from, isFirst, spell }: Absence, boot: KnownBoot, down:
   if (versions !== null) return calm('upgrade', versions, down === null ? [] : [`It was ${down}.`]);
   if (isFirst && spell === null)
     return calm('boot', 'started', ['Nothing is known of an earlier boot.', ...lastReset(boot)]);
-  const why = boot.isLogged
-    ? 'has no lines from before this boot'
-    : 'from before this boot has not been read';
+  const why = boot.isLogged ? 'has no lines from before this boot' : 'from before this boot has not been read';
   return {
     kind: 'outage',
     gravity: 'warning',
@@ -143,9 +138,7 @@ function withBoot(absence: Absence, boot: KnownBoot, { now, spans }: TimelineCon
     const whole = isBack ? spell : { ...spell, until: boot.at, sawEnd: true };
     const { details, ...times } = timesOfSpell(whole, spans, now);
     const down = `down${forHowLong(whole, now)}`;
-    const words = planned
-      ? plannedBoot(absence, boot, [`It was ${down}.`])
-      : unplannedBoot(absence, boot, down);
+    const words = planned ? plannedBoot(absence, boot, [`It was ${down}.`]) : unplannedBoot(absence, boot, down);
     return { ...times, ...words, log, details: [...words.details, ...details] };
   }
   const { previousEndedAt: last, at } = boot;
@@ -168,17 +161,11 @@ function withBoot(absence: Absence, boot: KnownBoot, { now, spans }: TimelineCon
 }
 
 /** A machine that is away as planned; null if it is overdue. */
-function plannedAbsence(
-  absence: Absence,
-  spell: JoinedSpell,
-  now: number,
-  details: readonly string[],
-): Words | null {
+function plannedAbsence(absence: Absence, spell: JoinedSpell, now: number, details: readonly string[]): Words | null {
   const [deed, by] = [deedOf(absence), byWhom(absence)];
   if (deed === 'shutdown' || deed === 'reset') return calm('boot', `${deedWords(deed)}${by}`, details);
   if (spell.until - spell.at > overdueMs) return null;
-  const [kind, lasting] =
-    deed === 'upgrade' ? (['upgrade', 'upgrading'] as const) : (['boot', 'rebooting'] as const);
+  const [kind, lasting] = deed === 'upgrade' ? (['upgrade', 'upgrading'] as const) : (['boot', 'rebooting'] as const);
   return calm(kind, `${stillLasts(spell, now) ? lasting : `${deed} started`}${by}`, details);
 }
 

@@ -45,10 +45,7 @@ function causesOf(
 }
 
 /** The times that one machine was away, those with a boot first. */
-export function absencesOf(
-  { machine, notes }: MachineNotes,
-  { spans, changes }: TimelineContext,
-): readonly Absence[] {
+export function absencesOf({ machine, notes }: MachineNotes, { spans, changes }: TimelineContext): readonly Absence[] {
   const boots = knownBoots(notes);
   const own = changes.filter(({ node }) => node === machine.address);
   const away = notesOf(notes, 'spell').filter(({ what }) => what === 'silent' || what === 'leaving');

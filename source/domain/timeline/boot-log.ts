@@ -32,8 +32,7 @@ function keptLine(text: string): KeptLine {
 }
 
 /** A crash can leave half a line, to which Talos appends the first line of the next boot. */
-const firstLine =
-  /kern: {1,8}[a-z]{3,7}: \[[\d:.TZ+-]{20,40}\]: (?:Linux version|Booting Linux on physical CPU) /g;
+const firstLine = /kern: {1,8}[a-z]{3,7}: \[[\d:.TZ+-]{20,40}\]: (?:Linux version|Booting Linux on physical CPU) /g;
 
 function linesOf(text: string): readonly KeptLine[] {
   // After a power loss, the file system may have filled the end of the file with zeros.

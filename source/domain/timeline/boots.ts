@@ -46,13 +46,9 @@ function failureIn(own: readonly KeptLine[], nextStart: number | null): Reason |
   const what = failure.exec(line.message)?.[1] ?? 'controller runtime';
   // A boot that a request has cancelled may be the last thing that reached the disk.
   if (what !== 'upgrade' && requestIn(own, line.at)) return null;
-  const task = own
-    .slice(0, index)
-    .findLast(({ message }) => /^(?:task|phase) \w{1,40} \S+ failed/.test(message));
+  const task = own.slice(0, index).findLast(({ message }) => /^(?:task|phase) \w{1,40} \S+ failed/.test(message));
   const step = task && isSoon(task.at, line.at) ? `, at ${task.message.split(' ')[1]}` : '';
-  return isSoon(own.at(-1)?.at ?? null, nextStart)
-    ? { cause: 'failed', detail: `its ${what} failed${step}` }
-    : null;
+  return isSoon(own.at(-1)?.at ?? null, nextStart) ? { cause: 'failed', detail: `its ${what} failed${step}` } : null;
 }
 
 /** How a boot was ended; null if nothing says so. */
@@ -119,10 +115,7 @@ const resetReasons: readonly (readonly [RegExp, string])[] = [
   [/failed boot timer/, 'an earlier attempt to boot timed out'],
   [/sync flood|failed warm reset/, 'a hardware fault reset the machine'],
   [/shutdown pin/, 'the mainboard turned the machine off'],
-  [
-    /software wrote|software issued|keyboard reset pin/,
-    'software reset the machine, e.g. after a kernel panic',
-  ],
+  [/software wrote|software issued|keyboard reset pin/, 'software reset the machine, e.g. after a kernel panic'],
   [/system reset pin/, 'the reset button or the mainboard reset the machine'],
 ];
 

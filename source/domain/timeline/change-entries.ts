@@ -26,9 +26,7 @@ const pairsOf = <T>(notes: readonly T[], valueIn: (note: T) => unknown): readonl
 
 /** Whether such a command ran shortly before `at`, or since `notBefore`. */
 const byYou = (changes: readonly PastChange[], at: number, notBefore = at): string =>
-  changes.some((one) => one.end !== 'failed' && one.at <= at && one.at > notBefore - 10 * minute)
-    ? ', by you'
-    : '';
+  changes.some((one) => one.end !== 'failed' && one.at <= at && one.at > notBefore - 10 * minute) ? ', by you' : '';
 
 /** A kernel and Talos may both report a kill, and so may two readings. In ms. */
 export const sameKillMs = 3000;
@@ -74,14 +72,12 @@ export function machineDrafts(own: MachineNotes, { changes, spans }: TimelineCon
   const { machine, notes } = own;
   const nodes = entryNodes(machine);
   const configures = changes.filter(({ kind, node }) => kind === 'configure' && node === machine.address);
-  const kubelets = pairsOf(notesOf(notes, 'kubelet'), ({ version }) => version).map(
-    ([before, note]): EntryDraft => {
-      const unseen = unseenSince(spans, note.at);
-      const by = byYou(configures, note.at, unseen.notBefore);
-      const text = `kubelet ${before.version} → ${note.version}${by}`;
-      return { ...change('upgrade', note.at, text), ...unseen, key: noteKey(note), nodes };
-    },
-  );
+  const kubelets = pairsOf(notesOf(notes, 'kubelet'), ({ version }) => version).map(([before, note]): EntryDraft => {
+    const unseen = unseenSince(spans, note.at);
+    const by = byYou(configures, note.at, unseen.notBefore);
+    const text = `kubelet ${before.version} → ${note.version}${by}`;
+    return { ...change('upgrade', note.at, text), ...unseen, key: noteKey(note), nodes };
+  });
   const configured = notesOf(notes, 'configured')
     .filter(({ at }) => !changes.some((one) => explainsConfiguration(one, machine.address, at)))
     .map(
@@ -103,9 +99,7 @@ export function memberDrafts(
 ): readonly EntryDraft[] {
   return pairsOf(notesOf(notes, 'members'), ({ members }) => members).flatMap(([before, { at, members }]) => {
     const unseen = unseenSince(spans, at);
-    const removals = changes.filter(
-      ({ kind }) => kind === 'remove member' || kind === 'reset' || kind === 'restore',
-    );
+    const removals = changes.filter(({ kind }) => kind === 'remove member' || kind === 'reset' || kind === 'restore');
     const by = byYou(removals, at, unseen.notBefore);
     const only = (some: typeof members, others: typeof members) =>
       some.filter(({ id }) => !others.some((one) => one.id === id));

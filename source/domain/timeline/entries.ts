@@ -108,8 +108,7 @@ function spellDrafts(
     .map((spell) => spellDraft(what, spell, machine, context));
 }
 
-const endOf = ({ at, endedAt, isOngoing }: TimelineEntry, now: number): number =>
-  isOngoing ? now : (endedAt ?? at);
+const endOf = ({ at, endedAt, isOngoing }: TimelineEntry, now: number): number => (isOngoing ? now : (endedAt ?? at));
 
 /** Whether it began with the incident, and did not outlast it by much. */
 const isDuring = (part: TimelineEntry, whole: TimelineEntry, now: number): boolean =>
@@ -148,9 +147,7 @@ function absorb(
     part.nodes[0] && !isOnNodeOf(part, whole) ? `${part.nodes[0].name}: ${part.text}` : part.text;
   const withParts = (whole: EntryDraft): EntryDraft => ({
     ...whole,
-    details: [
-      ...new Set([...whole.details, ...(sorted.get(whole) ?? []).map((part) => lineOf(part, whole))]),
-    ],
+    details: [...new Set([...whole.details, ...(sorted.get(whole) ?? []).map((part) => lineOf(part, whole))])],
   });
   return [incidents.map(withParts), sorted.get(undefined) ?? []];
 }
@@ -219,8 +216,7 @@ export function timelineEntries(input: TimelineInput): readonly TimelineEntry[] 
   const absences = machines.flatMap((machine) => absencesOf(machine, context));
   const ofAll = (what: Lesser) => machines.flatMap((machine) => spellDrafts(what, machine, context));
   const ofCluster = (what: Lesser) => spellDrafts(what, { machine: null, notes }, context);
-  const isOwnPart = (part: EntryDraft, whole: EntryDraft) =>
-    isOnNodeOf(part, whole) && isDuring(part, whole, now);
+  const isOwnPart = (part: EntryDraft, whole: EntryDraft) => isOnNodeOf(part, whole) && isDuring(part, whole, now);
   // A new configuration tells more than that its reboot was ours.
   const told = new Set(absences.flatMap(({ ours }) => ours).filter(({ kind }) => kind !== 'configure'));
   const commands = commandDrafts(
@@ -248,8 +244,7 @@ export function timelineEntries(input: TimelineInput): readonly TimelineEntry[] 
   const [incidents, others] = absorb(
     [...withOwn, ...quorums],
     [...leaderDrafts(notes, context), ...ofCluster('unreachable')],
-    (part, whole) =>
-      part.kind === 'outage' ? explainsSilence(part, whole, now) : isAtEdgeOf(part, whole, now),
+    (part, whole) => (part.kind === 'outage' ? explainsSilence(part, whole, now) : isAtEdgeOf(part, whole, now)),
   );
 
   return joinSeries([

@@ -22,15 +22,7 @@ export const machineKey = (machine: NotedMachine | null): string => machine?.id 
  * What can last for a while. `leaving`: the machine says that it is going down. `member`: its etcd member is not healthy.
  * `quorum` and `unreachable` are about the whole cluster. `problem`: any other problem of a machine or the cluster.
  */
-export const spellKinds = [
-  'silent',
-  'leaving',
-  'service',
-  'member',
-  'quorum',
-  'unreachable',
-  'problem',
-] as const;
+export const spellKinds = ['silent', 'leaving', 'service', 'member', 'quorum', 'unreachable', 'problem'] as const;
 
 /** What is stored: only what was seen or read, never a conclusion. Times are by our clock, in ms since the epoch. */
 export type TimelineNote =
@@ -108,9 +100,7 @@ export const withoutPartialWatches = (
   notes: readonly TimelineNote[],
   wanted?: readonly string[],
 ): readonly TimelineNote[] =>
-  notes.filter(
-    (note) => note.kind !== 'watch' || !note.only || wanted?.every((one) => note.only?.includes(one)),
-  );
+  notes.filter((note) => note.kind !== 'watch' || !note.only || wanted?.every((one) => note.only?.includes(one)));
 
 /** How far back the timeline goes, in ms. */
 export const timelineMs = 30 * 24 * 60 * 60_000;

@@ -107,10 +107,7 @@ const problemConditions = (
 ): readonly Condition[] =>
   causes
     .filter(({ name }) => !notedOtherwise.includes(name))
-    .filter(
-      ({ key, node }) =>
-        !noted.some((one) => one.machine?.address === node && key === `service:${one.subject}`),
-    )
+    .filter(({ key, node }) => !noted.some((one) => one.machine?.address === node && key === `service:${one.subject}`))
     .map(({ key, node, text }) => {
       const record = nodes.find(({ address }) => address === node);
       return { machine: record ? notedMachine(record) : null, what: 'problem', subject: key, reason: text };
@@ -129,10 +126,7 @@ function withRelapses({ nodes, causes = [] }: ClusterMoment, known: ReadonlySet<
   return [...causes, ...relapsed.filter(isAnswering).map(({ address }) => ({ ...notReady, node: address }))];
 }
 
-function conditionsIn(
-  { nodes, etcd, problem }: ClusterMoment,
-  causes: readonly Cause[],
-): readonly Condition[] {
+function conditionsIn({ nodes, etcd, problem }: ClusterMoment, causes: readonly Cause[]): readonly Condition[] {
   if (problem !== null) return [{ machine: null, what: 'unreachable', subject: '', reason: problem.message }];
   const members = (etcd.members ?? []).flatMap(({ healthy, learner, name, address, reason }): Condition[] => {
     if (healthy || learner) return [];
@@ -196,11 +190,7 @@ const sameBootMs = 30_000;
  *
  * @param own - the notes of this machine
  */
-export function bootNoteOf(
-  node: NodeRecord,
-  own: readonly TimelineNote[],
-  now: number,
-): NoteOf<'boot'> | null {
+export function bootNoteOf(node: NodeRecord, own: readonly TimelineNote[], now: number): NoteOf<'boot'> | null {
   const [marker, at, version] = [bootMarkerOf(node), bootedAt(node), talosVersionOf(node)];
   if (!isAnswering(node) || marker === null || at === null || version === null) return null;
   if (node.facts.identity.status === 'loading') return null;
@@ -248,9 +238,7 @@ function factsOfEtcd(
         .map(({ id }) => id)
         .sort()
         .join();
-    facts.push(
-      last && idsOf(last.members) === idsOf(started) ? last : { kind: 'members', at, members: started },
-    );
+    facts.push(last && idsOf(last.members) === idsOf(started) ? last : { kind: 'members', at, members: started });
   }
   return facts;
 }

@@ -54,9 +54,7 @@ export function newKills(asked: AskedMachine, kills: readonly MemoryKill[]): rea
         ({ kind: 'kill', machine, at: byOurClock(asked, at), podUid, process, pod: null }) as const,
     )
     .filter(({ at }) => asked.now - at < timelineMs)
-    .filter(
-      ({ at, podUid }) => !noted.some((one) => Math.abs(one.at - at) <= sameKillMs && one.podUid === podUid),
-    );
+    .filter(({ at, podUid }) => !noted.some((one) => Math.abs(one.at - at) <= sameKillMs && one.podUid === podUid));
 }
 
 /**
@@ -112,9 +110,7 @@ export function pastFailures(
   }
   // A failure that outlasted the live view ended with the next passed health check.
   for (const open of noted.filter(({ sawEnd, until }) => !sawEnd && until >= boot.at)) {
-    const end = events.findLast(
-      ({ message, at }) => message === 'Health check successful' && (at ?? 0) > open.until,
-    );
+    const end = events.findLast(({ message, at }) => message === 'Health check successful' && (at ?? 0) > open.until);
     if (end?.at) spells.push({ ...open, at: open.until, until: end.at, sawStart: false, sawEnd: true });
   }
   // The times of events are only accurate to a few seconds.

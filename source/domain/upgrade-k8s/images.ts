@@ -274,9 +274,7 @@ export function unmetConditions({ to, part }: KubernetesUpgrade, running: Runnin
   const unready = unreadyOf(pods, to);
   const own = pods.find((pod) => part !== undefined && isPodOf(pod, part));
   const isNew =
-    part === 'kubelet'
-      ? withoutVariant(kubelet ?? '') === to
-      : own?.images.some((image) => hasVersion(image, to));
+    part === 'kubelet' ? withoutVariant(kubelet ?? '') === to : own?.images.some((image) => hasVersion(image, to));
   return [
     ...(isNew ? [] : [`${part} does not run ${to} yet`]),
     ...(unready.length === 0 ? [] : [`not ready: ${listed(unready)}`]),

@@ -44,10 +44,7 @@ const titles: Readonly<Record<string, string>> = { coredns: 'CoreDNS', flannel: 
 
 /** The images in the manifests that Talos applies, from its BootstrapManifestsConfig. */
 export function imagesOfTalos(spec: unknown): readonly string[] {
-  const { coreDNSEnabled, coreDNSImage, flannelEnabled, flannelImage } = (spec ?? {}) as Record<
-    string,
-    unknown
-  >;
+  const { coreDNSEnabled, coreDNSImage, flannelEnabled, flannelImage } = (spec ?? {}) as Record<string, unknown>;
   const images = [coreDNSEnabled === true && coreDNSImage, flannelEnabled === true && flannelImage];
   return images.filter((image) => typeof image === 'string');
 }
@@ -63,10 +60,7 @@ const taggedOf = (image: string) => {
  * @param named - the images in the manifests of each control plane. While Talos is upgraded they differ, and nothing is due yet
  * @param running - the images of all running containers in kube-system
  */
-export function olderImages(
-  named: readonly (readonly string[])[],
-  running: readonly string[],
-): readonly string[] {
+export function olderImages(named: readonly (readonly string[])[], running: readonly string[]): readonly string[] {
   const [images = [], ...others] = named;
   if (others.some((one) => one.join(' ') !== images.join(' '))) return [];
   return images.map(taggedOf).flatMap(({ name, tag }) => {
@@ -101,9 +95,7 @@ function whyNotNow({ controlPlanes, unread }: ManifestsInput): string | null {
   const reasons = [
     ...(trial?.length ? [`the configuration on trial on ${listed(trial)} would become permanent`] : []),
     ...(staged?.length ? [`the configuration staged on ${listed(staged)} would be lost`] : []),
-    ...(unread.length > 0
-      ? [`unknown whether a configuration is staged or on trial on ${listed(unread)}`]
-      : []),
+    ...(unread.length > 0 ? [`unknown whether a configuration is staged or on trial on ${listed(unread)}`] : []),
   ];
   return reasons.length === 0 ? null : reasons.join('; ');
 }
@@ -131,10 +123,7 @@ export const oldManifests = ({ older }: Pick<ManifestsInput, 'older'>): string =
  *
  * @param kubernetes - the version of each node; the control planes have the newest
  */
-export function manifestsLeft(
-  older: readonly string[],
-  kubernetes: readonly (string | null)[],
-): readonly string[] {
+export function manifestsLeft(older: readonly string[], kubernetes: readonly (string | null)[]): readonly string[] {
   const known = kubernetes.flatMap((one) => (one === null ? [] : [withoutVariant(one)]));
   const newest = known.toSorted(compareVersions).at(-1);
   const command = newest === undefined ? talosTuiLine('upgrade-k8s') : commandFor(newest);
@@ -146,10 +135,8 @@ export function manifestsLeft(
 const noPrune = '--manifests-no-prune';
 
 /** Since 1.13, talosctl deletes objects that are no longer in the manifests, unless it is told not to. Older ones lack the flag. */
-const withoutPruning = (
-  command: readonly string[],
-  { talosctl, talos }: ManifestsInput,
-): readonly string[] => (isFrom('1.13', talosctl ?? talos) === false ? command : [...command, noPrune]);
+const withoutPruning = (command: readonly string[], { talosctl, talos }: ManifestsInput): readonly string[] =>
+  isFrom('1.13', talosctl ?? talos) === false ? command : [...command, noPrune];
 
 /** The same command, but it deletes the objects that are no longer in the manifests. */
 export const withPruning = (command: readonly string[]): readonly string[] =>
@@ -190,8 +177,7 @@ export function manifestsCommand(
   return withoutPruning(first.command, input);
 }
 
-const commandFor = (version: string): string =>
-  talosTuiLine('upgrade-k8s', '--to', version.replace(/^v/, ''));
+const commandFor = (version: string): string => talosTuiLine('upgrade-k8s', '--to', version.replace(/^v/, ''));
 
 /** What is left to do for the manifests that Talos applies, and the exact commands if they are safe now; empty if nothing is. */
 export function manifestLines(input: ManifestsInput): readonly string[] {
@@ -212,6 +198,4 @@ export function manifestLines(input: ManifestsInput): readonly string[] {
 
 /** Why talosctl could not update the manifests, and what helps. */
 export const manifestsFailure = ({ kind, message }: Failure): string =>
-  kind === 'timeout'
-    ? `${message}. It may have lost its connection to Kubernetes. Run it again`
-    : withRemedy(message);
+  kind === 'timeout' ? `${message}. It may have lost its connection to Kubernetes. Run it again` : withRemedy(message);

@@ -3,13 +3,7 @@ import { compareMinors, minorAfter, minorDistance, minorOf } from '../minors.ts'
 import { blocked, warning } from '../preflight/finding.ts';
 import type { KubernetesStep, PathStep, TalosStep, UpgradePath } from '../preflight/plan.ts';
 import type { Finding } from '../preflight/survey.ts';
-import {
-  kubernetesPatchOf,
-  latestStable,
-  type MinorRange,
-  type ReleaseTable,
-  releaseOf,
-} from '../releases.ts';
+import { kubernetesPatchOf, latestStable, type MinorRange, type ReleaseTable, releaseOf } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 import { counted } from '../words.ts';
 
@@ -33,12 +27,7 @@ function tooNew(step: TalosStep, { newest }: Kubernetes, range: MinorRange): rea
   const reason = `Kubernetes ${newest} is too new: ${worksWith(step.to, range)}`;
   // A patch upgrade within the running minor makes nothing worse, and may be the solution.
   if (minorOf(step.from) === minorOf(step.to)) return [warning(reason, null)];
-  return [
-    blocked(
-      reason,
-      'upgrade by hand, following the release notes; Kubernetes cannot go back to an older minor',
-    ),
-  ];
+  return [blocked(reason, 'upgrade by hand, following the release notes; Kubernetes cannot go back to an older minor')];
 }
 
 /** The next Kubernetes minor, never older than the newest running version (an upgrade may have stopped half way). */
@@ -100,12 +89,7 @@ function startProblems(versions: readonly (string | null)[], known: readonly str
     ...(unknown > 0 ? [warning(partly, null)] : []),
     ...(distance === 0
       ? []
-      : [
-          warning(
-            `Kubernetes runs in two versions, ${oldest} and ${newest}`,
-            'finish the Kubernetes upgrade first',
-          ),
-        ]),
+      : [warning(`Kubernetes runs in two versions, ${oldest} and ${newest}`, 'finish the Kubernetes upgrade first')]),
   ];
 }
 

@@ -4,12 +4,7 @@ import type { StaticPod } from '../tabs/containers.ts';
 import { compareVersions } from '../versions.ts';
 
 /** The parts of Kubernetes that Talos runs, in the order of an upgrade: none may be newer than the API servers. */
-export const kubernetesParts = [
-  'kube-apiserver',
-  'kube-controller-manager',
-  'kube-scheduler',
-  'kubelet',
-] as const;
+export const kubernetesParts = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubelet'] as const;
 
 export type KubernetesPart = (typeof kubernetesParts)[number];
 

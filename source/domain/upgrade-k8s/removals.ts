@@ -56,9 +56,7 @@ function usesIn(
   const configured = ['extraConfig', 'config'].flatMap((field) => {
     const config = settings[field];
     const own = isFields(config) && isFields(config.featureGates) ? config.featureGates : {};
-    return gone
-      .filter((gate) => gate in own)
-      .map((gate) => use('this feature gate', field, 'featureGates', gate));
+    return gone.filter((gate) => gate in own).map((gate) => use('this feature gate', field, 'featureGates', gate));
   });
   const admission = ['enable-admission-plugins', 'disable-admission-plugins'].flatMap((flag) =>
     wordsIn(plugins)
@@ -88,9 +86,7 @@ function kindsIn(manifest: unknown): readonly string[] {
   });
 }
 
-function manifestsIn(
-  documents: Documents,
-): readonly { readonly place: RemovedUse['place']; readonly text: unknown }[] {
+function manifestsIn(documents: Documents): readonly { readonly place: RemovedUse['place']; readonly text: unknown }[] {
   const inline = valueAt(documents, 'v1alpha1', 'cluster', 'inlineManifests');
   const old = (Array.isArray(inline) ? inline : []).filter(isFields);
   return [
@@ -119,17 +115,10 @@ export const lostResources = (from: string, to: string): readonly string[] =>
  * @param to - the new one
  */
 export function removedUses(documents: Documents, from: string, to: string): readonly RemovedUse[] {
-  const manifests = manifestsIn(documents).flatMap(({ place, text }) =>
-    kindsIn(text).map((kind) => ({ place, kind })),
-  );
+  const manifests = manifestsIn(documents).flatMap(({ place, text }) => kindsIn(text).map((kind) => ({ place, kind })));
   return minorsBetween(from, to).flatMap((minor) => [
     ...Object.entries(holders).flatMap(([component, { path, kind }]) => [
-      ...usesIn(
-        component as Component,
-        valueAt(documents, 'v1alpha1', ...path),
-        { kind: 'v1alpha1', path },
-        minor,
-      ),
+      ...usesIn(component as Component, valueAt(documents, 'v1alpha1', ...path), { kind: 'v1alpha1', path }, minor),
       ...usesIn(component as Component, valueAt(documents, kind), { kind, path: [] }, minor),
     ]),
     ...manifests

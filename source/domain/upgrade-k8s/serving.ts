@@ -14,9 +14,7 @@ export type Readyz =
   | { readonly kind: 'unasked'; readonly problem: string };
 
 /** What is known about the API server of one control plane. `unasked`: only its pod can tell. */
-export type ApiServerState =
-  | { readonly kind: 'serving' }
-  | { readonly kind: 'down' | 'unasked'; readonly why: string };
+export type ApiServerState = { readonly kind: 'serving' } | { readonly kind: 'down' | 'unasked'; readonly why: string };
 
 /** A server that cannot reach etcd gives up after some 20 s. In ms. */
 const freshMs = 60_000;
@@ -109,9 +107,7 @@ export interface SteadyTime {
 
 /** A restart between two looks starts the time again. */
 export function steadyAfter(last: SteadyTime | null, pods: readonly StaticPod[], now: number): SteadyTime {
-  const processes = JSON.stringify(
-    pods.map(({ id, restarts, running }) => [id, restarts, running?.container]),
-  );
+  const processes = JSON.stringify(pods.map(({ id, restarts, running }) => [id, restarts, running?.container]));
   return last?.processes === processes ? last : { processes, since: now };
 }
 

@@ -26,21 +26,14 @@ const isNode = (plane: ControlPlaneNow, { name, address }: StepNode): boolean =>
   plane.address === address || plane.name === name;
 
 const hasServer = ({ pods = [] }: ControlPlaneNow, version: string): boolean =>
-  pods.some(
-    (pod) => isPodOf(pod, 'kube-apiserver') && pod.images.some((image) => hasVersion(image, version)),
-  );
+  pods.some((pod) => isPodOf(pod, 'kube-apiserver') && pod.images.some((image) => hasVersion(image, version)));
 
 /** Why a part cannot go on from what runs: a configuration without its image does not tell. */
-function againstRunning(
-  { to, part }: KubernetesUpgrade,
-  { name, pods = [] }: ControlPlaneNow,
-): readonly string[] {
+function againstRunning({ to, part }: KubernetesUpgrade, { name, pods = [] }: ControlPlaneNow): readonly string[] {
   if (part === undefined) return [];
   const images = pods.filter((pod) => isPodOf(pod, part)).flatMap((pod) => pod.images);
   const versions = images.map((image) => parseImage(image)?.tag ?? '').filter(isVersion);
-  return versions
-    .flatMap((version) => whyNotFrom(version, part, to) ?? [])
-    .map(({ reason }) => `${name}: ${reason}`);
+  return versions.flatMap((version) => whyNotFrom(version, part, to) ?? []).map(({ reason }) => `${name}: ${reason}`);
 }
 
 /** The other control planes whose API servers are down or unknown; none if that of the node is down itself. */

@@ -57,23 +57,15 @@ function skewOf(all: readonly Component[], changed: readonly Component[]): strin
     for (const { part, minor } of changed.includes(server) ? all : changed) {
       const lag = minorDistance(minor ?? '', server.minor ?? '');
       const isAhead = lag < (part === 'kube-apiserver' ? -1 : 0);
-      if (isAhead || lag > allowedLag(part))
-        return `${part} ${minor} must not run with kube-apiserver ${server.minor}`;
+      if (isAhead || lag > allowedLag(part)) return `${part} ${minor} must not run with kube-apiserver ${server.minor}`;
     }
   }
   return null;
 }
 
-function judged(
-  from: string | null,
-  to: string | null,
-  skew: string | null,
-): readonly [DefaultChange['kind'], string] {
+function judged(from: string | null, to: string | null, skew: string | null): readonly [DefaultChange['kind'], string] {
   if (from === null || to === null)
-    return [
-      'unknown',
-      `may change Kubernetes from ${from ?? 'its version'} to ${to ?? 'an unknown version'}`,
-    ];
+    return ['unknown', `may change Kubernetes from ${from ?? 'its version'} to ${to ?? 'an unknown version'}`];
   const distance = minorDistance(from, to);
   const change = `changes Kubernetes from ${from} to ${to}`;
   if (distance === 0) return ['patch', `may change the patch version of Kubernetes ${to}`];

@@ -16,8 +16,7 @@ function imageVersion(image: string | null): string | null {
   return isVersion(tag) ? tag.replace(/^v?/, 'v') : null;
 }
 
-const partsOn = (role: Role | null): readonly KubernetesPart[] =>
-  role === 'worker' ? ['kubelet'] : kubernetesParts;
+const partsOn = (role: Role | null): readonly KubernetesPart[] => (role === 'worker' ? ['kubelet'] : kubernetesParts);
 
 /** The tag of each component's image on a node; null where the configuration sets no image. */
 export const imageTagsIn = (documents: Documents, role: Role) =>
@@ -56,9 +55,7 @@ export interface VersionQuestion {
   readonly isWanted: boolean;
 }
 
-type VersionAnswer =
-  | { readonly problem: string; readonly remedy: string }
-  | { readonly notes: readonly string[] };
+type VersionAnswer = { readonly problem: string; readonly remedy: string } | { readonly notes: readonly string[] };
 
 interface VersionChange {
   readonly part: KubernetesPart;
@@ -85,10 +82,7 @@ function isOneMinorBack({ from, to }: VersionChange): boolean {
 }
 
 /** A node may follow the other control planes to their minor: that repairs one that is behind or ahead. */
-function whyNotMinor(
-  { from, to }: VersionChange,
-  { after, role, others }: VersionQuestion,
-): VersionAnswer | null {
+function whyNotMinor({ from, to }: VersionChange, { after, role, others }: VersionQuestion): VersionAnswer | null {
   const [old, minor] = [minorOf(from ?? ''), minorOf(to ?? '')];
   if (old === null || minor === null || old === minor) return null;
   const isUp = compareMinors(old, minor) < 0;
@@ -128,16 +122,12 @@ export function checkVersions(question: VersionQuestion): VersionAnswer {
   const all = changes.map(described).join(', ');
   if (refused.length > 0) {
     return {
-      notes: [
-        `downgrades Kubernetes (${all}); Kubernetes does not support that, so save an etcd snapshot first`,
-      ],
+      notes: [`downgrades Kubernetes (${all}); Kubernetes does not support that, so save an etcd snapshot first`],
     };
   }
   return question.isWanted
     ? {
-        notes: [
-          `changes Kubernetes (${all}); only talos-tui upgrade-k8s checks that each component is healthy`,
-        ],
+        notes: [`changes Kubernetes (${all}); only talos-tui upgrade-k8s checks that each component is healthy`],
       }
     : {
         problem: `this would change Kubernetes (${all})`,
@@ -151,8 +141,7 @@ export function whyNotJoining(documents: Documents, role: Role, cluster: string)
   for (const part of minor === null ? [] : partsOn(role)) {
     const image = imageIn(documents, part);
     const version = imageVersion(image);
-    if (image === null)
-      return `it names no image for ${part}, so Talos would run its default Kubernetes version`;
+    if (image === null) return `it names no image for ${part}, so Talos would run its default Kubernetes version`;
     if (version !== null && minorOf(version) !== minor) return `it has ${part} ${version}`;
   }
   return null;

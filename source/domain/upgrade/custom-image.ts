@@ -1,10 +1,4 @@
-import {
-  emptySchematic,
-  type ImageReference,
-  type Installer,
-  installerOf,
-  parseImage,
-} from '../image-reference.ts';
+import { emptySchematic, type ImageReference, type Installer, installerOf, parseImage } from '../image-reference.ts';
 import { isFrom, isVersion } from '../minors.ts';
 import type { ImageChoice, ImageRefusal } from '../preflight/plan.ts';
 import { compareVersions } from '../versions.ts';
@@ -67,9 +61,7 @@ function isOfVersion(tag: string, version: string, installer: Installer | null):
   if (compareVersions(tag, version) === 0) return true;
   const bare = (text: string) => text.replace(/^v/, '');
   return (
-    installer === null &&
-    /^[-+]/.test(bare(tag).slice(bare(version).length)) &&
-    bare(tag).startsWith(bare(version))
+    installer === null && /^[-+]/.test(bare(tag).slice(bare(version).length)) && bare(tag).startsWith(bare(version))
   );
 }
 
@@ -78,11 +70,7 @@ function versionRefusal(given: Given): ImageRefusal | null {
   const tagged = versionOf(reference);
   if (tagged === null) return untaggedRefusal(given);
   if (version === null || isOfVersion(tagged, version, installer)) return null;
-  return refusal(
-    `the image is ${tagged}, but this step goes to ${version}`,
-    stepRemedy(given, version),
-    null,
-  );
+  return refusal(`the image is ${tagged}, but this step goes to ${version}`, stepRemedy(given, version), null);
 }
 
 /**
@@ -174,11 +162,7 @@ function platformRefusal({ installer, version, running }: Given): ImageRefusal |
   const platform = installer.platform ?? (isFromUki ? 'metal' : null);
   if (platform === null || platform === running.platform) return null;
   if (running.platform === null) {
-    return refusal(
-      `unknown whether its platform is ${platform}, like that of the image`,
-      leaveOut,
-      'platform-unknown',
-    );
+    return refusal(`unknown whether its platform is ${platform}, like that of the image`, leaveOut, 'platform-unknown');
   }
   return refusal(
     `changes its platform: ${running.platform} to ${platform}`,
@@ -236,9 +220,7 @@ export function givenImage(
   const extensions = running.extensions ?? [];
   const common = { schematicBefore: running.schematic, extensions };
   if (reference === null) {
-    const refusals = [
-      refusal(`${text} is not an image reference`, 'write it as REGISTRY/REPOSITORY:TAG', null),
-    ];
+    const refusals = [refusal(`${text} is not an image reference`, 'write it as REGISTRY/REPOSITORY:TAG', null)];
     return {
       ...common,
       image: null,

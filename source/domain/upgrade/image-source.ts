@@ -29,8 +29,7 @@ function templateOf({ configured, factoryHost }: RunningImage): ImageReference |
 /** The image of a schematic at the source of the running image; null if no valid name results. */
 export function imageAtSource(running: RunningImage, schematic: string, version: string): string | null {
   const template = templateOf(running);
-  if (template === null)
-    return factoryImage(running.factoryHost ?? publicFactory, schematic, running, version);
+  if (template === null) return factoryImage(running.factoryHost ?? publicFactory, schematic, running, version);
   if (installerOf(template)) return factoryImage(factoryOf(template), schematic, running, version);
   const repository = template.repository.replace(/[^/]+$/, schematic);
   return formatImage({ ...template, repository, tag: version, digest: null });
@@ -54,11 +53,7 @@ export function sourceNotes(running: RunningImage): readonly string[] {
 function doubtAbout(running: RunningImage, registry: string | null): string | null {
   const { configured, isConfigurationRead } = running;
   if (!isConfigurationRead) return 'its machine configuration could not be read';
-  if (
-    configured?.reference &&
-    !isPublic(configured.reference) &&
-    configured.reference.registry !== registry
-  ) {
+  if (configured?.reference && !isPublic(configured.reference) && configured.reference.registry !== registry) {
     return `the install image in its configuration is ${configured.text}`;
   }
   // A configuration that names Sidero Labs' own registry gives no sign of another source, so that only gets a note.

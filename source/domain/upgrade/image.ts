@@ -55,8 +55,7 @@ function makeStock(running: RunningImage, version: string): Made {
     ? 'the stock image ghcr.io/siderolabs/installer is not published after 1.13'
     : `the stock image would change the platform from ${platform} to metal`;
   const { configured } = running;
-  const mirror =
-    configured === null || installerRegistry(configured.reference) === 'ghcr.io' ? null : configured.text;
+  const mirror = configured === null || installerRegistry(configured.reference) === 'ghcr.io' ? null : configured.text;
   return {
     image: imageAtSource(running, emptySchematic, version),
     how: 'empty schematic',
@@ -119,11 +118,7 @@ function madeImage(running: RunningImage, version: string | null): ImageChoice {
 }
 
 /** The image of the node's schematic with the user's edits. */
-function editedImage(
-  running: RunningImage,
-  version: string | null,
-  changes: readonly SchematicChange[],
-): ImageChoice {
+function editedImage(running: RunningImage, version: string | null, changes: readonly SchematicChange[]): ImageChoice {
   const change = changeFor(changes, running.schematic);
   const kept = madeImage(running, version);
   if (kept.image === null || change?.edits.length === 0) return kept;
@@ -169,18 +164,13 @@ function obstacle(running: RunningImage, version: string | null): ImageRefusal |
       `${giveImage}, signed with its keys`,
     );
   }
-  return (
-    boardObstacle(running, version) ??
-    platformObstacle(running, version) ??
-    ownBuildObstacle(running, version)
-  );
+  return boardObstacle(running, version) ?? platformObstacle(running, version) ?? ownBuildObstacle(running, version);
 }
 
 /** Since 1.7, images for boards need an overlay in their schematic (release notes of 1.7). */
 function boardObstacle({ board }: RunningImage, version: string): ImageRefusal | null {
   if (board === null || isFrom('1.7', version) === false) return null;
-  const remedy =
-    'create a schematic with the overlay of the board at Image Factory, and set its image with --image';
+  const remedy = 'create a schematic with the overlay of the board at Image Factory, and set its image with --image';
   return board === unknownBoard
     ? refusal('unknown whether it is a board, which needs an overlay since 1.7', remedy)
     : refusal(`runs on the board ${board}, which needs an overlay since 1.7`, remedy);
@@ -198,16 +188,11 @@ function ownBuildObstacle(running: RunningImage, version: string): ImageRefusal 
 function platformObstacle(running: RunningImage, version: string): ImageRefusal | null {
   if (running.platform !== null || !isFrom('1.10', version)) return null;
   const isStock = running.schematic === null && !isFrom('1.14', version) && !running.mayBootUki;
-  return isStock
-    ? null
-    : refusal('its platform is unknown, but is part of the image name since 1.10', giveImage);
+  return isStock ? null : refusal('its platform is unknown, but is part of the image name since 1.10', giveImage);
 }
 
 function unnameable({ schematic, platform }: RunningImage): ImageRefusal {
-  const parts = [
-    ...(schematic === null ? [] : [`the schematic ${schematic}`]),
-    `the platform ${platform ?? '?'}`,
-  ];
+  const parts = [...(schematic === null ? [] : [`the schematic ${schematic}`]), `the platform ${platform ?? '?'}`];
   return refusal(`no image can be determined from ${parts.join(' and ')}`, giveImage);
 }
 
@@ -245,9 +230,7 @@ export function chooseImage(input: {
   if (schematics) return editedImage(running, version, schematics);
   // No image helps there, and the reason is the same.
   const isUseless = running.platform === 'container';
-  return given === null || isUseless
-    ? madeImage(running, version)
-    : givenImage(running, version, targetVersion, given);
+  return given === null || isUseless ? madeImage(running, version) : givenImage(running, version, targetVersion, given);
 }
 
 function unreadChoice({ schematic, extensions }: RunningImage, notes: readonly string[]): ImageChoice {

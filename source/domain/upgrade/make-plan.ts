@@ -5,15 +5,7 @@ import { leaderAddressOf, memberOn, talosVersionOf } from '../node-facts.ts';
 import { onlyServingAddress } from '../preflight/api-servers.ts';
 import { meanwhile } from '../preflight/availability.ts';
 import { orderNodes } from '../preflight/order.ts';
-import type {
-  Check,
-  NodePart,
-  NodePlan,
-  Plan,
-  PlanInput,
-  TalosStep,
-  UpgradePath,
-} from '../preflight/plan.ts';
+import type { Check, NodePart, NodePlan, Plan, PlanInput, TalosStep, UpgradePath } from '../preflight/plan.ts';
 import { plannedSteps, upgradeOf } from '../preflight/planned-commands.ts';
 import { isStorageCheckShown } from '../preflight/storage.ts';
 import { surveyOf } from '../preflight/survey.ts';

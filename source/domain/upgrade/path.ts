@@ -21,8 +21,7 @@ interface Stations {
   readonly reachesTarget: boolean;
 }
 
-const extendTable = (minor: string) =>
-  `add the latest patch of Talos ${minor} to the releases in config.json`;
+const extendTable = (minor: string) => `add the latest patch of Talos ${minor} to the releases in config.json`;
 
 /** First the latest patch of the running minor, then that of each minor in between (Talos docs, Upgrading Talos). */
 function stationsBetween(from: string, target: string, table: ReleaseTable): Stations {
@@ -155,9 +154,7 @@ function sourceWarnings(versions: readonly (string | null)[], target: string): r
   const beyond = `${newer.length} of ${counted(versions.length, 'node')} run a newer version than ${target} and stay as they are`;
   return [
     ...(unknown > 0 ? [warning(partly, null)] : []),
-    ...(newer.length > 0 && !isDowngrade
-      ? [warning(beyond, 'choose the latest running version, or a newer one')]
-      : []),
+    ...(newer.length > 0 && !isDowngrade ? [warning(beyond, 'choose the latest running version, or a newer one')] : []),
   ];
 }
 
@@ -166,13 +163,7 @@ function sourceWarnings(versions: readonly (string | null)[], target: string): r
  * in between, with the Kubernetes upgrades they require.
  */
 export function computePath(question: PathQuestion): UpgradePath {
-  const {
-    talosVersions,
-    controlPlaneVersions = talosVersions,
-    kubernetesVersions,
-    target,
-    releases,
-  } = question;
+  const { talosVersions, controlPlaneVersions = talosVersions, kubernetesVersions, target, releases } = question;
   const [oldest] = talosVersions.filter(isKnown).sort(compareVersions);
   const refused = refusal(target, oldest);
   if (refused || target === null || oldest === undefined) {

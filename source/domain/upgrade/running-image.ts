@@ -107,8 +107,7 @@ function flavour(
 ): boolean | null {
   const installer = installImage && schematic !== null ? installerOf(installImage) : null;
   // An upgrade to another schematic leaves the install image as it is, so that still shows the layout of the disk.
-  const installed =
-    installer && (running === false || installer.schematic === schematic) ? installer.secureBoot : null;
+  const installed = installer && (running === false || installer.schematic === schematic) ? installer.secureBoot : null;
   return running === false ? (installed ?? false) : (running ?? installed);
 }
 

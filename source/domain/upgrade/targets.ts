@@ -55,18 +55,11 @@ export function pathFor(input: PlanInput): UpgradePath {
 }
 
 /** The step to another image of the running version; none if no node needs it. */
-function reinstallation(
-  input: PlanInput,
-  nodes: readonly NodeRecord[],
-  version: string,
-): readonly PathStep[] {
+function reinstallation(input: PlanInput, nodes: readonly NodeRecord[], version: string): readonly PathStep[] {
   const { target } = input.choices;
   const isNeeded = nodes.some((node) => {
     if ((target.image === null && !target.schematics) || talosVersionOf(node) !== version) return false;
-    return (
-      isAtTarget({ node, survey: surveyOf(input.survey, node.address), target, stepVersion: version }) ===
-      false
-    );
+    return isAtTarget({ node, survey: surveyOf(input.survey, node.address), target, stepVersion: version }) === false;
   });
   return isNeeded ? [{ kind: 'talos', from: version, to: version, why: 'target', etcd: null }] : [];
 }
@@ -141,10 +134,7 @@ interface DefaultTarget {
  * The newest release the cluster can reach, otherwise the newest running version that was not withdrawn; null if no
  * version is known.
  */
-export function defaultTarget(
-  talosVersions: readonly (string | null)[],
-  releases: ReleaseTable,
-): DefaultTarget | null {
+export function defaultTarget(talosVersions: readonly (string | null)[], releases: ReleaseTable): DefaultTarget | null {
   const reached = targetsFor(talosVersions, releases).at(-1);
   if (reached) return { version: reached.version, isNewer: true };
   const running = talosVersions.filter((version) => version !== null && isVersion(version)) as string[];

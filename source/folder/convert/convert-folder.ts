@@ -48,9 +48,7 @@ async function planTexts(
     const plan = plans[index] ?? { file: file.file, moves: [], stays: [] };
     texts.push([file, plan, plan.moves.length === 0 ? null : checkedText(file, plan)]);
   }
-  const failed = texts
-    .filter(([, { moves }, text]) => moves.length > 0 && text === null)
-    .map(([file]) => file);
+  const failed = texts.filter(([, { moves }, text]) => moves.length > 0 && text === null).map(([file]) => file);
   if (failed.length === 0) return texts;
   const fixed = 'the file is written in a way that cannot be changed safely';
   return planTexts(
@@ -77,8 +75,7 @@ function byHandFor(file: SourceFile, plan: FilePlan): ByHand | null {
   const adds = addedText(template?.text ?? stringify(main.value, { lineWidth: 0 }), plan);
   const hidden = editable(adds);
   // What is not a known field is taken for a secret.
-  const shown =
-    'text' in hidden ? withNames(hidden.text, plan).replace(/(\$patch: )<secret [^>]*>/g, '$1delete') : '';
+  const shown = 'text' in hidden ? withNames(hidden.text, plan).replace(/(\$patch: )<secret [^>]*>/g, '$1delete') : '';
   const written = template ? template.unmask(shown) : shown;
   // A file's own text has its dollars doubled already, except those of variables.
   const dollars = file.text === null ? /\$/g : /(?<!\$)\$(?=patch:)/g;
@@ -117,13 +114,7 @@ async function proofFor(
   const files = own.map(([file]) => file);
   const resultOf = (some: readonly FilePlan[]) =>
     files.map(({ documents }, index) => converted(documents, some[index] ?? { moves: [] }));
-  const { before, after, differences, wrong } = prove(
-    machine,
-    resultOf([]),
-    resultOf(plans),
-    plans,
-    publicKeyOf,
-  );
+  const { before, after, differences, wrong } = prove(machine, resultOf([]), resultOf(plans), plans, publicKeyOf);
   const changes = (place: string): string =>
     `converting its files one by one would change ${place} for ${machine.name}: put these settings in one file`;
   const blamed = Object.entries(wrong).filter(([name]) => moved.includes(name));
@@ -151,9 +142,7 @@ async function planProved(
     const proof = await proofFor(machine, texts, prover);
     if (proof === null) continue;
     if ('kept' in proof) {
-      const rest = files.map((file) =>
-        machine.files.includes(file.file) ? withKept(file, proof.kept) : file,
-      );
+      const rest = files.map((file) => (machine.files.includes(file.file) ? withKept(file, proof.kept) : file));
       const again = await planProved(rest, prover);
       const { refused } = proof;
       if (refused === undefined) return again;

@@ -105,8 +105,7 @@ export function createJudge({ talosctlFor, run, signal, isQuick }: JudgeTools): 
   }
 
   const isTooOldFor = async (machine: ConvertedMachine): Promise<boolean> =>
-    isFrom('1.14', machine.version) === true &&
-    (await mistakesIn(probe, machine)).some((one) => one.isUnknown);
+    isFrom('1.14', machine.version) === true && (await mistakesIn(probe, machine)).some((one) => one.isUnknown);
 
   async function filled(one: Case): Promise<Case> {
     const { machine, moved, unread } = one;

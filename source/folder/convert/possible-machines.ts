@@ -22,9 +22,7 @@ function isPossible(node: RunningNode, patches: readonly PatchFile[]): boolean {
   if (stated) return stated === node.role;
   if (own.some(isNotForWorkers)) return node.role === 'controlplane';
   // A patch with a host name is for that host, and its path may still show the role.
-  const named = own.flatMap(({ file, target }) =>
-    typeof target === 'object' ? (roleInPath(file) ?? []) : [],
-  );
+  const named = own.flatMap(({ file, target }) => (typeof target === 'object' ? (roleInPath(file) ?? []) : []));
   return named.length === 0 || named.some((role) => role === node.role);
 }
 
@@ -35,9 +33,7 @@ function isPossible(node: RunningNode, patches: readonly PatchFile[]): boolean {
 export function possibleMachines(
   patches: readonly PatchFile[],
 ): readonly (RunningNode & Pick<ConvertedMachine, 'name'>)[] {
-  const hosts = new Set(
-    patches.flatMap(({ target }) => (typeof target === 'object' ? (target?.node ?? []) : [])),
-  );
+  const hosts = new Set(patches.flatMap(({ target }) => (typeof target === 'object' ? (target?.node ?? []) : [])));
   return (['controlplane', 'worker'] as const)
     .flatMap((role) => [
       ...[...hosts].map((name) => ({ name, address: name, hostname: name, role })),
@@ -51,6 +47,4 @@ export function possibleMachines(
  * Up to 1.11, that excludes HostnameConfig too.
  */
 export const cautiousContract = (patches: readonly PatchFile[]): string =>
-  patches.some(({ documents }) => documents.some(({ kind }) => kind === 'HostnameConfig'))
-    ? lastOldContract
-    : 'v1.11';
+  patches.some(({ documents }) => documents.some(({ kind }) => kind === 'HostnameConfig')) ? lastOldContract : 'v1.11';

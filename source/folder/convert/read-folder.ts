@@ -90,9 +90,7 @@ const nodesOf = (entries: readonly FolderConfiguration[], version: string): read
 /** Patches beside complete configurations. Nobody knows who uses those with other names: they count for all of their type. */
 function isPatchFor(patch: ReadFile, node: ConvertedNode): boolean {
   const target = likelyTarget(patch.file) ?? (isGood(patch) ? factsOf(patch.documents).role : null) ?? 'all';
-  return typeof target === 'object'
-    ? isRunningNodeCalled(node, target.node)
-    : target === 'all' || target === node.role;
+  return typeof target === 'object' ? isRunningNodeCalled(node, target.node) : target === 'all' || target === node.role;
 }
 
 async function readWhole(files: readonly ReadFile[], options: ReadOptions): Promise<SourceFolder> {
@@ -101,16 +99,13 @@ async function readWhole(files: readonly ReadFile[], options: ReadOptions): Prom
   const nodes = isAlone(options.nodes) ? nodesOf(entries, options.nodes.version) : options.nodes;
   const bases = entries.map(({ file }) => file);
   const broken = files.filter((file) => !isGood(file) && mistakes.includes(file.mistake));
-  const patches = [
-    ...files.filter(isGood).filter(({ documents }) => documents.some(isOfTalos)),
-    ...broken,
-  ].filter(({ file }) => !bases.includes(file));
+  const patches = [...files.filter(isGood).filter(({ documents }) => documents.some(isOfTalos)), ...broken].filter(
+    ({ file }) => !bases.includes(file),
+  );
   const matches = matchNodes(entries, nodes);
   /** Some have the type of the machine in the file that is merged last. */
   const isComplete = (file: string): boolean =>
-    entries.some(
-      (one) => one.file === file && valueAt(one.documents, 'v1alpha1', 'machine', 'token') !== undefined,
-    );
+    entries.some((one) => one.file === file && valueAt(one.documents, 'v1alpha1', 'machine', 'token') !== undefined);
   const machines = nodes.flatMap((node): readonly ConvertedMachine[] => {
     const own = matches.entries[node.address]?.file;
     const found = own === undefined ? (matches.ambiguous[node.address] ?? []) : [own];

@@ -19,8 +19,7 @@ type Documents = readonly ConfigurationDocument[];
 
 const inTemplate = 'a condition, loop or variable in the template decides what it contains';
 
-const mainValues = (documents: Documents) =>
-  valuesByPlace(documents.find(({ kind }) => kind === 'v1alpha1')?.value);
+const mainValues = (documents: Documents) => valuesByPlace(documents.find(({ kind }) => kind === 'v1alpha1')?.value);
 
 /** A file that is one patch, as it is written; null if it is something else, such as the main file of the tool. */
 function asWritten(
@@ -166,9 +165,6 @@ export async function readTool(
   }
   const mistakes = form.nodes.flatMap(({ layers }) => layers.flatMap(({ mistake }) => mistake ?? []));
   if (machines.length + form.mistakes.length === 0)
-    throw new AppError(
-      'configuration',
-      `No machine was found in this folder of ${program}, so nothing was examined.`,
-    );
+    throw new AppError('configuration', `No machine was found in this folder of ${program}, so nothing was examined.`);
   return { files: [...sources.values()], machines, mistakes: [...form.mistakes, ...mistakes] };
 }

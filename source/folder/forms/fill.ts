@@ -19,10 +19,8 @@ export const onlyLines = (text: string): string => text.replace(/[^\n]/g, '');
 
 /** Replaces `$NAME` and `${NAME}`; `$$` is a dollar. What is not known stays open. */
 export const fillVariables = (text: string, names: ReadonlyMap<string, string>): string =>
-  text.replace(
-    /\$\$|\$\{(\w+)(?::?-[^}]*)?\}|\$([A-Za-z_]\w*)/g,
-    (all: string, name?: string, bare?: string) =>
-      all === '$$' ? '$' : (names.get(name ?? bare ?? '') ?? openText),
+  text.replace(/\$\$|\$\{(\w+)(?::?-[^}]*)?\}|\$([A-Za-z_]\w*)/g, (all: string, name?: string, bare?: string) =>
+    all === '$$' ? '$' : (names.get(name ?? bare ?? '') ?? openText),
   );
 
 const comment = /\{#[\s\S]*?#\}|\{\{-?\s*\/\*[\s\S]*?\*\/\s*-?\}\}/g;
@@ -64,9 +62,7 @@ function blocksAfter(
     return last ? [...outer, branchOf(last, isLast || holds)] : null;
   }
   const opens = /^(?:if|for|range|with|define|block|macro|call|filter|raw|autoescape)$/.test(word);
-  return opens || (word === 'set' && !rest.includes('='))
-    ? [...blocks, { applies: holds, isTaken: holds }]
-    : blocks;
+  return opens || (word === 'set' && !rest.includes('=')) ? [...blocks, { applies: holds, isTaken: holds }] : blocks;
 }
 
 /** Notes what `set` gives a name. Anything but a plain text that certainly applies makes the name unknown. */
@@ -165,9 +161,7 @@ export function fillTemplate(original: string, known: Names): Filled | null {
 }
 
 /** The lines "NAME=value" or "NAME: value" of a file, with the line of each. */
-export function variablesOf(
-  text: string,
-): ReadonlyMap<string, { readonly value: string; readonly line: number }> {
+export function variablesOf(text: string): ReadonlyMap<string, { readonly value: string; readonly line: number }> {
   const found = text.split(/\r?\n/).flatMap((line, index) => {
     const [, name, written = ''] = /^(?:export\s+)?([A-Za-z_]\w*)\s*[=:]\s*(.*?)\s*$/.exec(line) ?? [];
     const value = /^(["'])(.*)\1/.exec(written)?.[2] ?? written.replace(/\s+#.*$/, '');

@@ -4,11 +4,7 @@ import { factsOf } from '../../domain/drift/facts-of.ts';
 import { type RunningVersions, wantedBy } from '../../domain/drift/node-drift.ts';
 import { isOpenValue } from '../../domain/drift/open-values.ts';
 import { parseImage } from '../../domain/image-reference.ts';
-import {
-  type LineFinder,
-  lazyLineFinder,
-  readDocuments,
-} from '../../talosctl/parse/configuration-documents.ts';
+import { type LineFinder, lazyLineFinder, readDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { hasSignature, withoutSignature } from '../sops.ts';
 import type { Filled } from './fill.ts';
 
@@ -86,8 +82,7 @@ export function layerOf(file: string, filled: Filled | null, original: string, f
 }
 
 /** "v1.13.3", however it is written. */
-export const withV = (version: string | null): string | null =>
-  version === null ? null : version.replace(/^v?/, 'v');
+export const withV = (version: string | null): string | null => (version === null ? null : version.replace(/^v?/, 'v'));
 
 type Said = Pick<Layer, 'documents' | 'sets'>;
 
@@ -97,9 +92,7 @@ function saidBy({ documents, sets }: Said): Partial<RunningVersions> {
   const { talos, schematic, kubernetes } = wantedBy(documents);
   const isHidden = (image: string | null, holder: string): boolean =>
     image === null ? sets.has('image') && sets.has(holder) : isOpenValue(image);
-  const installer = isHidden(installImage, 'install')
-    ? { talos: null, schematic: null }
-    : { talos, schematic };
+  const installer = isHidden(installImage, 'install') ? { talos: null, schematic: null } : { talos, schematic };
   const kubelet = { kubernetes: isHidden(kubeletImage, 'kubelet') ? null : kubernetes };
   return {
     ...(installImage === null && !isHidden(null, 'install') ? {} : installer),
@@ -144,8 +137,7 @@ const subjects: readonly (readonly [place: RegExp, subject: Subject])[] = [
 
 const installer = /^v1alpha1 machine\.install\.image|^UnattendedInstallConfig installer/;
 
-const tagOf = (value: unknown): string | null =>
-  typeof value === 'string' ? (parseImage(value)?.tag ?? null) : null;
+const tagOf = (value: unknown): string | null => (typeof value === 'string' ? (parseImage(value)?.tag ?? null) : null);
 
 /** What a difference is about; null if only patches can set it. */
 export function subjectOf({ kind, path, folder, node }: Difference): Subject | null {

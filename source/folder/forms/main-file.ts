@@ -36,9 +36,7 @@ export function readMainFile(files: FormFiles, file: string, variables: readonly
       [...variablesOf(files.get(name) ?? '')].map(([key, one]) => [key, { ...one, file: name }] as const),
     );
   const places = new Map(known);
-  const names = new Map(
-    known.filter(([, { value }]) => !isOpenValue(value)).map(([key, { value }]) => [key, value]),
-  );
+  const names = new Map(known.filter(([, { value }]) => !isOpenValue(value)).map(([key, { value }]) => [key, value]));
   const fill = (text: string): string => (variables === null ? text : fillVariables(text, names));
   const text = fill(original);
   const lines = original.split('\n');

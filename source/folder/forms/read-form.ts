@@ -40,8 +40,7 @@ const placeOf =
   };
 
 /** Without its domain; some are named by their address. */
-const nameOf = ({ name }: FormNode): string =>
-  /^[\d.]+$|:/.test(name) ? name : (name.split('.', 1)[0] ?? '');
+const nameOf = ({ name }: FormNode): string => (/^[\d.]+$|:/.test(name) ? name : (name.split('.', 1)[0] ?? ''));
 
 /** Values that certainly apply: a patch that cannot be read may change those before it. */
 const certainLayers = ({ layers }: FormNode): FolderConfiguration['layers'] =>
@@ -51,16 +50,10 @@ const certainLayers = ({ layers }: FormNode): FolderConfiguration['layers'] =>
 
 /** The fields that patches may set beside what can be read of them; nothing if one cannot be read at all. */
 const alsoSetBy = ({ layers }: FormNode): Pick<FolderConfiguration, 'alsoSet'> =>
-  layers.some(({ isUnread }) => isUnread)
-    ? {}
-    : { alsoSet: new Set(layers.flatMap(({ sets }) => [...sets])) };
+  layers.some(({ isUnread }) => isUnread) ? {} : { alsoSet: new Set(layers.flatMap(({ sets }) => [...sets])) };
 
 /** The running machine that an entry of the folder is for: by its name, or by its address if it has another name now. */
-function runningFor(
-  node: FormNode,
-  form: FolderForm,
-  running: readonly RunningNode[],
-): RunningNode | undefined {
+function runningFor(node: FormNode, form: FolderForm, running: readonly RunningNode[]): RunningNode | undefined {
   if (node.isForRole) return undefined;
   const others = form.nodes.filter((one) => one !== node);
   return (
@@ -271,11 +264,7 @@ export async function readFormFolder(
     kind: 'read',
     path: folder,
     entries,
-    mistakes: distinct([
-      ...form.mistakes,
-      ...mistakes,
-      ...unread.filter(({ file, line }) => !isNamed(file, line)),
-    ]),
+    mistakes: distinct([...form.mistakes, ...mistakes, ...unread.filter(({ file, line }) => !isNamed(file, line))]),
     notes: distinct([...(why?.notes ?? []), ...notes, ...form.notes]),
     given: outputs.length === 0 ? [...encryptedIn(form), ...distinct(undecidedIn(form))] : [],
     ...(why?.asks && { asks: why.asks }),

@@ -46,9 +46,7 @@ const encryptedFile = ({ files }: Failed): string | undefined => {
 const rules: readonly ((failed: Failed) => FolderMistake | undefined)[] = [
   (failed) => {
     const file = wantsPassphrase(failed.answer) ? encryptedFile(failed) : undefined;
-    return file === undefined
-      ? undefined
-      : { file, line: null, reason: passphraseNeeded, next: `Then ${thenAgain()}` };
+    return file === undefined ? undefined : { file, line: null, reason: passphraseNeeded, next: `Then ${thenAgain()}` };
   },
   (failed) => {
     const file = lacksKey(failed.answer.stderr) ? encryptedFile(failed) : undefined;
@@ -77,18 +75,14 @@ const rules: readonly ((failed: Failed) => FolderMistake | undefined)[] = [
   ({ words, files }) => {
     const gone = [...words.matchAll(/([\w./-]+\.ya?ml)\b/g)].map(([, file = '']) => file);
     const file = /not found|no such file/.test(words) ? gone.find((one) => !files.has(one)) : undefined;
-    return file === undefined
-      ? undefined
-      : { file, line: null, reason: `missing (${words})`, next: 'Put it back.' };
+    return file === undefined ? undefined : { file, line: null, reason: `missing (${words})`, next: 'Put it back.' };
   },
   ({ words, files }) => {
     const [file, line] = [...files.keys()]
       .filter((name) => words.includes(name))
       .sort((one, other) => other.length - one.length)
       .map((name) => [name, words.split(name)[1]?.match(/^:(\d+)/)?.[1]] as const)[0] ?? [undefined];
-    return file === undefined
-      ? undefined
-      : { file, line: line === undefined ? null : Number(line), reason: words };
+    return file === undefined ? undefined : { file, line: line === undefined ? null : Number(line), reason: words };
   },
 ];
 
@@ -240,12 +234,7 @@ async function withNodeFile(
 }
 
 /** Runs the program for one machine; again if it hides a value. Older versions do neither, and refuse the option. */
-async function runOne(
-  node: FormNode,
-  job: RenderJob,
-  { run }: FormTools,
-  signal: AbortSignal,
-): Promise<Answer> {
+async function runOne(node: FormNode, job: RenderJob, { run }: FormTools, signal: AbortSignal): Promise<Answer> {
   const program = programOf(job, '', node, signal);
   const answer = await run(program);
   const { reveals } = job.form.program;
@@ -253,12 +242,7 @@ async function runOne(
   return isHidden ? run({ ...program, arguments: [...program.arguments, reveals] }) : answer;
 }
 
-async function renderOne(
-  node: FormNode,
-  job: RenderJob,
-  tools: FormTools,
-  signal: AbortSignal,
-): Promise<Outputs> {
+async function renderOne(node: FormNode, job: RenderJob, tools: FormTools, signal: AbortSignal): Promise<Outputs> {
   const first = await runOne(node, job, tools, signal);
   const isDone = explain(first, job.form, job.files) !== null || !job.form.program.lacksNodeFile;
   const answer = isDone ? first : await withNodeFile(first.stdout, node, job, tools, signal);
@@ -277,8 +261,7 @@ async function renderEach(job: RenderJob, tools: FormTools, signal: AbortSignal)
   return joined(isHopeless ? first : [...first, ...(await renderSome(job.form.nodes.slice(2)))]);
 }
 
-const jobKey = ({ form, folder, state }: RenderJob): string =>
-  JSON.stringify([form.program.command, folder, state]);
+const jobKey = ({ form, folder, state }: RenderJob): string => JSON.stringify([form.program.command, folder, state]);
 
 /** Whether it would be run, and may ask for a password or a fingerprint. */
 export const wouldAsk = (job: RenderJob, { renderer }: FormTools): boolean =>

@@ -45,9 +45,6 @@ function written(value: unknown): unknown {
 export function schematicId(schematic: unknown): string | null {
   const made = isFields(schematic) ? writtenFields(schematic) : null;
   if (made === null) return null;
-  const text = stringify(
-    { customization: {}, ...(made as Fields) },
-    { indent: 4, lineWidth: 0, sortMapEntries },
-  );
+  const text = stringify({ customization: {}, ...(made as Fields) }, { indent: 4, lineWidth: 0, sortMapEntries });
   return createHash('sha256').update(text).digest('hex');
 }

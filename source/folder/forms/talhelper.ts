@@ -49,11 +49,7 @@ function deprecatedAt(main: MainFile, ...path: readonly (string | number)[]): re
   });
 }
 
-const patchesAt = (
-  files: FormFiles,
-  main: MainFile,
-  ...path: readonly (string | number)[]
-): readonly Layer[] => [
+const patchesAt = (files: FormFiles, main: MainFile, ...path: readonly (string | number)[]): readonly Layer[] => [
   ...deprecatedAt(main, ...path),
   ...main.list(...path, 'patches').map((_, index) => patchAt(files, main, ...path, 'patches', index)),
 ];
@@ -205,14 +201,7 @@ export const talhelper: FormDefinition = {
     return {
       nodes,
       program: {
-        command: [
-          'talhelper',
-          'genconfig',
-          '--offline-mode',
-          '--no-gitignore',
-          '--out-dir',
-          outputPlaceholder,
-        ],
+        command: ['talhelper', 'genconfig', '--offline-mode', '--no-gitignore', '--out-dir', outputPlaceholder],
         refusal: [...files.keys()].some((name) => secrets.test(name)) ? null : refusal,
       },
       mistakes: main.mistake ? [main.mistake] : [],

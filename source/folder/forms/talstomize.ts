@@ -1,11 +1,5 @@
 import { installerOf, parseImage } from '../../domain/image-reference.ts';
-import {
-  type FolderForm,
-  type FormDefinition,
-  type FormFiles,
-  type FormNode,
-  outputPlaceholder,
-} from './form.ts';
+import { type FolderForm, type FormDefinition, type FormFiles, type FormNode, outputPlaceholder } from './form.ts';
 import { type Layer, layerOf, plain, wantedWith, withV } from './layer.ts';
 import { type MainFile, readMainFile } from './main-file.ts';
 import { oldOutput } from './old-output.ts';
@@ -26,11 +20,8 @@ function patchAt(files: FormFiles, main: MainFile, ...path: readonly (string | n
   return { ...unread, mistake: { file: main.file, line, reason: `there is no ${file}` } };
 }
 
-const patchesAt = (
-  files: FormFiles,
-  main: MainFile,
-  ...path: readonly (string | number)[]
-): readonly Layer[] => main.list(...path).map((_, index) => patchAt(files, main, ...path, index));
+const patchesAt = (files: FormFiles, main: MainFile, ...path: readonly (string | number)[]): readonly Layer[] =>
+  main.list(...path).map((_, index) => patchAt(files, main, ...path, index));
 
 function nodeOf(files: FormFiles, main: MainFile, name: string): FormNode {
   const path = ['nodes', name] as const;
@@ -39,8 +30,7 @@ function nodeOf(files: FormFiles, main: MainFile, name: string): FormNode {
   const from = main.at(...path, 'installer') === undefined ? [] : path;
   const image = parseImage(main.text(...from, 'installer', 'image') ?? '');
   // At the top level since 1.0.
-  const talosVersion =
-    main.at('talosVersion') === undefined ? ['installer', 'talosVersion'] : ['talosVersion'];
+  const talosVersion = main.at('talosVersion') === undefined ? ['installer', 'talosVersion'] : ['talosVersion'];
   const schematic = main.at(...from, 'installer', 'schematic');
   const layers = [
     ...patchesAt(files, main, 'patches'),

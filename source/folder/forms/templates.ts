@@ -91,9 +91,7 @@ function statedRole(all: Templates, file: string): Role | null {
 function nodeIn(all: Templates, file: string, stated = statedRole(all, file)): FormNode {
   const { files, forAll, forRoles, unclear } = all;
   const role = stated ?? (forRoles.some((one) => roleOfFile(one) === 'worker') ? null : 'controlplane');
-  const names = [
-    ...new Set([...forAll, ...forRoles.filter((one) => role && roleOfFile(one) === role), file]),
-  ];
+  const names = [...new Set([...forAll, ...forRoles.filter((one) => role && roleOfFile(one) === role), file])];
   // A complete configuration is not merged onto another one.
   const wholes = names.filter((name) => isWhole(files.get(name)));
   const used = [...wholes.slice(-1), ...names.filter((name) => !wholes.includes(name))];
@@ -151,9 +149,7 @@ function read(files: FormFiles): FolderForm | null {
   const forRoles = top.filter((file) => roleOfFile(file) !== null);
   const named = shared.flatMap((name) => top.filter((file) => stemOf(file) === name));
   const others = top.filter((file) => !forRoles.includes(file) && !named.includes(file));
-  const own = others.filter(
-    (file) => /^\w[\w.:-]*$/.test(file) && /^ *hostname: *["']?\w/m.test(textOf(file)),
-  );
+  const own = others.filter((file) => /^\w[\w.:-]*$/.test(file) && /^ *hostname: *["']?\w/m.test(textOf(file)));
   const rest = others.filter((file) => !own.includes(file));
   const forAll = [...rest.filter((file) => rest.length === 1 && isWhole(textOf(file))), ...named];
   const variables = new Map(

@@ -3,13 +3,7 @@ import { emptySchematic } from '../../domain/image-reference.ts';
 import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import type { NamedValue } from './conditions.ts';
 import { fillTemplate, type Names } from './fill.ts';
-import {
-  type FolderForm,
-  type FormDefinition,
-  type FormFiles,
-  type FormNode,
-  outputPlaceholder,
-} from './form.ts';
+import { type FolderForm, type FormDefinition, type FormFiles, type FormNode, outputPlaceholder } from './form.ts';
 import { type Layer, layerOf, plain, wantedWith, withV } from './layer.ts';
 import { type MainFile, readMainFile } from './main-file.ts';
 import { schematicId } from './schematic-id.ts';

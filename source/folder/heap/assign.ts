@@ -49,8 +49,7 @@ const withAddress = (nodes: readonly RunningNode[], wanted: readonly string[]): 
 function ownNode({ file, documents }: Patch, nodes: readonly RunningNode[]): Found | null {
   const { hostname, addresses } = factsOf(documents);
   const name = hostname !== null && /^[\w.-]+$/.test(hostname) ? firstLabel(hostname) : null;
-  if (name !== null && nodes.some((node) => isRunningNodeCalled(node, name)))
-    return found([name], 'hostname');
+  if (name !== null && nodes.some((node) => isRunningNodeCalled(node, name))) return found([name], 'hostname');
   const steps = stepsOf(file).filter((step) => groupCalled(step) === null);
   const called = nodes.filter((node) => steps.some((step) => isRunningNodeCalled(node, step)));
   if (called.length === 1) return found(called.map(shortNameOf), 'name');
@@ -165,9 +164,7 @@ function byNodes({ documents }: Patch, { nodes, running }: Evidence): Found | nu
 
 function bySimilarName({ file }: Patch, nodes: readonly RunningNode[]): Found | null {
   const name = `-${stepsOf(file).join('-').replaceAll('_', '-')}-`;
-  const called = nodes
-    .map(shortNameOf)
-    .filter((one) => name.includes(`-${one}-`) || name.endsWith(`.${one}-`));
+  const called = nodes.map(shortNameOf).filter((one) => name.includes(`-${one}-`) || name.endsWith(`.${one}-`));
   return called.length > 0 ? found(called, 'similar name') : null;
 }
 
@@ -184,8 +181,7 @@ function assign(patch: Patch, uses: readonly Use[], evidence: Evidence): Found {
   const said = ownNode(patch, nodes) ?? byRecipe(uses, nodes) ?? byLayout(patch.file);
   if (said) return said;
   // Its role is not enough: all nodes of that role would get the settings of one.
-  if (isOfOneMachine(patch))
-    return bySimilarName(patch, nodes) ?? byNodes(patch, evidence) ?? found([], 'nothing');
+  if (isOfOneMachine(patch)) return bySimilarName(patch, nodes) ?? byNodes(patch, evidence) ?? found([], 'nothing');
   return byRole(patch) ?? bySimilarName(patch, nodes) ?? byNodes(patch, evidence) ?? byRoleWord(patch);
 }
 

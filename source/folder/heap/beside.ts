@@ -17,9 +17,7 @@ export async function readBeside(
   signal: AbortSignal,
 ): Promise<Entries> {
   const patches = patchesAmong(files).filter((one) => !whole.entries.some(({ file }) => file === one.file));
-  const known = (await assignAll(folder, patches.map(withProblem), options, signal)).filter(
-    (one) => !isGuessed(one),
-  );
+  const known = (await assignAll(folder, patches.map(withProblem), options, signal)).filter((one) => !isGuessed(one));
   const nodes = options.nodes.map((node) => ({ ...node, addresses: node.addresses ?? [] }));
   const matches = matchNodes(whole.entries, nodes).entries;
   const hasOwn = known.some((one) => typeof one.nodes !== 'string');

@@ -22,8 +22,7 @@ function isPatchDocument(document: ConfigurationDocument): boolean {
   const { apiVersion, kind, machine, cluster } = document.value;
   if (apiVersion !== undefined || kind !== undefined) return apiVersion === 'v1alpha1';
   const isCluster = isFields(cluster) && Object.keys(cluster).some((name) => clusterFields.test(name));
-  const isMachine =
-    isFields(machine) && /^(?:controlplane|worker|init|.*[{$].*)?$/.test(String(machine.type ?? ''));
+  const isMachine = isFields(machine) && /^(?:controlplane|worker|init|.*[{$].*)?$/.test(String(machine.type ?? ''));
   return isOfTalos(document) && (isMachine || isCluster);
 }
 
@@ -33,9 +32,7 @@ export function patchesAmong(files: readonly ReadFile[]): readonly ReadFile[] {
   return files
     .filter((one) => !whole.some(({ file }) => file === one.file) && one !== brokenSecrets(files))
     .filter((one) =>
-      isGood(one)
-        ? one.documents.some(isPatchDocument)
-        : one.isLikely || patchTargetOf(one.file) !== undefined,
+      isGood(one) ? one.documents.some(isPatchDocument) : one.isLikely || patchTargetOf(one.file) !== undefined,
     );
 }
 
@@ -47,10 +44,7 @@ export interface HeapOptions extends Pick<RunningCluster, 'nodes' | 'askAll'> {
 }
 
 /** The nodes to which a cautious reader gives a patch: if they are only guessed, all that fit its machine.type. */
-export function widened(
-  one: Assignment,
-  patches: readonly Pick<PatchFile, 'file' | 'documents'>[],
-): Assignment {
+export function widened(one: Assignment, patches: readonly Pick<PatchFile, 'file' | 'documents'>[]): Assignment {
   if (!isGuessed(one) || one.by.kind === 'nodes' || one.nodes === 'controlplane') return one;
   const { role } = factsOf(patches.find(({ file }) => file === one.file)?.documents ?? []);
   return { ...one, nodes: role ?? 'all', by: { kind: 'nothing' } };
@@ -81,8 +75,7 @@ export async function assignAll(
 /** Several files with secrets belong to several clusters: only one at the top is taken then. */
 function secretsAmong(folder: string, files: readonly ReadFile[]): PlainFolder['secrets'] {
   const all = files.filter(hasSecrets);
-  const own =
-    (all.length === 1 ? all[0] : all.find(({ file }) => path.dirname(file) === '.')) ?? brokenSecrets(files);
+  const own = (all.length === 1 ? all[0] : all.find(({ file }) => path.dirname(file) === '.')) ?? brokenSecrets(files);
   if (own) return isGood(own) ? own : { ...withProblem(own), problem: own.mistake.reason };
   const [file, documents, lineOf] = ['secrets.yaml', [], () => null];
   return {
@@ -127,11 +120,7 @@ export async function readPatchFolder(
       .filter((one) => one.file === file)
       .flatMap((one) => targets.map((target) => ({ ...one, target, rank })));
   });
-  const {
-    file: valuesFile,
-    values: written,
-    mistakes,
-  } = readValues(files.filter((one) => !found.includes(one)));
+  const { file: valuesFile, values: written, mistakes } = readValues(files.filter((one) => !found.includes(one)));
   const isUsed = ({ file }: ReadFile): boolean => patches.some((one) => one.file === file);
   return {
     ...{ path: folder, secrets: secretsAmong(folder, files), patches, written, valuesFile },
@@ -146,13 +135,7 @@ export async function commandOfSecrets(folder: string): Promise<readonly string[
   const { signal } = new AbortController();
   const list = await listFiles(folder, /\.ya?ml$/i, signal);
   const files = 'files' in list ? await createFileReader()(list.files, signal) : [];
-  const plain = await readPatchFolder(
-    folder,
-    files,
-    [],
-    { nodes: [], answers: {}, isCautious: true },
-    signal,
-  );
+  const plain = await readPatchFolder(folder, files, [], { nodes: [], answers: {}, isCautious: true }, signal);
   const command = plain ? decryptCommand(plain) : [];
   return command.length === 0 ? null : command;
 }

@@ -56,13 +56,11 @@ function expand(text: string, variables: Variables, depth = 3): string {
 
 /** Make's `$(foreach patch,$(PATCHES),--config-patch @$(patch))`, written out. */
 const withoutLoops = (text: string, variables: Variables): string =>
-  text.replace(
-    /\$\(foreach (\w+), *([^,]*),([^,$]*)\$\(\1\)"?\)/g,
-    (_all, _name, list: string, flag: string) =>
-      expand(list.replace(/\$\(wildcard (.*)\)/, '$1'), variables)
-        .split(/\s+/)
-        .map((one) => flag + one)
-        .join(' '),
+  text.replace(/\$\(foreach (\w+), *([^,]*),([^,$]*)\$\(\1\)"?\)/g, (_all, _name, list: string, flag: string) =>
+    expand(list.replace(/\$\(wildcard (.*)\)/, '$1'), variables)
+      .split(/\s+/)
+      .map((one) => flag + one)
+      .join(' '),
   );
 
 /** Commands may continue after a backslash, or in YAML on a line that begins with a flag. */
@@ -78,8 +76,7 @@ function commandsIn(text: string): readonly { readonly line: number; readonly te
   return commands;
 }
 
-const patchFlag =
-  /(?:^|[\s(])(?:--config-patch(-control-plane|-worker)?|--patch(?:-file)?|-p)[= ]+@?([^\s;)`]+)/g;
+const patchFlag = /(?:^|[\s(])(?:--config-patch(-control-plane|-worker)?|--patch(?:-file)?|-p)[= ]+@?([^\s;)`]+)/g;
 
 /** Without the directories that are unknown. null if the file name is unknown, as in a loop over nodes. */
 function patternOf(argument: string): string | null {
@@ -102,13 +99,11 @@ export function patchCallsIn(file: string, text: string): readonly PatchCall[] {
   return commands.flatMap(({ line, text: written }): readonly PatchCall[] => {
     if (!/patch|talosctl/i.test(written) || /\bkubectl\b/.test(written)) return [];
     const command = expand(withoutLoops(written, variables), variables).replace(/["']/g, '');
-    const patches = [...command.matchAll(patchFlag)].flatMap(
-      ([, flag, argument = '']): readonly PatchArgument[] => {
-        const pattern = patternOf(argument);
-        const role = flag === '-worker' ? 'worker' : 'controlplane';
-        return pattern === null ? [] : [{ pattern, role: flag ? role : null }];
-      },
-    );
+    const patches = [...command.matchAll(patchFlag)].flatMap(([, flag, argument = '']): readonly PatchArgument[] => {
+      const pattern = patternOf(argument);
+      const role = flag === '-worker' ? 'worker' : 'controlplane';
+      return pattern === null ? [] : [{ pattern, role: flag ? role : null }];
+    });
     if (patches.length === 0) return [];
     const rest = command.replace(patchFlag, ' ');
     const isGenerate = /\bgen config\b/.test(rest);

@@ -41,21 +41,11 @@ export function openActions(
     deleteNode: async (kubeconfig, name, limits) =>
       (await import('../../kubernetes/change-nodes.ts')).deleteNode(kubeconfig, name, dialled(way, limits)),
     setCordon: async (kubeconfig, name, isCordoned, limits) =>
-      (await import('../../kubernetes/change-nodes.ts')).cordonNode(
-        kubeconfig,
-        name,
-        isCordoned,
-        dialled(way, limits),
-      ),
+      (await import('../../kubernetes/change-nodes.ts')).cordonNode(kubeconfig, name, isCordoned, dialled(way, limits)),
     readKubernetes: async (kubeconfig, limits) =>
       (await import('../../kubernetes/read-kubernetes.ts')).readKubernetes(kubeconfig, dialled(way, limits)),
     evictPods: async (kubeconfig, name, limits, before) =>
-      (await import('../../kubernetes/change-nodes.ts')).evictPods(
-        kubeconfig,
-        name,
-        dialled(way, limits),
-        before,
-      ),
+      (await import('../../kubernetes/change-nodes.ts')).evictPods(kubeconfig, name, dialled(way, limits), before),
     note: (entry) => audit.note({ cluster: settings.context ?? '', ...entry }),
     whyBusy,
     forLog,

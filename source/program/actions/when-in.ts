@@ -6,8 +6,5 @@ export const phaseOf = (state: ActionState | null) => state?.progress[0]?.state 
 
 /** Resolves once the only step is in one of these phases. */
 export function whenIn(actions: ActionsSource, ...phases: readonly (string | null)[]): Promise<ActionState> {
-  return whenIs(
-    actions,
-    (state) => state !== null && phases.includes(phaseOf(state)),
-  ) as Promise<ActionState>;
+  return whenIs(actions, (state) => state !== null && phases.includes(phaseOf(state))) as Promise<ActionState>;
 }

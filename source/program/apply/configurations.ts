@@ -68,9 +68,7 @@ export function openConfigurations(
   async function makeFor(task: ApplyTask, addresses: readonly string[], signal: AbortSignal): Promise<void> {
     updateSurvey(surveyStore, (survey) => ({ ...survey, changes: {} }));
     // The plan is complete with the last configuration.
-    const found = task.upgrade
-      ? await findAgainst(task.upgrade, signal)
-      : { upgradeFindings: [], repairs: [] };
+    const found = task.upgrade ? await findAgainst(task.upgrade, signal) : { upgradeFindings: [], repairs: [] };
     if (signal.aborted) return;
     updateSurvey(surveyStore, (survey) => ({ ...survey, ...found }));
     await all.make(task, addresses, signal);

@@ -47,17 +47,13 @@ export function editFileFor(
 }
 
 /** What an edit begins with, or why the node's configuration cannot be edited. */
-function startFrom(
-  configurations: NodeConfigurations,
-): Omit<Start, 'platform'> | { readonly problem: string } {
+function startFrom(configurations: NodeConfigurations): Omit<Start, 'platform'> | { readonly problem: string } {
   const pending = pendingOn(configurations);
   if (pending !== null) return { problem: pendingReasons[pending] };
   const whole = (configurations.disk ?? configurations.active)?.text;
   if (whole === undefined) return { problem: 'the node has no configuration that can be read' };
   const start = editable(whole);
-  return 'reason' in start
-    ? { problem: `its configuration cannot be read: ${start.reason}` }
-    : { whole, ...start };
+  return 'reason' in start ? { problem: `its configuration cannot be read: ${start.reason}` } : { whole, ...start };
 }
 
 /**
@@ -110,9 +106,7 @@ export function createConfigurationEditor({ engine, found, run, now }: EditorOpt
     }
     const start = startFrom(configurations);
     const version = state.nodes.byId[address]?.facts.version;
-    return 'problem' in start
-      ? start
-      : { ...start, platform: (version && lastValue(version)?.platform) ?? null };
+    return 'problem' in start ? start : { ...start, platform: (version && lastValue(version)?.platform) ?? null };
   }
 
   /** What talosctl says against the node's own configuration is not the user's mistake: this talosctl may be older. */

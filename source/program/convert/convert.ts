@@ -37,12 +37,9 @@ type Machines = Pick<ReadOptions, 'nodes' | 'ask' | 'askAll'> & Pick<ShownConver
 
 /** Says how the nodes boot. Those that do not respond are left out. */
 async function readSecurity({ feed, client }: Engine, nodes: readonly NodeRecord[], signal: AbortSignal) {
-  const addresses = nodes
-    .filter(({ contact }) => contact.state === 'answering')
-    .map(({ address }) => address);
+  const addresses = nodes.filter(({ contact }) => contact.state === 'answering').map(({ address }) => address);
   if (addresses.length === 0) return null;
-  return (await feed.askAll(addresses, (asked, via) => client.readSurvey('security', asked, via), { signal }))
-    .values;
+  return (await feed.askAll(addresses, (asked, via) => client.readSurvey('security', asked, via), { signal })).values;
 }
 
 async function machinesOf(engine: Engine, signal: AbortSignal): Promise<Machines> {
@@ -100,11 +97,7 @@ export interface OpenConversion {
 }
 
 /** For the comparison after the reboot. What cannot be kept now is recorded by `convert --verify`. */
-async function keepBefore(
-  engine: Engine,
-  { stateFolder }: ClusterSetup,
-  { machines }: Conversion,
-): Promise<void> {
+async function keepBefore(engine: Engine, { stateFolder }: ClusterSetup, { machines }: Conversion): Promise<void> {
   const nodes = selectNodes(engine.store.getState().nodes);
   const changed = nodes.filter((node) =>
     machines.some(({ name, refused }) => name === nodeName(node) && refused === null),

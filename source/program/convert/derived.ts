@@ -95,15 +95,12 @@ export async function readDerived(
   for (const type of Object.keys(comparedTypes)) {
     if (good.length === 0) break;
     const wanted = { part: 'derived', words: [type] } as const;
-    keep(
-      await feed.askAll(good, (some, via) => client.readPart(wanted, some, via), { signal }),
-      (address, value) => {
-        const [before, digest] = [found.get(address), digests.get(address)];
-        if (!before || !('derived' in before) || !digest) return null;
-        const own = derivedFrom(type, (value ?? []) as readonly DerivedResource[], digest);
-        return { ...before, derived: { ...before.derived, ...own } };
-      },
-    );
+    keep(await feed.askAll(good, (some, via) => client.readPart(wanted, some, via), { signal }), (address, value) => {
+      const [before, digest] = [found.get(address), digests.get(address)];
+      if (!before || !('derived' in before) || !digest) return null;
+      const own = derivedFrom(type, (value ?? []) as readonly DerivedResource[], digest);
+      return { ...before, derived: { ...before.derived, ...own } };
+    });
   }
   return found;
 }

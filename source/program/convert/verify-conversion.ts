@@ -62,10 +62,7 @@ export async function verifyNode(engine: Engine, stateFolder: string, node: Node
   if (!before) {
     const why = await keepNow(engine, stateFolder, node);
     if (why !== undefined) return unread(why);
-    return notProven(
-      `${name}: recorded as it is now`,
-      '  apply the new configuration, reboot it, and run this again',
-    );
+    return notProven(`${name}: recorded as it is now`, '  apply the new configuration, reboot it, and run this again');
   }
   const now = (await readDerived(engine, [node])).get(node.address) ?? { problem: 'not responding' };
   if ('problem' in now) return unread(now.problem);

@@ -25,11 +25,7 @@ function checkJoining({ hostname, role }: JoiningMachine, configuration: string,
 
 /** Uses the configuration file of a machine only if it fits the cluster. @param cluster - null for a new one */
 export const whenFitting =
-  <T>(
-    machine: JoiningMachine,
-    cluster: { readonly kubernetes: string } | null,
-    use: (file: string) => Promise<T>,
-  ) =>
+  <T>(machine: JoiningMachine, cluster: { readonly kubernetes: string } | null, use: (file: string) => Promise<T>) =>
   async (file: string): Promise<T> => {
     if (cluster) checkJoining(machine, await readFile(file, 'utf8'), cluster.kubernetes);
     return use(file);

@@ -14,19 +14,13 @@ export interface FoundSecrets {
 }
 
 /** The secrets in the user's folder of machine configurations; null if there are none. */
-export async function findSecretsOf({
-  settings,
-  practiceConfiguration,
-}: ClusterSetup): Promise<FoundSecrets | null> {
+export async function findSecretsOf({ settings, practiceConfiguration }: ClusterSetup): Promise<FoundSecrets | null> {
   const folder = practiceConfiguration ?? settings.configDirectory;
-  const found = await (folder === null
-    ? findSecretsFrom(userPlaces().workingDirectory)
-    : findSecrets(folder));
+  const found = await (folder === null ? findSecretsFrom(userPlaces().workingDirectory) : findSecrets(folder));
   if (found === null) return null;
   const { talosconfig } = settings;
   const file = talosconfig && !isOnJumpHost(settings) ? await readTextFile(talosconfig.path) : null;
-  const authority =
-    file && 'text' in file && talosconfig ? authorityOf(file.text, talosconfig.contextName) : null;
+  const authority = file && 'text' in file && talosconfig ? authorityOf(file.text, talosconfig.contextName) : null;
   const isKnown = authority !== null && found.authority !== null;
   return { path: found.path, isOfCluster: isKnown ? authority === found.authority : null };
 }

@@ -87,8 +87,7 @@ async function folderOf({ settings, practiceConfiguration }: ClusterSetup): Prom
 
 /** Asks machines that have their configuration, with the talosconfig of the deployment or else the current one. */
 function memberSource(found: ClusterSetup, program: Program, note: Parameters<typeof auditedRunner>[1]) {
-  let opened: { readonly identity: Identity; readonly runner: Runner; readonly members: Members } | null =
-    null;
+  let opened: { readonly identity: Identity; readonly runner: Runner; readonly members: Members } | null = null;
   return {
     get(record: DeployRecord | null): Members | null {
       const { talosconfig, context } = found.settings;
@@ -123,19 +122,14 @@ async function preparedIn(
   joining: Promise<FoundCluster | null>,
 ): Promise<PreparedFolder | null> {
   const names = existsSync(folder) ? readdirSync(folder) : [];
-  const isOwn =
-    names.includes('cluster.yaml') && (names.includes('secrets.yaml') || (await joining) !== null);
+  const isOwn = names.includes('cluster.yaml') && (names.includes('secrets.yaml') || (await joining) !== null);
   if (isOwn || isNewFolder(names)) return null;
   const opened = openFolder({ ...folderOptions(found, true), named: folder });
   return openPreparedFolder(opened, new AbortController().signal);
 }
 
 /** The cluster of the talosconfig, if machines can be added to it. */
-async function joinable(
-  { settings }: ClusterSetup,
-  program: Program,
-  folder: string,
-): Promise<FoundCluster | null> {
+async function joinable({ settings }: ClusterSetup, program: Program, folder: string): Promise<FoundCluster | null> {
   const { talosconfig, context, certificateNotAfter } = settings;
   const isExpired = certificateNotAfter !== null && certificateNotAfter < Date.now();
   if (!talosconfig || context === null || isExpired) return null;
@@ -150,11 +144,7 @@ async function joinable(
 /** @throws AppError if nothing may be changed, or without talosctl */
 function checkCanDeploy(found: ClusterSetup): void {
   if (found.settings.readOnly) {
-    throw new AppError(
-      'configuration',
-      'readOnly is set: nothing can be deployed',
-      'Remove it from config.json.',
-    );
+    throw new AppError('configuration', 'readOnly is set: nothing can be deployed', 'Remove it from config.json.');
   }
   const missing = missingProgram(found.program.file);
   if (missing) throw new AppError('talosctl-missing', missing.message, missing.hint);
@@ -200,19 +190,13 @@ export async function openDeployment(
     planFiles: async (choices, machines) =>
       prepared
         ? []
-        : explainingFiles(folder, () =>
-            planFiles(folder, choices, machines, { factory, running: running ?? null }),
-          ),
+        : explainingFiles(folder, () => planFiles(folder, choices, machines, { factory, running: running ?? null })),
     async prepare(choices, machines, files, signal) {
       joins = choices.cluster.joins;
       // A practice cluster installs nothing that would have to be downloaded.
       if (!prepared && !isPractice) {
         const download = downloader(process.env, factoryLimitMs);
-        await registerImages(
-          { url: factoryUrl, download },
-          choices.cluster.talos,
-          machineImages(choices, machines),
-        );
+        await registerImages({ url: factoryUrl, download }, choices.cluster.talos, machineImages(choices, machines));
       }
       const options = {
         found,
@@ -223,9 +207,7 @@ export async function openDeployment(
         files,
         tools: toolsOf(signal),
       };
-      return explainingFiles(folder, () =>
-        prepared ? prepareTalosconfig(options, prepared) : prepareFolder(options),
-      );
+      return explainingFiles(folder, () => (prepared ? prepareTalosconfig(options, prepared) : prepareFolder(options)));
     },
     async withConfiguration(machine, use, signal) {
       const joined = (joins ?? unfinished?.isAddition) ? await joining : null;

@@ -2,8 +2,7 @@ import { proxyFromEnvironment } from '../../kubernetes/proxy.ts';
 import { tunnelThrough } from '../../kubernetes/tunnel.ts';
 import { readFingerprint } from '../../talosctl/maintenance.ts';
 
-export const withApiPort = (address: string): string =>
-  `${address.includes(':') ? `[${address}]` : address}:50000`;
+export const withApiPort = (address: string): string => `${address.includes(':') ? `[${address}]` : address}:50000`;
 
 /** talosctl on this machine follows HTTPS_PROXY. Read in another way, the fingerprint could be that of another machine. */
 export async function readFingerprintHere(address: string, signal: AbortSignal): Promise<string | null> {

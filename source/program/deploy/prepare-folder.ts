@@ -28,10 +28,7 @@ async function addContext({ talosconfig, name, machines }: DeployRecord, made: s
 }
 
 /** Control planes first: workers need one to join. */
-function recordedMachines(
-  choices: DeployChoices,
-  machines: readonly BareMachine[],
-): readonly DeployedRecord[] {
+function recordedMachines(choices: DeployChoices, machines: readonly BareMachine[]): readonly DeployedRecord[] {
   const workers = choices.machines.filter(({ role }) => role === 'worker');
   return [...controlPlanes(choices), ...workers].map(({ address, hostname, role, disk: id }) => {
     const disks = machines.find((one) => one.address === address)?.disks ?? [];
@@ -101,10 +98,7 @@ function newRecord(
 }
 
 /** What is needed beside a folder that has all configurations: the talosconfig. @throws AppError */
-export async function prepareTalosconfig(
-  options: PrepareOptions,
-  prepared: PreparedFolder,
-): Promise<DeployRecord> {
+export async function prepareTalosconfig(options: PrepareOptions, prepared: PreparedFolder): Promise<DeployRecord> {
   const { choices, tools } = options;
   const { joins } = choices.cluster;
   const made = joins ? null : await prepared.talosconfig(tools);

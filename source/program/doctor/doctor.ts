@@ -26,11 +26,7 @@ const kubernetesMs = 10_000;
 const directMs = 5000;
 
 /** What the doctor reads beyond the live view; it ends with the engine at the latest. */
-export function openDoctor(
-  engine: Engine,
-  found: ClusterSetup,
-  timeline = openTimeline(engine, found),
-): Doctor {
+export function openDoctor(engine: Engine, found: ClusterSetup, timeline = openTimeline(engine, found)): Doctor {
   const { program, way, settings, stateFolder } = found;
   const { store: cluster, client, feed, surveyStore, storage, beforeStop } = engine;
   const maintenance = createMaintenanceClient(program, runProgram);
@@ -55,9 +51,7 @@ export function openDoctor(
   async function readWayBack(): Promise<WayBack | null> {
     const known = () => lastValue(surveyStore.getState().cluster.clusterId);
     if (known() === null) await askClusterId(engine);
-    const last = endedRuns(stateFolder, known() ?? '').find(
-      ({ state }) => upgradeIn(state.plan.task) !== null,
-    );
+    const last = endedRuns(stateFolder, known() ?? '').find(({ state }) => upgradeIn(state.plan.task) !== null);
     const { from, to } = (last && upgradeIn(last.state.plan.task)) ?? {};
     return last && from && to && wayBackOf(last.state).length > 0 ? { from, to } : null;
   }

@@ -58,20 +58,14 @@ export function publicKeyOf(pem: string): string | null {
 const tries = 3;
 
 /** The cluster as a folder needs to know it, where it does not say everything itself. */
-export function runningCluster(
-  state: ClusterState,
-  { feed, client }: Pick<Engine, 'feed' | 'client'>,
-): RunningCluster {
+export function runningCluster(state: ClusterState, { feed, client }: Pick<Engine, 'feed' | 'client'>): RunningCluster {
   const nodes = selectNodes(state.nodes);
   const isAnswering = ({ contact }: NodeRecord): boolean => contact.state === 'answering';
   const [first, others] = [true, false].map((wanted) =>
     nodes.filter((node) => isAnswering(node) && (roleOfNode(node) === 'controlplane') === wanted),
   );
 
-  async function askOne(
-    node: NodeRecord,
-    signal: AbortSignal,
-  ): Promise<NodeAnswer | { readonly problem: string }> {
+  async function askOne(node: NodeRecord, signal: AbortSignal): Promise<NodeAnswer | { readonly problem: string }> {
     const { address, facts } = node;
     const { values, errors, endpointFailure } = await feed.askAll([address], client.readConfigurations, {
       signal,
@@ -91,8 +85,7 @@ export function runningCluster(
     refreshed: state.refreshed,
     nodes: nodes.map(matchedNode),
     async askAll(signal) {
-      const addresses =
-        whyForbidden(state) === null ? nodes.filter(isAnswering).map(({ address }) => address) : [];
+      const addresses = whyForbidden(state) === null ? nodes.filter(isAnswering).map(({ address }) => address) : [];
       if (addresses.length === 0) return new Map();
       const { values } = await feed.askAll(addresses, client.readConfigurations, { signal });
       return new Map([...values].map(([address, configurations]) => [address, keptOf(configurations) ?? []]));

@@ -2,13 +2,7 @@ import { didYouMean } from '../../config/names.ts';
 import { isPlainArgument } from '../../domain/extensions/edit-schematic.ts';
 import { extensionName, type SchematicEdit } from '../../domain/schematic-change.ts';
 import { createDraftStore, emptyDraft } from '../../state/extensions/draft.ts';
-import {
-  isExtensionName,
-  newestVersion,
-  propose,
-  readOfficial,
-  sendProposal,
-} from '../../state/extensions/factory.ts';
+import { isExtensionName, newestVersion, propose, readOfficial, sendProposal } from '../../state/extensions/factory.ts';
 import type { Download, ImageFactory } from '../../state/releases/read-lists.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ExtensionsSource } from '../../ui/core/data-sources.ts';
@@ -57,9 +51,7 @@ export function openExtensions(factory: ImageFactory): ExtensionsSource {
   let latest = 0;
 
   /** @returns null if the request failed, or if the user has left or asked for something else since */
-  async function ask<T extends object>(
-    request: Promise<T | { readonly problem: string }>,
-  ): Promise<T | null> {
+  async function ask<T extends object>(request: Promise<T | { readonly problem: string }>): Promise<T | null> {
     const own = ++latest;
     store.setState({ isAsking: true, problem: null });
     const result = await request;

@@ -5,13 +5,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { JumpSettings, Settings } from '../../config/settings.ts';
 import { dialThrough, openConnectProxy } from '../../jump/dial.ts';
-import {
-  type Carried,
-  controlPathIn,
-  findOverrides,
-  makeControlFolder,
-  type SshTarget,
-} from '../../jump/jump-host.ts';
+import { type Carried, controlPathIn, findOverrides, makeControlFolder, type SshTarget } from '../../jump/jump-host.ts';
 import { createLink, type SshLink } from '../../jump/link.ts';
 import { createRunnerThere } from '../../jump/runner-there.ts';
 import { workerLine } from '../../jump/scripts.ts';

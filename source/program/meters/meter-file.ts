@@ -42,8 +42,7 @@ async function save(file: string, { minute, watched, byAddress }: Meters): Promi
   const nodes = Object.entries(byAddress)
     .slice(0, mostNodes)
     .map(([address, { cpu, memory }]) => [address, encoded(cpu), encoded(memory)]);
-  if (nodes.length > 0)
-    await keepForNextStart(file, { version: 1, minute, watched: encoded(watched), nodes });
+  if (nodes.length > 0) await keepForNextStart(file, { version: 1, minute, watched: encoded(watched), nodes });
 }
 
 /** One file per cluster, whatever its context is called. */

@@ -55,11 +55,7 @@ const practiceWay: typeof wayHere = (settings, program) =>
   Object.assign(wayHere(settings, program), { isPractice: true as const });
 
 /** A practice cluster, which is there until it is removed. @throws AppError for a mistake in what is wanted */
-export async function findPractice(
-  wanted: ProgramOptions,
-  demo: Demo,
-  places: Places,
-): Promise<ClusterSetup> {
+export async function findPractice(wanted: ProgramOptions, demo: Demo, places: Places): Promise<ClusterSetup> {
   if (demo === 'bare' && wanted.flags.folder) {
     const hint = 'Omit --folder: the files of a practice deployment are deleted on exit.';
     throw new AppError('configuration', 'Practice machines are not deployed from your own folder.', hint);

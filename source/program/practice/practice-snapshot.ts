@@ -20,10 +20,7 @@ function matching(pattern: RegExp, rule: string) {
   return z.string(rule).regex(pattern, rule);
 }
 
-const hostname = matching(
-  /^[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?$/,
-  'a host name (letters, digits, . and -)',
-);
+const hostname = matching(/^[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?$/, 'a host name (letters, digits, . and -)');
 const version = matching(
   /^v1\.(0|[1-9]\d{0,2})\.(0|[1-9]\d{0,2})(-[0-9A-Za-z.-]{1,40})?$/,
   'a version, e.g. "v1.13.1"',
@@ -95,9 +92,7 @@ function contradictions(nodes: readonly OwnNode[]): readonly string[] {
     const again = known.filter((value, index) => known.indexOf(value) !== index);
     return [...new Set(again)].map((value) => `two nodes have the ${what} ${showValue(value)}`);
   };
-  const names = nodes.flatMap(({ address, hostname }) =>
-    hostname === address ? [address] : [address, hostname],
-  );
+  const names = nodes.flatMap(({ address, hostname }) => (hostname === address ? [address] : [address, hostname]));
   return [
     ...twice(names, 'name or address'),
     ...twice(

@@ -70,11 +70,7 @@ async function scenarioOf(demo: Demo): Promise<Scenario> {
 }
 
 /** A living practice cluster with these faults. */
-function openScenario(
-  scenario: Scenario,
-  faults: readonly Fault[],
-  others: readonly Scenario[],
-): OpenPractice {
+function openScenario(scenario: Scenario, faults: readonly Fault[], others: readonly Scenario[]): OpenPractice {
   const practice = createPractice({
     scenario: { ...scenario, life: true },
     faults: [...scenario.faults, ...faults],
@@ -184,9 +180,7 @@ export function faultsOf(practice: Practice): Faults {
       const active = practice.activeFaults();
       return faultNames.map((name) => {
         const { node } = at(name, address);
-        const holds = active.some(
-          (fault) => fault.name === name && (fault.node === null || fault.node === node),
-        );
+        const holds = active.some((fault) => fault.name === name && (fault.node === null || fault.node === node));
         return { name, description: faultDescriptions[name], active: holds };
       });
     },

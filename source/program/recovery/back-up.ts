@@ -34,9 +34,7 @@ function warnOfCertificate({ settings }: ClusterSetup, node: string, warn: Warn)
 
 /** A member whose etcd hangs is not waited for. The name of the cluster is part of the file's. */
 export const canSave = (state: ClusterState): boolean =>
-  state.etcdMembers.status === 'ok' &&
-  state.clusterName.status !== 'loading' &&
-  hasWholeCopy(selectMembers(state));
+  state.etcdMembers.status === 'ok' && state.clusterName.status !== 'loading' && hasWholeCopy(selectMembers(state));
 
 /** Tries one control plane after the other, and warns of each that fails. `refused`: this machine cannot save any. */
 export async function takeFrom(
@@ -107,10 +105,7 @@ export function backupResult(
   const facts: RecoveryResult['facts'] = [
     ['file', snapshot.path],
     ['taken from', from],
-    [
-      'size',
-      `${bytesText(snapshot.bytes)}, ${decrypted ? 'encrypted' : 'not encrypted; only you can read it'}`,
-    ],
+    ['size', `${bytesText(snapshot.bytes)}, ${decrypted ? 'encrypted' : 'not encrypted; only you can read it'}`],
     ['contents', info ? `revision ${info.revision}, ${counted(info.keys, 'key')}` : ''],
     ['SHA-256', snapshot.sha256],
     ['deleted', deleted.length === 0 ? '' : counted(deleted.length, 'older snapshot')],

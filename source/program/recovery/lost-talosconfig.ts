@@ -33,12 +33,7 @@ async function placeOf(places: Places, { talosconfig: flag }: Flags, config: Con
   return (await findTalosconfig(places, names)).file?.path ?? ownTalosconfig(places);
 }
 
-async function secretsOf(
-  places: Places,
-  flags: Flags,
-  config: Config,
-  from: string | null,
-): Promise<SecretsFile> {
+async function secretsOf(places: Places, flags: Flags, config: Config, from: string | null): Promise<SecretsFile> {
   const { workingDirectory, homeDirectory } = places;
   const absolute = (typed: string): string => expandPath(typed, workingDirectory, homeDirectory);
   if (from !== null) {
@@ -58,11 +53,7 @@ async function secretsOf(
 }
 
 const readOnly = (why: string): AppError =>
-  new AppError(
-    'configuration',
-    `no talosconfig was created, because ${why}`,
-    'Run it again without that setting.',
-  );
+  new AppError('configuration', `no talosconfig was created, because ${why}`, 'Run it again without that setting.');
 
 /** As typed after `talos-tui talosconfig`. */
 export interface TalosconfigRequest {

@@ -8,12 +8,7 @@ import { bootMarkerOf, type NodeRecord } from '../../domain/node.ts';
 import type { PendingConfiguration } from '../../domain/preflight/pending.ts';
 import { detailsOf, isCrashing, listsEtcdImage, showsEmptyEtcd } from '../../domain/recovery/planes.ts';
 import { type RestoreOrders, restoreOrders } from '../../domain/recovery/restore-orders.ts';
-import type {
-  PlaneDetails,
-  RestoreMemory,
-  RestoreSight,
-  SavedData,
-} from '../../domain/recovery/restore-state.ts';
+import type { PlaneDetails, RestoreMemory, RestoreSight, SavedData } from '../../domain/recovery/restore-state.ts';
 import { backupsOf, newerBackup } from '../../domain/recovery/snapshots.ts';
 import { lostWithEphemeral } from '../../domain/recovery/wipe-loss.ts';
 import { openAnswers, type StoredAnswers } from '../../state/recovery/restore-answers.ts';
@@ -79,14 +74,10 @@ export function openRestoreReader(
   const ofBoot = new Map<string, Pick<PlaneDetails, 'isInit' | 'volumes' | 'etcdImage'>>();
 
   async function read<K extends PartName>({ address }: NodeRecord, part: K, ...words: readonly string[]) {
-    const { values } = await feed.askAll(
-      [address],
-      (nodes, via) => client.readPart({ part, words }, nodes, via),
-      {
-        signal,
-        timeoutMs: part === 'usage' ? limits.usage : limits.part,
-      },
-    );
+    const { values } = await feed.askAll([address], (nodes, via) => client.readPart({ part, words }, nodes, via), {
+      signal,
+      timeoutMs: part === 'usage' ? limits.usage : limits.part,
+    });
     return (values.get(address) as PartValue<K> | undefined) ?? null;
   }
 
@@ -127,8 +118,7 @@ export function openRestoreReader(
     const hasImage = service?.state === 'Preparing' ? await readHasImage(node, fixed.etcdImage) : null;
     const log = service && isCrashing(service) ? await read(node, 'etcdLog') : null;
     // A panic is followed by its stack.
-    const crashLine =
-      log?.findLast((line) => /^panic: |"level":"(fatal|panic)"/.test(line)) ?? log?.at(-1) ?? null;
+    const crashLine = log?.findLast((line) => /^panic: |"level":"(fatal|panic)"/.test(line)) ?? log?.at(-1) ?? null;
     return [node.address, { ...fixed, hasImage, crashLine, configuration }];
   }
 
@@ -146,9 +136,7 @@ export function openRestoreReader(
       const orders = restoreOrders(readHistory(found, state), nodes);
       const etcd = selectEtcd(state);
       const isLost = !isEtcdAlive(nodes, etcd) || corruptionOf(nodes) !== 'none';
-      const details = new Map(
-        await Promise.all(planesOf(nodes).responding.map((node) => readDetails(node, isLost))),
-      );
+      const details = new Map(await Promise.all(planesOf(nodes).responding.map((node) => readDetails(node, isLost))));
       return {
         nodes,
         etcd,
@@ -164,10 +152,7 @@ export function openRestoreReader(
       const measured = await Promise.all(
         planes.map(async (node) => {
           const usage = await read(node, 'usage', '/var');
-          return [
-            node.address,
-            usage && lostWithEphemeral(usage, detailsOf(sight, node).volumes ?? []),
-          ] as const;
+          return [node.address, usage && lostWithEphemeral(usage, detailsOf(sight, node).volumes ?? [])] as const;
         }),
       );
       return { ...memory, measured: new Map([...memory.measured, ...measured]) };

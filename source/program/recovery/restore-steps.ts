@@ -100,11 +100,7 @@ async function save(tools: RestoreTools, { plane, canAsk }: Of<'save'>): Outcome
 }
 
 /** Explains why a control plane did not wipe its disk. */
-async function sayNotWiped(
-  tools: RestoreTools,
-  { plane }: WipeStep,
-  { nodes, orders }: RestoreSight,
-): Promise<void> {
+async function sayNotWiped(tools: RestoreTools, { plane }: WipeStep, { nodes, orders }: RestoreSight): Promise<void> {
   if ((orders.wipes.get(plane.address) ?? 0) < tools.sight.now) return;
   const name = nodeName(plane);
   const isBack = nodes.some((one) => one.address === plane.address && freshStatus(one) !== null);

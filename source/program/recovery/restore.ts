@@ -48,11 +48,7 @@ function enterPhase(guide: RecoveryGuide, step: RestoreStep): void {
   if (phase !== null) guide.phase(phase);
 }
 
-function introduction(
-  { nodes }: RestoreSight,
-  { lost }: RestoreMemory,
-  { place }: RecoveryGuide,
-): readonly string[] {
+function introduction({ nodes }: RestoreSight, { lost }: RestoreMemory, { place }: RecoveryGuide): readonly string[] {
   const given = planesOf(nodes).silent.filter(({ address }) => lost.includes(address));
   const plan = hasOnePlane(nodes)
     ? 'save what the control plane still has, wipe it, then restore etcd there.'
@@ -79,8 +75,7 @@ export async function checkSnapshot(
   signal: AbortSignal,
 ): Promise<OpenedSnapshot | null> {
   if (found.settings.jumpHost?.mode === 'remote') {
-    const why =
-      'the snapshot is on this machine, but talosctl runs on the jump host; use --jump-mode forward';
+    const why = 'the snapshot is on this machine, but talosctl runs on the jump host; use --jump-mode forward';
     await guide.tell('refused', why);
     return null;
   }

@@ -7,12 +7,7 @@ import type { SnapshotToRestore } from '../../domain/etcd.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { backupsOf, supersededSaves } from '../../domain/recovery/snapshots.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
-import {
-  type SnapshotOccasion,
-  type SnapshotOwner,
-  singleName,
-  withoutRole,
-} from '../../domain/snapshot-names.ts';
+import { type SnapshotOccasion, type SnapshotOwner, singleName, withoutRole } from '../../domain/snapshot-names.ts';
 import { counted } from '../../domain/words.ts';
 import { processIdentityOf } from '../../run-step/process-identity.ts';
 import type { ClusterState } from '../../state/cluster.ts';
@@ -74,9 +69,7 @@ function isDirectory(file: string): boolean | null {
 function targetOf(file: string, typed: string, { keep }: BackupWishes): BackupJob['target'] | NotTaken {
   const isFolder = isDirectory(file);
   if (isFolder || (isFolder === null && (keep !== null || typed.endsWith('/')))) return { folder: file };
-  return keep === null
-    ? { file }
-    : { problem: `--keep needs a directory, and ${file} is a file`, isRefused: true };
+  return keep === null ? { file } : { problem: `--keep needs a directory, and ${file} is a file`, isRefused: true };
 }
 
 /** The cluster, as the names of its snapshots identify it. */
@@ -105,10 +98,7 @@ const databaseBytes = ({ nodes }: ClusterState, address: string): number | null 
 };
 
 /** One that is not done when the program ends is canceled, and nothing is left of it. */
-export function openSnapshots(
-  { store, feed, client, beforeStop }: Engine,
-  { stateFolder }: ClusterSetup,
-): Snapshots {
+export function openSnapshots({ store, feed, client, beforeStop }: Engine, { stateFolder }: ClusterSetup): Snapshots {
   const ending = new AbortController();
   const underWay = new Set<Promise<unknown>>();
   beforeStop(async () => {
@@ -155,11 +145,9 @@ export function openSnapshots(
         signal,
         // Not awaited, because a full disk here must not block the cluster.
         take: (file, limits) =>
-          feed.askAll(
-            [address],
-            (_, { endpoint }) => client.takeSnapshot(address, file, { endpoint, ...limits }),
-            { signal },
-          ),
+          feed.askAll([address], (_, { endpoint }) => client.takeSnapshot(address, file, { endpoint, ...limits }), {
+            signal,
+          }),
       });
       underWay.add(job);
       const taken = await job.finally(() => underWay.delete(job));
@@ -241,10 +229,7 @@ async function decrypted(
 }
 
 /** How to decrypt a snapshot by hand, into the working directory. age would overwrite a file of the same name. */
-export function decryptionOf(
-  encrypted: string,
-  keyFile: string,
-): { readonly file: string; readonly command: string } {
+export function decryptionOf(encrypted: string, keyFile: string): { readonly file: string; readonly command: string } {
   const name = path.basename(encrypted);
   const file = name.endsWith('.age') ? path.basename(name, '.age') : `decrypted-${name}`;
   return { file, command: quoteForShell(['age', '--decrypt', '-i', keyFile, '-o', file, encrypted]) };
@@ -263,9 +248,7 @@ export async function openSnapshot(
 ): Promise<OpenedSnapshot | { readonly problem: string }> {
   const typedPath = fullPath(typed);
   try {
-    const chosen = isDirectory(typedPath)
-      ? await chooseSnapshot(typedPath, clusterIn(engine.store), Date.now())
-      : null;
+    const chosen = isDirectory(typedPath) ? await chooseSnapshot(typedPath, clusterIn(engine.store), Date.now()) : null;
     if (chosen && 'problem' in chosen) return chosen;
     const named = chosen ? path.join(typedPath, chosen.file) : typedPath;
     const isEncrypted = (await ageFormatOf(named)) !== null;

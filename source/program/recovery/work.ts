@@ -24,8 +24,7 @@ export interface RecoveryWork {
 export const stoppedWith = (...lines: readonly string[]): RecoveryResult => ({ kind: 'stopped', lines });
 
 /** A restore needs no more than this to start: without quorum, neither etcd nor Kubernetes answers. */
-export const isNamed = (state: ClusterState): boolean =>
-  isSettled(state) || state.clusterName.status === 'ok';
+export const isNamed = (state: ClusterState): boolean => isSettled(state) || state.clusterName.status === 'ok';
 
 /** Waits until enough of the cluster is known. @returns the warnings for every change */
 export async function readForRecovery(
@@ -36,10 +35,6 @@ export async function readForRecovery(
   if (task === 'restore') await whenSettled(engine.store, readDeadlineMs, isNamed);
   else await whenWhole(engine, readDeadlineMs);
   const { clusterName, context } = engine.store.getState();
-  const run = unfinishedRun(
-    found.stateFolder,
-    lastValue(clusterName) ?? context,
-    await findClusterId(engine),
-  );
+  const run = unfinishedRun(found.stateFolder, lastValue(clusterName) ?? context, await findClusterId(engine));
   return run === null ? [] : [run];
 }

@@ -16,10 +16,7 @@ interface OpenReleases extends Pick<ReleaseSource, 'getState' | 'subscribe'> {
 }
 
 /** Someone with their own factory may not want requests to the internet, so they name the address themselves. */
-function kubernetesAddress({
-  imageFactory,
-  kubernetesReleases,
-}: Setup['settings']['upgrade']): string | null {
+function kubernetesAddress({ imageFactory, kubernetesReleases }: Setup['settings']['upgrade']): string | null {
   const isPublic = URL.parse(imageFactory)?.host === publicFactory;
   return kubernetesReleases ?? (isPublic ? 'https://dl.k8s.io/release' : null);
 }

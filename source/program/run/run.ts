@@ -52,8 +52,7 @@ function nudgeOnNews({ store }: Engine, runner: RunDriver): () => void {
     const address = view.run.state.plan.nodes[view.run.state.at]?.address;
     if (address === undefined) return;
     const [then, now] = [before.nodes.byId[address], nodes.byId[address]];
-    const isNews =
-      then?.facts.machineStatus !== now?.facts.machineStatus || then?.contact.state !== now?.contact.state;
+    const isNews = then?.facts.machineStatus !== now?.facts.machineStatus || then?.contact.state !== now?.contact.state;
     if (isNews) runner.nudge(address);
   });
 }
@@ -65,8 +64,7 @@ const storageThrough =
 
 /** What screens and commands may do with the run. @param begin - starts an upgrade */
 function sourceOf(engine: Engine, runner: RunDriver, begin: RunSource['begin']): RunSource {
-  const { getState, subscribe, confirm, choose, pause, resume, collectSupport, dismiss, leftRunning } =
-    runner;
+  const { getState, subscribe, confirm, choose, pause, resume, collectSupport, dismiss, leftRunning } = runner;
   return {
     getState,
     subscribe,
@@ -86,11 +84,7 @@ function sourceOf(engine: Engine, runner: RunDriver, begin: RunSource['begin']):
 const detachingThrough =
   (way: Transport): HandsOptions['listDetaching'] =>
   async (kubeconfig, name, limits) =>
-    (await import('../../kubernetes/attached-volumes.ts')).listDetaching(
-      kubeconfig,
-      name,
-      dialled(way, limits),
-    );
+    (await import('../../kubernetes/attached-volumes.ts')).listDetaching(kubeconfig, name, dialled(way, limits));
 
 const workloadsThrough =
   (way: Transport): HandsOptions['listWorkloads'] =>
@@ -125,19 +119,9 @@ export function openRun(options: OpenRunOptions): OpenRun {
     talosconfig: talosconfig.path,
     // TLS and HTTP are not needed before a cordon is.
     setCordon: async (kubeconfig, name, isCordoned, limits) =>
-      (await import('../../kubernetes/change-nodes.ts')).cordonNode(
-        kubeconfig,
-        name,
-        isCordoned,
-        dialled(way, limits),
-      ),
+      (await import('../../kubernetes/change-nodes.ts')).cordonNode(kubeconfig, name, isCordoned, dialled(way, limits)),
     evictPods: async (kubeconfig, name, limits, ...rest) =>
-      (await import('../../kubernetes/change-nodes.ts')).evictPods(
-        kubeconfig,
-        name,
-        dialled(way, limits),
-        ...rest,
-      ),
+      (await import('../../kubernetes/change-nodes.ts')).evictPods(kubeconfig, name, dialled(way, limits), ...rest),
     listDetaching: detachingThrough(way),
     readStorage: storageThrough(way),
     listWorkloads: workloadsThrough(way),
@@ -149,17 +133,12 @@ export function openRun(options: OpenRunOptions): OpenRun {
   const runner = createRunner({
     stateFolder,
     hands,
-    stepCommandOf: ({ program, command, endpoint, node }) =>
-      way.step(program, command, { endpoint, nodes: [node] }),
+    stepCommandOf: ({ program, command, endpoint, node }) => way.step(program, command, { endpoint, nodes: [node] }),
     audit,
     isReadOnly: readOnly,
     now: Date.now,
   });
-  const stops = [
-    nudgeOnNews(engine, runner),
-    configurations.follow(runner),
-    watchCordons(engine, runner, stateFolder),
-  ];
+  const stops = [nudgeOnNews(engine, runner), configurations.follow(runner), watchCordons(engine, runner, stateFolder)];
   engine.beforeStop(async () => {
     for (const stop of stops) stop();
     await runner.close();

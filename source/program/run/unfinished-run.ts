@@ -11,9 +11,7 @@ export async function askClusterId({
   feed,
   client,
 }: Pick<Engine, 'store' | 'surveyStore' | 'feed' | 'client'>): Promise<void> {
-  const responding = selectNodes(store.getState().nodes).filter(
-    ({ contact }) => contact.state === 'answering',
-  );
+  const responding = selectNodes(store.getState().nodes).filter(({ contact }) => contact.state === 'answering');
   for (const { address } of responding) {
     const value = (await feed.ask(address, client.readClusterId)).values.get(address);
     if (lastValue(surveyStore.getState().cluster.clusterId) !== null) return;

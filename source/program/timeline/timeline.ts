@@ -7,10 +7,7 @@ import type { ClusterSetup } from '../find.ts';
 import { readHistory } from '../history.ts';
 
 /** The timeline of the engine's cluster; it ends with the engine. */
-export function openTimeline(
-  { store: cluster, client, feed, beforeStop }: Engine,
-  found: ClusterSetup,
-): Recorder {
+export function openTimeline({ store: cluster, client, feed, beforeStop }: Engine, found: ClusterSetup): Recorder {
   const recorder = createRecorder({
     cluster,
     client,

@@ -37,20 +37,13 @@ async function inCluster(
     if ('problem' in kubeconfig) throw new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);
     const { readApisInUse } = await import('../../kubernetes/removed-apis.ts');
     const limits = dialled(way, { signal, timeoutMs: kubernetesMs });
-    const { requested, lost } = await readApisInUse(
-      kubeconfig.value,
-      minors,
-      lostResources(...minors),
-      limits,
-    );
+    const { requested, lost } = await readApisInUse(kubeconfig.value, minors, lostResources(...minors), limits);
     const reason = `Kubernetes ${minors[1]} removes APIs that clients still use: ${listed(requested)}`;
     return [
       ...(requested.length === 0
         ? []
         : [finding('warning', reason, 'update the programs and manifests that use them')]),
-      ...lost.map((what) =>
-        finding('warning', `Kubernetes ${minors[1]} drops ${what}`, 'save what you still need'),
-      ),
+      ...lost.map((what) => finding('warning', `Kubernetes ${minors[1]} drops ${what}`, 'save what you still need')),
     ];
   } catch (error) {
     if (!(error instanceof AppError)) throw error;
@@ -78,10 +71,7 @@ export function inFolder(folder: FolderReading, minors: Minors): readonly Findin
   return folder.kind === 'read' ? [...unread, ...removedIn(folder, minors)] : unread;
 }
 
-function removedIn(
-  folder: Extract<FolderReading, { readonly kind: 'read' }>,
-  minors: Minors,
-): readonly Finding[] {
+function removedIn(folder: Extract<FolderReading, { readonly kind: 'read' }>, minors: Minors): readonly Finding[] {
   const found = folder.entries.flatMap(({ file, documents, layers = [], placeOf }) =>
     [documents, ...layers].flatMap((one) =>
       removedUses(one, ...minors).map((use) => {
@@ -113,11 +103,7 @@ async function ofControlPlanes(
   const upgradeFindings = [
     ...stepBlockers({ to, part: 'kube-apiserver' }, all).map((reason) => finding('blocked', reason, remedy)),
     ...down.map(({ name }) =>
-      finding(
-        'warning',
-        `the API server of ${name} is not serving, and no other is restarted until it does`,
-        remedy,
-      ),
+      finding('warning', `the API server of ${name} is not serving, and no other is restarted until it does`, remedy),
     ),
     ...(unasked[0] ? [finding('warning', unaskedWarning(names, unasked[0].why), null)] : []),
   ];

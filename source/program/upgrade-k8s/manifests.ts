@@ -89,13 +89,7 @@ async function readStanding({ engine, found, upgrade }: ManifestsJob): Promise<S
   const { read, unread, older, teller } = await readControlPlanes(engine);
   const [version, ...others] = new Set(read.map((one) => one.version));
   if (!version || others.length > 0) return null;
-  const input = planInput(
-    store.getState(),
-    surveyStore.getState(),
-    upgrade.defaults,
-    upgrade.releases,
-    Date.now(),
-  );
+  const input = planInput(store.getState(), surveyStore.getState(), upgrade.defaults, upgrade.releases, Date.now());
   const program = programFor(teller ? talosVersionOf(teller) : null, input.survey.cluster.programs);
   const planned = teller ? commandOn(input, teller, []) : null;
   const shownAt =
@@ -117,12 +111,7 @@ async function readStanding({ engine, found, upgrade }: ManifestsJob): Promise<S
   const isReady = command !== null && !('instead' in command);
   if (!isReady || !planned || !teller) return { input: manifests, command, target: planned };
   const meant = { name: nodeName(teller), identity: identityOf(teller) };
-  const aim = await aimCommand(
-    { cluster: store, feed, client },
-    planned,
-    meant,
-    new AbortController().signal,
-  );
+  const aim = await aimCommand({ cluster: store, feed, client }, planned, meant, new AbortController().signal);
   return 'problem' in aim
     ? { input: manifests, command: { instead: [oldManifests(manifests), aim.problem] }, target: planned }
     : { input: { ...manifests, shown: shownAt(aim.command) }, command, target: aim.command };
@@ -156,10 +145,7 @@ function checkedRunner(job: ManifestsJob, offered: readonly string[]) {
  *
  * @param after - of an upgrade of Talos only what that has brought is news
  */
-export async function offerManifests(
-  job: ManifestsJob,
-  after: 'Kubernetes' | 'Talos',
-): Promise<ManifestsEnd> {
+export async function offerManifests(job: ManifestsJob, after: 'Kubernetes' | 'Talos'): Promise<ManifestsEnd> {
   const { engine, found, guide } = job;
   const standing = await readStanding(job);
   if (standing === null || (after === 'Talos' && standing.input.older.length === 0)) return 'not due';

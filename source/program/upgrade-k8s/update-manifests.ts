@@ -16,8 +16,7 @@ export interface ManifestsUpdate {
   readonly run: (command: Command, timeoutMs: number) => Promise<string | null>;
 }
 
-const bullets = (lines: readonly string[], verb = ''): readonly string[] =>
-  lines.map((line) => `  ${verb}${line}`);
+const bullets = (lines: readonly string[], verb = ''): readonly string[] => lines.map((line) => `  ${verb}${line}`);
 
 function previewLines(changes: ManifestChanges | null): readonly string[] {
   if (changes === null) return ['talosctl printed no list of changes, so they are unknown.'];
@@ -25,9 +24,7 @@ function previewLines(changes: ManifestChanges | null): readonly string[] {
   const known = [...bullets(created, 'create '), ...bullets(changed, 'change ')];
   const lines = [
     ...(known.length > 0 ? ['talosctl would also:', ...known] : []),
-    ...(unknown.length > 0
-      ? ['talosctl printed lines that talos-tui does not understand:', ...bullets(unknown)]
-      : []),
+    ...(unknown.length > 0 ? ['talosctl printed lines that talos-tui does not understand:', ...bullets(unknown)] : []),
     ...(deleted.length > 0 ? ['These objects are no longer in the manifests:', ...bullets(deleted)] : []),
   ];
   return lines.length === 0 ? ['No other manifest changes.'] : lines;

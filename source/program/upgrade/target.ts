@@ -34,11 +34,7 @@ function taggedVersion(image: string | null): string | null {
 function checkImage(image: string): void {
   if (image.includes('/') && parseImage(image) !== null) return;
   const message = `--image: ${JSON.stringify(sanitizeLine(image))} is not an installer image`;
-  throw new AppError(
-    'configuration',
-    message,
-    'use e.g. factory.talos.dev/metal-installer/SCHEMATIC:v1.13.9',
-  );
+  throw new AppError('configuration', message, 'use e.g. factory.talos.dev/metal-installer/SCHEMATIC:v1.13.9');
 }
 
 /**
@@ -64,7 +60,6 @@ export function readTarget(
   const image = typed.image ?? configured.installerImage;
   if (named !== null) return { target: { version: named, image }, note: null };
   if (typed.image !== null && fromTag !== null) return { target: { version: fromTag, image }, note: null };
-  const standing =
-    configured.to === null ? null : versionFrom(configured.to, 'upgrade.to in config.json', releases);
+  const standing = configured.to === null ? null : versionFrom(configured.to, 'upgrade.to in config.json', releases);
   return { target: { version: standing ?? fromTag, image }, note: null };
 }

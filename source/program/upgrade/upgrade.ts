@@ -74,8 +74,7 @@ export function openUpgrade(
     },
     refresh: survey.refresh,
     pull: survey.pull,
-    plan: (choices) =>
-      makePlan(planInput(store.getState(), surveyStore.getState(), choices, releases, Date.now())),
+    plan: (choices) => makePlan(planInput(store.getState(), surveyStore.getState(), choices, releases, Date.now())),
     shown: (command) => shownCommand(command, way.identity),
   };
   return { upgrade, power, folder, warnings: note === null ? [] : [note] };

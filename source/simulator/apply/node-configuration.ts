@@ -35,11 +35,7 @@ import { dryRunSummary, textDiff } from './text-diff.ts';
 const follows = 1000;
 
 /** Somebody else tries a setting of their own on top of what is in use, once. */
-function trialElsewhere(
-  { at, node }: ApplyAction,
-  inUse: readonly Fields[],
-  pace: number,
-): readonly Action[] {
+function trialElsewhere({ at, node }: ApplyAction, inUse: readonly Fields[], pace: number): readonly Action[] {
   const documents = patched(inUse, [{ machine: { sysctls: { 'vm.swappiness': '10' } } }]);
   const applied = configurationOf(documents, writeDocuments(documents));
   const then = at + Math.round(follows * pace);
@@ -55,8 +51,7 @@ const immediate =
     ' ',
   );
 
-const immediateFeatures =
-  'kubernetesTalosAPIAccess kubePrism hostDNS imageCache nodeAddressSortAlgorithm'.split(' ');
+const immediateFeatures = 'kubernetesTalosAPIAccess kubePrism hostDNS imageCache nodeAddressSortAlgorithm'.split(' ');
 
 /** What of the new configuration needs a reboot, as differences of the texts; null where nothing does. */
 function needsReboot(active: readonly Fields[], next: readonly Fields[]): string | null {
@@ -64,8 +59,7 @@ function needsReboot(active: readonly Fields[], next: readonly Fields[]): string
   const machine = mixed(before.machine, after.machine, immediate);
   const old = valueAt(before, 'machine', 'features');
   // Where there were none before, all of them need one.
-  const features =
-    isFields(old) && isFields(machine.features) && mixed(old, machine.features, immediateFeatures);
+  const features = isFields(old) && isFields(machine.features) && mixed(old, machine.features, immediateFeatures);
   const rest = {
     ...before,
     ...after,
@@ -190,8 +184,7 @@ function detailsOf(mode: string, reboots: boolean): string {
 const timeoutOf = ({ line }: Call): number => line.timeout ?? 60_000;
 
 /** Without a reboot, `auto` is the same as `no-reboot`. */
-const effectOf = (mode: string): ApplyAction['mode'] =>
-  mode === 'try' || mode === 'staged' ? mode : 'no-reboot';
+const effectOf = (mode: string): ApplyAction['mode'] => (mode === 'try' || mode === 'staged' ? mode : 'no-reboot');
 
 function record(call: Call, state: NodeState, { documents, text }: Given, reboots: boolean): void {
   const { world, line } = call;

@@ -103,9 +103,4 @@ interface NodeDeletedAction {
 }
 
 /** What happens at one moment, and is no fault that comes or goes. */
-export type LifeCycleMoment =
-  | OwnCordonAction
-  | WipeAction
-  | MemberRemovedAction
-  | NodeDeletedAction
-  | BootstrapAction;
+export type LifeCycleMoment = OwnCordonAction | WipeAction | MemberRemovedAction | NodeDeletedAction | BootstrapAction;

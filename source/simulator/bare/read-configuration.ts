@@ -27,9 +27,7 @@ export function configurationOf(documents: readonly Fields[], text: string): Con
 
 /** Without the one of control planes, which Talos adds to the old form, and which the new one has to name. */
 function labelsIn(main: Fields): Configuration['nodeLabels'] {
-  const { 'node-role.kubernetes.io/control-plane': _, ...others } = textsOf(
-    valueAt(main, 'machine', 'nodeLabels'),
-  );
+  const { 'node-role.kubernetes.io/control-plane': _, ...others } = textsOf(valueAt(main, 'machine', 'nodeLabels'));
   return others;
 }
 
@@ -56,8 +54,7 @@ const listAt = (value: unknown, ...path: readonly string[]): readonly unknown[] 
 function staticAddressesIn(documents: readonly Fields[]): readonly string[] {
   const interfaces = documents.flatMap((one) => listAt(one, 'machine', 'network', 'interfaces'));
   const asksDhcp =
-    interfaces.some((one) => valueAt(one, 'dhcp') === true) ||
-    documents.some((one) => kindOf(one) === 'DHCPv4Config');
+    interfaces.some((one) => valueAt(one, 'dhcp') === true) || documents.some((one) => kindOf(one) === 'DHCPv4Config');
   if (asksDhcp) return [];
   const ofLinks = documents.filter((one) => kindOf(one) === 'LinkConfig');
   return [
@@ -72,9 +69,7 @@ function virtualAddressIn(main: Fields): string | null {
 }
 
 function textsOf(value: unknown): Readonly<Record<string, string>> {
-  return isFields(value)
-    ? Object.fromEntries(Object.entries(value).map(([name, one]) => [name, String(one)]))
-    : {};
+  return isFields(value) ? Object.fromEntries(Object.entries(value).map(([name, one]) => [name, String(one)])) : {};
 }
 
 /** The disk that Talos would install to, as in "nvme0n1"; null where none matches. Of several, the first. */

@@ -10,23 +10,16 @@ export type BareStanding =
   | { readonly stage: 'installing' | 'away' }
   | { readonly stage: 'configured'; readonly action: ConfigureAction; readonly bootedAt: number };
 
-export function standingOf(
-  { node, kind }: BareMachine,
-  actions: readonly Action[],
-  now: number,
-): BareStanding {
+export function standingOf({ node, kind }: BareMachine, actions: readonly Action[], now: number): BareStanding {
   const own = actions.filter(
-    (action): action is ConfigureAction =>
-      'configured' in action && action.node === node.address && action.at <= now,
+    (action): action is ConfigureAction => 'configured' in action && action.node === node.address && action.at <= now,
   );
   const last = own.at(-1);
   if (last === undefined) return { stage: kind === 'halted' ? 'waiting' : kind, lostDisk: null };
   const { at, away, booting, disk, lostDisk = null } = last;
   if (away === null || now < at + away) return { stage: 'installing' };
   if (now < at + booting) return { stage: 'away' };
-  return disk === null
-    ? { stage: 'waiting', lostDisk }
-    : { stage: 'configured', action: last, bootedAt: at + booting };
+  return disk === null ? { stage: 'waiting', lostDisk } : { stage: 'configured', action: last, bootedAt: at + booting };
 }
 
 /** How a machine looks to a talosconfig that does not lead to it; `no-route` where there is none. */
@@ -44,6 +37,4 @@ type Outside = Exclude<Reachability, 'answers'>;
 
 /** The machine outside of the cluster that has this address. */
 export const machineAt = ({ bare, nodes }: Scenario, address: string): BareMachine | undefined =>
-  nodes.some((node) => node.address === address)
-    ? undefined
-    : bare?.find(({ node }) => node.address === address);
+  nodes.some((node) => node.address === address) ? undefined : bare?.find(({ node }) => node.address === address);

@@ -18,9 +18,7 @@ export interface Talosconfig {
 export async function parseTalosconfig(text: string): Promise<Talosconfig> {
   const { parse } = await import('./parse-yaml.ts');
   const value = objectOf(parse(text));
-  const contexts = Object.entries(objectOf(value.contexts)).map(
-    ([name, fields]) => [name, objectOf(fields)] as const,
-  );
+  const contexts = Object.entries(objectOf(value.contexts)).map(([name, fields]) => [name, objectOf(fields)] as const);
   return {
     context: typeof value.context === 'string' ? value.context : '',
     contexts: Object.fromEntries(contexts),
@@ -47,7 +45,5 @@ export function contextOf({ context, contexts }: Talosconfig, wanted: string | n
 }
 
 function objectOf(value: unknown): Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-    ? (value as Record<string, unknown>)
-    : {};
+  return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Record<string, unknown>) : {};
 }

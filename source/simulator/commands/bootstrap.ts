@@ -113,9 +113,7 @@ function refusalOf(world: World, { node, booting, etcdWaits, clockOff }: NodeSta
 /** By the fault, somebody else was faster, and this node has joined that cluster already. */
 function othersWords(call: Call): string | null {
   const { faults, nodes, scenario } = call.world;
-  const chosen = nodes.find(
-    ({ node, etcdWaits }) => etcdWaits && holds(faults, 'bootstrapped-before', node.address),
-  );
+  const chosen = nodes.find(({ node, etcdWaits }) => etcdWaits && holds(faults, 'bootstrapped-before', node.address));
   if (!chosen || scenario.bootstrappedAt !== null) return null;
   call.record({ at: call.look().now, node: chosen.node.address, bootstrapped: true });
   return isBootstrapped;

@@ -59,8 +59,7 @@ async function merge(
   for (const [name, fields] of Object.entries(other.contexts)) {
     let free = name;
     for (let count = 1; Object.hasOwn(contexts, free); count += 1) free = `${name}-${count}`;
-    if (free !== name)
-      stderr(`renamed talosconfig context ${JSON.stringify(name)} -> ${JSON.stringify(free)}\n`);
+    if (free !== name) stderr(`renamed talosconfig context ${JSON.stringify(name)} -> ${JSON.stringify(free)}\n`);
     contexts[free] = fields;
     if (name === other.context) context = free;
   }
@@ -73,12 +72,7 @@ function contexts(own: Talosconfig, _: readonly string[], { stdout }: Call): nul
     .map((name) => {
       const { endpoints = [], nodes = [] } = contextOf(own, name) ?? {};
       const first = nodes.slice(0, 3).join(',');
-      return [
-        name === own.context ? '*' : '',
-        name,
-        endpoints.join(','),
-        nodes.length > 3 ? `${first}...` : first,
-      ];
+      return [name === own.context ? '*' : '', name, endpoints.join(','), nodes.length > 3 ? `${first}...` : first];
     });
   stdout(table([['CURRENT', 'NAME', 'ENDPOINTS', 'NODES'], ...rows]));
   return null;

@@ -16,9 +16,7 @@ export async function containers(call: Call): Promise<number> {
   const rowsOf = call.line.kubernetes ? ofKubernetes : ofTalos;
   const answers = await askAll(call, 'error getting container list', (state) => rowsOf(call.world, state));
   if (!answers) return 1;
-  call.stdout(
-    table([header, ...answers.flatMap(({ target, value }) => value.map((row) => [target, ...row]))]),
-  );
+  call.stdout(table([header, ...answers.flatMap(({ target, value }) => value.map((row) => [target, ...row]))]));
   return 0;
 }
 

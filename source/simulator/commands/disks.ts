@@ -31,15 +31,7 @@ export async function disks(call: Call): Promise<number> {
   return 0;
 }
 
-const mountHeader = [
-  'NODE',
-  'FILESYSTEM',
-  'SIZE(GB)',
-  'USED(GB)',
-  'AVAILABLE(GB)',
-  'PERCENT USED',
-  'MOUNTED ON',
-];
+const mountHeader = ['NODE', 'FILESYSTEM', 'SIZE(GB)', 'USED(GB)', 'AVAILABLE(GB)', 'PERCENT USED', 'MOUNTED ON'];
 
 interface Mount {
   readonly device: string;
@@ -102,12 +94,5 @@ function madeByLife(world: World, state: NodeState): readonly Mount[] {
 function cells({ device, bytes, availableBytes, path }: Mount): readonly string[] {
   const gigabytes = (count: number) => (count / 1e9).toFixed(2);
   const used = (100 - (100 * availableBytes) / bytes).toFixed(2);
-  return [
-    device,
-    gigabytes(bytes),
-    gigabytes(bytes - availableBytes),
-    gigabytes(availableBytes),
-    `${used}%`,
-    path,
-  ];
+  return [device, gigabytes(bytes), gigabytes(bytes - availableBytes), gigabytes(availableBytes), `${used}%`, path];
 }

@@ -1,13 +1,4 @@
-import {
-  type Call,
-  clientProblem,
-  dialEndpoint,
-  endWith,
-  fail,
-  nodeError,
-  targets,
-  waitForDials,
-} from '../call.ts';
+import { type Call, clientProblem, dialEndpoint, endWith, fail, nodeError, targets, waitForDials } from '../call.ts';
 import { holds } from '../faults.ts';
 import type { LogLine } from '../kernel-lines.ts';
 import { kernelLogOf, type ServiceLog } from '../logs.ts';
@@ -32,9 +23,7 @@ export function createLogCut(call: Call): LogCut {
   let since: number | null = null;
   return {
     isDue(world, now) {
-      const isOn = names.some((name) =>
-        holds(world.faults, 'log-cut', world.byName.get(name)?.node.address ?? name),
-      );
+      const isOn = names.some((name) => holds(world.faults, 'log-cut', world.byName.get(name)?.node.address ?? name));
       since = isOn ? (since ?? now) : null;
       return since !== null && now >= since + delay;
     },
@@ -54,8 +43,7 @@ export async function dmesg(call: Call): Promise<number> {
   const errors: string[] = [];
   const all = opened.map(({ target }) => target);
   for (const { target, loss } of opened) {
-    if (!loss && !line.onlyNew)
-      print(call, target, logOn(world, target)?.tail(keptMessages, world.now) ?? []);
+    if (!loss && !line.onlyNew) print(call, target, logOn(world, target)?.tail(keptMessages, world.now) ?? []);
   }
   if (!line.follow) {
     await waitForDials(call, all);
@@ -69,12 +57,7 @@ export async function dmesg(call: Call): Promise<number> {
   const ending = await follow(call, opened, {
     read: (one, now, from, to) => {
       if (now.byName.get(one.target)?.bootedAt !== one.bootedAt) return;
-      print(
-        call,
-        one.target,
-        log(one, now)?.between(from, to) ?? [],
-        cut.isDue(now, to) ? cut.part : undefined,
-      );
+      print(call, one.target, log(one, now)?.between(from, to) ?? [], cut.isDue(now, to) ? cut.part : undefined);
     },
     lost: (error, target) => errors.push(nodeError(call, target, error, error)),
     isCut: cut.isDue,

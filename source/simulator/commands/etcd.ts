@@ -30,9 +30,7 @@ export async function etcd(call: Call): Promise<number> {
   if (first === 'remove-member' && argument !== undefined) return removeMember(call, argument);
   const name = call.line.words.slice(1).join(' ');
   const subcommand = Object.hasOwn(subcommands, name) ? subcommands[name] : undefined;
-  return subcommand
-    ? subcommand(call)
-    : fail(call, `unknown command ${JSON.stringify(name)} for "talosctl etcd"`);
+  return subcommand ? subcommand(call) : fail(call, `unknown command ${JSON.stringify(name)} for "talosctl etcd"`);
 }
 
 /** Up to Talos 1.9.5 and in 1.10.0 `etcd status` and `etcd alarm list` need more than os:reader. */
@@ -44,11 +42,7 @@ function refusal(world: World, { talosVersion }: SimulatedNode): Refusal | null 
 
 async function status(call: Call): Promise<number> {
   const { world } = call;
-  const answers = await askAll(
-    call,
-    'error getting status',
-    (state) => refusal(world, state.node) ?? memberOf(state),
-  );
+  const answers = await askAll(call, 'error getting status', (state) => refusal(world, state.node) ?? memberOf(state));
   if (!answers) return 1;
   const storage = isTalosctlFrom(13, world.scenario);
   const { leader, term, index } = world.etcd;
@@ -117,11 +111,7 @@ async function members(call: Call): Promise<number> {
 
 async function alarms(call: Call): Promise<number> {
   const { world } = call;
-  const answers = await askAll(
-    call,
-    'error getting alarms',
-    (state) => refusal(world, state.node) ?? memberOf(state),
-  );
+  const answers = await askAll(call, 'error getting alarms', (state) => refusal(world, state.node) ?? memberOf(state));
   if (!answers) return 1;
   showAlarms(
     call,

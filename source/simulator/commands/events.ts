@@ -58,8 +58,7 @@ function createPrinter(call: Call): (target: string, events: readonly RuntimeEve
       const id = eventId(call.world.byName.get(target)?.node.address ?? target, event);
       const first = target.length + 3;
       const second = Math.max(id.length, event.subject.length) + 3;
-      if (!hasHeader)
-        text += `${'NODE'.padEnd(first)}${'ID'.padEnd(second)}EVENT   ACTOR   SOURCE   MESSAGE\n`;
+      if (!hasHeader) text += `${'NODE'.padEnd(first)}${'ID'.padEnd(second)}EVENT   ACTOR   SOURCE   MESSAGE\n`;
       hasHeader = true;
       text += `${target.padEnd(first)}${id.padEnd(second)}talos/runtime/machine.${event.type}\n`;
       text += `${' '.repeat(first)}${event.subject.padEnd(second)}${event.message}\n`;

@@ -53,9 +53,7 @@ function lastModified(at: number, now: number): string {
   const two = (value: number): string => String(value).padStart(2, '0');
   const day = `${months[date.getMonth()]} ${String(date.getDate()).padStart(2)}`;
   const time = `${two(date.getHours())}:${two(date.getMinutes())}`;
-  return now - at < sixMonths
-    ? `${day} ${time}:${two(date.getSeconds())}`
-    : `${day} ${date.getFullYear()} ${time}`;
+  return now - at < sixMonths ? `${day} ${time}:${two(date.getSeconds())}` : `${day} ${date.getFullYear()} ${time}`;
 }
 
 function listed(file: SimulatedFile, name: string, world: World, hasLabels: boolean): readonly string[] {
@@ -146,8 +144,7 @@ export async function read(call: Call): Promise<number> {
     call.stdout(defaultEntry(state));
     return 0;
   }
-  const text =
-    files[path]?.(call.world, state) ?? statOf(call.world, state, path) ?? readFile(call.world, state, path);
+  const text = files[path]?.(call.world, state) ?? statOf(call.world, state, path) ?? readFile(call.world, state, path);
   if (typeof text !== 'string') {
     return fail(call, `error reading: rpc error: code = Unknown desc = ${text.error}`);
   }

@@ -78,11 +78,8 @@ async function watch(call: Call, { of, print }: WatchOptions): Promise<number> {
 }
 
 /** An object as `--watch -o json` prints it. */
-const watchedJson = (
-  event: WatchedEvent,
-  node: string,
-  document: Readonly<Record<string, unknown>>,
-): string => resourceJson({ event, ...document, node });
+const watchedJson = (event: WatchedEvent, node: string, document: Readonly<Record<string, unknown>>): string =>
+  resourceJson({ event, ...document, node });
 
 /**
  * `get TYPE [ID]`, also with `-o json` and `-o yaml`. As recorded: all nodes are asked for their version first, the type is resolved
@@ -145,8 +142,7 @@ function watchType(call: Call, type: FoundType): Promise<number> | number {
   if (isSensitive(type) && roleOf(call.world) !== 'os:admin') return fail(call, notAuthorized.error);
   const id = call.line.words[2];
   return watch(call, {
-    of: (state, world) =>
-      type.of(state, world).filter((resource) => id === undefined || String(resource.id) === id),
+    of: (state, world) => type.of(state, world).filter((resource) => id === undefined || String(resource.id) === id),
     print: (target, event, state, resource) =>
       call.stdout(watchedJson(event, target, asDocument(state, type, resource))),
   });
@@ -209,18 +205,14 @@ async function writer({ line, stdout }: Call): Promise<Write | null> {
   };
 }
 
-type Found =
-  | { readonly state: NodeState; readonly resources: readonly Resource[] }
-  | { readonly error: string };
+type Found = { readonly state: NodeState; readonly resources: readonly Resource[] } | { readonly error: string };
 
 /** The node's resources of this type, or the one that is asked for. */
 function find(state: NodeState, world: World, type: FoundType, id: string | undefined): Found {
   if (isSensitive(type) && roleOf(world) !== 'os:admin') {
     return notAuthorized;
   }
-  const resources = type
-    .of(state, world)
-    .filter((resource) => id === undefined || String(resource.id) === id);
+  const resources = type.of(state, world).filter((resource) => id === undefined || String(resource.id) === id);
   if (id === undefined || resources.length > 0) return { state, resources };
   const name = `${type.type}(${type.namespace}/${id}@undefined)`;
   return { error: `rpc error: code = NotFound desc = resource ${name} doesn't exist` };

@@ -24,8 +24,7 @@ const passes = (name: string): HealthCheck => ({ name, problem: () => null });
 const healthChecks: readonly HealthCheck[] = [
   {
     name: 'etcd to be healthy',
-    problem: ({ world, controlPlanes }) =>
-      ofNodes(world, controlPlanes, (state) => notRunning(state, 'etcd', world)),
+    problem: ({ world, controlPlanes }) => ofNodes(world, controlPlanes, (state) => notRunning(state, 'etcd', world)),
   },
   passes('etcd members to be consistent across nodes'),
   passes('etcd members to be control plane nodes'),
@@ -35,8 +34,7 @@ const healthChecks: readonly HealthCheck[] = [
   passes('no diagnostics'),
   {
     name: 'kubelet to be healthy',
-    problem: ({ world, ...nodes }) =>
-      ofNodes(world, all(nodes), (state) => notRunning(state, 'kubelet', world)),
+    problem: ({ world, ...nodes }) => ofNodes(world, all(nodes), (state) => notRunning(state, 'kubelet', world)),
   },
   {
     name: 'all nodes to finish boot sequence',

@@ -19,10 +19,7 @@ export async function logs(call: Call): Promise<number> {
   if (problem) return fail(call, problem);
   const unreachable = await dialEndpoint(call);
   if (unreachable) {
-    return fail(
-      call,
-      nodeError(call, targets(call)[0] ?? '', unreachable, `error fetching logs: ${unreachable}`),
-    );
+    return fail(call, nodeError(call, targets(call)[0] ?? '', unreachable, `error fetching logs: ${unreachable}`));
   }
   const opened = subscribe(call).map((one) => registered(call, one, service));
   const print = createPrinter(call);

@@ -65,9 +65,7 @@ function running({ now }: World, state: NodeState): readonly Running[] {
 
 /** As the library behind `talosctl processes` sets its columns: two blanks apart, the last one as it is. */
 function columns(rows: readonly (readonly string[])[]): string {
-  const widths = (rows[0] ?? []).map((_, column) =>
-    Math.max(...rows.map((row) => [...(row[column] ?? '')].length)),
-  );
+  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => [...(row[column] ?? '')].length)));
   const line = (row: readonly string[]): string =>
     row.map((cell, at) => (at === row.length - 1 ? cell : cell.padEnd((widths[at] ?? 0) + 2))).join('');
   return rows.map((row) => `${line(row)}\n`).join('');

@@ -68,8 +68,7 @@ export async function rollback(call: Call): Promise<number> {
   const state = await reachOne(call, 'rollback');
   if ('problem' in state) return fail(call, state.problem);
   if ('error' in state) return fail(call, `error executing rollback: ${state.error}`);
-  if (roleOf(call.world) !== 'os:admin')
-    return fail(call, `error executing rollback: ${notAuthorized.error}`);
+  if (roleOf(call.world) !== 'os:admin') return fail(call, `error executing rollback: ${notAuthorized.error}`);
   if (state.releases.before === null && state.releases.next === null) {
     const reason = 'rpc error: code = Unknown desc = cannot rollback to next label: no previous boot entry';
     return fail(call, `error executing rollback: ${reason}`);

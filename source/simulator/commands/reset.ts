@@ -32,15 +32,9 @@ export async function reset(heard: Call): Promise<number> {
   if (line.wait === false) return 0;
   const tasks = resetTasks(plan.course);
   const { failure } = plan;
-  const reached = tasks.slice(
-    0,
-    failure ? tasks.findIndex(([, task]) => task === failure.task) + 1 : undefined,
-  );
+  const reached = tasks.slice(0, failure ? tasks.findIndex(([, task]) => task === failure.task) + 1 : undefined);
   const ending = failure ? failureLines('reset', tasks, failure.task, failure.reason) : 'down';
   // Talos wipes the disks after its API has stopped, so talosctl does not print those phases.
-  const lines = taskLines(
-    'reset',
-    failure ? reached : reached.filter(([phase]) => !phase.startsWith('reset')),
-  );
+  const lines = taskLines('reset', failure ? reached : reached.filter(([phase]) => !phase.startsWith('reset')));
   return (await awaitDown(call, target, { at, takes, lines, ending, backEvery })) ? 0 : 1;
 }

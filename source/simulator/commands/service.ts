@@ -16,9 +16,7 @@ const done: Readonly<Record<ServiceVerb, string>> = {
 async function serviceAction(call: Call, id: string, verb: string): Promise<number> {
   if (!isServiceVerb(verb)) return fail(call, `unsupported service action: ${JSON.stringify(verb)}`);
   // Talos says so whatever was asked for.
-  const answers = await askAll(call, 'error starting service', (state) =>
-    planFor(call.world, state, id, verb),
-  );
+  const answers = await askAll(call, 'error starting service', (state) => planFor(call.world, state, id, verb));
   if (!answers) return 1;
   for (const { state, value } of answers) {
     if (value !== 'nothing') act(call, state, id, value);
@@ -95,14 +93,7 @@ function list(answers: readonly Services[], now: number): string {
   const rows = answers.flatMap(({ target, value }) =>
     value.map(({ id, state, health, events }) => {
       const [last] = events;
-      return [
-        target,
-        id,
-        state,
-        health,
-        `${duration(now - (last?.at ?? now))} ago`,
-        last?.message ?? '<none>',
-      ];
+      return [target, id, state, health, `${duration(now - (last?.at ?? now))} ago`, last?.message ?? '<none>'];
     }),
   );
   return table([header, ...rows]);

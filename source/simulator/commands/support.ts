@@ -1,13 +1,4 @@
-import {
-  type Call,
-  clientProblem,
-  dialEndpoint,
-  fail,
-  passTime,
-  reach,
-  targets,
-  waitForDials,
-} from '../call.ts';
+import { type Call, clientProblem, dialEndpoint, fail, passTime, reach, targets, waitForDials } from '../call.ts';
 import { type ZippedFile, zipOf } from '../checksums.ts';
 import { holds } from '../faults.ts';
 import { table } from '../go-format.ts';
@@ -38,8 +29,7 @@ export async function support(call: Call): Promise<number> {
   if (collected === null) return fail(call, 'context canceled');
   const { errors, zipped } = collected;
   files.write(path, zipOf(zipped));
-  if (errors.length > 0)
-    call.stderr(`Processed with errors:\n${table([['', 'SOURCE', 'ERROR'], ...errors])}`);
+  if (errors.length > 0) call.stderr(`Processed with errors:\n${table([['', 'SOURCE', 'ERROR'], ...errors])}`);
   call.stderr(`Support bundle is written to ${path}\n`);
   return problem === null ? 0 : 1;
 }

@@ -30,9 +30,7 @@ const header = ['NODE', 'TOTAL', 'USED', 'FREE', 'SHARED', 'BUFFERS', 'CACHE', '
 
 /** `memory`: a table in MiB. */
 export async function memory(call: Call): Promise<number> {
-  const answers = await askAll(call, 'error getting memory stats', (state) =>
-    memoryUse(state, call.world.now),
-  );
+  const answers = await askAll(call, 'error getting memory stats', (state) => memoryUse(state, call.world.now));
   if (!answers) return 1;
   const rows = answers.map(({ target, value }) => {
     const { total, free, shared, buffers, cached, available } = value;

@@ -65,9 +65,7 @@ const has = ({ world }: Call, fault: FaultName): boolean => world.faults.some(({
 async function updateManifests(call: Call): Promise<number> {
   const { dryRun, prunes } = call.line.kubernetesUpgrade;
   if (has(call, 'manifests-hang') && !dryRun) await call.wait(Number.POSITIVE_INFINITY);
-  const failed = call.world.faults.find(
-    ({ name }) => name in failures && (!dryRun || inDryRun.includes(name)),
-  );
+  const failed = call.world.faults.find(({ name }) => name in failures && (!dryRun || inDryRun.includes(name)));
   if (failed) {
     call.stdout('updating manifests\n');
     return fail(call, failures[failed.name] ?? '');
@@ -88,10 +86,7 @@ const configured = (subject: string): string =>
   change('configured', 'apps/v1', subject, ['-        image: old', '+        image: new']);
 
 const gone = (action: string): string =>
-  change(action, 'v1', 'ConfigMap/kube-system/kubeconfig-in-cluster', [
-    '-apiVersion: v1',
-    '-kind: ConfigMap',
-  ]);
+  change(action, 'v1', 'ConfigMap/kube-system/kubeconfig-in-cluster', ['-apiVersion: v1', '-kind: ConfigMap']);
 
 /** Without kube-proxy: its manifest follows from the configuration, which a dry run leaves as it was. */
 const previewed = (prunes: boolean): string =>

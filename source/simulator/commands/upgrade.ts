@@ -32,8 +32,7 @@ export async function upgrade(heard: Call): Promise<number> {
     call.stderr('New upgrade API is not available, falling back to legacy\n');
     return legacyUpgrade(call, target, state, image);
   }
-  if ('error' in state)
-    return fail(call, `error pulling upgrade image: error from node ${target}: ${state.error}`);
+  if ('error' in state) return fail(call, `error pulling upgrade image: error from node ${target}: ${state.error}`);
   return fromHere(call, target, state, image);
 }
 
@@ -85,8 +84,7 @@ async function install(
   { node, installed }: NodeState,
   image: string,
 ): Promise<'installed' | 'failed' | 'ended'> {
-  const say = (...lines: readonly string[]) =>
-    call.stderr(lines.map((line) => `${target}: ${line}\n`).join(''));
+  const say = (...lines: readonly string[]) => call.stderr(lines.map((line) => `${target}: ${line}\n`).join(''));
   const timed = (line: string) => {
     const now = new Date(call.look().now).toISOString().slice(0, 19);
     return `${now.replaceAll('-', '/').replace('T', ' ')} ${line}`;

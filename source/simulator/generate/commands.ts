@@ -178,8 +178,7 @@ function writeOutputs(types: readonly string[], wanted: Wanted, options: Options
   if (output === '-' && types.length > 1) return "can't use multiple output types with stdout";
   const texts = new Map<string, string>();
   for (const type of outputTypes.filter((one) => types.includes(one))) {
-    const text =
-      type === 'talosconfig' ? asYaml(talosconfigOf(wanted)) : configText(wanted, type, options, desk);
+    const text = type === 'talosconfig' ? asYaml(talosconfigOf(wanted)) : configText(wanted, type, options, desk);
     if (typeof text !== 'string') return text.problem;
     const name = type === 'talosconfig' ? type : `${type}.yaml`;
     const isFile = output !== null && types.length === 1;

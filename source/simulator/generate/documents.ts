@@ -262,9 +262,7 @@ function installProblems(main: Fields): readonly string[] {
 function roleProblems(main: Fields, role: string | null): readonly string[] {
   const key = textAt(main, 'machine', 'ca', 'key');
   if (role === 'worker') {
-    return key === null
-      ? []
-      : ['issuing Talos API CA key is not allowed on non-controlplane nodes (.machine.ca)'];
+    return key === null ? [] : ['issuing Talos API CA key is not allowed on non-controlplane nodes (.machine.ca)'];
   }
   if (role !== 'controlplane') return [`unknown machine type "${role ?? ''}"`];
   return key === null ? ['issuing CA key is required for controlplane nodes (.machine.ca.key)'] : [];

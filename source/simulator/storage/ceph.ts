@@ -92,9 +92,7 @@ function healthChecks(recovery: Recovery, pods: Placements, now: Conditions): Re
 /** By resource. The arguments describe the moment at which Rook last asked Ceph. */
 export function cephResources(recovery: Recovery, pods: Placements, now: Conditions, lastChecked: string) {
   const checks = Object.entries(healthChecks(recovery, pods, now));
-  const details = Object.fromEntries(
-    checks.map(([code, message]) => [code, { severity: 'HEALTH_WARN', message }]),
-  );
+  const details = Object.fromEntries(checks.map(([code, message]) => [code, { severity: 'HEALTH_WARN', message }]));
   const ceph = checks.length === 0 ? { health: 'HEALTH_OK' } : { health: 'HEALTH_WARN', details };
   const size = now.hosts.length;
   return {

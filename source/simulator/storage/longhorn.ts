@@ -37,8 +37,7 @@ export function longhornPods({ hosts }: Conditions): readonly Workload[] {
   return [application(photos, first), application(documents, second), ...hosts.map(manager)];
 }
 
-const isFaulted = (claim: string, now: Conditions): boolean =>
-  claim === documents && suffers(now, 'volume-faulted');
+const isFaulted = (claim: string, now: Conditions): boolean => claim === documents && suffers(now, 'volume-faulted');
 
 function attachedNode(claim: string, pods: Placements, now: Conditions): string | null {
   const user = longhornPods(now).find((pod) => pod.claim === claim);
@@ -57,13 +56,10 @@ function rebuilt(replica: Replica, hangs: boolean): Replica {
 
 /** One tick. Only an attached volume notices that a replica is gone, and only an attached one is rebuilt. */
 export function reconcileReplicas(before: Replicas, pods: Placements, now: Conditions): Replicas {
-  const keeper = now.faults.find(
-    ({ name, node }) => name === 'last-replica' && now.hosts.includes(node ?? ''),
-  );
+  const keeper = now.faults.find(({ name, node }) => name === 'last-replica' && now.hosts.includes(node ?? ''));
   const serves = now.hosts.map((node) => isRunning(pods, manager(node)));
   const next = (claim: string, replicas: readonly Replica[]): readonly Replica[] => {
-    if (claim === photos && keeper)
-      return now.hosts.map((node) => (node === keeper.node ? 'good' : 'failed'));
+    if (claim === photos && keeper) return now.hosts.map((node) => (node === keeper.node ? 'good' : 'failed'));
     const hasSource = replicas.some((replica, index) => replica === 'good' && serves[index]);
     // Longhorn salvages the last good replicas when they return.
     if (attachedNode(claim, pods, now) === null || !hasSource) return replicas;
@@ -81,8 +77,7 @@ export function longhornGuards(all: Replicas, pods: Placements, now: Conditions)
   const isLifted = (node: string) =>
     now.cordoned.includes(node) &&
     Object.entries(all).every(
-      ([claim, replicas]) =>
-        attachedNode(claim, pods, now) !== node && isSafe(replicas) && !isFaulted(claim, now),
+      ([claim, replicas]) => attachedNode(claim, pods, now) !== node && isSafe(replicas) && !isFaulted(claim, now),
     );
   return now.hosts
     .filter((node) => !isLifted(node))
@@ -93,13 +88,7 @@ export function longhornGuards(all: Replicas, pods: Placements, now: Conditions)
 
 const named = (name: string) => ({ metadata: { namespace: 'longhorn-system', name } });
 
-function volumeObjects(
-  claim: string,
-  stored: readonly Replica[],
-  pods: Placements,
-  now: Conditions,
-  at: string,
-) {
+function volumeObjects(claim: string, stored: readonly Replica[], pods: Placements, now: Conditions, at: string) {
   const volumeName = volumeNameOf(claim);
   const node = attachedNode(claim, pods, now);
   const replicas = now.hosts.map((host, index) => ({

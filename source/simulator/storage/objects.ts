@@ -17,8 +17,7 @@ const customResources: Readonly<Record<string, (world: World) => Resources>> = {
     return longhornResources(replicas, pods, conditions, timestampOf(world.scenario.startedAt));
   },
   'ceph.rook.io/v1': (world) => {
-    const checkedAt =
-      world.now - ((world.now - world.scenario.startedAt) % (ticksBetweenChecks * tickOf(world)));
+    const checkedAt = world.now - ((world.now - world.scenario.startedAt) % (ticksBetweenChecks * tickOf(world)));
     const { recovery, pods, conditions } = operatorsAt(world, checkedAt);
     return cephResources(recovery, pods, conditions, timestampOf(checkedAt));
   },
@@ -29,8 +28,7 @@ const customResources: Readonly<Record<string, (world: World) => Resources>> = {
 };
 
 /** GROUP/VERSION of each operator that is installed. */
-export const storageApis = (world: World): readonly string[] =>
-  hasStorage(world) ? Object.keys(customResources) : [];
+export const storageApis = (world: World): readonly string[] => (hasStorage(world) ? Object.keys(customResources) : []);
 
 export const customObjects = (world: World, api: string, resource: string): readonly object[] =>
   new Map(Object.entries(customResources[api]?.(world) ?? {})).get(resource) ?? [];
@@ -60,9 +58,7 @@ export const storagePods = ifInstalled((operators) =>
       spec: {
         ...(node !== null && { nodeName: node }),
         terminationGracePeriodSeconds: graceSeconds,
-        volumes: claim
-          ? [{ name: 'data', persistentVolumeClaim: { claimName: metadataOf(claim).name } }]
-          : [],
+        volumes: claim ? [{ name: 'data', persistentVolumeClaim: { claimName: metadataOf(claim).name } }] : [],
       },
       status: {
         phase: node === null ? 'Pending' : 'Running',

@@ -4,14 +4,7 @@ import type { World } from '../world-state.ts';
 import { cephClaim, cephPods, type Recovery, reconcileRecovery } from './ceph.ts';
 import { longhornPods, type Replicas, reconcileReplicas, wholeReplicas } from './longhorn.ts';
 import { type Primary, postgresPods, reconcilePrimary } from './postgres.ts';
-import {
-  type Conditions,
-  type Placements,
-  placementOf,
-  scheduled,
-  suffers,
-  type Workload,
-} from './workloads.ts';
+import { type Conditions, type Placements, placementOf, scheduled, suffers, type Workload } from './workloads.ts';
 
 /** What the operators have done up to one moment. */
 export interface Operators {
@@ -24,8 +17,7 @@ export interface Operators {
 
 /** A storage fault installs the systems in any practice cluster, so that it has something to break. */
 export function hasStorage({ scenario, history }: World): boolean {
-  const isWanted =
-    scenario.storage || history.some(({ faults }) => faults.some(({ name }) => isOfStorage(name)));
+  const isWanted = scenario.storage || history.some(({ faults }) => faults.some(({ name }) => isOfStorage(name)));
   return isWanted && scenario.nodes.length > 0;
 }
 
@@ -97,9 +89,7 @@ export function operatorsAt(world: World, until: number): Operators {
     primary: { current: 0, target: 0 },
   };
   for (let at = startedAt; at <= until; ) {
-    const evicted = evictions
-      .filter((one) => one.at > at - tick && one.at <= at)
-      .map((one) => one.evictedPod);
+    const evicted = evictions.filter((one) => one.at > at - tick && one.at <= at).map((one) => one.evictedPod);
     const next = reconcile(state, conditionsAt(world, at), evicted);
     const isIdle = JSON.stringify(next) === JSON.stringify(state);
     const wakesAt = isIdle ? (moments.find((moment) => moment > at) ?? Number.POSITIVE_INFINITY) : at + tick;

@@ -55,11 +55,7 @@ export const restarted = (all: Placements, pod: Workload): Placements => ({
 });
 
 /** A volume takes a while to leave a node, unless that node is down. */
-function lingering(
-  { attachedTo, detachesIn }: Placement,
-  { up }: Conditions,
-  isStuck: boolean,
-): string | null {
+function lingering({ attachedTo, detachesIn }: Placement, { up }: Conditions, isStuck: boolean): string | null {
   return up.includes(attachedTo ?? '') && (isStuck || detachesIn > 0) ? attachedTo : null;
 }
 

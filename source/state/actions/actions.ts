@@ -41,11 +41,7 @@ const guarded: Readonly<Record<ActionRequest['kind'], GuardedCommand>> = {
 };
 
 /** Caches plans, because a page asks for the same ones many times before anything changes. */
-function createPlanner({
-  cluster,
-  surveyStore,
-  input,
-}: ActionOptions): (request: ActionRequest) => ActionPlan {
+function createPlanner({ cluster, surveyStore, input }: ActionOptions): (request: ActionRequest) => ActionPlan {
   let from: readonly unknown[] = [];
   const made = new Map<string, ActionPlan>();
   return (request) => {
@@ -128,8 +124,7 @@ export function createActions(options: ActionOptions): Actions {
 
   function whyNotBegin(request: ActionRequest, planned: ActionPlan): string | null {
     if (ended.signal.aborted) return 'talos-tui is quitting';
-    if (state !== null && (!state.isOver || isUnderWay(state)))
-      return `${state.plan.title} is still in progress`;
+    if (state !== null && (!state.isOver || isUnderWay(state))) return `${state.plan.title} is still in progress`;
     const { readOnly, roles } = cluster.getState();
     const forbidden = whyNotAllowed({ readOnly, roles }, guarded[request.kind]);
     if (forbidden !== null) return forbidden;

@@ -1,9 +1,4 @@
-import {
-  deathUnconfirmed,
-  nodeObjectsOf,
-  silentMachineOf,
-  stillReady,
-} from '../../domain/actions/dead-machine.ts';
+import { deathUnconfirmed, nodeObjectsOf, silentMachineOf, stillReady } from '../../domain/actions/dead-machine.ts';
 import { againstCordon, againstNodeObject, againstUncordon } from '../../domain/actions/plan-node-object.ts';
 import type { Sight } from '../../domain/actions/sight.ts';
 import type { ActionPlan, ActionRequest, ActionStep } from '../../domain/actions/types.ts';
@@ -37,11 +32,7 @@ export interface StepCheck {
 }
 
 /** What the Node objects say against the request. */
-function judgeNodes(
-  request: ActionRequest,
-  { word }: ActionStep,
-  nodes: KubernetesReport['nodes'],
-): readonly string[] {
+function judgeNodes(request: ActionRequest, { word }: ActionStep, nodes: KubernetesReport['nodes']): readonly string[] {
   switch (request.kind) {
     case 'cordon':
       return againstCordon(word, nodes);
@@ -121,11 +112,7 @@ type Findings = Pick<ActionStep, 'blocked' | 'warnings'>;
 const blocking = (blocked: readonly string[]): Findings => ({ blocked, warnings: [] });
 
 /** What Kubernetes says about the machine of a member, unless that machine speaks for itself. */
-async function findingsOfKubernetes(
-  options: ActionOptions,
-  memberId: string,
-  signal: AbortSignal,
-): Promise<Findings> {
+async function findingsOfKubernetes(options: ActionOptions, memberId: string, signal: AbortSignal): Promise<Findings> {
   const state = options.cluster.getState();
   const member = selectMembers(state).find(({ id }) => id === memberId);
   const node = member?.address ? state.nodes.byId[member.address] : undefined;
@@ -141,10 +128,7 @@ async function findingsOfKubernetes(
 }
 
 /** Checks that need fresh data. */
-async function foundAnew(
-  options: ActionOptions,
-  { request, step, signal, tell }: StepCheck,
-): Promise<Findings> {
+async function foundAnew(options: ActionOptions, { request, step, signal, tell }: StepCheck): Promise<Findings> {
   tell('reading all nodes again');
   const unread = await readLive(options, signal);
   if (unread !== null) return blocking([unread]);

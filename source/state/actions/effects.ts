@@ -60,12 +60,7 @@ type Of<Type extends ActionEffect['type']> = Extract<ActionEffect, { readonly ty
 /**
  * Actions for a dead node or a lost etcd, which would harm a live one; they are checked once more after the confirmation.
  */
-const ofTheDead: readonly ActionRequest['kind'][] = [
-  'remove member',
-  'delete node',
-  'wipe etcd',
-  'restore etcd',
-];
+const ofTheDead: readonly ActionRequest['kind'][] = ['remove member', 'delete node', 'wipe etcd', 'restore etcd'];
 
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
@@ -98,10 +93,7 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
   }
 
   /** A node that was gone when the question was asked may be back by now. */
-  async function whyNotAnyMore(
-    { ticket, step }: Of<'start'>,
-    { request }: ActionPlan,
-  ): Promise<readonly string[]> {
+  async function whyNotAnyMore({ ticket, step }: Of<'start'>, { request }: ActionPlan): Promise<readonly string[]> {
     if (!ofTheDead.includes(request.kind)) return [];
     const again = { request, step, planAnew, tell: teller(ticket), signal: ended };
     return (await checkStep(options, again)).step.blocked;

@@ -56,9 +56,7 @@ async function lookAtEtcd(options: ActionOptions, address: string, signal: Abort
   const until = { signal, timeoutMs: limits.call };
   const [listed, ...statuses] = await Promise.all([
     feed.askAll([address], (_, via) => client.readEtcdMembers(address, via), until),
-    ...groups.map((group) =>
-      feed.askAll(group, (nodes, via) => client.readFact('etcdStatus', nodes, via), until),
-    ),
+    ...groups.map((group) => feed.askAll(group, (nodes, via) => client.readFact('etcdStatus', nodes, via), until)),
   ]);
   const { values, nodes } = nodesSeen(cluster.getState(), statuses);
   feed.note('etcdStatus', values);
@@ -92,9 +90,7 @@ export async function lookForAction(
   const address = step.command?.node ?? step.address;
   if (address === null) return blindSight(options.now());
   const target = serviceTargetOf(request, step);
-  return target
-    ? lookAtService(options, address, target.service, signal)
-    : lookAtEtcd(options, address, signal);
+  return target ? lookAtService(options, address, target.service, signal) : lookAtEtcd(options, address, signal);
 }
 
 interface StepWatch {

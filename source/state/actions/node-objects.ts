@@ -60,10 +60,7 @@ async function changeObject(
   try {
     const kubeconfig = await kubeconfigOf(options, signal);
     note({ ...entry, outcome: 'begun' });
-    const failure = await change(kubeconfig, { signal, timeoutMs: limits.kubernetes }).then(
-      () => null,
-      appErrorOf,
-    );
+    const failure = await change(kubeconfig, { signal, timeoutMs: limits.kubernetes }).then(() => null, appErrorOf);
     try {
       note({ ...entry, outcome: failure?.message ?? 'done' });
     } catch {
@@ -78,12 +75,7 @@ async function changeObject(
 
 export function deleteObject(options: ActionOptions, name: string, signal: AbortSignal): Promise<CommandEnd> {
   const entry = { node: null, what: ['DELETE', `/api/v1/nodes/${name}`] };
-  return changeObject(
-    options,
-    entry,
-    (kubeconfig, until) => options.deleteNode(kubeconfig, name, until),
-    signal,
-  );
+  return changeObject(options, entry, (kubeconfig, until) => options.deleteNode(kubeconfig, name, until), signal);
 }
 
 /** A Node object and the machine it stands for. */
@@ -181,8 +173,7 @@ export async function emptyNode(
       if (finalKinds.includes(kind)) return refused(`not drained: ${message}`);
       words = message;
     }
-    if (now() >= until || signal.aborted)
-      return refused(`not drained after ${durationText(limit)}: ${words}`);
+    if (now() >= until || signal.aborted) return refused(`not drained after ${durationText(limit)}: ${words}`);
     tell(words);
     await pause(limits.evict, signal);
   }

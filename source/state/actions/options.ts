@@ -75,12 +75,7 @@ export interface ActionOptions {
   /** @throws AppError if the change was refused; never contains a secret. */
   readonly deleteNode: (kubeconfig: string, name: string, limits: ApiLimits) => Promise<void>;
   /** @throws AppError if the change was refused; never contains a secret. */
-  readonly setCordon: (
-    kubeconfig: string,
-    name: string,
-    isCordoned: boolean,
-    limits: ApiLimits,
-  ) => Promise<void>;
+  readonly setCordon: (kubeconfig: string, name: string, isCordoned: boolean, limits: ApiLimits) => Promise<void>;
   /** What a drain needs to know. @throws AppError if it cannot be read; never contains a secret. */
   readonly readKubernetes: (kubeconfig: string, limits: ApiLimits) => Promise<KubernetesReport>;
   /**

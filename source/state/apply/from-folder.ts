@@ -118,9 +118,7 @@ export interface FromFolderInput {
 function ownPlace(difference: Difference): string {
   const { path, node } = difference;
   const isEntry = typeof path.at(-1) === 'object' && typeof node === 'string';
-  const text = isEntry
-    ? `${placeText({ ...difference, path: path.slice(0, -1) })}: ${node}`
-    : placeText(difference);
+  const text = isEntry ? `${placeText({ ...difference, path: path.slice(0, -1) })}: ${node}` : placeText(difference);
   return sanitizeLine(text);
 }
 
@@ -207,8 +205,7 @@ export function textFromFolder(input: FromFolderInput): NewText | NotReady {
   const upgrade = neededUpgrade(drift.differences, factsOf(documents).installImage);
   const defaults = `not applied, because only the defaults of talosctl have it: ${listed(unset)}`;
   return {
-    text:
-      applied.length === 0 ? there.kept : changedConfiguration(there.kept, valueChanges(applied, documents)),
+    text: applied.length === 0 ? there.kept : changedConfiguration(there.kept, valueChanges(applied, documents)),
     notes: [...notes, ...(upgrade ? [upgrade.note] : []), ...(unset.length > 0 ? [defaults] : [])],
     inForm: there === input.there ? undefined : keptOf(there),
     stays,

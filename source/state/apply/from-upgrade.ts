@@ -7,12 +7,7 @@ import { type NodeRecord, type Role, roleOfNode } from '../../domain/node.ts';
 import { type ReleaseTable, releaseOf } from '../../domain/releases.ts';
 import { imageChanges, imageIn, type KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
 import { commandsFor, stagesTo } from '../../domain/upgrade-k8s/path.ts';
-import {
-  lastKnownRemovals,
-  type RemovedUse,
-  removedText,
-  removedUses,
-} from '../../domain/upgrade-k8s/removals.ts';
+import { lastKnownRemovals, type RemovedUse, removedText, removedUses } from '../../domain/upgrade-k8s/removals.ts';
 import { changedConfiguration } from '../../talosctl/parse/changed-configuration.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { type Kept, type NewText, type NotReady, notReady } from './from-folder.ts';
@@ -34,9 +29,7 @@ function removedBy(
   const uses = removedUses(documents, from, minor);
   const settings = uses.filter(
     ({ component }) =>
-      component !== null &&
-      (part ?? component) === component &&
-      (component === 'kubelet' || role === 'controlplane'),
+      component !== null && (part ?? component) === component && (component === 'kubelet' || role === 'controlplane'),
   );
   const manifests = uses.filter(({ component }) => component === null);
   const isUnknown = compareMinors(minor, lastKnownRemovals) > 0;
@@ -44,9 +37,7 @@ function removedBy(
     settings: settings.map(shownUse),
     notes: [
       ...manifests.map(shownUse),
-      ...(isUnknown
-        ? [`unknown which flags and APIs Kubernetes ${minor} removes: read its release notes`]
-        : []),
+      ...(isUnknown ? [`unknown which flags and APIs Kubernetes ${minor} removes: read its release notes`] : []),
     ],
   };
 }

@@ -63,11 +63,7 @@ export function createCheck({ run, programFor }: CheckOptions): CheckText {
   const turn = pLimit(atOnce);
   const known = new Map<string, { readonly made: Promise<Checked>; readonly signal: AbortSignal }>();
 
-  async function check(
-    text: string,
-    { node, kept }: Parameters<CheckText>[1],
-    signal: AbortSignal,
-  ): Promise<Checked> {
+  async function check(text: string, { node, kept }: Parameters<CheckText>[1], signal: AbortSignal): Promise<Checked> {
     const { talosVersion = null, platform = null } = lastValue(node.facts.version) ?? {};
     const { talosctl, version } = programFor(talosVersion);
     const validate = (one: string) => validateConfiguration(one, platform, { talosctl, run, signal });
@@ -134,17 +130,14 @@ export interface MadeChange {
 
 /** What this program shows in place of a secret, or somebody else. */
 const isStandIn = (value: unknown): boolean =>
-  isOpenValue(value) ||
-  (typeof value === 'string' && (value.includes(hiddenMark) || resemblesPlaceholder(value)));
+  isOpenValue(value) || (typeof value === 'string' && (value.includes(hiddenMark) || resemblesPlaceholder(value)));
 
 /** The places of values that only stand for others. */
 const standInsIn = (documents: Documents): readonly string[] =>
   documents.flatMap(({ kind, name, value: whole }) => {
     const placesIn = (value: unknown, path: readonly string[]): readonly string[] => {
       if (typeof value === 'object' && value !== null)
-        return Object.entries(value).flatMap(([key, one]) =>
-          placesIn(isOpenValue(key) ? key : one, [...path, key]),
-        );
+        return Object.entries(value).flatMap(([key, one]) => placesIn(isOpenValue(key) ? key : one, [...path, key]));
       return isStandIn(value) ? [placeText({ kind, name, path })] : [];
     };
     return placesIn(whole, []);
@@ -186,9 +179,7 @@ function whyNot(documents: Documents, kept: Documents, talosVersion: string | nu
 
 /** The new documents that only take over settings of the node, in a line; none if there is no such document. */
 function movedLines(inForm: Documents, kept: Documents): readonly string[] {
-  const { length } = inForm.filter(
-    (one) => !kept.some(({ kind, name }) => kind === one.kind && name === one.name),
-  );
+  const { length } = inForm.filter((one) => !kept.some(({ kind, name }) => kind === one.kind && name === one.name));
   return length === 0 ? [] : [`settings move to ${counted(length, 'new document')}, with the same values`];
 }
 
@@ -197,9 +188,7 @@ const takesAway = ({ folder, node, path }: Difference): boolean =>
   folder === undefined || (typeof path.at(-1) === 'object' && node !== undefined && typeof node !== 'object');
 
 /** What changes with a new configuration; or why there is nothing to apply. */
-export function makeChange(
-  input: ChangeInput,
-): MadeChange | Exclude<ChangeStanding, { readonly kind: 'ready' }> {
+export function makeChange(input: ChangeInput): MadeChange | Exclude<ChangeStanding, { readonly kind: 'ready' }> {
   const { text, kept, inForm = kept, talosVersion, notes, stays, upgrade, publicKeyOf } = input;
   const read = readDocuments(text);
   if (!('documents' in read)) {

@@ -41,11 +41,7 @@ export interface NewConfigurations {
   /** Makes one again, right before it is applied. */
   readonly prepare: (task: ApplyTask, address: string, signal: AbortSignal) => Promise<MadeChange | NotReady>;
   /** Takes the one that is on trial from its node. @returns why that is not possible; null if it was */
-  readonly takeActive: (
-    address: string,
-    replacement: Replacement,
-    signal: AbortSignal,
-  ) => Promise<string | null>;
+  readonly takeActive: (address: string, replacement: Replacement, signal: AbortSignal) => Promise<string | null>;
   /** What `prepare` or `takeActive` has found last; null: nothing. */
   readonly textFor: (address: string) => string | null;
   /** The digests of what a node has; undefined if it cannot be read. */
@@ -62,8 +58,7 @@ interface Source {
   readonly folder: MatchedFolder | null;
 }
 
-const otherForm =
-  'if only the node has the old form of a setting, remove that: --remove, or "only on the node"';
+const otherForm = 'if only the node has the old form of a setting, remove that: --remove, or "only on the node"';
 
 const newForm = 'convert the folder to the node’s form: talos-tui convert';
 

@@ -116,9 +116,7 @@ function createJournal(store: StoreApi<DeployState>, { save }: DeployTools) {
 }
 
 const failureOf = (error: unknown): Failure =>
-  error instanceof AppError
-    ? error.toFailure()
-    : { kind: 'other', message: (error as Error).message, hint: null };
+  error instanceof AppError ? error.toFailure() : { kind: 'other', message: (error as Error).message, hint: null };
 
 /** Why the control planes cannot share the virtual IP. One that nobody responds at may still belong to a device that is off. */
 async function whyTaken(

@@ -123,8 +123,7 @@ export interface WatchOptions {
   readonly signal: AbortSignal;
 }
 
-const isWithoutConfiguration = (situation?: Situation): boolean =>
-  situation === 'waiting' || situation === 'returned';
+const isWithoutConfiguration = (situation?: Situation): boolean => situation === 'waiting' || situation === 'returned';
 
 /** Checks all machines of the store every few seconds. @returns starts the next round at once, or right after the current one */
 export function watchMachines(options: WatchOptions): () => void {
@@ -154,8 +153,7 @@ export function watchMachines(options: WatchOptions): () => void {
     const machine = await maintenance.read(address, signal);
     // Last, because a machine that is read can be configured.
     await fingerprint;
-    if (!signal.aborted)
-      store.setState(({ machines }) => ({ machines: { ...machines, [address]: machine } }));
+    if (!signal.aborted) store.setState(({ machines }) => ({ machines: { ...machines, [address]: machine } }));
   }
 
   async function look(address: string): Promise<void> {

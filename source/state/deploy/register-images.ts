@@ -60,9 +60,7 @@ function refuseOther(images: readonly FactoryImage[], host: string): void {
   );
   if (!other) return;
   const { factory, isSigned } = other.machine.image;
-  const why = isSigned
-    ? `and trusts only its Secure Boot keys, not those of ${host}`
-    : `and ${host} does not know it`;
+  const why = isSigned ? `and trusts only its Secure Boot keys, not those of ${host}` : `and ${host} does not know it`;
   throw new AppError(
     'configuration',
     `${other.hostname} was booted from an image of ${factory}, ${why}`,

@@ -18,13 +18,7 @@ import { readTabs } from '../tabs/read-tabs.ts';
 import { noReadings } from '../tabs/tab-store.ts';
 import { publishProblems } from './publish.ts';
 import { readWitnesses, withoutOldLogs } from './read-witnesses.ts';
-import {
-  type DoctorState,
-  type DoctorStore,
-  diagnosisOf,
-  logsWanted,
-  patientsOf,
-} from './select-diagnosis.ts';
+import { type DoctorState, type DoctorStore, diagnosisOf, logsWanted, patientsOf } from './select-diagnosis.ts';
 import { fewNodes, firstPass, secondPass, type Wanted, wantedLog } from './wanted-parts.ts';
 
 export interface Doctor {
@@ -96,15 +90,9 @@ async function readStops(options: DoctorOptions, store: DoctorStore, signal: Abo
   if (stops && !signal.aborted) store.setState({ stops });
 }
 
-async function lookAtSilent(
-  { cluster, look }: DoctorOptions,
-  store: DoctorStore,
-  signal: AbortSignal,
-): Promise<void> {
+async function lookAtSilent({ cluster, look }: DoctorOptions, store: DoctorStore, signal: AbortSignal): Promise<void> {
   const silent = selectNodes(cluster.getState().nodes).filter(isSilent).slice(0, mostStrangers);
-  const told = await Promise.all(
-    silent.map(async ({ address }) => [address, await look(address, signal)] as const),
-  );
+  const told = await Promise.all(silent.map(async ({ address }) => [address, await look(address, signal)] as const));
   if (!signal.aborted) store.setState({ strangers: Object.fromEntries(told) });
 }
 
@@ -117,8 +105,7 @@ export function createDoctor(options: DoctorOptions): Doctor {
     const known = store.getState().nodes;
     const nodes = all.filter(
       (node) =>
-        node.contact.state === 'answering' &&
-        isAsked(node, { all, read: known.get(node.address) ?? noReadings }),
+        node.contact.state === 'answering' && isAsked(node, { all, read: known.get(node.address) ?? noReadings }),
     );
     if (signal.aborted || nodes.length === 0) return;
     store.setState({ reading: part });
@@ -172,12 +159,7 @@ export function createDoctor(options: DoctorOptions): Doctor {
     const first = readParts(firstPass(selectNodes(cluster.getState().nodes), now()), signal).then(
       () => store.getState().nodes,
     );
-    const known = Promise.all([
-      first,
-      check?.(first),
-      lookAtSilent(options, store, signal),
-      askKubernetes(signal),
-    ]);
+    const known = Promise.all([first, check?.(first), lookAtSilent(options, store, signal), askKubernetes(signal)]);
     // It needs the boot times, which the live view may still be reading.
     const booted = isSettled(cluster.getState()) ? Promise.resolve() : known;
     await Promise.all([

@@ -15,8 +15,7 @@ export function publishProblems(cluster: ClusterStore, doctor: DoctorStore): () 
     const state = cluster.getState();
     const problems = diagnosisOf(state, doctor.getState()).problems.filter((one) => !isApart(one));
     const diagnosed = beyondLiveView(state, problems);
-    if (!isDeepStrictEqual(diagnosed, state.diagnosed ?? []))
-      update(cluster, (now) => ({ ...now, diagnosed }));
+    if (!isDeepStrictEqual(diagnosed, state.diagnosed ?? [])) update(cluster, (now) => ({ ...now, diagnosed }));
   }
   const stops = [
     doctor.subscribe((now, before) => {

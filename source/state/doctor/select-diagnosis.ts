@@ -62,9 +62,7 @@ function diagnoseAnew(cluster: ClusterState, read: DoctorState): Diagnosis {
   return diagnose({ ...liveCluster(cluster), patients, warnings, changes, wayBack, stops }, muted);
 }
 
-const byState = memoize((cluster: ClusterState) =>
-  memoize((read: DoctorState) => diagnoseAnew(cluster, read)),
-);
+const byState = memoize((cluster: ClusterState) => memoize((read: DoctorState) => diagnoseAnew(cluster, read)));
 
 export const diagnosisOf = (cluster: ClusterState, read: DoctorState): Diagnosis => byState(cluster)(read);
 
@@ -75,9 +73,7 @@ export function logsWanted(cluster: ClusterState, read: DoctorState, round: numb
   const shown = [
     ...groups.map(({ cause, addresses }) => ({ finding: cause, addresses })),
     ...groups.flatMap(({ follows }) => follows),
-  ].flatMap(({ finding, addresses }) =>
-    addresses.flatMap((one) => byPlace.get(`${finding.key} ${one}`) ?? []),
-  );
+  ].flatMap(({ finding, addresses }) => addresses.flatMap((one) => byPlace.get(`${finding.key} ${one}`) ?? []));
   const patients = patientsOf(cluster, read);
   // In an outage everything complains, and the time is better spent on its witnesses.
   const looksWell = !shown.some(({ gravity }) => gravity === 'bad');

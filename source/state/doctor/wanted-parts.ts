@@ -27,11 +27,7 @@ type IsAsked = (node: NodeRecord, known: Known) => boolean;
 /** Each kernel log is read whole, and if many nodes have a problem, it is usually the same one. */
 const firstWithSigns = memoize(
   (all: readonly NodeRecord[]) =>
-    new Set(
-      all
-        .filter((node) => !isSilent(node) && (isNotReady(node) || signsOf(node).length > 0))
-        .slice(0, fewNodes),
-    ),
+    new Set(all.filter((node) => !isSilent(node) && (isNotReady(node) || signsOf(node).length > 0)).slice(0, fewNodes)),
 );
 
 const needsKernelLog: IsAsked = (node, { all, read }) =>
@@ -52,8 +48,7 @@ const hasDiskComplaint: IsAsked = (_, { read }) =>
   (lastValue(readingOf(read, 'diskHealth').loaded) ?? []).some(({ isHealthy }) => !isHealthy);
 
 /** In a large cluster, a node that is not Ready is compared with the control planes. */
-const isCompared: IsAsked = (node, { all }) =>
-  all.length <= fewNodes || isControlPlane(node) || isNotReady(node);
+const isCompared: IsAsked = (node, { all }) => all.length <= fewNodes || isControlPlane(node) || isNotReady(node);
 
 /** What is read, of which nodes (of all, if it does not say), and its argument. */
 export type Wanted = readonly [part: ExamPart & PartName, isAsked?: IsAsked, word?: string | undefined];

@@ -195,8 +195,7 @@ export async function compareNodes(
     for (const node of group) {
       if (signal.aborted) return;
       const [entry, there] = [entries[node.address], reading.values.get(node.address)];
-      const reason =
-        reading.errors.get(node.address)?.message ?? reading.endpointFailure?.message ?? 'no response';
+      const reason = reading.errors.get(node.address)?.message ?? reading.endpointFailure?.message ?? 'no response';
       if (entry) put({ [node.address]: there ? compare(node, entry, there) : { kind: 'unread', reason } });
       // Keys are read between two nodes.
       await new Promise((resolve) => setImmediate(resolve));

@@ -95,10 +95,7 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
     clearTimeout(timer);
     if (signal.aborted) return;
     // What changes while it is read is read after it.
-    timer = setTimeout(
-      () => void (underWay ?? Promise.resolve()).then(read).then(() => later(intervalMs)),
-      ms,
-    );
+    timer = setTimeout(() => void (underWay ?? Promise.resolve()).then(read).then(() => later(intervalMs)), ms);
   }
 
   return {

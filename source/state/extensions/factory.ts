@@ -61,10 +61,7 @@ export async function readOfficial(
 }
 
 /** The text of a running schematic: from the node, from its list of extensions if that gives the same id, or from the factory. */
-async function contentsOf(
-  factory: ImageFactory,
-  { schematic, list, contents }: Extensions,
-): Promise<string | Problem> {
+async function contentsOf(factory: ImageFactory, { schematic, list, contents }: Extensions): Promise<string | Problem> {
   if (schematic === null || schematic === emptySchematic) {
     return list.length === 0 ? schematicText([]) : { problem: 'it runs a custom image' };
   }
@@ -88,8 +85,7 @@ async function newSchematic(
   const contents = await contentsOf(factory, running);
   if (typeof contents !== 'string') return `${listed(names)} cannot be changed: ${contents.problem}`;
   const { text, edits } = editSchematic(contents, wanted);
-  const builtBy =
-    all.find((one) => one.factory && one.factory !== publicFactory)?.factory ?? running.factory ?? null;
+  const builtBy = all.find((one) => one.factory && one.factory !== publicFactory)?.factory ?? running.factory ?? null;
   const to = createHash('sha256').update(text).digest('hex');
   return { nodes: names, from: running.schematic, to, edits, text, builtBy };
 }

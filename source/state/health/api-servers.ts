@@ -62,9 +62,7 @@ const isSuspect = ({ kubernetesNodes }: ClusterState): boolean =>
 const isListOver = ({ kubernetesNodes }: ClusterState): boolean => kubernetesNodes.status !== 'loading';
 
 const controlPlanes = ({ nodes }: ClusterState): readonly NodeRecord[] =>
-  selectNodes(nodes).filter(
-    (node) => roleOfNode(node) === 'controlplane' && node.contact.state === 'answering',
-  );
+  selectNodes(nodes).filter((node) => roleOfNode(node) === 'controlplane' && node.contact.state === 'answering');
 
 /** Whether the state suggests that an API server has changed. */
 function isStirred(now: ClusterState, before: ClusterState): boolean {
@@ -109,8 +107,7 @@ export function watchApiServers({
     if (isShown && !fixedNodes) await whenSettled(cluster, listMs, isListOver);
     const state = cluster.getState();
     const hasReason = isSuspect(state) || nodes.some(({ apiServer }) => apiServer?.kind === 'not serving');
-    const isRoutine =
-      !hasReason && isShown && !isListOver(state) && (state.roles?.includes('os:admin') ?? true);
+    const isRoutine = !hasReason && isShown && !isListOver(state) && (state.roles?.includes('os:admin') ?? true);
     if (signal.aborted || !(hasReason || isRoutine)) return [];
     const addresses = nodes.map(({ address }) => address);
     return askServers(addresses, isRoutine, signal);
@@ -131,10 +128,7 @@ export function watchApiServers({
       const response = responses[at];
       const failing = response?.kind === 'failing' ? response.checks : null;
       const problem = apiServerProblem(node, { containers, pods, failing }, Date.now());
-      return [
-        node.address,
-        problem ?? (containers || pods?.length ? null : unread(errorOf(listed))),
-      ] as const;
+      return [node.address, problem ?? (containers || pods?.length ? null : unread(errorOf(listed)))] as const;
     });
     update(cluster, (now) => problems.reduce((next, [address, one]) => withProblem(next, address, one), now));
   }

@@ -35,10 +35,7 @@ function nobodyToAsk({ trouble }: ClusterState): Failure {
 }
 
 /** The control planes that can be asked, once that is known; null when it was aborted before. */
-async function whenTellersAreKnown(
-  cluster: ClusterStore,
-  signal: AbortSignal,
-): Promise<readonly string[] | null> {
+async function whenTellersAreKnown(cluster: ClusterStore, signal: AbortSignal): Promise<readonly string[] | null> {
   const known = await whenIs(cluster, (state) => controlPlaneTellers(state) !== null, signal);
   return signal.aborted ? null : controlPlaneTellers(known);
 }

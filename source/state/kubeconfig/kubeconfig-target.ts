@@ -96,11 +96,7 @@ async function withLock<T>(file: string, work: () => Promise<T>): Promise<T> {
 }
 
 /** @throws what the file system says where it is somebody else's and cannot be given back to them. */
-async function fill(
-  file: FileHandle,
-  content: string | Uint8Array,
-  owner: KubeconfigTarget['owner'],
-): Promise<void> {
+async function fill(file: FileHandle, content: string | Uint8Array, owner: KubeconfigTarget['owner']): Promise<void> {
   await file.writeFile(content);
   const own = await file.stat();
   if (owner && owner.uid !== own.uid) await file.chown(owner.uid, owner.gid);

@@ -16,12 +16,7 @@ import { controlPlaneTellers, whyNobody } from '../preflight/cluster-sources.ts'
 import type { SurveyReader } from '../preflight/survey.ts';
 import type { Result } from '../preflight/survey-store.ts';
 import type { ClusterStore } from '../store.ts';
-import {
-  type FileWriters,
-  type KubeconfigTarget,
-  readKubeconfigTarget,
-  writeTarget,
-} from './kubeconfig-target.ts';
+import { type FileWriters, type KubeconfigTarget, readKubeconfigTarget, writeTarget } from './kubeconfig-target.ts';
 
 /** What to do with the kubeconfig. */
 export interface KubeconfigRequest extends Wishes {

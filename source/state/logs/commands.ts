@@ -72,9 +72,7 @@ export function planChildren(
     shared.add(group);
     count -= group.length - 1;
   }
-  const all = groups.flatMap((group): ChildPlan[] =>
-    shared.has(group) ? [group] : group.map((one) => [one]),
-  );
+  const all = groups.flatMap((group): ChildPlan[] => (shared.has(group) ? [group] : group.map((one) => [one])));
   const unnamed = sources.filter((source) => !isAskable(source));
   return {
     children: all.slice(0, most),

@@ -26,11 +26,7 @@ export async function readEarlierBoot(
 const retryMs = 5000;
 
 /** Reads an earlier boot into its log once. It is tried again only while the node does not answer. */
-export async function showEarlierBoot(
-  track: Track,
-  follow: Channel['follow'],
-  signal: AbortSignal,
-): Promise<void> {
+export async function showEarlierBoot(track: Track, follow: Channel['follow'], signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     const read = await readEarlierBoot(follow, track.source, signal);
     if (signal.aborted) return;

@@ -23,10 +23,7 @@ const brokenOff = /error reading from server: (?:EOF|read tcp)|unexpected EOF/;
 /** What talosctl prints when it is stopped. */
 const notice = /^Signal received/;
 
-function troubleOf(
-  failure: Failure | ClassifiedFailure | null,
-  { address, kind, name }: LogSource,
-): FollowTrouble {
+function troubleOf(failure: Failure | ClassifiedFailure | null, { address, kind, name }: LogSource): FollowTrouble {
   if (!failure) return { error: 'the log has ended; trying again', slow: false };
   if (saysNoLog(failure.message)) {
     return { error: `${name} has no log yet; retrying from time to time`, slow: true };
@@ -38,8 +35,7 @@ function troubleOf(
       slow: true,
     };
   }
-  if (brokenOff.test(failure.message))
-    return { error: 'the stream was interrupted; reconnecting', slow: false };
+  if (brokenOff.test(failure.message)) return { error: 'the stream was interrupted; reconnecting', slow: false };
   const connection = 'connection' in failure && failure.connection;
   if (!connection) return { error: `${failure.message}; trying again`, slow: false };
   return { error: `no response from ${failure.dialled ?? address}; trying again`, slow: false };

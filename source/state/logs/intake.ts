@@ -90,10 +90,7 @@ function createRouter(nodes: readonly string[]) {
  * Sanitises a text as one line: carriage returns of progress bars must not create lines; indentation is kept.
  */
 export function safeLogLine(text: string): string {
-  return sanitizeText(text.replace(/\r$/, '').replaceAll('\r', ' '))
-    .trimEnd()
-    .slice(0, longestLine)
-    .toWellFormed();
+  return sanitizeText(text.replace(/\r$/, '').replaceAll('\r', ' ')).trimEnd().slice(0, longestLine).toWellFormed();
 }
 
 /** `talosctl dmesg` puts its prefix before each block of what a machine sends, not only before each line. In bytes. */
@@ -109,9 +106,7 @@ function createSeamMender(nodes: readonly string[]) {
     const prefix = `${nodes[node] ?? ''}${prefixEnd}`;
     const before = taken[node] ?? 0;
     const seam = kernelBlock - (before % kernelBlock);
-    const mended = text.startsWith(prefix, seam)
-      ? text.slice(0, seam) + text.slice(seam + prefix.length)
-      : text;
+    const mended = text.startsWith(prefix, seam) ? text.slice(0, seam) + text.slice(seam + prefix.length) : text;
     taken[node] = before + mended.length + 1;
     return mended;
   };
@@ -207,9 +202,5 @@ export function createFeeder(tracks: readonly Track[]): (piece: Buffer) => void 
   if (tracks[0]?.source.kind === 'events') return createEventFeeder(tracks);
   const nodes = tracks.map(({ source }) => source.address);
   const isKernel = tracks[0]?.source.kind === 'kernel';
-  return createIntake(
-    nodes,
-    (node, bytes, from, to, text) => tracks[node]?.line(bytes, from, to, text),
-    isKernel,
-  ).push;
+  return createIntake(nodes, (node, bytes, from, to, text) => tracks[node]?.line(bytes, from, to, text), isKernel).push;
 }

@@ -20,12 +20,7 @@ export const noKeptLog: KeptLogProblem = {
 
 type Kept = { readonly text: string } | KeptLogProblem;
 
-async function readOne(
-  follow: Channel['follow'],
-  address: string,
-  file: string,
-  signal: AbortSignal,
-): Promise<Kept> {
+async function readOne(follow: Channel['follow'], address: string, file: string, signal: AbortSignal): Promise<Kept> {
   const { bytes, cut, end } = await takeFile(follow, address, file, signal);
   // The end of the file is what matters, so a part of it is of no use.
   if (cut !== null) return { kind: 'failed', problem: `${file} is too large or arrives too slowly` };

@@ -65,11 +65,7 @@ function createMarker(archive: LogArchive, ring: LogRing): (mark: LogMark) => nu
 }
 
 /** @param bootMarker - changes with each boot of the node; null where it is not known (yet) */
-export function createLedger(
-  source: LogSource,
-  archive: LogArchive,
-  bootMarker: () => string | null,
-): Ledger {
+export function createLedger(source: LogSource, archive: LogArchive, bootMarker: () => string | null): Ledger {
   const { kind } = source;
   const ring = archive.open(source);
   const put = createMarker(archive, ring);

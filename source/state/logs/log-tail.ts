@@ -81,8 +81,7 @@ function createTeller(
     stop();
     const before = store.getState();
     const next = current();
-    const isSame =
-      next.length === before.sources.length && next.every((one, index) => one === before.sources[index]);
+    const isSame = next.length === before.sources.length && next.every((one, index) => one === before.sources[index]);
     const sources = isSame ? before.sources : next;
     if (!isSame || before.version !== archive.version) store.setState({ version: archive.version, sources });
   }

@@ -68,10 +68,7 @@ async function answersWithin(
   const limit = new AbortController();
   const timer = setTimeout(() => limit.abort(), timeoutMs);
   const wanted = AbortSignal.any([signal, limit.signal]);
-  const end = await streamEndOf(
-    follow([address], { command: ['version'], signal: wanted, onBytes() {} }),
-    wanted,
-  );
+  const end = await streamEndOf(follow([address], { command: ['version'], signal: wanted, onBytes() {} }), wanted);
   clearTimeout(timer);
   return end?.exitCode === 0 ? performance.now() - begun : null;
 }

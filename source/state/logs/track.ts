@@ -181,9 +181,7 @@ export function createTrack(options: TrackOptions): Track {
       return joining.needsRecovery();
     },
     get wantedPast() {
-      return tailLines < 0 || current !== source || ledger.isBehindStall()
-        ? Number.POSITIVE_INFINITY
-        : tailLines;
+      return tailLines < 0 || current !== source || ledger.isBehindStall() ? Number.POSITIVE_INFINITY : tailLines;
     },
     known() {
       const lines = ledger.known();
@@ -191,8 +189,7 @@ export function createTrack(options: TrackOptions): Track {
       return [joinLine(source.kind, lastText, Date.now())];
     },
     // Every line of a successor is new.
-    wantedTail: () =>
-      joining.needsLongTail() ? longTail : tailFor(ledger, current === source ? tailLines : -1),
+    wantedTail: () => (joining.needsLongTail() ? longTail : tailFor(ledger, current === source ? tailLines : -1)),
     begin(tail, isLong = false) {
       hasLines = false;
       joining.begin(tail < 0 ? longTail : tail, isLong);

@@ -127,8 +127,7 @@ export class GaugeReader {
     const hasPods = ({ address }: Visit): boolean => address === card && this.#wanted.hasPods === true;
     for (const visit of this.#takeDue('pods', visits, hasPods)) void this.#readPods(visit);
     const hasTemperature = (visit: Visit): boolean => isCard(visit) || (isSmall && isShown(visit));
-    for (const visit of this.#takeDue('temperature', visits, hasTemperature))
-      void this.#readTemperature(visit);
+    for (const visit of this.#takeDue('temperature', visits, hasTemperature)) void this.#readTemperature(visit);
   }
 
   #visitOf(node: NodeRecord): Visit {
@@ -182,13 +181,9 @@ export class GaugeReader {
     const { signal } = this.#abort;
     return this.#limit(async () => {
       if (signal.aborted) return null;
-      const reading = channel.askAll(
-        addresses,
-        (nodes, via) => client.readPart({ part, words }, nodes, via),
-        {
-          signal,
-        },
-      );
+      const reading = channel.askAll(addresses, (nodes, via) => client.readPart({ part, words }, nodes, via), {
+        signal,
+      });
       return (await reading) as Reading<PartValue<K>>;
     });
   }

@@ -36,8 +36,7 @@ export interface LoadSampler {
 }
 
 /** Talos counts its CPU samples, so the same version means that there is no new one. */
-const versionOf = (node: NodeRecord | undefined): number | undefined =>
-  node && lastValue(node.facts.cpu)?.version;
+const versionOf = (node: NodeRecord | undefined): number | undefined => node && lastValue(node.facts.cpu)?.version;
 
 /** The first CPU figure spans the time from Talos' last sample, which is up to 30 s old, to the kernel's counters. */
 function withFirstCpu(state: ClusterState, address: string, now: CpuSample): ClusterState {
@@ -99,8 +98,7 @@ export function startLoadSampler({ store, client, channel, isWatched }: LoadSamp
     const state = store.getState();
     if (!isWatched() || whyNotAllowed(state, 'read file') !== null) return;
     const { ids, byId } = state.nodes;
-    const isReady = (address: string): boolean =>
-      byId[address] !== undefined && isReadyForGauges(byId[address]);
+    const isReady = (address: string): boolean => byId[address] !== undefined && isReadyForGauges(byId[address]);
     // In a small cluster, nodes without a graph are read once, for their figure in the table.
     const unread = (ids.length <= mostNodesAlone ? ids : []).filter(
       (address) => !shown.includes(address) && !counters.has(address) && !reading.has(address),

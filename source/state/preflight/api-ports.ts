@@ -9,12 +9,6 @@ export async function readApiPorts(
   { client, askAll }: { readonly client: Pick<Client, 'readSurvey'>; readonly askAll: Channel['askAll'] },
   limits: { readonly signal: AbortSignal; readonly timeoutMs: number },
 ): Promise<ReadonlyMap<string, number>> {
-  const { values } = await askAll(
-    addresses,
-    (asked, via) => client.readSurvey('configuration', asked, via),
-    limits,
-  );
-  return new Map(
-    [...values].map(([address, { apiServerPort }]) => [address, apiServerPort ?? defaultApiPort]),
-  );
+  const { values } = await askAll(addresses, (asked, via) => client.readSurvey('configuration', asked, via), limits);
+  return new Map([...values].map(([address, { apiServerPort }]) => [address, apiServerPort ?? defaultApiPort]));
 }

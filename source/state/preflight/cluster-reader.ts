@@ -15,13 +15,7 @@ import {
 } from './cluster-sources.ts';
 import { attemptHealth } from './health-attempts.ts';
 import { healthCommand } from './health-run.ts';
-import {
-  type ClusterFact,
-  type ClusterValue,
-  type Result,
-  updateSurvey,
-  withClusterFact,
-} from './survey-store.ts';
+import { type ClusterFact, type ClusterValue, type Result, updateSurvey, withClusterFact } from './survey-store.ts';
 
 /** A task that never runs twice at once; a request in between runs it once more afterwards. */
 interface Job {
@@ -150,9 +144,7 @@ export function createClusterReader(options: ClusterReaderOptions): ClusterReade
   const jobs: Readonly<Record<ClusterFact, Job>> = {
     clusterId: clusterJob('clusterId', async (tellers) => set('clusterId', await sources.clusterId(tellers))),
     health: clusterJob('health', readHealth),
-    kubernetes: clusterJob('kubernetes', async (tellers) =>
-      set('kubernetes', await sources.kubernetes(tellers)),
-    ),
+    kubernetes: clusterJob('kubernetes', async (tellers) => set('kubernetes', await sources.kubernetes(tellers))),
     apiServers: clusterJob('apiServers', async () =>
       set('apiServers', { value: await options.readApiServers(signal) }),
     ),
@@ -169,8 +161,7 @@ export function createClusterReader(options: ClusterReaderOptions): ClusterReade
 
   return {
     scan() {
-      if (putOff !== null && whyPutOff(cluster.getState())?.message !== putOff.message)
-        void jobs.health.begin();
+      if (putOff !== null && whyPutOff(cluster.getState())?.message !== putOff.message) void jobs.health.begin();
       if (waiting.size === 0) return;
       const tellers = controlPlaneTellers(cluster.getState());
       if (tellers === null) return;
@@ -197,9 +188,7 @@ export function createClusterReader(options: ClusterReaderOptions): ClusterReade
       if (waiting.size > 0 && controlPlaneTellers(cluster.getState())?.length !== 0) return false;
       const { clusterId, health, kubernetes, apiServers } = survey.getState().cluster;
       const isBusy = [programs, ...Object.values(jobs)].some((job) => job.isBusy());
-      return (
-        !isBusy && [clusterId, health, kubernetes, apiServers].every(({ status }) => status !== 'loading')
-      );
+      return !isBusy && [clusterId, health, kubernetes, apiServers].every(({ status }) => status !== 'loading');
     },
   };
 }

@@ -43,9 +43,7 @@ export function controlPlaneTellers(
   // One unreachable node says nothing about the others, but an expired certificate affects all.
   if (state.trouble !== null && isOfTheView(state.trouble)) return [];
   const isOpen = nodes.some(({ contact, facts }) =>
-    contact.state === 'answering'
-      ? facts.machineType.status === 'loading'
-      : contact.failures < triesUntilUnhealthy,
+    contact.state === 'answering' ? facts.machineType.status === 'loading' : contact.failures < triesUntilUnhealthy,
   );
   return isOpen ? null : [];
 }

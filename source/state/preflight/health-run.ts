@@ -87,9 +87,7 @@ function concludeHealth(steps: readonly HealthStep[], end: StreamEnd): Result<He
   const isWaiting = steps.some(({ state }) => state === 'waiting');
   const said = words === null ? null : classify(words);
   if (isWaiting && end.exitCode !== null && said?.kind === 'timeout' && !said.connection) {
-    const failed = steps.map((step) =>
-      step.state === 'waiting' ? { ...step, state: 'failed' as const } : step,
-    );
+    const failed = steps.map((step) => (step.state === 'waiting' ? { ...step, state: 'failed' as const } : step));
     return { value: { steps: failed, isOver: true, problem: null } };
   }
   const ending = end.failure?.message ?? essence(words ?? '');

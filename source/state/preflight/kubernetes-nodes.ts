@@ -112,9 +112,7 @@ export function createKubernetesNodes(options: KubernetesNodesOptions): Kubernet
     clearTimeout(timer);
     isLost = hasLost(cluster.getState());
     // The header shows these problems, so it must also learn soon that they are over.
-    const hasProblem = lastValue(cluster.getState().kubernetesNodes)?.some(
-      ({ problems = [] }) => problems.length > 0,
-    );
+    const hasProblem = lastValue(cluster.getState().kubernetesNodes)?.some(({ problems = [] }) => problems.length > 0);
     timer = setTimeout(() => void again(), isLost || hasProblem ? lostIntervalMs : intervalMs);
   }
 

@@ -79,13 +79,8 @@ function isTimeLimit(error: NodeFailure): boolean {
   return error.kind === 'timeout' && error.connection;
 }
 
-function resultsOf<T>(
-  { values, errors }: Reading<T>,
-  hung: readonly string[],
-): ReadonlyMap<string, Result<T>> {
-  const failed = [...errors].filter(
-    ([address, error]) => error.kind !== 'cancelled' && !hung.includes(address),
-  );
+function resultsOf<T>({ values, errors }: Reading<T>, hung: readonly string[]): ReadonlyMap<string, Result<T>> {
+  const failed = [...errors].filter(([address, error]) => error.kind !== 'cancelled' && !hung.includes(address));
   return new Map<string, Result<T>>([
     ...[...values].map(([address, value]) => [address, { value }] as const),
     ...failed.map(([address, error]) => [address, { problem: error }] as const),

@@ -31,7 +31,5 @@ export async function readLive(
 /** The live view goes on with the list of before; here whoever has joined since would have a vote that nobody counts. */
 export function whyNoList({ cluster }: { readonly cluster: ClusterStore }): string | null {
   const { etcdMembers } = cluster.getState();
-  return etcdMembers.status === 'stale'
-    ? `the etcd member list cannot be read: ${etcdMembers.error.message}`
-    : null;
+  return etcdMembers.status === 'stale' ? `the etcd member list cannot be read: ${etcdMembers.error.message}` : null;
 }

@@ -57,16 +57,14 @@ function createPuller(options: PullOptions): PullImages {
   }
 
   /** Another image may be wanted by now; then this result is ignored. */
-  const isWanted = (address: string, image: string): boolean =>
-    survey.getState().pulls[address]?.image === image;
+  const isWanted = (address: string, image: string): boolean => survey.getState().pulls[address]?.image === image;
 
   async function pull(address: string, image: string, wanted: AbortSignal): Promise<void> {
     if (!isWanted(address, image)) return;
-    const { values, errors } = await channel.askAll(
-      [address],
-      (_, via) => client.pullImage(address, image, via),
-      { signal: wanted, timeoutMs: timeLimitMs },
-    );
+    const { values, errors } = await channel.askAll([address], (_, via) => client.pullImage(address, image, via), {
+      signal: wanted,
+      timeoutMs: timeLimitMs,
+    });
     if (!isWanted(address, image)) return;
     if (values.has(address)) {
       updateSurvey(survey, (state) => withPull(state, address, image, { state: 'pulled' }));

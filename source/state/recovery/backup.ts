@@ -55,8 +55,7 @@ export interface TakenBackup extends VerifiedSnapshot {
   readonly notDeleted: readonly string[];
 }
 
-const folderOf = ({ target }: BackupJob): string =>
-  'folder' in target ? target.folder : path.dirname(target.file);
+const folderOf = ({ target }: BackupJob): string => ('folder' in target ? target.folder : path.dirname(target.file));
 
 async function removeAll(folder: string, files: readonly string[]): Promise<readonly string[]> {
   const problems: string[] = [];
@@ -95,9 +94,7 @@ async function finished(job: BackupJob, plain: VerifiedSnapshot): Promise<TakenB
   try {
     const written = encrypt ? await encrypt(snapshot.path, encrypted, signal) : snapshot;
     const dated = { at: now, revision: info?.revision ?? (await revisionOf(snapshot.path)) ?? 0 };
-    const name = job.before
-      ? occasionName(cluster, dated, job.before)
-      : backupName(cluster, dated, encrypt !== null);
+    const name = job.before ? occasionName(cluster, dated, job.before) : backupName(cluster, dated, encrypt !== null);
     const file = 'file' in target ? target.file : path.join(target.folder, name);
     const problem = await giveName(file, written.path);
     if (problem) return problem;
@@ -147,8 +144,7 @@ export async function takeBackup(job: BackupJob): Promise<TakenBackup | NotTaken
   const folder = folderOf(job);
   const at = encrypt ? privateFolder : folder;
   try {
-    if ('file' in target && isThereSync(target.file))
-      return { problem: alreadyThere(target.file), isRefused: true };
+    if ('file' in target && isThereSync(target.file)) return { problem: alreadyThere(target.file), isRefused: true };
     for (const one of new Set([folder, at])) {
       makePrivateFolderSync(one);
       await removeAll(one, abandoned(await readdir(one), cluster, now));
@@ -171,10 +167,8 @@ export interface NewestBackup {
 type NotePlace = Pick<BackupJob, 'privateFolder' | 'cluster'>;
 
 /** Earlier versions named the note after the cluster. */
-const noteOf = (
-  { privateFolder, cluster }: NotePlace,
-  name = fingerprintOf(cluster) ?? cluster.name,
-): string => path.join(privateFolder, `newest-${name}.json`);
+const noteOf = ({ privateFolder, cluster }: NotePlace, name = fingerprintOf(cluster) ?? cluster.name): string =>
+  path.join(privateFolder, `newest-${name}.json`);
 
 /** Notes it for the live view, which does not know where jobs save theirs. @throws what the file system says */
 export function noteNewest(job: NotePlace, newest: NewestBackup): void {
@@ -198,9 +192,7 @@ export async function findNewest(job: NotePlace, now: number): Promise<NewestBac
   for (const folder of new Set([job.privateFolder, ...(noted ? [path.dirname(noted.path)] : [])])) {
     const files = await readdir(folder).catch(() => []);
     if (noted && files.some((file) => path.join(folder, file) === noted.path)) found.push(noted);
-    found.push(
-      ...backupsOf(files, job.cluster).map(({ file, at }) => ({ path: path.join(folder, file), at })),
-    );
+    found.push(...backupsOf(files, job.cluster).map(({ file, at }) => ({ path: path.join(folder, file), at })));
   }
   // A date in the future would hide a job that has stopped.
   return (

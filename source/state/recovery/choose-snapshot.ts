@@ -1,11 +1,6 @@
 import { readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
-import {
-  backupsOf,
-  type ChosenBackup,
-  chooseBackup,
-  mayBeSnapshot,
-} from '../../domain/recovery/snapshots.ts';
+import { backupsOf, type ChosenBackup, chooseBackup, mayBeSnapshot } from '../../domain/recovery/snapshots.ts';
 import { readSnapshotName, type SnapshotOwner } from '../../domain/snapshot-names.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { revisionOf } from '../etcd-database.ts';

@@ -15,8 +15,7 @@ export function recipientProblem(recipient: string): string | null {
     return null;
   } catch {
     // A plugin's key has its name between two "1"s. That digit is in no key itself, which has 62 characters.
-    const plugin =
-      recipient.length === 62 ? undefined : /^age1(?!pq1|tag1|tagpq1)([a-z]+)1/.exec(recipient)?.[1];
+    const plugin = recipient.length === 62 ? undefined : /^age1(?!pq1|tag1|tagpq1)([a-z]+)1/.exec(recipient)?.[1];
     if (plugin) return `age plugins such as ${plugin} are not supported: create a key with \`age-keygen\``;
     return 'an age recipient is mistyped: `age-keygen -y KEY-FILE` prints it again';
   }
@@ -85,9 +84,7 @@ export async function decryptFile(
     for (const key of keys) decrypter.addIdentity(key);
   } catch (error) {
     const isOfFile = (error as NodeJS.ErrnoException).code !== undefined;
-    return isOfFile
-      ? `${keyFile} cannot be read: ${whyFailed(error)}`
-      : `an age key in ${keyFile} is incomplete`;
+    return isOfFile ? `${keyFile} cannot be read: ${whyFailed(error)}` : `an age key in ${keyFile} is incomplete`;
   }
   try {
     const isArmored = (await ageFormatOf(from)) === 'armored';

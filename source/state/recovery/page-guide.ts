@@ -1,11 +1,6 @@
 import type { SaidLine } from '../../domain/lines.ts';
 import type { RecoveryGuide } from '../../domain/recovery/guide.ts';
-import {
-  inPhase,
-  type RecoveryQuestion,
-  type RecoverySession,
-  withNote,
-} from '../../domain/recovery/session.ts';
+import { inPhase, type RecoveryQuestion, type RecoverySession, withNote } from '../../domain/recovery/session.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
 interface PageGuideOptions {
@@ -33,8 +28,7 @@ export function pageGuide({ change, nextTicket, signal }: PageGuideOptions): Pag
     return Promise.resolve();
   }
 
-  const announce = (words: string): Promise<void> =>
-    show((session) => ({ ...session, words: sanitizeLine(words) }));
+  const announce = (words: string): Promise<void> => show((session) => ({ ...session, words: sanitizeLine(words) }));
 
   function ask(asked: Omit<RecoveryQuestion, 'ticket'>): Promise<string> {
     const question = { ...asked, ticket: nextTicket() };

@@ -32,11 +32,7 @@ export interface Recoveries {
 interface RecoveriesOptions {
   readonly whyNot: (request: RecoveryRequest) => string | null;
   /** Does the task. The signal is aborted when the session has ended, for whatever reason. */
-  readonly work: (
-    request: RecoveryRequest,
-    guide: RecoveryGuide,
-    signal: AbortSignal,
-  ) => Promise<RecoveryResult>;
+  readonly work: (request: RecoveryRequest, guide: RecoveryGuide, signal: AbortSignal) => Promise<RecoveryResult>;
 }
 
 export function createRecoveries({ whyNot, work }: RecoveriesOptions): Recoveries {

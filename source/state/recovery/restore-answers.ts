@@ -2,12 +2,7 @@ import { rmSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
 import type { RestoreOrders } from '../../domain/recovery/restore-orders.ts';
-import {
-  noAnswers,
-  type RestoreAnswers,
-  restoreLimits,
-  restoreRisks,
-} from '../../domain/recovery/restore-state.ts';
+import { noAnswers, type RestoreAnswers, restoreLimits, restoreRisks } from '../../domain/recovery/restore-state.ts';
 import { makePrivateFolderSync, readJson, writeJson } from '../../run-step/durable.ts';
 
 const schema = z.object({

@@ -12,11 +12,7 @@ interface Problem {
  * @param redirects - how many it may follow
  * @param body - makes it a POST, which follows no redirect
  */
-export type Download = (
-  url: string,
-  redirects: number,
-  body?: string,
-) => Promise<{ readonly text: string } | Problem>;
+export type Download = (url: string, redirects: number, body?: string) => Promise<{ readonly text: string } | Problem>;
 
 const at = (base: string, path: string): string => `${base.replace(/\/+$/, '')}/${path}`;
 
@@ -28,11 +24,8 @@ export interface ImageFactory {
 }
 
 /** Only the factory that was configured is asked, so no redirect is followed. */
-export const askFactoryForText = (
-  { url, download }: ImageFactory,
-  path: string,
-  body?: string,
-): ReturnType<Download> => download(at(url, path), 0, body);
+export const askFactoryForText = ({ url, download }: ImageFactory, path: string, body?: string): ReturnType<Download> =>
+  download(at(url, path), 0, body);
 
 /** The same for a response in JSON. */
 export async function askFactory(

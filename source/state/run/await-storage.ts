@@ -16,9 +16,7 @@ export async function readRunStorage(
   signal: AbortSignal,
 ): Promise<StorageAnswer> {
   const node = turnOf(state())?.node ?? nodeOf(state(), '');
-  const read = await tools.hands
-    .readStorage(node, signal)
-    .catch((error: unknown) => ({ problem: whyFailed(error) }));
+  const read = await tools.hands.readStorage(node, signal).catch((error: unknown) => ({ problem: whyFailed(error) }));
   const reduced = signal.aborted ? [] : reducedObstacles(state(), read);
   if (reduced.length > 0) answer({ type: 'storage improved', reduced });
   return read;
@@ -29,11 +27,7 @@ const keysOf = (obstacles: readonly Obstacle[]): string =>
   JSON.stringify(obstacles.map(({ key, extent }) => [key, extent]).toSorted());
 
 /** @returns the event that ends the wait; it means nothing once the signal is aborted */
-async function waitUntilWhole(
-  context: EffectContext,
-  ticket: number,
-  signal: AbortSignal,
-): Promise<RunEvent> {
+async function waitUntilWhole(context: EffectContext, ticket: number, signal: AbortSignal): Promise<RunEvent> {
   const { tell } = context.teller(signal);
   let marks: StatusMarks = new Map();
   let last: readonly Obstacle[] = [];

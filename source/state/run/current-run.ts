@@ -95,13 +95,7 @@ export function lookAtRun(place: RunPlace, clusterId: string): void {
     }
     const lock = lockCluster(stateFolder, clusterId, tools.now());
     if (lock.kind === 'ours') takeUp(place, clusterId, lock);
-    else
-      view(
-        place,
-        clusterId,
-        found.file,
-        `${lock.words}; you can watch it here, and continue it if that one exits`,
-      );
+    else view(place, clusterId, found.file, `${lock.words}; you can watch it here, and continue it if that one exits`);
   } catch (error) {
     hold({ kind: 'broken', words: errorWords(error) });
   }

@@ -121,8 +121,7 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
       return isTaken || isBusy;
     },
     isStuck,
-    trouble: () =>
-      trouble !== null && isAnswerDropped ? `your answer was not accepted: ${trouble}` : trouble,
+    trouble: () => (trouble !== null && isAnswerDropped ? `your answer was not accepted: ${trouble}` : trouble),
     stop() {
       isStopped = true;
       clearTimeout(timer);

@@ -130,11 +130,7 @@ async function answerTo(
   };
 }
 
-function ask(
-  context: EffectContext,
-  effect: Of<'prepare' | 'check' | 'gate'>,
-  phase: RunState['phase'],
-): void {
+function ask(context: EffectContext, effect: Of<'prepare' | 'check' | 'gate'>, phase: RunState['phase']): void {
   const isWanted = (now: RunState): boolean => now.phase === phase && now.ticket === effect.ticket;
   context.tasks.begin('question', isWanted, async (signal) => {
     const { tell, done } = context.teller(signal);
@@ -144,12 +140,7 @@ function ask(
   });
 }
 
-function runStep(
-  context: EffectContext,
-  guard: OutageGuard,
-  drain: OwnDrain,
-  effect: Of<'start' | 'attach'>,
-): void {
+function runStep(context: EffectContext, guard: OutageGuard, drain: OwnDrain, effect: Of<'start' | 'attach'>): void {
   const { tools, tasks, hand, state, stepAt } = context;
   const { step } = state();
   if (step?.ticket !== effect.ticket) return;
@@ -163,10 +154,8 @@ function runStep(
       (await tools.hands.whyOtherConfiguration(state(), node, step.action, signal).catch(whyFailed));
     // Only before the drain, which may disturb pods on other nodes itself.
     const whyRegressed = async (): Promise<string | null> =>
-      (await tools.hands.findRegressions(state(), signal).catch((error: unknown) => [whyFailed(error)]))[0] ??
-      null;
-    const reason =
-      (await whyRegressed()) ?? (await whyOtherTarget()) ?? (await guard.mayStart(of, false, signal));
+      (await tools.hands.findRegressions(state(), signal).catch((error: unknown) => [whyFailed(error)]))[0] ?? null;
+    const reason = (await whyRegressed()) ?? (await whyOtherTarget()) ?? (await guard.mayStart(of, false, signal));
     // A resumed run then finds a step that was never started.
     if (signal.aborted) return;
     if (reason === null && hasOwnDrain(state())) return drain.start(of, whyOtherTarget, signal);

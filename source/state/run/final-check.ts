@@ -6,11 +6,7 @@ import { pause } from '../pause.ts';
 import { betweenReadsMs, readRunStorage } from './await-storage.ts';
 import type { EffectContext, Of } from './effect-context.ts';
 
-async function readRound(
-  context: EffectContext,
-  last: FinalRound | null,
-  signal: AbortSignal,
-): Promise<FinalRound> {
+async function readRound(context: EffectContext, last: FinalRound | null, signal: AbortSignal): Promise<FinalRound> {
   const run = context.state();
   const [failures, storage] = await Promise.all([
     context.tools.hands.findNewProblems(run, signal).catch((error: unknown) => [whyFailed(error)]),

@@ -76,8 +76,7 @@ export function findRun(stateFolder: string, clusterId: string): FoundRun {
     if ('problem' in result) {
       // If its cluster is unknown, it may be this one.
       const isOurs = [clusterId, null].includes(clusterOf(file));
-      if (isOurs && isNewest && !isReported(file))
-        return { kind: 'broken', words: wordsOf(file, result.problem) };
+      if (isOurs && isNewest && !isReported(file)) return { kind: 'broken', words: wordsOf(file, result.problem) };
       continue;
     }
     const { run } = result;
@@ -112,21 +111,15 @@ function isTakenSurely(stateFolder: string, clusterId: string): boolean {
   }
 }
 
-const doing = (task: RunTask): string =>
-  upgradeIn(task) ? 'upgrading Kubernetes of' : actions[task.kind].gerund;
+const doing = (task: RunTask): string => (upgradeIn(task) ? 'upgrading Kubernetes of' : actions[task.kind].gerund);
 
 /**
  * A sentence about an unfinished run of this cluster; null where there is none that can be read.
  *
  * @param clusterId - null if unknown; then the sentence says that it may be another cluster with this name
  */
-export function unfinishedRun(
-  stateFolder: string,
-  clusterName: string,
-  clusterId: string | null,
-): string | null {
-  const unsure = (of: string): string =>
-    clusterId === null ? ` (or ${of}another cluster with this name)` : '';
+export function unfinishedRun(stateFolder: string, clusterName: string, clusterId: string | null): string | null {
+  const unsure = (of: string): string => (clusterId === null ? ` (or ${of}another cluster with this name)` : '');
   for (const file of journalFiles(stateFolder).slice(0, mostFiles)) {
     const result = read(file);
     const run = 'run' in result ? result.run : null;
@@ -137,8 +130,7 @@ export function unfinishedRun(
     const begun = `${new Date(record.begunAt).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
     if (state.phase === 'ended') continue;
     const { task, clusterName: name, clusterId: id } = record.plan;
-    if (isTakenSurely(stateFolder, id))
-      return sanitizeLine(`another talos-tui is ${doing(task)} ${name}${unsure('')}`);
+    if (isTakenSurely(stateFolder, id)) return sanitizeLine(`another talos-tui is ${doing(task)} ${name}${unsure('')}`);
     return sanitizeLine(`${taskInWords(record.plan)}, started ${begun}, is unfinished${unsure('of ')}`);
   }
   return null;

@@ -24,9 +24,7 @@ function createOutputLines(): OutputLines {
   const open = { stdout: '', stderr: '' };
   let lines: readonly string[] = [];
   const add = (more: readonly string[]): void => {
-    const clean = more
-      .slice(-mostLines)
-      .map((line) => hideSecrets(sanitizeText(line.slice(0, longestLine))).trimEnd());
+    const clean = more.slice(-mostLines).map((line) => hideSecrets(sanitizeText(line.slice(0, longestLine))).trimEnd());
     lines = [...lines, ...clean.filter((line) => line !== '')].slice(-mostLines);
   };
   return {

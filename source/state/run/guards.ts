@@ -22,8 +22,7 @@ export function createQuestionAge({ tools, tasks, state, answer }: EffectContext
   const { now, limits } = tools;
   const limit = limits.question;
   let asked: { readonly ticket: number; readonly at: number } | null = null;
-  const isAsked = ({ phase, ticket }: RunState): boolean =>
-    phase === 'confirming' && asked?.ticket === ticket;
+  const isAsked = ({ phase, ticket }: RunState): boolean => phase === 'confirming' && asked?.ticket === ticket;
 
   function end(): void {
     const name = turnOf(state())?.node.name ?? '';
@@ -102,12 +101,7 @@ async function dataObjection(
 }
 
 /** Reads everything at the same time, so that no answer is older than the slowest. */
-async function objectionsTo(
-  context: EffectContext,
-  { node, step }: StepOf,
-  isDrained: boolean,
-  signal: AbortSignal,
-) {
+async function objectionsTo(context: EffectContext, { node, step }: StepOf, isDrained: boolean, signal: AbortSignal) {
   const { hands } = context.tools;
   const run = context.state();
   const [members, server, data] = await Promise.all([
@@ -152,12 +146,7 @@ export function createOutageGuard(context: EffectContext): OutageGuard {
     if (problem !== null && !signal.aborted) say(problem);
   }
 
-  async function judge(
-    of: StepOf,
-    isDrained: boolean,
-    tell: Tell,
-    signal: AbortSignal,
-  ): Promise<string | null> {
+  async function judge(of: StepOf, isDrained: boolean, tell: Tell, signal: AbortSignal): Promise<string | null> {
     for (let waitedMs = 0; ; waitedMs += limits.members) {
       const { cluster, data } = await objectionsTo(context, of, isDrained, signal);
       const maySettle = isDrained && data?.certainty === 'likely' && waitedMs < settleMs;
@@ -199,8 +188,7 @@ export function createOutageGuard(context: EffectContext): OutageGuard {
         await pause(limits.members, signal);
         const found = isStoppable() ? strongest(await objectionsTo(context, of, isDrained, signal)) : null;
         losses = found ? losses + 1 : 0;
-        if (found && (found.certainty === 'certain' || losses >= lossesNeeded))
-          return stop(of, found.reason, signal);
+        if (found && (found.certainty === 'certain' || losses >= lossesNeeded)) return stop(of, found.reason, signal);
       }
     },
   };

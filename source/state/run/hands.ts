@@ -67,13 +67,7 @@ export interface Hands {
     signal: AbortSignal,
   ): Promise<{ readonly problems: readonly string[]; readonly snapshot: RunSnapshot | null }>;
   /** The preflight for one node and one action, from values that were read after the call began. */
-  check(
-    state: RunState,
-    node: RunNode,
-    action: Action,
-    tell: Tell,
-    signal: AbortSignal,
-  ): Promise<CheckResult>;
+  check(state: RunState, node: RunNode, action: Action, tell: Tell, signal: AbortSignal): Promise<CheckResult>;
   /** Checks with the other etcd members, with a short time limit, whether this node may go down. */
   askMembers(state: RunState, node: RunNode, signal: AbortSignal): Promise<MembersAnswer>;
   /** Checks which machine would get the command. @returns why it is not the node; null if it is. */
@@ -82,12 +76,7 @@ export interface Hands {
    * Checks whether a node still has the configuration that a command was confirmed for. @returns why it does not; null if it does, or if
    * none is applied.
    */
-  whyOtherConfiguration(
-    state: RunState,
-    node: RunNode,
-    action: Action,
-    signal: AbortSignal,
-  ): Promise<string | null>;
+  whyOtherConfiguration(state: RunState, node: RunNode, action: Action, signal: AbortSignal): Promise<string | null>;
   /** Asks all API servers once more, because a confirmation or a drain takes minutes. @returns why that of the node must stay up */
   whyNoRestart(state: RunState, node: RunNode, action: Action, signal: AbortSignal): Promise<string | null>;
   /** What has broken on nodes since the run verified them, one sentence each. */

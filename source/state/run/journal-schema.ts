@@ -59,9 +59,7 @@ const choices = z.object({
   drainTimeout: z.number(),
 });
 
-const overrides = z.array(
-  z.object({ check: z.enum(powerCheckIds), address: maybe.text, key: text.optional() }),
-);
+const overrides = z.array(z.object({ check: z.enum(powerCheckIds), address: maybe.text, key: text.optional() }));
 
 const task = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('upgrade') }),
@@ -194,9 +192,7 @@ const observation = z.object({
   causes: texts.optional(),
   defaultVersion: text.optional(),
   servesKubernetes: z.boolean().optional(),
-  workloads: z
-    .object({ state: z.enum(['starting', 'settling', 'steady', 'broken']), problems: texts })
-    .optional(),
+  workloads: z.object({ state: z.enum(['starting', 'settling', 'steady', 'broken']), problems: texts }).optional(),
   member: z.enum(['healthy', 'behind', 'gone', 'not known']).nullable(),
 });
 

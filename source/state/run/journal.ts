@@ -16,13 +16,7 @@ import type { RunEvent, RunPlan } from '../../domain/run/types.ts';
 import { makePrivateFolderSync, syncFolder, writeAll } from '../../run-step/durable.ts';
 import { AppError } from '../../text/errors.ts';
 import { whyFailed } from '../../text/file-words.ts';
-import {
-  entrySchema,
-  headerSchema,
-  journalVersion,
-  readableVersions,
-  versionSchema,
-} from './journal-schema.ts';
+import { entrySchema, headerSchema, journalVersion, readableVersions, versionSchema } from './journal-schema.ts';
 
 /** Something that happened in a run, and when, in ms since 1970. */
 export interface JournalEntry {
@@ -44,8 +38,7 @@ const iso = (at: number): string => new Date(at).toISOString();
 
 const toLine = (value: unknown): Buffer => Buffer.from(`${JSON.stringify(value)}\n`);
 
-const headerLine = (plan: RunPlan, at: number): Buffer =>
-  toLine({ version: journalVersion, at: iso(at), plan });
+const headerLine = (plan: RunPlan, at: number): Buffer => toLine({ version: journalVersion, at: iso(at), plan });
 
 const entryLine = ({ at, event }: JournalEntry): Buffer => toLine({ at: iso(at), event });
 

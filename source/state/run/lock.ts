@@ -2,12 +2,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { linkSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { makePrivateFolderSync, readJson, syncFolder, writeJson } from '../../run-step/durable.ts';
-import {
-  type ProcessIdentity,
-  presenceOf,
-  processIdentityOf,
-  toIdentity,
-} from '../../run-step/process-identity.ts';
+import { type ProcessIdentity, presenceOf, processIdentityOf, toIdentity } from '../../run-step/process-identity.ts';
 import { AppError } from '../../text/errors.ts';
 import { whyFailed } from '../../text/file-words.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
@@ -54,8 +49,7 @@ function holds(row: Row, number: number): Extract<ClusterLock, { kind: 'taken' }
   if (content?.released === true) return null;
   const by = toIdentity(content);
   const file = row.file(number);
-  if (by === null)
-    return { kind: 'taken', by, words: `${file} is damaged; remove it while no talos-tui is running` };
+  if (by === null) return { kind: 'taken', by, words: `${file} is damaged; remove it while no talos-tui is running` };
   const presence = presenceOf(by);
   if (presence === 'gone') return null;
   const time = typeof content?.since === 'string' ? content.since.slice(0, 16).replace('T', ' ') : null;
@@ -116,7 +110,6 @@ function take(row: Row, now: number): ClusterLock {
   const content = { ...processIdentityOf(process.pid), since: new Date(now).toISOString() };
   // Lost the race; the next try shows the winner.
   if (!claim(row, number, content)) return take(row, now);
-  for (const lower of row.numbers().filter((other) => other < number))
-    rmSync(row.file(lower), { force: true });
+  for (const lower of row.numbers().filter((other) => other < number)) rmSync(row.file(lower), { force: true });
   return { kind: 'ours', release: () => writeJson(row.file(number), { released: true }) };
 }

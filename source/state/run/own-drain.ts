@@ -8,8 +8,7 @@ import type { StepOf } from './step-hand.ts';
 
 /** True if the run drains the node before it starts the talosctl of the current step. */
 export const hasOwnDrain = (state: RunState): boolean =>
-  turnOf(state)?.own.before?.isDrainedFirst === true ||
-  (state.step?.action === 'apply' && isDrainedNow(state));
+  turnOf(state)?.own.before?.isDrainedFirst === true || (state.step?.action === 'apply' && isDrainedNow(state));
 
 /** The drain that a run makes itself, between the confirmation and the start of talosctl. */
 export interface OwnDrain {
@@ -43,9 +42,7 @@ export function createOwnDrain(
 
   /** The cordon of an administrator stays. */
   const uncordon = async ({ node }: StepOf, signal: AbortSignal): Promise<string | null> =>
-    turnOf(state())?.own.before?.cordoned === true
-      ? null
-      : hands.setCordon(node, false, signal).catch(whyFailed);
+    turnOf(state())?.own.before?.cordoned === true ? null : hands.setCordon(node, false, signal).catch(whyFailed);
   const withUndo: OwnDrain['withUndo'] = (of, signal) => ({ ...of, undo: () => uncordon(of, signal) });
 
   /** @returns why the step must not start; null if it may */

@@ -35,25 +35,15 @@ function trackOf(plan: RunPlan): ProgressTrack {
 }
 
 /** @param state - after the entry */
-export function trackAfter(
-  track: ProgressTrack,
-  { at, event }: JournalEntry,
-  state: RunState,
-): ProgressTrack {
+export function trackAfter(track: ProgressTrack, { at, event }: JournalEntry, state: RunState): ProgressTrack {
   const before = track.state;
-  const isStep =
-    state.step !== null && state.step.ticket > (before.step?.ticket ?? 0) && event.type === 'confirmed';
+  const isStep = state.step !== null && state.step.ticket > (before.step?.ticket ?? 0) && event.type === 'confirmed';
   return {
     state,
     turns: track.turns.map((turn, index) =>
       turnAfter(turn, [before.nodes[index], state.nodes[index]], at, state.phase === 'ended'),
     ),
-    sightings: verified(
-      sighted(isStep ? begun(state) : track.sightings, before, { at, event }),
-      before,
-      state,
-      at,
-    ),
+    sightings: verified(sighted(isStep ? begun(state) : track.sightings, before, { at, event }), before, state, at),
     stepAt: isStep || event.type === 'started' ? at : track.stepAt,
     appliedAt: appliedAt(track, { at, event }, state),
     endedAt: track.endedAt ?? (state.phase === 'ended' ? at : null),
@@ -75,12 +65,7 @@ export function replayTrack(plan: RunPlan, entries: readonly JournalEntry[]): Pr
 }
 
 /** What is seen of the node whose step it is, be it written down or not. */
-export function seen(
-  sightings: Sightings | null,
-  state: RunState,
-  now: Observation,
-  at: number,
-): Sightings | null {
+export function seen(sightings: Sightings | null, state: RunState, now: Observation, at: number): Sightings | null {
   if (sightings === null) return null;
   if (!now.answers) return { ...sightings, downAt: sightings.downAt ?? at };
   const { before } = turnOf(state)?.own ?? {};
@@ -117,22 +102,13 @@ function begun(state: RunState): Sightings | null {
   return { address, answeredAt: null, downAt: null, bootedAt: null, runningAt: null, verifiedAt: null };
 }
 
-function sighted(
-  sightings: Sightings | null,
-  before: RunState,
-  { at, event }: JournalEntry,
-): Sightings | null {
+function sighted(sightings: Sightings | null, before: RunState, { at, event }: JournalEntry): Sightings | null {
   const isOfStep = event.type === 'observed' && event.ticket === before.step?.ticket;
   return isOfStep ? seen(sightings, before, event.observation, at) : sightings;
 }
 
 /** Its verdict is final when it is done or has failed, and no longer when it is looked at again. */
-function verified(
-  sightings: Sightings | null,
-  before: RunState,
-  state: RunState,
-  at: number,
-): Sightings | null {
+function verified(sightings: Sightings | null, before: RunState, state: RunState, at: number): Sightings | null {
   if (sightings === null || before.phase !== 'working') {
     const isAgain = sightings !== null && state.phase === 'working';
     return isAgain ? { ...sightings, verifiedAt: null } : sightings;

@@ -159,9 +159,7 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
     report: (signal) => reportIt(options, live, finish.now, signal),
   });
   const followTrial = createTrialClock({ tasks, answer: dispatcher.answer }, tools.now);
-  const endWatch = tools.hands.watchCluster(state, (reasons) =>
-    dispatcher.answer({ type: 'disturbed', reasons }),
-  );
+  const endWatch = tools.hands.watchCluster(state, (reasons) => dispatcher.answer({ type: 'disturbed', reasons }));
 
   function take(entry: JournalEntry, next: Advance): void {
     const before = state();

@@ -19,8 +19,7 @@ interface StepNotes {
   readonly after: (of: StepOf, outcome: string) => void;
 }
 
-const endWords = (end: StepEnd): string =>
-  end.kind === 'code' ? outcomes.exited(end.code) : 'its result is unknown';
+const endWords = (end: StepEnd): string => (end.kind === 'code' ? outcomes.exited(end.code) : 'its result is unknown');
 
 function createStepNotes({ audit, hands }: RunTools, plan: RunPlan): StepNotes {
   const before: StepNotes['before'] = (of, outcome) => {
@@ -141,11 +140,7 @@ function agoOf({ steps, now }: RunTools, folder: string): { readonly ago?: numbe
 }
 
 /** @throws Error if the configuration that it sends is not there */
-async function begin(
-  { stepCommandOf, steps, hands }: RunTools,
-  of: StepOf,
-  folder: string,
-): Promise<StepState> {
+async function begin({ stepCommandOf, steps, hands }: RunTools, of: StepOf, folder: string): Promise<StepState> {
   const command = stepCommandOf(of.step.command);
   if (!command.hasInput) return steps.startStep(folder, command);
   const text = hands.configurationFor(of.node);

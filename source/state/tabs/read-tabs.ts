@@ -36,9 +36,7 @@ const isOneText = (command: readonly string[]): boolean => command.join(' ').end
  * call.
  */
 function groupsOf(nodes: readonly NodeRecord[], size: number): readonly (readonly string[])[] {
-  const minors = Map.groupBy(nodes, ({ facts }) =>
-    minorOf(lastValue(facts.version)?.talosVersion ?? ''),
-  ).values();
+  const minors = Map.groupBy(nodes, ({ facts }) => minorOf(lastValue(facts.version)?.talosVersion ?? '')).values();
   return [...minors].flatMap((group) =>
     inGroups(
       group.map(({ address }) => address),
@@ -84,9 +82,7 @@ export async function readTabs(
   before: ReadonlyMap<string, TabsState> = new Map(),
 ): Promise<ReadonlyMap<string, TabsState>> {
   const limit = pLimit(callsAtOnce);
-  const told = new Map(
-    nodes.map(({ address }) => [address, before.get(address) ?? { ...noReadings, address }]),
-  );
+  const told = new Map(nodes.map(({ address }) => [address, before.get(address) ?? { ...noReadings, address }]));
   const take = (address: string, part: WantedPart, result: PartResult): void => {
     const state = told.get(address) ?? noReadings;
     told.set(address, withPart(state, address, partKey(part), result, now()));

@@ -47,11 +47,7 @@ function lastOf(name: string, { readings }: TabsState): unknown {
 }
 
 /** Reads the missing details of another part's items, a few at once. */
-async function readEach(
-  name: string,
-  part: EachPart<unknown>,
-  { state, read, take }: EachOptions,
-): Promise<void> {
+async function readEach(name: string, part: EachPart<unknown>, { state, read, take }: EachOptions): Promise<void> {
   const items = lastOf(part.of, state());
   if (items === null) return;
   const begun = part.begin(lastOf(name, state()) ?? part.initial, items);
@@ -146,11 +142,9 @@ interface TabReaderOptions {
   readonly now: () => number;
 }
 
-const earlyMs = ({ hasRates }: WantedTab, isFirst: boolean): number | null =>
-  hasRates && isFirst ? apartMs : null;
+const earlyMs = ({ hasRates }: WantedTab, isFirst: boolean): number | null => (hasRates && isFirst ? apartMs : null);
 
-const isCancelled = (result: PartResult): boolean =>
-  'problem' in result && result.problem.kind === 'cancelled';
+const isCancelled = (result: PartResult): boolean => 'problem' in result && result.problem.kind === 'cancelled';
 
 export function createTabReader({ cluster, client, channel, now }: TabReaderOptions): TabReader {
   const store = createTabStore();

@@ -62,13 +62,7 @@ function next(before: PartReading<unknown>, result: PartResult, at: number): Par
 }
 
 /** Stores a part of this node; ignores it if another node is open. */
-export function withPart(
-  state: TabsState,
-  address: string,
-  key: string,
-  result: PartResult,
-  at: number,
-): TabsState {
+export function withPart(state: TabsState, address: string, key: string, result: PartResult, at: number): TabsState {
   if (state.address !== address) return state;
   const { [key]: before = unread, ...others } = state.readings;
   const after = next(before, result, at);
@@ -99,11 +93,7 @@ export function whyUnknown(node: NodeRecord | undefined, { since, before }: Vers
 }
 
 /** The parts whose last value is outdated. @param now - in ms since the epoch */
-export function dueParts(
-  wanted: readonly WantedPart[],
-  { readings }: TabsState,
-  now: number,
-): readonly WantedPart[] {
+export function dueParts(wanted: readonly WantedPart[], { readings }: TabsState, now: number): readonly WantedPart[] {
   return wanted.filter((one) => {
     const part = partOf(one.part);
     const reading = readings[partKey(one)];

@@ -24,10 +24,7 @@ import type { Notebook } from './notebook.ts';
 import { mayKeepBoots, type readBoots } from './read-boots.ts';
 
 export interface AskOptions extends Omit<ReadTabsOptions, 'signal'> {
-  readonly readBoots: (
-    address: string,
-    options: Parameters<typeof readBoots>[2],
-  ) => ReturnType<typeof readBoots>;
+  readonly readBoots: (address: string, options: Parameters<typeof readBoots>[2]) => ReturnType<typeof readBoots>;
 }
 
 /** Asks machines what they remember, and notes it. */
@@ -81,18 +78,13 @@ async function read<K extends PartName>(
 /** The kubelet keeps a log directory for each pod, so no kubeconfig is needed to name it. */
 async function noteKills(one: AskedMachine, kills: readonly MemoryKill[], round: Round): Promise<void> {
   const fresh = newKills(one, kills);
-  const [pods] = fresh.some(({ podUid }) => podUid !== null)
-    ? await read([one], 'list', ['/var/log/pods'], round)
-    : [];
+  const [pods] = fresh.some(({ podUid }) => podUid !== null) ? await read([one], 'list', ['/var/log/pods'], round) : [];
   const directories = pods?.value?.entries.map(({ name }) => name) ?? [];
   round.book.add(fresh.map((kill) => ({ ...kill, pod: podNameIn(directories, kill.podUid) })));
 }
 
 /** Those that have no kept log. One listing tells it of all, where reading takes two calls for each. */
-async function withoutKeptLog(
-  asked: readonly AskedMachine[],
-  round: Round,
-): Promise<readonly AskedMachine[]> {
+async function withoutKeptLog(asked: readonly AskedMachine[], round: Round): Promise<readonly AskedMachine[]> {
   const keeping = asked.filter(({ boot }) => mayKeepBoots(boot.version));
   if (keeping.length < 2) return [];
   return (await read(keeping, 'list', [keptLog.directory], round)).flatMap(({ one, value }) =>
@@ -102,8 +94,7 @@ async function withoutKeptLog(
 
 async function readDmesg(asked: readonly AskedMachine[], round: Round): Promise<void> {
   for (const { one, value, error } of await read(asked, 'kernelLog', [], round)) {
-    if (error)
-      round.problems.dmesg.set(one.node.address, `recent memory kills are unknown: ${error.message}`);
+    if (error) round.problems.dmesg.set(one.node.address, `recent memory kills are unknown: ${error.message}`);
     else round.problems.dmesg.delete(one.node.address);
     const current = parseDmesg(value ?? []);
     const { machine, at } = one.boot;
@@ -115,11 +106,7 @@ async function readDmesg(asked: readonly AskedMachine[], round: Round): Promise<
   }
 }
 
-async function readConfigurations(
-  asked: readonly AskedMachine[],
-  allowed: Allowed,
-  round: Round,
-): Promise<void> {
+async function readConfigurations(asked: readonly AskedMachine[], allowed: Allowed, round: Round): Promise<void> {
   const unknown = 'configuration changes made elsewhere are unknown';
   const refusal = whyNotAllowed(allowed, 'read secrets');
   for (const { node } of asked) round.problems.config.delete(node.address);
@@ -151,9 +138,7 @@ function missingLinesOf(problems: Round['problems'], nodes: readonly NodeRecord[
     nodes.flatMap((node) => (some.has(node.address) ? [{ node, problem: some.get(node.address) }] : [])),
   );
   const lines = [...Map.groupBy(all, ({ problem }) => problem)].map(([problem, some]) =>
-    some.length === nodes.length
-      ? `${problem}`
-      : `${listed(some.map(({ node }) => nodeName(node)))}: ${problem}`,
+    some.length === nodes.length ? `${problem}` : `${listed(some.map(({ node }) => nodeName(node)))}: ${problem}`,
   );
   const large = `with more than ${smallCluster} nodes, kernel logs are only read from machines that rebooted or changed`;
   return nodes.length > smallCluster ? [...lines, large] : lines;
@@ -190,11 +175,7 @@ export function createAsker(book: Notebook, options: AskOptions, since: number):
       const isRead = notesOf(one.notes, 'log').some(({ marker }) => marker === one.boot.marker);
       const isWanted = !isContainer(one.node) && (nodes.length <= smallCluster || hasRebooted(one));
       return (
-        isWanted &&
-        !isRead &&
-        count < mostTries &&
-        now() - at >= retryMs &&
-        Math.abs(now() - one.boot.at) >= bufferedMs
+        isWanted && !isRead && count < mostTries && now() - at >= retryMs && Math.abs(now() - one.boot.at) >= bufferedMs
       );
     });
 

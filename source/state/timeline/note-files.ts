@@ -121,11 +121,7 @@ export function readNoteFiles(
   const files: NoteFile[] = [];
   let room = mostFolderBytes;
   for (const { name, stats } of listed) {
-    const [file, writtenAt, bytes] = [
-      path.join(folder, name),
-      stats.mtimeMs,
-      Math.max(stats.size, blockBytes),
-    ];
+    const [file, writtenAt, bytes] = [path.join(folder, name), stats.mtimeMs, Math.max(stats.size, blockBytes)];
     if (now - writtenAt > timelineMs || bytes > mostFileBytes || room < bytes) {
       orNothing(() => [rmSync(file)]);
       continue;

@@ -31,9 +31,7 @@ export function openNotebook(folder: string, now: () => number): Notebook {
   function reload(): void {
     files = readNoteFiles(folder, name, now(), files);
     others = new Map(
-      files.flatMap(({ notes, writtenAt }) =>
-        notes.map((note) => [noteKey(note), { note, writtenAt }] as const),
-      ),
+      files.flatMap(({ notes, writtenAt }) => notes.map((note) => [noteKey(note), { note, writtenAt }] as const)),
     );
   }
 

@@ -8,12 +8,7 @@ import { hasBooted } from '../../domain/node.ts';
 import { type TimelineInput, timelineEntries, unexpectedBoots } from '../../domain/timeline/entries.ts';
 import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
 import { notesOf, withoutPartialWatches } from '../../domain/timeline/notes.ts';
-import {
-  type ClusterMoment,
-  standingFacts,
-  type Watching,
-  watchSpells,
-} from '../../domain/timeline/observe.ts';
+import { type ClusterMoment, standingFacts, type Watching, watchSpells } from '../../domain/timeline/observe.ts';
 import type { Timeline } from '../../domain/timeline/types.ts';
 import { selectLooks } from '../changes/tell-changes.ts';
 import type { ClusterState } from '../cluster.ts';
@@ -75,9 +70,7 @@ function withNews(state: ClusterState, before: ClusterState): readonly string[] 
     const [old, node] = [before.nodes.byId[address], state.nodes.byId[address]];
     const [then, memory] = [old, node].map((one) => one && lastValue(one.facts.memory));
     const hasFreed = then && memory && then.usedBytes - memory.usedBytes > memory.totalBytes / 10;
-    return (
-      hasFreed || hasBooted(old, node) || looks.get(address)?.healthKey !== earlier.get(address)?.healthKey
-    );
+    return hasFreed || hasBooted(old, node) || looks.get(address)?.healthKey !== earlier.get(address)?.healthKey;
   });
 }
 
@@ -117,8 +110,7 @@ function openRecord(options: RecorderOptions, store: StoreApi<Timeline>) {
     const unsaved = book.save();
     const notes = [...known(), ...(isLive ? [] : (watching?.open.values() ?? []))];
     const entries = timelineEntries({ ...input(), notes });
-    const first =
-      'nobody has watched this cluster from here before, so earlier outages without a reboot are unknown';
+    const first = 'nobody has watched this cluster from here before, so earlier outages without a reboot are unknown';
     const missing = [
       ...(unsaved === null ? [] : [unsaved]),
       ...asker.missing(nodes()),

@@ -1,12 +1,7 @@
 import { hostOf } from '../../domain/address.ts';
 import type { ApiServer } from '../../domain/preflight/survey.ts';
 import type { StaticPod } from '../../domain/tabs/containers.ts';
-import {
-  type ApiServerState,
-  apiServerStateOf,
-  type Readyz,
-  reliabilityOf,
-} from '../../domain/upgrade-k8s/serving.ts';
+import { type ApiServerState, apiServerStateOf, type Readyz, reliabilityOf } from '../../domain/upgrade-k8s/serving.ts';
 import type { ControlPlaneNow } from '../../domain/upgrade-k8s/step-blockers.ts';
 import type { Client } from '../../talosctl/client.ts';
 import type { Feed } from '../feed.ts';
@@ -66,11 +61,7 @@ export function createControlPlanes(options: ControlPlanesOptions): ControlPlane
   }
 
   async function readPort(address: string, signal: AbortSignal): Promise<number> {
-    const found = await readApiPorts(
-      [address],
-      { client, askAll: feed.askAll },
-      { signal, timeoutMs: readMs },
-    );
+    const found = await readApiPorts([address], { client, askAll: feed.askAll }, { signal, timeoutMs: readMs });
     const port = found.get(address);
     if (port !== undefined) ports.set(address, port);
     return ports.get(address) ?? defaultApiPort;

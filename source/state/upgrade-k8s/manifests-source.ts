@@ -1,9 +1,5 @@
 import { createStore } from 'zustand/vanilla';
-import type {
-  ManifestsEnd,
-  ManifestsGuide,
-  ManifestsProgress,
-} from '../../domain/upgrade-k8s/manifests-guide.ts';
+import type { ManifestsEnd, ManifestsGuide, ManifestsProgress } from '../../domain/upgrade-k8s/manifests-guide.ts';
 import { AppError } from '../../text/errors.ts';
 
 /** The update of the manifests that Talos deploys. */

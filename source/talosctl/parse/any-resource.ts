@@ -161,8 +161,7 @@ const told = z.object({
 
 const isPlain = (value: unknown): boolean => typeof value !== 'object' || value === null;
 
-const isOneField = (value: unknown): boolean =>
-  isPlain(value) || (Array.isArray(value) && value.every(isPlain));
+const isOneField = (value: unknown): boolean => isPlain(value) || (Array.isArray(value) && value.every(isPlain));
 
 const textOf = (value: unknown): string =>
   sanitizeLine(String(typeof value === 'string' ? value : JSON.stringify(value)).slice(0, longestText));

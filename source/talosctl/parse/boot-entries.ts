@@ -2,8 +2,7 @@ import * as z from 'zod';
 import { type ResourceReader, text } from './resources.ts';
 
 /** The EFI variable that names systemd-boot's default entry. */
-export const defaultEntryPath =
-  '/sys/firmware/efi/efivars/LoaderEntryDefault-4a67b082-0a4c-41cf-b6c7-440b29bb8c4f';
+export const defaultEntryPath = '/sys/firmware/efi/efivars/LoaderEntryDefault-4a67b082-0a4c-41cf-b6c7-440b29bb8c4f';
 
 const bootedEntry = z.object({ bootedEntry: text.nullish() });
 

@@ -16,8 +16,7 @@ function hash(values: readonly unknown[]): string {
 function withoutEmpty(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutEmpty);
   if (typeof value !== 'object' || value === null) return value;
-  const isEmpty = (one: unknown): boolean =>
-    typeof one === 'object' && one !== null && Object.keys(one).length === 0;
+  const isEmpty = (one: unknown): boolean => typeof one === 'object' && one !== null && Object.keys(one).length === 0;
   const fields = Object.entries(value).map(([key, one]) => [key, withoutEmpty(one)]);
   return Object.fromEntries(fields.filter(([, one]) => !isEmpty(one)));
 }

@@ -64,8 +64,7 @@ function keepTexts(document: YAML.Document.Parsed): void {
 
 /** The documents of a text in YAML, or its first mistake. Documents without a value are left out. */
 export function readDocuments(text: string): ReadDocuments {
-  if (text.length > longest)
-    return { reason: `longer than ${longest / 1_000_000} million characters`, line: null };
+  if (text.length > longest) return { reason: `longer than ${longest / 1_000_000} million characters`, line: null };
   const counter = new YAML.LineCounter();
   const documents: ConfigurationDocument[] = [];
   for (const one of YAML.parseAllDocuments(text, { ...yamlOptions, merge: true, lineCounter: counter })) {
@@ -93,26 +92,19 @@ export type DocumentStep = string | number | { readonly text: string };
 /** The number of the entry that is this text, or has it as a field; else the text may be its number. */
 function entryWith({ items }: YAML.YAMLSeq, text: string): number {
   const is = (value: unknown): boolean => YAML.isScalar(value) && String(value.value) === text;
-  const at = items.findIndex(
-    (item) => is(item) || (YAML.isMap(item) && item.items.some(({ value }) => is(value))),
-  );
+  const at = items.findIndex((item) => is(item) || (YAML.isMap(item) && item.items.some(({ value }) => is(value))));
   return at >= 0 ? at : Number(text);
 }
 
 /** The field or entry below a part of a document, with where it begins. */
-function childOf(
-  parent: unknown,
-  step: DocumentStep,
-): { readonly start: number; readonly value: unknown } | null {
+function childOf(parent: unknown, step: DocumentStep): { readonly start: number; readonly value: unknown } | null {
   if (YAML.isSeq(parent)) {
     const entry = parent.items[typeof step === 'object' ? entryWith(parent, step.text) : Number(step)];
     return YAML.isNode(entry) && entry.range ? { start: entry.range[0], value: entry } : null;
   }
   if (!YAML.isMap(parent)) return null;
   const pair = parent.items.find(({ key }) => YAML.isScalar(key) && String(key.value) === step);
-  return pair && YAML.isNode(pair.key) && pair.key.range
-    ? { start: pair.key.range[0], value: pair.value }
-    : null;
+  return pair && YAML.isNode(pair.key) && pair.key.range ? { start: pair.key.range[0], value: pair.value } : null;
 }
 
 /** How many steps of the path are there, and where the last of them begins. */

@@ -45,9 +45,7 @@ export function withoutConfigurationSecrets(text: string): string | null {
     // In plain text, secrets cannot be found, so all of it would be shown.
     if (values.some((one) => typeof one === 'string')) return null;
     return values
-      .map((one) =>
-        YAML.stringify(withoutSecrets(one), { ...options, lineWidth: 0, aliasDuplicateObjects: false }),
-      )
+      .map((one) => YAML.stringify(withoutSecrets(one), { ...options, lineWidth: 0, aliasDuplicateObjects: false }))
       .join('---\n');
   } catch {
     // Nested deeper than can be read, or made to blow up.
@@ -64,8 +62,7 @@ export function readConfigurationText(stdout: string): ConfigurationText {
   const [first] = YAML.parseAllDocuments(stdout, options);
   if (!first || first.errors.length > 0) throw new Error('no YAML');
   const resource: unknown = first.toJS({ maxAliasCount: 100 });
-  const spec =
-    typeof resource === 'object' && resource !== null && 'spec' in resource ? unquoted(resource.spec) : null;
+  const spec = typeof resource === 'object' && resource !== null && 'spec' in resource ? unquoted(resource.spec) : null;
   if (spec === null || spec === undefined) throw new Error('no machine configuration');
   const text = typeof spec === 'string' ? spec : YAML.stringify(spec, { ...options, lineWidth: 0 });
   const hidden = withoutConfigurationSecrets(text);

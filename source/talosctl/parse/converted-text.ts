@@ -17,8 +17,7 @@ const isMain = ({ contents }: YAML.Document): boolean => YAML.isMap(contents) &&
 
 const indentOf = (line: string): number => line.length - line.trimStart().length;
 
-const rangeOf = (node: unknown): YAML.Range | null | undefined =>
-  YAML.isNode(node) ? node.range : undefined;
+const rangeOf = (node: unknown): YAML.Range | null | undefined => (YAML.isNode(node) ? node.range : undefined);
 
 /** Where the last value ends. The range of a block also has the comments after it, and may reach into the next line. */
 function endOf(node: unknown): number {
@@ -52,12 +51,7 @@ function linesOf(text: string, pair: YAML.Pair): TextEdit {
 }
 
 /** Removes a field. Between braces, one comma goes with it. @param gone - all fields that are removed */
-function removalOf(
-  text: string,
-  root: unknown,
-  path: FieldPath,
-  gone: readonly YAML.Pair[],
-): readonly TextEdit[] {
+function removalOf(text: string, root: unknown, path: FieldPath, gone: readonly YAML.Pair[]): readonly TextEdit[] {
   const pair = pairAt(root, path);
   const parent = path.length > 1 ? pairAt(root, path.slice(0, -1))?.value : root;
   if (!pair) return [];
@@ -79,8 +73,7 @@ function orphanedAliases(main: YAML.Document, removals: readonly TextEdit[]): re
   YAML.visit(main, {
     Alias(_, alias) {
       const [start = 0, end = 0] = alias.range ?? [];
-      if (!isGone(alias) && isGone(alias.resolve(main)))
-        edits.push({ start, end, text: aliasText(alias, main) });
+      if (!isGone(alias) && isGone(alias.resolve(main))) edits.push({ start, end, text: aliasText(alias, main) });
     },
   });
   return edits;
@@ -224,9 +217,7 @@ function partsFor(text: string, { moves }: FilePlan): Parts {
     const comments = lost.get(key) ?? '';
     const there = documents.find(
       ({ contents }) =>
-        YAML.isMap(contents) &&
-        contents.has('kind') &&
-        keyOf(contents.get('kind'), contents.get('name')) === key,
+        YAML.isMap(contents) && contents.has('kind') && keyOf(contents.get('kind'), contents.get('name')) === key,
     );
     if (there?.contents) {
       const at = endOfLine(text, endOf(there.contents) - 1);

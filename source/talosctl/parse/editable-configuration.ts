@@ -73,11 +73,7 @@ function createCollector(text: string) {
     const name = typeof shown === 'string' ? shown.replace(hiddenMark, '') : '';
     if (/^\w+=$/.test(name) && typeof value === 'string' && value.startsWith(name)) {
       const hidden = { value: value.slice(name.length), source: null };
-      replace(
-        start,
-        end,
-        () => `${name}${placeholderFor([...path.slice(0, -1), name.slice(0, -1)], hidden)}${rest}`,
-      );
+      replace(start, end, () => `${name}${placeholderFor([...path.slice(0, -1), name.slice(0, -1)], hidden)}${rest}`);
       return;
     }
     const hidden = { value, source: source.includes('\n') ? null : source };

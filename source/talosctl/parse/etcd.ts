@@ -44,8 +44,7 @@ export function readSize(cell: string): number | null {
  */
 function readSizes(row: Row): Pick<EtcdStatus, 'dbBytes' | 'inUseBytes'> {
   const dbBytes = readSize(row['DB SIZE'] ?? '');
-  const [, amount = '', share] =
-    /^([^(]*?)(?: \((?:(\d+(?:\.\d+)?)|NaN)%\))?$/.exec(row['IN USE'] ?? '') ?? [];
+  const [, amount = '', share] = /^([^(]*?)(?: \((?:(\d+(?:\.\d+)?)|NaN)%\))?$/.exec(row['IN USE'] ?? '') ?? [];
   const exact = dbBytes !== null && share !== undefined ? Math.round((dbBytes * Number(share)) / 100) : null;
   return { dbBytes, inUseBytes: exact ?? readSize(amount) };
 }

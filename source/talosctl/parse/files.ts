@@ -30,8 +30,7 @@ function readMoment(text: string, now: number): number | null {
   const month = monthNames.indexOf(name);
   if (month === -1) return null;
   const [hours = 0, minutes = 0, seconds = 0] = time.split(':').map(Number);
-  const inYear = (one: number): number =>
-    new Date(one, month, Number(day), hours, minutes, seconds).getTime();
+  const inYear = (one: number): number => new Date(one, month, Number(day), hours, minutes, seconds).getTime();
   if (year !== undefined) return inYear(Number(year));
   const today = new Date(now);
   // No more than half a year from now: in January, December was last year.
@@ -144,9 +143,7 @@ export const parseUsage: Parser<Usage> = (...told) => {
     lines,
     (line) => {
       const [, node = '', bytes, name = ''] = row.exec(line) ?? [];
-      return bytes === undefined
-        ? null
-        : { node, value: { name: unescapedCell(name), bytes: Number(bytes) } };
+      return bytes === undefined ? null : { node, value: { name: unescapedCell(name), bytes: Number(bytes) } };
     },
     ({ name, bytes }, rest) => ({ name: `${name}\n${rest}`, bytes }),
   );

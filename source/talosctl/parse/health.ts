@@ -55,9 +55,7 @@ export function createHealthProgress(): HealthProgress {
     else if (line.trim() !== '') {
       const text = line.replace(/^\s*\* /, '');
       const named = /^([^\s"]+): (rpc error: .*)$/.exec(text);
-      addWord(
-        named ? `${sanitizeLine(named[1] ?? '')}: ${essence(named[2] ?? '')}` : sanitizeMessage(text).trim(),
-      );
+      addWord(named ? `${sanitizeLine(named[1] ?? '')}: ${essence(named[2] ?? '')}` : sanitizeMessage(text).trim());
     }
   }
 

@@ -35,9 +35,7 @@ const v1alpha1 = z.object({
       network: z
         .object({
           interfaces: z
-            .array(
-              address.pick({ vip: true }).extend({ vlans: z.array(address.pick({ vip: true })).nullish() }),
-            )
+            .array(address.pick({ vip: true }).extend({ vlans: z.array(address.pick({ vip: true })).nullish() }))
             .nullish(),
         })
         .nullish(),
@@ -80,10 +78,7 @@ function documentsOf(printed: unknown): readonly unknown[] {
 
 function virtualAddressesOf(main: z.infer<typeof v1alpha1>, others: readonly z.infer<typeof document>[]) {
   const interfaces = main.machine?.network?.interfaces ?? [];
-  const written = interfaces.flatMap(({ vip, vlans }) => [
-    vip?.ip,
-    ...(vlans ?? []).map((vlan) => vlan.vip?.ip),
-  ]);
+  const written = interfaces.flatMap(({ vip, vlans }) => [vip?.ip, ...(vlans ?? []).map((vlan) => vlan.vip?.ip)]);
   const named = others.filter(({ kind }) => virtualAddressKinds.includes(kind ?? '')).map(({ name }) => name);
   const addresses = [...written, ...named].flatMap((one) => (one && isIP(one) !== 0 ? [one] : []));
   return [...new Set(addresses)];
@@ -121,9 +116,7 @@ function containerdOf(
   const settings = [...ofFiles, ...documents.map((one) => containerdSettings.parse(one))];
   const found = settings.flatMap(({ content }) =>
     [...(content ?? '').matchAll(oldContainerd)].map(([, section, key, runtime]) =>
-      runtime === undefined
-        ? (section?.replaceAll(/\s/g, '') ?? `[${key}]`)
-        : 'default_runtime_name = "nvidia"',
+      runtime === undefined ? (section?.replaceAll(/\s/g, '') ?? `[${key}]`) : 'default_runtime_name = "nvidia"',
     ),
   );
   return found.length === 0 ? {} : { oldContainerd: [...new Set(found)] };

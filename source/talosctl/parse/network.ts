@@ -93,8 +93,7 @@ const linkSpec = z.object({
 
 export const readLinks: ResourceReader<readonly Link[]> = (resources) =>
   resources.map(({ metadata, spec }) => {
-    const { hardwareAddr, linkState, speedMbit, duplex, masterIndex, alias, altNames, ...rest } =
-      linkSpec.parse(spec);
+    const { hardwareAddr, linkState, speedMbit, duplex, masterIndex, alias, altNames, ...rest } = linkSpec.parse(spec);
     const otherNames = [...(alias === null ? [] : [alias]), ...altNames];
     const speed = speedMbit !== null && speedMbit > 0 && speedMbit < topSpeed ? speedMbit : null;
     return {

@@ -88,8 +88,5 @@ export const documentFieldsText = ({ content }: NewDocument, old: unknown, style
 /** A new document, without the line that begins it. */
 export function documentText(document: NewDocument, old: unknown, style: YamlStyle): string {
   const { kind, name, content } = document;
-  return textOf(
-    mapOf({ apiVersion: 'v1alpha1', kind, ...(name !== null && { name }), ...content }, old),
-    style,
-  );
+  return textOf(mapOf({ apiVersion: 'v1alpha1', kind, ...(name !== null && { name }), ...content }, old), style);
 }

@@ -13,7 +13,5 @@ export function quoteOutput(output: string): string {
       .join()
       .slice(0, 10 * longest),
   );
-  return isSecretText(line)
-    ? 'a line that may contain a secret'
-    : `"${clip(sanitizeMessage(line), longest)}"`;
+  return isSecretText(line) ? 'a line that may contain a secret' : `"${clip(sanitizeMessage(line), longest)}"`;
 }

@@ -109,9 +109,7 @@ export const readKubernetesVersion: ResourceReader<string | null> = (resources) 
 export const readKubernetesNode: ResourceReader<KubernetesNode | null> = (resources) => {
   const [resource] = resources;
   if (!resource) return null;
-  const spec = z
-    .object({ nodename: text, nodeReady: z.boolean(), unschedulable: z.boolean() })
-    .parse(resource.spec);
+  const spec = z.object({ nodename: text, nodeReady: z.boolean(), unschedulable: z.boolean() }).parse(resource.spec);
   return { name: spec.nodename, ready: spec.nodeReady, cordoned: spec.unschedulable };
 };
 
@@ -144,9 +142,7 @@ export const readExtensions: ResourceReader<Extensions> = (resources) => {
     schematic,
     ...(extraInfo && isSchematicOf(schematic, extraInfo) && { contents: extraInfo }),
     ...(factory && { factory }),
-    list: rows
-      .filter((row) => !virtualExtensions.has(row.name))
-      .map(({ name, version }) => ({ name, version })),
+    list: rows.filter((row) => !virtualExtensions.has(row.name)).map(({ name, version }) => ({ name, version })),
   };
 };
 

@@ -34,9 +34,7 @@ export function hasBrokenPlaceholder(value: string, secrets: PlaceholderSecrets)
   if (rest.length < fewest || !/[<>]/.test(rest)) return false;
   return [...secrets.keys()].some((name) => {
     const whole = placeholderOf(name);
-    return (
-      whole.startsWith(rest) || whole.endsWith(rest) || rest.includes(`${name}>`) || rest.includes(`<${name}`)
-    );
+    return whole.startsWith(rest) || whole.endsWith(rest) || rest.includes(`${name}>`) || rest.includes(`<${name}`);
   });
 }
 
@@ -71,9 +69,7 @@ const shortest = 8;
 function createQuoteFinder(hidden: readonly HiddenValue[]): (comment: string) => boolean {
   const lines = new Set(hidden.flatMap(({ value }) => String(value).split('\n')).map((line) => line.trim()));
   lines.delete('');
-  const long = hidden
-    .map(({ value }) => String(value))
-    .filter((one) => one.length >= shortest && !one.includes('\n'));
+  const long = hidden.map(({ value }) => String(value)).filter((one) => one.length >= shortest && !one.includes('\n'));
   return (comment) =>
     lines.has(comment.replace(/^[#\s]+/, '')) ||
     comment.split(/[\s"'`,;()]+/).some((word) => lines.has(word)) ||
@@ -94,10 +90,7 @@ const isSecretField = (key: string): boolean => isSecretKey(key) && !key.endsWit
 export function secretComments(text: string, hidden: readonly HiddenValue[]): readonly Part[] {
   const quotes = createQuoteFinder(hidden);
   const isSecret = (part: string): boolean =>
-    quotes(part) ||
-    resemblesPlaceholder(part) ||
-    part.split(/["'\s]+/).some(looksSecret) ||
-    looksSecret(part);
+    quotes(part) || resemblesPlaceholder(part) || part.split(/["'\s]+/).some(looksSecret) || looksSecret(part);
   /** How far in the secret field above is: lines that are further in belong to it. */
   let above = Number.POSITIVE_INFINITY;
 
@@ -153,8 +146,7 @@ export function applyEdits(text: string, edits: readonly TextEdit[]): EditedText
     text: `${parts.join('')}${text.slice(at)}`,
     lineBefore: (wanted) =>
       moves.reduce(
-        (before, move) =>
-          before - Math.min(Math.max(wanted - move.line, 0), move.breaks, Math.max(move.more, 0)),
+        (before, move) => before - Math.min(Math.max(wanted - move.line, 0), move.breaks, Math.max(move.more, 0)),
         wanted,
       ),
   };

@@ -45,9 +45,7 @@ function readHeader(line: string): readonly Column[] {
  */
 export function readTable(text: string, firstColumns: readonly string[]): readonly Row[] | null {
   const lines = text.split('\n');
-  const headerAt = lines.findIndex((line) =>
-    firstColumns.some((name) => line.startsWith(`${name} `) || line === name),
-  );
+  const headerAt = lines.findIndex((line) => firstColumns.some((name) => line.startsWith(`${name} `) || line === name));
   if (headerAt === -1) return null;
   const header = readHeader(lines[headerAt] ?? '');
   let columns = header;
@@ -80,10 +78,7 @@ function setAnew(line: string, header: readonly Column[]): readonly Column[] {
 function readRow(line: string, columns: readonly Column[]): Row {
   const cell = cellsOf(line);
   return Object.fromEntries(
-    columns.map((column, index) => [
-      column.name,
-      unescapedCell(cell(column.start, columns[index + 1]?.start).trim()),
-    ]),
+    columns.map((column, index) => [column.name, unescapedCell(cell(column.start, columns[index + 1]?.start).trim())]),
   );
 }
 

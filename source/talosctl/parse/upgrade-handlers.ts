@@ -104,8 +104,7 @@ const phasesOfEnd: Readonly<Record<string, StepName>> = {
   reset: 'wipe',
 };
 
-const isEnd = ({ command }: ToldOutput): boolean =>
-  command.action === 'shutdown' || command.action === 'reset';
+const isEnd = ({ command }: ToldOutput): boolean => command.action === 'shutdown' || command.action === 'reset';
 
 function stepOfEnd(told: ToldOutput, phase: string): StepName {
   const step = Object.hasOwn(phasesOfEnd, phase) ? (phasesOfEnd[phase] ?? 'stop') : 'stop';

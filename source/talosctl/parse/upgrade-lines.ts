@@ -66,10 +66,7 @@ const trackerRules: readonly Rule[] = [
   [/^unavailable, retrying/, (_, words) => ({ kind: 'unavailable', words })],
   [/^waiting for actor ID$/, (_, words) => ({ kind: 'request', isAccepted: false, words })],
   [/^actor ID: /, (_, words) => ({ kind: 'request', isAccepted: true, words })],
-  [
-    /^phase: (\S+) action: (\S+)/,
-    ([, name = '', action = ''], words) => ({ kind: 'phase', name, action, words }),
-  ],
+  [/^phase: (\S+) action: (\S+)/, ([, name = '', action = ''], words) => ({ kind: 'phase', name, action, words })],
   [
     // The names stand the wrong way round: `code` holds the message.
     /^sequence: (\S+) action: (\S+)(?: error: \[code: (.*) message: .*\])?/,
@@ -135,10 +132,7 @@ const clientRules: readonly Rule[] = [
   [/^uncordoning node$/, (_, words) => ({ kind: 'uncordon', isDone: false, words })],
   [/^node uncordoned$/, (_, words) => ({ kind: 'uncordon', isDone: true, words })],
   // Behind an optional time, and not the exit code, which the next line tells.
-  [
-    /^(?:\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d )?((?!Exit code: ).*)$/,
-    ([, words = '']) => ({ kind: 'installer', words }),
-  ],
+  [/^(?:\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d )?((?!Exit code: ).*)$/, ([, words = '']) => ({ kind: 'installer', words })],
 ];
 
 /** Lines of talosctl itself. The warnings (version skew, deprecated flags) are harmless. */

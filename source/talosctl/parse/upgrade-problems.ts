@@ -88,8 +88,7 @@ function imageMessage(text: string): string {
 }
 
 /** talosctl was ended while it drained the node: that says nothing about the pods. */
-const isInterrupted = ({ kind, text }: Told): boolean =>
-  kind === 'drain' && text.includes('context canceled');
+const isInterrupted = ({ kind, text }: Told): boolean => kind === 'drain' && text.includes('context canceled');
 
 function messageOf(told: Told): string {
   const { kind, text } = told;

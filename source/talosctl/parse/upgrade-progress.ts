@@ -3,13 +3,7 @@ import { sanitizeMessage } from '../../text/sanitize.ts';
 import { clientHandlers, nodeHandlers } from './upgrade-handlers.ts';
 import { readInstallerLine, readUpgradeLine, type UpgradeLine } from './upgrade-lines.ts';
 import { createEvictions, createUpgradeProblems, problemKindOf } from './upgrade-problems.ts';
-import {
-  addProblem,
-  createUpgradeSteps,
-  type Handlers,
-  isTouched,
-  type ToldOutput,
-} from './upgrade-steps.ts';
+import { addProblem, createUpgradeSteps, type Handlers, isTouched, type ToldOutput } from './upgrade-steps.ts';
 
 /** Lines of talosctl, put together to steps. */
 interface UpgradeReading {

@@ -5,9 +5,7 @@ import { first, type ResourceReader, text } from './resources.ts';
 
 /** `get securitystate`. */
 export const readSecurityState: ResourceReader<BootSecurity> = (resources) => {
-  const spec = z
-    .object({ secureBoot: z.boolean(), bootedWithUKI: z.boolean().nullish() })
-    .parse(first(resources).spec);
+  const spec = z.object({ secureBoot: z.boolean(), bootedWithUKI: z.boolean().nullish() }).parse(first(resources).spec);
   return { secureBoot: spec.secureBoot, bootedWithUki: spec.bootedWithUKI ?? null };
 };
 

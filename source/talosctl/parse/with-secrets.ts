@@ -26,8 +26,7 @@ const textOf = (secret: HiddenValue | undefined): string =>
   typeof secret?.value === 'string' ? secret.value : (secret?.source ?? '');
 
 /** What can stand in a block as it is. */
-const fitsBlock =
-  /^[^\s\x7f-\x9f\u2028\u2029\ufeff](?:[\t\n\x20-\x7e\xa0-\u2027\u202a-\ufefe\uff00-\uffff]*[^\s])?$/;
+const fitsBlock = /^[^\s\x7f-\x9f\u2028\u2029\ufeff](?:[\t\n\x20-\x7e\xa0-\u2027\u202a-\ufefe\uff00-\uffff]*[^\s])?$/;
 
 /** The lines of a block, each value as far in as they are; null if a value has characters that no block can have. */
 function blockLines(lines: string, secrets: PlaceholderSecrets): string | null {
@@ -42,12 +41,7 @@ function blockLines(lines: string, secrets: PlaceholderSecrets): string | null {
 }
 
 /** A scalar with its secrets, as YAML. */
-function editOf(
-  scalar: YAML.Scalar<string>,
-  text: string,
-  isInline: boolean,
-  secrets: PlaceholderSecrets,
-): TextEdit {
+function editOf(scalar: YAML.Scalar<string>, text: string, isInline: boolean, secrets: PlaceholderSecrets): TextEdit {
   const [start, end] = scalar.range ?? [0, 0];
   // A block ends with its last line.
   const rest = text.slice(start, end).endsWith('\n') ? '\n' : '';

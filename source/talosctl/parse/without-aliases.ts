@@ -17,8 +17,7 @@ function mergedFields(pairs: readonly YAML.Pair[]): YAML.Pair[] {
 
 /** A copy with aliases and merge keys written out, and without anchors: these do not reach into another document. */
 export function withoutAliases(node: unknown, document: YAML.Document): unknown {
-  if (YAML.isPair(node))
-    return new YAML.Pair(withoutAliases(node.key, document), withoutAliases(node.value, document));
+  if (YAML.isPair(node)) return new YAML.Pair(withoutAliases(node.key, document), withoutAliases(node.value, document));
   if (!YAML.isNode(node)) return node;
   const source = YAML.isAlias(node) ? node.resolve(document) : node;
   if (!source) return node;

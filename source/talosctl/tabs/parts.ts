@@ -117,9 +117,7 @@ const fileParts = {
 
 const imageParts = {
   /** Its argument: the namespace of containerd, `cri` or `system`. */
-  images: readPart(([namespace = 'cri']) =>
-    proxied(['image', 'list', '--namespace', namespace], parseImages),
-  ),
+  images: readPart(([namespace = 'cri']) => proxied(['image', 'list', '--namespace', namespace], parseImages)),
 } as const;
 
 /** What is set once, and changes with the machine configuration or a lease. */
@@ -154,16 +152,12 @@ export const overviewParts = {
     resource('processors.hardware.talos.dev', hardware.readProcessors, 'null-when-none'),
     hardwareHolds,
   ),
-  memoryModules: readPart(
-    resource('memorymodules', hardware.readMemoryModules, 'null-when-none'),
-    hardwareHolds,
-  ),
+  memoryModules: readPart(resource('memorymodules', hardware.readMemoryModules, 'null-when-none'), hardwareHolds),
   timeStatus: readPart(resource('timestatus', hardware.readTimeStatus), { holdsMs: 60_000 }),
   /** Each time the node asks its time server, which is not ours to be asked often. Its argument: that server. */
-  timeCheck: readPart(
-    ([server]) => proxied(['time', ...(server ? [`--check=${server}`] : [])], parseTimeCheck),
-    { holdsMs: 5 * 60_000 },
-  ),
+  timeCheck: readPart(([server]) => proxied(['time', ...(server ? [`--check=${server}`] : [])], parseTimeCheck), {
+    holdsMs: 5 * 60_000,
+  }),
   /** For os:admin only, like all files. */
   loadAverage: readPart(proxied(['read', '/proc/loadavg'], wholeText(hardware.readLoadAverage))),
 } as const;
@@ -309,9 +303,7 @@ export function limitsOf(name: PartName): { readonly timeoutMs?: number } {
 /** Its talosctl command, without whom to ask and as whom. */
 export function commandOf({ part, words }: WantedPart): readonly string[] {
   const own = partOf(part);
-  return own.kind === 'stream'
-    ? own.command(words)
-    : own.reader(own.kind === 'each' ? ['PID'] : words).command;
+  return own.kind === 'stream' ? own.command(words) : own.reader(own.kind === 'each' ? ['PID'] : words).command;
 }
 
 /** What the tabs of the node screen are made of; part of the client. */
@@ -331,10 +323,7 @@ export function createPartsClient({ read }: PartsClientOptions): PartsClient {
   /** Makes each node ask the time server that it uses anyway. */
   async function checkTime(nodes: readonly string[], via: Via): Promise<Reading<unknown>> {
     const servers = await read(parts.timeServers.reader([]), nodes, via);
-    const groups = Map.groupBy(
-      servers.values.keys(),
-      (node) => servers.values.get(node)?.[0] ?? defaultTimeServer,
-    );
+    const groups = Map.groupBy(servers.values.keys(), (node) => servers.values.get(node)?.[0] ?? defaultTimeServer);
     const checks = [...groups].map(([server, group]) =>
       read(parts.timeCheck.reader(server === defaultTimeServer ? [] : [server]), group, via),
     );

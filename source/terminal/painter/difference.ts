@@ -34,8 +34,7 @@ class Pen {
   /** Moves on to a column further right; short of it, what stands between is written once more when that is shorter. */
   moveOver(row: number, column: number, between: readonly Cell[]): void {
     const isCheap =
-      between.length <= 4 &&
-      between.every(({ glyph, style }) => glyph.length === 1 && this.#shows(glyph, style));
+      between.length <= 4 && between.every(({ glyph, style }) => glyph.length === 1 && this.#shows(glyph, style));
     const isNear = this.#row === row && this.#column === column - between.length && this.#column >= 0;
     if (isNear && isCheap) for (const cell of between) this.write(cell);
     else this.moveTo(row, column);

@@ -68,9 +68,7 @@ function styleOf({ attributes: on, foreground, background }: Look): Style {
 }
 
 /** Few styles are in use, and each is asked for thousands of times. */
-function remembered(
-  make: (first: string, second: string) => string,
-): (first: string, second: string) => string {
+function remembered(make: (first: string, second: string) => string): (first: string, second: string) => string {
   const known = new Map<string, string>();
   return (first, second) => {
     const key = `${first}|${second}`;
@@ -141,8 +139,7 @@ const asDrawn: Theme = (style) => style;
 const sgr = /\x1b\[([\d;]*)m/;
 
 /** Chinese, Japanese and Korean, which every terminal with Unicode draws two columns wide. */
-const surelyWide =
-  /^[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\uac00-\ud7a3\uf900-\ufaff\uff01-\uff60\uffe0-\uffe6]$/;
+const surelyWide = /^[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\uac00-\ud7a3\uf900-\ufaff\uff01-\uff60\uffe0-\uffe6]$/;
 
 /**
  * Emoji, sequences of them and letters with marks: how many columns they take depends on the terminal, its version of

@@ -137,8 +137,7 @@ export function createPainter(options: PainterOptions): Painter {
       theme = next;
       isNew = rows.length > 0;
       // No row is as it was drawn now.
-      if (shown)
-        shown = { ...shown, lines: shown.lines.map((line) => ({ ...line, text: `\0${line.text}` })) };
+      if (shown) shown = { ...shown, lines: shown.lines.map((line) => ({ ...line, text: `\0${line.text}` })) };
       paint();
     },
   };

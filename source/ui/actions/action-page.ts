@@ -38,8 +38,7 @@ interface DetailsInput {
 const items = (texts: readonly string[], sign: string, columns: number, tone: Tone): readonly Line[] =>
   texts.flatMap((text) => hanging(` ${sign} `, text, columns, tone));
 
-const doesLines = ({ at, columns }: DetailsInput): readonly Line[] =>
-  items(at.step.does, '•', columns, 'plain');
+const doesLines = ({ at, columns }: DetailsInput): readonly Line[] => items(at.step.does, '•', columns, 'plain');
 
 const warningLines = ({ at, columns }: DetailsInput): readonly Line[] =>
   items(at.step.warnings, statusGlyphs.warning, columns, 'warning');
@@ -65,9 +64,7 @@ function choiceLines({ screen, columns }: DetailsInput): readonly Line[] {
     blank,
     lineOf(' What you can do:', 'bold'),
     ...keyLines(userKey('retry', 'r'), 'retry; checks and asks again', columns),
-    ...(skipStep.unavailable(screen) === null
-      ? keyLines(userKey('skip', 's'), 'skip this one', columns)
-      : []),
+    ...(skipStep.unavailable(screen) === null ? keyLines(userKey('skip', 's'), 'skip this one', columns) : []),
     ...(logOfStep(screen) === null ? [] : keyLines(userKey('service-log', 'l'), 'open the log', columns)),
   ];
 }
@@ -153,10 +150,7 @@ function rowsOf(steps: readonly StepAt[], now: number): readonly Line[] {
     const time = timeWidth === 0 ? '' : `${toWidth(times[index] ?? '', timeWidth, 'right')}${gap}`;
     return [
       piece(`${standingGlyphs[standing] ?? wheelAt(now)} `, tone),
-      piece(
-        `${padEnd(clipMiddle(at.step.name, nameWidth), nameWidth)}${gap}`,
-        tone === 'dim' ? 'plain' : tone,
-      ),
+      piece(`${padEnd(clipMiddle(at.step.name, nameWidth), nameWidth)}${gap}`, tone === 'dim' ? 'plain' : tone),
       piece(`${toWidth(standingWords[standing], wordsWidth)}${gap}${time}`, tone),
       piece(steps.length > 1 ? (at.progress.words ?? '') : '', 'dim'),
     ];
@@ -203,9 +197,7 @@ function content(screen: Screen, columns: number): PageContent {
       rows: [],
       keys: [],
       title: '',
-      details: [
-        lineOf(` No action is running. Press ${userKey('actions', 'a')} on a node to see its actions.`),
-      ],
+      details: [lineOf(` No action is running. Press ${userKey('actions', 'a')} on a node to see its actions.`)],
     };
   }
   const steps = stepsOf(state);

@@ -132,9 +132,7 @@ export function requestWords(state: ActionState): string {
  * The text in the header of other pages, e.g. "restart kubelet 1/2: kubelet on intel · in progress"; null without a
  * request.
  */
-export function actionHeaderWords(
-  state: ActionState | null,
-): { readonly text: string; readonly short: string } | null {
+export function actionHeaderWords(state: ActionState | null): { readonly text: string; readonly short: string } | null {
   if (!state) return null;
   const turn = stepAtTurn(state);
   if (!turn) return { text: `${state.plan.title}: ${requestWords(state)}`, short: state.plan.title };

@@ -310,9 +310,7 @@ function detailsOf(screen: Screen, { entry, binding, whyNot }: Action, columns: 
   return [
     ...(whyNot === null ? [] : hanging(' – ', `not now: ${whyNot}`, columns, 'warning')),
     ...hanging(' ', `${capital(binding.description)}.`, columns),
-    ...entry
-      .commands(screen)
-      .flatMap((text, index) => labelled(index === 0 ? 'instead of' : '', text, columns)),
+    ...entry.commands(screen).flatMap((text, index) => labelled(index === 0 ? 'instead of' : '', text, columns)),
     ...labelled('safer here', entry.safer, columns),
   ];
 }

@@ -17,9 +17,7 @@ import { serviceAtCursor, targetNodes } from './marks.ts';
 /** Why no other request can start; null if one can. */
 export function whyBusy(screen: Screen): string | null {
   const state = openRequest(screen);
-  return state === null
-    ? null
-    : `${state.plan.title} is in progress; press ${userKey('actions', 'a')} to see it`;
+  return state === null ? null : `${state.plan.title} is in progress; press ${userKey('actions', 'a')} to see it`;
 }
 
 /** Starts a request and shows it. Nothing runs before its confirmation. */

@@ -28,10 +28,7 @@ export function withShortRemedy(state: ClusterState, focus: Focus): ClusterState
 /**
  * A warning from 30 days before the client certificate expires. Once it has, the failing connections say so.
  */
-export function expiryNotice(
-  { certificateNotAfter: notAfter, clock }: ClusterState,
-  focus: Focus,
-): string | null {
+export function expiryNotice({ certificateNotAfter: notAfter, clock }: ClusterState, focus: Focus): string | null {
   if (!hasKey(focus) || notAfter === null || notAfter <= clock) return null;
   const soon = certificateText(notAfter, clock);
   return soon === null ? null : `the client ${soon} → press ${userKey('renew-certificate', 'N')} to renew it`;
@@ -65,8 +62,7 @@ export function whyNoRenewal(screen: Screen): string | null {
 }
 
 /** The exact confirmation text. */
-const confirmationOf = (screen: Screen): string =>
-  screen.cluster().production ? nameOfCluster(screen) : 'y';
+const confirmationOf = (screen: Screen): string => (screen.cluster().production ? nameOfCluster(screen) : 'y');
 
 function openConfirm(screen: Screen): void {
   openPageField(screen, 'certificate', 'confirm');
@@ -131,12 +127,7 @@ function detailsOf(screen: Screen, columns: number): readonly Line[] {
   const failure =
     state.kind === 'failed'
       ? [
-          ...hanging(
-            ` ${statusGlyphs.blocked} `,
-            `not renewed: ${sanitizeLine(state.problem)}`,
-            columns,
-            'blocked',
-          ),
+          ...hanging(` ${statusGlyphs.blocked} `, `not renewed: ${sanitizeLine(state.problem)}`, columns, 'blocked'),
           ...(state.hint === null ? [] : hanging('   → ', sanitizeLine(state.hint), columns)),
           blank,
         ]

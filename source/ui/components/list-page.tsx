@@ -73,10 +73,7 @@ export function ListPage({ content, first, scrolled, columns, rows }: ListPagePr
         </Box>
       )}
       {share.hasTitle ? (
-        <Rule
-          title={titleOf(content, isText ? '' : span(top, end, content.rows.length), rest)}
-          columns={columns}
-        />
+        <Rule title={titleOf(content, isText ? '' : span(top, end, content.rows.length), rest)} columns={columns} />
       ) : null}
       <Lines lines={content.details.slice(from, to)} />
     </Box>

@@ -40,10 +40,7 @@ export function useMouseArea(area: MouseArea): RefObject<DOMElement | null> {
 }
 
 /** The area at this place of the screen, from 0, and what a click does there; null if the mouse does nothing there. */
-export function hitAt(
-  column: number,
-  row: number,
-): { readonly area: MouseArea; readonly spot: Spot | null } | null {
+export function hitAt(column: number, row: number): { readonly area: MouseArea; readonly spot: Spot | null } | null {
   for (const { element, area } of mounted) {
     if (!element.current) continue;
     const { x, y, width, height } = measureElement(element.current);

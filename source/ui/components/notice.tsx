@@ -8,13 +8,7 @@ import { userKey } from '../../domain/own-keys.ts';
 import { andMore } from '../../domain/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectOtherReasons, selectUnavailable } from '../../state/findings.ts';
-import {
-  selectEtcd,
-  selectIsVirtual,
-  selectNodes,
-  selectVerdict,
-  selectWhyIncomplete,
-} from '../../state/selectors.ts';
+import { selectEtcd, selectIsVirtual, selectNodes, selectVerdict, selectWhyIncomplete } from '../../state/selectors.ts';
 import { clip, wrapWords } from '../../text/width.ts';
 
 /** With more nodes than this, some are off-screen, so the notice names an unhealthy one. */

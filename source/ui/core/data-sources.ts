@@ -271,15 +271,9 @@ export interface DriftSource extends DataSource<DriftState> {
   /** The patch that makes a node match the folder, as YAML; or why there is none. */
   patch(difference: Difference): { readonly text: string } | { readonly problem: string };
   /** Where the folder defines the value: full path and line number from 1. null if unknown. */
-  place(
-    address: string,
-    difference: Difference,
-  ): Promise<{ readonly file: string; readonly line: number } | null>;
+  place(address: string, difference: Difference): Promise<{ readonly file: string; readonly line: number } | null>;
   /** The reverse: a patch that makes the folder match the nodes, in the folder's own style; or why there is none. */
-  forFolder(
-    addresses: readonly string[],
-    difference: Difference,
-  ): Promise<FolderPatch | { readonly problem: string }>;
+  forFolder(addresses: readonly string[], difference: Difference): Promise<FolderPatch | { readonly problem: string }>;
   /**
    * Finds version lines in the folder that an upgrade made outdated and puts them into the state.
    * @returns why there are none, or null

@@ -54,9 +54,7 @@ export interface ExportSource {
 }
 
 /** The Kubernetes containers of a node, or why they are unknown. */
-export type ReadContainers = (
-  address: string,
-) => Promise<readonly ContainerChoice[] | { readonly message: string }>;
+export type ReadContainers = (address: string) => Promise<readonly ContainerChoice[] | { readonly message: string }>;
 
 /** Data read for a plan, ready to draw: a view of the survey's store. */
 export interface SurveySource {

@@ -69,8 +69,7 @@ export function servicesNotice({ contact, facts }: NodeRecord): string | null {
   // A slow answer is no silence yet; the node’s row says that one is awaited.
   if (contact.state === 'waiting' && isKnown) return null;
   if (contact.error && contact.since !== null) {
-    const what =
-      contact.error.kind === 'certificate-expired' ? 'certificate expired, no data' : 'not responding';
+    const what = contact.error.kind === 'certificate-expired' ? 'certificate expired, no data' : 'not responding';
     const since = `${what} since ${clockTime(contact.since)}`;
     return isKnown ? `${since}; last known state` : since;
   }

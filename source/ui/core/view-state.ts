@@ -137,16 +137,7 @@ export function createViewStore(): ViewStore {
 /**
  * The part that gets the keys: exactly one at a time, but an open text field comes first. `logs`: the full-screen log.
  */
-export type Focus =
-  | Pane
-  | 'logs'
-  | 'line'
-  | 'dialog'
-  | 'faults'
-  | 'rehearsal'
-  | 'sources'
-  | 'quit'
-  | PageName;
+export type Focus = Pane | 'logs' | 'line' | 'dialog' | 'faults' | 'rehearsal' | 'sources' | 'quit' | PageName;
 
 export function focusOf({ dialog, pane, log, pages }: ViewState): Focus {
   const page = pages.at(-1);

@@ -27,8 +27,7 @@ function clusterRows({ choices, releases, problems, machines }: ChoicesInput): r
   });
   const problem = (what: ChoiceProblem['what']): string | null =>
     problems.find((one) => one.about === null && one.what === what)?.text ?? null;
-  const isForeign =
-    endpoint !== null && isOneAddress(endpoint) && !machines.some((one) => one.address === endpoint);
+  const isForeign = endpoint !== null && isOneAddress(endpoint) && !machines.some((one) => one.address === endpoint);
   const planes = controlPlanes(choices).length;
   return [
     {
@@ -66,9 +65,7 @@ function clusterRows({ choices, releases, problems, machines }: ChoicesInput): r
           {
             key: 'virtual',
             label: 'virtual IP',
-            value: isVirtual
-              ? 'yes, the control planes share this address'
-              : 'no, a load balancer has this address',
+            value: isVirtual ? 'yes, the control planes share this address' : 'no, a load balancer has this address',
             help: `A virtual IP works if all control planes are in one network. It responds once the cluster is running. Until then, it must be unused: ${userKey('continue', 'c')} checks whether a machine responds there, but does not notice one that is off. Keep it out of the range of your DHCP server.`,
             problem: null,
             next: () => change({ isVirtual: !isVirtual }),
@@ -113,14 +110,7 @@ function clusterRows({ choices, releases, problems, machines }: ChoicesInput): r
 }
 
 /** The cluster that runs already, or another one. */
-function joinRows({
-  choices,
-  machines,
-  releases,
-  running,
-  patches,
-  problems,
-}: ChoicesInput): readonly DeployRow[] {
+function joinRows({ choices, machines, releases, running, patches, problems }: ChoicesInput): readonly DeployRow[] {
   if (!running) return [];
   const { joins } = choices.cluster;
   const { name, talos, kubernetes, isInFolder } = running;
@@ -134,9 +124,7 @@ function joinRows({
         ? `The folder has the secrets of ${name}. To make a new cluster, choose another one with --folder DIR.`
         : `The machines can join ${name}, or become a cluster of their own.`,
       problem: joins ? (problems.find(({ about }) => about === null)?.text ?? null) : null,
-      ...(isInFolder
-        ? {}
-        : { next: () => defaultChoices(chosen, releases, joins ? null : running, patches) }),
+      ...(isInFolder ? {} : { next: () => defaultChoices(chosen, releases, joins ? null : running, patches) }),
     },
   ];
 }
@@ -150,8 +138,7 @@ const preparedRows = ({ choices, prepared, problems }: ChoicesInput): readonly D
     return {
       key: address,
       label: address,
-      value:
-        hostname === '' ? 'none' : `${hostname}, ${choice.role === 'worker' ? 'worker' : 'control plane'}`,
+      value: hostname === '' ? 'none' : `${hostname}, ${choice.role === 'worker' ? 'worker' : 'control plane'}`,
       help: 'The configuration of your folder that this machine gets.',
       problem: problems.find(({ about }) => about === address)?.text ?? null,
       next: () => ({
@@ -206,11 +193,7 @@ function headLines({ choices, problems, skipped }: ChoicesInput, columns: number
   const count = problems.length === 1 ? 'one choice needs' : `${problems.length} choices need`;
   return [
     ...(problems.length === 0
-      ? hanging(
-          ' ',
-          `No changes are needed: press ${userKey('continue', 'c')} to continue.${tolerance}`,
-          columns,
-        )
+      ? hanging(' ', `No changes are needed: press ${userKey('continue', 'c')} to continue.${tolerance}`, columns)
       : hanging(' ✖ ', `${count} a change`, columns, 'blocked')),
     ...(skipped.length === 0
       ? []

@@ -171,8 +171,7 @@ export function deployQuestions(screen: Screen): AskingPage {
   const fieldOf = (): PageField | null => pageView(screen, 'deploy-run').field;
   const isHere = (): boolean => focusOf(screen.view.getState()) === 'deploy-run';
   return {
-    question: () =>
-      isHere() && fieldOf()?.kind !== 'give up' ? (deployQuestion(screen)?.ticket ?? null) : null,
+    question: () => (isHere() && fieldOf()?.kind !== 'give up' ? (deployQuestion(screen)?.ticket ?? null) : null),
     asked: () => screen.view.getState().deploy.asked,
     isTypedForNothing(question) {
       const field = fieldOf();

@@ -27,9 +27,7 @@ function linesOf(file: DeployFile, columns: number): readonly Line[] {
   const gone = (then ?? []).filter((line) => !now?.includes(line));
   return [
     ...gone.map((line) => lineOf(` - ${line}`, 'blocked')),
-    ...(now ?? []).map((line) =>
-      then?.includes(line) ? lineOf(`   ${line}`) : lineOf(` + ${line}`, 'passed'),
-    ),
+    ...(now ?? []).map((line) => (then?.includes(line) ? lineOf(`   ${line}`) : lineOf(` + ${line}`, 'passed'))),
   ];
 }
 
@@ -63,11 +61,7 @@ function content(screen: Screen, columns: number): PageContent {
   return {
     head: [
       ...head,
-      ...hanging(
-        ' ',
-        `Press ${userKey('write', 'w')} to write these files${secrets} to ${source.folder}.`,
-        columns,
-      ),
+      ...hanging(' ', `Press ${userKey('write', 'w')} to write these files${secrets} to ${source.folder}.`, columns),
       ...hanging(' ', otherWords(source, choices), columns, 'dim'),
     ],
     rows: files.map((one) => {

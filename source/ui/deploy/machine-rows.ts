@@ -58,11 +58,7 @@ function diskRow(choice: MachineChoices, machine: BareMachine, change: Change): 
     label: 'disk for Talos',
     value: disk ? diskText(disk, data) : unread ? 'unknown' : 'none',
     isRisky: data !== null,
-    help: disk
-      ? whatIsLost(data)
-      : unread
-        ? 'Its disks are unknown.'
-        : 'Add a disk to the machine, then restart it.',
+    help: disk ? whatIsLost(data) : unread ? 'Its disks are unknown.' : 'Add a disk to the machine, then restart it.',
     ...(ids.length > 1 ? { next: () => change({ disk: after(ids, choice.disk ?? '') }) } : {}),
   };
 }
@@ -83,15 +79,11 @@ function imageWords(machine: BareMachine, extensions: readonly string[]): ImageW
   const lacking = proposed.filter(({ extension }) => !extensions.includes(extension));
   const reasons = proposed.map(({ extension, reason }) => `${shortName(extension)} (${reason})`);
   const others = otherParts(image.contents ?? '');
-  const needs =
-    reasons.length === 0 ? 'Its hardware needs none.' : `For its hardware: ${reasons.join(', ')}.`;
+  const needs = reasons.length === 0 ? 'Its hardware needs none.' : `For its hardware: ${reasons.join(', ')}.`;
   if (!canExtend(image) && isSame) {
     return {
       help: `${needs} Its image stays as it is, because its other contents are unknown. To add extensions, boot the machine from an image that has them.`,
-      risk:
-        lacking.length === 0
-          ? null
-          : `lacks ${lacking.map(({ extension }) => shortName(extension)).join(', ')}`,
+      risk: lacking.length === 0 ? null : `lacks ${lacking.map(({ extension }) => shortName(extension)).join(', ')}`,
     };
   }
   if (!canExtend(image) || (image.schematic === null && image.extensions.length > 0)) {
@@ -114,8 +106,7 @@ function extensionsRow({ extensions }: MachineChoices, machine: BareMachine, cha
   const { help, risk } = imageWords(machine, extensions);
   const { isSigned } = machine.image;
   const none = whyUnread(machine, 'extensions') ? 'unknown' : 'none';
-  const boot =
-    isSigned === null ? ' It is unknown whether it uses Secure Boot: the image will not be signed.' : '';
+  const boot = isSigned === null ? ' It is unknown whether it uses Secure Boot: the image will not be signed.' : '';
   return {
     label: 'extensions',
     value: [extensions.map(shortName).join(', ') || none, risk, isSigned && 'signed for Secure Boot']

@@ -21,8 +21,7 @@ import { blank, hanging, type Line, labelled, lineOf, piece, type Tone } from '.
 import { addressAt, submitAddresses } from './commands.ts';
 import { deployOf, newsLines, usedWords } from './deploy-view.ts';
 
-const joined = (...words: readonly (string | null | undefined | false)[]): string =>
-  words.filter(Boolean).join(', ');
+const joined = (...words: readonly (string | null | undefined | false)[]): string => words.filter(Boolean).join(', ');
 
 /** Memory is sold by powers of two. */
 const memoryText = ({ memoryBytes }: BareMachine): string =>
@@ -44,12 +43,9 @@ function machineText(machine: BareMachine): string {
 function machineLines(machine: BareMachine, fingerprint: string | null, columns: number): readonly Line[] {
   const { talos, architecture, processors, disks, links, cards, image, system } = machine;
   const own = ownAddress(machine);
-  const line = (label: string, text: string): readonly Line[] =>
-    text === '' ? [] : labelled(label, text, columns);
+  const line = (label: string, text: string): readonly Line[] => (text === '' ? [] : labelled(label, text, columns));
   return [
-    ...(fingerprint === null
-      ? []
-      : line('fingerprint', `${fingerprint} (compare it with the console of the machine)`)),
+    ...(fingerprint === null ? [] : line('fingerprint', `${fingerprint} (compare it with the console of the machine)`)),
     ...line(
       'booted from',
       joined(
@@ -64,17 +60,11 @@ function machineLines(machine: BareMachine, fingerprint: string | null, columns:
     ...processors.flatMap(({ product, cores, threads }) =>
       line(
         'processor',
-        joined(
-          product,
-          cores !== null && counted(cores, 'core'),
-          threads !== null && counted(threads, 'thread'),
-        ),
+        joined(product, cores !== null && counted(cores, 'core'), threads !== null && counted(threads, 'thread')),
       ),
     ),
     ...line('memory', memoryText(machine)),
-    ...disks.flatMap((disk) =>
-      line('disk', joined(diskText(disk), dataOn(disk) ?? 'empty', whyNoSystem(disk))),
-    ),
+    ...disks.flatMap((disk) => line('disk', joined(diskText(disk), dataOn(disk) ?? 'empty', whyNoSystem(disk)))),
     ...links
       .filter((link) => !isVirtualLink(link))
       .flatMap((link) =>

@@ -20,10 +20,7 @@ function giveUpContent({ record }: DeployState, columns: number): PageContent {
   const configured = record?.machines.filter(({ configuredAt }) => configuredAt !== null) ?? [];
   const reset = configured.flatMap(({ address }) =>
     record
-      ? exactCommandLines(
-          deployCommand(record, address, 'reset', '--graceful=false', '--reboot', ...wipe),
-          columns,
-        )
+      ? exactCommandLines(deployCommand(record, address, 'reset', '--graceful=false', '--reboot', ...wipe), columns)
       : [],
   );
   return {
@@ -55,16 +52,10 @@ function giveUpContent({ record }: DeployState, columns: number): PageContent {
   };
 }
 
-function standing(
-  { situation, isReady, isLeftOut, etcd }: DeployedMachine,
-  member: MemberLook | null,
-): [string, Tone] {
+function standing({ situation, isReady, isLeftOut, etcd }: DeployedMachine, member: MemberLook | null): [string, Tone] {
   if (isLeftOut) return ['excluded', 'dim'];
   if (situation !== 'member') {
-    return [
-      situationWords[situation].short,
-      ['waiting', 'installing'].includes(situation) ? 'plain' : 'warning',
-    ];
+    return [situationWords[situation].short, ['waiting', 'installing'].includes(situation) ? 'plain' : 'warning'];
   }
   if (member?.response !== 'answers') return ['installed; not responding', 'plain'];
   if (etcd === 'learner') return ['in etcd; does not vote yet', 'plain'];
@@ -116,8 +107,7 @@ function content(screen: Screen, columns: number): PageContent {
     endedAt: null,
     usualMs: null,
   }));
-  const widest = (texts: readonly string[]): number =>
-    Math.min(20, Math.max(0, ...texts.map(displayWidth))) + 2;
+  const widest = (texts: readonly string[]): number => Math.min(20, Math.max(0, ...texts.map(displayWidth))) + 2;
   const nameWidth = widest(machines.map(({ hostname }) => hostname));
   const addressWidth = widest(machines.map(({ address }) => address));
   return {

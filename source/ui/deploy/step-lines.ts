@@ -54,9 +54,7 @@ function waitLines(
   });
   const isInstalling =
     !isEtcdStarting &&
-    (record?.machines ?? []).some(
-      ({ address, isLeftOut }) => !isLeftOut && seen[address]?.situation === 'installing',
-    );
+    (record?.machines ?? []).some(({ address, isLeftOut }) => !isLeftOut && seen[address]?.situation === 'installing');
   return [
     ...hanging(' ', `${words} …`, columns),
     ...(isInstalling ? hanging(' ', installingWords, columns, 'dim') : []),
@@ -95,9 +93,7 @@ function stuckLines(
       ? hanging(' ▲ ', goneWords(hostname), columns, 'warning')
       : []),
     blank,
-    ...text(
-      canExclude ? `${next} To continue without it, select it and press ${userKey('exclude', 'x')}.` : next,
-    ),
+    ...text(canExclude ? `${next} To continue without it, select it and press ${userKey('exclude', 'x')}.` : next),
   ];
 }
 
@@ -118,9 +114,7 @@ function configureLines(
     ...(fingerprint
       ? [
           blank,
-          ...text(
-            'The configuration has the secrets of the cluster. Compare the fingerprint on its console:',
-          ),
+          ...text('The configuration has the secrets of the cluster. Compare the fingerprint on its console:'),
           ...hanging('   ', fingerprint, columns, 'bold'),
         ]
       : []),
@@ -165,8 +159,7 @@ function finishedLines({ record }: DeployState, columns: number): readonly Line[
       ] as const)
     : [];
   const next = [{ key: keyLabel('enter'), does: `open the live view${then}` }];
-  const keep =
-    'Keep a copy of the secrets in that folder somewhere safe. You need them to recover the cluster.';
+  const keep = 'Keep a copy of the secrets in that folder somewhere safe. You need them to recover the cluster.';
   return [
     ...resultLines({ isComplete: true, headline, left: [], facts, next }, columns),
     ...(isAddition ? [] : [blank, ...hanging(' ', keep, columns)]),

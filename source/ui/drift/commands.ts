@@ -12,8 +12,7 @@ import { openPowerFor, whyNotOpen } from '../power/commands.ts';
 import { applyTask } from '../power/tasks.ts';
 import { openNode } from '../tabs/commands.ts';
 
-const rowOf = (screen: Screen): DriftRow | undefined =>
-  viewRowAtCursor(screen, 'drift') as DriftRow | undefined;
+const rowOf = (screen: Screen): DriftRow | undefined => viewRowAtCursor(screen, 'drift') as DriftRow | undefined;
 
 /** The page with the rows of the node whose screen is open. */
 export function openDriftOfNode(screen: Screen): void {
@@ -65,9 +64,7 @@ export function patchAtCursor(screen: Screen): RowPatch | { readonly problem: st
   const command = tabs.command(patchWords, address);
   return {
     text: patch.text,
-    command: command
-      ? screen.upgrade.shown(command)
-      : quoteForShell(['talosctl', '-n', address, ...patchWords]),
+    command: command ? screen.upgrade.shown(command) : quoteForShell(['talosctl', '-n', address, ...patchWords]),
     each: row.addresses.length > 1 ? ', node by node' : '',
   };
 }

@@ -11,14 +11,7 @@ import { programDetails, untrustedCommand } from '../../views/drift/drift.ts';
 import type { DriftRow } from '../../views/drift/drift-rows.ts';
 import type { Detail } from '../../views/sheet.ts';
 import type { Screen } from '../core/screen.ts';
-import {
-  closePageField,
-  fieldByKind,
-  filterField,
-  openPageField,
-  pageView,
-  refuseField,
-} from '../pages/commands.ts';
+import { closePageField, fieldByKind, filterField, openPageField, pageView, refuseField } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import { viewRowAtCursor } from '../pages/view-table.ts';
@@ -28,8 +21,7 @@ import { viewPage } from '../views/view-page.ts';
 import { patchAtCursor } from './commands.ts';
 
 /** The program that waits to be allowed; null if none does. */
-export const programOf = (screen: Screen): string | null =>
-  untrustedCommand(screen.everyday.drift.getState().folder);
+export const programOf = (screen: Screen): string | null => untrustedCommand(screen.everyday.drift.getState().folder);
 
 /** Asks whether to run it. */
 export function openTrustField(screen: Screen): void {
@@ -49,9 +41,7 @@ const question = (word: string, purpose: string, does: (screen: Screen, kind: st
   });
 
 const trustField = question('allow', 'run it', async (screen, command) =>
-  programOf(screen) === command
-    ? screen.everyday.drift.trust()
-    : 'not allowed: the command has changed; read it again',
+  programOf(screen) === command ? screen.everyday.drift.trust() : 'not allowed: the command has changed; read it again',
 );
 
 const versionsField = question(

@@ -12,14 +12,7 @@ import { type ExtensionRow, extensionKey, nodesInView } from '../../views/extens
 import type { Detail } from '../../views/sheet.ts';
 import type { PageField } from '../core/page-states.ts';
 import { type Binding, planned, type Screen } from '../core/screen.ts';
-import {
-  changePage,
-  closePageField,
-  fieldByKind,
-  keepField,
-  openPageField,
-  pageView,
-} from '../pages/commands.ts';
+import { changePage, closePageField, fieldByKind, keepField, openPageField, pageView } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import { isRunUnderWay } from '../pages/run-view.ts';
@@ -37,11 +30,7 @@ const nodesOf = (screen: Screen) => nodesInView(viewInputOf(screen, page));
 const rowAtCursor = (screen: Screen) => viewRowAtCursor(screen, page) as ExtensionRow | undefined;
 
 /** Replaces the mark of a row, and selects that row. @param isAdded - null clears the mark */
-function mark(
-  screen: Screen,
-  { kind, name }: Pick<SchematicEdit, 'kind' | 'name'>,
-  isAdded: boolean | null,
-): void {
+function mark(screen: Screen, { kind, name }: Pick<SchematicEdit, 'kind' | 'name'>, isAdded: boolean | null): void {
   const cursor = extensionKey({ kind, name });
   const others = draftOf(screen).edits.filter((one) => extensionKey(one) !== cursor);
   screen.everyday.extensions.mark(isAdded === null ? others : [...others, { kind, name, isAdded }]);
@@ -50,10 +39,7 @@ function mark(
 
 /** Goes from adding to removing to no mark, and skips what would change no node. */
 function toggle(screen: Screen, row: ExtensionRow): void {
-  const marks = [
-    ...(row.on.length < nodesOf(screen).length ? [true] : []),
-    ...(row.on.length > 0 ? [false] : []),
-  ];
+  const marks = [...(row.on.length < nodesOf(screen).length ? [true] : []), ...(row.on.length > 0 ? [false] : [])];
   mark(screen, row, marks[row.edit ? marks.indexOf(row.edit.isAdded) + 1 : 0] ?? null);
 }
 
@@ -131,8 +117,7 @@ function questionDetails(screen: Screen): readonly Detail[] | null {
   const kind = pageView(screen, page).field?.kind;
   const { proposal } = draftOf(screen);
   if (proposal === null || (kind !== 'send' && kind !== 'offline')) return null;
-  const notices =
-    kind === 'send' ? [sendingNotice(proposal), ...versionLines(proposal)] : [withoutFactoryNotice];
+  const notices = kind === 'send' ? [sendingNotice(proposal), ...versionLines(proposal)] : [withoutFactoryNotice];
   return [
     ...notices.map((text): Detail => ({ label: null, text, tone: 'warning' })),
     ...['', ...proposalLines(proposal, kind === 'offline')].map((text) => ({ label: null, text })),

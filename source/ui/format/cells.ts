@@ -31,8 +31,7 @@ const isOther = (comparison: NodeComparison): boolean =>
 
 function summaryOf(nodes: readonly NodeComparison[]): string | null {
   const compared = nodes.flatMap((one) => (one.kind === 'compared' ? one.drift : []));
-  const count = (isMeant: (one: (typeof compared)[number]) => boolean): number =>
-    compared.filter(isMeant).length;
+  const count = (isMeant: (one: (typeof compared)[number]) => boolean): number => compared.filter(isMeant).length;
   const differing = count(({ pending, differences }) => pending === null && differences.length > 0);
   const parts = [
     [differing, differing === 1 ? 'node has config drift' : 'nodes have config drift'],
@@ -45,8 +44,7 @@ function summaryOf(nodes: readonly NodeComparison[]): string | null {
 
 /** E.g. if the role may not read configurations. The page then says so once instead of in each row. */
 const isNothingRead = (nodes: readonly NodeComparison[]): boolean =>
-  nodes.some(({ kind }) => kind === 'unread') &&
-  nodes.every(({ kind }) => kind === 'unread' || kind === 'no file');
+  nodes.some(({ kind }) => kind === 'unread') && nodes.every(({ kind }) => kind === 'unread' || kind === 'no file');
 
 /** null if there is no configuration folder for this cluster: then the table shows nothing about it. */
 export const configTexts = memoize(({ folder, nodes }: DriftState): ConfigTexts | null => {
@@ -60,9 +58,7 @@ export const configTexts = memoize(({ folder, nodes }: DriftState): ConfigTexts 
   if (folder.kind !== 'read' || isNothingRead(all)) return null;
   if (compared.length > 0 && compared.every(isOther)) return null;
   const texts = Object.entries(nodes).map(([address, one]) => [address, comparisonText(one)]);
-  const asks = folder.asks
-    ? `the configurations are compared in part: ${userKey('compare', 'c')} shows why`
-    : null;
+  const asks = folder.asks ? `the configurations are compared in part: ${userKey('compare', 'c')} shows why` : null;
   return { texts: Object.fromEntries(texts), summary: summaryOf(all) ?? asks };
 });
 
@@ -210,10 +206,7 @@ export interface Surroundings {
 const lastCells = new WeakMap<NodeRecord, NodeCells>();
 
 /** The texts of a node's row. Returns the same object while they do not change. */
-export function nodeCells(
-  node: NodeRecord,
-  { etcd: summary, members, clock, late, configs }: Surroundings,
-): NodeCells {
+export function nodeCells(node: NodeRecord, { etcd: summary, members, clock, late, configs }: Surroundings): NodeCells {
   const { cells, bootedAt } = ownOf(node);
   const etcd = etcdText(node, summary, members);
   const up = uptime(bootedAt, clock) ?? unknownCell;

@@ -18,8 +18,7 @@ export function graphRows(values: Values, height: number, options: GraphOptions 
 }
 
 /** A graph of one row. */
-export const sparkRow = (values: Values, options?: GraphOptions): string =>
-  graphRows(values, 1, options).join('');
+export const sparkRow = (values: Values, options?: GraphOptions): string => graphRows(values, 1, options).join('');
 
 /** A `top` at which the graph of a quiet machine is not flat. */
 export function graphTop(values: Values): number {

@@ -79,9 +79,7 @@ export function upgradePart(words: string): HeaderPart {
 
 /** The parts while a run has taken a node down and nothing else is wrong: its words replace the health. */
 export function withPlanned(parts: readonly HeaderPart[], text: string): readonly HeaderPart[] {
-  return parts.flatMap((one) =>
-    one.kind === 'other health' ? [] : one.kind === 'health' ? { ...one, text } : one,
-  );
+  return parts.flatMap((one) => (one.kind === 'other health' ? [] : one.kind === 'health' ? { ...one, text } : one));
 }
 
 /** An action that is running, or finished but still open. */
@@ -147,9 +145,7 @@ function healthParts(state: ClusterState, health: Health): HeaderPart[] {
   const count = (kind: Health): string =>
     kind !== 'healthy' && counts.has(kind) ? `${glyphs[kind]} ${counts.get(kind)}` : glyphs[kind];
   const say = (kind: Health): string => `${count(kind)} ${kind}`;
-  const others = (['unhealthy', 'degraded', 'unknown'] as const).filter(
-    (kind) => kind !== health && counts.has(kind),
-  );
+  const others = (['unhealthy', 'degraded', 'unknown'] as const).filter((kind) => kind !== health && counts.has(kind));
   return [
     ...part('health', 'right', say(health)),
     ...part('other health', 'right', others.map(say).join('  ') || null, others.map(count).join('  ')),
@@ -228,11 +224,7 @@ export interface PlacedPart {
 }
 
 /** Adds the marks that fit to `texts`. Each part gets its shortest before any gets a longer one. @returns the room left */
-function addMarks(
-  parts: readonly HeaderPart[],
-  texts: Map<HeaderPart['kind'], string>,
-  room: number,
-): number {
+function addMarks(parts: readonly HeaderPart[], texts: Map<HeaderPart['kind'], string>, room: number): number {
   const shortest = parts.map((one) => ({ ...one, marks: one.marks?.slice(-1) ?? [] }));
   return [...shortest, ...parts].reduce((left, { kind, text, marks = [] }) => {
     const shown = texts.get(kind);

@@ -131,8 +131,7 @@ export function layoutScreen(needs: LayoutNeeds): Layout {
 /** The next larger or smaller share. If the table needs less than its share, start from what it needs. */
 export function nextShare({ page, notice, table, needs }: MeasuredLayout, direction: 1 | -1): number {
   const { tableShare, nodes } = needs;
-  const now =
-    tableLines(nodes) > table ? tableShare : Math.min(tableShare, Math.ceil((table / (page + notice)) * 100));
+  const now = tableLines(nodes) > table ? tableShare : Math.min(tableShare, Math.ceil((table / (page + notice)) * 100));
   const from = direction === 1 ? tableShare : now;
   return Math.min(shares.most, Math.max(shares.least, from + direction * shareStep));
 }
@@ -169,12 +168,7 @@ interface Window {
  * @param previousTop - the previous first row
  * @param height - available lines; at least one row is always shown
  */
-export function windowAround(
-  heights: readonly number[],
-  cursor: number,
-  previousTop: number,
-  height: number,
-): Window {
+export function windowAround(heights: readonly number[], cursor: number, previousTop: number, height: number): Window {
   if (heights.length === 0) return { top: 0, end: 0 };
   const last = heights.length - 1;
   const at = Math.min(Math.max(0, cursor), last);

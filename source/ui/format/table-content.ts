@@ -49,20 +49,12 @@ const namesOf = memoizeSteady((nodes: ClusterState['nodes']) => {
 
 const steady = memoizeSteady((placed: readonly NodeColumn[]) => placed);
 
-function placedOf(
-  { nodes }: ClusterState,
-  columns: number,
-  sort: Sort,
-  hasConfigs: boolean,
-): readonly NodeColumn[] {
+function placedOf({ nodes }: ClusterState, columns: number, sort: Sort, hasConfigs: boolean): readonly NodeColumn[] {
   const { areAlike, ...names } = namesOf(nodes);
-  const sorted =
-    sort.column === 'listed' || sort.column === 'name' || sort.column === 'health' ? [] : [sort.column];
+  const sorted = sort.column === 'listed' || sort.column === 'name' || sort.column === 'health' ? [] : [sort.column];
   const urgent = [...(areAlike ? (['address'] as const) : []), ...sorted];
   // The last column keeps its space without a configuration folder, because that is only known after the start.
-  const placed = placeNodeColumns({ ...names, columns, urgent }).filter(
-    ({ name }) => name !== 'config' || hasConfigs,
-  );
+  const placed = placeNodeColumns({ ...names, columns, urgent }).filter(({ name }) => name !== 'config' || hasConfigs);
   return steady(
     placed.map((column) => {
       if (column.name !== sort.column) return column;
@@ -90,12 +82,7 @@ function withFittingNames(cells: readonly NodeCells[], placed: readonly NodeColu
  * @param columns - the table width in terminal columns
  * @param drift - how the configurations compare with the configuration folder
  */
-export function tableContent(
-  state: ClusterState,
-  choice: RowChoice,
-  columns: number,
-  drift: DriftState,
-): TableContent {
+export function tableContent(state: ClusterState, choice: RowChoice, columns: number, drift: DriftState): TableContent {
   const { sort } = choice;
   const shown = shownNodes(state.nodes, choice);
   const etcd = selectEtcd(state);

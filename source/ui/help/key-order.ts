@@ -19,8 +19,7 @@ const ofTable: readonly string[] = Object.values(tableKeys).flat();
 const moves: readonly string[] = ['down', 'up', 'page-down', 'page-up', 'top', 'bottom'];
 
 /** Everybody tries the arrow keys, so the first page of the help omits these. */
-export const isMoveKey = (binding: Binding): boolean =>
-  moves.includes(handleOf(binding)) && binding.footer === null;
+export const isMoveKey = (binding: Binding): boolean => moves.includes(handleOf(binding)) && binding.footer === null;
 
 /** Keys that people guess, or rarely need. They are only shown if there is room. */
 const minor: readonly string[] = [
@@ -54,6 +53,4 @@ function rankIn(place: Focus, binding: Binding): number {
 
 /** The keys that work in this place, the most used first. */
 export const keysByUse = (bindings: readonly Binding[], place: Focus): readonly Binding[] =>
-  bindings
-    .filter(({ focus }) => focus.includes(place))
-    .sort((one, other) => rankIn(place, one) - rankIn(place, other));
+  bindings.filter(({ focus }) => focus.includes(place)).sort((one, other) => rankIn(place, one) - rankIn(place, other));

@@ -75,10 +75,7 @@ export const groupOfFocus: Readonly<Record<Focus, KeyGroup>> = {
   support: 'support',
   certificate: 'certificate',
   palette: 'pages',
-  ...(Object.fromEntries(deployPages.map((page) => [page, deployGroup(page)])) as Record<
-    DeployPage,
-    KeyGroup
-  >),
+  ...(Object.fromEntries(deployPages.map((page) => [page, deployGroup(page)])) as Record<DeployPage, KeyGroup>),
   ...(Object.fromEntries(viewNames.map((name) => [name, name])) as Record<ViewName, KeyGroup>),
   ...(Object.fromEntries(tabNames.map((tab) => [`node-${tab}`, `node: ${tabTitles[tab]}`])) as Record<
     TabPage,
@@ -98,7 +95,6 @@ export function groupsOf({ focus, practice }: Binding): readonly KeyGroup[] {
   if (focus.includes('target') && focus.includes('preflight')) return ['upgrade'];
   // Keys of all node tabs.
   const isOfTabs = focus.includes('node-overview') && focus.includes('node-security');
-  const groupOf = (owner: Focus): KeyGroup =>
-    isOfTabs && owner.startsWith('node-') ? 'node' : groupOfFocus[owner];
+  const groupOf = (owner: Focus): KeyGroup => (isOfTabs && owner.startsWith('node-') ? 'node' : groupOfFocus[owner]);
   return [...new Set(focus.map(groupOf))];
 }

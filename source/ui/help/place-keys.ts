@@ -51,12 +51,7 @@ function inColumns(cells: readonly Cell[], count: 1 | 2, rows: number): readonly
 }
 
 /** Leaves out the least used keys until the others fit. */
-function fitted(
-  keys: readonly Binding[],
-  place: Focus,
-  count: 1 | 2,
-  rows: number,
-): readonly (readonly Cell[])[] {
+function fitted(keys: readonly Binding[], place: Focus, count: 1 | 2, rows: number): readonly (readonly Cell[])[] {
   for (let shown = keys.length; shown > 0; shown--) {
     const columns = inColumns(cellsOf(keys.slice(0, shown), place), count, rows);
     if (columns) return columns;
@@ -84,8 +79,7 @@ function columnLines(screen: Screen, cells: readonly Cell[], columns: number): r
 export function placeKeyLines(screen: Screen, columns: number, rows: number): readonly Line[] {
   const place = focusOf({ ...screen.view.getState(), dialog: 'none' });
   const keys = keysByUse(screen.bindings, place).filter(
-    (binding) =>
-      binding.keys.length > 0 && !isMoveKey(binding) && (!binding.practice || screen.faults !== null),
+    (binding) => binding.keys.length > 0 && !isMoveKey(binding) && (!binding.practice || screen.faults !== null),
   );
   const hasLegend = place === 'table' && rows >= 20;
   const room = hasLegend ? rows - 1 : rows;
@@ -95,14 +89,10 @@ export function placeKeyLines(screen: Screen, columns: number, rows: number): re
   ).length;
   const count = columns >= wide || (needed > room && columns >= 70) ? 2 : 1;
   const width = Math.min(Math.floor((columns - 1) / count), 100);
-  const [left = [], right = []] = fitted(keys, place, count, room).map((cells) =>
-    columnLines(screen, cells, width),
-  );
+  const [left = [], right = []] = fitted(keys, place, count, room).map((cells) => columnLines(screen, cells, width));
   const lines = Array.from({ length: Math.max(left.length, right.length) }, (_, row): Line => {
     const [first = blank, second] = [left[row], right[row]];
-    return second
-      ? [...first, piece(' '.repeat(Math.max(0, width - displayWidth(textOf(first))))), ...second]
-      : first;
+    return second ? [...first, piece(' '.repeat(Math.max(0, width - displayWidth(textOf(first))))), ...second] : first;
   });
   return hasLegend ? [...lines, ...(lines.length < room ? [blank] : []), legend] : lines;
 }

@@ -61,8 +61,7 @@ const wordLeft: Edit = (characters, cursor) => moveTo(characters, wordStart(char
 const wordRight: Edit = (characters, cursor) => moveTo(characters, wordEnd(characters, cursor));
 const removeLeft: Edit = (characters, cursor) => remove(characters, cursor - 1, cursor);
 const removeRight: Edit = (characters, cursor) => remove(characters, cursor, cursor + 1);
-const removeWordLeft: Edit = (characters, cursor) =>
-  remove(characters, wordStart(characters, cursor), cursor);
+const removeWordLeft: Edit = (characters, cursor) => remove(characters, wordStart(characters, cursor), cursor);
 const removeWordRight: Edit = (characters, cursor) => remove(characters, cursor, wordEnd(characters, cursor));
 const removeToStart: Edit = (characters, cursor) => remove(characters, 0, cursor);
 const removeToEnd: Edit = (characters, cursor) => remove(characters, cursor, characters.length);

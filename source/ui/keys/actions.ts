@@ -35,9 +35,7 @@ const toOneNode = (kind: 'cordon' | 'drain', requestFor: (node: NodeRecord) => A
     const reason = whyNotAllowed(screen.cluster(), kind) ?? whyBusy(screen) ?? noNodes(screen);
     const node = onlyTarget(screen);
     if (reason !== null) return reason;
-    return node
-      ? () => beginAction(screen, requestFor(node))
-      : `several nodes are marked; ${kind} one at a time`;
+    return node ? () => beginAction(screen, requestFor(node)) : `several nodes are marked; ${kind} one at a time`;
   });
 
 /** Uncordons a cordoned node, whoever has cordoned it. */
@@ -54,16 +52,13 @@ const deleteNode = planned((screen) => {
   if (screen.cluster().trouble !== null) return 'the cluster cannot be read now';
   const node = onlyTarget(screen);
   if (!node)
-    return screen.shownIds().length === 0
-      ? 'no nodes to show'
-      : 'several nodes are marked; delete one at a time';
+    return screen.shownIds().length === 0 ? 'no nodes to show' : 'several nodes are marked; delete one at a time';
   if (node.contact.state !== 'failing') return `${nodeName(node)} is not gone; it responds`;
   const name = lastValue(node.facts.kubernetes)?.name ?? nodeName(node);
   return () => beginAction(screen, { kind: 'delete node', name });
 });
 
-const noNodes = (screen: Screen): string | null =>
-  screen.shownIds().length === 0 ? 'no nodes to show' : null;
+const noNodes = (screen: Screen): string | null => (screen.shownIds().length === 0 ? 'no nodes to show' : null);
 
 const onNodes: readonly Binding[] = [
   {

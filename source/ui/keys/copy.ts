@@ -99,9 +99,7 @@ export const copyBindings: readonly Binding[] = [
     targetServices(screen).join('\n'),
   ),
   copying([...tabPages], 'copy the selected row: its name or path, or the whole line', ofTab),
-  copying(['actions'], 'copy the action’s talosctl commands', (screen) =>
-    commandsAtCursor(screen).join('\n'),
-  ),
+  copying(['actions'], 'copy the action’s talosctl commands', (screen) => commandsAtCursor(screen).join('\n')),
   {
     ...copying(['certificate'], 'copy the talosctl commands', (screen) => commandsShown(screen).join('\n')),
     // They only name files.

@@ -40,8 +40,7 @@ function openPlace(screen: Screen): void {
     const source = opens.log === 'kernel' ? kernelLog(address) : serviceLog(address, opens.log);
     showTabLog(screen, source);
   } else {
-    if ('type' in opens)
-      chooseInTab(screen, 'resources', { type: opens.type, id: opens.id, isWatched: false });
+    if ('type' in opens) chooseInTab(screen, 'resources', { type: opens.type, id: opens.id, isWatched: false });
     openNode(screen, address, 'tab' in opens ? opens.tab : 'resources');
   }
 }

@@ -29,10 +29,7 @@ export interface OpenField extends Field {
 }
 
 /** A field that applies its text while typing; Escape clears it. */
-function searchField(
-  state: TextFieldState,
-  change: (field: TextFieldState | null, text: string) => void,
-): OpenField {
+function searchField(state: TextFieldState, change: (field: TextFieldState | null, text: string) => void): OpenField {
   return {
     label: ' /',
     hint: '',
@@ -102,9 +99,7 @@ export function openFieldOf(screen: Screen): OpenField | null {
   if (dialog === 'help') {
     return (
       helpField &&
-      searchField(helpField, (field, text) =>
-        view.setState({ helpField: field, helpSearch: text, dialogTop: 0 }),
-      )
+      searchField(helpField, (field, text) => view.setState({ helpField: field, helpSearch: text, dialogTop: 0 }))
     );
   }
   const page = openPageFieldOf(screen);
@@ -114,10 +109,7 @@ export function openFieldOf(screen: Screen): OpenField | null {
     return definedField(screen, field, definition, change, field.ticket !== 0);
   }
   if (log.field) return definedField(screen, log.field, logField, (field) => changeLog(screen, { field }));
-  return (
-    filterField &&
-    searchField(filterField, (field, text) => view.setState({ filterField: field, filter: text }))
-  );
+  return filterField && searchField(filterField, (field, text) => view.setState({ filterField: field, filter: text }));
 }
 
 /** These keys work everywhere, even while typing. */

@@ -34,15 +34,7 @@ import { upgradeBindings } from './upgrade.ts';
 import { viewBindings } from './views.ts';
 
 const panes: readonly Focus[] = ['table', 'services', 'log'];
-const everywhere: readonly Focus[] = [
-  ...panes,
-  'logs',
-  'line',
-  'dialog',
-  'faults',
-  'rehearsal',
-  ...pageNames,
-];
+const everywhere: readonly Focus[] = [...panes, 'logs', 'line', 'dialog', 'faults', 'rehearsal', ...pageNames];
 /** Letters are text here, so only other keys act. */
 const alsoTyping: readonly Focus[] = [...everywhere, 'sources'];
 
@@ -283,8 +275,7 @@ const ownBindings: readonly Binding[] = [
     focus: everywhere.filter((focus) => !['palette', 'faults', 'rehearsal', 'node-files'].includes(focus)),
     footer: null,
     // In a narrow footer, it would take the place of Enter.
-    footerNow: (screen) =>
-      focusOf(screen.view.getState()) === 'table' && screen.layout().side > 0 ? 'find' : null,
+    footerNow: (screen) => (focusOf(screen.view.getState()) === 'table' && screen.layout().side > 0 ? 'find' : null),
     description: 'find any action or page',
     run: openPalette,
   },
@@ -383,11 +374,7 @@ export const bindings: readonly Binding[] = [
 ];
 
 /** @param among - the table with the user's own keys */
-export function bindingFor(
-  key: Key,
-  focus: Focus,
-  among: readonly Binding[] = bindings,
-): Binding | undefined {
+export function bindingFor(key: Key, focus: Focus, among: readonly Binding[] = bindings): Binding | undefined {
   // Letters are typed there.
   if (focus === 'sources' && isText(key)) return undefined;
   return among.find((binding) => binding.focus.includes(focus) && binding.keys.includes(key));

@@ -43,8 +43,7 @@ const logs: readonly Focus[] = ['log', 'logs'];
 
 const viewOf = (screen: Screen): ViewState['log'] => screen.view.getState().log;
 
-const notPaused = (screen: Screen): string | null =>
-  viewOf(screen).pause === null ? 'already following' : null;
+const notPaused = (screen: Screen): string | null => (viewOf(screen).pause === null ? 'already following' : null);
 
 const isPaused = (screen: Screen): boolean => viewOf(screen).pause !== null;
 
@@ -175,8 +174,7 @@ const reading: readonly Binding[] = [
     focus: logs,
     footer: null,
     description: 'scroll long lines left',
-    unavailable: (screen) =>
-      wraps(screen) ?? (viewOf(screen).shift === 0 ? 'already at the start of the lines' : null),
+    unavailable: (screen) => wraps(screen) ?? (viewOf(screen).shift === 0 ? 'already at the start of the lines' : null),
     run: (screen) => shiftLines(screen, -1),
   },
   {

@@ -48,10 +48,7 @@ function moveFault(screen: Screen, steps: number): void {
   }));
 }
 
-const movePages = Object.fromEntries(pageNames.map((page) => [page, movePage])) as Record<
-  PageName,
-  typeof movePage
->;
+const movePages = Object.fromEntries(pageNames.map((page) => [page, movePage])) as Record<PageName, typeof movePage>;
 
 const moves: Readonly<Record<Focus, (screen: Screen, steps: number) => void>> = {
   table: moveNode,

@@ -50,11 +50,7 @@ function planReplacement(screen: Screen, node: NodeRecord | string): string | ((
   if (reason !== null) return reason;
   if (typeof node === 'string') return node;
   const name = nodeName(node);
-  const step = nextReplacement(
-    remainsIn(cluster, node, screen.everyday.actions.plan),
-    nothingReplaced,
-    cluster.clock,
-  );
+  const step = nextReplacement(remainsIn(cluster, node, screen.everyday.actions.plan), nothingReplaced, cluster.clock);
   if (step.kind === 'blocked') return step.message;
   if (step.kind === 'join') {
     return `nothing is left of ${name}; to add the new machine, run: ${talosTuiLine('deploy', 'ADDRESS')}`;

@@ -53,11 +53,7 @@ const onRun: readonly Binding[] = [
   },
   chosen('retry', 'retry', 'retry this node; checks and asks first'),
   chosen('watch', 'check again', 'check the node until its state is known; starts nothing'),
-  chosen(
-    'stop waiting',
-    'stop waiting',
-    'stop waiting; talosctl has exited, so use what is known of the node',
-  ),
+  chosen('stop waiting', 'stop waiting', 'stop waiting; talosctl has exited, so use what is known of the node'),
   chosen('reboot', 'reboot', 'reboot the node to finish; checks and asks first'),
   chosen('rollback', 'roll back', 'boot the previous installation; checks and asks first'),
   chosen('keep', 'keep', 'keep the trial configuration; checks and asks first'),
@@ -96,8 +92,7 @@ const onBoth: readonly Binding[] = [
     focus: ['run', 'report'],
     footer: 'checks',
     description: 'show the last preflight results',
-    unavailable: (screen) =>
-      runOf(screen.upgrade.run.getState())?.checks.length ? null : 'nothing checked yet',
+    unavailable: (screen) => (runOf(screen.upgrade.run.getState())?.checks.length ? null : 'nothing checked yet'),
     run: (screen) => openPage(screen, 'sheet'),
   },
   {

@@ -15,9 +15,7 @@ function toggleSecrets(screen: Screen): void {
 
 /** The visible lines, without hidden values. */
 const shownLines = (screen: Screen): readonly string[] =>
-  (sheetOf(screen, 'configuration')?.sections ?? []).flatMap(({ rows }) =>
-    rows.map(({ cells }) => cells[0] ?? ''),
-  );
+  (sheetOf(screen, 'configuration')?.sections ?? []).flatMap(({ rows }) => rows.map(({ cells }) => cells[0] ?? ''));
 
 async function* eachOf(lines: readonly string[]): AsyncIterable<string> {
   yield* lines;
@@ -155,10 +153,7 @@ export const networkBindings: readonly Binding[] = [
   },
 ];
 
-function changeImages(
-  screen: Screen,
-  next: (images: TabChoices['images']) => Partial<TabChoices['images']>,
-): void {
+function changeImages(screen: Screen, next: (images: TabChoices['images']) => Partial<TabChoices['images']>): void {
   chooseInTab(screen, 'images', next(screen.view.getState().node.choices.images));
 }
 
@@ -169,8 +164,7 @@ export const imagesBindings: readonly Binding[] = [
     focus: ['node-images'],
     footer: 'namespace',
     description: 'switch between the images of Kubernetes and Talos',
-    run: (screen) =>
-      changeImages(screen, ({ namespace }) => ({ namespace: namespace === 'cri' ? 'system' : 'cri' })),
+    run: (screen) => changeImages(screen, ({ namespace }) => ({ namespace: namespace === 'cri' ? 'system' : 'cri' })),
   },
   {
     name: 'sort',
@@ -255,7 +249,6 @@ export const resourcesBindings: readonly Binding[] = [
     footer: 'secrets',
     description: 'show or hide secrets',
     unavailable: (screen) => (hasSecrets(screen) ? null : 'no secrets here'),
-    run: (screen) =>
-      chooseInTab(screen, 'resources', { showsSecrets: !resourceChoices(screen).showsSecrets }),
+    run: (screen) => chooseInTab(screen, 'resources', { showsSecrets: !resourceChoices(screen).showsSecrets }),
   },
 ];

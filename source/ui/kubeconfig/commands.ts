@@ -160,7 +160,5 @@ export function writeKubeconfig(screen: Screen): void {
 }
 
 export function submitField(screen: Screen, field: PageField): void {
-  submitChoice(screen, 'kubeconfig', settingsOf(screen), field, (change) =>
-    changeKubeconfigView(screen, change),
-  );
+  submitChoice(screen, 'kubeconfig', settingsOf(screen), field, (change) => changeKubeconfigView(screen, change));
 }

@@ -10,16 +10,7 @@ import { changeChoice, choiceLines, whyNoChoice } from '../pages/choice-rows.ts'
 import { fieldByKind, pageView } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import {
-  hanging,
-  type Line,
-  labelled,
-  lineOf,
-  paragraphs,
-  piece,
-  statusGlyphs,
-  type Tone,
-} from '../text/lines.ts';
+import { hanging, type Line, labelled, lineOf, paragraphs, piece, statusGlyphs, type Tone } from '../text/lines.ts';
 import {
   changeKubeconfigView,
   openKubeconfigPage,
@@ -44,8 +35,7 @@ function standing(
   if (failure) return [`${statusGlyphs.blocked} cannot get it`, 'blocked'];
   if (isWritten) return [`${statusGlyphs.passed} written`, 'passed'];
   if (!look) return [`${statusGlyphs.reading} checking the file`, 'reading'];
-  if (look.plan?.blocked && isAllThere(look.plan))
-    return [`${statusGlyphs.passed} the file has it`, 'passed'];
+  if (look.plan?.blocked && isAllThere(look.plan)) return [`${statusGlyphs.passed} the file has it`, 'passed'];
   if (look.problem !== null || look.plan?.blocked) return [`${statusGlyphs.blocked} not written`, 'blocked'];
   if (isTyping) return ['answer below, or press Esc', 'plain'];
   return look.plan?.replaces
@@ -81,9 +71,7 @@ function offeredLines(screen: Screen, { offered }: KubeconfigState, columns: num
   return [
     ...labelled('server', sanitizeLine(offered.server), columns),
     ...labelled('certificate', certificate, columns),
-    ...(warning === null
-      ? []
-      : hanging(` ${statusGlyphs.warning} `, sanitizeLine(warning), columns, 'warning')),
+    ...(warning === null ? [] : hanging(` ${statusGlyphs.warning} `, sanitizeLine(warning), columns, 'warning')),
   ];
 }
 
@@ -95,9 +83,7 @@ function resultLines(screen: Screen, columns: number): readonly Line[] {
     ...(failure === null ? [] : blockedLines(failure.message, columns)),
     ...(failure ? hanging('   → ', sanitizeLine(failure.hint ?? tryAgain), columns) : []),
     ...(look?.problem && failure === null ? blockedLines(look.problem, columns) : []),
-    ...(written ?? []).flatMap((words) =>
-      hanging(` ${statusGlyphs.passed} `, sanitizeLine(words), columns, 'passed'),
-    ),
+    ...(written ?? []).flatMap((words) => hanging(` ${statusGlyphs.passed} `, sanitizeLine(words), columns, 'passed')),
   ];
 }
 
@@ -177,8 +163,7 @@ export const kubeconfigBindings: readonly Binding[] = [
     unavailable: (screen) => whyNoChoice(settingAtCursor(screen)),
     run(screen) {
       const setting = settingAtCursor(screen);
-      if (setting)
-        changeChoice(screen, 'kubeconfig', setting, (change) => changeKubeconfigView(screen, change));
+      if (setting) changeChoice(screen, 'kubeconfig', setting, (change) => changeKubeconfigView(screen, change));
     },
   },
   {

@@ -63,9 +63,7 @@ const nextLevels: Readonly<Record<Level, Level>> = { 0: 2, 1: 2, 2: 3, 3: 4, 4: 
 export function cycleLevel(screen: Screen): void {
   const level = nextLevels[logOf(screen).level];
   changeLog(screen, { level });
-  screen.tell(
-    level === 0 ? 'lines of every level' : `${levelWords(level)} only, including their continuation lines`,
-  );
+  screen.tell(level === 0 ? 'lines of every level' : `${levelWords(level)} only, including their continuation lines`);
 }
 
 const nextTimes = { local: 'utc', utc: 'relative', relative: 'local' } as const;

@@ -102,9 +102,7 @@ async function submit(screen: Screen, field: LogField): Promise<void> {
     return;
   }
   const stands =
-    kind === 'time'
-      ? goToTime(screen, state.text)
-      : await save(screen, state.text, kind === 'save everything');
+    kind === 'time' ? goToTime(screen, state.text) : await save(screen, state.text, kind === 'save everything');
   if (isStill()) changeLog(screen, { field: stands === null ? null : { ...field, problem: stands } });
 }
 

@@ -78,8 +78,7 @@ export function bodyAt(place: LinePlace, { view }: LogFormat): Body {
 export function heightsOf(format: LogFormat): (place: LinePlace) => number {
   if (!format.view.wrap) return () => 1;
   const most = Math.min(mostWrapped, format.rows);
-  return (place) =>
-    place.ring.mark(place.line) ? 1 : wrappedHeight(bodyAt(place, format), format.bodyWidth, most);
+  return (place) => (place.ring.mark(place.line) ? 1 : wrappedHeight(bodyAt(place, format), format.bodyWidth, most));
 }
 
 /** Time, level and log name before the text of a line, each in its own column. */
@@ -101,8 +100,7 @@ function nameText(text: string, columns: number): string {
   const characters = graphemes(text);
   let from = characters.length;
   let room = Math.floor(columns / 2);
-  while (from > 0 && room >= displayWidth(characters[from - 1] ?? ''))
-    room -= displayWidth(characters[--from] ?? '');
+  while (from > 0 && room >= displayWidth(characters[from - 1] ?? '')) room -= displayWidth(characters[--from] ?? '');
   const end = characters.slice(from).join('');
   return padEnd(clip(text, columns - displayWidth(end)) + end, columns);
 }

@@ -33,8 +33,7 @@ export function bodyOf(text: string, { message, rest }: LogLine, raw: boolean): 
 /** Grapheme boundaries in [from, to). */
 function boundsOf(text: string, { from, to }: Range): readonly number[] {
   const bounds = [from];
-  for (const character of graphemes(text.slice(from, to)))
-    bounds.push((bounds.at(-1) ?? from) + character.length);
+  for (const character of graphemes(text.slice(from, to))) bounds.push((bounds.at(-1) ?? from) + character.length);
   return bounds;
 }
 
@@ -109,12 +108,7 @@ function rowEnd(text: string, fits: number): number {
 }
 
 /** Wraps the body into at most `most` rows. A sign shows if there is more. */
-export function wrapRows(
-  body: Body,
-  hits: readonly Range[],
-  columns: number,
-  most: number,
-): readonly PieceRow[] {
+export function wrapRows(body: Body, hits: readonly Range[], columns: number, most: number): readonly PieceRow[] {
   const width = Math.max(2, columns);
   const rows: PieceRow[] = [];
   let from = 0;

@@ -24,12 +24,7 @@ function labelled(label: string, text: string, columns: number): readonly Line[]
   ]);
 }
 
-const block = (
-  heading: string,
-  text: string,
-  columns: number,
-  split = (all: string) => [all],
-): readonly Line[] =>
+const block = (heading: string, text: string, columns: number, split = (all: string) => [all]): readonly Line[] =>
   text === ''
     ? []
     : [
@@ -58,8 +53,7 @@ function linesOf(place: LinePlace, nodeName: string, columns: number): readonly 
   ];
   const mark = place.ring.mark(place.line);
   if (mark) return [...head, ...block('what happened here', markText(mark, nodeName), columns)];
-  if (place.line < place.ring.first)
-    return [...head, ...block('gone', 'this line is no longer kept', columns)];
+  if (place.line < place.ring.first) return [...head, ...block('gone', 'this line is no longer kept', columns)];
   const line = logLineAt(place);
   return [
     ...head,

@@ -14,13 +14,7 @@ import type { LogFormat } from './format.ts';
 import { createDrawer, LogRow } from './log-row.tsx';
 import { isBetween, rangeEnds } from './range.ts';
 import { emptyText, logTitle, noLogText, silenceText, troubleText } from './title.ts';
-import {
-  isLogUntouched,
-  isServiceBroken,
-  noWarningsText,
-  warningLevel,
-  warningsOnlyText,
-} from './warnings-view.ts';
+import { isLogUntouched, isServiceBroken, noWarningsText, warningLevel, warningsOnlyText } from './warnings-view.ts';
 import { logFormat, windowSize } from './window.ts';
 
 interface LinesProps {
@@ -98,10 +92,7 @@ export const LogPane = memo(function LogPane({ columns, rows, focused, joint }: 
     log.sources.some(({ source }) => isServiceBroken(nodes.byId[source.address], source.name)),
   );
   const isWarningsOnly = isUntouched && !isBroken && log.sources.length > 0;
-  const view = useMemo(
-    () => (isWarningsOnly ? { ...chosen, level: warningLevel } : chosen),
-    [chosen, isWarningsOnly],
-  );
+  const view = useMemo(() => (isWarningsOnly ? { ...chosen, level: warningLevel } : chosen), [chosen, isWarningsOnly]);
   const clock = useCluster((state) => state.clock);
   const nodeNames = useCluster(selectNodeNames);
   const silence = useCluster((state) => silenceText(log.sources, state.nodes));

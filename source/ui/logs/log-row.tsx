@@ -143,13 +143,7 @@ function pieceKey(row: PieceRow, index: number): string {
 }
 
 /** One screen row of a line. Only re-renders if something in it changes. */
-export const LogRow = memo(function LogRow({
-  drawn,
-  row,
-  columns,
-  focused,
-  ...signs
-}: LogRowProps): ReactElement {
+export const LogRow = memo(function LogRow({ drawn, row, columns, focused, ...signs }: LogRowProps): ReactElement {
   const sign = row === 0 ? signOf(signs, drawn) : signs.isChosen ? '┃' : ' ';
   if ('mark' in drawn) {
     return (

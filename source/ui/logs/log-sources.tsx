@@ -41,8 +41,7 @@ function boxOf(one: LogChoice, chosen: ReadonlySet<string>): string {
 /** E.g. "all logs   ryzen (14 logs)". A long name is cut in the middle, so that its node stays visible. */
 function labelOf({ name, place, sources }: LogChoice, nameWidth: number, columns: number): Line {
   // "12 nodes" needs no "12 logs".
-  const count =
-    sources.length > 1 && Number.parseInt(place, 10) !== sources.length ? ` (${sources.length} logs)` : '';
+  const count = sources.length > 1 && Number.parseInt(place, 10) !== sources.length ? ` (${sources.length} logs)` : '';
   const rest = place === '' ? '' : `  ${place}${count}`;
   const room = Math.min(nameWidth, Math.max(leastName, columns - displayWidth(rest)));
   return [piece(clipMiddle(name, room).padEnd(room)), piece(rest, 'dim')];

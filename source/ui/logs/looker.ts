@@ -70,9 +70,7 @@ export function createLooker({ archive, now, later, onLooked }: LookerOptions): 
   const hidesRequests = (view: LogView): boolean =>
     archive.rings.some(({ source }) => hasRequests(source)) && filterOf(view).hidesRequests === true;
   const filtered = remembering((view) =>
-    hasFilter(view) || hidesRequests(view)
-      ? select(archive, testOf(filterOf(view), null), { withMarks: true })
-      : null,
+    hasFilter(view) || hidesRequests(view) ? select(archive, testOf(filterOf(view), null), { withMarks: true }) : null,
   );
   const searched = remembering((view) => {
     const pattern = patternOf(view.search);

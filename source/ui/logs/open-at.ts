@@ -27,8 +27,7 @@ function sourceAt(screen: Screen, address: string, id: string, moment: LogMoment
   const booted = node ? bootedAt(node) : null;
   // Of earlier boots, only the kernel's log is read.
   if (moment.isBeforeBoot || (booted !== null && moment.at < booted)) return earlierBootLog(address, moment);
-  const source =
-    id === 'kernel' ? kernelLog(address) : id === 'events' ? eventLog(address) : serviceLog(address, id);
+  const source = id === 'kernel' ? kernelLog(address) : id === 'events' ? eventLog(address) : serviceLog(address, id);
   return { ...source, moment };
 }
 
@@ -44,8 +43,7 @@ function seek(screen: Screen, source: LogSource, at: number, looks = 0): void {
     const problem = goToMoment(screen, at);
     if (problem === null) return;
     const status = screen.log().sources[0]?.status;
-    if (status !== 'ended' && looks < mostLooks)
-      seek(screen, source, at, looks + Number(status === 'following'));
+    if (status !== 'ended' && looks < mostLooks) seek(screen, source, at, looks + Number(status === 'following'));
     else if (screen.reader.archive.rings.some(({ next }) => next > 0)) screen.tell(problem);
   });
 }

@@ -116,14 +116,10 @@ export function logChoicesOf(
   const others = nodes.filter(({ address }) => address !== selected);
   return [
     underCursor,
-    ...(only
-      ? ofNode(only, containers[only.address])
-      : acrossNodes(markedNodes, `${markedNodes.length} marked nodes`)),
+    ...(only ? ofNode(only, containers[only.address]) : acrossNodes(markedNodes, `${markedNodes.length} marked nodes`)),
     ...(markedNodes.length === nodes.length ? [] : acrossNodes(nodes)),
     ...containersByName(containers),
-    ...[...first, ...others]
-      .filter((node) => node !== only)
-      .flatMap((node) => ofNode(node, containers[node.address])),
+    ...[...first, ...others].filter((node) => node !== only).flatMap((node) => ofNode(node, containers[node.address])),
   ];
 }
 

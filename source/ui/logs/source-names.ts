@@ -68,8 +68,7 @@ export function nameSources(
   nodeNames: (address: string) => string,
 ): ReadonlyMap<string, SourceName> {
   const nodes = sources.map(({ address }) => nodeNames(address));
-  const own = (at: number) =>
-    sources.map((source) => ownNames(source).at(at) ?? ownNames(source).at(-1) ?? '');
+  const own = (at: number) => sources.map((source) => ownNames(source).at(at) ?? ownNames(source).at(-1) ?? '');
   const both = (at: number) => own(at).map((name, index) => `${nodes[index]}/${name}`);
   const isOneNode = new Set(nodes).size === 1;
   const isOneName = new Set(own(0)).size === 1;
@@ -94,10 +93,7 @@ const listed = (names: readonly string[], what: string): string =>
   names.length > mostListed ? `${names.length} ${what}` : names.join(', ');
 
 /** E.g. "ryzen · kubelet log"; for several "3 logs: etcd of ryzen, intel, m1mac", "14 logs: 14 kinds of ryzen". */
-export function describeSources(
-  sources: readonly LogSource[],
-  nodeNames: (address: string) => string,
-): string {
+export function describeSources(sources: readonly LogSource[], nodeNames: (address: string) => string): string {
   const [first] = sources;
   if (!first) return 'log';
   const nodes = [...new Set(sources.map(({ address }) => nodeNames(address)))];

@@ -83,8 +83,7 @@ const mostChosen = 1000;
 /** E.g. "3 lines". */
 export function chosenText(reader: LogReader, view: LogView): string {
   let chosen = 0;
-  for (const _ of takenPlaces(reader, view))
-    if (++chosen > mostChosen) return `over ${count(mostChosen)} lines`;
+  for (const _ of takenPlaces(reader, view)) if (++chosen > mostChosen) return `over ${count(mostChosen)} lines`;
   return chosen === 1 ? '1 line' : `${count(chosen)} lines`;
 }
 

@@ -11,8 +11,7 @@ import { hasFilter } from './looker.ts';
 export const warningLevel: Level = 3;
 
 /** A service that only waits or starts does not count, because the log would change every second during a boot. */
-export const isBrokenService = (service: Service): boolean =>
-  hasServiceFailed(service) || service.health === 'Fail';
+export const isBrokenService = (service: Service): boolean => hasServiceFailed(service) || service.health === 'Fail';
 
 /** Whether the user has left the log pane to talos-tui: they work in the table, and have chosen no log and no filter. */
 export const isLogUntouched = ({ pane, service, log }: ViewState): boolean =>

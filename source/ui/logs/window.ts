@@ -23,12 +23,7 @@ export function nearest(order: LogOrder, place: LinePlace): LinePlace | null {
 }
 
 /** The lines from `top` on that fit. */
-export function fillDown(
-  order: LogOrder,
-  top: LinePlace | null,
-  rows: number,
-  heightOf: HeightOf,
-): LogWindow {
+export function fillDown(order: LogOrder, top: LinePlace | null, rows: number, heightOf: HeightOf): LogWindow {
   const first = top === null ? null : nearest(order, top);
   if (!first) return { places: [], isFull: false };
   const places: LinePlace[] = [];
@@ -42,12 +37,7 @@ export function fillDown(
 }
 
 /** The first of the lines that fill this many rows up to `last` (null: the end); null in an empty log. */
-export function topOf(
-  order: LogOrder,
-  last: LinePlace | null,
-  rows: number,
-  heightOf: HeightOf,
-): LinePlace | null {
+export function topOf(order: LogOrder, last: LinePlace | null, rows: number, heightOf: HeightOf): LinePlace | null {
   const before = order.before(last, rows);
   let top: LinePlace | null = null;
   let used = 0;
@@ -60,12 +50,7 @@ export function topOf(
 }
 
 /** Whether the line is fully visible. If it is the only one, it may be cut at the bottom. */
-export function isWholeIn(
-  places: readonly LinePlace[],
-  place: LinePlace,
-  rows: number,
-  heightOf: HeightOf,
-): boolean {
+export function isWholeIn(places: readonly LinePlace[], place: LinePlace, rows: number, heightOf: HeightOf): boolean {
   const at = places.findIndex((one) => samePlace(one, place));
   if (at < places.length - 1 || at <= 0) return at >= 0;
   return places.reduce((sum, one) => sum + heightOf(one), 0) <= rows;

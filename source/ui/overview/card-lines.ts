@@ -35,8 +35,7 @@ const leastRoomy = 9;
 
 /** What the table has no column for at every width. */
 function factsLine({ node, cells, columns }: CardInput): Line {
-  const known = (before: string, text: string): string[] =>
-    text === unknownCell ? [] : [`${before}${text}`];
+  const known = (before: string, text: string): string[] => (text === unknownCell ? [] : [`${before}${text}`]);
   const parts = [
     node.address,
     ...(cells.age === '' ? [] : [`data ${cells.age} old`]),
@@ -107,8 +106,7 @@ const shownPods = 3;
 /** Always the same number of lines, so that the graphs keep their height while the pods are read. */
 function podLines({ node, meters, columns }: CardInput): readonly Line[] {
   const { pods } = metersOf(meters, node.address);
-  const figures = (cpu: string, memory: string): string =>
-    `${toWidth(cpu, 9, 'right')}${toWidth(memory, 9, 'right')}`;
+  const figures = (cpu: string, memory: string): string => `${toWidth(cpu, 9, 'right')}${toWidth(memory, 9, 'right')}`;
   const width = columns - displayWidth(figures('', ''));
   const rows = Array.from({ length: shownPods }, (_, at): Line => {
     const pod = pods?.[at];

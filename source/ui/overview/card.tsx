@@ -20,12 +20,7 @@ interface CardProps {
 }
 
 /** The selected node. A click unfolds its services. */
-export const NodeCard = memo(function NodeCard({
-  columns,
-  rows,
-  planned,
-  hasStrip,
-}: CardProps): ReactElement {
+export const NodeCard = memo(function NodeCard({ columns, rows, planned, hasStrip }: CardProps): ReactElement {
   const node = useSelectedNode();
   const meters = useCluster(selectMeters);
   const etcd = useCluster(selectEtcd);
@@ -35,9 +30,7 @@ export const NodeCard = memo(function NodeCard({
   const area = useMouseArea({ pane: 'services', spotAt: () => null, notch: () => 0 });
   const cells = node && nodeCells(node, { etcd, members, clock, late, configs: null });
   const lines =
-    node && cells
-      ? cardLines({ node, cells, meters, planned, hasStrip, columns: columns - 2, rows: rows - 1 })
-      : [];
+    node && cells ? cardLines({ node, cells, meters, planned, hasStrip, columns: columns - 2, rows: rows - 1 }) : [];
   return (
     <Box ref={area} flexDirection="column" height={rows} overflow="hidden">
       <Rule title={node ? nodeName(node) : ''} columns={columns} />

@@ -9,8 +9,7 @@ import { addressesOf, shownNodes } from '../format/rows.ts';
 import { isBrokenService } from '../logs/warnings-view.ts';
 
 /** 0 unless something is known to be wrong. */
-const badness = (node: NodeRecord): number =>
-  Math.max(0, gravityOf(selectVerdict(node).health) - gravityOf('unknown'));
+const badness = (node: NodeRecord): number => Math.max(0, gravityOf(selectVerdict(node).health) - gravityOf('unknown'));
 
 /** The selected node, unless another one is worse; null if none has a problem. */
 function worstOf(shown: readonly NodeRecord[], selected: string | null): NodeRecord | null {

@@ -57,8 +57,5 @@ export function graphLines(input: GraphInput): readonly Line[] {
   }
   const top = name === 'cpu' ? graphTop(values) : 100;
   const note = name === 'cpu' ? `0–${top} %` : `last ${spanText(seconds)}`;
-  return [
-    labelOf(label, text, note, width),
-    ...graphRows(values, height, { top }).map((row) => [piece(row, name)]),
-  ];
+  return [labelOf(label, text, note, width), ...graphRows(values, height, { top }).map((row) => [piece(row, name)])];
 }

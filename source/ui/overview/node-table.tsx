@@ -34,8 +34,7 @@ interface NodeRowProps {
   readonly remembered: boolean;
 }
 
-const isSame = (before: NodeRowProps, now: NodeRowProps): boolean =>
-  JSON.stringify(before) === JSON.stringify(now);
+const isSame = (before: NodeRowProps, now: NodeRowProps): boolean => JSON.stringify(before) === JSON.stringify(now);
 
 /** One node. Only re-renders if its texts change. Selection and mark are also visible without colours. */
 const NodeRow = memo(function NodeRow(props: NodeRowProps): ReactElement {

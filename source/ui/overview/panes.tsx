@@ -80,12 +80,7 @@ export function Panes({ layout, columns, planned, timeline }: PanesProps): React
       )}
       {log === 0 ? null : (
         <ErrorBoundary pane="the log">
-          <LogPane
-            columns={columns}
-            rows={log}
-            focused={pane === 'log'}
-            joint={side === 0 ? undefined : left}
-          />
+          <LogPane columns={columns} rows={log} focused={pane === 'log'} joint={side === 0 ? undefined : left} />
         </ErrorBoundary>
       )}
     </>

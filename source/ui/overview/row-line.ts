@@ -41,8 +41,7 @@ function healthCell({ node, cells, placed, planned }: RowInput, width: number): 
   if (health === 'healthy' && isCordoned && !placed.some(({ name }) => name === 'kubernetes')) {
     return cell(`${cells.health} cordoned`, 'warning');
   }
-  const isShortened =
-    displayWidth(cells.health) > width && nodeAssessment(node).reasons[0]?.key === 'kubernetes';
+  const isShortened = displayWidth(cells.health) > width && nodeAssessment(node).reasons[0]?.key === 'kubernetes';
   return cell(isShortened ? `${glyphs[health]} NotReady` : cells.health, healthTones[health]);
 }
 
@@ -54,12 +53,7 @@ const figure = (text: string): string =>
 const minSparkColumns = 3;
 
 /** The figure comes first, so that it stands below its heading. */
-function loadCell(
-  { node, cells, meters }: RowInput,
-  name: 'cpu' | 'memory',
-  width: number,
-  tone: Tone,
-): Line {
+function loadCell({ node, cells, meters }: RowInput, name: 'cpu' | 'memory', width: number, tone: Tone): Line {
   const cpu = name === 'cpu' ? cpuFigure(node) : null;
   const text = name === 'cpu' ? percent(cpu?.percent ?? null) : cells.memory;
   const value = piece(figure(/\d/.test(text) ? text : unknownCell), cpu?.isRough ? 'dim' : tone);
@@ -101,10 +95,7 @@ function cellOf(input: RowInput, { name, width, align }: NodeColumn, tone: Tone)
   if (name === 'temperature') {
     const { temperature } = metersOf(meters, node.address);
     if (!temperature) return cell(unknownCell, 'dim');
-    return cell(
-      `${Math.round(temperature.celsius)}°C`,
-      temperature.heat ? gaugeTones[temperature.heat] : tone,
-    );
+    return cell(`${Math.round(temperature.celsius)}°C`, temperature.heat ? gaugeTones[temperature.heat] : tone);
   }
   const isAside = name === 'address' || name === 'role';
   return cell(name === 'address' ? cells[name] : briefly(cells[name], width), isAside ? 'dim' : tone);

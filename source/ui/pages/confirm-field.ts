@@ -32,9 +32,7 @@ function whatToType({ word, purpose }: ConfirmQuestion): string {
  * @param instead - what else the user can do; the footer names those keys once the field is closed
  */
 export function confirmHint(asked: ConfirmQuestion, isOpen: boolean, instead: string): string {
-  return isOpen
-    ? `Confirm below. To ${instead}, press Esc first.`
-    : `Press Enter, then type ${whatToType(asked)}.`;
+  return isOpen ? `Confirm below. To ${instead}, press Esc first.` : `Press Enter, then type ${whatToType(asked)}.`;
 }
 
 const over = 'nothing to confirm any more';

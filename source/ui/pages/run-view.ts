@@ -68,8 +68,7 @@ export function nodeAtTurn(view: RunView): RunNode | undefined {
 }
 
 /** The page that shows this run. */
-export const pageOfRun = (view: RunView): 'run' | 'report' =>
-  runOf(view)?.state.phase === 'ended' ? 'report' : 'run';
+export const pageOfRun = (view: RunView): 'run' | 'report' => (runOf(view)?.state.phase === 'ended' ? 'report' : 'run');
 
 /** True if a run of ours is unfinished. */
 export function isRunUnderWay(view: RunView): boolean {

@@ -31,10 +31,7 @@ interface Silence {
   drops(): boolean;
 }
 
-export function createSilence(
-  page: AskingPage,
-  later: (ms: number, callback: () => void) => () => void,
-): Silence {
+export function createSilence(page: AskingPage, later: (ms: number, callback: () => void) => () => void): Silence {
   let cancel = (): void => {};
 
   function hold(): void {

@@ -95,10 +95,8 @@ function keylessEntries(screen: Screen, below: Focus): readonly PaletteEntry[] {
       view.setState({ hasMouse: !hasMouse });
       tell(hasMouse ? 'mouse off' : 'mouse on; hold Shift to select text');
     }),
-    entry(
-      ['theme', 'colours', 'colors', 'skin'],
-      'change the theme: auto, dark, light or high contrast',
-      () => tell(`theme: ${nextTheme()}; "theme" in config.json keeps it`),
+    entry(['theme', 'colours', 'colors', 'skin'], 'change the theme: auto, dark, light or high contrast', () =>
+      tell(`theme: ${nextTheme()}; "theme" in config.json keeps it`),
     ),
     entry(['settings', 'preferences'], 'show where the settings are', () =>
       tell('settings are in config.json; `talos-tui docs configuration` lists them'),
@@ -131,9 +129,7 @@ function hintOf(screen: Screen, binding: Binding, place: Focus): string {
 
 /** The talosctl and kubectl commands that keys stand for. */
 const commandsOf = (screen: Screen): ReadonlyMap<Binding | undefined, string> =>
-  new Map(
-    catalogue.map((entry) => [screen.bindingOf(entry.key, entry.focus), entry.commands(screen).join(' ')]),
-  );
+  new Map(catalogue.map((entry) => [screen.bindingOf(entry.key, entry.focus), entry.commands(screen).join(' ')]));
 
 /** Where the keys of the table act on its nodes, too, or on the one whose screen it is. */
 const ofNodes: readonly Focus[] = ['services', 'actions', ...tabPages];
@@ -143,11 +139,7 @@ const hasItsRows = (below: Focus, place: Focus): boolean =>
   place === below || (place === 'table' && ofNodes.includes(below));
 
 /** The keys of the place below the palette, of the nodes and of the services. */
-function nearEntries(
-  screen: Screen,
-  below: Focus,
-  actions: readonly Binding[],
-): ReadonlyMap<Binding, PaletteEntry> {
+function nearEntries(screen: Screen, below: Focus, actions: readonly Binding[]): ReadonlyMap<Binding, PaletteEntry> {
   const commands = commandsOf(screen);
   const entries = new Map<Binding, PaletteEntry>();
   for (const place of new Set<Focus>([below, 'table', 'services'])) {
@@ -221,8 +213,7 @@ export function paletteEntries(screen: Screen): readonly PaletteEntry[] {
   const near = nearEntries(screen, below, actions);
   // `tabEntries` has the pages of a node, and the services pane has the keys of their tab.
   const isListed = ({ isPage, focus, name = '' }: Binding): boolean =>
-    (isPage === true && focus.includes('node-overview')) ||
-    (focus[0] === 'node-services' && name.endsWith('-service'));
+    (isPage === true && focus.includes('node-overview')) || (focus[0] === 'node-services' && name.endsWith('-service'));
   const others = actions.filter((binding) => !near.has(binding) && !isListed(binding));
   const { filter } = pageView(screen, 'palette');
   return bestFirst(

@@ -27,10 +27,7 @@ function runEntry(screen: Screen, field: PageField): void {
 /** Fixed, so that nothing moves while the user types. */
 const widths = { mark: 3, name: 26, keys: 10 };
 
-function rowOf(
-  { names: [name], keys, description, whyNot, there, line }: PaletteEntry,
-  columns: number,
-): Line {
+function rowOf({ names: [name], keys, description, whyNot, there, line }: PaletteEntry, columns: number): Line {
   const page = there ? `${there.page.replace(/.*: /, '')}: ` : '';
   const room = Math.max(1, columns - widths.mark - widths.name - widths.keys - 4);
   const refused = `${description.split(/[;:,]/)[0]} – ${whyNot}`;
@@ -64,18 +61,11 @@ function content(screen: Screen, columns: number): PageContent {
   const entries = listedEntries(screen);
   const selected = entryAtCursor(screen, entries);
   return {
-    head: [
-      [
-        piece(' Actions and pages', 'bold'),
-        piece(' · type to search · ↑ ↓ select · ↵ run · esc back', 'dim'),
-      ],
-    ],
+    head: [[piece(' Actions and pages', 'bold'), piece(' · type to search · ↑ ↓ select · ↵ run · esc back', 'dim')]],
     rows: entries.map((entry) => rowOf(entry, columns)),
     keys: entries.map(({ id }) => id),
     title: selected?.names[0] ?? 'no match',
-    details: selected
-      ? detailsOf(selected, columns)
-      : hanging(' ', 'Nothing matches. Try another word.', columns),
+    details: selected ? detailsOf(selected, columns) : hanging(' ', 'Nothing matches. Try another word.', columns),
   };
 }
 

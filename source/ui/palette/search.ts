@@ -41,10 +41,7 @@ const fitOfAll = (typed: string, entry: Findable): number =>
 const elsewhere = 2.5;
 
 /** The entries that have all the words, best first: the typed key, then names, synonyms and descriptions. */
-export function bestFirst<Entry extends Findable>(
-  entries: readonly Entry[],
-  filter: string,
-): readonly Entry[] {
+export function bestFirst<Entry extends Findable>(entries: readonly Entry[], filter: string): readonly Entry[] {
   const typed = filter.trim().replaceAll(/\s+/g, ' ');
   if (typed === '') return entries;
   const found = entries.flatMap((entry) => {
@@ -53,7 +50,5 @@ export function bestFirst<Entry extends Findable>(
     return Number.isFinite(fit) ? [{ entry, fit, rank: fit + (entry.isHere ? 0 : elsewhere) }] : [];
   });
   const good = found.filter(({ fit }) => fit < weakest);
-  return (good.length > 0 ? good : found)
-    .sort((one, other) => one.rank - other.rank)
-    .map(({ entry }) => entry);
+  return (good.length > 0 ? good : found).sort((one, other) => one.rank - other.rank).map(({ entry }) => entry);
 }

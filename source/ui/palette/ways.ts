@@ -1,12 +1,5 @@
 import { type ViewName, viewNames, viewOf } from '../../views/views.ts';
-import {
-  deployPages,
-  type TabPage,
-  tabOfPage,
-  tabPages,
-  type WizardPage,
-  wizardPages,
-} from '../core/page-names.ts';
+import { deployPages, type TabPage, tabOfPage, tabPages, type WizardPage, wizardPages } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
 import type { Focus } from '../core/view-state.ts';
 import type { Key } from '../input/keys.ts';

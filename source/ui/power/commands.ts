@@ -72,8 +72,7 @@ export function refreshPower(screen: Screen): void {
 }
 
 export function whyNoPowerChange(screen: Screen): string | null {
-  if (pageView(screen, 'power').isWhole)
-    return `press ${userKey('details', 'd')} first to go back to the list`;
+  if (pageView(screen, 'power').isWhole) return `press ${userKey('details', 'd')} first to go back to the list`;
   return whyNoChoice(currentOption(screen));
 }
 

@@ -60,8 +60,7 @@ const shutdownOption = (task: Task<'shutdown'>) =>
     {
       value: 'yes',
       short: 'neither cordoned nor drained',
-      means:
-        'It powers off with its pods still running. Their services are down until the pods run elsewhere.',
+      means: 'It powers off with its pods still running. Their services are down until the pods run elsewhere.',
       change: { force: true },
     },
   ]);
@@ -128,8 +127,7 @@ function partitionsOption(task: Reset) {
         : {
             value: 'everything on it',
             short: 'Talos too',
-            means:
-              'Wipes Talos too. The machine needs an installer from the network or boot media to come back.',
+            means: 'Wipes Talos too. The machine needs an installer from the network or boot media to come back.',
           }),
       change: { labels: [] },
     },

@@ -51,13 +51,11 @@ function setOverrides(screen: Screen, overrides: readonly PowerOverride[]): void
   }));
 }
 
-const chosen = (screen: Screen): readonly PowerOverride[] =>
-  screen.view.getState().power?.request.overrides ?? [];
+const chosen = (screen: Screen): readonly PowerOverride[] => screen.view.getState().power?.request.overrides ?? [];
 
 export function whyNoPowerOverride(screen: Screen): string | null {
   const check = checkAtCursor(screen);
-  if (!check)
-    return `no check selected; press ${userKey('next-finding', 'n')} for the next blocker or warning`;
+  if (!check) return `no check selected; press ${userKey('next-finding', 'n')} for the next blocker or warning`;
   return overridableFindings(check).length > 0 ? null : 'this check cannot be overridden';
 }
 
@@ -76,10 +74,7 @@ export function askOverride(screen: Screen): ConfirmQuestion | null {
 export function overrideTyped(screen: Screen, { state }: PageField, check = checkAtCursor(screen)): void {
   if (!check) return;
   const found = overridableFindings(check).filter((one) => overrideWord(screen, check, one) === state.text);
-  setOverrides(screen, [
-    ...chosen(screen),
-    ...found.map(({ address, key }) => ({ check: check.id, address, key })),
-  ]);
+  setOverrides(screen, [...chosen(screen), ...found.map(({ address, key }) => ({ check: check.id, address, key }))]);
 }
 
 const overridesOf = (screen: Screen, here: PowerCheck | undefined): readonly PowerOverride[] =>

@@ -113,8 +113,6 @@ export function overridden({ checks }: PowerPlan): readonly Finding[] {
 /** Findings about this node: its own, and blockers it shares with others. */
 export function findingsAbout({ checks }: PowerPlan, address: string): readonly Finding[] {
   return checks.flatMap(({ findings }) =>
-    findings.filter(
-      (one) => one.address === address || (one.status === 'blocked' && one.concerns.includes(address)),
-    ),
+    findings.filter((one) => one.address === address || (one.status === 'blocked' && one.concerns.includes(address))),
   );
 }

@@ -17,11 +17,7 @@ import { findingsAbout, overridden, type PowerNow, powerNow } from './plan.ts';
 import { type PowerRow, powerRowAtCursor, powerRows } from './rows.ts';
 import { powerTitle, storyOf } from './tasks.ts';
 
-function storyLines(
-  screen: Screen,
-  { request, abilities, plan }: PowerNow,
-  columns: number,
-): readonly Line[] {
+function storyLines(screen: Screen, { request, abilities, plan }: PowerNow, columns: number): readonly Line[] {
   const { sentences, isForGood } = storyOf(request.task, abilities, request.addresses.length > 1);
   const command = plan.nodes.length === 1 ? plan.nodes[0]?.command : null;
   return paragraphs([
@@ -33,13 +29,7 @@ function storyLines(
 }
 
 /** With a hint on how to override it, if that is possible. */
-function findingWithHint(
-  screen: Screen,
-  check: PowerCheck,
-  one: Finding,
-  name: string | null,
-  columns: number,
-) {
+function findingWithHint(screen: Screen, check: PowerCheck, one: Finding, name: string | null, columns: number) {
   const hint = overrideHint(screen, check, one);
   return [
     // Its built-in hint is for a key on another page.
@@ -69,9 +59,7 @@ const askedFor: Readonly<Record<PowerNode['confirmation'], string>> = {
 
 /** Without a description, only the new configuration is missing. */
 const whyNoCommand = ({ does }: PowerNode): string =>
-  does.length === 0
-    ? 'unknown until the new configuration is ready'
-    : 'unknown, because no endpoint reaches this node';
+  does.length === 0 ? 'unknown until the new configuration is ready' : 'unknown, because no endpoint reaches this node';
 
 /** Several sentences with a single label. */
 function listedBelow(label: string, sentences: readonly string[], columns: number): readonly Line[] {
@@ -81,21 +69,14 @@ function listedBelow(label: string, sentences: readonly string[], columns: numbe
 function nodeLines(screen: Screen, plan: PowerPlan, node: PowerNode, columns: number): readonly Line[] {
   const { address, command, does, meanwhile, place, confirmation } = node;
   return [
-    ...findingsAbout(plan, address).flatMap((one) =>
-      findingLines({ ...one, canOverride: false }, null, columns),
-    ),
+    ...findingsAbout(plan, address).flatMap((one) => findingLines({ ...one, canOverride: false }, null, columns)),
     ...listedBelow('does', does, columns),
     ...(command
       ? labelled('command', screen.upgrade.shown(command), columns).map(quieted)
       : labelled('command', whyNoCommand(node), columns, 'dim')),
     ...listedBelow('while down', meanwhile, columns),
     ...(place === null ? [] : labelled('place', place, columns)),
-    ...labelled(
-      'to confirm',
-      askedFor[confirmation],
-      columns,
-      confirmation === 'cluster' ? 'warning' : 'dim',
-    ),
+    ...labelled('to confirm', askedFor[confirmation], columns, confirmation === 'cluster' ? 'warning' : 'dim'),
   ];
 }
 
@@ -173,8 +154,7 @@ function nextText(screen: Screen, { plan, request }: PowerNow): string | null {
   // Its row may be below the edge of the screen.
   const blocker = plan.checks.find(({ status }) => status === 'blocked');
   if (!blocker) return why;
-  const way =
-    overrideWords(screen, blocker).length > 0 ? `, then ${userKey('override', 'o')} overrides it` : '';
+  const way = overrideWords(screen, blocker).length > 0 ? `, then ${userKey('override', 'o')} overrides it` : '';
   return `blocked by the check "${blocker.title}"; ${userKey('next-finding', 'n')} shows why${way}`;
 }
 

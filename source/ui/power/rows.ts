@@ -95,9 +95,7 @@ function checkRows({ plan: { checks } }: PowerNow, columns: number): readonly Po
   const lines = formatCheckRows(titled, columns);
   const passed: PowerRow = { key: 'passed', kind: 'folded', checks: folded, line: formatFoldedRow(folded) };
   return [
-    ...own.map(
-      (check, at): PowerRow => ({ key: `check ${check.id}`, kind: 'check', check, line: lines[at] ?? [] }),
-    ),
+    ...own.map((check, at): PowerRow => ({ key: `check ${check.id}`, kind: 'check', check, line: lines[at] ?? [] })),
     ...(folded.length === 0 ? [] : [passed]),
   ];
 }

@@ -139,9 +139,7 @@ export function storyOf(task: PowerTask, abilities: Abilities, isSeveral = false
           'The node stops its pods and services, then powers off. Nothing is wiped.',
           'It cannot be started from here. Use its power button or management board (BMC).',
           ...(abilities.hasControlPlane
-            ? [
-                'A control plane stays an etcd member, so etcd is one member short until you start the node again.',
-              ]
+            ? ['A control plane stays an etcd member, so etcd is one member short until you start the node again.']
             : []),
         ],
       };

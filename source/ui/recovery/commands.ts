@@ -1,10 +1,5 @@
 import { guardOfTask, type RecoveryTask } from '../../domain/recovery/guide.ts';
-import {
-  keyOfTask,
-  type RecoveryRequest,
-  type RecoverySession,
-  recoveryNouns,
-} from '../../domain/recovery/session.ts';
+import { keyOfTask, type RecoveryRequest, type RecoverySession, recoveryNouns } from '../../domain/recovery/session.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import { readSnapshotName } from '../../domain/snapshot-names.ts';
 import type { RecoveriesState } from '../../state/recovery/recoveries.ts';
@@ -24,8 +19,7 @@ import { createSilence } from '../pages/silence.ts';
 
 export type RecoveryDraft = NonNullable<RecoveriesState['draft']>;
 
-export const sessionOf = ({ everyday }: Screen): RecoverySession | null =>
-  everyday.recovery.getState().session;
+export const sessionOf = ({ everyday }: Screen): RecoverySession | null => everyday.recovery.getState().session;
 
 /** The session, unless it has ended. */
 export function openSession(screen: Screen): RecoverySession | null {
@@ -63,8 +57,7 @@ export function planTask(
 }
 
 function firstDraft({ everyday: { files } }: Screen, task: RecoveryDraft['task']): RecoveryDraft {
-  if (task === 'backup')
-    return { task, path: files.snapshotPath().replace(/[^/]*$/, ''), keep: null, recipients: [] };
+  if (task === 'backup') return { task, path: files.snapshotPath().replace(/[^/]*$/, ''), keep: null, recipients: [] };
   const newest = files.newestSnapshot()?.path ?? '';
   // What an interrupted restore has saved is not the snapshot that it was restoring.
   const isOfRestore = readSnapshotName(newest.replace(/.*\//, ''))?.before === 'wipe';
@@ -79,9 +72,7 @@ export function openDraft(screen: Screen, task: RecoveryDraft['task']): void {
 
 export function stopRecovery(screen: Screen): void {
   const isHalfDone = sessionOf(screen)?.isHalfDone;
-  screen.everyday.recovery.stop(
-    isHalfDone ? 'Completed steps are not undone.' : 'This attempt changed nothing.',
-  );
+  screen.everyday.recovery.stop(isHalfDone ? 'Completed steps are not undone.' : 'This attempt changed nothing.');
 }
 
 /** Cancels a session that has changed nothing. Any other continues up to its next question. */

@@ -15,8 +15,7 @@ type Row = ChoiceRow<RecoveryDraft>;
 type DraftOf<Task> = Extract<RecoveryDraft, { readonly task: Task }>;
 
 /** Any later message would repeat a secret key. */
-const whyNoPath = (text: string): string | null =>
-  hasSecretKey(text) ? 'this is a secret key, not a path' : null;
+const whyNoPath = (text: string): string | null => (hasSecretKey(text) ? 'this is a secret key, not a path' : null);
 
 const keysIn = (text: string): readonly string[] => text.split(/[\s,]+/).filter(Boolean);
 
@@ -51,8 +50,7 @@ const backupRows = (draft: DraftOf<'backup'>): readonly Row[] => [
     help: 'Public age keys, separated by spaces. Encrypt a snapshot that leaves this machine: it contains all of the cluster’s data.',
     typed: {
       text: draft.recipients.join(' '),
-      refuses: (text) =>
-        keysIn(text).every((key) => /^age1\w+$/.test(key)) ? null : 'a public key starts with age1',
+      refuses: (text) => (keysIn(text).every((key) => /^age1\w+$/.test(key)) ? null : 'a public key starts with age1'),
       take: (text) => ({ ...draft, recipients: keysIn(text) }),
     },
   },
@@ -127,10 +125,7 @@ function content(screen: Screen, columns: number): PageContent {
     { title: 'Equivalent command', commands: [sanitizeLine(recoveryCommand(draft))] },
   ];
   return {
-    head: [
-      lineOf(` ${title} · ${clusterTitle(screen)}`, 'bold'),
-      ...hanging(' ', `Press ${next}. ${start}`, columns),
-    ],
+    head: [lineOf(` ${title} · ${clusterTitle(screen)}`, 'bold'), ...hanging(' ', `Press ${next}. ${start}`, columns)],
     // A path ends with the name of its file, which must stay visible.
     rows: choiceLines(rows.map((one) => ({ ...one, value: clipMiddle(one.value, columns - beforeValue) }))),
     keys: rows.map(({ key }) => key),

@@ -5,16 +5,7 @@ import { type RecoveryNote, type RecoverySession, recoveryNouns } from '../../do
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { capital } from '../actions/action-view.ts';
 import { exactCommandLines } from '../text/commands.ts';
-import {
-  blank,
-  hanging,
-  type Line,
-  paragraphs,
-  piece,
-  statusGlyphs,
-  type Tone,
-  textOf,
-} from '../text/lines.ts';
+import { blank, hanging, type Line, paragraphs, piece, statusGlyphs, type Tone, textOf } from '../text/lines.ts';
 import { nextKeyLines, resultLines } from '../text/summary.ts';
 
 const statuses = {
@@ -39,23 +30,16 @@ function noteLines({ kind, lines }: RecoveryNote, columns: number): readonly Lin
   if (kind === 'loss') {
     const sign = piece(` ${statusGlyphs.warning} `, status);
     return lines.flatMap((line) =>
-      saidLines(line, columns, '   ').map((row, at) =>
-        at === 0 ? [sign, piece(textOf(row).trimStart())] : row,
-      ),
+      saidLines(line, columns, '   ').map((row, at) => (at === 0 ? [sign, piece(textOf(row).trimStart())] : row)),
     );
   }
   return lines.flatMap((line, at) =>
-    at === 0
-      ? saidLines(line, columns, ` ${statusGlyphs[status]} `, status)
-      : saidLines(line, columns, '   '),
+    at === 0 ? saidLines(line, columns, ` ${statusGlyphs[status]} `, status) : saidLines(line, columns, '   '),
   );
 }
 
 /** The command comes last, right above the field that confirms it. */
-const changeLines = (
-  { title, does, warnings, command }: RecoveryChange,
-  columns: number,
-): readonly Line[] => [
+const changeLines = ({ title, does, warnings, command }: RecoveryChange, columns: number): readonly Line[] => [
   ...saidLines(capital(title), columns, ' ', 'bold'),
   ...does.flatMap((text) => saidLines(text, columns)),
   ...warnings.flatMap((text) => noteLines({ kind: 'warning', lines: [text] }, columns)),

@@ -1,13 +1,6 @@
 import { initialRehearsal, type RehearsalView } from '../core/page-states.ts';
 import type { Binding, Screen } from '../core/screen.ts';
-import {
-  faultAtCursor,
-  faultPlace,
-  moveCursor,
-  movePlace,
-  rehearsalRows,
-  toggleFault,
-} from './rehearsal-view.ts';
+import { faultAtCursor, faultPlace, moveCursor, movePlace, rehearsalRows, toggleFault } from './rehearsal-view.ts';
 
 const viewOf = (screen: Screen): RehearsalView => screen.view.getState().rehearsal;
 

@@ -12,9 +12,7 @@ const alsoOfUpgrades: Readonly<Record<string, boolean>> = {
 /** The faults of the practice cluster that fit an upgrade, upgrade faults first. */
 export function rehearsalRows(faults: readonly FaultLine[]): readonly RehearsalRow[] {
   const isOfUpgrade = (name: string): boolean => name.startsWith('upgrade-');
-  const others = Object.keys(alsoOfUpgrades).flatMap((wanted) =>
-    faults.filter(({ name }) => name === wanted),
-  );
+  const others = Object.keys(alsoOfUpgrades).flatMap((wanted) => faults.filter(({ name }) => name === wanted));
   return [
     nothing,
     ...[...faults.filter(({ name }) => isOfUpgrade(name)), ...others].map(({ name, description }) => ({
@@ -26,11 +24,7 @@ export function rehearsalRows(faults: readonly FaultLine[]): readonly RehearsalR
 }
 
 /** The address of the node for this fault; null if it does not affect a node. */
-export function faultPlace(
-  { places }: RehearsalView,
-  row: RehearsalRow,
-  usual: string | null,
-): string | null {
+export function faultPlace({ places }: RehearsalView, row: RehearsalRow, usual: string | null): string | null {
   if (row.fault === null || !row.isOfNode) return null;
   return places[row.fault] ?? usual;
 }

@@ -7,11 +7,7 @@ import type { FieldDefinition, PageContent } from '../pages/page.ts';
 import { pages } from './registry.ts';
 
 /** The content of the page with its cursor. If the cursor's row is gone, the cursor is on the first row. */
-export function contentOf(
-  screen: Screen,
-  name: PageName,
-  columns: number,
-): LayoutContent & Pick<PageContent, 'keys'> {
+export function contentOf(screen: Screen, name: PageName, columns: number): LayoutContent & Pick<PageContent, 'keys'> {
   const { keys, initial, ...content } = pages[name].content(screen, columns);
   const { cursor, isWhole } = pageView(screen, name);
   const shown = isWhole ? { ...content, head: [], gapAfter: 0, rows: [] } : content;

@@ -30,10 +30,7 @@ export const pages: Readonly<Record<PageName, PageDefinition>> = {
   actions: actionsPage,
   action: actionPage,
   power: powerPage,
-  ...(Object.fromEntries(viewNames.map((name) => [name, viewPage(name)])) as Record<
-    ViewName,
-    PageDefinition
-  >),
+  ...(Object.fromEntries(viewNames.map((name) => [name, viewPage(name)])) as Record<ViewName, PageDefinition>),
   doctor: viewPage('doctor', { filler: evidenceLogLines }),
   timeline: viewPage('timeline', { head: timelineStrips }),
   etcd: viewPage('etcd', { head: newestLines, progress: snapshotLines, field: snapshotField }),

@@ -56,8 +56,7 @@ function factsOf(ended: RunReport, path: string): Summary['facts'] {
     ['overridden', overrides.length > 0 && counted(overrides.length, 'blocker')],
     [
       'installer',
-      stale.length > 0 &&
-        `still the old image in the configuration of ${someOf(stale, 3)}; the report has the patch`,
+      stale.length > 0 && `still the old image in the configuration of ${someOf(stale, 3)}; the report has the patch`,
     ],
     ['snapshot', snapshot?.path],
     ['report', path],
@@ -137,8 +136,5 @@ export function endedRunLines({ screen, run, columns }: EndInput): readonly Line
     ],
     next: nextSteps(screen, run),
   };
-  return [
-    ...resultLines(summary, columns),
-    ...(report === null ? [lineOf(' … writing the report', 'dim')] : []),
-  ];
+  return [...resultLines(summary, columns), ...(report === null ? [lineOf(' … writing the report', 'dim')] : [])];
 }

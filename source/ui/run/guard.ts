@@ -49,11 +49,7 @@ function isWizardIdle({ pages, pageViews }: ViewState): boolean {
 }
 
 /** The run page, as the guard sees it. */
-function runSilencePage(
-  view: ViewStore,
-  run: Pick<RunSource, 'getState'>,
-  openField: () => void,
-): AskingPage {
+function runSilencePage(view: ViewStore, run: Pick<RunSource, 'getState'>, openField: () => void): AskingPage {
   const pageOf = (): RunPageView => view.getState().upgrade.run;
 
   return {
@@ -64,8 +60,7 @@ function runSilencePage(
       return field !== null && !isAbout(field, run.getState(), question);
     },
     isHere: () => ['run', 'report'].includes(focusOf(view.getState())),
-    change: (asked) =>
-      view.setState(({ upgrade }) => ({ upgrade: { ...upgrade, run: { ...upgrade.run, ...asked } } })),
+    change: (asked) => view.setState(({ upgrade }) => ({ upgrade: { ...upgrade, run: { ...upgrade.run, ...asked } } })),
     dropField: () =>
       view.setState(({ pageViews }) => ({
         note: 'the run has moved on; the question is no longer open',

@@ -42,12 +42,7 @@ const usualImageMs = 90_000;
 /** Without talosctl's own words, which are in its log. The usual times are those of a node that reboots. */
 function phaseOf(row: StepRow, { state, turns }: RunProgress): ProgressPhase {
   // Without a reboot, the check is all there is to wait for.
-  if (
-    row.name === 'verify' &&
-    row.state === 'waiting' &&
-    state.phase === 'working' &&
-    workOf(state) !== 'reboot'
-  ) {
+  if (row.name === 'verify' && row.state === 'waiting' && state.phase === 'working' && workOf(state) !== 'reboot') {
     const startedAt = turns[state.at]?.startedAt ?? null;
     return {
       ...row,
@@ -70,19 +65,13 @@ function awayWords({ state, sightings, turns }: RunProgress, now: number): strin
   const seen = state.nodes[state.at]?.seen ?? null;
   const isAway = seen !== null && !seen.answers;
   const isBackSoon = !staysAway(taskAt(state.plan, state.at));
-  const done = turns
-    .filter((_, index) => state.nodes[index]?.state === 'done')
-    .flatMap((one) => tookOf(one) ?? []);
+  const done = turns.filter((_, index) => state.nodes[index]?.state === 'done').flatMap((one) => tookOf(one) ?? []);
   return [
-    ...(isAway && sightings
-      ? [lastSeenWords(sightings.answeredAt, now, isBackSoon && done.length === 0)]
-      : []),
+    ...(isAway && sightings ? [lastSeenWords(sightings.answeredAt, now, isBackSoon && done.length === 0)] : []),
     // The text before it, or the bar of a new image, already has the usual time.
     ...(done.length === 0 && ((isAway && sightings) || !isBackSoon || workOf(state) === 'image')
       ? []
-      : [
-          `${done.length === 0 && workOf(state) === 'reboot' ? 'in all, ' : ''}${usualTime(done, workOf(state))}`,
-        ]),
+      : [`${done.length === 0 && workOf(state) === 'reboot' ? 'in all, ' : ''}${usualTime(done, workOf(state))}`]),
   ].join(' · ');
 }
 

@@ -111,9 +111,7 @@ function notDone(state: RunState): readonly string[] {
     .map(({ name, index }) => (isInSteps ? `${stepName(taskAt(plan, index), plan)} of ${name}` : name));
   const what = isInSteps ? 'done' : actions[plan.task.kind].participle;
   return [
-    ...open
-      .filter(({ own }) => own.starts > 0)
-      .map(({ name, index }) => `${name}: ${nodeWords(state, index)}`),
+    ...open.filter(({ own }) => own.starts > 0).map(({ name, index }) => `${name}: ${nodeWords(state, index)}`),
     ...(untouched.length === 0 ? [] : [`not ${what}: ${untouched.join(', ')}`]),
   ];
 }

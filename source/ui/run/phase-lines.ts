@@ -22,16 +22,7 @@ import type { Screen } from '../core/screen.ts';
 import { choiceKeys, choiceName } from '../pages/run-view.ts';
 import { formatChecks, formatFoldedRow } from '../text/check-lines.ts';
 import { exactCommandLines } from '../text/commands.ts';
-import {
-  blank,
-  hanging,
-  type Line,
-  lineOf,
-  type Piece,
-  paragraphs,
-  piece,
-  statusGlyphs,
-} from '../text/lines.ts';
+import { blank, hanging, type Line, lineOf, type Piece, paragraphs, piece, statusGlyphs } from '../text/lines.ts';
 import { nextKeyLines } from '../text/summary.ts';
 import { whyNoChange } from './commands.ts';
 import { endedRunLines } from './end-lines.ts';
@@ -44,12 +35,8 @@ export interface BodyInput {
 }
 
 /** Sentences, each after this sign. */
-export const items = (
-  texts: readonly string[],
-  columns: number,
-  sign: string,
-  tone: Piece['tone'],
-): readonly Line[] => texts.flatMap((text) => hanging(` ${sign} `, text, columns, tone));
+export const items = (texts: readonly string[], columns: number, sign: string, tone: Piece['tone']): readonly Line[] =>
+  texts.flatMap((text) => hanging(` ${sign} `, text, columns, tone));
 
 /** The available choices: key, name and effect. */
 function choiceLines({ screen, run, columns }: BodyInput): readonly Line[] {
@@ -73,12 +60,7 @@ interface Input {
 function snapshotLines({ run, columns }: Input): readonly Line[] {
   const { snapshot } = run.state;
   if (!snapshot) return [];
-  return hanging(
-    ` ${statusGlyphs.passed} `,
-    `etcd snapshot saved (${bytesText(snapshot.bytes)})`,
-    columns,
-    'passed',
-  );
+  return hanging(` ${statusGlyphs.passed} `, `etcd snapshot saved (${bytesText(snapshot.bytes)})`, columns, 'passed');
 }
 
 /** The nodes that pull their image, or could not. The line above them counts the others. */
@@ -89,9 +71,7 @@ function pullLines({ screen, run, columns }: Input): readonly Line[] {
     return known?.image === image ? { name, ...known.pull } : [];
   });
   const pulling = begun.filter(({ state }) => state === 'pulling').map(({ name }) => name);
-  const failed = begun.flatMap((one) =>
-    one.state === 'failed' ? `${one.name}: pull failed: ${one.message}` : [],
-  );
+  const failed = begun.flatMap((one) => (one.state === 'failed' ? `${one.name}: pull failed: ${one.message}` : []));
   const busy = pulling.length === 0 ? [] : [`pulling the image on ${someOf(pulling, 3)}`];
   return [
     ...items(busy, columns, statusGlyphs.reading, 'reading'),
@@ -136,10 +116,7 @@ function confirming(input: BodyInput): readonly Line[] {
   ];
   const parts = [
     effects,
-    [
-      lineOf(` Will run on ${name}:`, 'dim'),
-      ...exactCommandLines(screen.upgrade.shown(asked.command), columns),
-    ],
+    [lineOf(` Will run on ${name}:`, 'dim'), ...exactCommandLines(screen.upgrade.shown(asked.command), columns)],
     [...checkLines(checks, columns), ...(isFirst ? snapshotLines(input) : [])],
     hanging(' ', words.why, columns, 'dim'),
   ];
@@ -148,17 +125,14 @@ function confirming(input: BodyInput): readonly Line[] {
 
 /** Errors reported by talosctl, with known remedies. */
 const problemsOf = (step: FollowedStep | null): readonly string[] =>
-  (step?.told.problems ?? []).map(
-    ({ message, hint }) => `talosctl: ${message}${hint === null ? '' : ` (${hint})`}`,
-  );
+  (step?.told.problems ?? []).map(({ message, hint }) => `talosctl: ${message}${hint === null ? '' : ` (${hint})`}`);
 
 function working(input: BodyInput): readonly Line[] {
   const { screen, run, now, columns } = input;
   const { state, step } = run;
   const kubernetes = lastValue(screen.upgrade.survey.getState().cluster.kubernetes);
   const isCurrent = step !== null && step.ticket === state.step?.ticket;
-  const isDraining =
-    isCurrent && step.told.steps.some(({ name, state: how }) => name === 'drain' && how === 'running');
+  const isDraining = isCurrent && step.told.steps.some(({ name, state: how }) => name === 'drain' && how === 'running');
   const late = isDraining ? lateEvictions(step.told.evictions, now) : [];
   const { pods, options } = drainWords(late, kubernetes?.blocked ?? [], now);
   return [
@@ -226,9 +200,7 @@ function between(input: BodyInput): readonly Line[] {
   const awaited = awaitedNow(run.state);
   // Whoever only watches the run has its journal, without the progress.
   const summary =
-    awaited.length > 0 && !run.activity
-      ? hanging(' … ', obstacleSummary(awaited), columns)
-      : activityLines(input);
+    awaited.length > 0 && !run.activity ? hanging(' … ', obstacleSummary(awaited), columns) : activityLines(input);
   return [
     ...summary,
     ...items(remediesOf(awaited), columns, '→', 'plain'),

@@ -55,9 +55,7 @@ function ofRun(screen: Screen): readonly string[] {
   if (!isRunUnderWay(screen.upgrade.run.getState())) return [];
   return [
     'A run is in progress. If you quit now:',
-    ...(screen.faults === null
-      ? [...whatStays(screen).map((text) => `· ${text}`), takenUp()]
-      : [practiceEnds]),
+    ...(screen.faults === null ? [...whatStays(screen).map((text) => `· ${text}`), takenUp()] : [practiceEnds]),
   ];
 }
 
@@ -81,9 +79,7 @@ export function quitLines(screen: Screen, columns: number): readonly string[] {
     ...ofRecovery(screen),
     ...(action === null
       ? []
-      : [
-          `"${action}" is in progress. If you quit now, its talosctl is stopped and the result is not checked.`,
-        ]),
+      : [`"${action}" is in progress. If you quit now, its talosctl is stopped and the result is not checked.`]),
     '',
     `${userKey('quit', 'q')} or Ctrl+C quits. Escape stays.`,
   ];

@@ -72,12 +72,7 @@ function runBody(input: BodyInput): Body {
     lines: [
       ...(trouble === null
         ? []
-        : hanging(
-            ' ✖ ',
-            `the run cannot continue, because it cannot be recorded: ${trouble}`,
-            columns,
-            'blocked',
-          )),
+        : hanging(' ✖ ', `the run cannot continue, because it cannot be recorded: ${trouble}`, columns, 'blocked')),
       ...trialLines(input),
       ...newsLines(input),
       ...phaseLines[state.phase](input),
@@ -218,9 +213,7 @@ export function runLayout(screen: Screen, columns: number, pageRows: number, now
   const [titleRows, questionRows] = [Math.min(1, length), Number(question !== null)];
   const wantsLog = sheet === null && isLogWanted(run.state.phase, shownRunLog(page, view));
   const below =
-    Math.max(usualBody, length + 1) +
-    (wantsLog ? Math.max(usualLog, Math.floor(rows * logShare)) : 0) +
-    questionRows;
+    Math.max(usualBody, length + 1) + (wantsLog ? Math.max(usualLog, Math.floor(rows * logShare)) : 0) + questionRows;
   const theirs = view.kind === 'theirs' ? hanging(' ▲ ', view.words, columns, 'warning') : [];
   const gap = hasRoomForGaps(screen) ? [blank] : [];
   const above = [

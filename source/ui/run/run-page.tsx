@@ -37,9 +37,7 @@ function KernelLog({ node, columns, rows }: PartProps & { readonly node: RunNode
   const ring = reader.archive.ring(source);
   const most = rows - 1;
   const first = ring ? Math.max(ring.first, ring.next - most) : 0;
-  const places = ring
-    ? Array.from({ length: ring.next - first }, (_, index) => ({ ring, line: first + index }))
-    : [];
+  const places = ring ? Array.from({ length: ring.next - first }, (_, index) => ({ ring, line: first + index })) : [];
   const format = logFormat({ ...log, sources: own }, initialLogView, { columns, rows }, { nodeNames, clock });
   const isSilent = own[0]?.status === 'waiting';
   return (

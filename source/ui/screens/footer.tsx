@@ -118,12 +118,7 @@ function FieldLine({
   return (
     <Box width={columns}>
       <Box flexGrow={1} flexShrink={1}>
-        <TextField
-          label={label}
-          state={field.state}
-          columns={Math.max(3, room - noteRoom)}
-          colours={colours}
-        />
+        <TextField label={label} state={field.state} columns={Math.max(3, room - noteRoom)} colours={colours} />
       </Box>
       <Box flexShrink={0}>
         <Text wrap="truncate" {...(note.isProblem ? { color: 'red' } : { dimColor: true })}>

@@ -23,13 +23,7 @@ import { headerWords } from '../run/notices.ts';
 import { useRunWords } from '../run/use-run.ts';
 import type { Tone } from '../text/lines.ts';
 
-const yellow: readonly PlacedPart['kind'][] = [
-  'lateness',
-  'certificate',
-  'read-only',
-  'role',
-  'other health',
-];
+const yellow: readonly PlacedPart['kind'][] = ['lateness', 'certificate', 'read-only', 'role', 'other health'];
 
 function toneOf({ kind }: PlacedPart, { health, isAsking }: HeaderContent, isPlanned: boolean): Tone {
   if (kind === 'health') return isPlanned ? 'accent' : isAsking ? 'plain' : healthTones[health];

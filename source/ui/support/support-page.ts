@@ -11,13 +11,7 @@ import { targetNodes } from '../actions/marks.ts';
 import type { SupportPlan, SupportWanted } from '../core/data-sources.ts';
 import { type Binding, clusterTitle, type Screen } from '../core/screen.ts';
 import { fitNames } from '../format/cells.ts';
-import {
-  type ChoiceRow,
-  changeChoice,
-  choiceLines,
-  submitChoice,
-  whyNoChoice,
-} from '../pages/choice-rows.ts';
+import { type ChoiceRow, changeChoice, choiceLines, submitChoice, whyNoChoice } from '../pages/choice-rows.ts';
 import { openPage, pageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { exactCommandLines } from '../text/commands.ts';
@@ -171,12 +165,7 @@ function resultLines({ collected }: SupportPart, columns: number): readonly Line
     ...hanging(` ${statusGlyphs.passed} `, saved, columns, 'passed'),
     ...more.flatMap((words) => hanging(' ', words, columns)),
     ...problems.flatMap(({ source, message }) =>
-      hanging(
-        ` ${statusGlyphs.warning} `,
-        sanitizeLine(`${source}: ${withoutRpc(message)}`),
-        columns,
-        'warning',
-      ),
+      hanging(` ${statusGlyphs.warning} `, sanitizeLine(`${source}: ${withoutRpc(message)}`), columns, 'warning'),
     ),
     ...(entries ?? []).map(({ name }) => lineOf(`   ${name}`, 'dim')),
   ];
@@ -263,8 +252,7 @@ export const supportBindings: readonly Binding[] = [
     focus: ['support'],
     footer: 'collect',
     description: 'collect one node at a time, one file each; leaving the page stops it',
-    unavailable: ({ everyday }) =>
-      everyday.files.support.getState().isRunning ? 'already collecting' : null,
+    unavailable: ({ everyday }) => (everyday.files.support.getState().isRunning ? 'already collecting' : null),
     run: start,
   },
 ];

@@ -14,11 +14,7 @@ function changeNodeScreen(screen: Screen, change: Partial<NodeScreenView>): void
 }
 
 /** Changes what is chosen in a tab. */
-export function chooseInTab<K extends keyof TabChoices>(
-  screen: Screen,
-  tab: K,
-  change: Partial<TabChoices[K]>,
-): void {
+export function chooseInTab<K extends keyof TabChoices>(screen: Screen, tab: K, change: Partial<TabChoices[K]>): void {
   const { choices } = screen.view.getState().node;
   changeNodeScreen(screen, { choices: { ...choices, [tab]: { ...choices[tab], ...change } } });
 }

@@ -55,8 +55,7 @@ export const snapshotBinding: Binding = {
   footer: 'snapshot',
   description: 'save an etcd snapshot to a file and verify it',
   unavailable: whyNoSnapshot,
-  run: (screen) =>
-    openPageField(screen, pageOfView(screen, 'etcd'), 'snapshot', screen.everyday.files.snapshotPath()),
+  run: (screen) => openPageField(screen, pageOfView(screen, 'etcd'), 'snapshot', screen.everyday.files.snapshotPath()),
 };
 
 /** The progress of the snapshot, or what came of the last one. */

@@ -88,12 +88,7 @@ async function openFile(screen: Screen, path: string): Promise<void> {
     screen.tell(file.problem);
     return;
   }
-  const problem = await screen.takeAway.open(
-    'pager',
-    file.lines,
-    `${screen.nodeName(address)} ${path}`,
-    () => 1,
-  );
+  const problem = await screen.takeAway.open('pager', file.lines, `${screen.nodeName(address)} ${path}`, () => 1);
   screen.tell(problem ?? `closed ${path}`);
 }
 

@@ -1,12 +1,6 @@
 import { userKey } from '../../domain/own-keys.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
-import {
-  type Detail,
-  linesOfDetail,
-  type Section,
-  type SheetRow,
-  type SheetTone,
-} from '../../views/sheet.ts';
+import { type Detail, linesOfDetail, type Section, type SheetRow, type SheetTone } from '../../views/sheet.ts';
 import { cellText, columnGap, type PlacedColumn, placeColumns } from '../text/columns.ts';
 import { exactCommandLines } from '../text/commands.ts';
 import { hanging, type Line, labelled, labelWidth, piece, type Tone } from '../text/lines.ts';
@@ -22,9 +16,7 @@ export const tones: Readonly<Record<SheetTone, Tone>> = {
 
 const textsOf = (cells: readonly string[], placed: readonly PlacedColumn[]): readonly string[] =>
   placed.map((column, index) =>
-    index === placed.length - 1
-      ? cellText(cells, column)
-      : `${cellText(cells, column)}${' '.repeat(columnGap)}`,
+    index === placed.length - 1 ? cellText(cells, column) : `${cellText(cells, column)}${' '.repeat(columnGap)}`,
   );
 
 /** The space for the cursor before a row. */
@@ -86,8 +78,7 @@ const mostLabel = 24;
 function nameRows(names: readonly string[], room: number, height = 1): readonly string[] {
   const lists = [...Map.groupBy(names, (_, at) => Math.floor(at / height)).values()];
   const widths = lists.map((list) => Math.max(...list.map(displayWidth)) + columnGap);
-  if (lists.length > 1 && widths.reduce((sum, one) => sum + one) > room)
-    return nameRows(names, room, height + 1);
+  if (lists.length > 1 && widths.reduce((sum, one) => sum + one) > room) return nameRows(names, room, height + 1);
   return Array.from({ length: height }, (_, row) =>
     lists
       .map((list, at) => toWidth(list[row] ?? '', widths[at] ?? 0))
@@ -107,9 +98,7 @@ export function detailLines(
   if (kind === 'command') return exactCommandLines(text, columns);
   if (kind === 'names') {
     const indent = ' '.repeat(width + 2);
-    return nameRows(text.split('\n'), columns - indent.length).map((row) => [
-      piece(indent + row, tones[tone]),
-    ]);
+    return nameRows(text.split('\n'), columns - indent.length).map((row) => [piece(indent + row, tones[tone])]);
   }
   if (label === null) {
     // Further lines begin below the text, not below its mark or its indentation.

@@ -75,10 +75,7 @@ function failureDetails(
   const error = failureOf(section, readings, isFiltered);
   if (error === null) return [];
   const next = failureAdvice(error, node);
-  return [
-    { label: 'why', text: error.message },
-    ...(next === null ? [] : [{ label: 'what to do', text: next }]),
-  ];
+  return [{ label: 'why', text: error.message }, ...(next === null ? [] : [{ label: 'what to do', text: next }])];
 }
 
 /** Outdated data: since when, and why it cannot be read now. */
@@ -183,9 +180,7 @@ function whyEmpty(screen: Screen, tab: TabName, at: Row | undefined, columns: nu
   if (at === undefined || node === null || at.section.rows.length > 0) return [];
   const { readings } = screen.everyday.tabs.getState();
   const isFiltered = pageView(screen, pageOfTab(tab)).filter !== '';
-  return failureDetails(at.section, readings, isFiltered, node).flatMap((detail) =>
-    detailLines(detail, columns),
-  );
+  return failureDetails(at.section, readings, isFiltered, node).flatMap((detail) => detailLines(detail, columns));
 }
 
 /** For a row without details, shows its commands. */
@@ -236,6 +231,7 @@ function tabPage(tab: TabName): PageDefinition {
   };
 }
 
-export const tabPageDefinitions = Object.fromEntries(
-  tabNames.map((tab) => [`node-${tab}`, tabPage(tab)]),
-) as Record<TabPage, PageDefinition>;
+export const tabPageDefinitions = Object.fromEntries(tabNames.map((tab) => [`node-${tab}`, tabPage(tab)])) as Record<
+  TabPage,
+  PageDefinition
+>;

@@ -51,14 +51,7 @@ const made = new WeakMap<Screen, Made>();
 export function sheetOf(screen: Screen, tab: TabName): Sheet | null {
   const { filter } = pageView(screen, pageOfTab(tab));
   const { node } = screen.view.getState();
-  const of = [
-    tab,
-    filter,
-    node,
-    screen.cluster(),
-    screen.everyday.tabs.getState(),
-    comparisonOf(screen, node.address),
-  ];
+  const of = [tab, filter, node, screen.cluster(), screen.everyday.tabs.getState(), comparisonOf(screen, node.address)];
   const before = made.get(screen);
   if (before?.of.every((one, at) => one === of[at])) return before.sheet;
   const input = inputOf(screen);

@@ -8,7 +8,5 @@ export function briefly(description: string, reason: string | null, columns: num
   );
   const forms = [description, ...clauses.map(({ index }) => description.slice(0, index)).reverse()];
   const withReason = reason === null ? [] : forms.map((form) => `${form} (not now: ${reason})`);
-  return (
-    [...withReason, ...forms].find((form) => displayWidth(form) <= columns) ?? clip(description, columns)
-  );
+  return [...withReason, ...forms].find((form) => displayWidth(form) <= columns) ?? clip(description, columns);
 }

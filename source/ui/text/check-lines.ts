@@ -24,15 +24,11 @@ const isDeferred = (check: ShownCheck): boolean => check.status === 'passed' && 
 
 /** The pull keeps its row, because its details show the progress. */
 export const isFolded = (check: ShownCheck): boolean =>
-  (check.status === 'passed' || check.status === 'skipped') &&
-  !isDeferred(check) &&
-  check.id !== 'image-pulled';
+  (check.status === 'passed' || check.status === 'skipped') && !isDeferred(check) && check.id !== 'image-pulled';
 
 /** The checks that have a row of their own, blockers first. */
 export const listUnfolded = <One extends ShownCheck>(checks: readonly One[]): readonly One[] =>
-  checks
-    .filter((one) => !isFolded(one))
-    .toSorted((a, b) => rowOrder.indexOf(a.status) - rowOrder.indexOf(b.status));
+  checks.filter((one) => !isFolded(one)).toSorted((a, b) => rowOrder.indexOf(a.status) - rowOrder.indexOf(b.status));
 
 /** One row for each check, with aligned titles. */
 export function formatCheckRows(checks: readonly ShownCheck[], columns: number): readonly Line[] {
@@ -63,10 +59,5 @@ export const formatFoldedRow = (folded: readonly ShownCheck[]): Line =>
 export const formatChecks = (checks: readonly ShownCheck[], columns: number): readonly Line[] =>
   checks.flatMap((check) => {
     const { status, title, summary } = check;
-    return hanging(
-      ` ${statusGlyphs[status]} `,
-      `${title}: ${summary}`,
-      columns,
-      isFolded(check) ? 'dim' : status,
-    );
+    return hanging(` ${statusGlyphs[status]} `, `${title}: ${summary}`, columns, isFolded(check) ? 'dim' : status);
   });

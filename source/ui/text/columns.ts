@@ -39,8 +39,7 @@ const leastOf = ({ grows, least = leastGrowing }: ColumnLayout, natural: number)
 /** The columns that fit, in order. Those with the highest number are dropped first. */
 function staying(columns: readonly ColumnLayout[], natural: readonly number[], room: number, gap: number) {
   let left = columns.map((_, at) => at).filter((at) => !columns[at]?.hidesEmpty || (natural[at] ?? 0) > 0);
-  const needs = (): number =>
-    left.reduce((sum, at) => sum + leastOf(columns[at] ?? {}, natural[at] ?? 0) + gap, -gap);
+  const needs = (): number => left.reduce((sum, at) => sum + leastOf(columns[at] ?? {}, natural[at] ?? 0) + gap, -gap);
   const leavers = left
     .filter((at) => columns[at]?.dropOrder !== undefined)
     .toSorted((a, b) => (columns[b]?.dropOrder ?? 0) - (columns[a]?.dropOrder ?? 0));

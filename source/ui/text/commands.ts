@@ -27,9 +27,7 @@ export function exactCommandLines(command: string, columns: number): readonly Li
     else rows.push(part);
   }
   return rows
-    .flatMap((row, index) =>
-      hanging(' '.repeat(index === 0 ? first : further), row, columns, 'plain', further),
-    )
+    .flatMap((row, index) => hanging(' '.repeat(index === 0 ? first : further), row, columns, 'plain', further))
     .map(quieted);
 }
 
@@ -62,13 +60,9 @@ function commandsLines(commands: readonly string[], columns: number): readonly L
   }
   return groups.flatMap(([command = '', ...others]) => {
     const nodes = others.flatMap((one) => target.exec(one)?.[1] ?? []);
-    if (nodes.length + 1 < leastAlike)
-      return [command, ...others].flatMap((one) => exactCommandLines(one, columns));
+    if (nodes.length + 1 < leastAlike) return [command, ...others].flatMap((one) => exactCommandLines(one, columns));
     const same = `the same command for ${listed(nodes)}`;
-    return [
-      ...exactCommandLines(command, columns),
-      ...hanging(' '.repeat(first), same, columns, 'dim', further),
-    ];
+    return [...exactCommandLines(command, columns), ...hanging(' '.repeat(first), same, columns, 'dim', further)];
   });
 }
 

@@ -43,8 +43,7 @@ function timeOf(phase: ProgressPhase, now: number): string {
   return took === null ? '' : durationText(took);
 }
 
-const outcomeOf = ({ state }: ProgressPhase): string =>
-  state === 'failed' || state === 'not seen' ? state : '';
+const outcomeOf = ({ state }: ProgressPhase): string => (state === 'failed' || state === 'not seen' ? state : '');
 
 /** The bar compares the time with the usual one. It is only full once the phase is done. */
 function barOf(phase: ProgressPhase, now: number, width: number): readonly Piece[] {
@@ -56,8 +55,7 @@ function barOf(phase: ProgressPhase, now: number, width: number): readonly Piece
 
 function noteOf(phase: ProgressPhase, now: number): Piece {
   const { state, usualMs } = phase;
-  if (usualMs === null || (state !== 'running' && state !== 'waiting'))
-    return piece(outcomeOf(phase), tones[state]);
+  if (usualMs === null || (state !== 'running' && state !== 'waiting')) return piece(outcomeOf(phase), tones[state]);
   const usual = durationText(usualMs);
   return (tookMs(phase, now) ?? 0) > 3 * usualMs
     ? piece(`slower than the usual ${usual}`, 'warning')

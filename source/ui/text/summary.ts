@@ -22,10 +22,7 @@ export function nextKeyLines(next: Summary['next'], columns: number): readonly L
 }
 
 /** The result, what is left, the next steps with their keys, and a few facts. The most urgent comes first. */
-export function resultLines(
-  { isComplete, headline, left, facts, next }: Summary,
-  columns: number,
-): readonly Line[] {
+export function resultLines({ isComplete, headline, left, facts, next }: Summary, columns: number): readonly Line[] {
   const status = isComplete ? 'passed' : 'warning';
   const labelWidth = Math.max(0, ...facts.map(([label]) => displayWidth(label))) + 1;
   const parts = [
@@ -36,7 +33,5 @@ export function resultLines(
     nextKeyLines(next, columns),
     facts.flatMap(([label, text]) => labelled(label, text, columns, 'plain', labelWidth)),
   ];
-  return parts
-    .filter((part) => part.length > 0)
-    .flatMap((part, index) => (index === 0 ? part : [blank, ...part]));
+  return parts.filter((part) => part.length > 0).flatMap((part, index) => (index === 0 ? part : [blank, ...part]));
 }

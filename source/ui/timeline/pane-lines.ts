@@ -21,9 +21,7 @@ const leastForMinutes = 60;
 
 /** Two names that do not fit would show only one. */
 const shortSubject = (entry: TimelineEntry): string =>
-  entry.nodes.length === 2 && displayWidth(entrySubject(entry)) > longestSubject
-    ? '2 nodes'
-    : entrySubject(entry);
+  entry.nodes.length === 2 && displayWidth(entrySubject(entry)) > longestSubject ? '2 nodes' : entrySubject(entry);
 
 /** The lines of each entry, with the columns aligned. A text gets at most three lines. */
 function blocksOf(entries: readonly TimelineEntry[], now: number, columns: number): readonly Line[][] {
@@ -56,8 +54,7 @@ function fitted(entries: readonly TimelineEntry[], now: number, columns: number,
   const best = entries.toSorted((a, b) => rank(a) - rank(b) || b.at - a.at);
   for (let count = Math.min(rows, best.length); count > 0; count--) {
     const shown = best.slice(0, count).sort((a, b) => b.at - a.at);
-    const more =
-      count < best.length ? [lineOf(`and ${counted(best.length - count, 'more event')}`, 'dim')] : [];
+    const more = count < best.length ? [lineOf(`and ${counted(best.length - count, 'more event')}`, 'dim')] : [];
     const lines = [...blocksOf(shown, now, columns).flat(), ...more];
     if (lines.length <= rows) return lines;
   }
@@ -75,8 +72,7 @@ export function timelineLines(
   const recent = entries.filter((entry) => reachesInto(entry, since));
   const earlier = entries.filter((entry) => !reachesInto(entry, since) && entry.kind !== 'unwatched');
   if (isReading && entries.length === 0) return [lineOf('asking the nodes …', 'dim')];
-  const heading =
-    lastLookedAt === null ? 'the last 30 days' : `since you last looked, ${dayAndMinute(since, now)}`;
+  const heading = lastLookedAt === null ? 'the last 30 days' : `since you last looked, ${dayAndMinute(since, now)}`;
   const isQuiet = recent.every(({ kind }) => kind === 'unwatched');
   const quiet = isReading ? 'asking the nodes …' : 'no events recorded';
   const lines = [
@@ -87,8 +83,5 @@ export function timelineLines(
     ...(isQuiet ? missing.flatMap((text) => wrapWords(text, columns).map((one) => lineOf(one, 'dim'))) : []),
   ];
   const before = fitted(earlier, now, columns, rows - lines.length - 2);
-  return [...lines, ...(before.length === 0 ? [] : [blank, lineOf('earlier', 'dim'), ...before])].slice(
-    0,
-    rows,
-  );
+  return [...lines, ...(before.length === 0 ? [] : [blank, lineOf('earlier', 'dim'), ...before])].slice(0, rows);
 }

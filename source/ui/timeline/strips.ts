@@ -34,8 +34,7 @@ export function stripMarks(
   width: number,
 ): readonly Mark[] {
   const span = stripSpan(entries, now);
-  const columnOf = (at: number): number =>
-    Math.min(width - 1, Math.floor(width - ((now - at) / span) * width));
+  const columnOf = (at: number): number => Math.min(width - 1, Math.floor(width - ((now - at) / span) * width));
   const first = columnOf(Math.min(now, ...entries.map(({ at }) => at)));
   const strip = Array.from({ length: width }, (_, column): Mark => (column < first ? 'unwatched' : 'quiet'));
   for (const { kind, gravity, at, endedAt, isOngoing, nodes } of entries) {

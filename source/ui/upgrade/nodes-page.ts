@@ -31,12 +31,9 @@ function imageLines(choice: ImageChoice, columns: number): readonly Line[] {
   const isWorse = choice.extensionsAfter === 'dropped' || choice.extensionsAfter === 'unknown';
   const isOther = choice.schematicBefore !== choice.schematicAfter;
   return [
-    ...labelled(
-      'image',
-      choice.image ?? howText(choice),
-      columns,
-      choice.image === null ? 'blocked' : 'plain',
-    ).map(quieted),
+    ...labelled('image', choice.image ?? howText(choice), columns, choice.image === null ? 'blocked' : 'plain').map(
+      quieted,
+    ),
     ...(choice.image === null ? [] : labelled('', howText(choice), columns, 'dim')),
     ...labelled('schematic', schematicText(choice), columns, isOther ? 'warning' : 'plain'),
     ...labelled('extensions', extensionsText(choice), columns, isWorse ? 'warning' : 'plain'),
@@ -63,9 +60,7 @@ function nodeDetails(screen: Screen, node: NodePlan, columns: number): readonly 
   ];
   const facts = [
     ...(node.image ? imageLines(node.image, columns) : []),
-    ...node.meanwhile.flatMap((sentence, index) =>
-      labelled(index === 0 ? 'while down' : '', sentence, columns),
-    ),
+    ...node.meanwhile.flatMap((sentence, index) => labelled(index === 0 ? 'while down' : '', sentence, columns)),
     ...(node.part === 'upgrade' && node.place !== null ? labelled('place', node.place, columns) : []),
     ...(node.part === 'upgrade' ? labelled('to confirm', asked, columns, 'dim') : []),
     ...(node.part === 'upgrade' || node.place === null ? [] : hanging(' ', node.place, columns)),
@@ -171,9 +166,7 @@ function headOf(screen: Screen, plan: Plan, columns: number): readonly Line[] {
   const { order, sequence, canary } = screen.view.getState().upgrade.choices;
   const upgraded = plan.nodes.filter(({ part }) => part === 'upgrade').length;
   const all = plan.nodes.length;
-  const changes = new Set(
-    plan.nodes.flatMap(({ image }) => image?.edits ?? []).map((one) => editsText([one])),
-  );
+  const changes = new Set(plan.nodes.flatMap(({ image }) => image?.edits ?? []).map((one) => editsText([one])));
   const words = [
     upgraded === all ? allOf(all, 'node') : `${upgraded} of ${counted(all, 'node')}`,
     ...(upgraded > 1 ? ['one at a time'] : []),

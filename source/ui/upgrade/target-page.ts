@@ -62,9 +62,11 @@ export function targetRows(screen: Screen): readonly TargetRow[] {
   return [
     ...suggested,
     ...(isGiven ? [{ target, suggestion: null }] : []),
-    ...[...kubernetesOffers(nodeVersions(screen), screen.upgrade.releases, screen.now()), null].map(
-      (kubernetes) => ({ target: null, suggestion: null, kubernetes }),
-    ),
+    ...[...kubernetesOffers(nodeVersions(screen), screen.upgrade.releases, screen.now()), null].map((kubernetes) => ({
+      target: null,
+      suggestion: null,
+      kubernetes,
+    })),
     { target: null, suggestion: null },
   ];
 }
@@ -74,8 +76,7 @@ export function hasTarget({ version, image }: UpgradeTarget): boolean {
 }
 
 function rowKey({ target, kubernetes }: TargetRow): string {
-  if (kubernetes !== undefined)
-    return kubernetes === null ? 'another Kubernetes' : `Kubernetes ${kubernetes}`;
+  if (kubernetes !== undefined) return kubernetes === null ? 'another Kubernetes' : `Kubernetes ${kubernetes}`;
   return target ? targetText(target) : 'another';
 }
 
@@ -105,8 +106,7 @@ export function readTypedTarget(text: string, screen: Screen): UpgradeTarget | {
   if (meant === 'no release') return { problem: `no known release of ${sanitizeLine(typed)}` };
   if (meant !== 'no version') return { version: meant.version, image: null };
   const image = typed.includes('/') ? parseImage(typed) : null;
-  if (!image)
-    return { problem: 'type a version, e.g. v1.13.9, or an image, e.g. ghcr.io/…/installer:v1.13.9' };
+  if (!image) return { problem: 'type a version, e.g. v1.13.9, or an image, e.g. ghcr.io/…/installer:v1.13.9' };
   return { version: image.tag !== null && isVersion(image.tag) ? image.tag : null, image: typed };
 }
 
@@ -165,9 +165,7 @@ function listOf(screen: Screen, columns: number): readonly Line[] {
   const widthOf = (column: number): number =>
     Math.min(widestCell, Math.max(0, ...versions.map(({ texts }) => displayWidth(texts[column] ?? ''))));
   return rows.map(({ row, texts }) => {
-    const isChosen = upgrade
-      ? row.kubernetes === (upgrade.way ?? upgrade).to
-      : sameTarget(chosen, row.target);
+    const isChosen = upgrade ? row.kubernetes === (upgrade.way ?? upgrade).to : sameTarget(chosen, row.target);
     const box = isChosen ? '●' : ' ';
     const cells = isVersionRow(row)
       ? texts.map((text, column) => toWidth(text, widthOf(column)))
@@ -180,19 +178,14 @@ function listOf(screen: Screen, columns: number): readonly Line[] {
 }
 
 /** E.g. "v1.13.1 on 2 nodes, v1.12.11 on intel". */
-function runningText(
-  nodes: readonly NodeRecord[],
-  of: (node: NodeRecord) => string | null,
-  program: string,
-): string {
+function runningText(nodes: readonly NodeRecord[], of: (node: NodeRecord) => string | null, program: string): string {
   const names = new Map<string, readonly string[]>();
   for (const node of nodes) {
     const version = of(node) ?? 'unknown';
     names.set(version, [...(names.get(version) ?? []), nodeName(node)]);
   }
   const parts = [...names].map(([version, on]) => {
-    if (on.length === nodes.length)
-      return `${version} on ${on.length === 1 ? on[0] : allOf(on.length, 'node')}`;
+    if (on.length === nodes.length) return `${version} on ${on.length === 1 ? on[0] : allOf(on.length, 'node')}`;
     return `${version} on ${on.length === 1 ? on[0] : `${on.length} nodes`}`;
   });
   return `${program} ${parts.join(', ') || 'unknown'}`;
@@ -286,8 +279,7 @@ export function stepsLine(screen: Screen, columns: number): Line {
   // On the run page, the plan's verdict would be about a different upgrade.
   if (page === 'run') return pagesOf(page, false);
   const verdict = verdictPiece(screen);
-  const roomIn = (steps: Line): number =>
-    columns - displayWidth(textOf(steps)) - displayWidth(verdict.text) - 1;
+  const roomIn = (steps: Line): number => columns - displayWidth(textOf(steps)) - displayWidth(verdict.text) - 1;
   const whole = pagesOf(page, false);
   const steps = roomIn(whole) < 1 ? pagesOf(page, true) : whole;
   const room = roomIn(steps);

@@ -61,9 +61,7 @@ function actionLines(screen: Screen, name: ViewName, columns: number): readonly 
     footer: action.footer,
     ...outlookOf(screen, name, action),
   }));
-  const { open = [], blocked = [] } = Object.groupBy(outlooks, ({ why }) =>
-    why === null ? 'open' : 'blocked',
-  );
+  const { open = [], blocked = [] } = Object.groupBy(outlooks, ({ why }) => (why === null ? 'open' : 'blocked'));
   const reasons = [...Map.groupBy(blocked, ({ why }) => why)].flatMap(([why, same]) => {
     const keys = same.map(({ key, words, footer }) => `${key} ${same.length === 1 ? words : footer}`);
     return hanging(' ', `${keys.join(', ')} · not now: ${why}`, columns, 'dim', 3);

@@ -117,9 +117,7 @@ export function adviceOf(
     case 'unread':
       return [
         finding.reason,
-        isAdmin
-          ? `Press ${userKey('refresh', 'r')} to try again.`
-          : 'Use a talosconfig with the role os:admin.',
+        isAdmin ? `Press ${userKey('refresh', 'r')} to try again.` : 'Use a talosconfig with the role os:admin.',
       ];
     case 'part':
       return [finding.missing.reason, finding.missing.next];

@@ -50,10 +50,7 @@ const unseen = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu;
 export function untrustedCommand(folder: FolderView): string | null {
   const command = askedCommand(folder);
   if (command === null) return null;
-  return quoteForShell(command).replace(
-    unseen,
-    (character) => `\\u{${character.codePointAt(0)?.toString(16)}}`,
-  );
+  return quoteForShell(command).replace(unseen, (character) => `\\u{${character.codePointAt(0)?.toString(16)}}`);
 }
 
 /** The program that makes the configurations, and what allowing it means. */
@@ -69,10 +66,7 @@ export function programDetails(folder: FolderView): readonly Detail[] {
       ? [say('{output} stands for a private folder, which is deleted right after it is read.')]
       : []),
     say(''),
-    say(
-      '▲ This runs code from that folder, with your permissions. Allow it only if you trust the folder.',
-      'warning',
-    ),
+    say('▲ This runs code from that folder, with your permissions. Allow it only if you trust the folder.', 'warning'),
   ];
 }
 
@@ -92,9 +86,7 @@ function whyNoFolder(folder: Exclude<FolderView, { readonly kind: 'read' }>): re
     case 'failed':
       return [
         say(`✖ ${folder.path}: ${folder.error.message}`, 'bad'),
-        ...(folder.error.hint === null
-          ? []
-          : [{ label: null, text: `  → ${sanitizeLine(folder.error.hint)}` }]),
+        ...(folder.error.hint === null ? [] : [{ label: null, text: `  → ${sanitizeLine(folder.error.hint)}` }]),
       ];
     case 'untrusted':
       return [...programDetails(folder), say(`Press ${userKey('allow', 't')} to allow it.`)];
@@ -123,8 +115,7 @@ function waiting({ own, nodes: addresses, cluster }: DriftInput): readonly Detai
     return [say(text, 'warning')];
   }
   const [only = ''] = addresses;
-  const who =
-    addresses.length === 1 ? `${selectNodeNames(cluster)(only)} is` : `All ${addresses.length} nodes are`;
+  const who = addresses.length === 1 ? `${selectNodeNames(cluster)(only)} is` : `All ${addresses.length} nodes are`;
   return [say(`✔ ${who} in sync with the folder.`, 'good')];
 }
 
@@ -144,26 +135,18 @@ function remarks({ own }: DriftInput): readonly Detail[] {
   if (folder.kind !== 'read' || isOtherCluster(own)) return [];
   const { path, comparedAt, given, mistakes, asks } = folder;
   const isPart = Object.values(nodes).some((one) => one.kind === 'compared' && one.isPart);
-  const when =
-    comparedAt === null ? 'comparing' : `compared at ${clockTime(comparedAt)}${isPart ? ' in part' : ''}`;
+  const when = comparedAt === null ? 'comparing' : `compared at ${clockTime(comparedAt)}${isPart ? ' in part' : ''}`;
   const oldForm = oldFormText(own);
   return [
     say(`folder ${path} · ${when}`, 'dim'),
     ...(oldForm === null ? [] : [say(oldForm)]),
-    ...(own.proofs ?? []).map(({ text, isSame }) =>
-      isSame ? say(`✔ ${text}`, 'good') : say(`▲ ${text}`, 'warning'),
-    ),
+    ...(own.proofs ?? []).map(({ text, isSame }) => (isSame ? say(`✔ ${text}`, 'good') : say(`▲ ${text}`, 'warning'))),
     ...(given.length === 0 ? [] : [say(`not in the folder, taken from the nodes: ${given.join(', ')}`)]),
     ...(folder.assignments?.isConfirmed === false
       ? [say(`▲ press ${userKey('assign-patches', 'P')} to confirm which nodes get which patch`, 'warning')]
       : []),
     ...(asks
-      ? [
-          say(
-            `▲ only partly compared: press ${userKey('allow', 't')} to allow ${asks[0]} for the rest`,
-            'warning',
-          ),
-        ]
+      ? [say(`▲ only partly compared: press ${userKey('allow', 't')} to allow ${asks[0]} for the rest`, 'warning')]
       : []),
     ...(mistakes.length === 0
       ? []
@@ -249,9 +232,7 @@ const columns: readonly SheetColumn[] = [
 /** The nodes of a row by name, or how many. */
 function nodesText(names: readonly string[]): string {
   const text = names.slice(0, 3).join(', ');
-  return names.length > 1 && (names.length > 3 || displayWidth(text) > widestNames)
-    ? `${names.length} nodes`
-    : text;
+  return names.length > 1 && (names.length > 3 || displayWidth(text) > widestNames) ? `${names.length} nodes` : text;
 }
 
 function tableRow(input: DriftInput, row: DriftRow): SheetRow {
@@ -322,9 +303,7 @@ function nodeJson(node: NodeRecord, { nodes }: DriftState): object {
     files: comparison?.kind === 'ambiguous' ? comparison.files : isRead ? [comparison.file] : [],
     reason: comparison?.kind === 'unread' ? comparison.reason : null,
     differences: isRead
-      ? comparison.drift.differences.map((one, index) =>
-          differenceJson(one, talosOf(node), comparison.places?.[index]),
-        )
+      ? comparison.drift.differences.map((one, index) => differenceJson(one, talosOf(node), comparison.places?.[index]))
       : null,
     ...(isRead && comparison.oldForm && { oldForm: comparison.oldForm }),
     ...(isRead &&

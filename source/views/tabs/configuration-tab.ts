@@ -39,10 +39,7 @@ function marksOf(lines: readonly string[], differences: readonly Difference[]): 
     return line === null ? [] : [{ line, difference }];
   });
   return new Map(
-    [...Map.groupBy(found, ({ line }) => line)].map(([line, same]) => [
-      line,
-      same.map(({ difference }) => difference),
-    ]),
+    [...Map.groupBy(found, ({ line }) => line)].map(([line, same]) => [line, same.map(({ difference }) => difference)]),
   );
 }
 
@@ -78,8 +75,7 @@ function comparisonWords(comparison: NodeComparison | undefined): string {
   if (comparison?.kind !== 'compared') return '';
   const { pending, isThisCluster, differences } = comparison.drift;
   if (!isThisCluster) return '';
-  if (pending !== null)
-    return pending === 'trial' ? ', on trial' : ', another one is staged for the next reboot';
+  if (pending !== null) return pending === 'trial' ? ', on trial' : ', another one is staged for the next reboot';
   if (differences.length === 0)
     return comparison.isPart ? ', partly compared with the folder' : ', same as in the folder';
   return `, ${counted(differences.length, 'difference')} from the folder: ${userKey('compare', 'c')} ${differences.length === 1 ? 'shows it' : 'lists them'}`;
@@ -157,8 +153,7 @@ export const configurationTab: TabDefinition = {
         {
           key: 'configuration',
           columns: [{ title: '', grows: true }, ...(marks.size === 0 ? [] : [{ title: '' }])],
-          rows:
-            marks.size === 0 ? rows : rows.map((row, at) => marked(row, marks.get(at + 1) ?? [], version)),
+          rows: marks.size === 0 ? rows : rows.map((row, at) => marked(row, marks.get(at + 1) ?? [], version)),
           from: [wantedKey('machineConfiguration')],
           none: 'hidden, because its secrets cannot be found',
         },

@@ -62,8 +62,7 @@ function usesOf(reading: PartReading<readonly ContainerUse[]>): Uses {
  * Below its pod, the last part of the name is enough: "flannel" for
  * `kube-system/kube-flannel-00000:flannel:9241b201a5bb`.
  */
-const shortName = ({ name, isInPod }: Container): string =>
-  isInPod ? `└─ ${name.split(':')[1] ?? name}` : name;
+const shortName = ({ name, isInPod }: Container): string => (isInPod ? `└─ ${name.split(':')[1] ?? name}` : name);
 
 interface Figures {
   readonly cpuPercent?: number | null | undefined;
@@ -116,12 +115,7 @@ function withReport(row: SheetRow, containers: readonly ContainerReport[], messa
   const last = lastEnd === null ? '' : `; last exit: ${lastEnd}`;
   return {
     ...row,
-    cells: row.cells.toSpliced(
-      4,
-      0,
-      limit,
-      isKnown ? `${wasKilled ? '▲ OOMKilled ' : ''}${restarts}` : unknown,
-    ),
+    cells: row.cells.toSpliced(4, 0, limit, isKnown ? `${wasKilled ? '▲ OOMKilled ' : ''}${restarts}` : unknown),
     ...(wasKilled && row.tone !== 'dim' && { tone: 'warning' }),
     details: () => [
       ...(message === '' ? [] : [{ label: 'waiting', text: message, tone: 'warning' as const }]),
@@ -144,9 +138,7 @@ function podRows({ id, rows, use, report }: NodePod, uses: Uses, hasReports: boo
   const problem = emptyPods(rows).size > 0 ? (waiting ?? 'no container is running') : waiting;
   return rows.map((one) => {
     const { container } = containerParts(one.id);
-    const row = one.isInPod
-      ? rowOf(one, 'pod', figuresOf(one.id, uses))
-      : rowOf(one, 'pod', use ?? {}, problem);
+    const row = one.isInPod ? rowOf(one, 'pod', figuresOf(one.id, uses)) : rowOf(one, 'pod', use ?? {}, problem);
     if (!hasReports) return row;
     const own = reports.filter(({ name }) => container === null || name === container);
     return withReport(row, own, container === null ? report?.message : '');
@@ -199,13 +191,7 @@ function summaryOf(pods: readonly NodePod[] | null, own: readonly Container[] | 
 export const containersTab: TabDefinition = {
   everyMs: 10_000,
   hasRates: true,
-  parts: () => [
-    want('pods'),
-    want('podStats'),
-    want('staticPods'),
-    want('talosContainers'),
-    want('talosStats'),
-  ],
+  parts: () => [want('pods'), want('podStats'), want('staticPods'), want('talosContainers'), want('talosStats')],
   sheet({ read, node, cluster, choices }) {
     const toldPods = lastValue(read('pods').loaded);
     const toldOwn = lastValue(read('talosContainers').loaded);

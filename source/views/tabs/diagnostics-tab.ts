@@ -2,14 +2,7 @@ import { timeSince } from '../../domain/age.ts';
 import { apiServerCheck } from '../../domain/doctor/api-server.ts';
 import { checksOfNode } from '../../domain/doctor/diagnose.ts';
 import type { DoctorCheck, DoctorFinding } from '../../domain/doctor/finding.ts';
-import {
-  byGravity,
-  checkIfFound,
-  commandsOf,
-  evidenceFor,
-  findingsOf,
-  readerOf,
-} from '../../domain/doctor/finding.ts';
+import { byGravity, checkIfFound, commandsOf, evidenceFor, findingsOf, readerOf } from '../../domain/doctor/finding.ts';
 import { isSilent } from '../../domain/node.ts';
 import { counted } from '../../domain/words.ts';
 import { selectProblems } from '../../state/findings.ts';
@@ -66,10 +59,7 @@ function opensText(opens: Opens): string {
 }
 
 /** What to do about a finding, and what was read. A command stays on one line, so that it can be copied. */
-export const findingDetails = (
-  { next, run, since, ...finding }: DoctorFinding,
-  now: number,
-): readonly Detail[] => [
+export const findingDetails = ({ next, run, since, ...finding }: DoctorFinding, now: number): readonly Detail[] => [
   { label: 'what to do', text: next },
   ...commandsOf({ run }).map(
     (text, at): Detail => ({
@@ -144,8 +134,7 @@ const nothing = 'no problems found';
 /** The summary: the number of problems, and which checks are missing. */
 function verdictOf(checks: readonly DoctorCheck[], found: readonly DoctorFinding[]): string {
   const wrong = found.filter(({ gravity }) => gravity !== 'notice').length;
-  const count = (wanted: DoctorCheck['state']): number =>
-    checks.filter(({ state }) => state === wanted).length;
+  const count = (wanted: DoctorCheck['state']): number => checks.filter(({ state }) => state === wanted).length;
   const all = counted(checks.length, 'check');
   const [reading, unread] = [count('reading'), count('not read')];
   const rest = [

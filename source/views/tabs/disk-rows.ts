@@ -67,8 +67,7 @@ function typeText({ transport, rotational, isCdrom, isSystem, readOnly, madeOf }
   return words.join(', ') || unknown;
 }
 
-const told = (label: string, text: string | null): readonly Detail[] =>
-  text === null ? [] : [{ label, text }];
+const told = (label: string, text: string | null): readonly Detail[] => (text === null ? [] : [{ label, text }]);
 
 /** Partitions are aligned, which leaves small gaps between them. In bytes. */
 const worthTelling = 1e9;
@@ -80,9 +79,7 @@ function healthText({ isHealthy, message, temperature, wornPercent, hoursOn }: D
     ...(message === null ? [] : [message]),
     ...(temperature === null ? [] : [`${temperature} °C`]),
     ...(wornPercent === null ? [] : [`${wornPercent} % worn`]),
-    ...(hoursOn === null
-      ? []
-      : [`on for ${hoursOn < 48 ? `${hoursOn} h` : `${Math.round(hoursOn / 24)} d`}`]),
+    ...(hoursOn === null ? [] : [`on for ${hoursOn < 48 ? `${hoursOn} h` : `${Math.round(hoursOn / 24)} d`}`]),
   ].join(', ');
 }
 
@@ -97,9 +94,7 @@ function diskDetails(disk: DiskView, whyNoVolumes: string): readonly Detail[] {
     ...told('WWID', wwid),
     ...told('bus', busPath),
     ...told('made of', disk.madeOf.join(', ') || null),
-    ...(free === null || free < worthTelling
-      ? []
-      : [{ label: 'left', text: `${sizeText(free)} not partitioned` }]),
+    ...(free === null || free < worthTelling ? [] : [{ label: 'left', text: `${sizeText(free)} not partitioned` }]),
     ...told('on it', volumes === null ? whyNoVolumes : null),
   ];
 }

@@ -137,11 +137,7 @@ function notesOf({ disks, fileSystems, volumes }: Told): readonly Detail[] {
   const failing = (disks ?? []).filter(({ health }) => health?.isHealthy === false).map(failingNote);
   const filling = (fileSystems ?? []).flatMap(fillingNote);
   const troubled = (volumes ?? []).filter(isTroubled).map(troubleNote);
-  return [
-    ...failing.slice(0, namedAtMost),
-    ...filling.slice(0, namedAtMost),
-    ...troubled.slice(0, namedAtMost),
-  ];
+  return [...failing.slice(0, namedAtMost), ...filling.slice(0, namedAtMost), ...troubled.slice(0, namedAtMost)];
 }
 
 const volumeSection = (volumes: readonly VolumeStatus[]): Section => ({

@@ -122,8 +122,7 @@ const barWidth = 12;
 const percentOf = (part: number | null, whole: number | null | undefined): number | null =>
   part === null || !whole ? null : (100 * part) / whole;
 
-const percentText = (percent: number | null): string =>
-  percent === null ? unknown : `${percent.toFixed(1)} %`;
+const percentText = (percent: number | null): string => (percent === null ? unknown : `${percent.toFixed(1)} %`);
 
 function bar(percent: number | null): string {
   const filled = Math.min(barWidth, Math.round(((percent ?? 0) * barWidth) / 100));
@@ -142,8 +141,7 @@ const mostInside = 6;
 function insideDetails(input: TabInput, path: string): readonly Detail[] {
   const inside = shownUsage(input, path);
   if (inside === null) return [];
-  if (inside.totalBytes === null)
-    return [{ label: 'holds', text: 'Talos does not report the size of this directory' }];
+  if (inside.totalBytes === null) return [{ label: 'holds', text: 'Talos does not report the size of this directory' }];
   const largest = [...inside.folders].toSorted(([, a], [, b]) => b - a).slice(0, mostInside);
   return largest.map(([name, bytes], at) => ({
     label: at === 0 ? 'holds' : '',
@@ -151,12 +149,7 @@ function insideDetails(input: TabInput, path: string): readonly Detail[] {
   }));
 }
 
-function usageRow(
-  input: TabInput,
-  { entry, bytes }: SizedEntry,
-  at: number,
-  { usage, mount }: Shown,
-): SheetRow {
+function usageRow(input: TabInput, { entry, bytes }: SizedEntry, at: number, { usage, mount }: Shown): SheetRow {
   const share = percentOf(bytes, usage?.totalBytes);
   const isFolder = entry.kind === 'folder';
   const path = pathIn(input.choices.files.path, entry.name);

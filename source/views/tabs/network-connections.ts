@@ -60,10 +60,7 @@ function peersText(connections: readonly Connection[], naming: Naming): string {
 }
 
 /** Details of a group of connections. */
-function groupDetails(
-  { connections, listeners, unanswered }: ConnectionGroup,
-  naming: Naming,
-): readonly Detail[] {
+function groupDetails({ connections, listeners, unanswered }: ConnectionGroup, naming: Naming): readonly Detail[] {
   const programs = programsOf([...listeners, ...connections]);
   const silent = peersText(connections.filter(isUnanswered), naming);
   const facts: readonly Detail[] = [

@@ -3,14 +3,7 @@ import { bytesText } from '../../domain/bytes.ts';
 import { errorOf, lastValue } from '../../domain/loaded.ts';
 import { isFrom } from '../../domain/minors.ts';
 import { userKey as keyNow } from '../../domain/own-keys.ts';
-import type {
-  DeviceCounters,
-  DeviceRate,
-  Link,
-  Neighbor,
-  PlacedLink,
-  Route,
-} from '../../domain/tabs/network.ts';
+import type { DeviceCounters, DeviceRate, Link, Neighbor, PlacedLink, Route } from '../../domain/tabs/network.ts';
 import {
   deviceRates,
   dropsOf,
@@ -69,10 +62,7 @@ function movedDetails({ counters, rate }: Moved): readonly Detail[] {
   });
   const now = (bytes: number | null | undefined): string =>
     rate === undefined ? 'rate known after the next refresh' : rateText(bytes);
-  return [
-    side('received', counters.received, now(rate?.received)),
-    side('sent', counters.sent, now(rate?.sent)),
-  ];
+  return [side('received', counters.received, now(rate?.received)), side('sent', counters.sent, now(rate?.sent))];
 }
 
 /** E.g. "sw-1, port Ethernet12, VLANs 30, 40". */
@@ -300,9 +290,7 @@ function summaryOf(input: TabInput, { links }: Shown): string {
   const up = links.filter((link) => isLinkUp(link) !== false).length;
   const words = [
     links.length === 0 ? 'network' : `${up} of ${counted(links.length, 'link')} up`,
-    ...(connections.length === 0
-      ? []
-      : [`${counted(connections.length, 'socket')}: ${statesText(connections)}`]),
+    ...(connections.length === 0 ? [] : [`${counted(connections.length, 'socket')}: ${statesText(connections)}`]),
   ];
   return words.join(', ');
 }
@@ -314,9 +302,7 @@ export const networkTab: TabDefinition = {
   parts: ({ network }, node) => [
     want('links'),
     want('deviceCounters'),
-    ...(isFrom('1.15', (node && lastValue(node.facts.version)?.talosVersion) ?? null)
-      ? [want('neighbors')]
-      : []),
+    ...(isFrom('1.15', (node && lastValue(node.facts.version)?.talosVersion) ?? null) ? [want('neighbors')] : []),
     want('addresses'),
     want('routes'),
     want('resolvers'),

@@ -53,10 +53,7 @@ function percentRow({ label, now, graph = { values: [], minutes: 0 }, tone }: Us
     key: `load:${label}`,
     cells: [label, now, line, span],
     ...(tone === undefined ? {} : { tone }),
-    details: () => [
-      { label, text: now },
-      ...(span === '' ? [] : [{ label: 'before', text: `${line}   ${span}` }]),
-    ],
+    details: () => [{ label, text: now }, ...(span === '' ? [] : [{ label: 'before', text: `${line}   ${span}` }])],
   };
 }
 
@@ -76,8 +73,7 @@ function memoryUse(input: TabInput): Use {
 
 function cpuUse(input: TabInput): Use {
   const { node } = input;
-  const figure =
-    node.shown.cpuPercent !== null || node.contact.state === 'answering' ? cpuFigure(node) : null;
+  const figure = node.shown.cpuPercent !== null || node.contact.state === 'answering' ? cpuFigure(node) : null;
   if (figure === null) return unread('CPU', node, 'cpu');
   const now = `${percentText(figure.percent)}${figure.isRough ? ' since boot' : ''}`;
   return { label: 'CPU', now, graph: lastHour(input, 'cpu') };
@@ -131,10 +127,7 @@ function machineTold({ manufacturer, product, version, serial }: SystemInformati
 }
 
 function processorText({ product, cores, threads, maxMegahertz }: Processor): string {
-  const counts = [
-    cores === null ? '' : counted(cores, 'core'),
-    threads === null ? '' : counted(threads, 'thread'),
-  ];
+  const counts = [cores === null ? '' : counted(cores, 'core'), threads === null ? '' : counted(threads, 'thread')];
   const speed = maxMegahertz === null ? '' : `up to ${(maxMegahertz / 1000).toFixed(1)} GHz`;
   return [product ?? 'unknown model', ...counts, speed].filter(Boolean).join(' · ');
 }

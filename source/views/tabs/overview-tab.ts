@@ -183,8 +183,7 @@ function factRows(node: NodeRecord, { answeredAt, clock }: ClusterState): readon
       factOf(
         facts,
         'kubernetes',
-        ({ name, ready }) =>
-          ready ? `Ready, as ${name}` : { text: `▲ NotReady, as ${name}`, tone: 'warning' },
+        ({ name, ready }) => (ready ? `Ready, as ${name}` : { text: `▲ NotReady, as ${name}`, tone: 'warning' }),
         'not registered',
       ),
     ),
@@ -232,13 +231,7 @@ function linkRow(known: Known): SheetRow {
   const { link, addresses, rate } = known;
   return {
     key: `link:${link.name}`,
-    cells: [
-      link.name,
-      linkStateText(link),
-      rateText(rate?.received),
-      rateText(rate?.sent),
-      addresses.join(', '),
-    ],
+    cells: [link.name, linkStateText(link), rateText(rate?.received), rateText(rate?.sent), addresses.join(', ')],
     ...(isLinkUp(link) === false ? { tone: 'warning' as const } : {}),
     details: () => linkDetails(known),
   };

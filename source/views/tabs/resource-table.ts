@@ -31,10 +31,7 @@ export function shownType({ read, choices }: TabInput): ResourceType | null {
  */
 export function isSensitive(input: TabInput, told: string | null = null): boolean {
   const { type } = input.choices.resources;
-  return (
-    shownType(input)?.isSensitive === true ||
-    [type, told].some((name) => name !== null && isSensitiveName(name))
-  );
+  return shownType(input)?.isSensitive === true || [type, told].some((name) => name !== null && isSensitiveName(name));
 }
 
 /** Every type has these. They say little, so drop them first if space is short. */

@@ -94,9 +94,7 @@ function resourceRows({ resources }: ResourceWatch, { own, show, changes }: Rows
         id,
         version,
         change === undefined ? '' : eventWords[change.event],
-        ...(own.length === 0
-          ? [specText(resource, show)]
-          : own.map((column) => cellOf(resource, column, show))),
+        ...(own.length === 0 ? [specText(resource, show)] : own.map((column) => cellOf(resource, column, show))),
       ],
       ...(change === undefined ? {} : { tone: eventTones[change.event] }),
       details: () => [
@@ -148,11 +146,7 @@ export function resourceWatchSheet(input: TabInput, type: string): Sheet {
   const own = shownType(input)?.columns ?? [];
   const hasSecrets = [...watch.resources.values()].some(({ fields }) => fields.some(isHidden));
   const from = [wantedKey('resourceWatch', type)];
-  const section = (
-    key: string,
-    title: string,
-    rest: Pick<Section, 'columns' | 'rows' | 'none'>,
-  ): Section => ({
+  const section = (key: string, title: string, rest: Pick<Section, 'columns' | 'rows' | 'none'>): Section => ({
     key,
     title,
     from,
@@ -173,9 +167,7 @@ export function resourceWatchSheet(input: TabInput, type: string): Sheet {
       }),
     ],
     notes: [
-      ...(hasGaps
-        ? [{ label: null, text: '▲ talosctl printed unreadable output; this list may be incomplete' }]
-        : []),
+      ...(hasGaps ? [{ label: null, text: '▲ talosctl printed unreadable output; this list may be incomplete' }] : []),
       ...(watch.isCut ? [{ label: null, text: '▲ more than 2,000; only the first 2,000 are shown' }] : []),
       ...(hasSecrets ? [input.choices.resources.showsSecrets ? secretsShown : secretsHidden] : []),
     ],

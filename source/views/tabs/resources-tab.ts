@@ -14,13 +14,7 @@ import {
 import { hiddenMark } from '../../domain/tabs/secrets.ts';
 import { counted } from '../../domain/words.ts';
 import type { Section, Sheet, SheetColumn, SheetRow } from '../sheet.ts';
-import {
-  isSensitive,
-  resourceTableSheet,
-  secretsHidden,
-  secretsShown,
-  shownTable,
-} from './resource-table.ts';
+import { isSensitive, resourceTableSheet, secretsHidden, secretsShown, shownTable } from './resource-table.ts';
 import { resourceWatchSheet } from './resource-watch.ts';
 import type { TabChoices, TabDefinition, TabInput } from './tab.ts';
 import { type WantedPart, want, wantedKey } from './wanted.ts';
@@ -169,15 +163,11 @@ const indent = '    ';
 /** Everything above the spec. */
 const headOf = (text: string): string => text.slice(0, Math.max(0, text.search(/^spec:/m)));
 
-const unfolded = (head: string, spec: string): string =>
-  `${head}spec: |\n${spec.replaceAll(/^(?=.)/gm, indent)}`;
+const unfolded = (head: string, spec: string): string => `${head}spec: |\n${spec.replaceAll(/^(?=.)/gm, indent)}`;
 
 function hiddenText({ text, hiddenSpecText }: ResourceText, isWhole: boolean): string {
   if (hiddenSpecText !== null) return unfolded(hideValues(headOf(text), hidesSecret), hiddenSpecText);
-  return hideValues(
-    text,
-    isWhole ? (keys, value) => hidesSpec(keys, value) || hidesSecret(keys, value) : hidesSecret,
-  );
+  return hideValues(text, isWhole ? (keys, value) => hidesSpec(keys, value) || hidesSecret(keys, value) : hidesSecret);
 }
 
 interface Shown {
@@ -216,8 +206,7 @@ const notAllowed = 'secrets are hidden by Talos; they need the role os:admin';
 /** `get TYPE ID -o yaml`, one row per line. */
 function resourceTextSheet(input: TabInput, type: string, id: string): Sheet {
   const resource = lastValue(input.read('resource', [type, id]).loaded);
-  const { lines, hasSecrets } =
-    resource === null ? { lines: [], hasSecrets: false } : shownLines(input, resource);
+  const { lines, hasSecrets } = resource === null ? { lines: [], hasSecrets: false } : shownLines(input, resource);
   const note = input.choices.resources.showsSecrets ? secretsShown : secretsHidden;
   return {
     summary: `${type} ${id}${resource === null ? '' : `: ${counted(lines.length, 'line')}`}`,

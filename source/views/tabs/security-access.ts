@@ -53,9 +53,7 @@ function connectionLine({ roles, context }: ClusterState): SecurityLine {
 
 function rolesTold(roles: readonly string[] | null): TonedText {
   if (roles === null) return notTold('unknown');
-  return roles.length === 0
-    ? warningText('none; Talos refuses almost every request')
-    : { text: roles.join(', ') };
+  return roles.length === 0 ? warningText('none; Talos refuses almost every request') : { text: roles.join(', ') };
 }
 
 function roleLine(cluster: ClusterState): SecurityLine {
@@ -67,11 +65,7 @@ function roleLine(cluster: ClusterState): SecurityLine {
     details: [
       means('what this talosconfig may do; the table below lists each role’s rights'),
       ...(isAdmin
-        ? [
-            todo(
-              `for read-only access, os:reader is enough: ${newTalosconfig('os:reader', controlPlane(cluster))}`,
-            ),
-          ]
+        ? [todo(`for read-only access, os:reader is enough: ${newTalosconfig('os:reader', controlPlane(cluster))}`)]
         : []),
     ],
   };

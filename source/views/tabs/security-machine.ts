@@ -37,20 +37,13 @@ const readFrom = (from: string, { address }: NodeRecord): Detail => ({
   kind: 'value',
 });
 
-export function lineRow(
-  { what, told: { text, tone }, from, details }: SecurityLine,
-  node: NodeRecord,
-): SheetRow {
+export function lineRow({ what, told: { text, tone }, from, details }: SecurityLine, node: NodeRecord): SheetRow {
   const own = tone === undefined ? {} : { tone };
   return {
     key: `line:${what}`,
     cells: [what, text, from ?? '–'],
     ...own,
-    details: () => [
-      { label: 'state', text, ...own },
-      ...details,
-      ...(from === null ? [] : [readFrom(from, node)]),
-    ],
+    details: () => [{ label: 'state', text, ...own }, ...details, ...(from === null ? [] : [readFrom(from, node)])],
   };
 }
 
@@ -89,9 +82,7 @@ function fieldTold<K extends keyof typeof cameWith>(
   if (value !== null) return words(value);
   const since = cameWith[field];
   return notTold(
-    isFrom(since, talosVersion) === false
-      ? `not reported by Talos ${talosVersion}; new in ${since}`
-      : 'unknown',
+    isFrom(since, talosVersion) === false ? `not reported by Talos ${talosVersion}; new in ${since}` : 'unknown',
   );
 }
 
@@ -133,9 +124,7 @@ const modulesLine = (stated: Stated): SecurityLine => ({
 /** "enabled, permissive" is Talos' default (documentation, "SELinux"). */
 const selinuxLine = (stated: Stated): SecurityLine => ({
   what: 'SELinux',
-  told: fieldTold(stated, 'selinux', (state) =>
-    state.includes('enforcing') ? good(state) : { text: state },
-  ),
+  told: fieldTold(stated, 'selinux', (state) => (state.includes('enforcing') ? good(state) : { text: state })),
   from,
   details: [
     means('isolates workloads from Talos; in permissive mode it only logs what it would deny'),
@@ -167,15 +156,9 @@ function stateLines(stated: Stated): readonly SecurityLine[] {
     modulesLine(stated),
     selinuxLine(stated),
     fipsLine(stated),
-    keyLine(
-      'PCR signing key',
-      pcrSigningKey,
-      'the TPM releases disk keys only to images signed with this key',
-    ),
+    keyLine('PCR signing key', pcrSigningKey, 'the TPM releases disk keys only to images signed with this key'),
     // Talos has the field but does not set it (siderolabs/talos pull request 7550).
-    ...(ukiSigningKey === null
-      ? []
-      : [keyLine('UKI signing key', ukiSigningKey, 'the key that signed the image')]),
+    ...(ukiSigningKey === null ? [] : [keyLine('UKI signing key', ukiSigningKey, 'the key that signed the image')]),
   ];
 }
 

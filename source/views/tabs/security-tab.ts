@@ -95,13 +95,11 @@ export const securityTab: TabDefinition = {
   json(input) {
     const { roles, certificateNotAfter } = input.cluster;
     const { kernel } = partsOf(input.node);
-    const protection =
-      kernel === kernelFile ? input.read('kernelProtectionFile') : input.read('kernelProtection');
+    const protection = kernel === kernelFile ? input.read('kernelProtectionFile') : input.read('kernelProtection');
     return {
       talosconfig: {
         roles,
-        certificateNotAfter:
-          certificateNotAfter === null ? null : new Date(certificateNotAfter).toISOString(),
+        certificateNotAfter: certificateNotAfter === null ? null : new Date(certificateNotAfter).toISOString(),
         may: mayDo(input.cluster),
       },
       securityState: securityStateOf(input),

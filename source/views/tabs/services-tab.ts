@@ -47,9 +47,7 @@ function eventDetails({ read, choices, now }: TabInput, { id, message }: Service
   const events = lastValue(loaded);
   return [
     ...(events?.[0]?.message === message ? [] : [last]),
-    ...(error
-      ? [{ label: 'events', text: `could not be read: ${error.message}`, tone: 'warning' as const }]
-      : []),
+    ...(error ? [{ label: 'events', text: `could not be read: ${error.message}`, tone: 'warning' as const }] : []),
     ...(events === null && !error ? [{ label: 'events', text: '… loading' }] : []),
     ...(events ?? []).map(({ state, message, at }) => ({
       label: at === null ? '' : momentText(at, now),
@@ -89,9 +87,7 @@ function notesOf(node: NodeRecord): readonly Detail[] {
     ];
   }
   if (isNotAllowed(services)) {
-    return [
-      { label: null, text: '– not allowed: this talosconfig’s role cannot read services', tone: 'dim' },
-    ];
+    return [{ label: null, text: '– not allowed: this talosconfig’s role cannot read services', tone: 'dim' }];
   }
   if (!error) return [];
   const since = services.status === 'stale' ? `stale since ${clockTime(services.at)}` : 'could not be read';
@@ -167,10 +163,7 @@ export const servicesTab: TabDefinition = {
           key: 'services',
           columns,
           rows: ordered.map((service) => rowOf(service, input)),
-          none:
-            node.facts.services.status === 'ok'
-              ? 'no services found yet'
-              : whyNot(node.facts.services, node).text,
+          none: node.facts.services.status === 'ok' ? 'no services found yet' : whyNot(node.facts.services, node).text,
         },
       ],
       notes: notesOf(node),

@@ -35,6 +35,6 @@ export const tabs = {
 export const tabNames = Object.keys(tabs) as readonly TabName[];
 
 /** As the tab bar has them. */
-export const tabTitles = Object.fromEntries(
-  tabNames.map((name) => [name, tabs[name].title ?? name]),
-) as Readonly<Record<TabName, string>>;
+export const tabTitles = Object.fromEntries(tabNames.map((name) => [name, tabs[name].title ?? name])) as Readonly<
+  Record<TabName, string>
+>;

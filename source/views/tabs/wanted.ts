@@ -8,8 +8,7 @@ export function want(part: PartName, ...words: readonly string[]): WantedPart {
 }
 
 /** For `Section.from`. */
-export const wantedKey = (part: PartName, ...words: readonly string[]): string =>
-  partKey(want(part, ...words));
+export const wantedKey = (part: PartName, ...words: readonly string[]): string => partKey(want(part, ...words));
 
 /** The talosctl command for the part with this key: "get links", "read /proc/loadavg". */
 export function askedText(key: string): string {

@@ -5,15 +5,7 @@ import { selectNodes } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { Detail, Section, SheetRow } from '../sheet.ts';
 import type { Report, View, ViewInput } from '../view.ts';
-import {
-  dateAndMinute,
-  dayAndMinute,
-  entryGlyph,
-  entrySubject,
-  entryText,
-  entryTime,
-  reachesInto,
-} from './words.ts';
+import { dateAndMinute, dayAndMinute, entryGlyph, entrySubject, entryText, entryTime, reachesInto } from './words.ts';
 
 type Input = ViewInput<Timeline>;
 
@@ -28,9 +20,7 @@ function entriesOf({ own, nodes, cluster }: Input): readonly TimelineEntry[] {
 
 function whenText({ at, endedAt, notBefore, isOngoing }: TimelineEntry): string {
   const start =
-    notBefore === undefined
-      ? dateAndMinute(at)
-      : `between ${dateAndMinute(notBefore)} and ${dateAndMinute(at)}`;
+    notBefore === undefined ? dateAndMinute(at) : `between ${dateAndMinute(notBefore)} and ${dateAndMinute(at)}`;
   if (isOngoing) return `${start}, ongoing`;
   if (endedAt === null || dateAndMinute(endedAt) === start) return start;
   const [day = '', minute] = dateAndMinute(endedAt).split(' ');
@@ -135,12 +125,9 @@ const isAnswered = ({ cluster }: Input): boolean =>
 /** The same for `talos-tui timeline`, oldest first like a log. */
 export const timelineReport: Report<Timeline> = {
   head: (input) => (entriesOf(input).length === 0 ? [nothing] : []),
-  sections: (input) => [
-    { ...sectionOf(entriesOf(input).map((entry) => printedRow(entry, input))), isList: true },
-  ],
+  sections: (input) => [{ ...sectionOf(entriesOf(input).map((entry) => printedRow(entry, input))), isList: true }],
   foot: ({ own }) => own.missing.map((text) => `note: ${text}`),
-  warnings: (input) =>
-    isAnswered(input) ? [] : ['no node responds; showing only what was recorded earlier'],
+  warnings: (input) => (isAnswered(input) ? [] : ['no node responds; showing only what was recorded earlier']),
   json: (input) => ({
     lastLookedAt: iso(input.own.lastLookedAt),
     entries: entriesOf(input).map((entry) => ({

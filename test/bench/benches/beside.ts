@@ -193,18 +193,8 @@ export async function beside(): Promise<readonly Figure[]> {
           'ms',
           name === 'talosctl dashboard' ? 'of one node' : `of all nodes${goal('a third of the dashboard’s')}`,
         ),
-        figure(
-          `${name}: idle`,
-          share,
-          '%',
-          `of a core, whole process tree${goal('less than the dashboard')}`,
-        ),
-        figure(
-          `${name}: watched`,
-          watched,
-          '%',
-          `of a core, whole process tree${goal('three times the dashboard')}`,
-        ),
+        figure(`${name}: idle`, share, '%', `of a core, whole process tree${goal('less than the dashboard')}`),
+        figure(`${name}: watched`, watched, '%', `of a core, whole process tree${goal('three times the dashboard')}`),
         figure(`${name}: memory`, memoryMb / 1.024, 'MiB', `whole process tree${goal('150 MiB')}`),
         figure(`${name}: to the terminal`, bytes / 1000, 'kB/min', `at idle${goal('10 kB')}`),
       ];

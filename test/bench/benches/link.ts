@@ -61,12 +61,7 @@ async function scrolled(): Promise<Figure> {
         await terminal.waitFor(`▸ ${fleetName(row)} `);
       }
     });
-    return figure(
-      `scrolling ${scrolledRows} rows`,
-      bytes / 1000,
-      'kB',
-      'a key for each, in a table of 500 nodes',
-    );
+    return figure(`scrolling ${scrolledRows} rows`, bytes / 1000, 'kB', 'a key for each, in a table of 500 nodes');
   });
 }
 

@@ -53,10 +53,7 @@ export async function logSearch(): Promise<readonly Figure[]> {
     const held = archive.rings.reduce((sum, ring) => sum + ring.bytes, 0) / 1e6;
     for (const search of searches) figures.push(...(await measure(archive, search, path)));
     const grown = (process.memoryUsage.rss() - before) / 1e6;
-    return [
-      ...figures,
-      figure('resident memory', grown, 'MB', `more than before; ${Math.round(held)} MB are held`),
-    ];
+    return [...figures, figure('resident memory', grown, 'MB', `more than before; ${Math.round(held)} MB are held`)];
   } finally {
     rmSync(folder, { recursive: true });
   }
@@ -77,8 +74,7 @@ function load(archive: LogArchive, path: string): readonly Figure[] {
     for (let line = first; line < first + batch; line++) {
       const to = bytes.indexOf(0x0a, from);
       const ring = rings[line % rings.length];
-      if (ring !== undefined)
-        archive.append(ring, bytes, from, to, startTime + line, levelAt(line), startTime);
+      if (ring !== undefined) archive.append(ring, bytes, from, to, startTime + line, levelAt(line), startTime);
       from = to + 1;
     }
     spentMs += performance.now() - startedAt;
@@ -105,8 +101,7 @@ async function measure(archive: LogArchive, search: Search, path: string): Promi
   }
   const totalMs = slices.reduce((sum, slice) => sum + slice, 0);
   const grepMs = search.grep === undefined ? null : await grep(search.grep, path, selection.count);
-  const ratio =
-    grepMs === null ? '' : `; ${(totalMs / grepMs).toFixed(2)} of grep -c (${Math.round(grepMs)} ms)`;
+  const ratio = grepMs === null ? '' : `; ${(totalMs / grepMs).toFixed(2)} of grep -c (${Math.round(grepMs)} ms)`;
   const firstHits = figure('- first hits', firstMs, 'ms', `a slice of ${sliceMs} ms and ${rows} places`);
   return [
     figure(search.name, totalMs, 'ms', `${selection.count} hits${ratio}`),

@@ -19,13 +19,7 @@ export function withWriter<T>(
   seconds: number,
   measure: (lab: Lab, written: () => number) => Promise<T>,
 ): Promise<T> {
-  const logs = (folder: string) => [
-    process.execPath,
-    writer,
-    String(rate),
-    String(seconds),
-    join(folder, 'lines'),
-  ];
+  const logs = (folder: string) => [process.execPath, writer, String(rate), String(seconds), join(folder, 'lines')];
   return withLab({ logs }, async (lab) => {
     const written = () => Number(readFileSync(join(lab.folder, 'lines'), 'utf8'));
     await lab.terminal.waitFor('● healthy');
@@ -92,12 +86,7 @@ async function flood(): Promise<readonly Figure[]> {
       figure('key to frame, p99', percentile(times, 0.99), 'ms'),
       figure('own processor time', ((after.ownMs - before.ownMs) / lines) * 1e5, 'ms', 'for 100,000 lines'),
       figure('resident after half', early.residentMb, 'MB'),
-      figure(
-        'resident at the end',
-        after.residentMb,
-        'MB',
-        `${Math.round(before.residentMb)} MB at the beginning`,
-      ),
+      figure('resident at the end', after.residentMb, 'MB', `${Math.round(before.residentMb)} MB at the beginning`),
       figure('to the terminal', bytes / seconds / 1000, 'kB/s'),
     ];
   });

@@ -30,12 +30,7 @@ function contents(isWanted: (name: string) => boolean): readonly Buffer[] {
 function sizeOf(name: string, files: readonly Buffer[]): Figure {
   const total = files.reduce((sum, file) => sum + file.length, 0);
   const zipped = files.reduce((sum, file) => sum + gzipSync(file).length, 0);
-  return figure(
-    name,
-    total / 1000,
-    'kB',
-    `${Math.round(zipped / 1000)} kB with gzip, files: ${files.length}`,
-  );
+  return figure(name, total / 1000, 'kB', `${Math.round(zipped / 1000)} kB with gzip, files: ${files.length}`);
 }
 
 type Module = readonly [path: string, bytes: number];

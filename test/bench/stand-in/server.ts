@@ -21,8 +21,7 @@ async function serve(socket: Socket, argv: readonly string[]): Promise<void> {
     stdout: (text) => send('out', text),
     stderr: (text) => send('err', text),
     wait: (milliseconds) => new Promise((resolve) => setTimeout(resolve, milliseconds)),
-    pause: (milliseconds) =>
-      new Promise((resolve) => setTimeout(() => resolve(!socket.destroyed), milliseconds)),
+    pause: (milliseconds) => new Promise((resolve) => setTimeout(() => resolve(!socket.destroyed), milliseconds)),
   });
   send('exit', exitCode);
   socket.end();

@@ -137,11 +137,7 @@ describe('the exit code', () => {
 it('the JSON has a state in one word for each node, and null for what a side does not have', () => {
   const missing = comparison('machine: {nodeLabels: {gpu: i915}}', 'machine: {type: worker}');
   const { nodes } = JSON.parse(driftJson(inputOf(missing, { kind: 'no file' }, same)).text);
-  expect(nodes.map((node: { readonly state: string }) => node.state)).toEqual([
-    'differs',
-    'no file',
-    'in step',
-  ]);
+  expect(nodes.map((node: { readonly state: string }) => node.state)).toEqual(['differs', 'no file', 'in step']);
   expect(nodes[0]).toMatchInlineSnapshot(`
     {
       "address": "192.168.1.101",

@@ -13,12 +13,7 @@ const plain: LineStyle = { nodeNames, kind: 'raw', colours: false, isOne: false,
 const kubelet = serviceLog('192.0.2.1', 'kubelet');
 const error = 'E1123 04:48:21.670166    2271 kubelet.go:2569] "Broken" pod="a/b"';
 
-function printed(
-  source: LogSource,
-  texts: readonly string[],
-  others: readonly LogSource[],
-  style: LineStyle,
-) {
+function printed(source: LogSource, texts: readonly string[], others: readonly LogSource[], style: LineStyle) {
   const archive = createArchive(1_000_000);
   const ring = archive.open(source);
   const format = printedFormat([source, ...others], style);
@@ -74,9 +69,7 @@ describe('a line in the output', () => {
         `${' '.repeat(15)}\tat its place`,
         '',
       ]);
-      expect(printed(kubelet, [error], [kernelLog('192.0.2.1')], columns)).toEqual([
-        `${time} E kubelet ${rest}`,
-      ]);
+      expect(printed(kubelet, [error], [kernelLog('192.0.2.1')], columns)).toEqual([`${time} E kubelet ${rest}`]);
       const json = '{"level":"info","ts":"2026-11-23T04:48:21.670Z","msg":"a\\u001b[31mb","x":1}';
       const others = [serviceLog('192.0.2.2', 'kubelet')];
       expect(printed(kubelet, [json], others, columns)).toEqual([`${time} I ryzen     a\\u{1b}[31mb  x=1`]);

@@ -10,13 +10,7 @@ import { seeded } from '../../../source/simulator/seeded.ts';
 const everything = testOf({ include: [], exclude: [], level: 0 }, null);
 const all = { test: everything, since: null, until: null, tail: null };
 
-function put(
-  archive: LogArchive,
-  ring: LogRing,
-  text: string,
-  at: number | null,
-  level: LineLevel = 2,
-): void {
+function put(archive: LogArchive, ring: LogRing, text: string, at: number | null, level: LineLevel = 2): void {
   const bytes = Buffer.from(text);
   archive.append(ring, bytes, 0, bytes.length, at, level, 10_000);
 }

@@ -122,11 +122,7 @@ describe('the nodes that are meant', () => {
   });
 
   it('are none where two machines have the name, until one is named by its address', async () => {
-    const { resolve } = telling([
-      ...members,
-      { ...member('Talos', '192.0.2.3') },
-      member('talos', '192.0.2.4'),
-    ]);
+    const { resolve } = telling([...members, { ...member('Talos', '192.0.2.3') }, member('talos', '192.0.2.4')]);
     await expect(resolve(['ryzen', 'talos'])).rejects.toThrow(
       'several nodes are called "talos": talos (192.0.2.4), Talos (192.0.2.3)',
     );

@@ -26,10 +26,7 @@ const linesOf = (asked: readonly string[]): string =>
 
 afterEach(() => vi.useRealTimers());
 
-async function read(
-  say: (call: StreamCall) => Said,
-  sources = nodes.map((node) => serviceLog(node, 'etcd')),
-) {
+async function read(say: (call: StreamCall) => Said, sources = nodes.map((node) => serviceLog(node, 'etcd'))) {
   const calls: StreamCall[] = [];
   const runner: Runner = {
     run: () => Promise.reject(new Error('nothing but logs is read')),
@@ -55,9 +52,7 @@ async function read(
   return {
     calls,
     readings,
-    failures: readings.flatMap(({ source, failure }) =>
-      failure ? [`${source.address}: ${failure.message}`] : [],
-    ),
+    failures: readings.flatMap(({ source, failure }) => (failure ? [`${source.address}: ${failure.message}`] : [])),
     shown: (node: string) => shownOf(archive, serviceLog(node, 'etcd')),
     asked: calls.map((call) => call.nodes.length),
   };
@@ -86,9 +81,7 @@ describe('the same log of many nodes', () => {
         .join(''),
     }));
     expect(asked).toEqual([15, 15]);
-    expect(failures).toEqual(
-      down.map((node) => `${node}: dial tcp ${node}:50000: connect: no route to host`),
-    );
+    expect(failures).toEqual(down.map((node) => `${node}: dial tcp ${node}:50000: connect: no route to host`));
     expect(shown('192.0.2.3')).toEqual([]);
     expect(shown('192.0.2.4')).toEqual(bothOf('192.0.2.4'));
   });

@@ -52,9 +52,7 @@ describe('a log that is read once', () => {
     expect(whole.shown).toEqual(['a', 'b']);
     expect(whole.calls).toEqual([`logs etcd -e ${first} -n 192.0.2.9`]);
     expect((await read(() => ({}), etcd, 5)).calls).toEqual([`logs etcd --tail 5 -e ${first} -n 192.0.2.9`]);
-    expect((await read(() => ({}), kernelLog('192.0.2.9'), 5)).calls).toEqual([
-      `dmesg -e ${first} -n 192.0.2.9`,
-    ]);
+    expect((await read(() => ({}), kernelLog('192.0.2.9'), 5)).calls).toEqual([`dmesg -e ${first} -n 192.0.2.9`]);
   });
 
   it('comes through the next endpoint where one fails, without a repeated line', async () => {

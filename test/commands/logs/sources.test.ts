@@ -16,23 +16,12 @@ type Role = NodeRecord['announced']['role'];
 
 const podsOf: Readonly<Record<string, readonly string[]>> = {
   a: ['kube-system/kube-apiserver-a:kube-apiserver:11', 'kube-system/kube-proxy-x1:kube-proxy:22'],
-  b: [
-    'kube-system/kube-proxy-x2:kube-proxy:33',
-    'default/apiserver-test:web:44',
-    'default/kube-system:web:55',
-  ],
+  b: ['kube-system/kube-proxy-x2:kube-proxy:33', 'default/apiserver-test:web:44', 'default/kube-system:web:55'],
 };
 
 /** As `containers -k` prints it. */
 function listing(node: string): string {
-  const rows = (podsOf[node] ?? []).map((id) => [
-    node,
-    'k8s.io',
-    `└─ ${id}`,
-    'image',
-    '12',
-    'CONTAINER_RUNNING',
-  ]);
+  const rows = (podsOf[node] ?? []).map((id) => [node, 'k8s.io', `└─ ${id}`, 'image', '12', 'CONTAINER_RUNNING']);
   return table([['NODE', 'NAMESPACE', 'ID', 'IMAGE', 'PID', 'STATUS'], ...rows]);
 }
 

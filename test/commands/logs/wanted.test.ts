@@ -14,9 +14,7 @@ function wanted(...argv: readonly string[]): LogsWanted {
 
 describe('what is to be printed', () => {
   it('is everything that was chosen, each once', () => {
-    expect(
-      wanted('-s', 'etcd,kubelet', '-s', 'etcd', '--dmesg', '--events', '-k', 'kube-system/x'),
-    ).toMatchObject({
+    expect(wanted('-s', 'etcd,kubelet', '-s', 'etcd', '--dmesg', '--events', '-k', 'kube-system/x')).toMatchObject({
       services: ['etcd', 'kubelet'],
       containers: ['kube-system/x'],
       kernel: true,
@@ -71,11 +69,7 @@ describe('what is to be printed', () => {
   it('--grep is a regular expression whose small letters match capitals', () => {
     const { scan } = wanted('--grep', 'time(d)? out|/var/').test;
     if (!scan) throw new Error('nothing is looked for');
-    expect(['Timed OUT', 'in /var/lib', 'timed in'].map((line) => matches(scan, line))).toEqual([
-      true,
-      true,
-      false,
-    ]);
+    expect(['Timed OUT', 'in /var/lib', 'timed in'].map((line) => matches(scan, line))).toEqual([true, true, false]);
   });
 
   it.each([

@@ -72,8 +72,6 @@ describe('one snapshot', () => {
   it('tells how old what it knows of a node is, and what may not be read', () => {
     const { nodes, errors } = readSnapshot(jsonOutput(degraded, readAt + 1500).text);
     expect(nodes[2]?.ageMs).toBe(1500);
-    expect(errors).toEqual([
-      { kind: 'permission', message: 'not authorized', hint: null, node: '192.168.1.103' },
-    ]);
+    expect(errors).toEqual([{ kind: 'permission', message: 'not authorized', hint: null, node: '192.168.1.103' }]);
   });
 });

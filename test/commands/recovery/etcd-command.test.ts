@@ -54,10 +54,7 @@ describe('a scheduled snapshot', () => {
       { 'age-recipient': ['AGE-SECRET-KEY-1QQ'] },
       '--age-recipient: this is a secret key; give its public key, which starts with age1',
     ],
-    [
-      { 'age-recipient': ['ssh-ed25519 AAAAC3NzaC1lZDI1NTE5 kim'] },
-      '--age-recipient does not support SSH keys',
-    ],
+    [{ 'age-recipient': ['ssh-ed25519 AAAAC3NzaC1lZDI1NTE5 kim'] }, '--age-recipient does not support SSH keys'],
   ])('wrong usage: %j', (values, message) => {
     expect(read(values)).toThrow(expect.objectContaining({ kind: 'configuration', message }));
   });

@@ -123,10 +123,7 @@ it.each(troubles)(
 it('restores the newest data if the user does not want those of the snapshot', async () => {
   const { lab, file } = await lost();
   const { said, exitCode } = await lab.restore(file);
-  expect([exitCode, said.join('\n')]).toEqual([
-    0,
-    expect.stringContaining('revision 1201. Your snapshot has'),
-  ]);
+  expect([exitCode, said.join('\n')]).toEqual([0, expect.stringContaining('revision 1201. Your snapshot has')]);
   expect(cordoned(lab)).toEqual([]);
 });
 
@@ -138,11 +135,8 @@ it('a control plane that was off comes back with its old data, and joins once it
     meanwhile(words) {
       if (words === 'etcd is running and healthy') lab.runner.clear('node-down', intel);
       const [, wipe] =
-        /^etcd on intel has data from before the restore.*command: talosctl (reset .*)--endpoints /s.exec(
-          words,
-        ) ?? [];
-      if (wipe)
-        void lab.runner.supervise([...wipe.trim().split(' '), '--wait=false', '-n', intel], null, () => {});
+        /^etcd on intel has data from before the restore.*command: talosctl (reset .*)--endpoints /s.exec(words) ?? [];
+      if (wipe) void lab.runner.supervise([...wipe.trim().split(' '), '--wait=false', '-n', intel], null, () => {});
     },
   });
   expect(said.join('\n')).toMatch(
@@ -188,9 +182,7 @@ it('nothing is wiped while this machine cannot save what is there', async () => 
   // A file in the place of the folder: a full disk ends in the same way.
   writeFileSync(path.join(lab.folder, 'snapshots'), '');
   const { said, exitCode } = await lab.restore(file);
-  expect(said.join('\n')).toContain(
-    'saving what etcd has on ryzen\nryzen was not wiped: what etcd has there',
-  );
+  expect(said.join('\n')).toContain('saving what etcd has on ryzen\nryzen was not wiped: what etcd has there');
   expect([exitCode, lab.changes()]).toEqual([1, []]);
 });
 
@@ -231,9 +223,7 @@ it('answers are asked again if nothing was changed after them', async () => {
   const file = await lab.save();
   for (const node of [intel, m1mac]) lab.runner.fault(on('node-down', node));
   await lab.restore(file, { killedAt: /^Type ryzen/ });
-  expect((await lab.restore(file, { killedAt: /^Type/ })).said.at(-1)).toBe(
-    'Type intel to continue without it',
-  );
+  expect((await lab.restore(file, { killedAt: /^Type/ })).said.at(-1)).toBe('Type intel to continue without it');
 });
 
 it('reports the wipe if the old etcd comes back afterwards', async () => {

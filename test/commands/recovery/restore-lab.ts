@@ -178,9 +178,7 @@ export async function openRestoreLab(
       }
       const voice = {
         say: (lines: readonly SaidLine[]) =>
-          tell(
-            lines.map((line) => (typeof line === 'string' ? line : `command: ${line.command}`)).join('\n'),
-          ),
+          tell(lines.map((line) => (typeof line === 'string' ? line : `command: ${line.command}`)).join('\n')),
         saidAt: () => saidAt,
         setStanding: () => {},
         confirm: (name: string, purpose: string) => tell(`Type ${name} to ${purpose}`),
@@ -196,10 +194,7 @@ export async function openRestoreLab(
       void restoreEtcd(job, snapshot, ending.signal).then((code) => {
         session.exitCode = code;
       });
-      await pass(
-        () => session.exitCode !== null || session.isKilled,
-        `over: ${session.said.slice(-5).join('\n')}`,
-      );
+      await pass(() => session.exitCode !== null || session.isKilled, `over: ${session.said.slice(-5).join('\n')}`);
       if (!session.isKilled) await stop();
       return session;
     },

@@ -174,9 +174,7 @@ describe('what has happened in a run', () => {
     const run = ours(state).kind === 'ours' ? ours(state) : none;
     const theirs: RunView = { kind: 'theirs', words: 'talos-tui with pid 7 has it', run: null };
     expect(news(none, theirs)).toEqual(['talos-tui with pid 7 has it']);
-    expect(news(none, { kind: 'broken', words: 'the journal cannot be read' })).toEqual([
-      'the journal cannot be read',
-    ]);
+    expect(news(none, { kind: 'broken', words: 'the journal cannot be read' })).toEqual(['the journal cannot be read']);
     expect(news(run, ours(state, { trouble: 'the disk is full' }))).toEqual([
       'the run cannot continue: the disk is full',
     ]);
@@ -251,13 +249,7 @@ function eventsFor(state: RunState, any: Any): readonly RunEvent[] {
   const node = state.plan.nodes[turn];
   const address = node?.address ?? '';
   const ofStep = { ticket: step?.ticket ?? -1, address };
-  const observation = any([
-    upgraded,
-    rolledBack,
-    silent,
-    unchanged,
-    { ...upgraded, cordoned: true, ready: false },
-  ]);
+  const observation = any([upgraded, rolledBack, silent, unchanged, { ...upgraded, cordoned: true, ready: false }]);
   const typed = node?.role === 'worker' ? 'y' : (node?.name ?? '');
   return [
     { type: 'prepared', problems: any([[], ['no room']]), snapshot: null, ticket },

@@ -12,8 +12,7 @@ const lines = (view: RunView): readonly string[] => {
   const asked = ask(view);
   return asked ? questionLines(asked.question) : [];
 };
-const wanted = (state: RunState, choice: Choice) =>
-  runQuestion(ours(state), { choice, stand: standOf(state) }, shown);
+const wanted = (state: RunState, choice: Choice) => runQuestion(ours(state), { choice, stand: standOf(state) }, shown);
 
 describe('the question of a run', () => {
   it('shows everything before a node goes down, and takes its name alone', () => {

@@ -67,12 +67,7 @@ describe('an answer', () => {
     send('\n');
     await vi.advanceTimersByTimeAsync(aMoment);
     expect(answers).toEqual([]);
-    expect(lines()).toEqual([
-      prompt,
-      'Dropped what you typed before the question. Type it again.',
-      prompt,
-      prompt,
-    ]);
+    expect(lines()).toEqual([prompt, 'Dropped what you typed before the question. Type it again.', prompt, prompt]);
   });
 
   it('is nothing that was pasted with other lines, at once or one by one', async () => {

@@ -34,9 +34,7 @@ it('passes the named blocker only, and shows the key of the other', () => {
   );
   for (const lines of [ofReboot, planLines(plan, () => 'talosctl')]) {
     expect(lines.join('\n')).toMatch(/overridden: the state of ceph is unknown: forbidden$/m);
-    expect(lines.join('\n')).toMatch(
-      /blocked: .*longhorn.*; to continue anyway: --override longhorn\/unknown$/m,
-    );
+    expect(lines.join('\n')).toMatch(/blocked: .*longhorn.*; to continue anyway: --override longhorn\/unknown$/m);
   }
   expect(overriding('ceph/unknown', 'longhorn/unknown').verdict).toBe('ready');
 });

@@ -1,11 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import {
-  answerTo,
-  option,
-  promptOf,
-  type Question,
-  questionLines,
-} from '../../../source/commands/shared/question.ts';
+import { answerTo, option, promptOf, type Question, questionLines } from '../../../source/commands/shared/question.ts';
 
 const ask = (patch: Partial<Question> = {}): Question => ({
   key: 'key',

@@ -47,17 +47,13 @@ describe('the tabs of the node screen as commands', () => {
     expect(tabOf('config').choices.configuration.showsSecrets).toBe(false);
     expect(tabOf('config', '--show-secrets').choices.configuration.showsSecrets).toBe(true);
     expect(tabOf('get', 'mc', '--show-secrets').choices.resources.showsSecrets).toBe(true);
-    expect(() => tabOf('processes', '--show-secrets')).toThrow(
-      '--show-secrets works only with the command config',
-    );
+    expect(() => tabOf('processes', '--show-secrets')).toThrow('--show-secrets works only with the command config');
   });
 
   it('take their own options only', () => {
     expect(tabOf('processes', '--sort', 'memory').choices.processes.sort).toBe('memory');
     expect(() => tabOf('processes', '--sort', 'size')).toThrow('--sort takes cpu, memory, pid, command');
-    expect(() => tabOf('containers', '--sort', 'cpu')).toThrow(
-      '--sort works only with the command processes',
-    );
+    expect(() => tabOf('containers', '--sort', 'cpu')).toThrow('--sort works only with the command processes');
     expect(tabOf('images', '--namespace', 'system').choices.images.namespace).toBe('system');
     expect(() => tabOf('images', '--once')).toThrow('--once does not work with images');
   });

@@ -169,9 +169,7 @@ describe('a tab without the screen', () => {
     const denied = { [wantedKey('mounts')]: notTold('permission', 'not authorized') };
     const textOf = (count: number) =>
       tabText(
-        Array.from({ length: count }, (_, at) =>
-          of(makeNode(`10.0.0.${at}`, { hostname: `n${at}` }), denied),
-        ),
+        Array.from({ length: count }, (_, at) => of(makeNode(`10.0.0.${at}`, { hostname: `n${at}` }), denied)),
         command,
         cluster,
         readAt,

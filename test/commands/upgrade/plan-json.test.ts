@@ -61,16 +61,8 @@ describe('the plan as JSON', () => {
     const old = homelabNode('ryzen', { version, kubernetesVersion: 'v1.29.7' });
     const [command] = objectFor({ nodes: [old] }).object.steps[0].commands;
     const words = ['talos-tui', 'upgrade-k8s', '--to', '1.30.5'];
-    expect(command.argv).toEqual([
-      ...words,
-      '--talosconfig',
-      '/home/kim/my talos/config',
-      '--context',
-      'homelab',
-    ]);
-    expect(command.shell).toBe(
-      `${words.join(' ')} --talosconfig '/home/kim/my talos/config' --context homelab`,
-    );
+    expect(command.argv).toEqual([...words, '--talosconfig', '/home/kim/my talos/config', '--context', 'homelab']);
+    expect(command.shell).toBe(`${words.join(' ')} --talosconfig '/home/kim/my talos/config' --context homelab`);
   });
 
   it('has the context in a command of our own also with a jump host, where the talosconfig is', () => {
@@ -86,11 +78,7 @@ describe('the plan as JSON', () => {
 
   it('says how nodes are confirmed, and of others nothing', () => {
     const { object } = objectFor({ choices: { leftOut: ['192.168.1.102'] } });
-    const said = object.nodes.map(({ name, part, confirmation }: Record<string, string>) => [
-      name,
-      part,
-      confirmation,
-    ]);
+    const said = object.nodes.map(({ name, part, confirmation }: Record<string, string>) => [name, part, confirmation]);
     expect(said).toEqual([
       ['m1mac', 'upgrade', 'name'],
       ['ryzen', 'upgrade', 'name'],

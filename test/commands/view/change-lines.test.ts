@@ -19,11 +19,7 @@ const kubernetes = { name: 'intel', ready: true };
 
 describe('a change', () => {
   it.each([
-    [
-      'intel: unhealthy since 18:41: dial tcp 192.168.1.103:50000: connect: no route to host',
-      well,
-      down('intel'),
-    ],
+    ['intel: unhealthy since 18:41: dial tcp 192.168.1.103:50000: connect: no route to host', well, down('intel')],
     ['intel: healthy since 18:41', down('intel'), well],
     ['intel: healthy since 18:41', null, well],
     ['intel: no longer listed since 18:41', well, null],

@@ -26,11 +26,7 @@ function judged(request: ActionRequest, now: Partial<Sight>, rest: Partial<Omit<
 }
 
 describe('a service', () => {
-  const ofKubelet = (
-    verb: ServiceVerb,
-    changes: Partial<Service>,
-    rest: Partial<Omit<Looked, 'now'>> = {},
-  ) => {
+  const ofKubelet = (verb: ServiceVerb, changes: Partial<Service>, rest: Partial<Omit<Looked, 'now'>> = {}) => {
     const service = serviceOf('kubelet', { changedAt: startedAt + 4000, ...changes });
     return judged(serviceRequest('kubelet', verb, intel), { service }, rest);
   };
@@ -93,8 +89,7 @@ describe('a service', () => {
       is: 'never',
       words: 'kubelet failed: exit code 1; press l for its log',
     });
-    const crash =
-      'Error running Containerd(kubelet), going to restart forever: task "kubelet" failed: exit code 1';
+    const crash = 'Error running Containerd(kubelet), going to restart forever: task "kubelet" failed: exit code 1';
     expect(ofKubelet('restart', { state: 'Waiting', message: crash })).toEqual(ofKubelet('restart', failed));
     // That failure was there before.
     expect(ofKubelet('start', { ...failed, changedAt: startedAt - 60_000 })).toEqual({
@@ -111,9 +106,7 @@ describe('a service', () => {
     expect(ofExtension({ state: 'Finished' }, true).words).toBe(
       'the response was lost; checked again: ext-x is stopped',
     );
-    expect(ofExtension({ state: 'Failed', message: 'killed' }).words).toBe(
-      'ext-x is stopped, but failed: killed',
-    );
+    expect(ofExtension({ state: 'Failed', message: 'killed' }).words).toBe('ext-x is stopped, but failed: killed');
     expect(ofExtension({ state: 'Stopping', message: 'Sending SIGTERM' })).toEqual({
       is: 'not yet',
       words: 'Stopping: Sending SIGTERM',
@@ -165,9 +158,7 @@ describe('etcd', () => {
     expect(judged(defragment, sized(59_000_000), { before }).words).toBe(
       'done; its database is still 59 MB; the member is healthy',
     );
-    expect(judged(defragment, sized(61_000_000), { before }).words).toMatch(
-      /^done; the database grew to 61 MB/,
-    );
+    expect(judged(defragment, sized(61_000_000), { before }).words).toMatch(/^done; the database grew to 61 MB/);
     expect(judged(defragment, sized(null), { before }).words).toBe('done; the member is healthy');
   });
 
@@ -197,15 +188,11 @@ describe('etcd', () => {
       is: 'so',
       words: 'intel is the etcd leader now',
     });
-    expect(judged(request, { members, leaderId: memberId('ryzen') }, was).words).toBe(
-      'ryzen is still the leader',
-    );
+    expect(judged(request, { members, leaderId: memberId('ryzen') }, was).words).toBe('ryzen is still the leader');
     expect(judged(request, { members, leaderId: null }, was).is).toBe('not yet');
     // Nothing was seen before: then it is the member of this node that has to have let go.
     const own = { status: status('ryzen') };
-    expect(judged(request, { members, leaderId: memberId('ryzen'), ...own }).words).toBe(
-      'ryzen is still the leader',
-    );
+    expect(judged(request, { members, leaderId: memberId('ryzen'), ...own }).words).toBe('ryzen is still the leader');
     expect(judged(request, { members, leaderId: memberId('intel'), ...own }).is).toBe('so');
     expect(judged(request, { members, leaderId: memberId('intel') }).is).toBe('not yet');
   });

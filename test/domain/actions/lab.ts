@@ -26,10 +26,7 @@ export function status(name: Name, changes: Partial<EtcdStatus> = {}): EtcdStatu
 }
 
 /** The homelab with these nodes in place of its own. */
-export function inputOf(
-  nodes: Partial<Record<Name, NodeRecord>> = {},
-  rest: Partial<PlanInput> = {},
-): PlanInput {
+export function inputOf(nodes: Partial<Record<Name, NodeRecord>> = {}, rest: Partial<PlanInput> = {}): PlanInput {
   const { choices: _, survey: __, ...others } = rest;
   const all = (['ryzen', 'intel', 'm1mac'] as const).map((name) => nodes[name] ?? homelabNode(name));
   return makeInput({ nodes: all, ...others });
@@ -43,10 +40,6 @@ export function stepOf(request: ActionRequest, input: PlanInput = inputOf()): Ac
   return step;
 }
 
-export function serviceRequest(
-  service: string,
-  verb: ServiceVerb,
-  ...addresses: readonly string[]
-): ActionRequest {
+export function serviceRequest(service: string, verb: ServiceVerb, ...addresses: readonly string[]): ActionRequest {
   return { kind: 'service', verb, targets: addresses.map((address) => ({ address, service })) };
 }

@@ -2,12 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { advanceAction, isUnderWay, startAction } from '../../../source/domain/actions/machine.ts';
 import { planAction } from '../../../source/domain/actions/plan-action.ts';
-import type {
-  ActionAdvance,
-  ActionEvent,
-  ActionState,
-  CommandEnd,
-} from '../../../source/domain/actions/types.ts';
+import type { ActionAdvance, ActionEvent, ActionState, CommandEnd } from '../../../source/domain/actions/types.ts';
 import { inputOf, intel, m1mac, ryzen, serviceRequest } from './lab.ts';
 
 const plan = planAction(serviceRequest('kubelet', 'restart', intel, ryzen, m1mac), inputOf());
@@ -40,10 +35,7 @@ const draws: fc.Arbitrary<Draw> = fc.record({
     },
     { weight: 1, arbitrary: fc.constant('closed' as const) },
   ),
-  off: fc.oneof(
-    { weight: 12, arbitrary: fc.constant(0) },
-    { weight: 1, arbitrary: fc.integer({ min: -4, max: 2 }) },
-  ),
+  off: fc.oneof({ weight: 12, arbitrary: fc.constant(0) }, { weight: 1, arbitrary: fc.integer({ min: -4, max: 2 }) }),
   word: fc.oneof(
     { weight: 4, arbitrary: fc.constant('right' as const) },
     { weight: 1, arbitrary: fc.constantFrom('wrong' as const, 'next' as const, 'empty' as const) },
@@ -121,19 +113,13 @@ function noteStarts(before: ActionState, effects: ActionAdvance['effects'], seen
   }
 }
 
-function claims(
-  before: ActionState,
-  event: ActionEvent,
-  { state, effects }: ActionAdvance,
-  seen: Onlooker,
-): void {
+function claims(before: ActionState, event: ActionEvent, { state, effects }: ActionAdvance, seen: Onlooker): void {
   const own = before.plan.steps[before.at];
   const isAsked = before.progress[before.at]?.state === 'confirming';
   if (event.type === 'confirmed' && isAsked && event.ticket === before.ticket && event.typed === own?.word) {
     if (!before.isOver) add(seen.confirmed, own.key);
   }
-  if ('ticket' in event && event.ticket !== before.ticket)
-    hold(state === before, 'a late answer changes nothing');
+  if ('ticket' in event && event.ticket !== before.ticket) hold(state === before, 'a late answer changes nothing');
   noteStarts(before, effects, seen);
   const atWork = state.progress.filter(({ state: how }) => how === 'working' || how === 'watching');
   hold(atWork.length <= 1, 'at most one step under way');

@@ -45,16 +45,7 @@ it('each step: checked, asked for, done, looked after; then the next', () => {
 
 it('is over after the last', () => {
   const last = { type: 'checked', step: second } as const;
-  const state = stateAfter(
-    checked,
-    confirmed,
-    taken,
-    watched,
-    last,
-    { ...confirmed, typed: 'ryzen' },
-    taken,
-    watched,
-  );
+  const state = stateAfter(checked, confirmed, taken, watched, last, { ...confirmed, typed: 'ryzen' }, taken, watched);
   expect(state).toMatchObject({ at: 2, isOver: true });
   expect(states(state)).toEqual(['done', 'done']);
 });
@@ -127,9 +118,7 @@ it('a lost answer is looked after, and said', () => {
   const end = { kind: 'lost', words: 'no response within 120 s' } as const;
   const lost = advanceAction(asked, { type: 'ended', ticket: asked.ticket, end }, 50);
   expect(lost.effects).toMatchObject([{ type: 'watch', lost: 'no response within 120 s' }]);
-  expect(lost.state.progress[0]?.words).toBe(
-    'the response was lost (no response within 120 s); checking again',
-  );
+  expect(lost.state.progress[0]?.words).toBe('the response was lost (no response within 120 s); checking again');
 });
 
 it('what is waited for is told; to a question nothing is', () => {

@@ -5,8 +5,7 @@ import type { KubernetesReport } from '../../../source/domain/preflight/survey.t
 import { homelabNode } from '../../helpers/nodes.ts';
 import { inputOf, intel, silent, stepOf } from './lab.ts';
 
-const cordoned = (name: 'ryzen' | 'm1mac') =>
-  homelabNode(name, { kubernetes: { name, ready: true, cordoned: true } });
+const cordoned = (name: 'ryzen' | 'm1mac') => homelabNode(name, { kubernetes: { name, ready: true, cordoned: true } });
 
 const uncordon = { kind: 'uncordon', addresses: [intel] } as const;
 
@@ -25,9 +24,7 @@ describe('cordon', () => {
 
   it('warns where no other node takes new pods', () => {
     const last = inputOf({ ryzen: cordoned('ryzen'), m1mac: cordoned('m1mac') });
-    expect(stepOf(request, last).warnings).toEqual([
-      'no other node is Ready and uncordoned, so new pods have to wait',
-    ]);
+    expect(stepOf(request, last).warnings).toEqual(['no other node is Ready and uncordoned, so new pods have to wait']);
   });
 
   it('needs a node that Kubernetes knows, and that is not cordoned', () => {

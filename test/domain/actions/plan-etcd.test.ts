@@ -43,9 +43,7 @@ describe('defragment', () => {
   it('says what would be gained', () => {
     const step = stepOf(defragment(intel));
     expect(step.command).toMatchObject({ command: ['etcd', 'defrag'], endpoint: ryzen, node: intel });
-    expect(step.does).toContain(
-      'Its database is 59 MB, with 21 MB (36%) in use; this would free about 38 MB.',
-    );
+    expect(step.does).toContain('Its database is 59 MB, with 21 MB (36%) in use; this would free about 38 MB.');
     expect(step.blocked).toEqual([]);
     expect(step.warnings).toEqual([]);
     const full = inputOf({ intel: statusOf('intel', { inUseBytes: 58_000_000 }) });
@@ -92,9 +90,7 @@ describe('defragment', () => {
     const [worker] = workers(1);
     if (!worker) throw new Error('no worker');
     const nodes = [...controlPlanes(3), worker];
-    expect(stepOf(defragment(worker.address), makeInput({ nodes })).blocked).toEqual([
-      'w-1 has no etcd member',
-    ]);
+    expect(stepOf(defragment(worker.address), makeInput({ nodes })).blocked).toEqual(['w-1 has no etcd member']);
     const input = inputOf();
     const unlisted = { ...input, etcd: { ...input.etcd, list: 'failed' as const } };
     expect(stepOf(defragment(intel), unlisted).blocked).toEqual([
@@ -139,9 +135,7 @@ describe('forfeit leadership', () => {
       intel: homelabNode('intel', {}, silent),
       m1mac: homelabNode('m1mac', {}, silent),
     });
-    expect(stepOf(forfeit(ryzen), alone).blocked).toEqual([
-      'no other voting member is healthy; get one healthy first',
-    ]);
+    expect(stepOf(forfeit(ryzen), alone).blocked).toEqual(['no other voting member is healthy; get one healthy first']);
     const leaderless = inputOf({
       ryzen: statusOf('ryzen', { leaderId: null }),
       intel: statusOf('intel', { leaderId: null }),

@@ -59,9 +59,7 @@ describe('remove a member', () => {
     const unseen = { ...newNode(m1mac, ['etcd']), contact: failingContact(2) };
     const nodes = [homelabNode('ryzen'), homelabNode('intel'), unseen];
     const input = makeInput({ nodes, etcd: summarizeEtcd(nodes, ok(homelabMembers)) });
-    expect(stepOf(remove(memberId('m1mac')), input).warnings[0]).toMatch(
-      /^it is unknown how long .* has been down;/,
-    );
+    expect(stepOf(remove(memberId('m1mac')), input).warnings[0]).toMatch(/^it is unknown how long .* has been down;/);
   });
 
   it('whose node was wiped and is back: with a warning (siderolabs/talos#9789)', () => {
@@ -73,9 +71,7 @@ describe('remove a member', () => {
     const nodes = listed.nodes.map((node) => (node.address === back.address ? back : node));
     const step = stepOf(remove(memberId('m1mac')), { ...listed, nodes });
     expect(step.blocked).toEqual([]);
-    expect(step.warnings[0]).toMatch(
-      /^m1mac responds, but etcd is not running on it; continue only if its data/,
-    );
+    expect(step.warnings[0]).toMatch(/^m1mac responds, but etcd is not running on it; continue only if its data/);
     // etcd that has merely failed keeps its member.
     const failing = homelabNode('m1mac', facts);
     const others = listed.nodes.map((node) => (node.address === back.address ? failing : node));
@@ -159,9 +155,7 @@ describe('delete a Node object', () => {
     );
     // What it was known by once is of no account.
     const before = { ...gone('m1mac'), sources: ['talosconfig', 'members'] as const };
-    expect(stepOf(request, inputWith(before)).warnings).toEqual([
-      'etcd still has a member m1mac; remove it, too',
-    ]);
+    expect(stepOf(request, inputWith(before)).warnings).toEqual(['etcd still has a member m1mac; remove it, too']);
   });
 
   it('not of one that answers, or may answer', () => {

@@ -6,8 +6,7 @@ import type { NodeRecord } from '../../../source/domain/node.ts';
 import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';
 import { inputOf, type Name, ryzen, serviceOf, silent, status, stepOf } from './lab.ts';
 
-const leaderless = (name: Name): NodeRecord =>
-  homelabNode(name, { etcdStatus: status(name, { leaderId: null }) });
+const leaderless = (name: Name): NodeRecord => homelabNode(name, { etcdStatus: status(name, { leaderId: null }) });
 
 /** Its etcd has no data, and waits. */
 function empty(name: Name): NodeRecord {

@@ -61,8 +61,7 @@ describe('what Talos allows over its API', () => {
       services: [serviceOf('kubelet'), serviceOf('etcd'), serviceOf('apid'), ...extension],
     }),
   });
-  const blocked = (service: string, verb: ServiceVerb) =>
-    stepOf(serviceRequest(service, verb, intel), input).blocked;
+  const blocked = (service: string, verb: ServiceVerb) => stepOf(serviceRequest(service, verb, intel), input).blocked;
 
   it.each(['apid', 'etcd', 'machined', 'trustd'])('nothing of %s', (service) => {
     for (const verb of ['start', 'stop', 'restart'] as const) {
@@ -104,10 +103,7 @@ describe('what stands against it', () => {
 
   it('a node that is about to leave', () => {
     const machineStatus = { stage: 'upgrading', ready: false, unmetConditions: [], bootMarker: null };
-    const { blocked } = stepOf(
-      kubelet('restart'),
-      inputOf({ intel: homelabNode('intel', { machineStatus }) }),
-    );
+    const { blocked } = stepOf(kubelet('restart'), inputOf({ intel: homelabNode('intel', { machineStatus }) }));
     expect(blocked).toEqual(['intel is upgrading; wait until it is running']);
   });
 
@@ -125,9 +121,7 @@ describe('what stands against it', () => {
   });
 
   it('read-only, and a role that may not', () => {
-    expect(stepOf(kubelet('restart'), inputOf({}, { readOnly: true })).blocked).toEqual([
-      'this context is read-only',
-    ]);
+    expect(stepOf(kubelet('restart'), inputOf({}, { readOnly: true })).blocked).toEqual(['this context is read-only']);
     expect(stepOf(kubelet('restart'), inputOf({}, { roles: ['os:reader'] })).blocked).toEqual([
       'the talosconfig has os:reader, starting or stopping a service needs os:operator or os:admin',
     ]);
@@ -137,10 +131,7 @@ describe('what stands against it', () => {
 it('warns of a service that is not well, and of a node that boots', () => {
   const services = [serviceOf('kubelet', { health: 'Fail', message: 'connection refused' })];
   const machineStatus = { stage: 'booting', ready: false, unmetConditions: [], bootMarker: null };
-  const step = stepOf(
-    kubelet('restart'),
-    inputOf({ intel: homelabNode('intel', { services, machineStatus }) }),
-  );
+  const step = stepOf(kubelet('restart'), inputOf({ intel: homelabNode('intel', { services, machineStatus }) }));
   expect(step.blocked).toEqual([]);
   expect(step.warnings).toEqual([
     'kubelet has a problem on intel: connection refused',

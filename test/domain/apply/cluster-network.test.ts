@@ -3,8 +3,7 @@ import { clusterNetworkNotes } from '../../../source/domain/apply/cluster-networ
 import { documentsOf } from '../../helpers/configurations.ts';
 
 const old = (fields: string) => `cluster: {network: {${fields}}}`;
-const document = (fields: string) =>
-  `cluster: {}\n---\n{apiVersion: v1alpha1, kind: KubeNetworkConfig, ${fields}}`;
+const document = (fields: string) => `cluster: {}\n---\n{apiVersion: v1alpha1, kind: KubeNetworkConfig, ${fields}}`;
 const notes = (before: string, after: string) => clusterNetworkNotes(documentsOf(before), documentsOf(after));
 
 const own = 'podSubnets: [10.42.0.0/16]';

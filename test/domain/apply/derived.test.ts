@@ -14,11 +14,7 @@ describe('the effect of a change is in', () => {
     ['machine: {kernel: {modules: [{name: a}]}}', 'v1.10.0', 'kernelmodulespecs'],
     ['machine: {kernel: {modules: [{name: a}]}}', 'v1.13.3', 'loadedkernelmodules'],
     ['kind: KernelModuleConfig\nname: a', 'v1.14.0', 'kernelmodulestatuses'],
-    [
-      'machine: {network: {hostname: a, nameservers: [b]}}',
-      null,
-      'hostnamestatuses nodenames resolverstatuses',
-    ],
+    ['machine: {network: {hostname: a, nameservers: [b]}}', null, 'hostnamestatuses nodenames resolverstatuses'],
     ['kind: VLANConfig\nname: a', 'v1.14.0', 'linkstatuses nodeaddresses routestatuses'],
     ['machine: {kubelet: {image: a}, nodeLabels: {b: c}}', 'v1.13.3', 'kubeletspecs nodelabelspecs'],
     ['cluster: {apiServer: {image: a}}', 'v1.13.3', 'staticpods controllermanagerconfigs schedulerconfigs'],
@@ -48,12 +44,8 @@ describe('what changed', () => {
 
   it('of a kernel parameter that had its default', () => {
     const set = { current: '10', default: '60', unsupported: false };
-    expect(changes('kernelparamstatuses', [], [['proc.sys.vm.swappiness', set]])).toEqual([
-      'vm.swappiness: 60 → 10',
-    ]);
-    expect(changes('kernelparamstatuses', [['proc.sys.vm.swappiness', set]], [])).toEqual([
-      'vm.swappiness: 10 → 60',
-    ]);
+    expect(changes('kernelparamstatuses', [], [['proc.sys.vm.swappiness', set]])).toEqual(['vm.swappiness: 60 → 10']);
+    expect(changes('kernelparamstatuses', [['proc.sys.vm.swappiness', set]], [])).toEqual(['vm.swappiness: 10 → 60']);
   });
 
   it('of a static pod, argument by argument and without counters', () => {
@@ -92,9 +84,7 @@ describe('what changed', () => {
       spec: { value },
     });
     const found = [
-      ...derivedValues('manifests', [
-        { id: '1', spec: [object('Secret', secret), object('ConfigMap', secret)] },
-      ]),
+      ...derivedValues('manifests', [{ id: '1', spec: [object('Secret', secret), object('ConfigMap', secret)] }]),
       ...derivedValues('staticpods', [{ id: 'api', spec: pod('a', ['--token', secret], secret) }]),
       ...derivedValues('staticpods', [{ id: 'api', spec: pod('a', [`--token=${secret}`], secret) }]),
       ...derivedValues('kernelparamstatuses', [{ id: 'net.tcp_fastopen_key', spec: { current: secret } }]),
@@ -102,12 +92,10 @@ describe('what changed', () => {
     ];
     expect(found.length).toBeGreaterThan(5);
     expect(JSON.stringify(found)).not.toContain(secret);
-    expect(
-      changes('manifests', [['1', [object('ConfigMap', 'a')]]], [['1', [object('ConfigMap', 'b')]]]),
-    ).toEqual(['manifest 1 ConfigMap b/a: changed']);
-    expect(changes('manifests', [], [['1', [object('ConfigMap', 'a')]]])).toEqual([
-      'manifest 1 ConfigMap b/a: new',
+    expect(changes('manifests', [['1', [object('ConfigMap', 'a')]]], [['1', [object('ConfigMap', 'b')]]])).toEqual([
+      'manifest 1 ConfigMap b/a: changed',
     ]);
+    expect(changes('manifests', [], [['1', [object('ConfigMap', 'a')]]])).toEqual(['manifest 1 ConfigMap b/a: new']);
   });
 
   it('is short, however long the values are', () => {

@@ -12,12 +12,7 @@ const kubelet = (tag: string): string => `ghcr.io/siderolabs/kubelet:${tag}`;
 
 describe('what a new configuration does not bring', () => {
   it.each([
-    [
-      'running Kubernetes',
-      'v1.36.1',
-      'v1.35.0',
-      'Kubernetes stays at v1.35.0: run talos-tui upgrade-k8s --to 1.36.1',
-    ],
+    ['running Kubernetes', 'v1.36.1', 'v1.35.0', 'Kubernetes stays at v1.35.0: run talos-tui upgrade-k8s --to 1.36.1'],
     [
       'v1alpha1 machine.kubelet.image',
       kubelet('v1.36.1'),
@@ -90,9 +85,7 @@ describe('what needs an upgrade', () => {
     const talos = difference('running Talos', 'v1.13.3', 'v1.13.9');
     const image = 'factory.talos.dev/installer/bbb:v1.13.3';
     expect(neededUpgrade([talos], image)).toBeNull();
-    expect(selectDifferences([talos], false).notes).toEqual([
-      'Talos stays at v1.13.9: v1.13.3 would downgrade Talos',
-    ]);
+    expect(selectDifferences([talos], false).notes).toEqual(['Talos stays at v1.13.9: v1.13.3 would downgrade Talos']);
     const schematic = difference('running schematic', 'bbb', 'aaa');
     expect(neededUpgrade([talos, schematic], image)?.target).toEqual({
       version: 'v1.13.9',

@@ -32,9 +32,7 @@ describe('changes of health', () => {
       change(well('b'), without('b')),
       change(well('c'), makeNode('10.0.0.9', { hostname: 'c', services: [failed] })),
     ];
-    expect(healthWords(changes)).toBe(
-      'unhealthy: b (not responding); degraded: c (kubelet failed); healthy again: a',
-    );
+    expect(healthWords(changes)).toBe('unhealthy: b (not responding); degraded: c (kubelet failed); healthy again: a');
   });
 
   it('are told apart by their causes, whatever the details say', () => {

@@ -5,8 +5,7 @@ const asked = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];
 const versions = new Map(asked.map((node) => [node, 'v1.13.1']));
 const ready = new Map(asked.map((node) => [node, true]));
 
-const without = <T>(map: ReadonlyMap<string, T>, node: string) =>
-  new Map([...map].filter(([name]) => name !== node));
+const without = <T>(map: ReadonlyMap<string, T>, node: string) => new Map([...map].filter(([name]) => name !== node));
 
 describe('the short check of a cluster', () => {
   it('is healthy if every node responds and is ready', () => {

@@ -19,9 +19,7 @@ const place = 'static pods kube-apiserver: spec.containers[kube-apiserver].comma
 it('compares arguments by name, and leaves out what each boot changes', () => {
   const before = derived('--profiling=false', '--secure-port=6443');
   const after = derivedFrom('staticpods', pod(['--secure-port=6443', '--profiling=true'], '7'), digest);
-  expect(changesOf(before, after)).toEqual([
-    { place: `${place} --profiling`, before: 'false', after: 'true' },
-  ]);
+  expect(changesOf(before, after)).toEqual([{ place: `${place} --profiling`, before: 'false', after: 'true' }]);
   expect(changesOf(before, derived('--profiling=false'))).toEqual([
     { place: `${place} --secure-port`, before: '6443', after: null },
   ]);
@@ -63,9 +61,7 @@ it('knows a route by what it is: an upgrade to Talos 1.15 gives it another id', 
 
 it('keeps only a digest of a secret', () => {
   const parameter = { id: 'proc.sys.net.ipv4.tcp_fastopen_key', spec: { value: 'abcdef' } };
-  expect(Object.values(derivedFrom('kernelparamspecs.runtime.talos.dev', [parameter], digest))).toEqual([
-    'hidden, #6',
-  ]);
+  expect(Object.values(derivedFrom('kernelparamspecs.runtime.talos.dev', [parameter], digest))).toEqual(['hidden, #6']);
   const found = derivedFrom('kubeletspecs', [{ id: 'kubelet', spec: { password: 'abcdef' } }], digest);
   expect(found).toEqual({ 'kubelet kubelet: password': 'hidden, #6' });
 });
@@ -79,8 +75,7 @@ it('names a label once', () => {
   expect(changesOf({}, label)).toEqual([{ place: 'labels gpu: value', before: null, after: 'i915' }]);
 });
 
-const one = (type: string, id: string, spec: unknown) =>
-  derivedFrom(type, [{ id, spec }], (secret) => secret);
+const one = (type: string, id: string, spec: unknown) => derivedFrom(type, [{ id, spec }], (secret) => secret);
 
 it('accepts another port for the static pods after a reboot, but no other host', () => {
   const kubelet = (staticPodURL: string) => one('kubeletspecs', 'kubelet', { config: { staticPodURL } });
@@ -94,9 +89,7 @@ it('accepts the trusted certificates that the new API server gets, but no other 
   const server = (path: string) =>
     one('staticpods', 'kube-apiserver', {
       spec: {
-        containers: [
-          { name: 'kube-apiserver', volumeMounts: [{ name: 'ca-roots', mountPath: path, readOnly: true }] },
-        ],
+        containers: [{ name: 'kube-apiserver', volumeMounts: [{ name: 'ca-roots', mountPath: path, readOnly: true }] }],
         volumes: [{ name: 'ca-roots', hostPath: { path } }],
       },
     });

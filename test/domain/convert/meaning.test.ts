@@ -1,11 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { subsystems } from '../../../source/domain/convert/rules.ts';
-import {
-  conversionCases,
-  conversionFixture,
-  digestsOf,
-  exampleNames,
-} from '../../helpers/conversion-cases.ts';
+import { conversionCases, conversionFixture, digestsOf, exampleNames } from '../../helpers/conversion-cases.ts';
 
 interface Recording {
   /** What Talos sees differently afterwards, each with the first case that shows it. */

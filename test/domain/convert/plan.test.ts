@@ -9,11 +9,7 @@ const file = (name: string, value: object, more: Partial<FolderFile> = {}): Fold
   ...more,
 });
 
-const machine = (
-  name: string,
-  files: readonly string[],
-  more: Partial<ConvertedMachine> = {},
-): ConvertedMachine => ({
+const machine = (name: string, files: readonly string[], more: Partial<ConvertedMachine> = {}): ConvertedMachine => ({
   name,
   role: 'worker',
   version: 'v1.14.2',
@@ -85,9 +81,7 @@ describe('what moves to the new form', () => {
     expect(planned(files, [machine('a', ['a.yaml'])], ['kubelet'])).toEqual({ 'a.yaml': [noMounts] });
     const old = [file('a.yaml', kubelet({ registerWithFQDN: true }))];
     expect(planned(old, [machine('a', ['a.yaml'])], ['kubelet'])).toEqual({
-      'a.yaml': [
-        'kubelet: KubeletConfig excludes machine.kubelet.registerWithFQDN, which stays: it is not in --only',
-      ],
+      'a.yaml': ['kubelet: KubeletConfig excludes machine.kubelet.registerWithFQDN, which stays: it is not in --only'],
     });
   });
 
@@ -107,10 +101,7 @@ describe('what moves to the new form', () => {
 
   it('keeps documents for control planes away from workers', () => {
     const files = [file('all.yaml', { cluster: { coreDNS: { disabled: true } } })];
-    const [worker, other] = [
-      machine('a', ['all.yaml']),
-      machine('b', ['all.yaml'], { role: 'controlplane' }),
-    ];
+    const [worker, other] = [machine('a', ['all.yaml']), machine('b', ['all.yaml'], { role: 'controlplane' })];
     expect(planned(files, [other])).toEqual({ 'all.yaml': ['core-dns'] });
     expect(planned(files, [worker])).toEqual({ 'all.yaml': ['core-dns: it has no effect on workers'] });
     expect(planned(files, [worker, other])).toEqual({
@@ -152,12 +143,7 @@ describe('what Talos adds to the old form by itself', () => {
     const more = file('b.yaml', { cluster: { apiServer: { certSANs: ['attic'] } } });
     const machines = [machine('a', ['all.yaml', 'a.yaml', 'b.yaml'], { role: 'controlplane' })];
     const [, first, second] = documentsOf([...files, more], machines);
-    expect(first?.map(([name]) => name)).toEqual([
-      'KubeAPIServerConfig',
-      'KubeAuthenticationConfig',
-      'node',
-      'rbac',
-    ]);
+    expect(first?.map(([name]) => name)).toEqual(['KubeAPIServerConfig', 'KubeAuthenticationConfig', 'node', 'rbac']);
     expect(second?.map(([name]) => name)).toEqual(['KubeAPIServerConfig']);
   });
 
@@ -165,8 +151,8 @@ describe('what Talos adds to the old form by itself', () => {
     const half = file('all.yaml', { machine: { type: 'controlplane' } });
     const policy = { kind: 'KubeAuditPolicyConfig', name: null, value: {} };
     const files = [{ ...half, documents: [...half.documents, policy] }, file('a.yaml', server)];
-    expect(
-      planned(files, [machine('a', ['all.yaml', 'a.yaml'], { role: 'controlplane' })])['a.yaml'],
-    ).toEqual(['api-server: KubeAPIServerConfig needs KubeAuthenticationConfig: write that by hand first']);
+    expect(planned(files, [machine('a', ['all.yaml', 'a.yaml'], { role: 'controlplane' })])['a.yaml']).toEqual([
+      'api-server: KubeAPIServerConfig needs KubeAuthenticationConfig: write that by hand first',
+    ]);
   });
 });

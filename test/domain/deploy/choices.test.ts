@@ -103,34 +103,29 @@ describe('choices', () => {
       expect.stringContaining('does not support its Kubernetes v1.36.3: boot it from Talos 1.13 or newer'),
     ]);
     const same = choices.machines.map((one, index) => (index === 0 ? { ...one, hostname: 'worker-1' } : one));
-    expect(problemsOf({ ...choices, machines: same }, all, running).map(({ what }) => what)).toEqual([
-      'hostname',
-    ]);
+    expect(problemsOf({ ...choices, machines: same }, all, running).map(({ what }) => what)).toEqual(['hostname']);
   });
 
   it.each([
     ['the same name', 'm1mac', 2],
     ['another name', 'spare', 2],
     ['a larger cluster', 'spare', 4],
-  ])(
-    'the successor of a dead control plane becomes one, and shares the virtual IP: %s',
-    (_, hostname, left) => {
-      const nodes = ['ryzen', 'intel', 'worker-1', 'worker-2'];
-      const running: JoinedCluster = {
-        ...{ name: 'homelab', endpoint: 'https://192.168.1.50:6443', contract: 'v1.13.3', talos: 'v1.13.3' },
-        ...{ kubernetes: 'v1.36.3', controlPlanes: left, nodes, isInFolder: true },
-        shared: { ...sharedSettings([], 'v1.13.3'), virtualAddress: '192.168.1.50' },
-      };
-      const successor = machineOf({ hostname });
-      const choices = defaultChoices([successor], releases, running);
-      expect(choices.machines).toMatchObject([{ hostname, role: 'controlplane' }]);
-      expect(choices.cluster).toMatchObject({ joins: true, isVirtual: true, endpoint: '192.168.1.50' });
-      expect(problemsOf(choices, [successor], running)).toEqual([]);
-      // Joining, it would remove the etcd member of that name.
-      const living = { ...choices, machines: choices.machines.map((one) => ({ ...one, hostname: 'intel' })) };
-      expect(problemsOf(living, [successor], running)).toMatchObject([{ what: 'hostname' }]);
-    },
-  );
+  ])('the successor of a dead control plane becomes one, and shares the virtual IP: %s', (_, hostname, left) => {
+    const nodes = ['ryzen', 'intel', 'worker-1', 'worker-2'];
+    const running: JoinedCluster = {
+      ...{ name: 'homelab', endpoint: 'https://192.168.1.50:6443', contract: 'v1.13.3', talos: 'v1.13.3' },
+      ...{ kubernetes: 'v1.36.3', controlPlanes: left, nodes, isInFolder: true },
+      shared: { ...sharedSettings([], 'v1.13.3'), virtualAddress: '192.168.1.50' },
+    };
+    const successor = machineOf({ hostname });
+    const choices = defaultChoices([successor], releases, running);
+    expect(choices.machines).toMatchObject([{ hostname, role: 'controlplane' }]);
+    expect(choices.cluster).toMatchObject({ joins: true, isVirtual: true, endpoint: '192.168.1.50' });
+    expect(problemsOf(choices, [successor], running)).toEqual([]);
+    // Joining, it would remove the etcd member of that name.
+    const living = { ...choices, machines: choices.machines.map((one) => ({ ...one, hostname: 'intel' })) };
+    expect(problemsOf(living, [successor], running)).toMatchObject([{ what: 'hostname' }]);
+  });
 
   it('a machine beside a single control plane is a worker, unless it replaces another one', () => {
     const running: JoinedCluster = {

@@ -11,9 +11,7 @@ import { dataOn, guessArchitecture, installDisks, markOf } from '../../../source
 import { diskOf, imageOf, machineOf, partitionOf } from '../../helpers/machines.ts';
 
 describe('extensions', () => {
-  const processor = (product: string) => [
-    { socket: 'CPU-0', product, cores: 4, threads: 4, maxMegahertz: null },
-  ];
+  const processor = (product: string) => [{ socket: 'CPU-0', product, cores: 4, threads: 4, maxMegahertz: null }];
 
   it.each([
     [
@@ -58,10 +56,7 @@ describe('extensions', () => {
   it.each([
     // IDs that the Image Factory gave.
     [[], '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba'],
-    [
-      ['siderolabs/amdgpu', 'siderolabs/amd-ucode'],
-      '9c1d1b442d73f96dcd04e81463eb20000ab014062d22e1b083e1773336bc1dd5',
-    ],
+    [['siderolabs/amdgpu', 'siderolabs/amd-ucode'], '9c1d1b442d73f96dcd04e81463eb20000ab014062d22e1b083e1773336bc1dd5'],
   ])('%j have the ID of the Image Factory', (extensions, id) => {
     expect(createHash('sha256').update(schematicText(extensions)).digest('hex')).toBe(id);
   });

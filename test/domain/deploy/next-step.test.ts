@@ -1,9 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import {
-  type DeployedMachine,
-  type DeployHistory,
-  nextStep,
-} from '../../../source/domain/deploy/next-step.ts';
+import { type DeployedMachine, type DeployHistory, nextStep } from '../../../source/domain/deploy/next-step.ts';
 import { deployPhases } from '../../../source/domain/deploy/phases.ts';
 
 const now = 1_000_000;

@@ -86,9 +86,7 @@ describe.each(['v1.13.3', 'v1.14'])('what a node for %s needs of a running clust
   });
 
   it('names what has no place in its form', () => {
-    const old = [
-      main({ proxy: { extraArgs: { v: '2' } }, network: { cni: { name: 'custom', urls: ['u'] } } }),
-    ];
+    const old = [main({ proxy: { extraArgs: { v: '2' } }, network: { cni: { name: 'custom', urls: ['u'] } } })];
     const later = [
       document('KubeNetworkConfig', network),
       document('KubeFlannelCNIConfig', { backendType: 'host-gw', extraArgs: ['--iface=eth0'] }),

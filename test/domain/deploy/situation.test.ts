@@ -15,12 +15,9 @@ it.each([
   ['refused', 'refused', 5000, 'installing'],
   ['silent', 'silent', null, 'silent'],
   ['unknown', 'too old', null, 'too old'],
-] as const)(
-  'with the talosconfig: %s, without: %s, configured %s ms ago: %s',
-  (secure, insecure, since, situation) => {
-    expect(situationOf(secure, insecure, since)).toBe(situation);
-  },
-);
+] as const)('with the talosconfig: %s, without: %s, configured %s ms ago: %s', (secure, insecure, since, situation) => {
+  expect(situationOf(secure, insecure, since)).toBe(situation);
+});
 
 it.each([
   ['installing', 10_000, 'installing'],

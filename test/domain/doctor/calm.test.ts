@@ -20,9 +20,8 @@ function report(wanted: Case) {
 }
 
 const onRyzen = (ryzen: Partial<Exam>): Case => ({ read: { ryzen } });
-const withRyzen = (
-  ...facts: Parameters<typeof homelabNode> extends [unknown, ...infer Rest] ? Rest : never
-) => clusterOf([homelabNode('ryzen', ...facts), ...homelabNodes.slice(1)]);
+const withRyzen = (...facts: Parameters<typeof homelabNode> extends [unknown, ...infer Rest] ? Rest : never) =>
+  clusterOf([homelabNode('ryzen', ...facts), ...homelabNodes.slice(1)]);
 const kernel = (level: string, minutes: number, text: string) => `kern: ${level}: [${iso(minutes)}]: ${text}`;
 const etcd = (minutes: number, msg: string, took: string) =>
   JSON.stringify({ level: 'warn', ts: iso(minutes), msg, took });
@@ -52,13 +51,7 @@ describe('a cluster that works has exit code 0', () => {
       onRyzen({
         addresses: [eth0],
         kernelLog: every(8, 15).map((at) =>
-          controller(
-            at,
-            'DHCP request/renew failed',
-            'network.OperatorSpecController',
-            ignoredRenewal,
-            'eth0',
-          ),
+          controller(at, 'DHCP request/renew failed', 'network.OperatorSpecController', ignoredRenewal, 'eth0'),
         ),
       }),
       [],
@@ -105,9 +98,7 @@ describe('a cluster that works has exit code 0', () => {
   });
 
   it('and lists each notice on one line', () => {
-    expect(report(onRyzen({ kernelLog: routeExists })).foot).toMatch(
-      /^notice: ryzen: .*file exists\nchecked/,
-    );
+    expect(report(onRyzen({ kernelLog: routeExists })).foot).toMatch(/^notice: ryzen: .*file exists\nchecked/);
   });
 });
 
@@ -138,9 +129,7 @@ describe('beside a kubelet that is down', () => {
   it('a notice of its node is quoted', () => {
     const quotes = (name: string) =>
       causesOf({ cluster, read: { [name]: { kernelLog: storm('frob0: queue overrun') } } })[0]?.evidence;
-    expect(quotes('ryzen')).toEqual([
-      { label: 'notice', text: expect.stringContaining('frob0: queue overrun') },
-    ]);
+    expect(quotes('ryzen')).toEqual([{ label: 'notice', text: expect.stringContaining('frob0: queue overrun') }]);
     expect(quotes('intel')).toEqual([]);
   });
 
@@ -156,9 +145,7 @@ describe('beside a kubelet that is down', () => {
 it('our own timeout is not blamed on a member that Talos finds healthy', () => {
   const error = { kind: 'timeout', message: 'no response within 5 s', hint: null } as const;
   const cluster = withRyzen({ etcdStatus: { status: 'failed', at: readAt, error } });
-  expect(causesOf({ cluster })).toMatchObject([
-    { name: 'unknown', next: expect.stringContaining('this computer') },
-  ]);
+  expect(causesOf({ cluster })).toMatchObject([{ name: 'unknown', next: expect.stringContaining('this computer') }]);
 });
 
 it('a control plane that keeps crashing is never too early to assess, also while the kubelet reports no pods', () => {
@@ -188,10 +175,7 @@ describe('Talos reboots itself', () => {
   ];
   const lastBoot = (...end: string[]) =>
     parseBoots([...boot(80), ...end.map((text) => talos(11, text)), ...boot(10)].join('\n')).at(-1);
-  const timedOut = [
-    'task startAllServices (1/1): failed: context deadline exceeded',
-    'boot sequence: failed',
-  ];
+  const timedOut = ['task startAllServices (1/1): failed: context deadline exceeded', 'boot sequence: failed'];
 
   it('after a failed boot or upgrade, unless a request cancelled the boot', () => {
     expect(lastBoot(...timedOut)).toMatchObject({
@@ -201,18 +185,14 @@ describe('Talos reboots itself', () => {
     expect(
       lastBoot('upgrade request received', 'upgrade sequence: 12 phase(s)', 'upgrade sequence: failed'),
     ).toMatchObject({ cause: 'failed', detail: 'its upgrade failed' });
-    expect(lastBoot('reboot via API received', ...timedOut, 'reboot sequence: 10 phase(s)')?.cause).toBe(
-      'requested',
-    );
+    expect(lastBoot('reboot via API received', ...timedOut, 'reboot sequence: 10 phase(s)')?.cause).toBe('requested');
   });
 
   it('which is not the fault of its hardware', () => {
     const machineStatus = { stage: 'booting', ready: false, unmetConditions: [], bootMarker: iso(1) };
     const { cluster, own } = doctorInput({ cluster: withRyzen({ machineStatus }) });
     const stops = new Map([[addresses.ryzen, [{ ...lastBoot(...timedOut), at: ago(1) }] as never]]);
-    const found = diagnosisOf(cluster, { ...own, stops }).groups.find(
-      ({ cause }) => cause.name === 'reboots',
-    );
+    const found = diagnosisOf(cluster, { ...own, stops }).groups.find(({ cause }) => cause.name === 'reboots');
     expect(found?.cause.text).toBe('Talos rebooted itself: its boot failed, at startAllServices');
     expect(found?.cause.next).not.toMatch(/power|cooling|memory/);
   });

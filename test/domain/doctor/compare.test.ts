@@ -27,8 +27,7 @@ function causesOf(wanted: Case) {
   return diagnosisOf(cluster, own).groups.map(({ cause }) => cause);
 }
 const keysOf = (wanted: Case) => causesOf(wanted).map(({ key }) => key);
-const each = (read: (name: Name) => Partial<Exam>) =>
-  Object.fromEntries(names.map((name) => [name, read(name)]));
+const each = (read: (name: Name) => Partial<Exam>) => Object.fromEntries(names.map((name) => [name, read(name)]));
 
 const line = (secondsAgo: number, msg: string, fields: object = {}): string =>
   JSON.stringify({ level: 'warn', ts: new Date(readAt - secondsAgo * 1000), msg, ...fields });
@@ -49,9 +48,7 @@ function recordedLog(file: string): readonly string[] {
   const lines = parseLogLines(stdout, [node], () => true, 0).values.get(node) ?? [];
   const times = /(?<="ts":")[^"]+/;
   const last = Math.max(...lines.map((one) => Date.parse(times.exec(one)?.[0] ?? '') || 0));
-  return lines.map((one) =>
-    one.replace(times, (at) => new Date(Date.parse(at) - last + readAt).toISOString()),
-  );
+  return lines.map((one) => one.replace(times, (at) => new Date(Date.parse(at) - last + readAt).toISOString()));
 }
 
 const unread = { status: 'failed', at: readAt, error: { kind: 'other', message: 'x', hint: null } } as const;
@@ -93,9 +90,7 @@ describe('members that cannot reach each other', () => {
   it('names the firewall if it also hides a machine that answers directly', () => {
     const cluster = clusterOf([off('ryzen'), intel, m1mac]);
     const strangers = { [addresses.ryzen]: 'configured' } as const;
-    expect(keysOf({ cluster, strangers, read: { intel: { etcdLog: firewall } } })).toContain(
-      'etcd:peers:blocked',
-    );
+    expect(keysOf({ cluster, strangers, read: { intel: { etcdLog: firewall } } })).toContain('etcd:peers:blocked');
   });
 
   it('advises the old addresses, not a restore, after all have moved', () => {
@@ -167,9 +162,8 @@ describe('a lost quorum', () => {
 describe('the data of etcd', () => {
   const etcdLog = ['panic: freepages: failed to get all reachable pages (page 2051: multiple references)'];
   const runFor = (...nodes: Parameters<typeof clusterOf>[0]) =>
-    causesOf({ cluster: clusterOf(nodes), read: each(() => ({ etcdLog })) }).find(
-      ({ key }) => key === 'etcd:damaged',
-    )?.run;
+    causesOf({ cluster: clusterOf(nodes), read: each(() => ({ etcdLog })) }).find(({ key }) => key === 'etcd:damaged')
+      ?.run;
 
   it('is restored only if the majority is damaged', () => {
     expect(runFor(...names.map(crashing))).toContain('etcd restore');
@@ -253,9 +247,7 @@ describe('a setting in which one node differs', () => {
     const kernelLog = [
       `user: warning: [${at}]: [talos] kubernetes endpoint watch error {"error": "Get \\"https://192.168.1.99:6443/apis\\": no route to host"}`,
     ];
-    expect(keysOf({ read: { ...endpoints, intel: { ...endpoints.intel, kernelLog } } })).toEqual([
-      'setting:endpoint',
-    ]);
+    expect(keysOf({ read: { ...endpoints, intel: { ...endpoints.intel, kernelLog } } })).toEqual(['setting:endpoint']);
   });
 
   it('is a problem if it is the name of another machine', () => {

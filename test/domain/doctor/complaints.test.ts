@@ -32,15 +32,11 @@ const booting = homelabNode('ryzen', {
 
 function findingsIn(kernelLog: readonly string[], ryzen = homelabNode('ryzen')) {
   const cluster = clusterOf([ryzen, ...homelabNodes.slice(1)]);
-  const { groups, notices } = diagnosisOf(
-    cluster,
-    doctorInput({ cluster, read: { ryzen: { kernelLog } } }).own,
-  );
+  const { groups, notices } = diagnosisOf(cluster, doctorInput({ cluster, read: { ryzen: { kernelLog } } }).own);
   return [...groups, ...notices];
 }
 
-const textsOf = (...input: Parameters<typeof findingsIn>) =>
-  findingsIn(...input).map(({ cause }) => cause.text);
+const textsOf = (...input: Parameters<typeof findingsIn>) => findingsIn(...input).map(({ cause }) => cause.text);
 
 describe('controllers', () => {
   const sysctl = says('runtime.KernelParamSpecController', '1 error occurred:\n\t* no such file\n\n');
@@ -66,10 +62,7 @@ describe('controllers', () => {
     ['errors that have stopped', repeated(30, 5, sysctl)],
     ['a few errors now and then', [30, 20, 10, 0].map((minutes) => talos(minutes, sysctl))],
     ['an API server that restarts', repeated(3, 0, endpoint)],
-    [
-      'DHCP on a spare port',
-      repeated(30, 0, says('network.OperatorSpecController', 'no offer', 'renew failed')),
-    ],
+    ['DHCP on a spare port', repeated(30, 0, says('network.OperatorSpecController', 'no offer', 'renew failed'))],
   ])('ignores %s', (_, lines) => {
     expect(textsOf(lines)).toEqual([]);
   });
@@ -120,10 +113,8 @@ describe('tasks', () => {
 
 describe('image pulls', () => {
   const preparing = (id: string) => withService(id, 'Preparing', 'Running pre state');
-  const missing =
-    'level=info msg=fetch failed after status: 404 Not Found image=ghcr.io/siderolabs/kubelet:v9';
-  const namesOf = (...input: Parameters<typeof findingsIn>) =>
-    findingsIn(...input).map(({ cause }) => cause.name);
+  const missing = 'level=info msg=fetch failed after status: 404 Not Found image=ghcr.io/siderolabs/kubelet:v9';
+  const namesOf = (...input: Parameters<typeof findingsIn>) => findingsIn(...input).map(({ cause }) => cause.name);
 
   it('names the image that a preparing service waits for', () => {
     expect(textsOf(repeated(3, 0, missing), preparing('kubelet'))).toEqual([

@@ -106,8 +106,7 @@ describe('the doctor', () => {
   });
 
   it('does not take an etcd that keeps crashing for one that joins', () => {
-    const message =
-      'Error running Containerd(etcd), going to restart forever: task "etcd" failed: exit code 1';
+    const message = 'Error running Containerd(etcd), going to restart forever: task "etcd" failed: exit code 1';
     const etcd = { id: 'etcd', state: 'Waiting', health: '?', message, changedAt: readAt - 2000 } as const;
     const cluster = clusterOf([homelabNode('ryzen', { services: [etcd] }), ...homelabNodes.slice(1)]);
     expect(told(examine({ cluster })).join()).toContain('etcd failed: exit code 1');
@@ -189,9 +188,7 @@ describe('the doctor', () => {
     const meta = { name: 'META', phase: 'waiting', error: null, type: 'partition' };
     const volumes = [{ ...meta, path: null, device: null, bytes: null, encryption: null }];
     expect(told(examine({ cluster, read: { ryzen: { volumes } } }))).toEqual([]);
-    expect(told(examine({ cluster, read: { intel: { volumes } } }))).toEqual([
-      'intel: volume META is waiting',
-    ]);
+    expect(told(examine({ cluster, read: { intel: { volumes } } }))).toEqual(['intel: volume META is waiting']);
   });
 
   it('looks for the cause on this side if no machine responds', () => {
@@ -208,9 +205,7 @@ describe('the doctor', () => {
         etcdMembers: { status: 'ok', value: members, at: readAt },
       });
     const what = 'etcd remove-member 00000000000000a3';
-    const changes = [
-      pastChange(readAt - 1, addresses.ryzen, what, { member: 'm1mac', hosts: [addresses.m1mac] }),
-    ];
+    const changes = [pastChange(readAt - 1, addresses.ryzen, what, { member: 'm1mac', hosts: [addresses.m1mac] })];
     expect(told(examine({ cluster: cluster(homelabMembers.slice(0, 2)), changes }))).toEqual([
       'm1mac: was removed from etcd, and is still in the talosconfig',
     ]);
@@ -250,9 +245,7 @@ describe('the doctor', () => {
   });
 
   it('joins the same trouble of several machines', () => {
-    const diagnostics = [
-      { id: 'kubelet-csr', message: 'kubelet server certificate not approved', details: [] },
-    ];
+    const diagnostics = [{ id: 'kubelet-csr', message: 'kubelet server certificate not approved', details: [] }];
     expect(told(examine({ read: { ryzen: { diagnostics }, intel: { diagnostics } } }))).toEqual([
       'ryzen, intel: kubelet server certificate not approved',
     ]);

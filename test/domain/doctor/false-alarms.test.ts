@@ -104,11 +104,7 @@ describe('a file system', () => {
       message: 'Failed',
       changedAt: readAt,
     } as const;
-    const cluster = clusterOf([
-      homelabNodes[0],
-      homelabNode('intel', { services: [failed] }),
-      homelabNodes[2],
-    ]);
+    const cluster = clusterOf([homelabNodes[0], homelabNode('intel', { services: [failed] }), homelabNodes[2]]);
     expect(told({ cluster, read: { intel: mount(pods, 99) } })).toHaveLength(2);
     expect(told({ cluster, read: { intel: mount('/var', 99) } })).toHaveLength(1);
   });
@@ -162,7 +158,5 @@ it('a static pod may stop while our own reboot runs, but not after that has fail
       read: { m1mac: { staticPods: [stopped] } },
       changes: [pastChange(readAt - minutes * minute, addresses.m1mac, 'reboot', end)],
     });
-  expect([after(1), after(1, { outcome: 'exit code 1' }), after(20)].map(({ length }) => length)).toEqual([
-    0, 1, 1,
-  ]);
+  expect([after(1), after(1, { outcome: 'exit code 1' }), after(20)].map(({ length }) => length)).toEqual([0, 1, 1]);
 });

@@ -38,9 +38,7 @@ const disks = [
 ];
 
 const kubeletDown = homelabNode('ryzen', {
-  services: [
-    { id: 'kubelet', state: 'Failed', health: '?', message: 'Failed', changedAt: readAt - 3_600_000 },
-  ],
+  services: [{ id: 'kubelet', state: 'Failed', health: '?', message: 'Failed', changedAt: readAt - 3_600_000 }],
 });
 
 function findingsIn(kernelLog: readonly string[], more: Partial<Exam> = {}, ryzen = homelabNode('ryzen')) {
@@ -52,19 +50,16 @@ function findingsIn(kernelLog: readonly string[], more: Partial<Exam> = {}, ryze
   return [...groups, ...notices];
 }
 
-const textsOf = (...input: Parameters<typeof findingsIn>) =>
-  findingsIn(...input).map(({ cause }) => cause.text);
+const textsOf = (...input: Parameters<typeof findingsIn>) => findingsIn(...input).map(({ cause }) => cause.text);
 
-const ioError = (device: string, op = '0x1:(WRITE)') =>
-  `I/O error, dev ${device}, sector 263176 op ${op} flags 0x0`;
+const ioError = (device: string, op = '0x1:(WRITE)') => `I/O error, dev ${device}, sector 263176 op ${op} flags 0x0`;
 const shutDown = (device: string) => `XFS (${device}): Filesystem has been shut down due to log error (0x2).`;
 const boot = (minutesAgo: number) => line('notice', minutesAgo, 'Linux version 6.12.31-talos');
 const limitKill = (minutesAgo: number, group: string, process: string) => [
   line('info', minutesAgo, `oom-kill:constraint=CONSTRAINT_MEMCG,oom_memcg=${group},task=${process},pid=7`),
   line('err', minutesAgo, `Memory cgroup out of memory: Killed process 7 (${process}) total-vm:1kB`),
 ];
-const podKill = (minutesAgo: number, process = 'java') =>
-  limitKill(minutesAgo, '/kubepods/burstable/pod1', process);
+const podKill = (minutesAgo: number, process = 'java') => limitKill(minutesAgo, '/kubepods/burstable/pod1', process);
 
 describe('the kernel complains', () => {
   it.each<[string, string[]]>([
@@ -92,10 +87,7 @@ describe('the kernel complains', () => {
       'disk sdb keeps timing out or resetting',
       repeated(3, 'info', 'usb 2-1: reset SuperSpeed USB device number 2 using xhci_hcd'),
     ],
-    [
-      'disk mmcblk0 keeps timing out or resetting',
-      repeated(3, 'err', 'mmc0: Timeout waiting for hardware interrupt.'),
-    ],
+    ['disk mmcblk0 keeps timing out or resetting', repeated(3, 'err', 'mmc0: Timeout waiting for hardware interrupt.')],
     ['disk vdb has I/O errors', [line('err', 2, ioError('vdb'))]],
     [
       'pod volume sdc has a file system that stopped working',
@@ -112,29 +104,17 @@ describe('the kernel complains', () => {
       [line('err', 200, 'Out of memory: Killed process 7 (etcd) total-vm:1kB')],
     ],
     ['ran out of memory: the kernel killed java', limitKill(3, '/kubepods', 'java')],
-    [
-      'the kernel killed apid: a Talos service reached its memory limit',
-      limitKill(3, '/system/apid', 'apid'),
-    ],
+    ['the kernel killed apid: a Talos service reached its memory limit', limitKill(3, '/system/apid', 'apid')],
     ['the kernel killed java: its pod reached its memory limit', [9, 6, 3].flatMap((ago) => podKill(ago))],
     ['the kernel killed kube-apiserver: its pod reached its memory limit', podKill(3, 'kube-apiserver')],
     ['network card eno1 hangs', [line('err', 1, 'e1000e 0000:00:1f.6 eno1: Detected Hardware Unit Hang:')]],
     [
       'network card enp2s0 stops sending',
-      [
-        line(
-          'crit',
-          1,
-          'r8169 0000:02:00.0 enp2s0: NETDEV WATCHDOG: CPU: 2: transmit queue 0 timed out 5 ms',
-        ),
-      ],
+      [line('crit', 1, 'r8169 0000:02:00.0 enp2s0: NETDEV WATCHDOG: CPU: 2: transmit queue 0 timed out 5 ms')],
     ],
     ['link enp1s0 keeps going down', repeated(3, 'info', 'igc 0000:01:00.0 enp1s0: NIC Link is Down')],
     ['tasks hang in the kernel', [line('err', 5, 'INFO: task umount:71 blocked for more than 122 seconds.')]],
-    [
-      'a CPU locked up in the kernel',
-      [line('emerg', 5, 'watchdog: BUG: soft lockup - CPU#1 stuck for 26s!')],
-    ],
+    ['a CPU locked up in the kernel', [line('emerg', 5, 'watchdog: BUG: soft lockup - CPU#1 stuck for 26s!')]],
     ['the kernel hit a bug (oops)', [line('alert', 90, 'BUG: kernel NULL pointer dereference, address: 08')]],
     [
       'its CPU or memory keeps reporting corrected errors',
@@ -153,15 +133,9 @@ describe('the kernel complains', () => {
       [line('info', 1, 'neighbour: arp_cache: neighbor table overflow!')],
     ],
     ['containerd crashed', [line('info', 1, 'containerd[812]: segfault at 0 ip 1 sp 2 error 4')]],
-    [
-      'the kernel keeps reporting: DMAR: DRHD: handling fault',
-      repeated(5, 'err', 'DMAR: DRHD: handling fault'),
-    ],
+    ['the kernel keeps reporting: DMAR: DRHD: handling fault', repeated(5, 'err', 'DMAR: DRHD: handling fault')],
     ['the kernel keeps reporting: IPv4: martian source', repeated(80, 'warning', 'IPv4: martian source')],
-    [
-      'the kernel reported: md/raid1:md0: Disk failure on sdb',
-      [line('crit', 9, 'md/raid1:md0: Disk failure on sdb')],
-    ],
+    ['the kernel reported: md/raid1:md0: Disk failure on sdb', [line('crit', 9, 'md/raid1:md0: Disk failure on sdb')]],
   ])('%s', (text, log) => {
     expect(textsOf(log)).toEqual([text]);
   });
@@ -173,11 +147,7 @@ describe('the kernel complains', () => {
   ])('"%s" is a notice until it has happened %i times, or the node has a problem', (text, times) => {
     const gravityOf = (count: number, node?: typeof kubeletDown) =>
       findingsIn(repeated(count, 'err', text), {}, node)[0]?.cause.gravity;
-    expect([gravityOf(times - 1), gravityOf(times), gravityOf(1, kubeletDown)]).toEqual([
-      'notice',
-      'warning',
-      'bad',
-    ]);
+    expect([gravityOf(times - 1), gravityOf(times), gravityOf(1, kubeletDown)]).toEqual(['notice', 'warning', 'bad']);
   });
 
   it('a dead system disk is the cause of what is down, with the lines that prove it', () => {
@@ -190,11 +160,7 @@ describe('the kernel complains', () => {
     const [first, ...others] = findingsIn(log, {}, kubeletDown);
     expect(others).toEqual([]);
     expect(first?.cause).toMatchObject({ name: 'disk', gravity: 'bad', since: readAt - 40 * 60_000 });
-    expect(first?.cause.evidence?.map(({ text }) => text)).toEqual([
-      dead,
-      shutDown('nvme0n1p4'),
-      ioError('nvme0n1'),
-    ]);
+    expect(first?.cause.evidence?.map(({ text }) => text)).toEqual([dead, shutDown('nvme0n1p4'), ioError('nvme0n1')]);
     expect(first?.follows.map(({ finding }) => finding.key)).toContain('service:kubelet');
   });
 
@@ -217,10 +183,7 @@ describe('the kernel complains', () => {
 describe('the noise of healthy machines is no problem', () => {
   it.each<[string, string[]]>([
     ['errors during the boot', [boot(6), ...repeated(7, 'err', 'i2c i2c-0: probe failed', 4)]],
-    [
-      'a machine check during the boot',
-      [boot(6), ...repeated(4, 'emerg', 'mce: [Hardware Error]: TSC 0', 4)],
-    ],
+    ['a machine check during the boot', [boot(6), ...repeated(4, 'emerg', 'mce: [Hardware Error]: TSC 0', 4)]],
     ['a storm that is over', repeated(90, 'err', 'DMAR: DRHD: handling fault', 45)],
     ['ACPI', repeated(90, 'err', 'ACPI Error: Region IPMI (ID=7) has no handler (20230628/exfldio-261)')],
     ['audit', repeated(90, 'err', 'audit: backlog limit exceeded')],
@@ -265,8 +228,7 @@ describe('the noise of healthy machines is no problem', () => {
   it('a recording of talosctl, read just now', () => {
     const file = 'test/fixtures/talosctl/v1.13.3/healthy/dmesg-n-192.168.1.101.json';
     const { stdout } = JSON.parse(readFileSync(file, 'utf8'));
-    const log =
-      parseLogLines(stdout, [addresses.ryzen], () => true, readAt).values.get(addresses.ryzen) ?? [];
+    const log = parseLogLines(stdout, [addresses.ryzen], () => true, readAt).values.get(addresses.ryzen) ?? [];
     expect(log.length).toBeGreaterThan(100);
     expect(textsOf(log)).toEqual([]);
   });
@@ -285,14 +247,8 @@ describe('disks and volumes speak for themselves', () => {
   });
 
   it.each([
-    [
-      'no disks matched for volume (1 matched selector): 1 have not enough space, 0 have wrong format',
-      'minSize',
-    ],
-    [
-      'no disks matched for volume (1 matched selector): 0 have not enough space, 1 have wrong format',
-      'selector',
-    ],
+    ['no disks matched for volume (1 matched selector): 1 have not enough space, 0 have wrong format', 'minSize'],
+    ['no disks matched for volume (1 matched selector): 0 have not enough space, 1 have wrong format', 'selector'],
     ['error opening encrypted volume: no handlers available', 'Do not wipe it'],
   ])('a volume that fails with "%s"', (error, advice) => {
     const unknown = { type: null, path: null, device: null, bytes: null, encryption: null };

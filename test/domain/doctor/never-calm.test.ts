@@ -155,11 +155,7 @@ describe('what cannot be read', () => {
 
   it('is no problem for a role that may not read it, or if its nodes were left out', () => {
     const named = { sources: ['configuration'] } as const;
-    const worker = makeNode(
-      '10.0.0.9',
-      { machineType: 'worker', etcdMemberId: null, etcdStatus: timedOut },
-      named,
-    );
+    const worker = makeNode('10.0.0.9', { machineType: 'worker', etcdMemberId: null, etcdStatus: timedOut }, named);
     const clusters = [
       withAll({ etcdStatus: denied }),
       clusterOf([worker], { etcdMembers: timedOut }),
@@ -223,8 +219,7 @@ describe('the order', () => {
   it('blames a memory kill only for what began with it', () => {
     const cluster = withRyzen({ services: [crashed('kubelet')] });
     const killed = (agoMs: number) =>
-      examine({ cluster, read: { ryzen: { memoryActions: [{ at: readAt - agoMs, processes: [] }] } } })
-        .causes;
+      examine({ cluster, read: { ryzen: { memoryActions: [{ at: readAt - agoMs, processes: [] }] } } }).causes;
     expect(killed(minute)).toEqual(['ryzen: out-of-memory']);
     expect(killed(300 * minute)).toEqual(['ryzen: service']);
   });
@@ -244,9 +239,7 @@ describe('the order', () => {
 
 describe('a healthy cluster in the middle of an upgrade', () => {
   const waitsForPods = { ready: false, unmetConditions: [{ name: 'staticPods', reason: 'not ready' }] };
-  const upgrade = (agoMs: number) => [
-    pastChange(readAt - agoMs, addresses.ryzen, 'upgrade --image x:v1.13.3'),
-  ];
+  const upgrade = (agoMs: number) => [pastChange(readAt - agoMs, addresses.ryzen, 'upgrade --image x:v1.13.3')];
   const patch = (agoMs: number) => [
     pastChange(readAt - agoMs, addresses.ryzen, 'apply-config --mode no-reboot', succeeded),
   ];
@@ -266,10 +259,7 @@ describe('a healthy cluster in the middle of an upgrade', () => {
     [
       'the machine is away',
       (ms) => ({
-        cluster: withRyzen(
-          { etcdStatus: timedOut },
-          { contact: { ...failingContact(3), since: readAt - ms } },
-        ),
+        cluster: withRyzen({ etcdStatus: timedOut }, { contact: { ...failingContact(3), since: readAt - ms } }),
         changes: upgrade(ms),
       }),
     ],

@@ -41,9 +41,7 @@ describe('pods', () => {
   });
 
   it('that crash in the runtime of an extension are a problem on their own', () => {
-    expect(textsOf(pod('web', { ...crashes, runtimeClass: 'kata' }))).toEqual([
-      'pod apps/web on ryzen is crashing',
-    ]);
+    expect(textsOf(pod('web', { ...crashes, runtimeClass: 'kata' }))).toEqual(['pod apps/web on ryzen is crashing']);
   });
 
   it('that have ended and are not started again are a problem, and a job that gave up is a notice', () => {
@@ -156,9 +154,7 @@ describe('pods', () => {
 
 describe('Node objects', () => {
   const namesOf = (machine: KubernetesMachine) =>
-    causesOf({ cluster: { ...clusterOf(homelabNodes), kubernetesNodes: ok([machine]) } }).map(
-      ({ key }) => key,
-    );
+    causesOf({ cluster: { ...clusterOf(homelabNodes), kubernetesNodes: ok([machine]) } }).map(({ key }) => key);
 
   it('show pressure on a node that is Ready', () => {
     const conditions = ['Ready', 'DiskPressure', 'SomethingGood'].map((type) => ({ type, status: 'True' }));

@@ -40,10 +40,7 @@ describe('the logs of a node that looks healthy', () => {
   it('show a health check that keeps failing, but not one that fails after each start', () => {
     const event = (at: number, text: string) => talos(at, `service[kubelet](Running): ${text}`);
     const failedAfter = (before: string, times: number[], listOf = noticesOf) => {
-      const kernelLog = times.flatMap((at) => [
-        event(at + 0.5, before),
-        event(at, 'Health check failed: EOF'),
-      ]);
+      const kernelLog = times.flatMap((at) => [event(at + 0.5, before), event(at, 'Health check failed: EOF')]);
       return listOf({ cluster, read: { ryzen: { kernelLog } } });
     };
     expect(failedAfter('Health check successful', every(9, 3))).toMatchObject([
@@ -73,8 +70,7 @@ describe('the logs of a node that looks healthy', () => {
   });
 
   it('show an installer that could not be pulled, for a while', () => {
-    const failed =
-      'retrying error: failed to pull image "example.com/installer:v1.13.4": TLS handshake timeout';
+    const failed = 'retrying error: failed to pull image "example.com/installer:v1.13.4": TLS handshake timeout';
     const logged = (at: number) => causesOf({ read: { ryzen: { kernelLog: [talos(at, failed)] } } });
     expect(logged(5)).toMatchObject([{ key: 'image:installer', evidence: [{ text: failed }] }]);
     expect(logged(40)).toEqual([]);
@@ -85,9 +81,7 @@ describe('the logs of a node that looks healthy', () => {
   it('show the installer that a new machine waits for, however long', () => {
     const machineStatus = { stage: 'installing', ready: false, unmetConditions: [], bootMarker: iso(40) };
     const installing = clusterOf([homelabNode('ryzen', { machineStatus }), ...homelabNodes.slice(1)]);
-    const kernelLog = [
-      talos(39, 'retrying error: failed to pull image "example.com/installer:v1": no route'),
-    ];
+    const kernelLog = [talos(39, 'retrying error: failed to pull image "example.com/installer:v1": no route')];
     expect(causesOf({ cluster: installing, read: { ryzen: { kernelLog } } })).toMatchObject([
       { key: 'image:installer', gravity: 'bad' },
     ]);
@@ -121,9 +115,9 @@ describe('the logs of a node that looks healthy', () => {
     expect(logsWanted(cluster, own, 0).map(({ name }) => name)).toEqual(['machined']);
     const message = JSON.stringify('Error: unsupported board: "rpi_4"\n');
     const line = `${iso(1.01)} INFO upgrade progress {"service": "lifecycle", "message": ${message}}`;
-    expect(
-      causesOf({ read: { ryzen: { kernelLog, 'serviceLog machined': [line] } as never } }),
-    ).toMatchObject([{ text: 'the Talos upgrade failed: unsupported board: "rpi_4"' }]);
+    expect(causesOf({ read: { ryzen: { kernelLog, 'serviceLog machined': [line] } as never } })).toMatchObject([
+      { text: 'the Talos upgrade failed: unsupported board: "rpi_4"' },
+    ]);
   });
 
   it('show what the kernel said just before an upgrade failed', () => {
@@ -162,9 +156,7 @@ describe('a system pod that runs', () => {
 
   const podLogs = (wanted: Case, round: number) => {
     const { cluster, own: known } = doctorInput(wanted);
-    return logsWanted(cluster, known, round).flatMap(({ part, name }) =>
-      part === 'containerLog' ? name : [],
-    );
+    return logsWanted(cluster, known, round).flatMap(({ part, name }) => (part === 'containerLog' ? name : []));
   };
 
   it('has its log read, unlike an application', () => {

@@ -90,10 +90,7 @@ describe('after an upgrade of Kubernetes that can be taken back', () => {
     changedAt: readAt,
   } as const;
   const withKubelet = (version: string) =>
-    clusterOf([
-      homelabNode('ryzen', { services: [failed], kubernetesVersion: version }),
-      ...homelabNodes.slice(1),
-    ]);
+    clusterOf([homelabNode('ryzen', { services: [failed], kubernetesVersion: version }), ...homelabNodes.slice(1)]);
   const pod = { phase: 'Running', isReady: false, unmet: [], restarts: 0, images: [] };
   const staticPods = [{ ...pod, id: 'kube-system/kube-apiserver-ryzen' }];
 

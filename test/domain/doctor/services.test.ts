@@ -81,10 +81,7 @@ describe('a restart loop', () => {
   const onRequest = { state: 'Starting', message: 'Starting service', at: ago(31) };
   it.each([
     ['a restart on request', { healthError: '', events: [onRequest] }],
-    [
-      'a loop that such a restart ended',
-      { healthError: '', events: [onRequest, ...exitsAt(35, 100, 165).events] },
-    ],
+    ['a loop that such a restart ended', { healthError: '', events: [onRequest, ...exitsAt(35, 100, 165).events] }],
     ['two exits', exitsAt(35, 100)],
     ['a loop that is over', exitsAt(600, 606, 612)],
     ['exits on different days', exitsAt(35, 90_000, 180_000)],
@@ -94,11 +91,7 @@ describe('a restart loop', () => {
 
   it('is looked for only in services that changed recently or are unhealthy, on at most 30 nodes', () => {
     const old = { changedAt: ago(7200) };
-    const services = [
-      service(),
-      service({ id: 'apid', ...old }),
-      service({ id: 'etcd', health: 'Fail', ...old }),
-    ];
+    const services = [service(), service({ id: 'apid', ...old }), service({ id: 'etcd', health: 'Fail', ...old })];
     const nodes = Array.from({ length: 40 }, () => homelabNode('ryzen', { services }));
     expect(historiesToRead(nodes, readAt).map((one) => [one.id, one.addresses.length])).toEqual([
       ['etcd', 30],

@@ -53,11 +53,7 @@ it('a reboot hangs if its last phase began long ago, although the stage was just
     );
     return causesOf({ cluster, read: { ryzen: { kernelLog } } }).map(({ name }) => name);
   };
-  expect([namesAfter(25, 'reboot'), namesAfter(2, 'reboot'), namesAfter(25, 'boot')]).toEqual([
-    ['stuck'],
-    [],
-    [],
-  ]);
+  expect([namesAfter(25, 'reboot'), namesAfter(2, 'reboot'), namesAfter(25, 'boot')]).toEqual([['stuck'], [], []]);
 });
 
 it('a KubeSpan peer that never shook hands is lost, unless it is not one of the nodes', () => {

@@ -25,9 +25,7 @@ const silent = (kind: 'no-route' | 'certificate') => {
 };
 const warning = (message: string) => ({
   status: 'ok' as const,
-  value: [
-    { namespace: 'media', object: 'ReplicaSet/web-6d4cf56db6', reason: 'FailedCreate', message, at: readAt },
-  ],
+  value: [{ namespace: 'media', object: 'ReplicaSet/web-6d4cf56db6', reason: 'FailedCreate', message, at: readAt }],
   at: readAt,
 });
 const physical = { index: 2, type: 'ether', operationalState: 'up', hasCarrier: true, mtu: 1500 };
@@ -230,9 +228,7 @@ const troubles: readonly (readonly [name: string, first: string, wanted: Case])[
     {
       read: {
         intel: {
-          mounts: [
-            { device: '/dev/sda4', place: '/var', totalBytes: 1e11, availableBytes: 1e9, usedPercent: 99 },
-          ],
+          mounts: [{ device: '/dev/sda4', place: '/var', totalBytes: 1e11, availableBytes: 1e9, usedPercent: 99 }],
         },
       },
     },
@@ -302,10 +298,7 @@ describe('a healthy cluster shows nothing', () => {
     ],
     [
       'with a cordoned node',
-      clusterOf([
-        homelabNode('ryzen', { kubernetes: { name: 'ryzen', ready: true, cordoned: true } }),
-        ...others,
-      ]),
+      clusterOf([homelabNode('ryzen', { kubernetes: { name: 'ryzen', ready: true, cordoned: true } }), ...others]),
     ],
   ] as const)('%s', (_, cluster, exam: Partial<Exam> = {}) => {
     const { own } = doctorInput({ read: { ryzen: exam } });
@@ -373,8 +366,7 @@ describe('no harmful advice', () => {
   });
 
   it('an empty etcd that gave up joining after 30 minutes still waits for its bootstrap', () => {
-    const message =
-      'Failed to run pre stage: failed to build initial etcd cluster: failed to build cluster arguments';
+    const message = 'Failed to run pre stage: failed to build initial etcd cluster: failed to build cluster arguments';
     const node = homelabNode('ryzen', {
       services: [service('etcd', 'Failed', message)],
       etcdStatus: { status: 'failed', at: readAt, error: { kind: 'other', message: 'x', hint: null } },

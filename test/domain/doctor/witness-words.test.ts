@@ -9,12 +9,7 @@ const kubelet = (secondsAgo: number, msg: string, err: string) =>
   JSON.stringify({ ts: now - secondsAgo * 1000 + 0.25, caller: 'kubelet/kubelet.go:1', msg, err });
 const etcd = (level: string, msg: string, fields = {}) =>
   JSON.stringify({ level, ts: '2026-03-01T11:59:00.000000Z', caller: 'etcdmain/etcd.go:1', msg, ...fields });
-const goStack = [
-  '',
-  'goroutine 1 [running]:',
-  'go.etcd.io/bbolt.(*DB).freepages(0xc0001)',
-  '    db.go:1 +0x8d',
-];
+const goStack = ['', 'goroutine 1 [running]:', 'go.etcd.io/bbolt.(*DB).freepages(0xc0001)', '    db.go:1 +0x8d'];
 
 describe('a quoted line', () => {
   it.each([
@@ -22,14 +17,8 @@ describe('a quoted line', () => {
       cri('E0301 11:59:00.000001       1 run.go:72] "command failed" err="no gate \\"A\\""'),
       'command failed: no gate "A"',
     ],
-    [
-      etcd('fatal', 'cannot open', { path: '/db', error: 'bad', stacktrace: 'a\n\tb' }),
-      'cannot open: bad (path=/db)',
-    ],
-    [
-      'time="2026-03-01T11:59:00Z" level=fatal msg="no start" error="no BPF" subsys=daemon',
-      'no start: no BPF',
-    ],
+    [etcd('fatal', 'cannot open', { path: '/db', error: 'bad', stacktrace: 'a\n\tb' }), 'cannot open: bad (path=/db)'],
+    ['time="2026-03-01T11:59:00Z" level=fatal msg="no start" error="no BPF" subsys=daemon', 'no start: no BPF'],
     ['{"level":"error","error":"no route"}', 'no route'],
     [cri('panic: bad page'), 'panic: bad page'],
   ])('has the message and its error: %s', (line, text) => expect(cleanLine(line)).toBe(text));
@@ -92,11 +81,7 @@ describe('the last words of a program that has exited', () => {
     ],
     [
       'the error before the shutdown',
-      [
-        etcd('error', 'no space'),
-        etcd('error', 'stream ended', { error: 'context canceled' }),
-        'Shutting down',
-      ],
+      [etcd('error', 'no space'), etcd('error', 'stream ended', { error: 'context canceled' }), 'Shutting down'],
       'no space',
     ],
     [
@@ -116,9 +101,7 @@ describe('the last words of a running program', () => {
   it('are the errors that repeat, not those that follow from them', () => {
     const lines = [
       ...[8, 4].map((ago) => kubelet(ago, 'Unable to register node with API server', 'Unauthorized')),
-      ...[3, 2, 1].map((ago) =>
-        kubelet(ago, 'Error getting the current node from lister', 'node "a" not found'),
-      ),
+      ...[3, 2, 1].map((ago) => kubelet(ago, 'Error getting the current node from lister', 'node "a" not found')),
       ...noise,
     ];
     expect(lastWords(lines, { now })).toEqual(['Unable to register node with API server: Unauthorized']);

@@ -27,9 +27,7 @@ function examine(wanted: Case, logs: Readonly<Record<string, readonly string[]>>
 }
 
 function recordedContainers(name: string): readonly Container[] {
-  const { stdout } = JSON.parse(
-    readFileSync(`test/fixtures/talosctl/v1.13.3/${name}/containers.json`, 'utf8'),
-  );
+  const { stdout } = JSON.parse(readFileSync(`test/fixtures/talosctl/v1.13.3/${name}/containers.json`, 'utf8'));
   const asked = ['10.77.0.11', '10.77.0.12', '10.77.0.13'];
   return parseContainerRows(stdout, asked, () => true, readAt).values.get('10.77.0.11') ?? [];
 }
@@ -141,19 +139,14 @@ describe('a pod of kube-system', () => {
     const read = { ryzen: { pods: recordedContainers('real-coredns-crashes') } };
     const logs = { [`${coredns}:coredns:69b2e330c950`]: ['[FATAL] plugin/loop: Loop detected'] };
     const { first } = examine({ read, warnings: ok([crashing(coredns)]) }, logs);
-    expect([first?.text, first?.evidence?.[0]?.text]).toEqual([
-      'coredns keeps crashing',
-      'plugin/loop: Loop detected',
-    ]);
+    expect([first?.text, first?.evidence?.[0]?.text]).toEqual(['coredns keeps crashing', 'plugin/loop: Loop detected']);
   });
 
   it('follows from a CNI that crashes', () => {
     const { groups } = examine({
       warnings: ok([crashing(coredns), crashing('kube-system/kube-flannel-x7k2p')]),
     });
-    expect(groups.map(({ cause, follows }) => [cause.key, follows.length])).toEqual([
-      ['pod:kube-flannel', 1],
-    ]);
+    expect(groups.map(({ cause, follows }) => [cause.key, follows.length])).toEqual([['pod:kube-flannel', 1]]);
   });
 
   it('is no problem after one exit, and the pods of users are not examined', () => {
@@ -166,22 +159,17 @@ it.each([
   ['context deadline exceeded', true, true],
   ['context deadline exceeded', false, false],
   ['x509: certificate has expired', true, false],
-])(
-  'a kubelet cannot renew its lease (%s); the API serves: %s; a restart helps: %s',
-  (error, serves, helps) => {
-    const lines = [
-      JSON.stringify({ ts: readAt + 0.5, caller: 'a.go:1', msg: 'Failed to update lease', err: error }),
-    ];
-    const node = homelabNode('ryzen', { kubernetes: { name: 'ryzen', ready: false, cordoned: false } });
-    const object = {
-      name: 'ryzen',
-      role: 'controlplane',
-      ready: false,
-      addresses: [addresses.ryzen],
-    } as const;
-    const cluster = clusterOf([node, ...others], serves ? { kubernetesNodes: ok([object]) } : {});
-    const { first } = examine({ cluster, read: { ryzen: { kubeletLog: lines } } }, { kubelet: lines });
-    expect(first?.evidence?.[0]?.text).toBe(`Failed to update lease: ${error}`);
-    expect(first?.fix?.does === 'restart').toBe(helps);
-  },
-);
+])('a kubelet cannot renew its lease (%s); the API serves: %s; a restart helps: %s', (error, serves, helps) => {
+  const lines = [JSON.stringify({ ts: readAt + 0.5, caller: 'a.go:1', msg: 'Failed to update lease', err: error })];
+  const node = homelabNode('ryzen', { kubernetes: { name: 'ryzen', ready: false, cordoned: false } });
+  const object = {
+    name: 'ryzen',
+    role: 'controlplane',
+    ready: false,
+    addresses: [addresses.ryzen],
+  } as const;
+  const cluster = clusterOf([node, ...others], serves ? { kubernetesNodes: ok([object]) } : {});
+  const { first } = examine({ cluster, read: { ryzen: { kubeletLog: lines } } }, { kubelet: lines });
+  expect(first?.evidence?.[0]?.text).toBe(`Failed to update lease: ${error}`);
+  expect(first?.fix?.does === 'restart').toBe(helps);
+});

@@ -28,9 +28,7 @@ describe.each(versions)('a node deployed with talosctl %s', (version) => {
 
   it('has one configuration on its disk and in use until something is staged', () => {
     const { persistent, v1alpha1 } = nodeConfigurations(version, 'deploy');
-    expect(
-      compareConfigurations(persistent?.documents ?? [], v1alpha1?.documents ?? [], publicKeyOf),
-    ).toEqual([]);
+    expect(compareConfigurations(persistent?.documents ?? [], v1alpha1?.documents ?? [], publicKeyOf)).toEqual([]);
   });
 });
 
@@ -59,9 +57,7 @@ function rewritten(text: string, random: () => number): string {
   const change = (value: Json): Json => {
     if (Array.isArray(value)) return value.map(change);
     if (typeof value !== 'object' || value === null) return respelled(value);
-    return Object.fromEntries(
-      shuffled(Object.entries(value)).map(([key, one]) => [key, change(one as Json)]),
-    );
+    return Object.fromEntries(shuffled(Object.entries(value)).map(([key, one]) => [key, change(one as Json)]));
   };
   const documents = YAML.parseAllDocuments(text).map((one) => one.toJS() as Json);
   const style = random() < 0.5 ? 'QUOTE_DOUBLE' : 'PLAIN';
@@ -74,10 +70,7 @@ function rewritten(text: string, random: () => number): string {
 }
 
 /** Every value of the documents, with the way to it. */
-function leaves(
-  value: Json,
-  path: readonly (string | number)[] = [],
-): readonly (readonly (string | number)[])[] {
+function leaves(value: Json, path: readonly (string | number)[] = []): readonly (readonly (string | number)[])[] {
   if (typeof value !== 'object' || value === null) return [path];
   return Object.entries(value).flatMap(([key, one]) =>
     leaves(one as Json, [...path, Array.isArray(value) ? Number(key) : key]),

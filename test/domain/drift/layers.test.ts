@@ -23,8 +23,7 @@ ingress: [{subnet: 10.0.0.0/8}, {subnet: 192.168.0.0/16}]
 const differences = (...patches: (string | typeof onNode)[]): readonly string[] => {
   const layers = patches.map((one) => (typeof one === 'string' ? documentsOf(one) : one));
   return compareConfigurations(withLayers(onNode, layers), onNode, () => null).map(
-    (one) =>
-      `${placeText(one)}: ${[one.folder, one.node].map((value) => JSON.stringify(value) ?? '–').join(' / ')}`,
+    (one) => `${placeText(one)}: ${[one.folder, one.node].map((value) => JSON.stringify(value) ?? '–').join(' / ')}`,
   );
 };
 
@@ -54,9 +53,7 @@ it('the last patch wins, interfaces are merged by their name, and entries of oth
 it('a list that only patches fill has no other entries, unless something unread may add to it', () => {
   const patch = 'machine: {certSANs: [two], time: {servers: [10.90.0.28]}}';
   const found = (text: string, ...others: readonly string[]) =>
-    compareConfigurations(withLayers(onNode, [documentsOf(text)], new Set(others)), onNode, () => null).map(
-      placeText,
-    );
+    compareConfigurations(withLayers(onNode, [documentsOf(text)], new Set(others)), onNode, () => null).map(placeText);
   expect(found(patch)).toEqual(['machine.time.servers[1]']);
   expect(found(patch, 'servers')).toEqual([]);
   expect(found('machine: {time: {servers: ["ENC[AES256_GCM,data:a]"]}}')).toEqual([]);
@@ -81,9 +78,7 @@ it('subnets, firewall rules and arguments are replaced, not added', () => {
   expect(differences(subnets)).toEqual(['cluster.network.podSubnets[0]: "10.42.0.0/16" / "10.244.0.0/16"']);
   expect(differences(subnets, 'cluster: {network: {podSubnets: [10.244.0.0/16]}}')).toEqual([]);
   expect(
-    differences(
-      '{apiVersion: v1alpha1, kind: NetworkRuleConfig, name: api, ingress: [{subnet: 10.0.0.0/8}]}',
-    ),
+    differences('{apiVersion: v1alpha1, kind: NetworkRuleConfig, name: api, ingress: [{subnet: 10.0.0.0/8}]}'),
   ).toEqual(['NetworkRuleConfig api: ingress[1]: – / {"subnet":"192.168.0.0/16"}']);
   expect(differences('cluster: {apiServer: {extraArgs: {feature-gates: [A=true]}}}')).toEqual([
     'cluster.apiServer.extraArgs.feature-gates[1]: – / "B=true"',
@@ -98,9 +93,7 @@ it('an entry of a list is deleted by its first field', () => {
 });
 
 it('what only a program can tell is no difference, also where an earlier patch says something', () => {
-  expect(
-    differences('machine: {sysctls: {a: "5"}}', 'machine: {sysctls: {a: "ENC[AES256_GCM,data:x]"}}'),
-  ).toEqual([]);
+  expect(differences('machine: {sysctls: {a: "5"}}', 'machine: {sysctls: {a: "ENC[AES256_GCM,data:x]"}}')).toEqual([]);
   const opened = withOpenFields(documentsOf('machine: {sysctls: {a: "5", b: "2"}}'), new Set(['a']));
   expect(differences(opened)).toEqual([]);
   expect(differences('cluster: {network: {podSubnets: ["{{ .Data.cidr }}"]}}')).toEqual([]);

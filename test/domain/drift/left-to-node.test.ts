@@ -19,9 +19,7 @@ function differences(version: string, left: Partial<LeftToNode>, change: (text: 
 
 it.each(['v1.13.3', 'v1.14.0-rc.1'])('%s: each node keeps what the folder does not say', (version) => {
   const change = (text: string): string =>
-    text
-      .replace(/(\n +image: ).*installer.*/, '$1other/installer:v1.0.0')
-      .replace('/dev/nvme0n1', '/dev/vda');
+    text.replace(/(\n +image: ).*installer.*/, '$1other/installer:v1.0.0').replace('/dev/nvme0n1', '/dev/vda');
   expect(differences(version, {}, change)).toHaveLength(2);
   expect(differences(version, { installer: true }, change)).toHaveLength(1);
   expect(differences(version, { installer: true, disk: true }, change)).toEqual([]);

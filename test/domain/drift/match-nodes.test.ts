@@ -10,11 +10,7 @@ const entry = (file: string, rest: Partial<FolderEntry> = {}): FolderEntry => ({
   kubeletImage: null,
   ...rest,
 });
-const node = (
-  hostname: string,
-  address: string,
-  role: MatchedNode['role'] = 'controlplane',
-): MatchedNode => ({
+const node = (hostname: string, address: string, role: MatchedNode['role'] = 'controlplane'): MatchedNode => ({
   hostname,
   address,
   role,
@@ -29,11 +25,7 @@ describe('a configuration is for', () => {
   it.each([
     ['the node with its host name', [entry('a.yaml', { hostname: 'Intel' })], { '10.0.0.2': 'a.yaml' }],
     ['the node with its address', [entry('a.yaml', { addresses: ['10.0.0.3'] })], { '10.0.0.3': 'a.yaml' }],
-    [
-      'the node that its file is called after',
-      [entry('out/attic-ryzen.yaml')],
-      { '10.0.0.1': 'out/attic-ryzen.yaml' },
-    ],
+    ['the node that its file is called after', [entry('out/attic-ryzen.yaml')], { '10.0.0.1': 'out/attic-ryzen.yaml' }],
     [
       'all nodes of its type if it names no machine',
       [entry('controlplane.yaml'), entry('worker.yaml', { role: 'worker' })],

@@ -12,12 +12,7 @@ const drift = (folder: string, node: string, runs = running) =>
 describe('a node', () => {
   it('with another configuration in use than on its disk is on trial, as recorded', () => {
     const { persistent = null, v1alpha1 = null } = nodeConfigurations('v1.13.3', 'configuration');
-    const found = nodeDrift(
-      persistent?.documents ?? [],
-      { active: v1alpha1, disk: persistent },
-      running,
-      publicKeyOf,
-    );
+    const found = nodeDrift(persistent?.documents ?? [], { active: v1alpha1, disk: persistent }, running, publicKeyOf);
     expect(found).toMatchObject({ pending: 'trial', differences: [], isThisCluster: true });
   });
 
@@ -35,15 +30,15 @@ describe('a node', () => {
   });
 
   it('of another cluster is not compared value by value', () => {
-    const [folder, node] = ['v1.13.3', 'v1.14.0-rc.1'].map((version) =>
-      recorded(version, 'controlplane.yaml'),
-    ) as [string, string];
+    const [folder, node] = ['v1.13.3', 'v1.14.0-rc.1'].map((version) => recorded(version, 'controlplane.yaml')) as [
+      string,
+      string,
+    ];
     expect(drift(folder, node)).toEqual({ differences: [], pending: null, isThisCluster: false });
   });
 
   it('that was upgraded runs more than the folder says', () => {
-    const text =
-      'machine: {install: {image: "ghcr.io/siderolabs/installer:v1.13.1"}, kubelet: {image: "k:v1.36.0"}}';
+    const text = 'machine: {install: {image: "ghcr.io/siderolabs/installer:v1.13.1"}, kubelet: {image: "k:v1.36.0"}}';
     const found = drift(text, text)?.differences ?? [];
     expect(found.map((one) => [placeText(one), one.folder, one.node])).toEqual([
       ['running: Talos', 'v1.13.1', 'v1.13.3'],
@@ -74,9 +69,7 @@ describe('the patch', () => {
   });
 
   it('is not offered where it would do something else', () => {
-    expect(patch('machine: {token: a}', 'machine: {token: b}')).toEqual([
-      { why: expect.stringContaining('secret') },
-    ]);
+    expect(patch('machine: {token: a}', 'machine: {token: b}')).toEqual([{ why: expect.stringContaining('secret') }]);
     expect(patch('machine: {certSANs: [a]}', 'machine: {certSANs: [a, b]}')).toEqual([
       { why: expect.stringContaining('appends') },
     ]);

@@ -71,8 +71,7 @@ describe('a folder with such values', () => {
   });
 
   it('names the first one that the node does not have either', () => {
-    const text =
-      'machine: {certSANs: [one, two], registries: {config: {b.lan: {auth: {password: REDACTED}}}}}';
+    const text = 'machine: {certSANs: [one, two], registries: {config: {b.lan: {auth: {password: REDACTED}}}}}';
     expect(compare(text)).toMatchObject({
       open: 'machine.registries.config["b.lan"].auth.password',
       differences: ['machine.registries.config["a.lan"].auth'],

@@ -124,11 +124,7 @@ describe('the checks of Talos alone', () => {
 
   it('tell alarms with what to do about them, and learners', () => {
     const alarms = [{ memberId: '00000000000000a2', alarm: 'NOSPACE' }];
-    const state = clusterOf([
-      member('ryzen', { alarms }),
-      homelabNode('intel'),
-      member('m1mac', { learner: true }),
-    ]);
+    const state = clusterOf([member('ryzen', { alarms }), homelabNode('intel'), member('m1mac', { learner: true })]);
     expect(checkOf(state, 'etcd-alarms')).toMatchObject({
       state: 'failed',
       summary: 'intel: alarm NOSPACE',

@@ -89,10 +89,7 @@ describe('talosctl health', () => {
   it('tells why it ended, where no step did; and that it told nothing', () => {
     const passed = { name: 'apid to be ready', state: 'passed', message: null } as const;
     const titles = (steps: readonly (typeof passed)[], problem: string | null) =>
-      talosctlSteps({ steps, isOver: true, problem }, homelabNodes).map(({ state, summary }) => [
-        state,
-        summary,
-      ]);
+      talosctlSteps({ steps, isOver: true, problem }, homelabNodes).map(({ state, summary }) => [state, summary]);
     expect(titles([passed], 'killed')).toEqual([
       ['passed', ''],
       ['failed', 'killed'],
@@ -103,11 +100,7 @@ describe('talosctl health', () => {
 
 describe('what to look at', () => {
   it.each([
-    [
-      'apid to be ready',
-      '192.168.1.102: rpc error: code = Unavailable',
-      { kind: 'node', address: '192.168.1.102' },
-    ],
+    ['apid to be ready', '192.168.1.102: rpc error: code = Unavailable', { kind: 'node', address: '192.168.1.102' }],
     ['etcd members to be consistent across nodes', 'no messages returned', { kind: 'etcd' }],
     [
       'etcd to be healthy',

@@ -1,12 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { nameProblem, planKubeconfig } from '../../../source/domain/kubeconfig/plan-kubeconfig.ts';
 import type { FileSummary, Offered, Wishes } from '../../../source/domain/kubeconfig/types.ts';
-import {
-  certificateWords,
-  changeWords,
-  serverWarning,
-  sideEffects,
-} from '../../../source/domain/kubeconfig/words.ts';
+import { certificateWords, changeWords, serverWarning, sideEffects } from '../../../source/domain/kubeconfig/words.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 
 const offered: Offered = {
@@ -75,9 +70,7 @@ describe('a file with the same cluster', () => {
   });
 
   it('of another server is replaced, not renewed', () => {
-    expect(changes(plan(file({ server: 'https://elsewhere' }), { overwrites: true }))[0]).toBe(
-      'homelab replaced',
-    );
+    expect(changes(plan(file({ server: 'https://elsewhere' }), { overwrites: true }))[0]).toBe('homelab replaced');
   });
 
   it('gets free names for everything under another name of the context', () => {

@@ -28,23 +28,7 @@ export type Step =
   | { readonly act: 'flood'; readonly source: number; readonly lines: number }
   | { readonly act: 'mark' | 'close'; readonly source: number };
 
-const words = [
-  'error',
-  'Error',
-  'etcd',
-  'ab',
-  'a',
-  'b',
-  'xx',
-  ' ',
-  '  ',
-  '',
-  'naïve',
-  '日本',
-  '😀',
-  'İK',
-  'b a',
-];
+const words = ['error', 'Error', 'etcd', 'ab', 'a', 'b', 'xx', ' ', '  ', '', 'naïve', '日本', '😀', 'İK', 'b a'];
 
 /** Lines of few words, so that patterns of these words are often there. */
 export const lineText = fc.array(fc.constantFrom(...words), { maxLength: 5 }).map((parts) => parts.join(' '));

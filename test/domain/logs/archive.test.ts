@@ -21,9 +21,7 @@ describe('archive', () => {
           expect(ring.next).toBe(lines.length);
           const kept = lines.slice(ring.first);
           expect(kept.map((_, index) => ring.text(ring.first + index))).toEqual(kept.map(({ text }) => text));
-          expect(kept.map((_, index) => ring.level(ring.first + index))).toEqual(
-            kept.map(({ level }) => level),
-          );
+          expect(kept.map((_, index) => ring.level(ring.first + index))).toEqual(kept.map(({ level }) => level));
           expect(kept.map((_, index) => ring.mark(ring.first + index))).toEqual(kept.map(({ mark }) => mark));
           const times = kept.map((_, index) => ring.time(ring.first + index));
           expect(times).toEqual(times.toSorted((a, b) => a - b));
@@ -61,11 +59,8 @@ describe('archive', () => {
 
   it('drops the older half of a chunk where no log has another', () => {
     const archive = createArchive(20_000);
-    const rings = Array.from({ length: 12 }, (_, number) =>
-      archive.open(serviceLog(`10.0.0.${number}`, 'etcd')),
-    );
-    for (const ring of rings)
-      for (let line = 0; line < 12; line++) appendText(archive, ring, `line ${line}`, null);
+    const rings = Array.from({ length: 12 }, (_, number) => archive.open(serviceLog(`10.0.0.${number}`, 'etcd')));
+    for (const ring of rings) for (let line = 0; line < 12; line++) appendText(archive, ring, `line ${line}`, null);
     const more = Array.from({ length: 12 }, (_, number) => archive.open(kernelLog(`10.0.0.${number}`)));
     for (const ring of more) appendText(archive, ring, 'line 0', null);
     const halved = rings.filter((ring) => ring.first > 0 && ring.first < 12);

@@ -23,13 +23,7 @@ const examples: Readonly<Record<string, readonly Example[]>> = {
     // A number keeps all its digits.
     ['{"level":"info","msg":"m","id":18446744073709551615}', null, 2, 'm', 'id=18446744073709551615'],
     // Only the first time is the line's own; one that is none is a field as any other.
-    [
-      '{"ts":"2026-13-01T00:00:00Z","time":5,"msg":"m","msg":"n"}',
-      5000,
-      0,
-      'm',
-      'ts=2026-13-01T00:00:00Z msg=n',
-    ],
+    ['{"ts":"2026-13-01T00:00:00Z","time":5,"msg":"m","msg":"n"}', 5000, 0, 'm', 'ts=2026-13-01T00:00:00Z msg=n'],
     ['{"level":"info","event":"x"}', null, 2, '{"level":"info","event":"x"}', ''],
     // What is number to another library is no severity.
     ['{"level":0,"msg":"m"}', null, 0, 'm', 'level=0'],
@@ -76,13 +70,7 @@ const examples: Readonly<Record<string, readonly Example[]>> = {
       'Error syncing pod, "x"',
       'err="a \\"b\\"" pod="default/demo-48" pod_workers.go:1324',
     ],
-    [
-      'W0101 00:00:00.000000 1 a.go:1] watch of x ended',
-      at('2027-01-01T00:00:00Z'),
-      3,
-      'watch of x ended',
-      'a.go:1',
-    ],
+    ['W0101 00:00:00.000000 1 a.go:1] watch of x ended', at('2027-01-01T00:00:00Z'), 3, 'watch of x ended', 'a.go:1'],
     ['I0722 00:00:00.000000 1 a.go:1] "not "closed', at('2026-07-22T00:00:00Z'), 2, '"not "closed', 'a.go:1'],
     ['F1323 25:00:00.000000       1 a.go:1] "m"', null, 5, 'm', 'a.go:1'],
     ['I1123 04:58:18 2089 a.go:1] m', null, 0, 'I1123 04:58:18 2089 a.go:1] m', ''],
@@ -207,13 +195,7 @@ const examples: Readonly<Record<string, readonly Example[]>> = {
       'error serving dns request',
       'component=dns-resolve-cache',
     ],
-    [
-      '2024-01-18T13:16:49.5+0200  INFO  setup  starting',
-      at('2024-01-18T11:16:49.500Z'),
-      2,
-      'setup  starting',
-      '',
-    ],
+    ['2024-01-18T13:16:49.5+0200  INFO  setup  starting', at('2024-01-18T11:16:49.500Z'), 2, 'setup  starting', ''],
     [
       '2026-11-23T04:58:06.000Z ServiceStateEvent kubelet RUNNING: Health check successful',
       at('2026-11-23T04:58:06Z'),

@@ -133,14 +133,7 @@ describe('patterns', () => {
 
   it('never throw, whatever is typed', () => {
     // Without signs of two halves, which JavaScript's own expressions take apart: see above.
-    const piece = fc.constantFrom(
-      ...'ab(){}[]|*+?.^$\\/-:=!<>,k1920 é'.split(''),
-      '(?',
-      '(?:',
-      '(?<',
-      '[^',
-      '{20}',
-    );
+    const piece = fc.constantFrom(...'ab(){}[]|*+?.^$\\/-:=!<>,k1920 é'.split(''), '(?', '(?:', '(?<', '[^', '{20}');
     fc.assert(
       fc.property(fc.array(piece, { maxLength: 12 }), lineText, (pieces, line) => {
         const source = pieces.join('');

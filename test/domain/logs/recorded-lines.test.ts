@@ -44,8 +44,7 @@ const expected: Readonly<Record<string, (text: string) => LogLine>> = {
     };
   },
   apid: (text) => {
-    const [, day = '', time, message = '', rest = ''] =
-      /^(\S+) (\S+) (.+ Success) \((.+)\)$/.exec(text) ?? [];
+    const [, day = '', time, message = '', rest = ''] = /^(\S+) (\S+) (.+ Success) \((.+)\)$/.exec(text) ?? [];
     return { time: Date.parse(`${day.replaceAll('/', '-')}T${time}Z`), level: 0, message, rest };
   },
   machined: (text) => {
@@ -68,9 +67,7 @@ describe.each(recordedVersions())('talosctl %s', (version) => {
   it.each(services)('%s', (service) => {
     // The recorder's machines made up the lines of apid.
     const lines =
-      service === 'apid'
-        ? recorded('v1.13.3', 'real-healthy', service)
-        : recorded(version, 'healthy', service);
+      service === 'apid' ? recorded('v1.13.3', 'real-healthy', service) : recorded(version, 'healthy', service);
     const expectedOf = expected[service] ?? expected.containerd;
     expect(lines.length).toBeGreaterThanOrEqual(10);
     for (const text of lines) {
@@ -132,9 +129,7 @@ function mutated(text: string, seed: number): string {
 
 describe('whatever a line is', () => {
   const lines = [
-    ...recordedVersions().flatMap((version) =>
-      services.flatMap((name) => recorded(version, 'healthy', name)),
-    ),
+    ...recordedVersions().flatMap((version) => services.flatMap((name) => recorded(version, 'healthy', name))),
     ...formats,
   ];
   const all = lines.flatMap((text, index) => [
@@ -156,9 +151,7 @@ describe('whatever a line is', () => {
   it('its head alone tells time and level, however long it is', () => {
     for (const text of formats) {
       const padded = text.padEnd(700, ' x');
-      expect(readHead(`${padded}${' level=fatal {"level":"fatal"}'.repeat(9)}`, near)).toEqual(
-        readHead(padded, near),
-      );
+      expect(readHead(`${padded}${' level=fatal {"level":"fatal"}'.repeat(9)}`, near)).toEqual(readHead(padded, near));
     }
   });
 

@@ -53,9 +53,7 @@ const withSecrets = [
   'Cookie: «a=hunter; b=hunter»',
   'got «eyJhbGciOiJub25lIn0.eyJzdWIiOiJhIn0.c2ln-_x»: expired',
   String.raw`"got\n«eyJhbGciOiJub25lIn0.eyJzdWIiOiJhIn0.»"`,
-  ...['ghp_', 'glpat-', 'tskey-auth-', 'xoxb-', 'sk-', 'hvs.', 'dckr_pat_'].map(
-    (one) => `a «${one}${random}» b`,
-  ),
+  ...['ghp_', 'glpat-', 'tskey-auth-', 'xoxb-', 'sk-', 'hvs.', 'dckr_pat_'].map((one) => `a «${one}${random}» b`),
   `as «AKIA${'EXAMPLE2'.repeat(2)}»`,
   'join with «abcdef.0123456789abcdef» failed',
   `peer «${random}/b+cdEFGH12=» is down`,
@@ -124,22 +122,11 @@ describe('hiding secrets', () => {
   });
 
   // If the time grew with the square of the length, each of these would take minutes.
-  it.each([
-    'a',
-    'aB1',
-    'key=',
-    'key="',
-    'token: ',
-    '://',
-    '://a:',
-    'a:',
-    '?key',
-    '\\',
-    '--',
-    'sk-',
-    '-----BEGIN A',
-  ])('is done with 300 kB of %s', (piece) => {
-    const text = piece.repeat(3e5 / piece.length);
-    for (const start of ['', 'token=', 'token="']) expect(hideSecrets(start + text)).not.toBe('');
-  });
+  it.each(['a', 'aB1', 'key=', 'key="', 'token: ', '://', '://a:', 'a:', '?key', '\\', '--', 'sk-', '-----BEGIN A'])(
+    'is done with 300 kB of %s',
+    (piece) => {
+      const text = piece.repeat(3e5 / piece.length);
+      for (const start of ['', 'token=', 'token="']) expect(hideSecrets(start + text)).not.toBe('');
+    },
+  );
 });

@@ -20,33 +20,25 @@ describe('selection', () => {
   it('has the lines that pass, whatever comes and goes while it looks', () => {
     const chunks = fc.array(fc.tuple(steps, fc.nat({ max: 3 })), { maxLength: 5 });
     fc.assert(
-      fc.property(
-        memoryBytes,
-        steps,
-        chunks,
-        filters,
-        fc.boolean(),
-        (limit, first, then, filter, withMarks) => {
-          const { archive, apply, kept } = createLab(limit);
-          for (const step of first) apply(step);
-          const selection = select(archive, testOf(filter.filter, filter.search), { withMarks });
-          for (const [more, budget] of then) {
-            for (const step of more) apply(step);
-            selection.advance(budget, stepClock());
-            const places = selection.before(null, 1e6);
-            expect(places.toReversed()).toEqual(selection.after(null, 1e6));
-            expect(selection.progress).toBeLessThanOrEqual(1);
-          }
-          while (selection.advance(1, stepClock()));
-          const isIn = (line: ModelLine): boolean =>
-            line.mark === null ? naivelyPasses(filter, line) : withMarks;
-          const wanted = kept().filter(isIn);
-          expect(selection.after(null, 1e6)).toEqual(wanted.map(plain));
-          expect(selection.before(null, 1e6)).toEqual(wanted.map(plain).toReversed());
-          expect(selection.count).toBe(wanted.filter(({ mark }) => mark === null).length);
-          expect(selection.progress).toBe(1);
-        },
-      ),
+      fc.property(memoryBytes, steps, chunks, filters, fc.boolean(), (limit, first, then, filter, withMarks) => {
+        const { archive, apply, kept } = createLab(limit);
+        for (const step of first) apply(step);
+        const selection = select(archive, testOf(filter.filter, filter.search), { withMarks });
+        for (const [more, budget] of then) {
+          for (const step of more) apply(step);
+          selection.advance(budget, stepClock());
+          const places = selection.before(null, 1e6);
+          expect(places.toReversed()).toEqual(selection.after(null, 1e6));
+          expect(selection.progress).toBeLessThanOrEqual(1);
+        }
+        while (selection.advance(1, stepClock()));
+        const isIn = (line: ModelLine): boolean => (line.mark === null ? naivelyPasses(filter, line) : withMarks);
+        const wanted = kept().filter(isIn);
+        expect(selection.after(null, 1e6)).toEqual(wanted.map(plain));
+        expect(selection.before(null, 1e6)).toEqual(wanted.map(plain).toReversed());
+        expect(selection.count).toBe(wanted.filter(({ mark }) => mark === null).length);
+        expect(selection.progress).toBe(1);
+      }),
       { numRuns: 300 },
     );
   });
@@ -60,8 +52,7 @@ describe('selection', () => {
         const selection = select(archive, testOf(noFilter, patternOf('/[05]$/')));
         const look = (budget: number): boolean => selection.advance(budget, stepClock());
         for (const { lines, budget } of turns) {
-          for (let line = 0; line < lines; line++)
-            appendText(archive, ring, `flood error ${ring.next}`, null);
+          for (let line = 0; line < lines; line++) appendText(archive, ring, `flood error ${ring.next}`, null);
           look(budget);
         }
         while (look(1));
@@ -94,9 +85,7 @@ describe('selection', () => {
     const hits = wanted.filter(({ ring, line }) => /[05]$/.test(ring.text(line)));
     expect(selection.count).toBe(hits.length);
     expect(selection.progress).toBe(1);
-    const members = wanted.filter(
-      ({ ring, line }) => ring.mark(line) !== null || /[05]$/.test(ring.text(line)),
-    );
+    const members = wanted.filter(({ ring, line }) => ring.mark(line) !== null || /[05]$/.test(ring.text(line)));
     const ordered = members.toSorted((a, b) => a.ring.time(a.line) - b.ring.time(b.line));
     expect(selection.after(null, 1e6)).toEqual(ordered);
   });
@@ -115,9 +104,7 @@ describe('selection', () => {
         const passing = (some: typeof lines): readonly LinePlace[] =>
           some.filter((line) => line.mark === null && naivelyPasses(filter, line)).map(plain);
         expect(selection.after(plain(place), 3)).toEqual(passing(lines.slice(at + 1)).slice(0, 3));
-        expect(selection.before(plain(place), 3)).toEqual(
-          passing(lines.slice(0, at)).toReversed().slice(0, 3),
-        );
+        expect(selection.before(plain(place), 3)).toEqual(passing(lines.slice(0, at)).toReversed().slice(0, 3));
         expect(selection.from(place.time, 3)).toEqual(
           passing(lines.filter(({ time }) => time >= place.time)).slice(0, 3),
         );
@@ -180,13 +167,7 @@ describe('selection', () => {
   it('takes long lines and those of other alphabets', () => {
     const archive = createArchive(1e7);
     const ring = archive.open(serviceLog('10.0.0.1', 'etcd'));
-    const texts = [
-      'é'.repeat(30_000),
-      '日本 needle',
-      `${'x'.repeat(60_000)} needle`,
-      'NEEDLE',
-      '\ufeffneedle',
-    ];
+    const texts = ['é'.repeat(30_000), '日本 needle', `${'x'.repeat(60_000)} needle`, 'NEEDLE', '\ufeffneedle'];
     for (const text of texts) appendText(archive, ring, text, null);
     const selection = select(archive, testOf(noFilter, patternOf('needle')));
     while (selection.advance(1, stepClock()));

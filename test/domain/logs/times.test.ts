@@ -12,11 +12,7 @@ const local = (year: number, month: number, date: number, hours = 0, minutes = 0
 
 it('shortClockText tells the day and the minute of the last days in 8 columns', () => {
   const at = (day: number): number => Date.UTC(2026, 10, day, 4, 58, 6);
-  expect([23, 22, 2].map((day) => shortClockText(at(day), 'utc', at(23)))).toEqual([
-    '04:58:06',
-    'Su 04:58',
-    '11-02',
-  ]);
+  expect([23, 22, 2].map((day) => shortClockText(at(day), 'utc', at(23)))).toEqual(['04:58:06', 'Su 04:58', '11-02']);
 });
 
 describe('clockText', () => {

@@ -1,10 +1,5 @@
 import { expect, it } from 'vitest';
-import {
-  celsiusOf,
-  likelyCpuChips,
-  temperatureMeterOf,
-  trafficMeterOf,
-} from '../../../source/domain/meters/gauges.ts';
+import { celsiusOf, likelyCpuChips, temperatureMeterOf, trafficMeterOf } from '../../../source/domain/meters/gauges.ts';
 import type { FileEntry } from '../../../source/domain/tabs/files.ts';
 
 function sample(at: number, devices: Readonly<Record<string, number>>) {

@@ -5,8 +5,7 @@ import { awayMark, unmeasuredMark } from '../../../source/domain/meters/series.t
 import { metersEnding } from '../../helpers/meters.ts';
 
 const ending = (minute: number, values: readonly number[]): Meters => metersEnding('a', values, { minute });
-const cpu = (meters: Meters, columns: number, address = 'a') =>
-  graphOf(meters, address, 'cpu', columns).values;
+const cpu = (meters: Meters, columns: number, address = 'a') => graphOf(meters, address, 'cpu', columns).values;
 const times = (count: number, value: number): number[] => Array(count).fill(value);
 
 describe('a graph', () => {

@@ -36,22 +36,19 @@ it.each([
   expect(found.flatMap(({ findings }) => findings.map(({ reason }) => reason))).toEqual(expected);
 });
 
-it.each(['trial', 'staged'] as const)(
-  'a machine that is stuck while booting gets its cure (%s)',
-  (method) => {
-    const bootMarker = new Date(readAt - 3_600_000).toISOString();
-    const machineStatus = ok({ stage: 'booting', ready: false, unmetConditions: [], bootMarker });
-    const message = 'Waiting for file /dev/sdx to exist';
-    const waiting = { id: 'ext-iscsid', state: 'Waiting', health: '?', message, changedAt: null } as const;
-    const stuck = workers(1, { machineStatus, services: ok([waiting]) });
-    const { verdict, check } = checkNodes(method, [...controlPlanes(3), ...stuck]);
-    expect(check).toMatchObject({
-      status: 'warning',
-      summary: 'w-1 is stuck: booting for 1 h: ext-iscsid waiting for file /dev/sdx to exist',
-    });
-    expect(verdict).toBe('ready');
-  },
-);
+it.each(['trial', 'staged'] as const)('a machine that is stuck while booting gets its cure (%s)', (method) => {
+  const bootMarker = new Date(readAt - 3_600_000).toISOString();
+  const machineStatus = ok({ stage: 'booting', ready: false, unmetConditions: [], bootMarker });
+  const message = 'Waiting for file /dev/sdx to exist';
+  const waiting = { id: 'ext-iscsid', state: 'Waiting', health: '?', message, changedAt: null } as const;
+  const stuck = workers(1, { machineStatus, services: ok([waiting]) });
+  const { verdict, check } = checkNodes(method, [...controlPlanes(3), ...stuck]);
+  expect(check).toMatchObject({
+    status: 'warning',
+    summary: 'w-1 is stuck: booting for 1 h: ext-iscsid waiting for file /dev/sdx to exist',
+  });
+  expect(verdict).toBe('ready');
+});
 
 it('Talos in a container gets only what needs no reboot', () => {
   const version = ok({ talosVersion: 'v1.13.3', architecture: 'amd64', platform: 'container' });

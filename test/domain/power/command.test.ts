@@ -5,11 +5,8 @@ import { reboot, reset, resetVar, rollback, shutdown } from '../run/power-lab.ts
 
 type Task = Exclude<PowerTask, ApplyTask>;
 
-const commandOf = (
-  task: Task,
-  talosctlVersion: string | null = 'v1.13.3',
-  drainSeconds: number | null = null,
-) => powerCommand(task, { talosctlVersion, drainSeconds }).join(' ');
+const commandOf = (task: Task, talosctlVersion: string | null = 'v1.13.3', drainSeconds: number | null = null) =>
+  powerCommand(task, { talosctlVersion, drainSeconds }).join(' ');
 
 it.each([
   [reboot, 'v1.13.3', null, 'reboot --wait --timeout 30m --progress plain'],

@@ -2,12 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Failure } from '../../../source/domain/failure.ts';
 import type { Loaded } from '../../../source/domain/loaded.ts';
 import { makePowerPlan } from '../../../source/domain/power/make-power-plan.ts';
-import type {
-  PowerCheckId,
-  PowerOverride,
-  PowerPlan,
-  PowerTask,
-} from '../../../source/domain/power/types.ts';
+import type { PowerCheckId, PowerOverride, PowerPlan, PowerTask } from '../../../source/domain/power/types.ts';
 import type { ClusterSurvey } from '../../../source/domain/preflight/survey.ts';
 import { homelabNode, member, memberId, ok, readAt } from '../../helpers/nodes.ts';
 import {
@@ -174,9 +169,7 @@ describe('a reboot', () => {
       'cp-2 is not drained: this needs talosctl 1.13 or newer',
     );
     const cordoned = controlPlanes(3, { kubernetes: { name: 'cp-2', ready: true, cordoned: true } });
-    expect(planOf(drained, ['10.0.0.2'], { nodes: cordoned }).nodes[0]?.command?.command).not.toContain(
-      '--drain',
-    );
+    expect(planOf(drained, ['10.0.0.2'], { nodes: cordoned }).nodes[0]?.command?.command).not.toContain('--drain');
   });
 
   it('warns for pods that no other node can take, and only where the node is drained', () => {
@@ -206,20 +199,14 @@ describe('a reboot', () => {
     const force: PowerTask = { kind: 'reboot', mode: 'force', drain: false };
     expect(planOf(force, ['10.0.0.2']).verdict).toBe('ready');
     const old = { nodes: controlPlanes(3), cluster: { programs: [talosctl('v1.11.6')] } };
-    expect(check(planOf(force, ['10.0.0.2'], old), 'nodes').summary).toContain(
-      'needs Talos and talosctl 1.12',
-    );
+    expect(check(planOf(force, ['10.0.0.2'], old), 'nodes').summary).toContain('needs Talos and talosctl 1.12');
   });
 });
 
 describe('what nobody can do', () => {
   it.each([
     ['read-only', { readOnly: true }, 'this context is read-only'],
-    [
-      'a reader',
-      { roles: ['os:reader'] },
-      'the talosconfig has os:reader, a reboot needs os:operator or os:admin',
-    ],
+    ['a reader', { roles: ['os:reader'] }, 'the talosconfig has os:reader, a reboot needs os:operator or os:admin'],
     [
       'no answer at all',
       { trouble: { kind: 'unavailable', message: 'no endpoint answers', hint: null } },
@@ -345,9 +332,7 @@ describe('a node that drains itself', () => {
     const words =
       'disruption budget default/web blocks the eviction of default/web-1 from w-1: the drain waits, and then the run stops and asks';
     for (const task of [shutdown, reset]) {
-      expect(reasons(task, kubernetes)).toEqual([
-        [words, 'add a replica, or wait until the others are Ready'],
-      ]);
+      expect(reasons(task, kubernetes)).toEqual([[words, 'add a replica, or wait until the others are Ready']]);
     }
   });
 });
@@ -427,22 +412,16 @@ describe('a reset', () => {
     expect(plan.afterwards.map(({ words }) => words)).toEqual([
       'The cluster is gone. To start a new one, run talosctl bootstrap -n ADDRESS on one control plane; to restore an etcd snapshot, add --recover-from=FILE.',
     ]);
-    expect(check(plan, 'wipe').findings.map(({ reason }) => reason)).toContain(
-      'not graceful: nothing is drained',
-    );
+    expect(check(plan, 'wipe').findings.map(({ reason }) => reason)).toContain('not graceful: nothing is drained');
     const kept = planOf({ ...resetVar, graceful: false } as PowerTask, ['10.0.0.1'], { nodes });
-    expect(kept.nodes[0]?.does).toContain(
-      'It reboots with its configuration and waits for an etcd bootstrap.',
-    );
+    expect(kept.nodes[0]?.does).toContain('It reboots with its configuration and waits for an etcd bootstrap.');
   });
 
   it('of a worker is confirmed by its name as well, and says nothing of etcd', () => {
     const nodes = [...controlPlanes(3), ...workers(1)];
     const plan = planOf({ ...reset, graceful: false } as PowerTask, ['10.0.1.1'], { nodes });
     expect(plan.nodes[0]?.confirmation).toBe('name');
-    expect(check(plan, 'wipe').findings.map(({ reason }) => reason)).toEqual([
-      'not graceful: nothing is drained',
-    ]);
+    expect(check(plan, 'wipe').findings.map(({ reason }) => reason)).toEqual(['not graceful: nothing is drained']);
   });
 
   it('that keeps the configuration leaves no Node object behind', () => {
@@ -560,9 +539,7 @@ it('waits while Kubernetes is being asked, and goes on without it', () => {
   const error = { kind: 'unavailable' as const, message: 'no response', hint: null };
   const gone = planOf(drained, ['10.0.0.2'], { nodes, cluster: { kubernetes: failed(error) } });
   expect(gone.verdict).toBe('ready');
-  expect(check(gone, 'kubernetes').summary).toBe(
-    'cp-2 is not drained: the Kubernetes API cannot be reached from here',
-  );
+  expect(check(gone, 'kubernetes').summary).toBe('cp-2 is not drained: the Kubernetes API cannot be reached from here');
 });
 
 it.each([
@@ -578,10 +555,7 @@ it.each([
     evictable: { 'cp-2': 3 },
     blocked: [{ node: 'cp-2', pod: 'default/web-1', ...own }],
   });
-  const findings = check(
-    planOf(drained, ['10.0.0.2'], { nodes, cluster: { kubernetes } }),
-    'kubernetes',
-  ).findings;
+  const findings = check(planOf(drained, ['10.0.0.2'], { nodes, cluster: { kubernetes } }), 'kubernetes').findings;
   expect(findings.map((one) => [one.reason, one.remedy])).toEqual([
     [
       `disruption budget ${own.budget} blocks the eviction of default/web-1 from cp-2: the drain waits and then times out`,
@@ -599,9 +573,7 @@ it('counts one pod as one', () => {
     blocked: [],
   });
   const plan = planOf(reboot, ['10.0.0.2'], { nodes, cluster: { kubernetes } });
-  expect(check(plan, 'kubernetes').summary).toBe(
-    '1 pod on cp-2 stops with it, and disruption budgets are ignored',
-  );
+  expect(check(plan, 'kubernetes').summary).toBe('1 pod on cp-2 stops with it, and disruption budgets are ignored');
 });
 
 it('says that pods have to move only where the node is drained', () => {
@@ -640,9 +612,7 @@ describe('a rollback', () => {
       status: 'blocked',
       summary: 'Talos 1.13 would never respond again on cp-2: it does not know KubeletConfig',
     });
-    expect(blocked.findings[0]?.remedy).toBe(
-      'continue only if cp-2 ran Talos 1.14 before its last upgrade, too',
-    );
+    expect(blocked.findings[0]?.remedy).toBe('continue only if cp-2 ran Talos 1.14 before its last upgrade, too');
     expect(check(plan(['KubeletConfig'], 'v1.14.3', true), 'configuration').status).toBe('warning');
   });
 

@@ -73,8 +73,7 @@ const task = {
 it('an upgrade of Kubernetes warns of a failed service, and a reboot only of those on other nodes', () => {
   const services = [{ id: 'kubelet', state: 'Failed', health: '?', message: '', changedAt: null }] as const;
   const input = makeInput({ nodes: controlPlanes(3, { services }) });
-  const saidOf = (task: PowerTask) =>
-    said(makePowerPlan(input, { task, addresses: [address], overrides: [] }));
+  const saidOf = (task: PowerTask) => said(makePowerPlan(input, { task, addresses: [address], overrides: [] }));
   expect(saidOf(task)).toMatch(/warning: cp-2: kubelet failed/);
   expect(saidOf(reboot).match(/cp-\d(?=: kubelet failed)/g)).toEqual(['cp-1', 'cp-3']);
 });

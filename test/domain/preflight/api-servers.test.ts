@@ -56,19 +56,14 @@ it('servers that were not read never pass', () => {
 
 it('a control plane that is reset earlier does not count', () => {
   const input = cluster('serving', 'serving', 'down');
-  const blockers = checkOf(input, reset, first, second)?.findings.filter(
-    ({ status }) => status === 'blocked',
-  );
+  const blockers = checkOf(input, reset, first, second)?.findings.filter(({ status }) => status === 'blocked');
   expect(blockers).toHaveLength(1);
 });
 
 it('an upgrade takes the last serving server last, and only with an override', () => {
   const input = cluster('down', 'serving', 'down');
   const plan = makePlan(input);
-  expect([plan.verdict, plan.nodes.map(({ address }) => address)]).toEqual([
-    'blocked',
-    [first, third, second, worker],
-  ]);
+  expect([plan.verdict, plan.nodes.map(({ address }) => address)]).toEqual(['blocked', [first, third, second, worker]]);
   const overrides = [{ check: 'api-servers', address: second, key: 'last-api-server' }] as const;
   expect(makePlan({ ...input, choices: { ...input.choices, overrides } }).verdict).toBe('ready');
 });

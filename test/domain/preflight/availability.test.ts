@@ -41,13 +41,8 @@ const worker = { role: 'worker', memberId: null } as const;
 
 describe('meanwhile', () => {
   const nodeOf = (address: string, role: Role, rest: Partial<NodeRecord> = {}) =>
-    makeNode(
-      address,
-      { machineType: role, kubernetes: { name: address, ready: true, cordoned: false } },
-      rest,
-    );
-  const names = (count: number, letter: string) =>
-    Array.from({ length: count }, (_, index) => `${letter}${index + 1}`);
+    makeNode(address, { machineType: role, kubernetes: { name: address, ready: true, cordoned: false } }, rest);
+  const names = (count: number, letter: string) => Array.from({ length: count }, (_, index) => `${letter}${index + 1}`);
   const clusterOf = (controlPlanes: number, workers: number) => [
     ...names(controlPlanes, 'm').map((name) => nodeOf(name, 'controlplane')),
     ...names(workers, 'w').map((name) => nodeOf(name, 'worker')),
@@ -95,10 +90,7 @@ describe('meanwhile', () => {
 
   describe('the pods', () => {
     type Reported = KubernetesReport['nodes'][number];
-    const reportOf = (
-      pods: number,
-      changes: Readonly<Record<string, Partial<Reported>>>,
-    ): KubernetesReport => ({
+    const reportOf = (pods: number, changes: Readonly<Record<string, Partial<Reported>>>): KubernetesReport => ({
       nodes: ['w1', 'w2', 'w3'].map((name) => ({ name, ready: true, cordoned: false, ...changes[name] })),
       evictable: { w1: pods },
       blocked: [],

@@ -42,27 +42,12 @@ describe('endpointFor', () => {
   );
   it.each<[string, string, Case, readonly [string | null, string]]>([
     ['the one in use', ryzen, { endpoints: [intel, m1mac], inUse: m1mac }, [m1mac, 'another node']],
-    [
-      'not the node itself, though in use',
-      ryzen,
-      { endpoints: [ryzen, intel], inUse: ryzen },
-      [intel, 'another node'],
-    ],
-    [
-      'with a port',
-      ryzen,
-      { endpoints: [`${ryzen}:50000`, `${intel}:50000`] },
-      [`${intel}:50000`, 'another node'],
-    ],
+    ['not the node itself, though in use', ryzen, { endpoints: [ryzen, intel], inUse: ryzen }, [intel, 'another node']],
+    ['with a port', ryzen, { endpoints: [`${ryzen}:50000`, `${intel}:50000`] }, [`${intel}:50000`, 'another node']],
     ['not one that is down', ryzen, { endpoints: [intel, m1mac], nodes: down }, [m1mac, 'another node']],
     ['none but one that is down', ryzen, { endpoints: [intel], nodes: down }, [null, 'none']],
     ['not a worker', ryzen, { endpoints: ['192.168.1.104'], nodes: [...cluster, worker] }, [null, 'none']],
-    [
-      'for a worker',
-      '192.168.1.104',
-      { endpoints: [ryzen], nodes: [...cluster, worker] },
-      [ryzen, 'another node'],
-    ],
+    ['for a worker', '192.168.1.104', { endpoints: [ryzen], nodes: [...cluster, worker] }, [ryzen, 'another node']],
     ['a tunnel', ryzen, { endpoints: [ryzen, '127.0.0.1:50001'] }, ['127.0.0.1:50001', 'tunnel']],
     ['a tunnel by name', ryzen, { endpoints: ['localhost:50001'] }, ['localhost:50001', 'tunnel']],
     ['a tunnel before a name', ryzen, { endpoints: ['talos.lan', '127.0.0.1'] }, ['127.0.0.1', 'tunnel']],
@@ -76,12 +61,7 @@ describe('endpointFor', () => {
       { endpoints: [vip, m1mac], inUse: vip },
       [m1mac, 'another node'],
     ],
-    [
-      'a virtual IP by the configuration',
-      intel,
-      { endpoints: [vip], nodes: [dual], virtual: [vip] },
-      [vip, 'virtual'],
-    ],
+    ['a virtual IP by the configuration', intel, { endpoints: [vip], nodes: [dual], virtual: [vip] }, [vip, 'virtual']],
     [
       'a virtual IP that its holder announces',
       ryzen,
@@ -106,12 +86,7 @@ describe('endpointFor', () => {
       { endpoints: ['10.0.0.1'], members: [[ryzen, '10.0.0.1']] },
       ['10.0.0.1', 'another node'],
     ],
-    [
-      'a member that is not watched',
-      ryzen,
-      { endpoints: ['10.0.0.9'], members: [['10.0.0.9']] },
-      [null, 'none'],
-    ],
+    ['a member that is not watched', ryzen, { endpoints: ['10.0.0.9'], members: [['10.0.0.9']] }, [null, 'none']],
     [
       'a member that is not watched, in use',
       ryzen,

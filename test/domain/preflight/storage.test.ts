@@ -77,12 +77,8 @@ const open = (plan: Checked, id?: string) =>
     status === 'blocked' && !isOverridden ? [`${address} ${key}`] : [],
   );
 const reasons = (plan: Checked, id?: string) => found(plan, id).map(({ reason }) => reason);
-const power = (
-  input: PlanInput,
-  task: PowerTask,
-  addresses = [one],
-  overrides: readonly PowerOverride[] = [],
-) => makePowerPlan(input, { task, addresses, overrides });
+const power = (input: PlanInput, task: PowerTask, addresses = [one], overrides: readonly PowerOverride[] = []) =>
+  makePowerPlan(input, { task, addresses, overrides });
 
 describe('budgets', () => {
   it('block nothing if the operator lifts them', () => {
@@ -144,10 +140,7 @@ describe('the storage check', () => {
     const kubernetes = { ...input.survey.cluster.kubernetes, status: 'stale', error };
     const stale = { ...input, survey: { ...input.survey, cluster: { ...input.survey.cluster, kubernetes } } };
     const plan = power(stale as PlanInput, drained);
-    expect([plan.verdict, ...reasons(plan)]).toEqual([
-      'ready',
-      'could not check Longhorn: connection refused',
-    ]);
+    expect([plan.verdict, ...reasons(plan)]).toEqual(['ready', 'could not check Longhorn: connection refused']);
   });
 
   it.each([drained, reboot, shutdown, rollback, resetVar])(
@@ -234,9 +227,7 @@ describe('replicas that go with a machine', () => {
     const plan = powerRunPlan(power(input, shutdown, [two, three]), input, options);
     if (!plan) throw new Error('the plan is not ready');
     const { state } = begin(plan);
-    const nodes = state.nodes.map((own, at) =>
-      at === 0 ? { ...own, state: 'done' as const, starts: 1 } : own,
-    );
+    const nodes = state.nodes.map((own, at) => (at === 0 ? { ...own, state: 'done' as const, starts: 1 } : own));
     const { blocked, found: asked } = recheck(
       { ...state, nodes, at: 1 },
       'shutdown',
@@ -288,8 +279,7 @@ describe('a new configuration', () => {
 
   it('of the kubelet is checked only with a drain, and its step keeps the override', () => {
     const input = changing('trial');
-    const task = (drain: boolean) =>
-      ({ ...apply, source: 'upgrade', upgrade: { to: 'v1.36.3', drain } }) as const;
+    const task = (drain: boolean) => ({ ...apply, source: 'upgrade', upgrade: { to: 'v1.36.3', drain } }) as const;
     expect(open(power(input, task(false)))).toEqual([]);
     expect(open(power(input, task(true)))).toHaveLength(1);
     const overrides = [{ check: 'storage', address: one, key: 'longhorn/last/db' }] as const;

@@ -76,11 +76,7 @@ describe('before the first wipe', () => {
   it('the snapshot is questioned, and newer data is offered', () => {
     const snapshot = { isCopy: true, revision: 5, nodes: ['work-1'] };
     const newestSaved = { file: 'saved.db', revision: 6, at: readAt };
-    expect(dryRun([runs, waits, waits], { snapshot, newestSaved }).asked).toEqual([
-      'foreign',
-      'no checksum',
-      'choose',
-    ]);
+    expect(dryRun([runs, waits, waits], { snapshot, newestSaved }).asked).toEqual(['foreign', 'no checksum', 'choose']);
   });
 
   it.each([
@@ -108,19 +104,13 @@ describe('before the first wipe', () => {
   });
 
   it('an ETCD partition is wiped alone', () => {
-    expect(dryRun([{ ...runs, partitions: ['ETCD'] }, waits, waits]).commands.at(-1)).toContain(
-      '-to-wipe=ETCD ',
-    );
+    expect(dryRun([{ ...runs, partitions: ['ETCD'] }, waits, waits]).commands.at(-1)).toContain('-to-wipe=ETCD ');
   });
 });
 
 describe('a damaged etcd', () => {
   it('that crashes everywhere is restored, with its panic and the commands that copy its files', () => {
-    const { asked, outlook, text, commands } = dryRun([
-      { etcd: 'crashes' },
-      { etcd: 'crashes' },
-      { etcd: 'crashes' },
-    ]);
+    const { asked, outlook, text, commands } = dryRun([{ etcd: 'crashes' }, { etcd: 'crashes' }, { etcd: 'crashes' }]);
     expect([asked, outlook]).toEqual([['crashes'], 'wipe']);
     expect(text).toContain('cp2: panic: freepages');
     expect(commands.filter((one) => one.startsWith('talosctl copy'))).toHaveLength(3);
@@ -187,10 +177,7 @@ describe('after the wipes', () => {
 
   it('the old etcd may come back: then the wipe is reported', () => {
     const { step, text, outlook } = dryRun([led, led, waits], wipedAgo(2, 5 * minute));
-    expect([step, outlook]).toEqual([
-      { kind: 'quorum returned', planes: ['cp3'], missing: ['cp3'] },
-      'has quorum',
-    ]);
+    expect([step, outlook]).toEqual([{ kind: 'quorum returned', planes: ['cp3'], missing: ['cp3'] }, 'has quorum']);
     expect(text).toContain('cp3 was wiped 5 min ago, and is not an etcd member now');
     expect(dryRun([led, led, led], wipedAgo(2, 5 * minute)).step).toMatchObject({ missing: [] });
     expect(dryRun([led, led, led], wipedAgo(2, 3000 * minute)).step.kind).toBe('has quorum');
@@ -210,13 +197,10 @@ describe('after the restore', () => {
       'advise',
       'talosctl reset --graceful=false --reboot --system-labels-to-wipe=ETCD --endpoints 10.0.0.3 -n 10.0.0.3',
     ],
-  ] satisfies [Plane, number, string, string | undefined][])(
-    '%j, after %i min',
-    (last, minutes, kind, command) => {
-      const { step, commands } = dryRun([led, led, last], orderedAgo(0, 10 * minute), minutes * minute);
-      expect([step.kind, commands[0]]).toEqual([kind, command]);
-    },
-  );
+  ] satisfies [Plane, number, string, string | undefined][])('%j, after %i min', (last, minutes, kind, command) => {
+    const { step, commands } = dryRun([led, led, last], orderedAgo(0, 10 * minute), minutes * minute);
+    expect([step.kind, commands[0]]).toEqual([kind, command]);
+  });
 
   it('kubelets of workers that ran before are restarted', () => {
     const stepWith = (changedAt: number, state = 'Running', message = '') => {
@@ -242,8 +226,7 @@ it.each([
 
 it('says how old the saved data is, because an earlier restore may have left it', () => {
   const offer = (ageMs: number) =>
-    dryRun([runs, waits, waits], { newestSaved: { file: 'saved.db', revision: 900, at: readAt - ageMs } })
-      .text;
+    dryRun([runs, waits, waits], { newestSaved: { file: 'saved.db', revision: 900, at: readAt - ageMs } }).text;
   expect(offer(0)).toMatch(/<1 min ago: revision 900.*Restore yours only if/s);
   expect(offer(90 * 24 * 60 * minute)).toMatch(/90 d ago: revision 900.*from an earlier restore/s);
 });

@@ -28,10 +28,7 @@ import { releases } from '../../helpers/releases.ts';
 /* m1mac is replaced in a world that changes between any two steps. The onlooker knows only that world and the steps. */
 
 const mostly = <T>(usual: T, ...others: readonly T[]) =>
-  fc.oneof(
-    { weight: 5, arbitrary: fc.constant(usual) },
-    { weight: 1, arbitrary: fc.constantFrom(...others) },
-  );
+  fc.oneof({ weight: 5, arbitrary: fc.constant(usual) }, { weight: 1, arbitrary: fc.constantFrom(...others) });
 
 const moments = fc.record({
   talos: mostly<string>('silent', 'responds', 'missed once'),
@@ -63,22 +60,14 @@ const { survey } = makeInput();
 
 function seen(world: World, moment: Moment, now: number) {
   const failing = { ...failingContact(moment.talos === 'silent' ? 3 : 1), since: now };
-  const node = homelabNode(
-    'm1mac',
-    {},
-    { contact: moment.talos === 'responds' ? answeringContact : failing },
-  );
+  const node = homelabNode('m1mac', {}, { contact: moment.talos === 'responds' ? answeringContact : failing });
   const intel = homelabNode('intel', {}, moment.isOtherDown ? { contact: failingContact(3) } : {});
   const members = homelabMembers.filter(({ hostname }) => world.hasMember || hostname !== 'm1mac');
   const objectsWith = (ready: boolean): readonly KubernetesMachine[] =>
-    world.hasObject
-      ? [{ name: world.objectName, role: 'controlplane', ready, addresses: [node.address] }]
-      : [];
+    world.hasObject ? [{ name: world.objectName, role: 'controlplane', ready, addresses: [node.address] }] : [];
   // An old list says NotReady, whatever is true now.
   const unread =
-    moment.kubernetes === 'stale'
-      ? stale(objectsWith(false))
-      : ({ status: 'failed', at: now, error } as const);
+    moment.kubernetes === 'stale' ? stale(objectsWith(false)) : ({ status: 'failed', at: now, error } as const);
   const state = clusterOf([homelabNode('ryzen'), intel, node], {
     etcdMembers: moment.isEtcdRead ? ok(members) : stale(members),
     kubernetesNodes: moment.kubernetes === 'read' ? ok(objectsWith(moment.isReady)) : unread,
@@ -124,9 +113,7 @@ function broken(step: ReplacementStep, world: World, moment: Moment, session: Se
     wait: { 'two minutes are over': now - (session.firstWaitAt ?? now) >= 120_000 },
     ask: { 'Kubernetes could tell': isRead, 'the user has answered': session.wasAsked },
   };
-  return Object.entries(rules[kind] ?? {}).flatMap(([rule, isBroken]) =>
-    isBroken ? [`${kind}: ${rule}`] : [],
-  );
+  return Object.entries(rules[kind] ?? {}).flatMap(([rule, isBroken]) => (isBroken ? [`${kind}: ${rule}`] : []));
 }
 
 /** The user runs the command again whenever it ends. @returns the kinds of all steps */

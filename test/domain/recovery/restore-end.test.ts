@@ -15,9 +15,7 @@ it.each<[RestoreEnd, string, string]>([
   [{ kind: 'quorum returned', planes, missing: planes }, 'e in the node list', 'talos-tui etcd'],
   [{ kind: 'finished', planes }, 'press P', 'talos-tui replace intel'],
 ])('names a key on the screen, and a command in a shell: %#', (end, key, command) => {
-  const [screen, shell] = (['screen', 'shell'] as const).map((place) =>
-    JSON.stringify(endLines(sight, end, place)),
-  );
+  const [screen, shell] = (['screen', 'shell'] as const).map((place) => JSON.stringify(endLines(sight, end, place)));
   expect(screen).toContain(key);
   expect(screen).not.toMatch(/talos-tui|run this/);
   expect(shell).toContain(command);

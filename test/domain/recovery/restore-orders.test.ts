@@ -28,10 +28,7 @@ it('an order to restore ends with whatever wipes etcd, but not with what was ref
   };
   // The machine then waits for a configuration, and not to join etcd.
   expect(after('reset --graceful=false --reboot --wipe-mode all')).toEqual([null, 0]);
-  expect(after('reset --reboot --system-labels-to-wipe STATE --system-labels-to-wipe EPHEMERAL')).toEqual([
-    null,
-    0,
-  ]);
+  expect(after('reset --reboot --system-labels-to-wipe STATE --system-labels-to-wipe EPHEMERAL')).toEqual([null, 0]);
   expect(after('reset --reboot --system-labels-to-wipe EPHEMERAL,ETCD')).toEqual([null, 1]);
   expect(after('reset --wipe-mode user-disks --user-disks-to-wipe /dev/sdb')).toEqual(['a', 0]);
   expect(after('reset --reboot --wipe-mode all', failed)).toEqual(['a', 0]);

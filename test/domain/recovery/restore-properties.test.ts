@@ -88,9 +88,7 @@ type Heard = Set<string>;
 
 function againstMachine(one: Machine, address: string, heard: Heard): readonly string[] {
   if (one.isOff)
-    return heard.has(`give up ${address}`) || heard.has(`wipe ${address}`)
-      ? []
-      : [`${address} was not given up`];
+    return heard.has(`give up ${address}`) || heard.has(`wipe ${address}`) ? [] : [`${address} was not given up`];
   const isDue = one.data !== null && !heard.has(`wipe ${address}`);
   const faults = {
     'is init': one.isInit,
@@ -98,8 +96,7 @@ function againstMachine(one: Machine, address: string, heard: Heard): readonly s
     'is not ready':
       !heard.has(`wipe ${address}`) &&
       (one.isClockOff || one.isUnread || ['starts', 'pulls', 'no image'].includes(one.etcd)),
-    'has sound data and a leader':
-      runsOn(one) && one.leader && !(one.isCorrupt && heard.has('accept corrupt')),
+    'has sound data and a leader': runsOn(one) && one.leader && !(one.isCorrupt && heard.has('accept corrupt')),
     'was not saved': isDue && one.etcd !== 'bad restore' && !heard.has(`save ${address}`),
     'was not measured': isDue && one.partitions?.length === 0 && !heard.has(`measure ${address}`),
   };
@@ -108,9 +105,7 @@ function againstMachine(one: Machine, address: string, heard: Heard): readonly s
 
 /** Everything that speaks against wiping any control plane now. */
 function againstWipe(all: readonly Machine[], heard: Heard, world: World): readonly string[] {
-  const ofMachines = all.flatMap((one, index) =>
-    one.isForgotten ? [] : againstMachine(one, addressOf(index), heard),
-  );
+  const ofMachines = all.flatMap((one, index) => (one.isForgotten ? [] : againstMachine(one, addressOf(index), heard)));
   const isAlone = all.some(({ isForgotten }) => isForgotten) && all.some((one) => runsOn(one) && !one.leader);
   return [
     ...ofMachines,
@@ -124,20 +119,13 @@ const againstSnapshot = (heard: Heard, { isCopy, isForeign }: World): readonly s
   ...(isForeign && !heard.has('accept foreign') ? ['foreign'] : []),
 ];
 
-function objections(
-  step: RestoreStep,
-  all: readonly Machine[],
-  heard: Heard,
-  world: World,
-): readonly string[] {
+function objections(step: RestoreStep, all: readonly Machine[], heard: Heard, world: World): readonly string[] {
   const saves = [...heard].filter((one) => one.startsWith('newer'));
   const isUnchosen = saves.length > 0 && !heard.has('choose') && !heard.has('accept corrupt');
   const choice = isUnchosen ? ['newer data was not offered'] : [];
   if (step.kind === 'wipe') return [...againstWipe(all, heard, world), ...choice];
   if (step.kind === 'recover') {
-    const old = all
-      .filter(({ isOff, data }) => !isOff && data !== null)
-      .map(() => 'a control plane has data');
+    const old = all.filter(({ isOff, data }) => !isOff && data !== null).map(() => 'a control plane has data');
     return [...old, ...againstWipe(all, heard, world), ...choice];
   }
   const hidesWipe = step.kind === 'has quorum' && [...heard].some((one) => one.startsWith('wipe'));
@@ -208,8 +196,7 @@ function play(world: World): readonly string[] {
     if (step.kind === 'wipe') wipes.set(step.plane.address, now);
     if (step.kind === 'recover') restore = { address: step.plane.address, at: now };
     memory = remembered(memory, step);
-    if (event === 'kill')
-      memory = startMemory({ lost: memory.lost, accepted: memory.accepted, choice: memory.choice });
+    if (event === 'kill') memory = startMemory({ lost: memory.lost, accepted: memory.accepted, choice: memory.choice });
     all = all.map((one, index, before) =>
       afterEvent(afterStep(one, addressOf(index), step, before), index === target ? event : ''),
     );

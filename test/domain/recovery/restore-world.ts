@@ -8,10 +8,7 @@ import { etcdStatusOf, failingContact, makeNode, readAt } from '../../helpers/no
 const services = {
   runs: ['Running', 'Health check failed: context deadline exceeded'],
   hangs: ['Running', 'Health check failed: context deadline exceeded'],
-  crashes: [
-    'Waiting',
-    'Error running Containerd(etcd), going to restart forever: task "etcd" failed: exit code 2',
-  ],
+  crashes: ['Waiting', 'Error running Containerd(etcd), going to restart forever: task "etcd" failed: exit code 2'],
   starts: ['Waiting', 'Waiting for service "cri" to be "up"'],
   pulls: ['Preparing', 'Running pre state'],
   waits: ['Preparing', 'Running pre state'],
@@ -19,14 +16,8 @@ const services = {
     'Failed',
     'Failed to run pre stage: failed to build initial etcd cluster: failed to build cluster arguments: timeout',
   ],
-  'no image': [
-    'Failed',
-    'Failed to run pre stage: failed to pull image "registry.k8s.io/etcd:v3.6.5": no such host',
-  ],
-  'bad restore': [
-    'Failed',
-    'Failed to run pre stage: error recovering from the snapshot: no space left on device',
-  ],
+  'no image': ['Failed', 'Failed to run pre stage: failed to pull image "registry.k8s.io/etcd:v3.6.5": no such host'],
+  'bad restore': ['Failed', 'Failed to run pre stage: error recovering from the snapshot: no space left on device'],
 } as const;
 
 /** A control plane as it really is. */
@@ -82,13 +73,7 @@ function nodeOf(plane: Plane, index: number, all: readonly Plane[]): NodeRecord 
   return makeNode(addressOf(index), facts, plane.isOff ? { contact: failingContact(2) } : {});
 }
 
-function detailsOf({
-  etcd,
-  isInit = false,
-  isUnread,
-  partitions = [],
-  configuration = loading,
-}: Plane): PlaneDetails {
+function detailsOf({ etcd, isInit = false, isUnread, partitions = [], configuration = loading }: Plane): PlaneDetails {
   if (isUnread)
     return {
       isInit: null,

@@ -11,12 +11,7 @@ import {
   supersededSaves,
   whyForeign,
 } from '../../../source/domain/recovery/snapshots.ts';
-import {
-  backupName,
-  occasionName,
-  singleName,
-  unfinishedName,
-} from '../../../source/domain/snapshot-names.ts';
+import { backupName, occasionName, singleName, unfinishedName } from '../../../source/domain/snapshot-names.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 
 const day = 24 * 60 * 60_000;
@@ -32,17 +27,8 @@ it('the snapshots of a cluster are those with its CA, and old ones with its name
     nameOf(1, 6, { ...homelab, name: 'x' }),
     singleName(homelab, first + 2 * day),
   ];
-  const unknown = [
-    nameOf(0, 5, { ...homelab, name: 'talos-default', key: null }),
-    'etcd.db',
-    'etcd-monday.db.age',
-  ];
-  const others = [
-    nameOf(0, 5, namesake),
-    'secrets.yaml',
-    'etcd.db.1-a.decrypted',
-    unfinishedName(homelab, first),
-  ];
+  const unknown = [nameOf(0, 5, { ...homelab, name: 'talos-default', key: null }), 'etcd.db', 'etcd-monday.db.age'];
+  const others = [nameOf(0, 5, namesake), 'secrets.yaml', 'etcd.db.1-a.decrypted', unfinishedName(homelab, first)];
   const files = [...others, ...unknown, ...own.toReversed()];
   expect(backupsOf(files, homelab)).toMatchObject([
     { file: own[0], at: first, revision: 5, isProven: false },
@@ -159,10 +145,7 @@ describe('what earlier restores have saved', () => {
   const superseded = (...files: string[]) => supersededSaves(backupsOf(files, homelab), first + 100 * day);
 
   it('is deleted, except for the files of the last restore', () => {
-    expect(superseded(saved(0, 6), saved(0.1, 5), saved(50, 9), saved(50.5, 8))).toEqual([
-      saved(0, 6),
-      saved(0.1, 5),
-    ]);
+    expect(superseded(saved(0, 6), saved(0.1, 5), saved(50, 9), saved(50.5, 8))).toEqual([saved(0, 6), saved(0.1, 5)]);
     expect(superseded(saved(0, 6))).toEqual([]);
     expect(superseded()).toEqual([]);
   });

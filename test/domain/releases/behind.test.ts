@@ -81,11 +81,7 @@ it('has one entry for each version of a cluster, and none for what is unknown', 
     talos: ['v1.13.10', null, 'v1.13.2', 'v1.13.10', 'dev'],
     kubernetes: ['v1.34.1-slim', 'v1.34.1', null],
   };
-  expect(clusterBehind(running, table, now).map(({ version }) => version)).toEqual([
-    'v1.13.2',
-    'v1.13.10',
-    'v1.34.1',
-  ]);
+  expect(clusterBehind(running, table, now).map(({ version }) => version)).toEqual(['v1.13.2', 'v1.13.10', 'v1.34.1']);
 });
 
 it('has a built-in patch of the right minor for every Kubernetes minor', () => {

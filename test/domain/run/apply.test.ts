@@ -191,24 +191,21 @@ const ways: Readonly<Record<string, (run: Recorder) => void>> = {
   },
 };
 
-it.each(['trial', 'staged'] as const)(
-  'killed and resumed at any moment, nothing is started again (%s)',
-  (method) => {
-    const run = open(method);
-    ways[method]?.(run);
-    const events = run.entries().map(({ event }) => event);
-    for (const at of events.keys()) {
-      const state = replayRun(run.state().plan, events.slice(0, at));
-      const { state: resumed, effects } = advance(state, { type: 'resumed' });
-      const types = effects.map(({ type }) => type);
-      expect(types, `${at}`).not.toContain('start');
-      expect(types.length, `${at}`).toBeGreaterThan(0);
-      expect(resumed).toMatchObject({ action: state.action, at: state.at });
-      const isRunning = state.step !== null && state.step.end === null && state.phase === 'working';
-      expect(types.includes('attach'), `${at}`).toBe(isRunning);
-    }
-  },
-);
+it.each(['trial', 'staged'] as const)('killed and resumed at any moment, nothing is started again (%s)', (method) => {
+  const run = open(method);
+  ways[method]?.(run);
+  const events = run.entries().map(({ event }) => event);
+  for (const at of events.keys()) {
+    const state = replayRun(run.state().plan, events.slice(0, at));
+    const { state: resumed, effects } = advance(state, { type: 'resumed' });
+    const types = effects.map(({ type }) => type);
+    expect(types, `${at}`).not.toContain('start');
+    expect(types.length, `${at}`).toBeGreaterThan(0);
+    expect(resumed).toMatchObject({ action: state.action, at: state.at });
+    const isRunning = state.step !== null && state.step.end === null && state.phase === 'working';
+    expect(types.includes('attach'), `${at}`).toBe(isRunning);
+  }
+});
 
 /** A random event, as a run that applies configurations has it. */
 function applyEvent(draw: Draw, state: RunState, past: readonly RunEvent[]): RunEvent {
@@ -268,8 +265,7 @@ it('no order of events leaves a node without a name for its state, or starts wha
       const event = applyEvent(draw, state, past);
       const next = advance(state, event);
       holdAll(state, event, next);
-      for (const { type } of next.effects)
-        if (type === 'start') reached.add(`start ${next.state.step?.action}`);
+      for (const { type } of next.effects) if (type === 'start') reached.add(`start ${next.state.step?.action}`);
       past.push(event);
       ({ state } = next);
       for (const own of state.nodes) reached.add(own.condition);

@@ -271,9 +271,7 @@ describe('leftRunningOf', () => {
     },
     {
       title: 'talosctl',
-      run: working((run) =>
-        run.send({ type: 'started', address: '10.0.0.3', ticket: run.state().step?.ticket ?? -1 }),
-      ),
+      run: working((run) => run.send({ type: 'started', address: '10.0.0.3', ticket: run.state().step?.ticket ?? -1 })),
       left: ['talosctl upgrade of m1mac is running and continues on its own'],
     },
     {

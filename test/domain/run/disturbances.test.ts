@@ -81,8 +81,7 @@ describe('a control plane that is cut off', () => {
 
   it('is not mistaken for another one, whose member could not be read because of it', () => {
     const isAboutMember = (reason: string): boolean => reason.includes('cp-2');
-    const blamed = (now: readonly NodeRecord[]) =>
-      disturbancesOf(baseline, lookAt(now), null).filter(isAboutMember);
+    const blamed = (now: readonly NodeRecord[]) => disturbancesOf(baseline, lookAt(now), null).filter(isAboutMember);
     expect(blamed(unread)).toEqual(['the etcd member of cp-2 is no longer healthy']);
     expect(blamed(cutOff)).toEqual([]);
   });
@@ -135,15 +134,12 @@ describe('the quorum', () => {
       { id: 'c1'.padStart(16, '0'), hostname: 'cp-1', hosts: [one.address], clientHosts: [], learner: false },
     ]);
     const { etcdStatus } = one.facts;
-    const leaderless =
-      etcdStatus.status === 'ok' ? ok({ ...etcdStatus.value, errors: ['stopped'] }) : etcdStatus;
+    const leaderless = etcdStatus.status === 'ok' ? ok({ ...etcdStatus.value, errors: ['stopped'] }) : etcdStatus;
     const ill = [{ ...one, facts: { ...one.facts, etcdStatus: leaderless } }];
     const look = lookOf(ill, summarizeEtcd(ill, members));
     const before = lookOf([one], summarizeEtcd([one], members));
     expect(disturbancesOf(before, look, one.address)).toEqual([]);
-    expect(disturbancesOf(before, look, null)).toEqual([
-      'etcd has lost its quorum: 0 of 1 healthy, 1 needed',
-    ]);
+    expect(disturbancesOf(before, look, null)).toEqual(['etcd has lost its quorum: 0 of 1 healthy, 1 needed']);
   });
 
   it('survives an election while the leader is at work', () => {
@@ -159,9 +155,6 @@ describe('the quorum', () => {
   it('is not known without the list of members', () => {
     const look = lookOf(silent(0, 1), summarizeEtcd(silent(0, 1), denied));
     expect(look.voters).toBeNull();
-    expect(disturbancesOf(baseline, look, null)).toEqual([
-      'cp-1 stopped responding',
-      'cp-2 stopped responding',
-    ]);
+    expect(disturbancesOf(baseline, look, null)).toEqual(['cp-1 stopped responding', 'cp-2 stopped responding']);
   });
 });

@@ -11,12 +11,7 @@ const others = [node('intel'), node('pi')];
 const bare: KubernetesReport = { nodes: [node('m1mac'), ...others], evictable: {}, blocked: [] };
 const attached: KubernetesReport = { ...bare, nodes: [{ ...node('m1mac'), hasVolumes: true }, ...others] };
 
-function asked(
-  line: string,
-  report: KubernetesReport | null,
-  before: Partial<Before> = {},
-  plan = runPlan(),
-) {
+function asked(line: string, report: KubernetesReport | null, before: Partial<Before> = {}, plan = runPlan()) {
   const command = line.split(' ');
   const found = foundAt('10.0.0.3', before);
   const given = { ...found, command: { ...found.command, command } };
@@ -47,9 +42,7 @@ it('changes nothing without storage, without Kubernetes, on a cordoned node, or 
     asked('upgrade', { ...attached, nodes: attached.nodes.slice(0, 1) }),
     asked('shutdown', attached, {}, powerPlan(shutdown)),
   ];
-  expect(all.flatMap(({ before, does }) => [...does, ...(before.isDrainedFirst ? ['drained'] : [])])).toEqual(
-    [],
-  );
+  expect(all.flatMap(({ before, does }) => [...does, ...(before.isDrainedFirst ? ['drained'] : [])])).toEqual([]);
 });
 
 it.each([
@@ -57,14 +50,9 @@ it.each([
   ['shutdown', {}, true],
   ['reset --graceful=true', { cordoned: true }, true],
   ['upgrade --drain-timeout 300s', {}, false],
-])(
-  'drains a node with pods before "%s" %j, if Talos would ignore a budget: %s',
-  (line, before, isDrained) => {
-    expect(asked(line, { ...bare, evictable: { m1mac: 1 } }, before).before.isDrainedFirst ?? false).toBe(
-      isDrained,
-    );
-  },
-);
+])('drains a node with pods before "%s" %j, if Talos would ignore a budget: %s', (line, before, isDrained) => {
+  expect(asked(line, { ...bare, evictable: { m1mac: 1 } }, before).before.isDrainedFirst ?? false).toBe(isDrained);
+});
 
 it('says what it waits for', () => {
   const state = {

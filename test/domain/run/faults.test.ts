@@ -11,8 +11,7 @@ function ryzen(exam: Partial<Exam> = {}) {
   return patientsOf(cluster, own)[0] ?? expect.unreachable();
 }
 
-const logged = (minutes: number, text: string) =>
-  ryzen({ kernelLog: [`kern: err: [${iso(minutes)}]: ${text}`] });
+const logged = (minutes: number, text: string) => ryzen({ kernelLog: [`kern: err: [${iso(minutes)}]: ${text}`] });
 const gaveUp = 'amdgpu 0000:03:00.0: amdgpu: Fatal error during GPU init';
 const diskError = 'I/O error, dev sda, sector 263176 op 0x1:(WRITE) flags 0x0';
 const clean = noteFaults(ryzen());
@@ -44,25 +43,18 @@ it('an error of the boot is not new if the log had lost the boot before', () => 
   expect(judgeFaults(whole, rebooted(4.9, gaveUp), true).state).toBe('broken');
   expect(judgeFaults(wrapped, rebooted(1, gaveUp), true).state).toBe('broken');
   for (const line of [diskError, 'BUG: kernel NULL pointer dereference, address: 08'])
-    expect(judgeFaults(wrapped, rebooted(4.9, line), true)).toEqual(
-      judgeFaults(whole, rebooted(4.9, line), true),
-    );
+    expect(judgeFaults(wrapped, rebooted(4.9, line), true)).toEqual(judgeFaults(whole, rebooted(4.9, line), true));
 });
 
 it('a notice does not count', () => {
-  expect(judgeFaults(clean, logged(1, 'watchdog: BUG: soft lockup - CPU#1 stuck for 26s!'), true).state).toBe(
-    'steady',
-  );
+  expect(judgeFaults(clean, logged(1, 'watchdog: BUG: soft lockup - CPU#1 stuck for 26s!'), true).state).toBe('steady');
 });
 
 it('a volume gets as long as the pods', () => {
   const waiting = ryzen({
     volumes: [{ name: 'u-data', phase: 'failed', error: 'no disks matched', changedAt: null }] as never,
   });
-  expect([false, true].map((isLate) => judgeFaults(clean, waiting, isLate).state)).toEqual([
-    'starting',
-    'broken',
-  ]);
+  expect([false, true].map((isLate) => judgeFaults(clean, waiting, isLate).state)).toEqual(['starting', 'broken']);
 });
 
 it('a log that can no longer be read is not fine, and one that could not be read before is not compared', () => {

@@ -1,11 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { choicesOf } from '../../../source/domain/run/choices.ts';
-import {
-  baselineOf,
-  type FinalRound,
-  newProblems,
-  nextFinalRound,
-} from '../../../source/domain/run/final-check.ts';
+import { baselineOf, type FinalRound, newProblems, nextFinalRound } from '../../../source/domain/run/final-check.ts';
 import { begin } from '../../../source/domain/run/machine.ts';
 import { overridesIn } from '../../../source/domain/run/overrides.ts';
 import { areOverridesOver } from '../../../source/domain/run/recheck.ts';
@@ -73,10 +68,7 @@ describe('after the last node', () => {
         nodes: nodes.map((node, at) => (at < 5 - count ? node : { ...node, contact: failingContact(3) })),
       });
     const { state } = begin({ ...plan, baseline: baselineOf(silent(1)) });
-    expect([newProblems(state, silent(1)), newProblems(state, silent(2))]).toEqual([
-      [],
-      ['w-1 is not responding'],
-    ]);
+    expect([newProblems(state, silent(1)), newProblems(state, silent(2))]).toEqual([[], ['w-1 is not responding']]);
   });
 });
 
@@ -130,19 +122,13 @@ describe('after the drain', () => {
     lostOn: nodes,
   });
 
-  function counts(
-    damage: Damage,
-    accepted: readonly Damage[] = [],
-    onlyCopies: readonly string[] = [],
-  ): boolean {
+  function counts(damage: Damage, accepted: readonly Damage[] = [], onlyCopies: readonly string[] = []): boolean {
     const run = drive({ ...plan, ...acceptedWith(vault({ damages: accepted })) });
     run.send({ type: 'prepared', problems: [], snapshot: null, ticket: run.state().ticket });
     run.send({ type: 'storage whole', ticket: run.state().ticket });
     run.toQuestion({ onlyCopies });
     run.confirm();
-    return (
-      obstaclesAfterDrain(run.state(), { readings: [vault({ damages: [damage] })], node: 'm1mac' }).length > 0
-    );
+    return obstaclesAfterDrain(run.state(), { readings: [vault({ damages: [damage] })], node: 'm1mac' }).length > 0;
   }
 
   it('what the drain has caused does not count', () => {

@@ -79,10 +79,7 @@ describe('a new image', () => {
     run.send({ type: 'trial over', address, ticket: run.state().step?.ticket ?? -1 });
     run.see({ ...has('old', 'old'), lacks: missing });
     expect(run.state().nodes[0]).toMatchObject({ state: 'failed', condition: 'reverted' });
-    expect(run.state().nodes[0]?.reasons).toEqual([
-      'during the trial: it exited',
-      `during the trial: ${missing}`,
-    ]);
+    expect(run.state().nodes[0]?.reasons).toEqual(['during the trial: it exited', `during the trial: ${missing}`]);
     expect(choicesOf(run.state())).toEqual(['retry', 'skip', 'abort']);
   });
 });
@@ -185,9 +182,7 @@ it('the next step of the path is a Talos upgrade only after all nodes have this 
   const state = asked('kube-apiserver').state();
   const plan = { ...state.plan, task: { ...task('kubelet'), upgrade, overrides: [] } as RunTask };
   const nodes = state.nodes.map((node) => ({ ...node, state: 'done' as const }));
-  expect(nextOf({ ...state, plan, nodes, outcome: 'complete' })).toMatch(
-    /run: talos-tui upgrade --to v1\.14\.8, then/,
-  );
+  expect(nextOf({ ...state, plan, nodes, outcome: 'complete' })).toMatch(/run: talos-tui upgrade --to v1\.14\.8, then/);
   expect(nextOf({ ...state, plan })).toMatch(/run: talos-tui upgrade-k8s --to v1\.37\.1$/);
 });
 

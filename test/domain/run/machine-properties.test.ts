@@ -2,14 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { choicesOf } from '../../../source/domain/run/choices.ts';
 import { advance, begin } from '../../../source/domain/run/machine.ts';
-import type {
-  Advance,
-  Before,
-  Observation,
-  RunEvent,
-  RunPlan,
-  RunState,
-} from '../../../source/domain/run/types.ts';
+import type { Advance, Before, Observation, RunEvent, RunPlan, RunState } from '../../../source/domain/run/types.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
 import { type Draw, draws, eventOf } from './random-events.ts';
 import { newVersion, nodesOfLab, runPlan } from './run-lab.ts';
@@ -39,16 +32,14 @@ interface Move {
 
 const nodeAt = ({ plan, at }: RunState) => plan.nodes[at];
 const count = <Key>(counts: Map<Key, number>, key: Key) => counts.get(key) ?? 0;
-const starts = ({ effects }: Advance) =>
-  effects.flatMap((effect) => (effect.type === 'start' ? [effect] : []));
+const starts = ({ effects }: Advance) => effects.flatMap((effect) => (effect.type === 'start' ? [effect] : []));
 
 function note({ previous, event, now, seen }: Move): void {
   if (event.type === 'disturbed' || event.type === 'paused') seen.lastCheck = null;
   if (event.type === 'checked' && previous.phase === 'checking' && event.ticket === previous.ticket) {
     if (event.address === nodeAt(previous)?.address) seen.lastCheck = event;
   }
-  const isOfStep =
-    'ticket' in event && 'address' in event && seen.running.get(event.ticket) === event.address;
+  const isOfStep = 'ticket' in event && 'address' in event && seen.running.get(event.ticket) === event.address;
   const wasToldRunning = previous.step?.isStarted === true;
   if (isOfStep && (event.type === 'step ended' || (event.type === 'not started' && !wasToldRunning))) {
     seen.running.delete(event.ticket);
@@ -112,10 +103,7 @@ function holdNodes({ previous, event, now, seen }: Move): void {
       hold(index === previous.at && previous.phase === 'working', 'only at work');
       hold(event.type === 'observed' || event.type === 'time is up', 'only by what was seen');
       hold(node.seen !== null && isAsPlanned(node.seen, state.plan, index), 'only as planned');
-      hold(
-        node.before !== null && node.seen !== null && hasChanged(node.before, node.seen),
-        'rebooted, cordon kept',
-      );
+      hold(node.before !== null && node.seen !== null && hasChanged(node.before, node.seen), 'rebooted, cordon kept');
     }
   });
 }
@@ -123,9 +111,7 @@ function holdNodes({ previous, event, now, seen }: Move): void {
 /** It is another boot, and the cordon is the one of before. */
 function hasChanged(was: Before, now: Observation): boolean {
   const isOtherBoot =
-    now.bootId === null
-      ? now.bootMarker !== was.bootMarker || now.version !== was.version
-      : now.bootId !== was.bootId;
+    now.bootId === null ? now.bootMarker !== was.bootMarker || now.version !== was.version : now.bootId !== was.bootId;
   return isOtherBoot && (was.cordoned === null || now.cordoned === was.cordoned);
 }
 
@@ -133,9 +119,7 @@ function isAsPlanned(now: Observation, { nodes }: RunPlan, index: number): boole
   const isWell = now.stage === 'running' && now.ready === true && now.servicesDown?.length === 0;
   const isMember = nodes[index]?.role === 'worker' || now.member === 'healthy';
   const isImage = now.schematic === 'aaaa' && now.extensions?.includes('amd-ucode') === true;
-  return (
-    now.answers && now.version === newVersion && isWell && isMember && isImage && now.kubernetesReady === true
-  );
+  return now.answers && now.version === newVersion && isWell && isMember && isImage && now.kubernetesReady === true;
 }
 
 /** Paused, failed and ended runs go on by the word of the user only. */
@@ -183,9 +167,7 @@ function holdRollback({ plan, nodes, at }: RunState): void {
   );
   hold(nodes[at]?.seen?.version === newVersion, 'only from the new system');
   hold(
-    plan.nodes[at]?.role === 'worker' ||
-      plan.etcdMinor === 'same' ||
-      (plan.etcdMinor === 'changes' && isOldAround),
+    plan.nodes[at]?.role === 'worker' || plan.etcdMinor === 'same' || (plan.etcdMinor === 'changes' && isOldAround),
     'the etcd rule',
   );
 }
@@ -266,13 +248,7 @@ describe('any sequence of events', () => {
     const runs = fc.property(plans, draws, (plan, sequence) => follow(plan, sequence, tally));
     fc.assert(runs, { numRuns: 6000, seed: 7 });
     const phases = ['preparing', 'checking', 'confirming', 'working', 'between', 'paused', 'failed', 'ended'];
-    const conditions = [
-      'untouched',
-      'installed, not rebooted',
-      'perhaps installed',
-      'left cordoned',
-      'on its way',
-    ];
+    const conditions = ['untouched', 'installed, not rebooted', 'perhaps installed', 'left cordoned', 'on its way'];
     const others = ['does not answer', 'rolled back', 'not as planned', 'not well', 'all done'];
     const actions = ['start upgrade', 'start reboot', 'start rollback'];
     for (const what of [...phases, ...conditions, ...others, ...actions]) {

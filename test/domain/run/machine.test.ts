@@ -65,16 +65,13 @@ describe('a run that goes well', () => {
 });
 
 describe('the confirmation', () => {
-  it.each(['', 'y', 'm1ma', 'M1MAC', 'm1mac ', 'm1mac\r', 'intel'])(
-    'of a control plane is not %j',
-    (typed) => {
-      const run = drive();
-      run.toQuestion();
-      run.confirm(typed);
-      expect(run.state().phase).toBe('confirming');
-      expect(run.effects()).toEqual([]);
-    },
-  );
+  it.each(['', 'y', 'm1ma', 'M1MAC', 'm1mac ', 'm1mac\r', 'intel'])('of a control plane is not %j', (typed) => {
+    const run = drive();
+    run.toQuestion();
+    run.confirm(typed);
+    expect(run.state().phase).toBe('confirming');
+    expect(run.effects()).toEqual([]);
+  });
 
   it.each([
     { role: 'worker', confirmation: 'y', word: 'y' },

@@ -85,9 +85,7 @@ describe('the rows before anything is told', () => {
 
   it("leave out the uncordon by an old Talos where the cordon is an administrator's", () => {
     const base = runNode('m1mac', address);
-    const run = record(
-      runPlan({ nodes: [{ ...base, command: { ...base.command, command: legacyCommand } }] }),
-    );
+    const run = record(runPlan({ nodes: [{ ...base, command: { ...base.command, command: legacyCommand } }] }));
     run.prepare(null);
     run.check({ before: { ...before, cordoned: true } });
     run.confirm();

@@ -116,25 +116,22 @@ describe('a reboot of three nodes', () => {
 it.each([
   ['reboot', reboot, rolledBack],
   ['rollback', rollback, upgraded],
-] as const)(
-  'a %s that was late, and is well now, is only looked at: it is not done once more',
-  (_, task, now) => {
-    const run = drive(powerPlan(task));
-    run.toQuestion();
-    run.confirm();
-    run.end(exit(0), 'not known');
-    run.timeIsUp();
-    expect(run.state()).toMatchObject({ phase: 'failed' });
-    run.see(now);
-    expect(choicesOf(run.state())).toEqual(['watch', 'abort']);
-    run.choose('watch');
-    run.see(now);
-    expect(run.state().nodes[0]).toMatchObject({
-      state: 'done',
-      condition: kinds[run.state().plan.task.kind].wanted,
-    });
-  },
-);
+] as const)('a %s that was late, and is well now, is only looked at: it is not done once more', (_, task, now) => {
+  const run = drive(powerPlan(task));
+  run.toQuestion();
+  run.confirm();
+  run.end(exit(0), 'not known');
+  run.timeIsUp();
+  expect(run.state()).toMatchObject({ phase: 'failed' });
+  run.see(now);
+  expect(choicesOf(run.state())).toEqual(['watch', 'abort']);
+  run.choose('watch');
+  run.see(now);
+  expect(run.state().nodes[0]).toMatchObject({
+    state: 'done',
+    condition: kinds[run.state().plan.task.kind].wanted,
+  });
+});
 
 describe('a reset', () => {
   const stays = { address: '10.0.0.3', words: 'the Node object stays' };
@@ -231,11 +228,7 @@ it('says of each condition what it means for this task', () => {
   if (!node) throw new Error('no node');
   const words = (condition: 'untouched' | 'not as planned' | 'rolled back', task: PowerTask['kind']) =>
     conditionWords(condition, node, { action: task, task });
-  expect(words('untouched', 'shutdown').explanation).toBe(
-    'It has not rebooted: the shutdown did not take place.',
-  );
+  expect(words('untouched', 'shutdown').explanation).toBe('It has not rebooted: the shutdown did not take place.');
   expect(words('not as planned', 'reboot').heading).toContain('the reboot did not have the planned result');
-  expect(words('rolled back', 'rollback').heading).toBe(
-    'Rolled back: it runs its other installation, verified.',
-  );
+  expect(words('rolled back', 'rollback').heading).toBe('Rolled back: it runs its other installation, verified.');
 });

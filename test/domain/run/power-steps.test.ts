@@ -103,9 +103,7 @@ it('a worker has no etcd to leave', () => {
   const { nodes } = powerPlan(reset);
   const workers = nodes.map((node) => ({ ...node, role: 'worker' as const }));
   const run = atWork(reset, argv, powerPlan(reset, { nodes: workers }));
-  expect(shown(run, told, false)).toBe(
-    'drain running, stop waiting, wipe waiting, down waiting, verify waiting',
-  );
+  expect(shown(run, told, false)).toBe('drain running, stop waiting, wipe waiting, down waiting, verify waiting');
 });
 
 it.each(['v1.6.4', 'v1.9.5'])('a reboot of %s comes back through every step', (version) => {

@@ -38,12 +38,7 @@ const legacy: FollowedCommand = { action: 'upgrade', generation: 'legacy', isDra
 const reboot: FollowedCommand = { action: 'reboot', generation: 'legacy', isDrained: false };
 const unknown: StepEnd = { kind: 'unknown' };
 
-function installedBy(
-  command: FollowedCommand,
-  output: string,
-  end: StepEnd,
-  action: Action = 'upgrade',
-): Installed {
+function installedBy(command: FollowedCommand, output: string, end: StepEnd, action: Action = 'upgrade'): Installed {
   const following = createUpgradeProgress(command, 0);
   following.push('stderr', output, 1);
   following.end(2);
@@ -86,9 +81,7 @@ const expected: Readonly<Record<string, Installed>> = {
 const recorded = recordedVersions().flatMap((version) =>
   recordedScenarios(version)
     .filter((scenario) => scenario.startsWith('upgrade-'))
-    .flatMap((scenario) =>
-      readRecordings(version, scenario).map((recording) => ({ version, scenario, recording })),
-    )
+    .flatMap((scenario) => readRecordings(version, scenario).map((recording) => ({ version, scenario, recording })))
     .filter(({ recording: { argv } }) => argv[0] === 'upgrade')
     .map(({ version, scenario, recording }) => {
       const suffix = recording.argv.includes('--wait=false') ? ' --wait=false' : '';
@@ -108,21 +101,18 @@ describe('installedOf a recorded upgrade', () => {
     expect(installedBy(command, recording.stderr, end)).toBe(expected[title]);
   });
 
-  it.each(recorded)(
-    '$title, cut off anywhere: what was told once is not taken back',
-    ({ command, recording }) => {
-      const lines = recording.stderr.split('\n');
-      const whole = installedBy(command, recording.stderr, unknown);
-      let last: Installed = 'not known';
-      for (let count = 0; count <= lines.length; count++) {
-        const now = installedBy(command, lines.slice(0, count).join('\n'), unknown);
-        // What was told once stays told: the end of the output takes nothing back.
-        if (last !== 'not known') expect(now).toBe(last);
-        last = now;
-      }
-      expect(last).toBe(whole);
-    },
-  );
+  it.each(recorded)('$title, cut off anywhere: what was told once is not taken back', ({ command, recording }) => {
+    const lines = recording.stderr.split('\n');
+    const whole = installedBy(command, recording.stderr, unknown);
+    let last: Installed = 'not known';
+    for (let count = 0; count <= lines.length; count++) {
+      const now = installedBy(command, lines.slice(0, count).join('\n'), unknown);
+      // What was told once stays told: the end of the output takes nothing back.
+      if (last !== 'not known') expect(now).toBe(last);
+      last = now;
+    }
+    expect(last).toBe(whole);
+  });
 });
 
 it.each([
@@ -150,13 +140,7 @@ describe('installedOf an upgrade', () => {
     ['nothing told, and all well', upgrade, '', exit(0), 'not known'],
     ['pulled, then ended', upgrade, pulled, exit(1), 'not known'],
     ['installed, then gone', upgrade, completed, unknown, 'yes'],
-    [
-      'drained, in words for the installation that are not known',
-      upgrade,
-      'm1: cordoning node\n',
-      exit(1),
-      'yes',
-    ],
+    ['drained, in words for the installation that are not known', upgrade, 'm1: cordoning node\n', exit(1), 'yes'],
     ['nothing told by the node', legacy, '', exit(1), 'not known'],
   ] satisfies readonly (readonly [string, FollowedCommand, string, StepEnd, Installed])[])(
     '%s',
@@ -179,12 +163,9 @@ describe('installedOf an upgrade', () => {
 describe('installedOf what is no upgrade', () => {
   const refused = 'rpc error: code = PermissionDenied desc = not authorized\n';
 
-  it.each(['reboot', 'rollback', 'shutdown', 'reset'] as const)(
-    'is no only for a %s that was refused',
-    (action) => {
-      expect(installedBy(reboot, '', exit(0), action)).toBe('not known');
-      expect(installedBy(reboot, refused, exit(1), action)).toBe('no');
-      expect(installedBy(reboot, '', unknown, action)).toBe('not known');
-    },
-  );
+  it.each(['reboot', 'rollback', 'shutdown', 'reset'] as const)('is no only for a %s that was refused', (action) => {
+    expect(installedBy(reboot, '', exit(0), action)).toBe('not known');
+    expect(installedBy(reboot, refused, exit(1), action)).toBe('no');
+    expect(installedBy(reboot, '', unknown, action)).toBe('not known');
+  });
 });

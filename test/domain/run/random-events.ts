@@ -8,17 +8,7 @@ import type {
   RunState,
   StepEnd,
 } from '../../../source/domain/run/types.ts';
-import {
-  before,
-  exit,
-  foundAt,
-  newVersion,
-  nodesOfLab,
-  rolledBack,
-  silent,
-  unchanged,
-  upgraded,
-} from './run-lab.ts';
+import { before, exit, foundAt, newVersion, nodesOfLab, rolledBack, silent, unchanged, upgraded } from './run-lab.ts';
 
 /** What an event is made of, before it is known how the run stands. */
 export interface Draw {
@@ -176,11 +166,7 @@ type StepType =
   | 'trial changed'
   | 'cordon failed';
 
-function stepEvent(
-  type: StepType,
-  draw: Draw,
-  about: { readonly address: string; readonly ticket: number },
-): RunEvent {
+function stepEvent(type: StepType, draw: Draw, about: { readonly address: string; readonly ticket: number }): RunEvent {
   switch (type) {
     case 'step ended': {
       const end: StepEnd = draw.isExitKnown ? exit(1) : { kind: 'unknown' };

@@ -58,9 +58,7 @@ it('a real second rollback says that it went forward', () => {
 });
 
 it('the real timeline has each change of version, in order', () => {
-  const notes = readdirSync(new URL('timeline', folder)).flatMap((name) =>
-    linesOf<TimelineNote>(`timeline/${name}`),
-  );
+  const notes = readdirSync(new URL('timeline', folder)).flatMap((name) => linesOf<TimelineNote>(`timeline/${name}`));
   const audit = linesOf<Omit<AuditLine, 'at'> & { at: string }>('audit.jsonl').map((line) => ({
     ...line,
     at: Date.parse(line.at),

@@ -2,14 +2,7 @@ import { begin } from '../../../source/domain/run/machine.ts';
 import { runPlanOf } from '../../../source/domain/run/plan-run.ts';
 import { recheck } from '../../../source/domain/run/recheck.ts';
 import type { Rechecked } from '../../../source/domain/run/recheck-power.ts';
-import type {
-  Action,
-  Before,
-  NodeState,
-  RunNode,
-  RunPlan,
-  RunState,
-} from '../../../source/domain/run/types.ts';
+import type { Action, Before, NodeState, RunNode, RunPlan, RunState } from '../../../source/domain/run/types.ts';
 import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { controlPlanes, type InputOptions, makeInput } from '../../helpers/plans.ts';
 

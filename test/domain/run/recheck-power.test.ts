@@ -26,20 +26,11 @@ interface Scene {
   readonly states?: Readonly<Record<string, Partial<NodeState>>>;
 }
 
-function recheckOf({
-  task,
-  addresses,
-  overrides = [],
-  began,
-  now = began,
-  name,
-  states = {},
-}: Scene): Rechecked {
+function recheckOf({ task, addresses, overrides = [], began, now = began, name, states = {} }: Scene): Rechecked {
   const input = makeInput(began);
   const page = makePowerPlan(input, { task, addresses, overrides });
   const plan = powerRunPlan(page, input, options);
-  if (!plan)
-    throw new Error(`no run: ${JSON.stringify(page.checks.filter(({ status }) => status !== 'passed'))}`);
+  if (!plan) throw new Error(`no run: ${JSON.stringify(page.checks.filter(({ status }) => status !== 'passed'))}`);
   const { state } = begin(plan);
   const nodes = state.nodes.map((own, index) => ({ ...own, ...states[plan.nodes[index]?.name ?? ''] }));
   const run = { ...state, nodes, at: plan.nodes.indexOf(nodeNamed(plan, name)) };
@@ -52,9 +43,7 @@ function away(nodes: readonly NodeRecord[], ...names: readonly string[]): readon
     const { hostname, etcdStatus } = node.facts;
     if (hostname.status !== 'ok' || !names.includes(hostname.value)) return node;
     const stale =
-      etcdStatus.status === 'ok'
-        ? { ...etcdStatus, status: 'stale' as const, error: unavailable }
-        : etcdStatus;
+      etcdStatus.status === 'ok' ? { ...etcdStatus, status: 'stale' as const, error: unavailable } : etcdStatus;
     return {
       ...node,
       contact: { state: 'failing' as const, failures: 3, error: unavailable, since: 0 },
@@ -81,9 +70,7 @@ describe('what was not read yet has not passed', () => {
     );
     const scene = { task: reboot, addresses: ['10.0.0.2'], began, name: 'cp-2' };
     expect(recheckOf(scene).blocked).toEqual([]);
-    expect(recheckOf({ ...scene, now: { nodes: unread } }).blocked).toEqual([
-      'still reading etcd status and members',
-    ]);
+    expect(recheckOf({ ...scene, now: { nodes: unread } }).blocked).toEqual(['still reading etcd status and members']);
   });
 
   it('does not wait for a Kubernetes that tells nothing', () => {
@@ -126,9 +113,7 @@ describe('all nodes are to be shut down', () => {
     const now = { nodes: away(nodes, 'w-1', 'cp-2') };
     const { blocked, found } = recheckOf({ ...scene, now, states, name: 'cp-3' });
     expect(blocked).toEqual([]);
-    expect(found?.warnings).toContain(
-      'etcd would have no quorum without cp-3: 1 of 3 members healthy, 2 needed',
-    );
+    expect(found?.warnings).toContain('etcd would have no quorum without cp-3: 1 of 3 members healthy, 2 needed');
   });
 
   it('the last one goes, although etcd stands still and tells nothing', () => {
@@ -203,7 +188,5 @@ it('needs a list of members that is read now', () => {
   const nodes = controlPlanes(3);
   const etcd = summarizeEtcd(nodes, { status: 'failed', error: unavailable, at: 0 });
   const scene = { task: reboot, addresses: ['10.0.0.2'], began: { nodes }, name: 'cp-2' };
-  expect(recheckOf({ ...scene, now: { nodes, etcd } }).blocked.join()).toContain(
-    'the etcd member list is unknown',
-  );
+  expect(recheckOf({ ...scene, now: { nodes, etcd } }).blocked.join()).toContain('the etcd member list is unknown');
 });

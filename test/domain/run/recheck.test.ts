@@ -77,11 +77,7 @@ describe('recheck of an upgrade', () => {
 
   it.each([
     ['at the target', { nodes: withFacts(1, { version: version(target) }) }, 'cp-2 is already at the target'],
-    [
-      'beyond it',
-      { nodes: withFacts(1, { version: version('v1.13.10') }) },
-      'cp-2 runs v1.13.10, newer than v1.13.9',
-    ],
+    ['beyond it', { nodes: withFacts(1, { version: version('v1.13.10') }) }, 'cp-2 runs v1.13.10, newer than v1.13.9'],
     [
       'changed by somebody',
       { nodes: withFacts(1, { version: version('v1.13.2') }) },
@@ -107,12 +103,9 @@ describe('recheck of an upgrade', () => {
       },
       'unknown whether cp-2 is cordoned',
     ],
-  ] satisfies readonly (readonly [string, InputOptions, string])[])(
-    'is blocked for a node %s',
-    (_, now, reason) => {
-      expect(recheckOf({ began: { nodes: controlPlanes(3) }, now }).blocked).toContain(reason);
-    },
-  );
+  ] satisfies readonly (readonly [string, InputOptions, string])[])('is blocked for a node %s', (_, now, reason) => {
+    expect(recheckOf({ began: { nodes: controlPlanes(3) }, now }).blocked).toContain(reason);
+  });
 
   it('is blocked by an ill etcd member, with what to do about it', () => {
     const nodes = nodesWith(2, (node) => ({ ...node, contact: failingContact(3) }));
@@ -156,8 +149,7 @@ describe('recheck of an upgrade', () => {
     const etcd = { id: 'etcd', state: 'Running', health: 'OK', message: '' } as const;
     const services = [{ ...etcd, changedAt: readAt - 60_000 }];
     const nodes = withFacts(1, { version: version(target), machineStatus: status, services });
-    const image =
-      'factory.talos.dev/metal-installer/b8e8fbbe1b520989e6c52c8dc8303070cb42095997e76e812fa8892393e1d176';
+    const image = 'factory.talos.dev/metal-installer/b8e8fbbe1b520989e6c52c8dc8303070cb42095997e76e812fa8892393e1d176';
     const surveys = { '10.0.0.1': readSurvey({ systemImages: ok([`${image}:v1.13.9`]) }) };
     const scene = { began: { nodes: controlPlanes(3) }, now: { nodes, surveys }, name: 'cp-3' };
     const states = { 'cp-2': { starts: 1, state: 'done' } } as const;
@@ -197,9 +189,7 @@ describe('recheck of another try', () => {
     const scene: Scene = { began: { nodes: controlPlanes(3) }, states: again, action };
     const { blocked, found } = recheckOf({ ...scene, now: booting(63) });
     expect(blocked).toEqual([]);
-    expect(found?.warnings).toContain(
-      'cp-2 is stuck: booting for 1 h: ext-iscsid waiting for file /dev/sdx to exist',
-    );
+    expect(found?.warnings).toContain('cp-2 is stuck: booting for 1 h: ext-iscsid waiting for file /dev/sdx to exist');
     expect(recheckOf({ ...scene, now: booting(1) }).blocked.join()).toContain('wait until it is running');
   });
 
@@ -331,16 +321,11 @@ describe('recheck of a reboot', () => {
     [
       'no endpoint reaches it',
       { nodes: controlPlanes(3), endpoints: [], endpoint: null },
-      [
-        'no endpoint reaches cp-2; add another control plane as an endpoint: talosctl config endpoint ADDRESS…',
-      ],
+      ['no endpoint reaches cp-2; add another control plane as an endpoint: talosctl config endpoint ADDRESS…'],
     ],
-  ] satisfies readonly (readonly [string, InputOptions, readonly string[]])[])(
-    'where %s',
-    (_, now, blocked) => {
-      expect(reboot(now).blocked).toEqual(blocked);
-    },
-  );
+  ] satisfies readonly (readonly [string, InputOptions, readonly string[]])[])('where %s', (_, now, blocked) => {
+    expect(reboot(now).blocked).toEqual(blocked);
+  });
 
   it('may take the only member down, with a warning', () => {
     const one = { nodes: controlPlanes(1) };
@@ -358,9 +343,7 @@ describe('recheck of a reboot', () => {
     const nodes = [...controlPlanes(3), ...workers(1)];
     const began = { nodes };
     expect(reboot({ nodes }, { began, name: 'w-1' }).blocked).toEqual([]);
-    const lost = nodes.map((node, index) =>
-      index > 0 && index < 3 ? { ...node, contact: failingContact(3) } : node,
-    );
+    const lost = nodes.map((node, index) => (index > 0 && index < 3 ? { ...node, contact: failingContact(3) } : node));
     expect(reboot({ nodes: lost }, { began, name: 'w-1' }).blocked).toEqual([
       'etcd would have no quorum without w-1: 1 of 3 members healthy, 2 needed',
     ]);

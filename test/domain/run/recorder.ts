@@ -49,8 +49,7 @@ export function record(plan: RunPlan): Recorder {
     state: () => state,
     entries: () => entries,
     send,
-    prepare: (snapshot, problems = []) =>
-      send({ type: 'prepared', problems, snapshot, ticket: state.ticket }),
+    prepare: (snapshot, problems = []) => send({ type: 'prepared', problems, snapshot, ticket: state.ticket }),
     check(patch = {}) {
       if (state.phase === 'between') send({ type: 'gate passed', ticket: state.ticket });
       const { command } = turn();

@@ -9,10 +9,7 @@ import { exit, nodesOfLab, rolledBack, runNode, runPlan, silent, unchanged, upgr
 const snapshot = { path: '/state/snapshots/etcd.db', bytes: 20_480, sha256: 'ab12' };
 const journal = '/state/runs/homelab.jsonl';
 
-function reported(
-  run: Recorder,
-  installImages: Readonly<Record<string, InstallImage | null>> = {},
-): RunReport {
+function reported(run: Recorder, installImages: Readonly<Record<string, InstallImage | null>> = {}): RunReport {
   const { at: endedAt = beginning } = run.entries().at(-1) ?? {};
   return reportOf({
     state: run.state(),
@@ -139,10 +136,7 @@ describe('a run that was ended early', () => {
     expect(report.outcome).toBe('aborted');
     expect(report.left).toEqual(['talosctl upgrade of intel is running and continues on its own']);
     expect(report.overrides).toEqual(['health: m1mac is degraded']);
-    expect(report.incidents.map(({ words }) => words)).toEqual([
-      'paused by you',
-      'intel: abort the run, as chosen',
-    ]);
+    expect(report.incidents.map(({ words }) => words)).toEqual(['paused by you', 'intel: abort the run, as chosen']);
     expect(report.nodes[1]?.commands[0]).toMatchObject({
       end: 'not ended',
       exitCode: null,

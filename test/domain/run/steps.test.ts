@@ -41,11 +41,7 @@ describe('two nodes in turn, one with two different steps', () => {
     expect(phaseWords(run.state())).toBe('m1mac is next');
     take(run, upgraded);
     expect(run.state()).toMatchObject({ phase: 'ended', outcome: 'complete' });
-    expect(run.state().nodes.map(({ condition }) => condition)).toEqual([
-      'rebooted',
-      'rebooted',
-      'rolled back',
-    ]);
+    expect(run.state().nodes.map(({ condition }) => condition)).toEqual(['rebooted', 'rebooted', 'rolled back']);
     expect(phaseWords(run.state())).toBe('complete: 3 of 3 steps done');
   });
 

@@ -1,10 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import {
-  isTrialChanged,
-  trialEndOf,
-  trialWords,
-  whyOtherConfiguration,
-} from '../../../source/domain/run/trial.ts';
+import { isTrialChanged, trialEndOf, trialWords, whyOtherConfiguration } from '../../../source/domain/run/trial.ts';
 import type { Action, Replacement } from '../../../source/domain/run/types.ts';
 import { replayTrack } from '../../../source/state/run/run-progress.ts';
 import { beforeApply } from './apply-lab.ts';

@@ -97,9 +97,7 @@ describe('at a node', () => {
   });
 
   it('talosctl is still running, or may', () => {
-    expect(since(started, (run) => run.see(unchanged))).toEqual([
-      'talosctl upgrade of m1mac was still running',
-    ]);
+    expect(since(started, (run) => run.see(unchanged))).toEqual(['talosctl upgrade of m1mac was still running']);
     expect(since(confirmed, () => {})).toEqual(['unknown whether talosctl upgrade of m1mac is running']);
   });
 
@@ -132,9 +130,7 @@ describe('at a node', () => {
       run.end(exit(1), 'no');
       run.see(unchanged);
     };
-    expect(since(failed, (run) => run.see(unchanged))).toEqual([
-      'nothing was started: choose what to do with m1mac',
-    ]);
+    expect(since(failed, (run) => run.see(unchanged))).toEqual(['nothing was started: choose what to do with m1mac']);
   });
 
   it('what was known already is no news', () => {

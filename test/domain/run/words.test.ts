@@ -381,9 +381,7 @@ describe('times', () => {
 it('a run that is not an upgrade names its node, or counts them', () => {
   const task = { kind: 'shutdown', force: false, overrides: [] } as const;
   const plan = runPlan({ task, step: null });
-  expect(taskHeading({ ...plan, nodes: plan.nodes.slice(0, 1) })).toBe(
-    `Shutdown of ${plan.nodes[0]?.name} in homelab`,
-  );
+  expect(taskHeading({ ...plan, nodes: plan.nodes.slice(0, 1) })).toBe(`Shutdown of ${plan.nodes[0]?.name} in homelab`);
   expect(taskHeading({ ...plan, nodes: plan.nodes.slice(0, 2) })).toBe('Shutdown of 2 nodes in homelab');
 });
 

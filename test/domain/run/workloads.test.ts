@@ -65,10 +65,7 @@ describe('after a reboot, a node', () => {
   });
 
   it('waits again after a restart that nobody saw, and gives up on a pod that keeps doing that', () => {
-    const seen = Array.from(
-      { length: 16 },
-      (_, n) => [n * 20, reading([{ ...agent, restarts: n }])] as const,
-    );
+    const seen = Array.from({ length: 16 }, (_, n) => [n * 20, reading([{ ...agent, restarts: n }])] as const);
     const states = statesOf([agent], ...seen);
     expect([states.includes('steady'), states.at(-1)]).toEqual([false, 'broken']);
   });
@@ -91,9 +88,7 @@ describe('after a reboot, a node', () => {
   });
 
   it('believes the worse of two reports of a static pod', () => {
-    expect(statesOf([proxy], [0, reading([{ ...proxy, problem: 'exit code 1' }, proxy])])).toEqual([
-      'starting',
-    ]);
+    expect(statesOf([proxy], [0, reading([{ ...proxy, problem: 'exit code 1' }, proxy])])).toEqual(['starting']);
   });
 });
 
@@ -102,8 +97,7 @@ describe('it does not count', () => {
     expect(statesOf([crashing(3)], [0, reading([crashing(30)])])).toEqual(['steady']);
     const workloads = noteWorkloads(reading([{ ...tunnel, problem: 'failed' }]));
     const now = { ...upgraded, ready: false, unmet: ['services'], servicesDown: ['ext-tailscale'] };
-    const ailments = (seen: typeof now) =>
-      ailmentsOf({ cordoned: false, workloads }, { isMember: true }, seen);
+    const ailments = (seen: typeof now) => ailmentsOf({ cordoned: false, workloads }, { isMember: true }, seen);
     expect(ailments(now)).toEqual([]);
     expect(ailments({ ...now, servicesDown: ['ext-tailscale', 'kubelet'] })).toHaveLength(1);
     expect(ailments({ ...now, unmet: ['services', 'time'] })).toEqual(['not ready']);
@@ -111,8 +105,7 @@ describe('it does not count', () => {
 
   it('what was removed on purpose', () => {
     const noted = noteWorkloads(reading([agent, tunnel, proxy]));
-    const count = (now: WorkloadReading, isReconfigured = false) =>
-      regressionsOf(noted, now, isReconfigured).length;
+    const count = (now: WorkloadReading, isReconfigured = false) => regressionsOf(noted, now, isReconfigured).length;
     expect(count(reading([]))).toBe(3);
     expect(count(reading([tunnel, proxy], { deletedDaemonSets: [agent.id] }))).toBe(0);
     expect(count(reading([agent, proxy], { extensions: [] }))).toBe(0);

@@ -17,13 +17,7 @@ const event = (kind: string, message = '', id = 'a'): MachineEvent => ({
 
 describe('an event', () => {
   it('is about something, in words; an unknown one keeps its name', () => {
-    const kinds = [
-      'SequenceEvent',
-      'PhaseEvent',
-      'ServiceStateEvent',
-      'ConfigValidationErrorEvent',
-      'NewEvent',
-    ];
+    const kinds = ['SequenceEvent', 'PhaseEvent', 'ServiceStateEvent', 'ConfigValidationErrorEvent', 'NewEvent'];
     expect(kinds.map((kind) => eventKind(event(kind)))).toEqual([
       'sequence',
       'phase',

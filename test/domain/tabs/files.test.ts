@@ -112,11 +112,8 @@ describe('secrets', () => {
     '/var/mnt/data/.env',
   ])('may stand in %s', (path) => expect(mayHoldSecrets(path)).toBe(true));
 
-  it.each([
-    '/etc/hosts',
-    '/etc/os-release',
-    '/var/log/pods/default_web/web/0.log',
-    '/proc/loadavg',
-    '/usr/bin/keys',
-  ])('do not stand in %s', (path) => expect(mayHoldSecrets(path)).toBe(false));
+  it.each(['/etc/hosts', '/etc/os-release', '/var/log/pods/default_web/web/0.log', '/proc/loadavg', '/usr/bin/keys'])(
+    'do not stand in %s',
+    (path) => expect(mayHoldSecrets(path)).toBe(false),
+  );
 });

@@ -21,13 +21,7 @@ const placed = (links: readonly Link[]): readonly string[] =>
   placeLinks(links).map(({ link: { name }, depth }) => `${depth} ${name}`);
 
 it('the ports of a bond stand below it, and a bond in a bridge below that', () => {
-  const links = [
-    link('eth0', 1, 4),
-    link('eth1', 2, 4),
-    link('eth2', 3),
-    link('bond0', 4, 5),
-    link('br0', 5),
-  ];
+  const links = [link('eth0', 1, 4), link('eth1', 2, 4), link('eth2', 3), link('bond0', 4, 5), link('br0', 5)];
   expect(placed(links)).toEqual(['0 br0', '1 bond0', '2 eth0', '2 eth1', '0 eth2']);
 });
 

@@ -1,10 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import {
-  type Process,
-  processorShares,
-  processTree,
-  sortProcesses,
-} from '../../../source/domain/tabs/processes.ts';
+import { type Process, processorShares, processTree, sortProcesses } from '../../../source/domain/tabs/processes.ts';
 
 const process = (pid: number, given: Partial<Process> = {}): Process => ({
   pid,

@@ -17,17 +17,10 @@ describe('a word of a command', () => {
     (word) => expect(isWord(word)).toBe(true),
   );
 
-  it.each([
-    '',
-    '-n',
-    '--nodes=10.0.0.1',
-    'two words',
-    'a\u0000b',
-    'a\u001b[2Jb',
-    'a\nb',
-    '\u202ea',
-    'x'.repeat(254),
-  ])('is not %j', (word) => expect(isWord(word)).toBe(false));
+  it.each(['', '-n', '--nodes=10.0.0.1', 'two words', 'a\u0000b', 'a\u001b[2Jb', 'a\nb', '\u202ea', 'x'.repeat(254)])(
+    'is not %j',
+    (word) => expect(isWord(word)).toBe(false),
+  );
 });
 
 describe('what is secret', () => {
@@ -54,15 +47,7 @@ describe('what is secret', () => {
   ])('not by its name: %s', (name) => expect(isSensitiveName(name)).toBe(false));
 
   it('by the name of a field, in any spelling', () => {
-    const secret = [
-      'token',
-      'joinToken',
-      'privateKey',
-      'presharedKey',
-      'secretboxEncryptionSecret',
-      'PASSWORD',
-      'key',
-    ];
+    const secret = ['token', 'joinToken', 'privateKey', 'presharedKey', 'secretboxEncryptionSecret', 'PASSWORD', 'key'];
     expect(secret.filter((key) => !isSecretKey(key))).toEqual([]);
     // `apikey` is one: whatever ends so is rather hidden than shown.
     const open = ['publicKey', 'hostname', 'secureBoot', 'ukiSigningKeyFingerprint', 'addresses'];
@@ -71,13 +56,7 @@ describe('what is secret', () => {
 
   it('by what it is: PEM other than a certificate, as it is or in base64', () => {
     const pem = (what: string) => `-----BEGIN ${what}-----\nAAAA\n-----END ${what}-----`;
-    const keys = [
-      'PRIVATE KEY',
-      'EC PRIVATE KEY',
-      'ED25519 PRIVATE KEY',
-      'RSA PRIVATE KEY',
-      'OPENSSH PRIVATE KEY',
-    ];
+    const keys = ['PRIVATE KEY', 'EC PRIVATE KEY', 'ED25519 PRIVATE KEY', 'RSA PRIVATE KEY', 'OPENSSH PRIVATE KEY'];
     for (const what of keys) {
       expect(isSecretText(pem(what))).toBe(true);
       expect(isSecretText(btoa(pem(what)))).toBe(true);
@@ -127,9 +106,7 @@ describe('a type that is watched', () => {
       'destroyed etcd 1',
       'updated apid 2',
     ]);
-    expect(newChanges(after, null).at(-1)?.changes).toEqual([
-      { path: 'running', before: 'true', after: 'false' },
-    ]);
+    expect(newChanges(after, null).at(-1)?.changes).toEqual([{ path: 'running', before: 'true', after: 'false' }]);
     expect(after.resources.size).toBe(2);
   });
 

@@ -8,8 +8,7 @@ const start = Date.UTC(2026, 10, 23);
 const end = start + 10 * hour;
 const next = end + 60_000;
 const reboot = ['reboot via API received. actor id: 7f0c', 'reboot sequence: 10 phase(s)'];
-const said = (messages: readonly string[], at = end): string =>
-  messages.map((one) => talosLine(at, one)).join('');
+const said = (messages: readonly string[], at = end): string => messages.map((one) => talosLine(at, one)).join('');
 const bootAfter = (lines: string, version = 'v1.13.3', more = '') =>
   parseBoots(bootStart(start) + lines + bootStart(next, version) + more).at(-1);
 
@@ -18,26 +17,11 @@ describe('the reason of a boot', () => {
     [reboot, 'v1.13.3', 'requested', 'reboot'],
     [['reboot via API received. actor id: 7f0c'], 'v1.13.3', 'requested', 'reboot'],
     [['apply config request: mode reboot', 'reboot sequence: 10 phase(s)'], 'v1.13.3', 'requested', 'reboot'],
-    [
-      ['shutdown via API received. actor id: 1', 'shutdown sequence: 9 phase(s)'],
-      'v1.13.3',
-      'requested',
-      'shutdown',
-    ],
+    [['shutdown via API received. actor id: 1', 'shutdown sequence: 9 phase(s)'], 'v1.13.3', 'requested', 'shutdown'],
     [['shutdown via ACPI received', 'shutdown sequence: 9 phase(s)'], 'v1.13.3', 'power-button', null],
     [['rollback via API received', 'reboot sequence: 10 phase(s)'], 'v1.13.2', 'requested', 'rollback'],
-    [
-      ['upgrade request received: staged false', 'upgrade sequence: 14 phase(s)'],
-      'v1.13.4',
-      'upgrade',
-      'v1.13.4',
-    ],
-    [
-      ['starting upgrade: installer_image=a/b:v1.13.3, disk=/dev/sda', ...reboot],
-      'v1.13.3',
-      'upgrade',
-      'v1.13.3',
-    ],
+    [['upgrade request received: staged false', 'upgrade sequence: 14 phase(s)'], 'v1.13.4', 'upgrade', 'v1.13.4'],
+    [['starting upgrade: installer_image=a/b:v1.13.3, disk=/dev/sda', ...reboot], 'v1.13.3', 'upgrade', 'v1.13.3'],
     [
       ['starting upgrade: installer_image=a/b', 'upgrade failed: exit_code=1', ...reboot],
       'v1.13.3',
@@ -67,9 +51,7 @@ describe('the reason of a boot', () => {
   });
 
   it('is not a request that Talos refused hours before', () => {
-    expect(bootAfter(said(['upgrade request received: staged false'], start + hour))?.cause).toBe(
-      'unexpected',
-    );
+    expect(bootAfter(said(['upgrade request received: staged false'], start + hour))?.cause).toBe('unexpected');
   });
 
   it('is unknown for the first boot in the file', () => {
@@ -99,10 +81,7 @@ describe('a damaged file', () => {
   });
 
   it('may begin in the middle of a boot', () => {
-    expect(parseBoots(said(reboot) + bootStart(next))).toMatchObject([
-      { startedAt: null },
-      { cause: 'requested' },
-    ]);
+    expect(parseBoots(said(reboot) + bootStart(next))).toMatchObject([{ startedAt: null }, { cause: 'requested' }]);
   });
 
   it('may have a boot twice', () => {
@@ -145,10 +124,7 @@ it('finds the memory kills of Talos and of the kernel, one for each pod', () => 
       start + hour,
       `Sending SIGKILL to cgroup {"component": "controller-runtime", "cgroup": "/sys/fs/cgroup${group}"}`,
     ),
-    kernelLine(
-      end,
-      `oom-kill:constraint=CONSTRAINT_MEMCG,oom_memcg=${group},task_memcg=${group}/ab,task=java,pid=41`,
-    ),
+    kernelLine(end, `oom-kill:constraint=CONSTRAINT_MEMCG,oom_memcg=${group},task_memcg=${group}/ab,task=java,pid=41`),
     kernelLine(end, `Memory cgroup ${killed('java')}`),
     kernelLine(end, `Memory cgroup ${killed('sh')}`),
     kernelLine(next, killed('etcd').replace('out', 'Out')),

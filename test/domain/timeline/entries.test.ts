@@ -59,9 +59,7 @@ const input = (notes: readonly TimelineNote[], changes: readonly PastChange[] = 
 });
 const entries = (...given: Parameters<typeof input>) => timelineEntries(input(...given));
 const lines = (...given: Parameters<typeof input>) =>
-  entries(...given).map(
-    ({ gravity, nodes, text }) => `${gravity} [${nodes.map(({ name }) => name).join()}] ${text}`,
-  );
+  entries(...given).map(({ gravity, nodes, text }) => `${gravity} [${nodes.map(({ name }) => name).join()}] ${text}`);
 
 const kubelet = { subject: 'kubelet', reason: 'exit code 1' };
 
@@ -89,11 +87,7 @@ describe('a machine that was away', () => {
         isOngoing: false,
         nodes: [{ name: 'intel', address: addresses.intel }],
         text: 'down for 4 min: no clean shutdown, the CPU reached its thermal limit',
-        details: [
-          'kubelet failed for 30 s',
-          'etcd member unhealthy for 5 min',
-          'ryzen: became the etcd leader',
-        ],
+        details: ['kubelet failed for 30 s', 'etcd member unhealthy for 5 min', 'ryzen: became the etcd leader'],
         log: { id: 'kernel', at: ago(296.5), isBeforeBoot: true },
       },
     ]);
@@ -107,8 +101,7 @@ describe('a machine that was away', () => {
   });
 
   it('leaves a service that fails soon after the boot its own entry, except etcd', () => {
-    const linesOf = (subject: string) =>
-      lines([...crash, spell('intel', 'service', 295, 293, { subject })]).slice(1);
+    const linesOf = (subject: string) => lines([...crash, spell('intel', 'service', 295, 293, { subject })]).slice(1);
     expect([linesOf('cri'), linesOf('etcd')]).toEqual([['warning [intel] cri failed for 2 min'], []]);
   });
 
@@ -167,9 +160,7 @@ describe('a machine that was away', () => {
   });
 
   it('is one entry in a boot loop', () => {
-    const boots = Array.from({ length: 200 }, (_, index) =>
-      logged(500 - 2 * index, 501 - 2 * index, 'unexpected'),
-    );
+    const boots = Array.from({ length: 200 }, (_, index) => logged(500 - 2 * index, 501 - 2 * index, 'unexpected'));
     expect(lines([log('intel', ...boots)])).toEqual(['bad [intel] rebooted 200 times in a row']);
   });
 
@@ -180,12 +171,7 @@ describe('a machine that was away', () => {
 });
 
 describe('what was planned', () => {
-  const away = [
-    watch(600),
-    old('intel'),
-    spell('intel', 'silent', 100, 98),
-    spell('intel', 'member', 100, 97),
-  ];
+  const away = [watch(600), old('intel'), spell('intel', 'silent', 100, 98), spell('intel', 'member', 100, 97)];
   const back = [...away, boot('intel', 98.5)];
   const ours = (command: string, at = 101, name: Name = 'intel') =>
     pastChange(ago(at), addresses[name], command, succeeded);
@@ -194,11 +180,7 @@ describe('what was planned', () => {
     ['rebooted, by you', [], [ours('reboot')]],
     ['rebooted, by you', [log('intel', logged(98.5, 200, 'unexpected'))], [ours('reboot')]],
     ['rebooted', [spell('intel', 'leaving', 100.5, 100, { subject: 'rebooting' })], []],
-    [
-      'rebooted through the Talos API',
-      [log('intel', logged(98.5, 100, 'requested', { detail: 'reboot' }))],
-      [],
-    ],
+    ['rebooted through the Talos API', [log('intel', logged(98.5, 100, 'requested', { detail: 'reboot' }))], []],
     ['shut down with the power button', [log('intel', logged(98.5, 100, 'power-button'))], []],
   ])('is no alarm: %s', (text, notes, changes) => {
     expect(lines([...back, ...notes], changes)).toEqual([`calm [intel] ${text}`]);
@@ -207,10 +189,7 @@ describe('what was planned', () => {
   it('does not excuse a later stop, nor does a command that failed', () => {
     const refused = pastChange(ago(101), addresses.intel, 'reboot', failed);
     const notes = [...back, log('intel', logged(104, 105, 'requested'), logged(98.5, 102, 'unexpected'))];
-    expect(entries(notes, [ours('reboot', 106), refused]).map(({ gravity }) => gravity)).toEqual([
-      'calm',
-      'bad',
-    ]);
+    expect(entries(notes, [ours('reboot', 106), refused]).map(({ gravity }) => gravity)).toEqual(['calm', 'bad']);
   });
 
   it('does not hide a stop just after the boot', () => {
@@ -218,9 +197,10 @@ describe('what was planned', () => {
     const gravities = (...notes: TimelineNote[]) =>
       entries([...booted, ...notes], [ours('reboot')]).map(({ gravity }) => gravity);
     expect(gravities(spell('intel', 'silent', 99, 0))).toEqual(['calm', 'bad']);
-    expect(
-      lines([...booted, spell('intel', 'silent', 99, 97), boot('intel', 97.5)], [ours('reboot')]),
-    ).toEqual(['calm [intel] rebooted, by you', 'warning [intel] rebooted, down for 2 min: reason unknown']);
+    expect(lines([...booted, spell('intel', 'silent', 99, 97), boot('intel', 97.5)], [ours('reboot')])).toEqual([
+      'calm [intel] rebooted, by you',
+      'warning [intel] rebooted, down for 2 min: reason unknown',
+    ]);
   });
 
   it('is an alarm if the machine does not return', () => {
@@ -233,10 +213,7 @@ describe('what was planned', () => {
 
   it('tells an upgrade of all machines once, and one that was rolled back', () => {
     const names = ['ryzen', 'intel', 'm1mac'] as const;
-    const notes = names.flatMap((name, at) => [
-      old(name),
-      boot(name, 100 - 5 * at, at < 2 ? 'v1.13.9' : 'v1.13.1'),
-    ]);
+    const notes = names.flatMap((name, at) => [old(name), boot(name, 100 - 5 * at, at < 2 ? 'v1.13.9' : 'v1.13.1')]);
     const changes = names.map((name, at) => ours('upgrade --image x:v1.13.9', 103 - 5 * at, name));
     expect(lines(notes, changes)).toEqual([
       'calm [ryzen,intel] Talos v1.13.1 → v1.13.9, by you',
@@ -268,9 +245,7 @@ describe('what was planned', () => {
 
 it('tells a crash loop once, and no election', () => {
   const loop = [50, 48, 46].map((at) => spell('ryzen', 'service', at, at - 1, kubelet));
-  expect(lines([...loop, spell('intel', 'member', 20, 19.9)])).toEqual([
-    'warning [ryzen] kubelet failed 3 times',
-  ]);
+  expect(lines([...loop, spell('intel', 'member', 20, 19.9)])).toEqual(['warning [ryzen] kubelet failed 3 times']);
 });
 
 it('tells a change once if two programs have noted it', () => {
@@ -305,8 +280,7 @@ it('does not count the time between two outages', () => {
 
 it('does not call the start of a service a failure, unless it stays unhealthy', () => {
   const started = { subject: 'kubelet', reason: 'Started task kubelet (PID 351) for container kubelet' };
-  const unhealthyFor = (minutes: number) =>
-    lines([watch(600), spell('intel', 'service', 20, 20 - minutes, started)]);
+  const unhealthyFor = (minutes: number) => lines([watch(600), spell('intel', 'service', 20, 20 - minutes, started)]);
   expect(unhealthyFor(22 / 60)).toEqual([]);
   expect(unhealthyFor(4)).toEqual(['warning [intel] kubelet failed for 4 min']);
 });
@@ -370,9 +344,7 @@ it('finds a failure that is over in the events of a service, once', () => {
 describe('the doctor', () => {
   function findings(...stops: number[]) {
     const { cluster, own } = doctorInput({});
-    const notes = [
-      log('intel', ...stops.map((at) => logged(at, at + 5, 'unexpected')), logged(10, 11, 'requested')),
-    ];
+    const notes = [log('intel', ...stops.map((at) => logged(at, at + 5, 'unexpected')), logged(10, 11, 'requested'))];
     const { groups, notices } = diagnosisOf(cluster, { ...own, stops: unexpectedBoots(input(notes)) });
     return [...groups, ...notices].map(({ cause }) => cause);
   }
@@ -395,9 +367,7 @@ describe('the doctor', () => {
   });
 
   it('names a single stop for an hour', () => {
-    expect(findings(40)).toMatchObject([
-      { gravity: 'notice', text: 'stopped unexpectedly in the last hour' },
-    ]);
+    expect(findings(40)).toMatchObject([{ gravity: 'notice', text: 'stopped unexpectedly in the last hour' }]);
     expect(findings(70)).toEqual([]);
   });
 

@@ -102,8 +102,7 @@ describe('a step of an upgrade', () => {
   });
 
   it('is done with a variant of the kubelet, too', () => {
-    const lacks = (kubelet: string) =>
-      unmetConditions({ to: 'v1.36.3', part: 'kubelet' }, { pods: [], kubelet });
+    const lacks = (kubelet: string) => unmetConditions({ to: 'v1.36.3', part: 'kubelet' }, { pods: [], kubelet });
     expect(lacks('v1.36.3-fat')).toEqual([]);
     expect(lacks('v1.36.1-fat')).toHaveLength(1);
   });
@@ -137,9 +136,9 @@ describe('the way back to an older patch', () => {
 });
 
 it('an older patch takes a bad one back', () => {
-  expect(
-    imageChanges([kubelet('ghcr.io/siderolabs/kubelet:v1.36.3')], 'worker', { to: 'v1.36.1' }),
-  ).toMatchObject([{ value: 'ghcr.io/siderolabs/kubelet:v1.36.1' }]);
+  expect(imageChanges([kubelet('ghcr.io/siderolabs/kubelet:v1.36.3')], 'worker', { to: 'v1.36.1' })).toMatchObject([
+    { value: 'ghcr.io/siderolabs/kubelet:v1.36.1' },
+  ]);
 });
 
 describe('the version to upgrade to', () => {

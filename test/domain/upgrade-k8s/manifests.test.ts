@@ -64,16 +64,12 @@ describe('the manifests after an upgrade of Kubernetes', () => {
   });
 
   it('wait for a talosctl that knows this Kubernetes', () => {
-    expect(lines([node('intel', old)], 'v1.12.4').join(' ')).toMatch(
-      /v1\.12\.4 knows Kubernetes up to 1\.35/,
-    );
+    expect(lines([node('intel', old)], 'v1.12.4').join(' ')).toMatch(/v1\.12\.4 knows Kubernetes up to 1\.35/);
   });
 
   it('wait for a talosctl that knows this Talos', () => {
     const said = lines([node('intel', old)], 'v1.13.9', [], false, [], 'v1.14.8');
-    expect(said.join(' ')).toMatch(
-      /v1\.13\.9 cannot do this for Talos v1\.14\.8: install talosctl 1\.14 first/,
-    );
+    expect(said.join(' ')).toMatch(/v1\.13\.9 cannot do this for Talos v1\.14\.8: install talosctl 1\.14 first/);
   });
 
   it('are updated by hand if one command cannot be right for all control planes', () => {

@@ -5,8 +5,7 @@ import { lastKnownRemovals, removedText, removedUses } from '../../../source/dom
 import { removedByMinor } from '../../../source/domain/upgrade-k8s/removed-by-minor.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 
-const uses = (text: string, from: string, to: string) =>
-  removedUses(documentsOf(text), from, to).map(removedText);
+const uses = (text: string, from: string, to: string) => removedUses(documentsOf(text), from, to).map(removedText);
 
 const old = `
 machine:
@@ -114,8 +113,8 @@ describe('the table of removals', () => {
 
   it('has the gate for user namespaces that 1.35 removes, not the one that it adds', () => {
     const gates = 'UserNamespacesPodSecurityStandards=true,UserNamespacesHostNetworkSupport=true';
-    expect(
-      uses(`cluster: { apiServer: { extraArgs: { feature-gates: "${gates}" } } }`, '1.34', '1.35'),
-    ).toEqual([expect.stringContaining('UserNamespacesPodSecurityStandards')]);
+    expect(uses(`cluster: { apiServer: { extraArgs: { feature-gates: "${gates}" } } }`, '1.34', '1.35')).toEqual([
+      expect.stringContaining('UserNamespacesPodSecurityStandards'),
+    ]);
   });
 });

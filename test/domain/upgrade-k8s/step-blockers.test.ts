@@ -52,17 +52,11 @@ describe('a step of an upgrade', () => {
 
   it('does not follow an API server that is "ready" and does not serve', () => {
     const all = [plane('intel', 'v1.36.1'), plane('ryzen', 'v1.36.3', down)];
-    expect(stepBlockers(upgrade, all, on('intel'))).toEqual([
-      `the API server of ryzen is not serving: ${down.why}`,
-    ]);
+    expect(stepBlockers(upgrade, all, on('intel'))).toEqual([`the API server of ryzen is not serving: ${down.why}`]);
   });
 
   it('may repair a broken API server with a newer image, and only that one', () => {
-    const all = [
-      plane('intel', 'v1.36.1'),
-      plane('ryzen', 'v1.36.2', down, false),
-      plane('m1mac', 'v1.36.2', down),
-    ];
+    const all = [plane('intel', 'v1.36.1'), plane('ryzen', 'v1.36.2', down, false), plane('m1mac', 'v1.36.2', down)];
     expect(stepBlockers(upgrade, all)).toEqual([]);
     expect(stepBlockers(upgrade, all, on('ryzen'))).toEqual([]);
     expect(stepBlockers(upgrade, all, on('intel'))).toEqual(restarts);

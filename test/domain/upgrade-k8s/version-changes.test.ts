@@ -44,9 +44,7 @@ describe('a configuration that changes the Kubernetes version', () => {
   it('may follow the other control planes, unless it has a removed setting', () => {
     const others = ['v1.35.2', 'v1.35.2'];
     expect(check(kubelet('v1.35.2'), { others })).toHaveProperty('notes.length', 1);
-    expect(
-      check(kubelet('v1.35.2', ', extraArgs: { pod-infra-container-image: a }'), { others }),
-    ).toMatchObject({
+    expect(check(kubelet('v1.35.2', ', extraArgs: { pod-infra-container-image: a }'), { others })).toMatchObject({
       problem: expect.stringContaining('pod-infra-container-image'),
     });
   });

@@ -52,9 +52,7 @@ describe('upgradeCommand', () => {
 
   it('drains only from 1.13 on, and where it is wanted', () => {
     expect(line('v1.13.3', 'v1.13.3', { drain: null })).toBe(`${plain} --drain=false`);
-    expect(line('v1.13.3', 'v1.13.3', { drain: { timeoutSeconds: 90 } })).toBe(
-      `${plain} --drain-timeout 90s`,
-    );
+    expect(line('v1.13.3', 'v1.13.3', { drain: { timeoutSeconds: 90 } })).toBe(`${plain} --drain-timeout 90s`);
     expect(line('v1.12.11', 'v1.13.3', { drain: null })).toBe(`${waiting} ${plain}`);
     expect(line('v1.13.3', 'v1.12.11', { drain: null })).toBe(waiting);
   });

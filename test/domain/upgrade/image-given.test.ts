@@ -6,8 +6,7 @@ import { atTarget, choose, other, own, type Runs } from './image-lab.ts';
 
 const stock: Runs = { schematic: null, extensions: [] };
 const digest = `@sha256:${'ab'.repeat(32)}`;
-const metal = (schematic: string, version = 'v1.13.9') =>
-  `factory.talos.dev/metal-installer/${schematic}:${version}`;
+const metal = (schematic: string, version = 'v1.13.9') => `factory.talos.dev/metal-installer/${schematic}:${version}`;
 const stockImage = 'ghcr.io/siderolabs/installer:v1.13.9';
 const ownBuild = 'registry.lan/talos:v1.13.9';
 const seen = 'the extensions of this custom image are unknown';
@@ -27,18 +26,8 @@ describe('an image that was given', () => {
       `factory.talos.dev/metal-installer-secureboot/${own}:v1.13.9`,
       { extensionsAfter: 'kept' },
     ],
-    [
-      'for a stock node',
-      stock,
-      metal(own),
-      { schematicBefore: null, schematicAfter: own, extensionsAfter: 'none' },
-    ],
-    [
-      'that is stock for a stock node',
-      stock,
-      stockImage,
-      { schematicAfter: null, extensionsAfter: 'none', notes: [] },
-    ],
+    ['for a stock node', stock, metal(own), { schematicBefore: null, schematicAfter: own, extensionsAfter: 'none' }],
+    ['that is stock for a stock node', stock, stockImage, { schematicAfter: null, extensionsAfter: 'none', notes: [] }],
     [
       'that is stock for the empty schematic',
       { schematic: emptySchematic, extensions: [] },
@@ -53,12 +42,7 @@ describe('an image that was given', () => {
     ],
     ['that is of its own for a stock node', stock, ownBuild, { extensionsAfter: 'unknown', notes: [seen] }],
     ['of a schematic for an own build', { schematic: null }, metal(own), { extensionsAfter: 'unknown' }],
-    [
-      'that adds to the version, of its own',
-      { schematic: null },
-      'registry.lan/talos:v1.13.9-zfs',
-      { notes: [seen] },
-    ],
+    ['that adds to the version, of its own', { schematic: null }, 'registry.lan/talos:v1.13.9-zfs', { notes: [seen] }],
     ['without the v, of its own', { schematic: null }, 'registry.lan/talos:1.13.9', { notes: [seen] }],
     [
       'by digest',
@@ -72,12 +56,7 @@ describe('an image that was given', () => {
       `${metal(own)}${digest}`,
       { notes: ['the digest decides what is installed, not the tag'] },
     ],
-    [
-      'as latest',
-      {},
-      metal(own, 'latest'),
-      { notes: ['unknown from its tag latest whether the image is v1.13.9'] },
-    ],
+    ['as latest', {}, metal(own, 'latest'), { notes: ['unknown from its tag latest whether the image is v1.13.9'] }],
     [
       'without a tag',
       {},
@@ -95,12 +74,7 @@ describe('an image that was given', () => {
   });
 
   it.each<[string, Runs, string, readonly string[]]>([
-    [
-      'drops extensions: stock',
-      { schematic: null },
-      stockImage,
-      ['removes its extensions: amd-ucode 20251125'],
-    ],
+    ['drops extensions: stock', { schematic: null }, stockImage, ['removes its extensions: amd-ucode 20251125']],
     [
       'drops extensions: the empty schematic',
       {},
@@ -150,12 +124,7 @@ describe('an image that was given', () => {
       metal(own),
       ['unknown whether its platform is metal, like that of the image'],
     ],
-    [
-      'is not signed',
-      { secureBoot: true },
-      metal(own),
-      ['uses secure boot, but the image is not signed for it'],
-    ],
+    ['is not signed', { secureBoot: true }, metal(own), ['uses secure boot, but the image is not signed for it']],
     [
       'is signed for nothing',
       {},
@@ -176,9 +145,7 @@ describe('an image that was given', () => {
   ])('is refused, but may be forced: %s', (_, runs, image, reasons) => {
     const choice = choose(runs, 'v1.13.9', image);
     expect([choice.image, choice.refusals.map(({ reason }) => reason)]).toEqual([image, reasons]);
-    expect(choice.refusals.every(({ canOverride, remedy }) => canOverride && /^[a-z]+ /.test(remedy))).toBe(
-      true,
-    );
+    expect(choice.refusals.every(({ canOverride, remedy }) => canOverride && /^[a-z]+ /.test(remedy))).toBe(true);
   });
 
   it('tells what becomes of the extensions', () => {
@@ -190,9 +157,7 @@ describe('an image that was given', () => {
 
   it('is refused below 1.10 by a name that comes with 1.10', () => {
     const { refusals } = choose({ version: 'v1.9.0' }, 'v1.9.6', metal(own, 'v1.9.6'));
-    expect(refusals.map(({ reason }) => reason)).toEqual([
-      'Image Factory has no metal-installer before 1.10',
-    ]);
+    expect(refusals.map(({ reason }) => reason)).toEqual(['Image Factory has no metal-installer before 1.10']);
   });
 
   const board: Runs = {
@@ -219,13 +184,7 @@ describe('an image that was given', () => {
   });
 
   it.each<[string, Runs, string | null, string, string]>([
-    [
-      'of another version',
-      {},
-      'v1.12.11',
-      metal(own),
-      'the image is v1.13.9, but this step goes to v1.12.11',
-    ],
+    ['of another version', {}, 'v1.12.11', metal(own), 'the image is v1.13.9, but this step goes to v1.12.11'],
     [
       'of another version, though close',
       {},

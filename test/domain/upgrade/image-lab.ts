@@ -22,9 +22,7 @@ export interface Runs {
   /** The install image of the machine configuration. */
   readonly configured?: string | null | Loaded<never>;
   readonly kernelArguments?: readonly string[] | Loaded<never>;
-  readonly factory?:
-    | { readonly id?: string; readonly apiUrl: string | null; readonly flavor?: string }
-    | Loaded<never>;
+  readonly factory?: { readonly id?: string; readonly apiUrl: string | null; readonly flavor?: string } | Loaded<never>;
 }
 
 function loaded<T>(value: T | Loaded<never>): Loaded<T> {

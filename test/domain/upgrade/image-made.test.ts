@@ -154,10 +154,7 @@ describe('the image of the running schematic', () => {
       { secureBoot: true, configured: 'ghcr.io/siderolabs/installer:v1.9.0' },
       'v1.13.9',
     );
-    expect([notes.at(-1), refusals]).toEqual([
-      'unknown whether factory.talos.dev signed its current image',
-      [],
-    ]);
+    expect([notes.at(-1), refusals]).toEqual(['unknown whether factory.talos.dev signed its current image', []]);
   });
 
   it('takes the factory that built the image if the configuration names the public one', () => {
@@ -170,16 +167,8 @@ describe('the image of the running schematic', () => {
     ['the configuration was not read', { configured: denied }, 'v1.13.9'],
     ['the install image is in another registry', { configured: 'registry.lan/installer:v1.13.3' }, 'v1.13.9'],
     ['it is unknown who signed the image', { secureBoot: true }, 'v1.13.9'],
-    [
-      'a mirrored stock image ends',
-      { ...stock, configured: 'registry.lan/siderolabs/installer:v1.13.3' },
-      'v1.14.0',
-    ],
-    [
-      'a stock image has another source',
-      { ...stock, configured: `registry.lan/talos/${own}:v1.13.3` },
-      'v1.13.9',
-    ],
+    ['a mirrored stock image ends', { ...stock, configured: 'registry.lan/siderolabs/installer:v1.13.3' }, 'v1.14.0'],
+    ['a stock image has another source', { ...stock, configured: `registry.lan/talos/${own}:v1.13.3` }, 'v1.13.9'],
   ])('asks before it takes a public registry if %s', (_, runs, version) => {
     expect(choose(runs, version).refusals).toMatchObject([{ key: 'registry', canOverride: true }]);
   });
@@ -215,12 +204,7 @@ describe('the stock image', () => {
       'v1.13.9',
       'registry.lan:5000/talos:v1.13.9',
     ],
-    [
-      'with GRUB on a platform',
-      { platform: 'aws', uki: false },
-      'v1.13.9',
-      'ghcr.io/siderolabs/installer:v1.13.9',
-    ],
+    ['with GRUB on a platform', { platform: 'aws', uki: false }, 'v1.13.9', 'ghcr.io/siderolabs/installer:v1.13.9'],
     [
       'with GRUB on an unknown platform',
       { platform: null, uki: false },
@@ -347,12 +331,7 @@ describe('no image follows', () => {
       'runs extensions that are not from an Image Factory schematic (a custom image): amd-ucode 20251125',
     ],
     ['from extensions that were not read', { extensions: denied }, 'v1.13.9', `its extensions ${unknown}`],
-    [
-      'from secure boot that was not read',
-      { secureBoot: denied },
-      'v1.13.9',
-      'unknown whether it uses secure boot',
-    ],
+    ['from secure boot that was not read', { secureBoot: denied }, 'v1.13.9', 'unknown whether it uses secure boot'],
     [
       'from secure boot without a schematic',
       { ...stock, secureBoot: true },
@@ -421,11 +400,7 @@ describe('no image follows', () => {
   });
 
   it.each<[string, Runs, string]>([
-    [
-      'stays below 1.7',
-      { version: 'v1.6.4', architecture: 'arm64', kernelArguments: ['talos.board=rpi_4'] },
-      'v1.6.8',
-    ],
+    ['stays below 1.7', { version: 'v1.6.4', architecture: 'arm64', kernelArguments: ['talos.board=rpi_4'] }, 'v1.6.8'],
     [
       'is one of 1.7 and newer',
       { version: 'v1.7.0', architecture: 'arm64', kernelArguments: ['talos.board=rpi_4'] },

@@ -21,10 +21,7 @@ describe('the way to a version of Kubernetes', () => {
   });
 
   it('finishes first what was begun', () => {
-    expect(way('v1.36.3', 'v1.13.9', 'v1.35.9', 'v1.34.1')).toEqual([
-      'kubernetes v1.35.9',
-      'kubernetes v1.36.3',
-    ]);
+    expect(way('v1.36.3', 'v1.13.9', 'v1.35.9', 'v1.34.1')).toEqual(['kubernetes v1.35.9', 'kubernetes v1.36.3']);
   });
 
   it('is empty at its end, or if nothing is known', () => {

@@ -43,9 +43,7 @@ describe('a plan with everything fine', () => {
   });
 
   it('has every check, in order', () => {
-    expect(plan.checks.map(({ id }) => id)).toEqual(
-      checkIds.filter((id) => id !== 'storage' && id !== 'extensions'),
-    );
+    expect(plan.checks.map(({ id }) => id)).toEqual(checkIds.filter((id) => id !== 'storage' && id !== 'extensions'));
   });
 
   it('takes the etcd leader last', () => {
@@ -100,9 +98,7 @@ describe('between two nodes', () => {
       `${health} -e 10.0.0.3 -n 10.0.0.2`,
     ]);
     // The only one tells of itself.
-    expect(gatesOf({ nodes: [...controlPlanes(1), ...workers(1)] })).toEqual([
-      `${health} -e 10.0.0.1 -n 10.0.0.1`,
-    ]);
+    expect(gatesOf({ nodes: [...controlPlanes(1), ...workers(1)] })).toEqual([`${health} -e 10.0.0.1 -n 10.0.0.1`]);
   });
 
   it('looks at etcd where any node is cordoned, upgraded or not: health would never pass', () => {
@@ -224,9 +220,7 @@ describe('parts', () => {
 it('names Kubernetes, without a command, where no control plane answers', () => {
   const old = { version: version('v1.11.6'), kubernetesVersion: 'v1.29.7' };
   const nodes = controlPlanes(3, old).map((node) => ({ ...node, contact: failingContact(4) }));
-  expect(planOf({ nodes }).steps).toEqual([
-    { title: 'Kubernetes v1.29.7 → v1.30.5, before Talos', commands: [] },
-  ]);
+  expect(planOf({ nodes }).steps).toEqual([{ title: 'Kubernetes v1.29.7 → v1.30.5, before Talos', commands: [] }]);
 });
 
 describe('the list of etcd members', () => {
@@ -236,10 +230,7 @@ describe('the list of etcd members', () => {
   it('that cannot be read keeps one of three from passing for the only one', () => {
     const plan = planOf({ nodes, etcd: summarizeEtcd(nodes, denied) });
     expect(plan.verdict).toBe('blocked');
-    expect(plan.checks.filter(({ status }) => status === 'blocked').map(({ id }) => id)).toEqual([
-      'etcd',
-      'quorum',
-    ]);
+    expect(plan.checks.filter(({ status }) => status === 'blocked').map(({ id }) => id)).toEqual(['etcd', 'quorum']);
     expect(plan.nodes[0]?.meanwhile).toContain('unknown how many etcd members stay up');
   });
 
@@ -309,9 +300,7 @@ describe('another image of the version that runs', () => {
     const nodes = [homelabNode('ryzen', { extensions: denied })];
     const plan = planOf({ nodes, choices: { target } });
     expect(plan.verdict).toBe('blocked');
-    expect(checkOf(plan, 'nodes').summary).toBe(
-      'unknown whether ryzen already runs the image: not authorized',
-    );
+    expect(checkOf(plan, 'nodes').summary).toBe('unknown whether ryzen already runs the image: not authorized');
   });
 
   it('leaves nodes with the version of an own build as they are, and says so', () => {
@@ -403,11 +392,7 @@ describe('the command', () => {
   it.each([
     ['the only control plane', { nodes: controlPlanes(1) }, undrained],
     ['the only control plane, with workers', { nodes: [...controlPlanes(1), ...workers(2)] }, undrained],
-    [
-      'a cordon',
-      { nodes: controlPlanes(3, { kubernetes: { name: 'x', ready: true, cordoned: true } }) },
-      undrained,
-    ],
+    ['a cordon', { nodes: controlPlanes(3, { kubernetes: { name: 'x', ready: true, cordoned: true } }) }, undrained],
     [
       'a cordon that only Kubernetes tells',
       {
@@ -422,11 +407,7 @@ describe('the command', () => {
       undrained,
     ],
     ['Kubernetes out of reach', { cluster: { kubernetes: failed } }, undrained],
-    [
-      'a longer drain',
-      { choices: { drainTimeout: 900 } },
-      'upgrade --image --progress plain --drain-timeout 900s',
-    ],
+    ['a longer drain', { choices: { drainTimeout: 900 } }, 'upgrade --image --progress plain --drain-timeout 900s'],
     [
       'GRUB with arguments of its own',
       {

@@ -21,14 +21,7 @@ const problemsOf = (path: UpgradePath) => path.problems.map(({ status, reason })
 describe('the path from v1.6.4 with Kubernetes 1.29', () => {
   const talos = ['v1.6.4', 'v1.6.4', 'v1.6.4'];
   const kubernetes = ['v1.29.1', 'v1.29.1', 'v1.29.1'];
-  const hops = [
-    'Talos v1.6.8',
-    'Talos v1.7.7',
-    'Talos v1.8.4',
-    'Talos v1.9.6',
-    'Talos v1.10.9',
-    'Talos v1.11.6',
-  ];
+  const hops = ['Talos v1.6.8', 'Talos v1.7.7', 'Talos v1.8.4', 'Talos v1.9.6', 'Talos v1.10.9', 'Talos v1.11.6'];
 
   it('goes through the latest patch of every minor, with Kubernetes as late as can be', () => {
     const path = pathOf({ talos, kubernetes, target: 'v1.13.9' });
@@ -197,9 +190,7 @@ describe('the target', () => {
   ])('%s is no way to go', (target, reason) => {
     const path = pathOf({ talos: ['v1.12.3'], target });
     expect(path.steps).toEqual([]);
-    expect(path.problems).toEqual([
-      expect.objectContaining({ status: 'blocked', reason, canOverride: false }),
-    ]);
+    expect(path.problems).toEqual([expect.objectContaining({ status: 'blocked', reason, canOverride: false })]);
   });
 
   it('needs a version that runs', () => {
@@ -210,9 +201,7 @@ describe('the target', () => {
 
   it('may be an older patch of the minor, with a warning', () => {
     const path = pathOf({ talos: ['v1.12.5', 'v1.12.6'], target: 'v1.12.3' });
-    expect(path.steps).toEqual([
-      { kind: 'talos', from: 'v1.12.5', to: 'v1.12.3', why: 'target', etcd: null },
-    ]);
+    expect(path.steps).toEqual([{ kind: 'talos', from: 'v1.12.5', to: 'v1.12.3', why: 'target', etcd: null }]);
     expect(problemsOf(path)).toEqual(['warning: v1.12.3 is an older patch than the running v1.12.5']);
   });
 
@@ -315,9 +304,7 @@ describe('mixed versions', () => {
   it('leave those alone that run more than the target', () => {
     const path = pathOf({ talos: ['v1.13.1', 'v1.12.3', 'v1.12.11'], target: 'v1.12.11' });
     expect(stepsOf(path)).toEqual(['Talos v1.12.11']);
-    expect(problemsOf(path)).toEqual([
-      'warning: 1 of 3 nodes run a newer version than v1.12.11 and stay as they are',
-    ]);
+    expect(problemsOf(path)).toEqual(['warning: 1 of 3 nodes run a newer version than v1.12.11 and stay as they are']);
   });
 
   it('are told of also where nothing is left to do', () => {

@@ -5,8 +5,7 @@ import { releases } from '../../helpers/releases.ts';
 
 const offered = (versions: readonly (string | null)[], table = releases) =>
   targetsFor(versions, table).map(
-    ({ version, steps, isNewestStable, note }) =>
-      `${version}, ${steps}, ${note}${isNewestStable ? ', newest' : ''}`,
+    ({ version, steps, isNewestStable, note }) => `${version}, ${steps}, ${note}${isNewestStable ? ', newest' : ''}`,
   );
 
 describe('the target where none is named', () => {
@@ -25,11 +24,7 @@ describe('the targets on offer', () => {
   it.each([
     [
       ['v1.6.4'],
-      [
-        'v1.6.8, 1, latest patch of 1.6',
-        'v1.7.7, 2, next minor',
-        'v1.13.9, 8, latest stable release, newest',
-      ],
+      ['v1.6.8, 1, latest patch of 1.6', 'v1.7.7, 2, next minor', 'v1.13.9, 8, latest stable release, newest'],
     ],
     [['v1.11.6'], ['v1.12.11, 1, next minor', 'v1.13.9, 2, latest stable release, newest']],
     [['v1.12.3'], ['v1.12.11, 1, latest patch of 1.12', 'v1.13.9, 2, next minor, newest']],

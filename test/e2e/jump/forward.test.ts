@@ -1,12 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import {
-  closeJumpServers,
-  type JumpServer,
-  openJumpServer,
-  whyNoJumpServer,
-} from '../../helpers/jump-server.ts';
+import { closeJumpServers, type JumpServer, openJumpServer, whyNoJumpServer } from '../../helpers/jump-server.ts';
 import { runProgram } from '../../helpers/program.ts';
 import { closeRunPractices, openRunPractice } from '../../helpers/run-practice.ts';
 

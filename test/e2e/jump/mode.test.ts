@@ -17,8 +17,7 @@ async function openLab() {
   const lab = await openRunPractice();
   jump.install(lab.sandbox);
   const places = ['--jump', jump.destination, '--talosconfig', lab.practice.talosconfigPath];
-  const run = (...args: readonly string[]) =>
-    runProgram(lab.sandbox, ['etcd', 'members', ...places, ...args]);
+  const run = (...args: readonly string[]) => runProgram(lab.sandbox, ['etcd', 'members', ...places, ...args]);
   return { lab, run };
 }
 

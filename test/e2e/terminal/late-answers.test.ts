@@ -48,25 +48,22 @@ const ways: readonly [string, (terminal: Terminal, pid: number) => void][] = [
   ['an uncaught error', (terminal) => terminal.write('T')],
 ];
 
-it.concurrent.each(ways)(
-  'no answer of a distant terminal reaches the shell after %s',
-  async (name, leave) => {
-    const statusFile = join(folder, `${name}.json`);
-    const program = [process.execPath, 'test/fixtures/terminal/ink-program.ts', statusFile];
-    const terminal = openTerminal({
-      command: '/bin/sh',
-      args: ['-c', shell, 'sh', ...program],
-      columns: 100,
-      delayMs,
-    });
-    await terminal.waitFor('ready');
-    terminal.write('x');
-    await terminal.waitFor('seen: x.');
-    leave(terminal, (await waitForStatus<{ pid: number }>(statusFile, () => true)).pid);
-    await terminal.waitFor(() => !terminal.isAlternateScreen());
-    await expectOnlyTyped(terminal, 'the shell');
-  },
-);
+it.concurrent.each(ways)('no answer of a distant terminal reaches the shell after %s', async (name, leave) => {
+  const statusFile = join(folder, `${name}.json`);
+  const program = [process.execPath, 'test/fixtures/terminal/ink-program.ts', statusFile];
+  const terminal = openTerminal({
+    command: '/bin/sh',
+    args: ['-c', shell, 'sh', ...program],
+    columns: 100,
+    delayMs,
+  });
+  await terminal.waitFor('ready');
+  terminal.write('x');
+  await terminal.waitFor('seen: x.');
+  leave(terminal, (await waitForStatus<{ pid: number }>(statusFile, () => true)).pid);
+  await terminal.waitFor(() => !terminal.isAlternateScreen());
+  await expectOnlyTyped(terminal, 'the shell');
+});
 
 it('keeps the answers from the pager and the shell in the whole program, with the mouse on', async () => {
   const { sandbox, practice, talosctl } = openLab();

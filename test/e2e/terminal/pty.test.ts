@@ -56,9 +56,7 @@ describe('waiting', () => {
 
   it('does not wait for a program that has ended', async () => {
     const terminal = run('echo only this; exit 3');
-    await expect(terminal.waitFor('more')).rejects.toThrow(
-      /ended \({"exitCode":3,"signal":0}\).*│only this/s,
-    );
+    await expect(terminal.waitFor('more')).rejects.toThrow(/ended \({"exitCode":3,"signal":0}\).*│only this/s);
   });
 
   it('tells how a program ended', async () => {
@@ -73,9 +71,7 @@ describe('waiting', () => {
 
 describe('a paste', () => {
   it('is in brackets only when the program asked for them', async () => {
-    const terminal = run(
-      'stty -echo; echo ready; read a; printf "\\033[?2004h\\n"; read b; echo "$a" "$b" | od -c',
-    );
+    const terminal = run('stty -echo; echo ready; read a; printf "\\033[?2004h\\n"; read b; echo "$a" "$b" | od -c');
     await terminal.waitFor('ready');
     terminal.paste('one\n');
     await terminal.waitFor(() => terminal.takesPaste());

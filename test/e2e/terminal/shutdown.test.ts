@@ -68,12 +68,7 @@ describe('every way out cleans up once, in order, and restores the terminal', ()
     ['SIGINT', (_, pid) => process.kill(pid, 'SIGINT'), 130, []],
     ['SIGTERM', (_, pid) => process.kill(pid, 'SIGTERM'), 143, []],
     ['SIGHUP', (_, pid) => process.kill(pid, 'SIGHUP'), 129, []],
-    [
-      'a throw in render',
-      (terminal) => terminal.write('R'),
-      70,
-      ['an internal error: thrown in render', '--debug'],
-    ],
+    ['a throw in render', (terminal) => terminal.write('R'), 70, ['an internal error: thrown in render', '--debug']],
     ['an uncaught throw', (terminal) => terminal.write('T'), 70, ['thrown in a callback']],
     ['an unhandled rejection', (terminal) => terminal.write('P'), 70, ['rejected by nobody']],
   ])('%s', async (_name, leave, exitCode, messages) => {

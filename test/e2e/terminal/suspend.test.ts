@@ -44,9 +44,7 @@ async function expectBack(terminal: Terminal): Promise<void> {
   // Keys arrive one by one: the terminal is in raw mode again.
   terminal.write('y');
   await terminal.waitFor('seen: xy.');
-  await terminal.waitFor(
-    () => terminal.takesPaste() && !terminal.cursorVisible() && terminal.mouse() === 'drag',
-  );
+  await terminal.waitFor(() => terminal.takesPaste() && !terminal.cursorVisible() && terminal.mouse() === 'drag');
 }
 
 describe('Ctrl+Z', () => {

@@ -49,9 +49,7 @@ it.concurrent('three nodes, with a gate between them, to the report', async () =
   expect(JSON.parse(json ?? '')).toMatchObject({ outcome: 'complete', from: 'v1.13.1', to: 'v1.13.3' });
   const audit = readFileSync(join(lab.stateFolder, 'audit.jsonl'), 'utf8');
   for (const address of ['192.168.1.101', '192.168.1.102', '192.168.1.103']) {
-    expect(audit).toMatch(
-      new RegExp(`"-n","${address}","upgrade","--image"|"upgrade","--image".*"-n","${address}"`),
-    );
+    expect(audit).toMatch(new RegExp(`"-n","${address}","upgrade","--image"|"upgrade","--image".*"-n","${address}"`));
   }
   const [snapshot = ''] = readdirSync(join(lab.stateFolder, 'snapshots'));
   expect(snapshot).toMatch(/^etcd-homelab-v1\.13\.1-.*\.db$/);

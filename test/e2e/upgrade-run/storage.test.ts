@@ -74,9 +74,7 @@ it.concurrent('still waits for a hanging rebuild after kill -9, and reports its 
   await run.choose('o', 'm1mac');
   await run.confirm('m1mac');
   // The last node gets the same wait.
-  await run.sees(
-    (shown) => shown.text().includes('W stop waiting: Ends the run') && shown.text().includes(rebuild),
-  );
+  await run.sees((shown) => shown.text().includes('W stop waiting: Ends the run') && shown.text().includes(rebuild));
   run.key('W');
   const report = await reportOf(run, 2, '▲ ended with problems');
   expect(report).toMatch(/Problems in the cluster\n[^#]*media\/photos/);
@@ -92,9 +90,7 @@ async function blockersWith(...faults: readonly string[]) {
   const { checks }: Pick<Plan, 'checks'> = JSON.parse(stdout);
   expect(exitCode).toBe(1);
   return checks.flatMap(({ id, findings }) =>
-    findings
-      .filter(({ status }) => status === 'blocked')
-      .map(({ reason, remedy }) => `${id}: ${reason}; ${remedy}`),
+    findings.filter(({ status }) => status === 'blocked').map(({ reason, remedy }) => `${id}: ${reason}; ${remedy}`),
   );
 }
 
@@ -113,8 +109,6 @@ it.concurrent('finds every true blocker before the first node, and no false one'
 
 it.concurrent('blocks if the storage cannot be read, and says so before it advises more replicas', async () => {
   const blockers = await blockersWith('storage-forbidden');
-  expect(blockers.slice(-3)).toEqual(
-    matching(/^storage: .*Longhorn/, /^storage: .*Ceph/, /^storage: .*CloudNativePG/),
-  );
+  expect(blockers.slice(-3)).toEqual(matching(/^storage: .*Longhorn/, /^storage: .*Ceph/, /^storage: .*CloudNativePG/));
   expect(blockers[0]).toMatch(/^drain: .*resolve the Storage check first/);
 });

@@ -2,26 +2,14 @@ import { expect, it } from 'vitest';
 import { withoutConditions } from '../../../source/folder/convert/conditions.ts';
 
 it.each([
-  [
-    'a field',
-    'cluster:\n  {% if a %}\n  proxy:\n    disabled: true\n  {% endif %}\n',
-    ['cluster.proxy.disabled'],
-  ],
+  ['a field', 'cluster:\n  {% if a %}\n  proxy:\n    disabled: true\n  {% endif %}\n', ['cluster.proxy.disabled']],
   [
     'an entry',
     'machine:\n  time:\n    servers:\n    - a\n{{- if .B }}\n    - b\n{{- end }}\n',
     ['machine.time.servers'],
   ],
-  [
-    'a part of a line',
-    'machine:\n  type: {% if a %}worker{% else %}controlplane{% endif %}\n',
-    ['machine.type'],
-  ],
-  [
-    'a document',
-    'machine: {}\n{% for a in b %}\n---\nkind: LinkConfig\nup: true\n{% endfor %}\n',
-    ['LinkConfig'],
-  ],
+  ['a part of a line', 'machine:\n  type: {% if a %}worker{% else %}controlplane{% endif %}\n', ['machine.type']],
+  ['a document', 'machine: {}\n{% for a in b %}\n---\nkind: LinkConfig\nup: true\n{% endfor %}\n', ['LinkConfig']],
   ['an expansion', 'machine:\n  sysctls:\n    {{ toYaml .Data }}\n', ['machine.sysctls']],
   ['another file', 'machine:\n  {% include "more.j2" %}\n', ['']],
   ['a block without an end', '{% if a %}\nmachine: {}\n', ['']],

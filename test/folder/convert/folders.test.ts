@@ -25,16 +25,13 @@ const run: RunProgram = async ({ arguments: words }) => {
   if (words[0] === 'validate') {
     const text = readFileSync(words.at(-1) ?? '', 'utf8');
     if (/^typo:/m.test(text)) {
-      const stderr =
-        'error decoding document v1alpha1/ (line 1): unknown keys found during decoding:\ntypo: 1\n';
+      const stderr = 'error decoding document v1alpha1/ (line 1): unknown keys found during decoding:\ntypo: 1\n';
       return answer({ exitCode: 1, stderr });
     }
     return answer({});
   }
   if (words[1] === 'secrets') return answer({ stdout: 'certs: {}' });
-  const version = words[words.indexOf('--talos-version') + 1]?.startsWith('v1.14')
-    ? 'v1.14.0-rc.1'
-    : 'v1.13.3';
+  const version = words[words.indexOf('--talos-version') + 1]?.startsWith('v1.14') ? 'v1.14.0-rc.1' : 'v1.13.3';
   return answer({ stdout: recorded(version, `${words[words.indexOf('--output-types') + 1]}.yaml`) });
 };
 
@@ -92,11 +89,7 @@ describe('each form of folder', () => {
     expect(changes).toHaveLength(3);
     for (const { path, after } of changes) writeFileSync(path, after);
     const again = await convertedFolder(copy.top);
-    expect(again.files.flatMap(({ change, moves, stays }) => [change, ...moves, ...stays])).toEqual([
-      null,
-      null,
-      null,
-    ]);
+    expect(again.files.flatMap(({ change, moves, stays }) => [change, ...moves, ...stays])).toEqual([null, null, null]);
   });
 
   it('of patches stays beside what is generated in the old form', async () => {
@@ -160,8 +153,7 @@ describe('each form of folder', () => {
 describe('a heap of patches', () => {
   const files = {
     'tuning.yaml': 'machine:\n  sysctls:\n    a: b\n',
-    'extra.yaml':
-      'machine: {features: {kubernetesTalosAPIAccess: {enabled: true, allowedRoles: [os:reader]}}}',
+    'extra.yaml': 'machine: {features: {kubernetesTalosAPIAccess: {enabled: true, allowedRoles: [os:reader]}}}',
   };
   function heap(more: Readonly<Record<string, string>> = {}): string {
     copy = copyOf('plain-patches');
@@ -185,10 +177,7 @@ describe('a heap of patches', () => {
 
   it('is converted without a cluster, for every machine that it may be for', async () => {
     const folder = heap({ 'one.yaml': 'machine:\n  type: worker\n  network:\n    hostname: attic\n' });
-    const found = await convertedFolder(folder, { nodes: { version: 'v1.14.0' } }, [
-      'sysctls',
-      'talos-api-access',
-    ]);
+    const found = await convertedFolder(folder, { nodes: { version: 'v1.14.0' } }, ['sysctls', 'talos-api-access']);
     expect(summary(found)).toMatchObject({ 'tuning.yaml': ['sysctls'], 'extra.yaml': forWorkersToo });
     expect(found.machines.map(({ name }) => name)).toEqual(['any control plane', 'attic', 'any worker']);
     expect(found.guesses[0]).toContain('created with Talos v1.11');
@@ -198,10 +187,7 @@ describe('a heap of patches', () => {
 describe('a folder of complete configurations', () => {
   it('has patches that are converted with them, by whatever name', async () => {
     copy = copyOf('whole-configurations');
-    copy.put(
-      'patches/longhorn.yaml',
-      'machine:\n  kubelet:\n    extraMounts:\n      - source: /var/lib/longhorn\n',
-    );
+    copy.put('patches/longhorn.yaml', 'machine:\n  kubelet:\n    extraMounts:\n      - source: /var/lib/longhorn\n');
     const found = summary(await convertedFolder(copy.top, {}, ['kubelet', 'sysctls']));
     const reason = 'stays: machine.kubelet.extraMounts has no equivalent in the new form';
     expect(found).toEqual({
@@ -250,9 +236,7 @@ describe('a folder of complete configurations', () => {
 
   it('may be made of templates, which are changed by hand', async () => {
     copy = copyOf('whole-configurations');
-    const text = copy
-      .text('ryzen.yaml')
-      .replace('machine:\n', 'machine:\n  time:\n    servers: [ {{ router }}, a ]\n');
+    const text = copy.text('ryzen.yaml').replace('machine:\n', 'machine:\n  time:\n    servers: [ {{ router }}, a ]\n');
     copy.put('ryzen.yaml', text);
     const { files } = await convertedFolder(copy.top, {}, ['time']);
     expect(files.find(({ file }) => file === 'ryzen.yaml')).toMatchObject({
@@ -272,9 +256,7 @@ describe('a folder of complete configurations', () => {
   it('is read alone if the user says what the machines run', async () => {
     copy = copyOf('whole-configurations');
     const old = await convertedFolder(copy.top, { nodes: { version: 'v1.13.3' } }, ['sysctls']);
-    expect(summary(old)['ryzen.yaml']).toEqual([
-      'stays: ryzen runs Talos 1.13, which does not know SysctlConfig',
-    ]);
+    expect(summary(old)['ryzen.yaml']).toEqual(['stays: ryzen runs Talos 1.13, which does not know SysctlConfig']);
     const now = await convertedFolder(copy.top, { nodes: { version: 'v1.14.0' } }, ['sysctls']);
     expect(summary(now)['ryzen.yaml']).toEqual(['sysctls']);
   });
@@ -283,9 +265,7 @@ describe('a folder of complete configurations', () => {
     copy = copyOf('whole-configurations');
     copy.put('ryzen.yaml', copy.text('ryzen.yaml').replace('machine:\n', 'typo: 1\nmachine:\n'));
     const found = summary(await convertedFolder(copy.top, {}, ['sysctls']));
-    expect(found['ryzen.yaml']).toEqual([
-      expect.stringContaining('before the conversion: unknown field typo'),
-    ]);
+    expect(found['ryzen.yaml']).toEqual([expect.stringContaining('before the conversion: unknown field typo')]);
   });
 });
 
@@ -357,19 +337,13 @@ describe('a folder without its cluster', () => {
       'nodes/a.yaml': 'machine: {type: controlplane}\n',
       'nodes/b.yaml': 'machine: {type: worker}\n',
     });
-    expect([rolesOf(read, 'nodes/a.yaml'), rolesOf(read, 'nodes/b.yaml')]).toEqual([
-      ['controlplane'],
-      ['worker'],
-    ]);
+    expect([rolesOf(read, 'nodes/a.yaml'), rolesOf(read, 'nodes/b.yaml')]).toEqual([['controlplane'], ['worker']]);
   });
 
-  it.each(['patches/controlplane.yaml', 'cp1.yaml'])(
-    'takes the role of a host from the path %s',
-    async (file) => {
-      const read = await offline({ [file]: 'machine: {network: {hostname: one}}\n' });
-      expect(rolesOf(read, file)).toEqual(['controlplane']);
-    },
-  );
+  it.each(['patches/controlplane.yaml', 'cp1.yaml'])('takes the role of a host from the path %s', async (file) => {
+    const read = await offline({ [file]: 'machine: {network: {hostname: one}}\n' });
+    expect(rolesOf(read, file)).toEqual(['controlplane']);
+  });
 
   it('names files that are encrypted as a whole, unless they are likely something else', async () => {
     const sealed = '{"data": "ENC[AES256_GCM,data:AAAA]", "sops": {"version": "3.9.0"}}\n';
@@ -378,8 +352,7 @@ describe('a folder without its cluster', () => {
       'one.yaml': sealed,
       'worker.yaml': sealed,
     };
-    const unread = async (more = {}) =>
-      (await offline({ ...files, ...more })).mistakes.map(({ file }) => file);
+    const unread = async (more = {}) => (await offline({ ...files, ...more })).mistakes.map(({ file }) => file);
     expect(await unread()).toEqual(['one.yaml', 'worker.yaml']);
     expect(await unread({ 'patches/all.yaml': 'machine: {sysctls: {a: b}}\n' })).toEqual(['worker.yaml']);
   });

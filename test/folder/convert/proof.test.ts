@@ -17,10 +17,7 @@ const { signal } = new AbortController();
 const wrong = '1 error occurred:\n\t* something is wrong\n\n';
 
 /** @param refusal - what talosctl says against a configuration; null if it accepts it */
-async function convertedWith(
-  refusal: (text: string) => string | null,
-  only: readonly string[] | null = null,
-) {
+async function convertedWith(refusal: (text: string) => string | null, only: readonly string[] | null = null) {
   const run: RunProgram = async ({ arguments: words }) => {
     if (words[1] === 'secrets') return answer({ stdout: 'certs: {}' });
     if (words[1] === 'config')
@@ -50,10 +47,7 @@ async function convertedWith(
 it('keeps the one part that talosctl refuses, and converts the others', async () => {
   copy = copyOf('whole-configurations');
   const only = ['sysctls', 'kubeprism', 'scheduler'];
-  const { moves, stays } = await convertedWith(
-    (text) => (text.includes('KubePrismConfig') ? wrong : null),
-    only,
-  );
+  const { moves, stays } = await convertedWith((text) => (text.includes('KubePrismConfig') ? wrong : null), only);
   expect(moves).toEqual(['sysctls', 'scheduler']);
   expect(stays).toEqual({ kubeprism: 'talosctl refuses the new form for ryzen: something is wrong' });
 });
@@ -75,10 +69,7 @@ it('says that nothing is proved with an older talosctl, even if that accepts the
   copy = copyOf('whole-configurations');
   copy.put('patches/all.yaml', 'machine:\n  time:\n    servers: [a]\n');
   const unknown = '"KubeletConfig" "v1alpha1": not registered';
-  const { shown, moves } = await convertedWith(
-    (text) => (text.includes('KubeletConfig') ? unknown : null),
-    ['time'],
-  );
+  const { shown, moves } = await convertedWith((text) => (text.includes('KubeletConfig') ? unknown : null), ['time']);
   expect(moves).toEqual(['time']);
   expect(warningLines(shown)[0]).toMatch(/^! Nothing was validated for .*ryzen/);
 });
@@ -115,9 +106,7 @@ cluster:
 `,
   );
   const { stays, adds } = await convertedWith(() => null);
-  expect(Object.keys(stays)).toEqual(
-    expect.arrayContaining(['node', 'cluster', 'service-account', 'scheduler']),
-  );
+  expect(Object.keys(stays)).toEqual(expect.arrayContaining(['node', 'cluster', 'service-account', 'scheduler']));
   expect(adds).toContain('SysctlConfig');
   expect(adds).not.toMatch(/KubeNodeConfig|KubeClusterConfig/);
 });

@@ -37,9 +37,8 @@ disk: {{ .Node.Data.disk | quote }}`;
   expect(filled?.left).toContain('key: secret');
 });
 
-it.each(['{% include "other.j2" %}', '{{ if .X }}\na: 1', '{{ end }}'])(
-  'nobody but its program reads %j',
-  (text) => expect(fillTemplate(text, names)).toBeNull(),
+it.each(['{% include "other.j2" %}', '{{ if .X }}\na: 1', '{{ end }}'])('nobody but its program reads %j', (text) =>
+  expect(fillTemplate(text, names)).toBeNull(),
 );
 
 const known = new Map<string, NamedValue>([
@@ -99,7 +98,5 @@ it.each([
 ])('%j gives %j, and perhaps %j', (text, ...words) => expect(wordsOf(text)).toEqual(words));
 
 it('two dollars are one, and an unknown variable is open', () => {
-  expect(fillVariables(`$$patch: \${A} $B \${C:-x}`, new Map([['A', '1']]))).toBe(
-    `$patch: 1 ${openText} ${openText}`,
-  );
+  expect(fillVariables(`$$patch: \${A} $B \${C:-x}`, new Map([['A', '1']]))).toBe(`$patch: 1 ${openText} ${openText}`);
 });

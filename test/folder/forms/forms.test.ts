@@ -29,9 +29,7 @@ const forms = {
     made: (node: string) => expectedOf('talstomize', node),
     command: 'talstomize build . --output {output}',
     run: (program: LocalProgram): Answer =>
-      program.file === 'talosctl'
-        ? answer({})
-        : recordedRun('talstomize', 'build-to-another-folder')(program),
+      program.file === 'talosctl' ? answer({}) : recordedRun('talstomize', 'build-to-another-folder')(program),
     // talosctl checks each result.
     starts: 4,
   },
@@ -90,16 +88,13 @@ describe.each(Object.entries(forms))('a folder of %s', (name, { made, command, r
   });
 });
 
-it.each(['topf', 'talstomize'] as const)(
-  'without %s, a list that its patches fill is whole',
-  async (name) => {
-    const { top } = open(name);
-    const own = (node: string): string =>
-      forms[name].made(node).replace(/^( +)validSubnets:\n/m, '$&$1    - 10.0.0.0/8\n');
-    const { of } = await openCompared(top, own, untrusted).compare();
-    expect(of('intel')).toEqual([expect.stringMatching(/^machine\.kubelet\.nodeIP\.validSubnets\[0\]: – /)]);
-  },
-);
+it.each(['topf', 'talstomize'] as const)('without %s, a list that its patches fill is whole', async (name) => {
+  const { top } = open(name);
+  const own = (node: string): string =>
+    forms[name].made(node).replace(/^( +)validSubnets:\n/m, '$&$1    - 10.0.0.0/8\n');
+  const { of } = await openCompared(top, own, untrusted).compare();
+  expect(of('intel')).toEqual([expect.stringMatching(/^machine\.kubelet\.nodeIP\.validSubnets\[0\]: – /)]);
+});
 
 it('a program that may ask for a fingerprint is run only when the user waits for it', async () => {
   const { top, put } = open('just-jinja');
@@ -202,9 +197,7 @@ describe('a program that fails, or says that it has not', () => {
       'patches/m1mac.yaml',
     );
     expect(states).toEqual({ ryzen: 'in part', intel: 'in sync', m1mac: 'in part' });
-    expect(texts).toEqual([
-      expect.stringMatching(/^patches\/m1mac.yaml:3 a field has no colon \(.*node "m1mac"/),
-    ]);
+    expect(texts).toEqual([expect.stringMatching(/^patches\/m1mac.yaml:3 a field has no colon \(.*node "m1mac"/)]);
   });
 
   it('talstomize lacks a variable', async () => {

@@ -72,9 +72,7 @@ describe('a folder of talhelper', () => {
     const labelled = (node: string): string =>
       made(node).replace('  nodeLabels:\n', `  nodeLabels:\n    ${label}: ""\n`);
     const whole = openCompared(top, labelled, runOf('talhelper', 'genconfig-to-another-folder'));
-    expect((await whole.compare()).of('ryzen')).toEqual([
-      `machine.nodeLabels["${label}"]: – / "" (talconfig.yaml:17)`,
-    ]);
+    expect((await whole.compare()).of('ryzen')).toEqual([`machine.nodeLabels["${label}"]: – / "" (talconfig.yaml:17)`]);
     // Without talhelper nobody knows what it would add.
     expect((await openCompared(top, labelled, untrusted).compare()).states.ryzen).toBe('in part');
   });
@@ -86,9 +84,7 @@ describe('a folder of talhelper', () => {
     expect((await compare()).states).toEqual(inStep);
     await compare();
     expect(started).toEqual([
-      expect.stringMatching(
-        /^talhelper genconfig --offline-mode --no-gitignore --out-dir \/.*talos-tui-\w+$/,
-      ),
+      expect.stringMatching(/^talhelper genconfig --offline-mode --no-gitignore --out-dir \/.*talos-tui-\w+$/),
     ]);
     put('talenv.yaml', `${text('talenv.yaml')}\n`);
     expect((await compare()).states).toEqual(inStep);
@@ -111,8 +107,7 @@ describe('a folder of talhelper', () => {
 
   it('names the encrypted file when its key needs a passphrase', async () => {
     const { top } = open('talhelper');
-    const stderr =
-      'failed to decrypt: 0 successful groups required, got 0: open /dev/tty: no such device or address\n';
+    const stderr = 'failed to decrypt: 0 successful groups required, got 0: open /dev/tty: no such device or address\n';
     const run = async () => answer({ exitCode: 1, stderr });
     expect((await openCompared(top, made, { run }).compare()).folder).toMatchObject({
       mistakes: [{ file: 'talsecret.sops.yaml', reason: expect.stringContaining('asks for a passphrase') }],
@@ -145,9 +140,7 @@ describe('a folder of talhelper that has grown for a year', () => {
     const { top } = open('grown');
     const { folder, of } = await openCompared(top, onNodes, runOf('grown', recording)).compare();
     const mistakes = folder.kind === 'read' ? folder.mistakes : [];
-    const texts = mistakes.map(
-      (one) => `${one.file}${one.line === null ? '' : `:${one.line}`} ${one.reason}`,
-    );
+    const texts = mistakes.map((one) => `${one.file}${one.line === null ? '' : `:${one.line}`} ${one.reason}`);
     expect(texts).toContainEqual(expect.stringMatching(`^${file} .*${reason}`));
     expect(of('ryzen')).toContain('running: Kubernetes: "v1.34.1" / "v1.36.1" (talconfig.yaml:5)');
   });

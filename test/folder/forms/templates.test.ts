@@ -64,9 +64,7 @@ it('a complete template for workers replaces the shared one, and a file name may
     'nodes/control/10.0.0.1.yaml.j2': 'machine: {}\n',
     'worker/10.0.0.2.yaml': 'machine: {}\n',
   });
-  expect(
-    form?.nodes.map(({ role, addresses, layers }) => [role, addresses, layers[0]?.file, layers.length]),
-  ).toEqual([
+  expect(form?.nodes.map(({ role, addresses, layers }) => [role, addresses, layers[0]?.file, layers.length])).toEqual([
     ['controlplane', ['10.0.0.1'], 'machineconfig.yaml.j2', 2],
     ['worker', ['10.0.0.2'], 'workerconfig.yaml.j2', 2],
   ]);

@@ -2,10 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import {
-  configurationFromEdit,
-  createConfigurationEditor,
-} from '../../../source/program/apply/edit-configuration.ts';
+import { configurationFromEdit, createConfigurationEditor } from '../../../source/program/apply/edit-configuration.ts';
 import { forget } from '../../../source/program/apply/edit-session.ts';
 import type { LocalProgram } from '../../../source/talosctl/child.ts';
 import { readDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
@@ -40,13 +37,7 @@ const configurationOf = (text: string, updatedAt: number) => {
   return { text, updatedAt, documents: 'documents' in read ? read.documents : null };
 };
 
-function editor({
-  disk = whole,
-  active = disk,
-  isSilent = false,
-  validate = () => '',
-  ...given
-}: Given = {}) {
+function editor({ disk = whole, active = disk, isSilent = false, validate = () => '', ...given }: Given = {}) {
   const state = {
     context: 'homelab',
     clusterName: { kind: 'loading' },

@@ -13,15 +13,10 @@ it('a snapshot says whether the folder has the secrets of its cluster', async ()
     settings: { configDirectory: copy.top, talosconfig, jumpHost: null },
   } as unknown as ClusterSetup;
   const sentenceWith = async (authority: string) => {
-    copy.put(
-      'secrets.yaml',
-      `certs:\n  os:\n    crt: ${authority}\n    key: S0VZ\ntrustdinfo:\n  token: t\n`,
-    );
+    copy.put('secrets.yaml', `certs:\n  os:\n    crt: ${authority}\n    key: S0VZ\ntrustdinfo:\n  token: t\n`);
     return secretsSentence(await findSecretsOf({ ...found, practiceConfiguration: null }));
   };
-  expect(await sentenceWith('Q0E=')).toMatch(
-    /needs the secrets of the cluster: .*secrets\.yaml\. Keep a copy/,
-  );
+  expect(await sentenceWith('Q0E=')).toMatch(/needs the secrets of the cluster: .*secrets\.yaml\. Keep a copy/);
   expect(await sentenceWith('T1RIRVI=')).toMatch(/secrets\.yaml belong to another cluster/);
   expect(secretsSentence(null)).toContain('none were found');
 });

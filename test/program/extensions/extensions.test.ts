@@ -40,9 +40,7 @@ const stores =
 describe('the running schematic', () => {
   it('comes from the node without any request', async () => {
     const { source, asked } = await open({});
-    expect((await source.propose([nodeWith()]))?.schematics).toMatchObject([
-      { text: wanted, to: idOf(wanted) },
-    ]);
+    expect((await source.propose([nodeWith()]))?.schematics).toMatchObject([{ text: wanted, to: idOf(wanted) }]);
     expect(asked).toEqual([]);
   });
 
@@ -60,9 +58,7 @@ describe('the running schematic', () => {
   it('is not made up for a custom image', async () => {
     const { source } = await open({});
     const custom = nodeWith({ schematic: null, list: [{ name: 'own-driver', version: '1' }] });
-    expect((await source.propose([custom]))?.problems).toEqual([
-      'ryzen cannot be changed: it runs a custom image',
-    ]);
+    expect((await source.propose([custom]))?.problems).toEqual(['ryzen cannot be changed: it runs a custom image']);
   });
 });
 
@@ -128,10 +124,8 @@ describe('the list of the factory', () => {
 });
 
 it('finds a typed name, or suggests one', () => {
-  const typed = (
-    name: string,
-    known: readonly string[] | null = ['siderolabs/i915', 'siderolabs/iscsi-tools'],
-  ) => typedEdit({ kind: 'extension', name, isAdded: true }, known);
+  const typed = (name: string, known: readonly string[] | null = ['siderolabs/i915', 'siderolabs/iscsi-tools']) =>
+    typedEdit({ kind: 'extension', name, isAdded: true }, known);
   expect([typed('iscsi-tools'), typed('i915-ucode'), typed('zfs', null)]).toEqual(
     ['iscsi-tools', 'i915', 'zfs'].map(addExtension),
   );

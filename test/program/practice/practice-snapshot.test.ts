@@ -104,11 +104,7 @@ describe('a rehearsal with the nodes of a snapshot', () => {
     expect(ownScenario({ ...own, name: 'other' }, start).clusterId).not.toBe(scenario.clusterId);
     expect(scenario.clusterId).toMatch(/^[0-9a-f]{32}$/);
     const members = scenario.nodes.map(({ etcdMemberId }) => etcdMemberId);
-    expect(members).toEqual([
-      expect.stringMatching(/^[0-9a-f]{16}$/),
-      expect.stringMatching(/^[0-9a-f]{16}$/),
-      null,
-    ]);
+    expect(members).toEqual([expect.stringMatching(/^[0-9a-f]{16}$/), expect.stringMatching(/^[0-9a-f]{16}$/), null]);
     expect(members[0]).not.toBe(members[1]);
   });
 
@@ -144,9 +140,7 @@ describe('a snapshot that cannot be rehearsed with', () => {
       nodes[1].hostname: found "\\u001b[31mx", must be a host name (letters, digits, . and -)
       nodes[1].schematic: found "latest", must be a schematic, 64 hexadecimal digits"
     `);
-    expect(
-      await refusalOf(snapshot({ schema: 2, cluster: { name: '--x' }, nodes: {} })),
-    ).toMatchInlineSnapshot(`
+    expect(await refusalOf(snapshot({ schema: 2, cluster: { name: '--x' }, nodes: {} }))).toMatchInlineSnapshot(`
       "The snapshot FILE cannot be used for practice:
       schema: found 2, must be 1
       cluster.name: found "--x", must be a valid context name (not starting with -, no control characters)

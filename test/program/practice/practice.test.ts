@@ -13,8 +13,7 @@ describe('a practice cluster', () => {
     const { practice, openApi } = of(first);
     await Promise.all([openApi(), openApi()]);
     const kubeconfig = readFileSync(join(practice.directory, 'kubeconfig'), 'utf8');
-    const read = () =>
-      readKubernetes(kubeconfig, { signal: new AbortController().signal, timeoutMs: 15_000 });
+    const read = () => readKubernetes(kubeconfig, { signal: new AbortController().signal, timeoutMs: 15_000 });
     const { nodes } = await read();
     expect(nodes.map(({ name, cordoned }) => [name, cordoned])).toEqual([
       ['ryzen', false],

@@ -6,12 +6,7 @@ import { afterAll, describe, expect, it, vi } from 'vitest';
 import { loading } from '../../../source/domain/loaded.ts';
 import type { Engine } from '../../../source/program/engine.ts';
 import type { ClusterSetup } from '../../../source/program/find.ts';
-import {
-  clusterIn,
-  decryptionOf,
-  openSnapshot,
-  openSnapshots,
-} from '../../../source/program/recovery/snapshots.ts';
+import { clusterIn, decryptionOf, openSnapshot, openSnapshots } from '../../../source/program/recovery/snapshots.ts';
 import { snapshotOf } from '../../../source/simulator/etcd-data.ts';
 import { createChannel } from '../../../source/state/channel.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
@@ -30,12 +25,7 @@ it('a file that is no snapshot is called so, not an incomplete one', async () =>
   const engine = { store: createClusterStore(clusterOf([])), beforeStop: () => {} };
   const typed = join(folder, 'notes.txt');
   writeFileSync(typed, 'a text');
-  const open = openSnapshot(
-    engine,
-    { stateFolder: folder },
-    { typed, ageIdentity: null },
-    AbortSignal.any([]),
-  );
+  const open = openSnapshot(engine, { stateFolder: folder }, { typed, ageIdentity: null }, AbortSignal.any([]));
   expect(await open).toEqual({ problem: `${typed} is not an etcd snapshot` });
 });
 

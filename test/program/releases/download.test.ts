@@ -45,10 +45,7 @@ it('asks through HTTPS_PROXY, also after a redirect, and does not show its passw
   const { host, wanted, environment } = await openProxy((socket) => socket.end('HTTP/1.1 403 No\r\n\r\n'));
   const { url } = await serveReleases({ '/file': redirect('https://releases.invalid/file') });
   const answer = await downloader(environment)(`${url}/file`, 1);
-  expect([answer, wanted]).toEqual([
-    { problem: `the proxy at ${host} returned 403` },
-    ['releases.invalid:443'],
-  ]);
+  expect([answer, wanted]).toEqual([{ problem: `the proxy at ${host} returned 403` }, ['releases.invalid:443']]);
 });
 
 it('speaks TLS with the server inside the tunnel', async () => {
@@ -61,11 +58,7 @@ it('speaks TLS with the server inside the tunnel', async () => {
     });
   });
   expect(await downloader(environment)('https://releases.invalid/file', 0)).toHaveProperty('problem');
-  expect([hello[0], hello.includes('releases.invalid'), hello.includes('/file')]).toEqual([
-    '\x16',
-    true,
-    false,
-  ]);
+  expect([hello[0], hello.includes('releases.invalid'), hello.includes('/file')]).toEqual(['\x16', true, false]);
 });
 
 it('gives up on a proxy that does not respond', async () => {

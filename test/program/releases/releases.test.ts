@@ -10,9 +10,7 @@ async function openSetup(faults: object | null) {
   const stateFolder = mkdtempSync(path.join(tmpdir(), 'talos-tui-releases-'));
   onTestFinished(() => rmSync(stateFolder, { recursive: true }));
   const upgrade = { imageFactory: served.url, updateReleases: true, releases: [] };
-  const found = { settings: { upgrade }, stateFolder, faults } as unknown as Parameters<
-    typeof openReleases
-  >[0];
+  const found = { settings: { upgrade }, stateFolder, faults } as unknown as Parameters<typeof openReleases>[0];
   return { ...served, found };
 }
 

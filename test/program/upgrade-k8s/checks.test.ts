@@ -33,9 +33,7 @@ it('a folder that cannot be read, or not whole, is never one without removed set
   const reasons = (folder: Parameters<typeof inFolder>[0]) =>
     inFolder(folder, ['1.36', '1.37']).map(({ reason }) => reason.split(': ').slice(1).join(': '));
   expect(reasons({ kind: 'failed', path: '/talos', error })).toEqual([error.message]);
-  expect(reasons({ kind: 'untrusted', path: '/talos', command: ['make'] })).toEqual([
-    'its program is not allowed yet',
-  ]);
+  expect(reasons({ kind: 'untrusted', path: '/talos', command: ['make'] })).toEqual(['its program is not allowed yet']);
   expect(reasons({ ...read, mistakes: [mistake] })).toEqual(['a.yaml: no YAML']);
   expect(reasons(read)).toEqual([]);
   expect(reasons({ kind: 'none' })).toEqual([]);

@@ -34,9 +34,7 @@ async function update(previews: readonly string[], typed: readonly string[]) {
 describe('updating the manifests', () => {
   it('lists what talosctl would delete, and keeps it unless that is confirmed too', async () => {
     const { text, calls, isUpdated } = await update([pruned], ['homelab', 'homelab']);
-    expect(text).toMatch(
-      /no longer in the manifests:\n {2}Namespace\/storage\n {2}Secret\/kube-system\/keys\n/,
-    );
+    expect(text).toMatch(/no longer in the manifests:\n {2}Namespace\/storage\n {2}Secret\/kube-system\/keys\n/);
     expect(text).toContain(`This deletes nothing:\ntalosctl ${keeping}`);
     expect([isUpdated, calls]).toEqual([true, [preview, keeping]]);
   });

@@ -74,9 +74,7 @@ describe('choices', () => {
   });
 
   it('name the first nodes only, of many', () => {
-    const many = Array.from({ length: 30 }, (_, index) =>
-      makeNode(`10.0.0.${index}`, { hostname: `w-${index}` }),
-    );
+    const many = Array.from({ length: 30 }, (_, index) => makeNode(`10.0.0.${index}`, { hostname: `w-${index}` }));
     expect(() => choose({ nodes: ['x'] }, many)).toThrow(/w-19 \(10\.0\.0\.19\) and 10 others$/);
   });
 });

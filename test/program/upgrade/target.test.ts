@@ -45,27 +45,12 @@ describe('the target', () => {
     [nothing, { to: '1.13', installerImage: 'own/installer:x' }, 'v1.13.9', 'own/installer:x'],
     [nothing, { to: null, installerImage: factory('v1.13.9') }, 'v1.13.9', factory('v1.13.9')],
     // An image is its version, where its tag is one.
-    [
-      { to: null, image: factory('v1.12.11') },
-      { to: '1.13', installerImage: null },
-      'v1.12.11',
-      factory('v1.12.11'),
-    ],
-    [
-      { to: null, image: factory('latest') },
-      { to: '1.13', installerImage: null },
-      'v1.13.9',
-      factory('latest'),
-    ],
+    [{ to: null, image: factory('v1.12.11') }, { to: '1.13', installerImage: null }, 'v1.12.11', factory('v1.12.11')],
+    [{ to: null, image: factory('latest') }, { to: '1.13', installerImage: null }, 'v1.13.9', factory('latest')],
     [{ to: null, image: factory('latest') }, unset, null, factory('latest')],
     // Both were typed: that they do not fit is for the plan to say.
     [{ to: 'v1.13.9', image: factory('v1.12.11') }, unset, 'v1.13.9', factory('v1.12.11')],
-    [
-      { to: 'v1.13.9', image: null },
-      { to: null, installerImage: factory('v1.13.9') },
-      'v1.13.9',
-      factory('v1.13.9'),
-    ],
+    [{ to: 'v1.13.9', image: null }, { to: null, installerImage: factory('v1.13.9') }, 'v1.13.9', factory('v1.13.9')],
     [nothing, unset, null, null],
   ])('of %j and config.json %j is %s with %s', (typed, configured, version, image) => {
     const read = readTarget(typed, configured, releases);

@@ -83,10 +83,6 @@ export function createAuthority(): Authority {
       return certify(subject, [notAnAuthority, extension(subjectAltName, all)], issuer);
     },
     client: (user, group) =>
-      certify(
-        sequence(attribute(organization, group), attribute(commonName, user)),
-        [notAnAuthority],
-        issuer,
-      ),
+      certify(sequence(attribute(organization, group), attribute(commonName, user)), [notAnAuthority], issuer),
   };
 }

@@ -13,11 +13,7 @@ export const budgetsPath = (namespace: string): string =>
 /** Creates a disruption budget, and waits until the controller "disruption" has counted this many healthy pods for it. */
 export async function addBudget(
   { must }: RealKubernetes,
-  {
-    namespace,
-    name,
-    healthy,
-  }: { readonly namespace: string; readonly name: string; readonly healthy: number },
+  { namespace, name, healthy }: { readonly namespace: string; readonly name: string; readonly healthy: number },
   spec: object,
 ): Promise<void> {
   await must('POST', budgetsPath(namespace), { metadata: { name }, spec });

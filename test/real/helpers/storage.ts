@@ -17,9 +17,7 @@ export async function addResources(
         metadata: { name: `${plural}.${group}` },
         spec: { group, scope: 'Namespaced', names: { kind, plural }, versions },
       });
-      await expect
-        .poll(() => must('GET', `/apis/${group}/${version}/${plural}`))
-        .toMatchObject({ items: [] });
+      await expect.poll(() => must('GET', `/apis/${group}/${version}/${plural}`)).toMatchObject({ items: [] });
     }),
   );
   await expect.poll(async () => JSON.stringify(await must('GET', '/apis'))).toContain(`${group}/${version}`);

@@ -74,9 +74,7 @@ it('goes on after an interruption of the API, and ends where it is not allowed',
   lab.actions.begin(request);
   const { ticket } = await lab.until('confirming');
   lab.actions.confirm(ticket, 'intel');
-  expect(wordsOf(await lab.until('failed'))).toEqual([
-    ['failed', 'not drained: not allowed; intel stays cordoned'],
-  ]);
+  expect(wordsOf(await lab.until('failed'))).toEqual([['failed', 'not drained: not allowed; intel stays cordoned']]);
 });
 
 it('does not evict what cannot be noted', async () => {

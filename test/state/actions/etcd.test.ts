@@ -44,10 +44,7 @@ describe('defragment', () => {
     const leader = lab.actions.plan(defragment(ryzen, intel, m1mac)).steps.at(-1)?.address;
     const state = await lab.complete(defragment(ryzen, intel, m1mac));
     expect(wordsOf(state)).toEqual(
-      Array.from({ length: 3 }, () => [
-        'done',
-        expect.stringMatching(/^from .* to .*; the member is healthy$/),
-      ]),
+      Array.from({ length: 3 }, () => ['done', expect.stringMatching(/^from .* to .*; the member is healthy$/)]),
     );
     expect(lab.changes).toHaveLength(3);
     expect(lab.changes.at(-1)).toMatch(new RegExp(`^etcd defrag -n ${leader} `));
@@ -84,10 +81,7 @@ describe('defragment', () => {
     };
     await beginAndConfirm(lab, defragment(intel));
     expect(wordsOf(await lab.until('over'))).toEqual([
-      [
-        'done',
-        expect.stringMatching(/^the response was lost; checked again: from .* to .*; the member is healthy$/),
-      ],
+      ['done', expect.stringMatching(/^the response was lost; checked again: from .* to .*; the member is healthy$/)],
     ]);
   });
 });
@@ -101,9 +95,7 @@ describe('forfeit leadership', () => {
     if (leader === undefined) throw new Error('nobody leads');
     const state = await lab.complete({ kind: 'forfeit leadership', address: leader });
     expect(wordsOf(state)).toEqual([['done', expect.stringMatching(/^\w+ is the etcd leader now$/)]]);
-    expect(lab.changes).toEqual([
-      expect.stringMatching(new RegExp(`^etcd forfeit-leadership -n ${leader} -e `)),
-    ]);
+    expect(lab.changes).toEqual([expect.stringMatching(new RegExp(`^etcd forfeit-leadership -n ${leader} -e `))]);
   });
 
   it('that Talos took without a word, and nothing came of', async () => {
@@ -111,9 +103,7 @@ describe('forfeit leadership', () => {
     lab.intercept = ({ command }, answer) => (command[1] === 'forfeit-leadership' ? answered({}) : answer());
     const leader = lab.actions.plan(defragment(ryzen, intel, m1mac)).steps.at(-1)?.address ?? '';
     await beginAndConfirm(lab, { kind: 'forfeit leadership', address: leader });
-    expect((await lab.until('failed')).progress[0]?.words).toMatch(
-      /^not done after 1 min: \w+ is still the leader$/,
-    );
+    expect((await lab.until('failed')).progress[0]?.words).toMatch(/^not done after 1 min: \w+ is still the leader$/);
   });
 });
 
@@ -143,9 +133,7 @@ describe('remove a member', () => {
     await vi.advanceTimersByTimeAsync(60_000);
     const state = await lab.complete({ kind: 'remove member', memberId });
     expect(wordsOf(state)).toEqual([['done', 'etcd has 2 members now']]);
-    expect(lab.changes).toEqual([
-      expect.stringMatching(`^etcd remove-member ${memberId} -n 192.168.1.10[12] `),
-    ]);
+    expect(lab.changes).toEqual([expect.stringMatching(`^etcd remove-member ${memberId} -n 192.168.1.10[12] `)]);
     expect(lab.notes.map(([, , outcome]) => outcome)).toEqual(['begun', 'exit code 0']);
   });
 
@@ -183,9 +171,7 @@ describe('remove a member', () => {
     const { lab, request } = await labWithSilentMember();
     lab.listNodes.mockRejectedValue(new AppError('timeout', 'timed out'));
     lab.actions.begin(request);
-    expect((await lab.until('confirming')).plan.steps[0]?.warnings[0]).toBe(
-      deathUnconfirmed('m1mac', 'timed out'),
-    );
+    expect((await lab.until('confirming')).plan.steps[0]?.warnings[0]).toBe(deathUnconfirmed('m1mac', 'timed out'));
   });
 
   it('not one that answers where etcd lists it, though the live view asks an old address', async () => {
@@ -227,9 +213,7 @@ describe('remove a member', () => {
     // The next look at a node that was silent for so long comes after a while.
     lab.runner.clear();
     lab.actions.confirm(ticket, 'm1mac');
-    expect((await lab.until('failed')).progress[0]?.words).toMatch(
-      /^m1mac is healthy; reset its node instead/,
-    );
+    expect((await lab.until('failed')).progress[0]?.words).toMatch(/^m1mac is healthy; reset its node instead/);
     expect(lab.changes).toEqual([]);
     expect(lab.notes).toEqual([]);
   });
@@ -238,9 +222,7 @@ describe('remove a member', () => {
     const lab = await startActionsLab();
     const memberId = memberOn(lab, m1mac);
     lab.actions.begin({ kind: 'remove member', memberId });
-    expect((await lab.until('failed')).progress[0]?.words).toMatch(
-      /^m1mac is healthy; reset its node instead/,
-    );
+    expect((await lab.until('failed')).progress[0]?.words).toMatch(/^m1mac is healthy; reset its node instead/);
     lab.actions.close();
     const error = { kind: 'unavailable', message: 'no response', hint: null } as const;
     // As after a reading that has failed; the next one is kept from coming.
@@ -254,9 +236,7 @@ describe('remove a member', () => {
       update(lab.store, (state) => ({ ...state, etcdMembers: { ...etcdMembers, status: 'stale', error } }));
     }
     lab.actions.begin(defragment(intel));
-    expect((await lab.until('failed')).progress[0]?.words).toBe(
-      'the etcd member list cannot be read: no response',
-    );
+    expect((await lab.until('failed')).progress[0]?.words).toBe('the etcd member list cannot be read: no response');
     stop();
     expect(lab.changes).toEqual([]);
   });

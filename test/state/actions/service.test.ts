@@ -15,9 +15,7 @@ const restart = serviceRequest('kubelet', 'restart', intel);
 
 /** What the real talosctl 1.13.3 answered, of which these words are part. */
 const recorded = (scenario: string, ...words: readonly string[]) => {
-  const found = readRecordings('v1.13.3', scenario).find(({ argv }) =>
-    words.every((word) => argv.includes(word)),
-  );
+  const found = readRecordings('v1.13.3', scenario).find(({ argv }) => words.every((word) => argv.includes(word)));
   if (!found) throw new Error(`no recording of ${words.join(' ')}`);
   return answerOf(found);
 };
@@ -106,8 +104,7 @@ describe('a virtual IP, while neither discovery nor etcd lists an address', () =
       source: 'configuration',
       scenario: { platform },
       addresses,
-      intercept: async ({ command }, answer) =>
-        command.join(' ') === 'etcd members' ? withoutEtcd : answer(),
+      intercept: async ({ command }, answer) => (command.join(' ') === 'etcd members' ? withoutEtcd : answer()),
     });
     const told = recorded('real-healthy', 'get', 'nodeips');
     lab.intercept = async (call, answer) => {
@@ -312,9 +309,7 @@ describe('refused', () => {
   it('while another request is not over', async () => {
     const lab = await startActionsLab();
     lab.actions.begin(restart);
-    expect(lab.actions.begin(serviceRequest('kubelet', 'restart', ryzen))).toBe(
-      'restart kubelet is still in progress',
-    );
+    expect(lab.actions.begin(serviceRequest('kubelet', 'restart', ryzen))).toBe('restart kubelet is still in progress');
     lab.actions.close();
     expect(lab.actions.getState()).toBeNull();
     expect(lab.actions.begin(serviceRequest('kubelet', 'restart', ryzen))).toBeNull();
@@ -358,8 +353,7 @@ describe('a lost connection', () => {
     const lab = await startActionsLab();
     const stderr =
       'error starting service: 1 error occurred:\n\t* rpc error: code = Unavailable desc = error reading from server: EOF\n\n';
-    lab.intercept = (call, answer) =>
-      call.command[2] === 'restart' ? answered({ stderr, exitCode: 1 }) : answer();
+    lab.intercept = (call, answer) => (call.command[2] === 'restart' ? answered({ stderr, exitCode: 1 }) : answer());
     lab.actions.begin(restart);
     lab.actions.confirm((await lab.until('confirming')).ticket, 'intel');
     const { progress } = await lab.until('failed');

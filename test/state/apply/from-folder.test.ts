@@ -2,12 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Deletion, Difference } from '../../../source/domain/drift/difference.ts';
 import type { FolderReading } from '../../../source/domain/drift/drift-state.ts';
 import { factsOf } from '../../../source/domain/drift/facts-of.ts';
-import {
-  type Kept,
-  matchFolder,
-  type NewText,
-  textFromFolder,
-} from '../../../source/state/apply/from-folder.ts';
+import { type Kept, matchFolder, type NewText, textFromFolder } from '../../../source/state/apply/from-folder.ts';
 import { makeChange } from '../../../source/state/apply/make-change.ts';
 import { whyPending } from '../../../source/state/apply/node-has.ts';
 import { documentsOf, publicKeyOf } from '../../helpers/configurations.ts';
@@ -105,8 +100,7 @@ describe('the configuration of the folder for a node', () => {
     const there = kept(`${own}${subnets('10.42.0.0/16')}`);
     const taints = '---\nkind: KubeNodeConfig\ntaints:\n    control-plane: NoSchedule\n';
     const wanted = entry(`${own.replace('"60"', '"10"')}${subnets('10.244.0.0/16')}${taints}`);
-    const placeOf = ({ path }: Difference) =>
-      path.includes('sysctls') ? { file: 'patches/all.yaml', line: 1 } : null;
+    const placeOf = ({ path }: Difference) => (path.includes('sysctls') ? { file: 'patches/all.yaml', line: 1 } : null);
     const make = (removes: boolean) =>
       textFromFolder({
         folder: matchFolder(folder({ ...wanted, hasDefaults: true, placeOf }), [node]),
@@ -137,9 +131,7 @@ describe('the configuration of the folder for a node', () => {
     const install = '    install:\n        image: ghcr.io/siderolabs/installer:';
     const there = kept(`${own.replace('cluster:', `${install}v1.14.0\ncluster:`)}`);
     const matched = matchFolder(folder(entry(there.kept)), [node]);
-    expect(
-      textFromFolder({ folder: matched, node, there, task: { kubernetes: false }, publicKeyOf }),
-    ).toEqual({
+    expect(textFromFolder({ folder: matched, node, there, task: { kubernetes: false }, publicKeyOf })).toEqual({
       text: there.kept,
       notes: [expect.stringMatching(/^needs an upgrade \(Talos v1\.13\.1 → v1\.14\.0\): press u/)],
       stays: [],
@@ -196,9 +188,7 @@ describe('a configuration that is pending', () => {
     ['staged', { active: has(own, 1), disk: has(other, 2) }, 'a staged configuration would be lost'],
     ['unknown before Talos 1.10', { active: has(own, 1), disk: null }, null],
   ])('%s', (_, there, reason) => {
-    expect(whyPending(there)).toEqual(
-      reason === null ? null : expect.objectContaining({ kind: 'blocked', reason }),
-    );
+    expect(whyPending(there)).toEqual(reason === null ? null : expect.objectContaining({ kind: 'blocked', reason }));
   });
 });
 

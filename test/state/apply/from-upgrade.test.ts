@@ -19,11 +19,7 @@ cluster:
     - { name: "gro\\aups", contents: "apiVersion: scheduling.k8s.io/v1alpha2\\nkind: PodGroup\\n" }
 `;
 
-const made = (
-  upgrade: KubernetesUpgrade,
-  talosVersion = 'v1.14.8',
-  kubernetesVersion: string | null = 'v1.36.1',
-) => {
+const made = (upgrade: KubernetesUpgrade, talosVersion = 'v1.14.8', kubernetesVersion: string | null = 'v1.36.1') => {
   const version = { talosVersion, architecture: 'amd64', platform: 'metal' };
   const facts = { machineType: 'controlplane', kubernetesVersion, version } as const;
   const configuration = { documents: documentsOf(kept), updatedAt: 0 };
@@ -36,9 +32,7 @@ it('a component that would not start with its flags is not upgraded', () => {
   expect(made({ to: 'v1.37.1' })).toMatchObject({ kind: 'blocked', reason });
   expect(made({ to: 'v1.37.1', part: 'kubelet' })).toMatchObject({ kind: 'blocked', reason });
   expect(made({ to: 'v1.37.1', part: 'kube-apiserver' })).toMatchObject({
-    notes: [
-      'Kubernetes 1.37 does not know scheduling.k8s.io/v1alpha2 PodGroup: cluster.inlineManifests[groups]',
-    ],
+    notes: ['Kubernetes 1.37 does not know scheduling.k8s.io/v1alpha2 PodGroup: cluster.inlineManifests[groups]'],
   });
   expect(made({ to: 'v1.36.3' })).toMatchObject({ notes: [] });
   // The kubelet is down.

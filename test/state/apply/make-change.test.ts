@@ -121,8 +121,8 @@ describe('a new configuration', () => {
 });
 
 it('the digest depends on values, not on their order', () => {
-  const digests = ['a: 1\nb: {c: 2, d: 3}', 'b:\n  d: 3 # three\n  c: 2\na: 1', 'a: 1\nb: {c: 3, d: 2}'].map(
-    (text) => digestOf(documentsOf(text)),
+  const digests = ['a: 1\nb: {c: 2, d: 3}', 'b:\n  d: 3 # three\n  c: 2\na: 1', 'a: 1\nb: {c: 3, d: 2}'].map((text) =>
+    digestOf(documentsOf(text)),
   );
   expect(digests[1]).toBe(digests[0]);
   expect(digests[2]).not.toBe(digests[0]);

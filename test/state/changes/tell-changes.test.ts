@@ -31,8 +31,7 @@ function openLab(options: Partial<ChangesOptions> = {}) {
     stop,
     show: (...nodes: readonly NodeRecord[]) => cluster.setState(clusterOf(nodes)),
     /** What was told each time, as "intel unhealthy". */
-    told: () =>
-      told.map((changes) => changes.map(({ now, before }) => `${(now ?? before)?.name} ${now?.health}`)),
+    told: () => told.map((changes) => changes.map(({ now, before }) => `${(now ?? before)?.name} ${now?.health}`)),
     changes: () => told.flat(),
   };
 }

@@ -221,9 +221,7 @@ describe('a deployment', () => {
     expect(deployment.store.getState().trouble?.message).toBe('the disk is full');
     world.without = 'configured';
     expect(await deployment.configure(address)).toBe(false);
-    expect(deployment.store.getState().trouble?.message).toBe(
-      'ryzen is no longer waiting for a configuration',
-    );
+    expect(deployment.store.getState().trouble?.message).toBe('ryzen is no longer waiting for a configuration');
     expect(events).toEqual([]);
     deployment.stop();
   });
@@ -245,10 +243,7 @@ describe('a deployment', () => {
     await step('configure', deployment);
     await deployment.configure(address);
     deployment.stop();
-    expect(events.filter((one) => one.startsWith('apply'))).toEqual([
-      'apply file FIRST',
-      'apply file SECOND',
-    ]);
+    expect(events.filter((one) => one.startsWith('apply'))).toEqual(['apply file FIRST', 'apply file SECOND']);
   });
 
   it('does not ask for a machine again that has just got its configuration', async () => {

@@ -4,11 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterEach, expect, it } from 'vitest';
 import { downloader } from '../../../source/program/releases/download.ts';
-import {
-  missingExtensions,
-  registerImages,
-  registerSchematic,
-} from '../../../source/state/deploy/register-images.ts';
+import { missingExtensions, registerImages, registerSchematic } from '../../../source/state/deploy/register-images.ts';
 import { imageOf } from '../../helpers/machines.ts';
 
 const servers: ReturnType<typeof createServer>[] = [];

@@ -60,9 +60,7 @@ it.each([
     index === 3 ? { ...node, facts: { ...node.facts, machineStatus } } : node,
   );
   const read = await readOnce(clusterOf(nodes, { members: ok([]) }));
-  const asked = [...read.nodes.values()].filter(
-    (one) => readingOf(one, 'kernelLog').loaded.status !== 'loading',
-  );
+  const asked = [...read.nodes.values()].filter((one) => readingOf(one, 'kernelLog').loaded.status !== 'loading');
   expect(asked).toHaveLength(wanted);
 });
 

@@ -14,9 +14,7 @@ function openServer(port: number) {
     askAll: askAll as unknown as ServerAskerOptions['askAll'],
     readKubeconfig: async () => ({ value: 'kubeconfig' }),
     askReadyz: async (_, at) =>
-      server.isReachable && at.port === server.port
-        ? { kind: 'serving' }
-        : { kind: 'silent', problem: 'refused' },
+      server.isReachable && at.port === server.port ? { kind: 'serving' } : { kind: 'silent', problem: 'refused' },
     timeoutMs: 1000,
   });
   const ask = async () => (await asker([address], false, new AbortController().signal))[0]?.kind;

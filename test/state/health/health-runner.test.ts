@@ -72,34 +72,31 @@ const recorded = (version: string, scenario: string) => {
 };
 
 describe('talosctl health on demand', () => {
-  it.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])(
-    'of %s tells its steps as they come, and its end',
-    async (version) => {
-      const lab = openRunner();
-      const seen: number[] = [];
-      lab.runner.store.subscribe(({ report }) => seen.push(report?.steps.length ?? 0));
-      lab.runner.start();
-      await settle();
-      expect(lab.state()).toMatchObject({
-        isRunning: true,
-        node: '192.168.1.101',
-        report: null,
-        endedAt: null,
-      });
-      expect(lab.child(0).nodes).toEqual(['192.168.1.101']);
-      expect(lab.child(0).stream.command.slice(0, 3)).toEqual(['health', '--wait-timeout', '60s']);
-      for (const line of recorded(version, 'healthy').stderr.split(/(?<=\n)/)) lab.child(0).print(line);
-      await lab.child(0).end({ exitCode: 0 });
-      expect(lab.state()).toMatchObject({
-        isRunning: false,
-        error: null,
-        report: { isOver: true, problem: null },
-      });
-      expect(lab.state().report?.steps.every(({ state }) => state === 'passed')).toBe(true);
-      expect(new Set(seen).size).toBeGreaterThan(10);
-      expect(Number(lab.state().endedAt)).toBeGreaterThan(Number(lab.state().startedAt));
-    },
-  );
+  it.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('of %s tells its steps as they come, and its end', async (version) => {
+    const lab = openRunner();
+    const seen: number[] = [];
+    lab.runner.store.subscribe(({ report }) => seen.push(report?.steps.length ?? 0));
+    lab.runner.start();
+    await settle();
+    expect(lab.state()).toMatchObject({
+      isRunning: true,
+      node: '192.168.1.101',
+      report: null,
+      endedAt: null,
+    });
+    expect(lab.child(0).nodes).toEqual(['192.168.1.101']);
+    expect(lab.child(0).stream.command.slice(0, 3)).toEqual(['health', '--wait-timeout', '60s']);
+    for (const line of recorded(version, 'healthy').stderr.split(/(?<=\n)/)) lab.child(0).print(line);
+    await lab.child(0).end({ exitCode: 0 });
+    expect(lab.state()).toMatchObject({
+      isRunning: false,
+      error: null,
+      report: { isOver: true, problem: null },
+    });
+    expect(lab.state().report?.steps.every(({ state }) => state === 'passed')).toBe(true);
+    expect(new Set(seen).size).toBeGreaterThan(10);
+    expect(Number(lab.state().endedAt)).toBeGreaterThan(Number(lab.state().startedAt));
+  });
 
   it.each(['degraded', 'no-quorum', 'node-down'])('fails at its step: %s', async (scenario) => {
     const lab = openRunner();

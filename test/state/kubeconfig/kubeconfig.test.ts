@@ -61,11 +61,7 @@ function request(name: string, wishes: Partial<KubeconfigRequest> = {}): Kubecon
 }
 
 /** Read, looked at and written. */
-async function write(
-  name: string,
-  wishes: Partial<KubeconfigRequest> = {},
-  changes: Partial<KubeconfigOptions> = {},
-) {
+async function write(name: string, wishes: Partial<KubeconfigRequest> = {}, changes: Partial<KubeconfigOptions> = {}) {
   const files = filesWith(changes);
   await files.open();
   await files.look(request(name, wishes));
@@ -114,10 +110,7 @@ describe('what is written', () => {
   });
 
   it('is added to a file that Windows saved, whose copy stays as it was', async () => {
-    const before = Buffer.from(
-      `\ufeff${other}users:\n- name: admin@homelab\n  user: {token: old}\n`,
-      'utf16le',
-    );
+    const before = Buffer.from(`\ufeff${other}users:\n- name: admin@homelab\n  user: {token: old}\n`, 'utf16le');
     writeFileSync(at('config'), before);
     const { result } = await write('config', { overwrites: true });
     expect(read('config')).toMatch(/^clusters:.*name: work.*name: admin@homelab/s);
@@ -184,16 +177,8 @@ describe('what is left alone', () => {
   it.each([
     ['a broken symbolic link', () => symlinkSync(at('gone'), at('config')), 'is a broken symbolic link'],
     ['a folder', () => mkdirSync(at('config')), 'the path is a directory'],
-    [
-      'what is no text',
-      () => writeFileSync(at('config'), Buffer.from([0xff, 0xfe, 0])),
-      'is not valid UTF-16',
-    ],
-    [
-      'what is too big',
-      () => writeFileSync(at('config'), Buffer.alloc(5 * 1024 * 1024)),
-      'larger than 4 MiB',
-    ],
+    ['what is no text', () => writeFileSync(at('config'), Buffer.from([0xff, 0xfe, 0])), 'is not valid UTF-16'],
+    ['what is too big', () => writeFileSync(at('config'), Buffer.alloc(5 * 1024 * 1024)), 'larger than 4 MiB'],
     ['what is broken', () => writeFileSync(at('config'), `a: [${secret}`), 'is not valid YAML'],
   ])('%s', async (_, make, why) => {
     make();
@@ -295,9 +280,7 @@ describe('what the cluster says', () => {
     const [intel, m1mac] = others.map((node) => node.address);
     const trouble = { kind: 'refused', message: 'no endpoint answers', hint: null } as const;
     const early = others.map((node) => ({ ...node, contact: newNode(node.address, []).contact }));
-    const cluster = createClusterStore(
-      clusterOf([{ ...reset, contact: failingContact(1) }, ...early], { trouble }),
-    );
+    const cluster = createClusterStore(clusterOf([{ ...reset, contact: failingContact(1) }, ...early], { trouble }));
     const asked: (readonly string[])[] = [];
     const failure = { kind: 'unavailable', message: 'going down', hint: null } as const;
     const survey = {

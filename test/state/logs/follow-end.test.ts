@@ -25,9 +25,7 @@ describe('what an end means', () => {
   it('of kernel messages of a node that is down, as recorded', () => {
     for (const version of versions) {
       const failed = readRecordings(version, 'node-down').find(({ argv }) => argv[0] === 'dmesg');
-      expect(describeEnd(ended(failed?.stderr), kubelet)?.error).toBe(
-        'no response from 192.168.1.103; trying again',
-      );
+      expect(describeEnd(ended(failed?.stderr), kubelet)?.error).toBe('no response from 192.168.1.103; trying again');
     }
   });
 
@@ -64,9 +62,7 @@ describe('what a child says of one of its nodes', () => {
   const sources = [101, 102, 103].map((last) => serviceLog(`192.168.1.${last}`, 'kubelet'));
 
   it.each(versions)('names it in the dial text only, as recorded with %s', (version) => {
-    const recording = readRecordings(version, 'node-down').find(({ argv }) =>
-      argv.join(' ').includes('-f --tail 1'),
-    );
+    const recording = readRecordings(version, 'node-down').find(({ argv }) => argv.join(' ').includes('-f --tail 1'));
     const line = (recording?.stderr ?? '').split('\n').find((one) => one.startsWith('ERROR')) ?? '';
     const said = readNodeTrouble(line, sources);
     expect(said?.isNamed).toBe(true);

@@ -76,13 +76,7 @@ describe('lines of several nodes', () => {
   it('are told apart by their prefix; one without is of the node before', () => {
     const text = `${intel}: a\n${ryzen}: b\nof ryzen, too\n\n${intel}: c\n`;
     for (const size of [1, 5, 1000]) {
-      expect(read(text, [ryzen, intel], size).lines).toEqual([
-        '1: a',
-        '0: b',
-        '0: of ryzen, too',
-        '0: ',
-        '1: c',
-      ]);
+      expect(read(text, [ryzen, intel], size).lines).toEqual(['1: a', '0: b', '0: of ryzen, too', '0: ', '1: c']);
     }
   });
 
@@ -101,30 +95,23 @@ describe.each(recordedVersions())('what talosctl %s printed', (version) => {
       const nodes = (argv.at(-1) ?? '').split(',');
       const { lines } = read(stdout, nodes);
       expect(lines).toHaveLength(stdout.split('\n').length - 1);
-      for (const line of lines)
-        expect(line).not.toMatch(/[\u0000-\u001f\u007f-\u009f\u202a-\u202e]|^192\.168/);
+      for (const line of lines) expect(line).not.toMatch(/[\u0000-\u001f\u007f-\u009f\u202a-\u202e]|^192\.168/);
       expect(read(stdout, nodes, 13).lines).toEqual(lines);
     }
   });
 });
 
 describe('kernel messages', () => {
-  it.each(recordedVersions())(
-    'of %s are whole, also where two blocks of what the machine sent meet',
-    (version) => {
-      const dmesg = readRecordings(version, 'healthy').find(
-        ({ argv }) => argv[0] === 'dmesg' && !argv.includes('-f'),
-      );
-      const printed = dmesg?.stdout ?? '';
-      // A line has its prefix inside: that is what this test is about.
-      expect(printed).toMatch(/^192\.168\.1\.101: kern.*192\.168\.1\.101: /m);
-      const lines: string[] = [];
-      const intake = createIntake([ryzen], (_node, _from, _start, _end, text) => lines.push(text), true);
-      for (let at = 0; at < printed.length; at += 1000)
-        intake.push(Buffer.from(printed.slice(at, at + 1000)));
-      expect(lines.length).toBeGreaterThan(300);
-      for (const line of lines) expect(line).toMatch(/^kern: +(info|warning|err): \[[-\d]+T[:.\d]+Z\]: /);
-      expect(lines.join('')).not.toContain(ryzen);
-    },
-  );
+  it.each(recordedVersions())('of %s are whole, also where two blocks of what the machine sent meet', (version) => {
+    const dmesg = readRecordings(version, 'healthy').find(({ argv }) => argv[0] === 'dmesg' && !argv.includes('-f'));
+    const printed = dmesg?.stdout ?? '';
+    // A line has its prefix inside: that is what this test is about.
+    expect(printed).toMatch(/^192\.168\.1\.101: kern.*192\.168\.1\.101: /m);
+    const lines: string[] = [];
+    const intake = createIntake([ryzen], (_node, _from, _start, _end, text) => lines.push(text), true);
+    for (let at = 0; at < printed.length; at += 1000) intake.push(Buffer.from(printed.slice(at, at + 1000)));
+    expect(lines.length).toBeGreaterThan(300);
+    for (const line of lines) expect(line).toMatch(/^kern: +(info|warning|err): \[[-\d]+T[:.\d]+Z\]: /);
+    expect(lines.join('')).not.toContain(ryzen);
+  });
 });

@@ -1,10 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import {
-  createJoin,
-  type JoinLine,
-  type JoinOptions,
-  type JoinVerdict,
-} from '../../../source/state/logs/join.ts';
+import { createJoin, type JoinLine, type JoinOptions, type JoinVerdict } from '../../../source/state/logs/join.ts';
 
 /** `a1` is a line that tells the time 1 s; `a` tells none. */
 function line(text: string): JoinLine {
@@ -52,9 +47,7 @@ describe('a log that is read again', () => {
 
   it('may begin before what is known, where more was asked for', () => {
     expect(read('c3 d4', 'a1 b2 c3 d4 e5', { history: 50 }).map((one) => typeof one)).toEqual(
-      ['undecided', 'undecided', 'undecided', 'object', 'object'].map((one) =>
-        one === 'undecided' ? 'string' : one,
-      ),
+      ['undecided', 'undecided', 'undecided', 'object', 'object'].map((one) => (one === 'undecided' ? 'string' : one)),
     );
     expect(read('c3 d4', 'a1 b2 c3 d4', { history: 50 }).at(-1)).toEqual({ known: 4 });
   });

@@ -12,10 +12,7 @@ const kubelet = serviceLog(ryzen, 'kubelet');
 const etcd = serviceLog(ryzen, 'etcd');
 
 const numbered = (from: number, to: number) =>
-  Array.from(
-    { length: to - from },
-    (_, index) => `2026-11-23T05:00:00.${String(from + index).padStart(6, '0')}Z line`,
-  );
+  Array.from({ length: to - from }, (_, index) => `2026-11-23T05:00:00.${String(from + index).padStart(6, '0')}Z line`);
 
 /** A tail whose first child follows and has printed these lines. */
 async function openFollowing(lines: readonly string[], changes: Partial<LogTailOptions> = {}) {
@@ -331,39 +328,34 @@ describe('a follower that ends', () => {
     expect(shownOf(archive, kubelet).slice(10)).toEqual(['<reboot>', ...numbered(100, 105)]);
   });
 
-  it.each([kubelet, kernelLog(ryzen)])(
-    'shows a busy log that has begun again within seconds: %o',
-    async (source) => {
-      const isKernel = source.kind === 'kernel';
-      const line = (): string => {
-        const stamp = new Date().toISOString();
-        return isKernel ? `kern: info: [${stamp}]: eth0: up` : `${stamp} line`;
-      };
-      const lab = openSpokenTail();
-      lab.tail.show([source]);
-      await pass(250);
-      for (let count = 0; count < 100; count++) {
-        await pass(200);
-        lab.child().print(line());
-      }
-      lab.child().end();
-      lab.boots.set(ryzen, 'second boot');
-      await pass(60_000);
-      // Five lines a second: it is never silent, and its past is short.
-      for (let count = 0; count < 50; count++) {
-        await pass(200);
-        lab.child().print(line());
-      }
-      const shown = shownOf(lab.archive, source);
-      expect(shown.slice(100, 101)).toEqual(['<reboot>']);
-      expect(shown.length).toBeGreaterThan(120);
-    },
-  );
+  it.each([kubelet, kernelLog(ryzen)])('shows a busy log that has begun again within seconds: %o', async (source) => {
+    const isKernel = source.kind === 'kernel';
+    const line = (): string => {
+      const stamp = new Date().toISOString();
+      return isKernel ? `kern: info: [${stamp}]: eth0: up` : `${stamp} line`;
+    };
+    const lab = openSpokenTail();
+    lab.tail.show([source]);
+    await pass(250);
+    for (let count = 0; count < 100; count++) {
+      await pass(200);
+      lab.child().print(line());
+    }
+    lab.child().end();
+    lab.boots.set(ryzen, 'second boot');
+    await pass(60_000);
+    // Five lines a second: it is never silent, and its past is short.
+    for (let count = 0; count < 50; count++) {
+      await pass(200);
+      lab.child().print(line());
+    }
+    const shown = shownOf(lab.archive, source);
+    expect(shown.slice(100, 101)).toEqual(['<reboot>']);
+    expect(shown.length).toBeGreaterThan(120);
+  });
 
   it('shows a busy log that has begun again and tells no times, after half a minute', async () => {
-    const { child, texts } = await openFollowing(
-      Array.from({ length: 100 }, (_, index) => `before ${index}`),
-    );
+    const { child, texts } = await openFollowing(Array.from({ length: 100 }, (_, index) => `before ${index}`));
     child().end();
     await pass(1000);
     for (let count = 0; count < 35 * 5; count++) {
@@ -384,15 +376,7 @@ describe('a follower that ends', () => {
   });
 
   it('joins up wherever it breaks off, twice in a row: within a prefix, a line, or a character', async () => {
-    const written = [
-      'x',
-      'x',
-      '2026-11-23T05:00:00Z grün',
-      'x',
-      '日本語 \u{1f680}',
-      '2026-11-23T05:00:01Z x',
-      'x',
-    ];
+    const written = ['x', 'x', '2026-11-23T05:00:00Z grün', 'x', '日本語 \u{1f680}', '2026-11-23T05:00:01Z x', 'x'];
     const printed = (lines: readonly string[]): Buffer =>
       Buffer.from(lines.map((line) => `${ryzen}: ${line}\n`).join(''));
     const whole = printed(written);

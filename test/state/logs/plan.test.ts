@@ -1,11 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import {
-  containerLog,
-  kernelLog,
-  type LogSource,
-  serviceLog,
-  sourceKey,
-} from '../../../source/domain/logs/source.ts';
+import { containerLog, kernelLog, type LogSource, serviceLog, sourceKey } from '../../../source/domain/logs/source.ts';
 import { planChildren } from '../../../source/state/logs/commands.ts';
 
 const node = (index: number) => `10.0.0.${index}`;

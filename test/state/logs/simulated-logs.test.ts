@@ -1,11 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import {
-  containerLog,
-  eventLog,
-  kernelLog,
-  type LogSource,
-  serviceLog,
-} from '../../../source/domain/logs/source.ts';
+import { containerLog, eventLog, kernelLog, type LogSource, serviceLog } from '../../../source/domain/logs/source.ts';
 import type { Scenario } from '../../../source/simulator/scenario.ts';
 import { seeded } from '../../../source/simulator/seeded.ts';
 import { safeLogLine } from '../../../source/state/logs/intake.ts';
@@ -178,9 +172,7 @@ describe('a node that boots', () => {
     const [, , events] = sources;
     const shown = events ? lab.lines(events) : [];
     expect(
-      shown.every(
-        (line) => /^2026-11-23T05:0\d:\d\d\.000Z \w+Event \S+ /.test(line) || line < '2026-11-23T05',
-      ),
+      shown.every((line) => /^2026-11-23T05:0\d:\d\d\.000Z \w+Event \S+ /.test(line) || line < '2026-11-23T05'),
     ).toBe(true);
     expect(shown.some((line) => line.includes('SequenceEvent boot START'))).toBe(true);
     expect(new Set(shown).size).toBe(shown.length);
@@ -229,9 +221,7 @@ describe('a line of 64 KiB', () => {
 
   it('costs little while logs are idle: no more than a start a second, and less after ten minutes', async () => {
     const lab = openLab(undefined, { life: false });
-    lab.tail.show(
-      [ryzen, intel, m1mac].flatMap((node) => ['udevd', 'syslogd'].map((name) => serviceLog(node, name))),
-    );
+    lab.tail.show([ryzen, intel, m1mac].flatMap((node) => ['udevd', 'syslogd'].map((name) => serviceLog(node, name))));
     await pass(60 * second);
     const starts = () => lab.runner.calls.length;
     const before = starts();

@@ -24,9 +24,7 @@ describe('the successor of a stopped container', () => {
     ['no earlier run', [exited('shop/web-5d78c9869d-bx7kq:app:0')], null],
   ])('is %s', (_, others, index) => {
     const known = new Set([old, 'shop/web-5d78c9869d-kn2wn:app:0', 'shop/web-5d78c9869d-bx7kq:app:0']);
-    expect(findSuccessor(old, [exited(old), ...others], known)).toBe(
-      index === null ? null : others[index]?.id,
-    );
+    expect(findSuccessor(old, [exited(old), ...others], known)).toBe(index === null ? null : others[index]?.id);
   });
 });
 

@@ -53,8 +53,7 @@ function start(options: FeedLabOptions = {}, isWatched = () => true) {
       [...of(address)[name].subarray(-minutes)]
         .map((value) => (value === unmeasuredMark ? ' ' : value === awayMark ? '-' : 'x'))
         .join(''),
-    calls: (since = 0) =>
-      lab.runner.calls.filter(({ text, at }) => at >= since && /^(read|list|mounts) /.test(text)),
+    calls: (since = 0) => lab.runner.calls.filter(({ text, at }) => at >= since && /^(read|list|mounts) /.test(text)),
   };
 }
 
@@ -122,14 +121,8 @@ describe('the gauges', () => {
     const lab = start();
     lab.want({ rows: addresses, card: ryzen });
     await pass(6000);
-    expect(addresses.map((address) => Math.round(lab.of(address).disk?.usedPercent ?? 0))).toEqual([
-      50, 36, 34,
-    ]);
-    expect(addresses.map((address) => lab.of(address).traffic?.link)).toEqual([
-      'enp5s0',
-      undefined,
-      undefined,
-    ]);
+    expect(addresses.map((address) => Math.round(lab.of(address).disk?.usedPercent ?? 0))).toEqual([50, 36, 34]);
+    expect(addresses.map((address) => lab.of(address).traffic?.link)).toEqual(['enp5s0', undefined, undefined]);
     const measured = { celsius: expect.any(Number), heat: null };
     expect(addresses.map((address) => lab.of(address).temperature)).toEqual([measured, measured, null]);
     const since = Date.now();

@@ -58,10 +58,7 @@ describe('a run of health', () => {
   });
 
   it('does not wait for a cordoned node', async () => {
-    const waiting = recorded('healthy').replace(
-      /(schedulable: )OK/,
-      '$1some nodes are not schedulable: [intel]',
-    );
+    const waiting = recorded('healthy').replace(/(schedulable: )OK/, '$1some nodes are not schedulable: [intel]');
     const { steps, isOver, problem } = report(await run(waiting, null));
     expect({ isOver, problem }).toEqual({ isOver: true, problem: null });
     expect(steps.at(-1)).toMatchObject({

@@ -1,10 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { KubernetesMachine } from '../../../source/domain/kubernetes-nodes.ts';
 import { fleetScenario } from '../../../source/simulator/clusters.ts';
-import {
-  createKubernetesNodes,
-  type KubernetesNodes,
-} from '../../../source/state/preflight/kubernetes-nodes.ts';
+import { createKubernetesNodes, type KubernetesNodes } from '../../../source/state/preflight/kubernetes-nodes.ts';
 import { selectNodes, selectWhyUncertain } from '../../../source/state/selectors.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { type Addresses, createAddresses } from '../../helpers/addresses.ts';

@@ -22,11 +22,7 @@ it('what a plan follows from is the cluster as it is known', () => {
     trouble: null,
     choices,
   });
-  expect(input.nodes.map(({ address }) => address)).toEqual([
-    '192.168.1.101',
-    '192.168.1.102',
-    '192.168.1.103',
-  ]);
+  expect(input.nodes.map(({ address }) => address)).toEqual(['192.168.1.101', '192.168.1.102', '192.168.1.103']);
   expect(input.etcd.members).toHaveLength(3);
 });
 

@@ -42,8 +42,7 @@ function setNodes(lab: SurveyLab, nodes: readonly NodeRecord[]): void {
 
 const statusesOf = (lab: SurveyLab, address: string): readonly string[] =>
   facts.map((fact) => surveyOf(lab.survey.getState(), address)[fact].status);
-const callsOf = (lab: SurveyLab, text: string): readonly string[] =>
-  lab.calls.filter((call) => call.includes(text));
+const callsOf = (lab: SurveyLab, text: string): readonly string[] => lab.calls.filter((call) => call.includes(text));
 
 describe('a survey', () => {
   it('reads nothing while nobody wants it', async () => {
@@ -98,9 +97,7 @@ describe('a survey', () => {
 
     setNodes(lab, homelabNodes);
     await complete(lab);
-    expect(callsOf(lab, 'securitystate')).toEqual([
-      `get securitystate -o json -n ${intel},${m1mac} -e 127.0.0.1`,
-    ]);
+    expect(callsOf(lab, 'securitystate')).toEqual([`get securitystate -o json -n ${intel},${m1mac} -e 127.0.0.1`]);
     lab.calls.splice(0);
 
     const status = { stage: 'running', ready: true, unmetConditions: [], bootMarker: 'another' };
@@ -120,9 +117,7 @@ describe('a survey', () => {
     const stderr = 'error reading mounts: rpc error: code = PermissionDenied desc = not authorized\n';
     const lab = begin({
       run: (call) =>
-        isBroken && call.command[0] === 'mounts'
-          ? Promise.resolve(answer({ exitCode: 1, stderr }))
-          : undefined,
+        isBroken && call.command[0] === 'mounts' ? Promise.resolve(answer({ exitCode: 1, stderr })) : undefined,
     });
     await complete(lab);
     const before = surveyOf(lab.survey.getState(), ryzen);
@@ -377,9 +372,7 @@ describe('pulling', () => {
     lab.reader.pull(Object.fromEntries(addresses.map((address) => [address, image])));
     await vi.advanceTimersByTimeAsync(0);
     expect(callsOf(lab, 'image pull')).toHaveLength(8);
-    expect(callsOf(lab, 'image pull')[0]).toBe(
-      `image pull --namespace system ${image} -n 10.0.0.0 -e 127.0.0.1`,
-    );
+    expect(callsOf(lab, 'image pull')[0]).toBe(`image pull --namespace system ${image} -n 10.0.0.0 -e 127.0.0.1`);
     expect(pullOf(lab, '10.0.0.9')).toEqual({ image, pull: { state: 'pulling' } });
     answers[0]?.(answer({}));
     answers[1]?.(answer({ exitCode: 1, stderr: 'rpc error: code = NotFound desc = no such image\n' }));

@@ -95,8 +95,7 @@ describe('into a folder', () => {
   it('what a killed job has left goes away', async () => {
     const old = unfinishedName(cluster, now - day);
     const current = unfinishedName(cluster, now - 60_000);
-    for (const name of [old, `${old}.unverified.part`, current])
-      writeFileSync(path.join(folder, name), 'half');
+    for (const name of [old, `${old}.unverified.part`, current]) writeFileSync(path.join(folder, name), 'half');
     await take();
     expect(readdirSync(folder)).toEqual([current, nameOf(0, 1199)].sort());
   });

@@ -37,9 +37,12 @@ it('a recipient with a typing mistake is noticed', () => {
 });
 
 it('an encrypted file is decrypted by its key file alone', async () => {
-  const [plain, locked, keys, out] = ['a', 'a.age', 'keys.txt', 'out'].map((name) =>
-    path.join(folder, name),
-  ) as [string, string, string, string];
+  const [plain, locked, keys, out] = ['a', 'a.age', 'keys.txt', 'out'].map((name) => path.join(folder, name)) as [
+    string,
+    string,
+    string,
+    string,
+  ];
   writeFileSync(plain, 'etcd');
   const [own, other] = await Promise.all([generateX25519Identity(), generateX25519Identity()]);
   await encryptFile([await identityToRecipient(own)], plain, locked, signal);

@@ -4,10 +4,7 @@ import path from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { kubernetesPatchOf, latestStable, releaseOf, releasesText } from '../../../source/domain/releases.ts';
 import { downloader } from '../../../source/program/releases/download.ts';
-import {
-  createReleaseSource,
-  type ReleaseSourceOptions,
-} from '../../../source/state/releases/release-source.ts';
+import { createReleaseSource, type ReleaseSourceOptions } from '../../../source/state/releases/release-source.ts';
 import { type Reply, serveReleases } from '../../helpers/release-server.ts';
 import { releases } from '../../helpers/releases.ts';
 
@@ -26,15 +23,7 @@ const known = {
 
 async function openLab(changes: Record<string, Reply> = {}) {
   const served = await serveReleases({
-    '/versions': JSON.stringify([
-      'v1.4.8',
-      'v1.13.14',
-      'v1.13.2',
-      'v1.14.8',
-      'v1.15.0-beta.0',
-      'v1.15.1',
-      'v1.99.0',
-    ]),
+    '/versions': JSON.stringify(['v1.4.8', 'v1.13.14', 'v1.13.2', 'v1.14.8', 'v1.15.0-beta.0', 'v1.15.1', 'v1.99.0']),
     [broken]: '["v1.14.9"]',
     '/k8s/stable.txt': 'v1.35.10\n',
     '/k8s/stable-1.34.txt': (response) => response.writeHead(302, { location: '/cdn/1.34' }).end(),
@@ -151,18 +140,15 @@ describe('a bad answer', () => {
     expect(kubernetesPatchOf(source.getState(), '1.34')).toBe('v1.34.13');
   });
 
-  it.each(['["v1.13.2","v1.14.8"]', '{}', '<html>'])(
-    'about withdrawn releases is ignored: %s',
-    async (reply) => {
-      const { start, files } = await openLab();
-      const source = start();
-      await source.update();
-      files[broken] = reply;
-      await source.update();
-      expect(source.getState().withdrawn).toEqual(['v1.14.9']);
-      expect(latestStable(source.getState(), '1.14')).toBe('v1.14.8');
-    },
-  );
+  it.each(['["v1.13.2","v1.14.8"]', '{}', '<html>'])('about withdrawn releases is ignored: %s', async (reply) => {
+    const { start, files } = await openLab();
+    const source = start();
+    await source.update();
+    files[broken] = reply;
+    await source.update();
+    expect(source.getState().withdrawn).toEqual(['v1.14.9']);
+    expect(latestStable(source.getState(), '1.14')).toBe('v1.14.8');
+  });
 
   it.each([
     ['/k8s/stable.txt', '<html>'],

@@ -5,17 +5,7 @@ import { choicesOf } from '../../../source/domain/run/choices.ts';
 import type { StorageAnswer } from '../../../source/domain/run/storage-wait.ts';
 import type { StorageReading } from '../../../source/domain/storage/types.ts';
 import type { RunDriver } from '../../../source/state/run/runner.ts';
-import {
-  attend,
-  attendToEnd,
-  clusterId,
-  type Lab,
-  openLab,
-  plan,
-  runOf,
-  stateOf,
-  until,
-} from './runner-lab.ts';
+import { attend, attendToEnd, clusterId, type Lab, openLab, plan, runOf, stateOf, until } from './runner-lab.ts';
 import { acceptedWith, degraded, lastCopy, vault } from './storage-world.ts';
 
 let lab: Lab;

@@ -45,9 +45,7 @@ describe('the lock of a cluster', () => {
     const second = lock();
     expect(second).toMatchObject({ kind: 'taken', by: { pid: child.pid } });
     expect(second.kind === 'taken' && second.words).toMatch(
-      new RegExp(
-        `^talos-tui with pid ${child.pid} on [^/ ]+ is already changing this cluster, since \\d{4}-.+ UTC$`,
-      ),
+      new RegExp(`^talos-tui with pid ${child.pid} on [^/ ]+ is already changing this cluster, since \\d{4}-.+ UTC$`),
     );
   });
 

@@ -40,8 +40,7 @@ beforeEach(() => {
     change({ cordoned });
     return null;
   };
-  lab.hands.listCordons = async () =>
-    lab.world.nodes.get(address)?.cordoned ? [{ address, name: 'm1mac' }] : [];
+  lab.hands.listCordons = async () => (lab.world.nodes.get(address)?.cordoned ? [{ address, name: 'm1mac' }] : []);
   lab.world.play = () => deeds.push('talosctl');
 });
 afterEach(() => lab.remove());
@@ -82,10 +81,7 @@ it.each([
 });
 
 it.each([
-  [
-    'a member is lost meanwhile',
-    () => (lab.hands.askMembers = async () => ({ against: 'no', isHeard: true })),
-  ],
+  ['a member is lost meanwhile', () => (lab.hands.askMembers = async () => ({ against: 'no', isHeard: true }))],
   ['talosctl cannot be started', () => (lab.world.refuse = () => 'no')],
 ])('uncordons the node if %s', async (_, fault) => {
   const runner = await draining();
@@ -171,10 +167,7 @@ describe('a drain that fails before a reset', () => {
     const runner = await failed();
     runner.choose('override');
     const { asked, ticket } = await until(runner, 'confirming');
-    expect([asked?.warnings, deeds]).toEqual([
-      [expect.stringMatching(/db\/pg-1.* is wiped$/)],
-      ['drain', 'uncordon'],
-    ]);
+    expect([asked?.warnings, deeds]).toEqual([[expect.stringMatching(/db\/pg-1.* is wiped$/)], ['drain', 'uncordon']]);
     runner.confirm(ticket, 'm1mac');
     await pass(1000);
     expect([deeds.at(-1), stateOf(runner).failedDrain]).toEqual(['talosctl', undefined]);

@@ -49,8 +49,7 @@ it('begins with a check and a question: nothing is prepared, and nothing started
   expect(runner.begin(powerPlan(reboot))).toBeNull();
   const { ticket } = await until(runner, 'confirming');
   expect(lab.hands.calls).toEqual([`check ${first} reboot`]);
-  for (const typed of ['', 'y', 'intel', 'M1MAC', 'm1mac '])
-    expect(runner.confirm(ticket, typed)).toBe(false);
+  for (const typed of ['', 'y', 'intel', 'M1MAC', 'm1mac ']) expect(runner.confirm(ticket, typed)).toBe(false);
   expect(lab.world.started).toEqual([]);
 });
 
@@ -145,9 +144,7 @@ describe('a reset', () => {
     const runner = await confirmed(reset);
     await pass(10_000);
     expect(stateOf(runner)).toMatchObject({ phase: 'working' });
-    expect(stateOf(runner).nodes[0]?.reasons).toEqual([
-      'its etcd member is still listed and must be removed',
-    ]);
+    expect(stateOf(runner).nodes[0]?.reasons).toEqual(['its etcd member is still listed and must be removed']);
     runner.choose('stop waiting');
     expect(stateOf(runner)).toMatchObject({ phase: 'failed' });
   });
@@ -198,12 +195,7 @@ describe.each([
     expect(killed.begin(powerPlan(task))).toBeNull();
     for (let past = 0; past < ms; past += 100) {
       const view = killed.getState();
-      if (
-        past >= 3000 &&
-        view.kind === 'ours' &&
-        view.run.state.phase === 'confirming' &&
-        view.run.state.at === 0
-      )
+      if (past >= 3000 && view.kind === 'ours' && view.run.state.phase === 'confirming' && view.run.state.at === 0)
         killed.confirm(view.run.state.ticket, 'm1mac');
       await pass(100);
     }

@@ -4,17 +4,7 @@ import { turnOf } from '../../../source/domain/run/turn.ts';
 import { noteOwnCordons, ownCordons } from '../../../source/state/run/own-cordons.ts';
 import type { RunDriver } from '../../../source/state/run/runner.ts';
 import { rolledBack, silent, unchanged, upgraded } from '../../domain/run/run-lab.ts';
-import {
-  attendToEnd,
-  beginning,
-  clusterId,
-  type Lab,
-  openLab,
-  plan,
-  runOf,
-  stateOf,
-  until,
-} from './runner-lab.ts';
+import { attendToEnd, beginning, clusterId, type Lab, openLab, plan, runOf, stateOf, until } from './runner-lab.ts';
 import { exited } from './step-world.ts';
 
 let lab: Lab;
@@ -268,9 +258,7 @@ describe('a run', () => {
     runner.choose('abort');
     await pass(second);
     expect(stateOf(runner).phase).toBe('ended');
-    const words = expect.stringMatching(
-      /^talosctl upgrade of m1mac \(pid 4711 on here\), .* is still running/,
-    );
+    const words = expect.stringMatching(/^talosctl upgrade of m1mac \(pid 4711 on here\), .* is still running/);
     expect(runner.begin(plan)).toEqual(words);
     await runner.close();
     expect(lab.open().begin(plan)).toEqual(words);
@@ -429,11 +417,7 @@ describe('a step', () => {
     runner.choose('end talosctl');
     await pass(second);
     expect(lab.world.ended).toEqual([lab.world.started[0]?.folder]);
-    expect(lab.audit().map(({ outcome }) => outcome)).toEqual([
-      'begun',
-      'to be ended, as chosen',
-      'exit code 143',
-    ]);
+    expect(lab.audit().map(({ outcome }) => outcome)).toEqual(['begun', 'to be ended, as chosen', 'exit code 143']);
     expect(stateOf(runner).step?.end).toEqual({ kind: 'code', code: 143 });
   });
 

@@ -79,14 +79,9 @@ export function createWorld(addresses: readonly string[]): World {
   const ended: string[] = [];
   const nodes = new Map<string, Observation>(addresses.map((address) => [address, unchanged]));
 
-  async function startStep(
-    folder: string,
-    command: StepCommand,
-    descriptor: number | null = null,
-  ): Promise<StepState> {
+  async function startStep(folder: string, command: StepCommand, descriptor: number | null = null): Promise<StepState> {
     world.onHandOver('before');
-    if (all.has(folder) || withdrawn.has(folder))
-      throw Object.assign(new Error('EEXIST'), { code: 'EEXIST' });
+    if (all.has(folder) || withdrawn.has(folder)) throw Object.assign(new Error('EEXIST'), { code: 'EEXIST' });
     const reason = world.refuse();
     if (reason !== null) return { kind: 'not started', reason };
     const input = descriptor === null ? null : readFileSync(descriptor, 'utf8');

@@ -68,9 +68,7 @@ export function createStorageWorld({ volumes, rebuild, status, lag, skew }: Stor
       const good = goodOf(index);
       return { name: `v${index}`, good, missing: nodes.length + lost - good.length };
     });
-    const damages = all
-      .filter(({ missing }) => missing > 0)
-      .map(({ name, missing }) => degraded(name, missing));
+    const damages = all.filter(({ missing }) => missing > 0).map(({ name, missing }) => degraded(name, missing));
     if (status === 'periodic') return { damages, checkedAt: Date.now() + skew * 1000 };
     const last = all.filter(({ good }) => good.length === 1);
     return { damages, hazards: last.map(({ name, good }) => lastCopy(name, good[0] ?? '')) };

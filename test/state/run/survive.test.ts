@@ -1,17 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { writeAll } from '../../../source/run-step/durable.ts';
 import type { RunDriver } from '../../../source/state/run/runner.ts';
-import {
-  attend,
-  attendToEnd,
-  clusterId,
-  type Lab,
-  openLab,
-  plan,
-  runOf,
-  stateOf,
-  until,
-} from './runner-lab.ts';
+import { attend, attendToEnd, clusterId, type Lab, openLab, plan, runOf, stateOf, until } from './runner-lab.ts';
 
 /** A disk that can be full for the journal; what a supervisor needs it has reserved. */
 const disk = { isFull: false };

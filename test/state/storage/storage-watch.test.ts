@@ -28,9 +28,7 @@ it('does not ask again if no storage system is installed', async () => {
 });
 
 it('keeps a faulted volume while the API is down, and drops it once it has recovered', async () => {
-  const { read, watch, unavailable, store } = await start([
-    longhornWith(damageOf('media/photos', 'unavailable')),
-  ]);
+  const { read, watch, unavailable, store } = await start([longhornWith(damageOf('media/photos', 'unavailable'))]);
   read.mockRejectedValueOnce(new AppError('refused', 'connection refused'));
   read.mockResolvedValue([longhornWith()]);
   await minutes(0.5);

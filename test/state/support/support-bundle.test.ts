@@ -5,11 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { zipOf } from '../../../source/simulator/checksums.ts';
 import { createChannel } from '../../../source/state/channel.ts';
 import { createEndpoints } from '../../../source/state/endpoints.ts';
-import {
-  collectBundle,
-  createSupportFiles,
-  encryptsBundles,
-} from '../../../source/state/support/support-bundle.ts';
+import { collectBundle, createSupportFiles, encryptsBundles } from '../../../source/state/support/support-bundle.ts';
 import { createClient } from '../../../source/talosctl/client.ts';
 import type { Answer, Call } from '../../../source/talosctl/runner.ts';
 import { answer } from '../../helpers/fake-runner.ts';
@@ -100,8 +96,7 @@ describe('a bundle', () => {
       (call) => {
         expect(existsSync(fileOf(call))).toBe(false);
         writeFileSync(fileOf(call), 'PK');
-        const dial =
-          'transport: Error while dialing: dial tcp 192.168.1.101:50000: connect: no route to host';
+        const dial = 'transport: Error while dialing: dial tcp 192.168.1.101:50000: connect: no route to host';
         const stderr = `error: rpc error: code = Unavailable desc = connection error: desc = "${dial}"\n`;
         return call.endpoint === '192.168.1.101' ? answer({ exitCode: 1, stderr }) : answer({});
       },
@@ -149,9 +144,7 @@ describe('a bundle', () => {
   /** As talosctl 1.14 writes it, with so many bytes in it. */
   const encrypted = (bytes: number) =>
     Buffer.concat([
-      Buffer.from(
-        `age-encryption.org/v1\n-> X25519 ${'A'.repeat(43)}\n${'B'.repeat(43)}\n--- ${'C'.repeat(43)}\n`,
-      ),
+      Buffer.from(`age-encryption.org/v1\n-> X25519 ${'A'.repeat(43)}\n${'B'.repeat(43)}\n--- ${'C'.repeat(43)}\n`),
       Buffer.alloc(16 + bytes + 16),
     ]);
   const withoutKubernetes = answer({

@@ -27,10 +27,7 @@ async function gathered(lines: AsyncIterable<string>): Promise<readonly string[]
   return all;
 }
 
-async function linesOf(
-  path: string,
-  ...given: Parameters<typeof reader>
-): Promise<readonly string[] | string> {
+async function linesOf(path: string, ...given: Parameters<typeof reader>): Promise<readonly string[] | string> {
   const file = await reader(...given).files.read('ryzen', path);
   if (file === null) return 'nothing';
   return 'problem' in file ? file.problem : gathered(file.lines);
@@ -64,8 +61,7 @@ describe('a file of a node', () => {
 
   it('may be empty, gone, or not be allowed', async () => {
     expect(await linesOf('/etc/x', [])).toBe('/etc/x is empty');
-    const said = (words: string) =>
-      linesOf('/etc/x', [], { exitCode: 1, stderr: `error reading: ${words}\n` });
+    const said = (words: string) => linesOf('/etc/x', [], { exitCode: 1, stderr: `error reading: ${words}\n` });
     expect(await said('rpc error: code = Unknown desc = stat /etc/x: no such file or directory')).toBe(
       '/etc/x could not be read: stat /etc/x: no such file or directory',
     );

@@ -59,9 +59,7 @@ function lab(answer: (part: WantedPart, call: number) => Told | Promise<Told>) {
       follow: (nodes, { command, signal, onBytes }) => {
         follows.push([...nodes, ...command].join(' '));
         return new Promise((resolve) => {
-          signal.addEventListener('abort', () =>
-            resolve({ stderr: '', exitCode: null, durationMs: 1, failure: null }),
-          );
+          signal.addEventListener('abort', () => resolve({ stderr: '', exitCode: null, durationMs: 1, failure: null }));
           streams.push({ tell: (text) => onBytes(Buffer.from(text)), end: resolve });
         });
       },

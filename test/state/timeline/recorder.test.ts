@@ -42,11 +42,7 @@ function rebootedAt(at: number): NodeRecord {
 }
 
 /** A program. @param parts - what every machine answers, by the name of the part */
-function open(
-  nodes: readonly NodeRecord[],
-  more: Partial<RecorderOptions> = {},
-  parts: Record<string, unknown> = {},
-) {
+function open(nodes: readonly NodeRecord[], more: Partial<RecorderOptions> = {}, parts: Record<string, unknown> = {}) {
   const cluster = createClusterStore(clusterOf(nodes));
   const calls: string[] = [];
   const recorder = createRecorder({
@@ -92,8 +88,7 @@ function live(...given: Parameters<typeof open>) {
   return program;
 }
 
-const silent = () =>
-  withIntel(homelabNode('intel', {}, { contact: { ...failingContact(2), since: Date.now() } }));
+const silent = () => withIntel(homelabNode('intel', {}, { contact: { ...failingContact(2), since: Date.now() } }));
 
 describe('the live view', () => {
   it('does nothing before the first picture, and asks and publishes nothing at idle', async () => {
@@ -218,9 +213,7 @@ describe('log files', () => {
 it('names the pod of a memory kill in dmesg, and remembers the name', async () => {
   const line = (text: string) => `kern:    info: [${new Date(readAt - minute).toISOString()}]: ${text}`;
   const kernelLog = [
-    line(
-      `oom-kill:constraint=CONSTRAINT_MEMCG,task_memcg=/kubepods/burstable/pod${uid}/abc,task=ffmpeg,pid=7`,
-    ),
+    line(`oom-kill:constraint=CONSTRAINT_MEMCG,task_memcg=/kubepods/burstable/pod${uid}/abc,task=ffmpeg,pid=7`),
     line('Memory cgroup out of memory: Killed process 7 (ffmpeg) total-vm:1kB'),
   ];
   const nodes = [homelabNode('ryzen')];
@@ -235,8 +228,7 @@ it('names the pod of a memory kill in dmesg, and remembers the name', async () =
 describe('the files', () => {
   const watch = (at: number): TimelineNote => ({ kind: 'watch', at, until: at });
   const file = (name: string): string => path.join(folder, `${name}.jsonl`);
-  const read = (now = statSync(folder).mtimeMs) =>
-    readNoteFiles(folder, 'own', now).flatMap(({ notes }) => notes);
+  const read = (now = statSync(folder).mtimeMs) => readNoteFiles(folder, 'own', now).flatMap(({ notes }) => notes);
 
   it('are private', () => {
     writeNotes(folder, 'a', [watch(1)]);

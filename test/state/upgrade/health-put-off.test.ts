@@ -58,9 +58,7 @@ it('does not wait for a cluster that nobody has bootstrapped, and says so', asyn
   } as const;
   const fresh = (services: NonNullable<FactOverrides['services']>) =>
     clusterOf(
-      (['ryzen', 'intel', 'm1mac'] as const).map((name) =>
-        homelabNode(name, { services, etcdStatus: unread }),
-      ),
+      (['ryzen', 'intel', 'm1mac'] as const).map((name) => homelabNode(name, { services, etcdStatus: unread })),
       { etcdMembers: unread },
     );
   const lab = startSurveyLab({ cluster: fresh(loading) });

@@ -23,8 +23,7 @@ function open(options: SurveyLabOptions = {}): SurveyLab {
   return lab;
 }
 
-const callsOf = (lab: SurveyLab, text: string): number =>
-  lab.calls.filter((call) => call.includes(text)).length;
+const callsOf = (lab: SurveyLab, text: string): number => lab.calls.filter((call) => call.includes(text)).length;
 const second = (): Promise<unknown> => vi.advanceTimersByTimeAsync(1000);
 
 describe('reading again', () => {

@@ -20,15 +20,12 @@ describe('the digest of a configuration', () => {
 
   it('is that of a journal of an older version, if that stands for the same configuration', () => {
     // As versions before wrote it: everything counted.
-    const text =
-      '{"machine":{"kubelet":{"extraArgs":{},"image":"a"},"network":{},"pods":[],"type":"worker"}}';
+    const text = '{"machine":{"kubelet":{"extraArgs":{},"image":"a"},"network":{},"pods":[],"type":"worker"}}';
     const to = createHash('sha256').update(text).digest('hex');
     const documents = documentsOf(written);
     expect(digestOf(documents)).not.toBe(to);
     const there = { active: { updatedAt: null, documents, text: written }, disk: null };
     expect(digestsOf(there, { method: 'trial', from: 'before', to }).active).toBe(to);
-    expect(digestsOf(there, { method: 'trial', from: 'before', to: 'other' }).active).toBe(
-      digestOf(documents),
-    );
+    expect(digestsOf(there, { method: 'trial', from: 'before', to: 'other' }).active).toBe(digestOf(documents));
   });
 });

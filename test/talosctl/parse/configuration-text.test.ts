@@ -24,9 +24,7 @@ describe('a machine configuration', () => {
   it('has no secret, and no comment, where it is hidden', () => {
     const text = hidden?.join('\n') ?? '';
     expect(text).toMatchSnapshot();
-    const secrets = whole.flatMap(
-      (line) => /^\s*(?:token|secret|key|\w*Secret): (\S+)/.exec(line)?.[1] ?? [],
-    );
+    const secrets = whole.flatMap((line) => /^\s*(?:token|secret|key|\w*Secret): (\S+)/.exec(line)?.[1] ?? []);
     expect(secrets.length).toBeGreaterThan(5);
     for (const secret of secrets) expect(text).not.toContain(secret.replaceAll('"', ''));
     expect(text).not.toContain(' # ');
@@ -42,9 +40,7 @@ describe('a machine configuration', () => {
 
   it('that talosctl up to 1.11 quotes twice reads like any other, and hides its secrets', () => {
     const text = 'machine:\n  type: worker\n  token: abc.def\n';
-    expect(readConfigurationText(printed(`${JSON.stringify(text)}\n`))).toEqual(
-      readConfigurationText(printed(text)),
-    );
+    expect(readConfigurationText(printed(`${JSON.stringify(text)}\n`))).toEqual(readConfigurationText(printed(text)));
   });
 
   it('is not shown without its secrets where it is one text', () => {
@@ -53,8 +49,7 @@ describe('a machine configuration', () => {
   });
 
   it('has the rights of a file as they were written, not as the number they are', () => {
-    const files =
-      'machine:\n  files:\n    - permissions: 0o600\n      path: /var/x\n  sysctls:\n    a: "1"\n';
+    const files = 'machine:\n  files:\n    - permissions: 0o600\n      path: /var/x\n  sysctls:\n    a: "1"\n';
     expect(hiddenOf(files)).toBe(files.trimEnd());
     const mapping = `spec:\n${files.replace(/^(?=.)/gm, '    ')}`;
     expect(readConfigurationText(mapping)).toEqual({
@@ -65,12 +60,8 @@ describe('a machine configuration', () => {
 
   it('may be several documents', () => {
     expect(
-      hiddenOf(
-        'machine:\n  type: worker\n---\napiVersion: v1alpha1\nkind: WireguardConfig\nprivateKey: abc=\n',
-      ),
-    ).toBe(
-      `machine:\n  type: worker\n---\napiVersion: v1alpha1\nkind: WireguardConfig\nprivateKey: ${hiddenMark}`,
-    );
+      hiddenOf('machine:\n  type: worker\n---\napiVersion: v1alpha1\nkind: WireguardConfig\nprivateKey: abc=\n'),
+    ).toBe(`machine:\n  type: worker\n---\napiVersion: v1alpha1\nkind: WireguardConfig\nprivateKey: ${hiddenMark}`);
   });
 
   it('that is no YAML is hidden whole, and quoted in no error', () => {
@@ -81,17 +72,13 @@ describe('a machine configuration', () => {
   });
 
   it('is clean of control characters, hidden or not', () => {
-    const { whole: lines, hidden: safe } = readConfigurationText(
-      printed('a: "x\\e[31mred"\nb: \u001b[2Jy\n'),
-    );
+    const { whole: lines, hidden: safe } = readConfigurationText(printed('a: "x\\e[31mred"\nb: \u001b[2Jy\n'));
     expect([...lines, ...(safe ?? [])].join('\n')).not.toMatch(/[\u0000-\u0009\u000b-\u001f]/);
   });
 });
 
 describe('the configuration of Talos 1.14', () => {
-  const recording = readRecordings('v1.14.0-rc.1', 'healthy').find(({ argv }) =>
-    argv.includes('machineconfig'),
-  );
+  const recording = readRecordings('v1.14.0-rc.1', 'healthy').find(({ argv }) => argv.includes('machineconfig'));
   const { whole, hidden } = readConfigurationText(recording?.stdout ?? '');
   const text = hidden?.join('\n') ?? '';
 
@@ -173,9 +160,7 @@ describe('what is hidden', () => {
     const certificate = '-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n';
     const ca = 'machine:\n  ca:\n    crt: ';
     for (const gap of ['', ' ', '  ']) {
-      const bundle = btoa(
-        `${certificate}${gap}-----BEGIN EC PRIVATE KEY-----\nMHcC\n-----END EC PRIVATE KEY-----\n`,
-      );
+      const bundle = btoa(`${certificate}${gap}-----BEGIN EC PRIVATE KEY-----\nMHcC\n-----END EC PRIVATE KEY-----\n`);
       expect(hiddenOf(`${ca}${bundle}`)).toBe(`${ca}${hiddenMark}`);
     }
     expect(hiddenOf(`${ca}${btoa(certificate)}`)).toBe(`${ca}${btoa(certificate)}`);
@@ -249,9 +234,7 @@ describe('what is hidden', () => {
       );
       const indent = '  '.repeat(path.length);
       const scalar = scalars[random(scalars.length)]?.(secret, indent) ?? secret;
-      const text = [`version: word${round}`, ...path, `${indent}${pick()}: ${scalar}`].join(
-        random(2) ? '\n' : '\r\n',
-      );
+      const text = [`version: word${round}`, ...path, `${indent}${pick()}: ${scalar}`].join(random(2) ? '\n' : '\r\n');
       const hidden = hiddenOf(text);
       expect(hidden, text).not.toContain(secret);
       expect(hidden, text).toContain(`word${round}`);

@@ -10,9 +10,7 @@ const row = (id: string, status = 'CONTAINER_RUNNING') =>
 
 describe('containers -k', () => {
   it.each(recordedVersions())('as recorded with %s: without the sandboxes', (version) => {
-    const recording = readRecordings(version, 'healthy').find(({ argv }) =>
-      argv.join(' ').startsWith('containers -k'),
-    );
+    const recording = readRecordings(version, 'healthy').find(({ argv }) => argv.join(' ').startsWith('containers -k'));
     const containers = read(recording?.stdout ?? '').values.get(ryzen) ?? [];
     const first = isOfNewerLab(version) ? 'qf8gb:web:33fbd5024ea5' : '00000:web:202d70e72101';
     expect(containers).toHaveLength(isOfNewerLab(version) ? 7 : 6);

@@ -15,9 +15,7 @@ const roles = ['controlplane', 'worker'] as const;
 // Before 1.12, GRUB does not take its kernel arguments from the image.
 const staying = { 'v1.9': ['install'], 'v1.10': ['install'], 'v1.11': ['install'], 'v1.12': [], 'v1.13': [] };
 
-it.each(
-  Object.entries(staying).flatMap(([version, stays]) => roles.map((role) => ({ version, role, stays }))),
-)(
+it.each(Object.entries(staying).flatMap(([version, stays]) => roles.map((role) => ({ version, role, stays }))))(
   'converts the default $role.yaml of gen config for $version, with its comments and examples',
   ({ version, role, stays }) => {
     const text = generated[version]?.[role] ?? '';

@@ -18,18 +18,10 @@ const base = {
 };
 
 /** The new documents of a patch, without the lines that all have. */
-function converted(
-  text: string,
-  more: Partial<ConvertedMachine> = {},
-  only: readonly string[] | null = null,
-): string {
+function converted(text: string, more: Partial<ConvertedMachine> = {}, only: readonly string[] | null = null): string {
   const read = readDocuments(text);
   if (!('documents' in read)) throw new Error(read.reason);
-  const [, plan] = planConversion(
-    [base, { file: 'a.yaml', documents: read.documents }],
-    [{ ...ryzen, ...more }],
-    only,
-  );
+  const [, plan] = planConversion([base, { file: 'a.yaml', documents: read.documents }], [{ ...ryzen, ...more }], only);
   if (!plan) return '';
   const stays = plan.stays.map(({ subsystem, reason }) => `${subsystem}: ${reason}`);
   return [...stays, rewrite(text, plan).replaceAll('apiVersion: v1alpha1\n', '')].join('\n').trimEnd();

@@ -9,11 +9,7 @@ import { readDocuments } from '../../../source/talosctl/parse/configuration-docu
 import { rewrite, whyFixed } from '../../../source/talosctl/parse/converted-text.ts';
 import { documentsOf, publicKeyOf, recorded } from '../../helpers/configurations.ts';
 
-function converted(
-  text: string,
-  role: ConvertedRole = 'worker',
-  only: readonly string[] | null = null,
-): string {
+function converted(text: string, role: ConvertedRole = 'worker', only: readonly string[] | null = null): string {
   const read = readDocuments(text);
   if (!('documents' in read)) throw new Error(read.reason);
   const machine = { name: 'ryzen', role, version: 'v1.14.2', files: ['a.yaml'] };
@@ -91,9 +87,7 @@ params:
 
   it('leaves no empty section behind in a patch', () => {
     const patch = '# for all nodes\nmachine:\n    network:\n        hostname: on\n';
-    expect(converted(patch)).toBe(
-      '# for all nodes\napiVersion: v1alpha1\nkind: HostnameConfig\nhostname: on\n',
-    );
+    expect(converted(patch)).toBe('# for all nodes\napiVersion: v1alpha1\nkind: HostnameConfig\nhostname: on\n');
   });
 
   it('adds to a document that is there already', () => {
@@ -155,10 +149,7 @@ hostDNS:
   });
 
   it.each([
-    [
-      '{"machine": {"time": {"servers": ["a"]}, "type": "worker"}}',
-      'the file is written in one line, or as JSON',
-    ],
+    ['{"machine": {"time": {"servers": ["a"]}, "type": "worker"}}', 'the file is written in one line, or as JSON'],
     [
       'machine:\n  network:\n    <<: {hostname: a}',
       'machine.network shares its fields through a YAML alias: write them out first',
@@ -179,9 +170,7 @@ hostDNS:
 describe('any part of a configuration', () => {
   const text = recorded('v1.13.3', 'controlplane.yaml')
     .split('\n')
-    .map((line, index) =>
-      /^ {4,8}\w+:/.test(line) && !line.includes('|') ? `${line} # note ${index}.` : line,
-    )
+    .map((line, index) => (/^ {4,8}\w+:/.test(line) && !line.includes('|') ? `${line} # note ${index}.` : line))
     .join('\n');
   const names = subsystems.map(({ name }) => name);
   const comments = (of: string): readonly string[] => (of.match(/# note \d+\./g) ?? []).toSorted();
@@ -221,17 +210,14 @@ it.each<readonly [ConvertedRole, readonly string[]]>([
     ],
   ],
   ['worker', ['VolumeConfig EPHEMERAL', 'FilesystemTrimConfig', 'SecurityProfileConfig', 'KubeNodeConfig']],
-])(
-  'what talosctl 1.13 generates for a %s becomes what 1.14 does, but for its new defaults',
-  (role, places) => {
-    const [after, generated] = [
-      converted(recorded('v1.13.3', `${role}.yaml`), role),
-      recorded('v1.14.0-rc.1', `${role}.yaml`),
-    ].map(documentsOf);
-    const found = compareConfigurations(after ?? [], generated ?? [], publicKeyOf);
-    // The two have other secrets and versions.
-    const isOwn = ({ isSecret, folder, path }: Difference): boolean =>
-      isSecret || path.at(-1) === 'image' || /BEGIN CERT|^LS0t/.test(String(folder));
-    expect(found.filter((one) => !isOwn(one)).map(placeText)).toEqual(places);
-  },
-);
+])('what talosctl 1.13 generates for a %s becomes what 1.14 does, but for its new defaults', (role, places) => {
+  const [after, generated] = [
+    converted(recorded('v1.13.3', `${role}.yaml`), role),
+    recorded('v1.14.0-rc.1', `${role}.yaml`),
+  ].map(documentsOf);
+  const found = compareConfigurations(after ?? [], generated ?? [], publicKeyOf);
+  // The two have other secrets and versions.
+  const isOwn = ({ isSecret, folder, path }: Difference): boolean =>
+    isSecret || path.at(-1) === 'image' || /BEGIN CERT|^LS0t/.test(String(folder));
+  expect(found.filter((one) => !isOwn(one)).map(placeText)).toEqual(places);
+});

@@ -1,10 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
-import {
-  type EditableConfiguration,
-  editable,
-} from '../../../source/talosctl/parse/editable-configuration.ts';
+import { type EditableConfiguration, editable } from '../../../source/talosctl/parse/editable-configuration.ts';
 import type { PlaceholderSecrets } from '../../../source/talosctl/parse/secret-placeholders.ts';
 import { withSecrets } from '../../../source/talosctl/parse/with-secrets.ts';
 import { recorded } from '../../helpers/configurations.ts';
@@ -83,9 +80,7 @@ kind: NewConfig
 port: 17
 `;
     const { text: shown, secrets } = edit(text);
-    expect(shown).toContain(
-      '- TS_AUTHKEY=<secret ExtensionServiceConfig.tailscale.environment.TS_AUTHKEY>\n',
-    );
+    expect(shown).toContain('- TS_AUTHKEY=<secret ExtensionServiceConfig.tailscale.environment.TS_AUTHKEY>\n');
     expect(shown).toContain('contents: <secret cluster.inlineManifests.db.contents>\n');
     expect(shown).toContain('port: <secret NewConfig.port>\n');
     expect(restore(shown, secrets)).toBe(text);
@@ -139,9 +134,7 @@ describe('putting the secrets back', () => {
   it('works within a text, and further in', () => {
     const content = '#!/bin/sh\necho SECRET\n\nexit 0';
     expect(valuesOf('a: x-<secret machine.token>-y')).toEqual({ a: 'x-SECRET.a-y' });
-    expect(
-      valuesOf('a:\n    b: |\n              first\n              <secret machine.files.0.content>\n'),
-    ).toEqual({
+    expect(valuesOf('a:\n    b: |\n              first\n              <secret machine.files.0.content>\n')).toEqual({
       a: { b: `first\n${content}\n` },
     });
     expect(valuesOf('a: "<secret machine.files.0.content>"')).toEqual({ a: content });
@@ -172,8 +165,7 @@ describe('putting the secrets back', () => {
     const result = withSecrets(edited, secrets);
     if ('reason' in result) throw new Error(result.reason);
     const lines = result.text.split('\n');
-    const at = (start: string) =>
-      result.lineBefore(lines.findIndex((line) => line.trim().startsWith(start)) + 1);
+    const at = (start: string) => result.lineBefore(lines.findIndex((line) => line.trim().startsWith(start)) + 1);
     expect(['version', 'content', 'echo', 'exit', 'last'].map(at)).toEqual([1, 9, 10, 10, 12]);
   });
 });
@@ -199,13 +191,7 @@ describe('an unedited configuration', () => {
       .array(fc.constantFrom('a', ' b', '', '\t', '#c', '---', 'd: e'), { maxLength: 5 })
       .map((lines) => lines.join('\n')),
   );
-  const value = fc.oneof(
-    word,
-    fc.integer(),
-    fc.boolean(),
-    fc.constant(null),
-    fc.array(word, { maxLength: 3 }),
-  );
+  const value = fc.oneof(word, fc.integer(), fc.boolean(), fc.constant(null), fc.array(word, { maxLength: 3 }));
   const document = fc.record({
     machine: fc.record(
       {

@@ -10,10 +10,7 @@ const lists = {
   containers: [parsers.parseContainerRows, 'NODE   NAMESPACE   ID   IMAGE   PID   STATUS'],
   'containers, for their logs': [parsers.parseContainers, 'NODE   NAMESPACE   ID   IMAGE   PID   STATUS'],
   stats: [parsers.parseContainerUses, 'NODE   NAMESPACE   ID   MEMORY(MB)   CPU'],
-  netstat: [
-    parsers.parseConnections,
-    'NODE   Proto   Recv-Q   Send-Q   Local Address   Foreign Address   State',
-  ],
+  netstat: [parsers.parseConnections, 'NODE   Proto   Recv-Q   Send-Q   Local Address   Foreign Address   State'],
   get: [resourceParts.resourceTable.reader(['members']).parse, 'NODE   NAMESPACE   TYPE   ID   VERSION'],
 } as const;
 

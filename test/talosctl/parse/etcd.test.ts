@@ -52,9 +52,7 @@ describe('etcd status', () => {
   });
 
   it('keeps words beside alarms', () => {
-    expect(
-      readErrorsCell('memberID:1 alarm:CORRUPT etcdserver: no leader memberID:2 alarm:NOSPACE '),
-    ).toEqual({
+    expect(readErrorsCell('memberID:1 alarm:CORRUPT etcdserver: no leader memberID:2 alarm:NOSPACE ')).toEqual({
       alarms: [
         { memberId: normalizeId('1'), alarm: 'CORRUPT' },
         { memberId: normalizeId('2'), alarm: 'NOSPACE' },

@@ -1,10 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import {
-  createEventReader,
-  eventTime,
-  noEventsRead,
-  readEvents,
-} from '../../../source/talosctl/parse/events.ts';
+import { createEventReader, eventTime, noEventsRead, readEvents } from '../../../source/talosctl/parse/events.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 
 const recorded = (version: string, scenario: string) => {
@@ -80,8 +75,7 @@ describe('the lines of an event', () => {
 
 describe.each(recordedVersions())('the events of talosctl %s', (version) => {
   const stdout =
-    readRecordings(version, 'healthy').find(({ argv }) => argv.join(' ').startsWith('events --tail 5'))
-      ?.stdout ?? '';
+    readRecordings(version, 'healthy').find(({ argv }) => argv.join(' ').startsWith('events --tail 5'))?.stdout ?? '';
 
   it('are each read with its time', () => {
     const { events, rest } = readEvents(noEventsRead, stdout);

@@ -78,9 +78,7 @@ describe('what a folder holds', () => {
   it('may be one file, or nothing', () => {
     const [header = '', own = ''] = older;
     expect(folder([header, own])).toEqual({ isFolder: true, entries: [], mayLack: false });
-    expect(
-      folder([header, `${node}   -rw-r--r--    0     0     1         Dec 18 01:33:30     hosts`]),
-    ).toMatchObject({
+    expect(folder([header, `${node}   -rw-r--r--    0     0     1         Dec 18 01:33:30     hosts`])).toMatchObject({
       isFolder: false,
       entries: [{ name: 'hosts' }],
     });
@@ -93,9 +91,7 @@ describe('what a folder holds', () => {
 
 describe('a name', () => {
   const named = (...names: readonly string[]) => {
-    const rows = names.map(
-      (name) => `${node}   -rw-r--r--    0     0     1         Dec 18 01:33:30     ${name}`,
-    );
+    const rows = names.map((name) => `${node}   -rw-r--r--    0     0     1         Dec 18 01:33:30     ${name}`);
     return folder([...older.slice(0, 2), ...rows])?.entries.map(({ name, isWhole }) => [name, isWhole]);
   };
 
@@ -115,8 +111,7 @@ describe('a name', () => {
     ]);
     // Behind a line of one cell tabwriter sets the columns again.
     expect(
-      folder([...newer.slice(0, 3), 'rest', `${node}   -rw-r--r--   0   0   7   Dec 18 01:33:30   a:b   c`])
-        ?.entries,
+      folder([...newer.slice(0, 3), 'rest', `${node}   -rw-r--r--   0   0   7   Dec 18 01:33:30   a:b   c`])?.entries,
     ).toMatchObject([
       { name: 'begins with a blank rest', isWhole: false },
       { name: 'c', label: 'a:b', bytes: 7 },

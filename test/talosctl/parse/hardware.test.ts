@@ -47,9 +47,7 @@ describe.each(recordedVersions())('of talosctl %s', (version) => {
       syncDisabled: false,
     });
     expect(oneValue('loadAverage', recorded(version, 'read /proc/loadavg'))).toEqual(
-      isOfNewerLab(version)
-        ? { one: 2.1, five: 1.89, fifteen: 1.68 }
-        : { one: 0.52, five: 0.58, fifteen: 0.59 },
+      isOfNewerLab(version) ? { one: 2.1, five: 1.89, fifteen: 1.68 } : { one: 0.52, five: 0.58, fifteen: 0.59 },
     );
     const { values, garbage } = read('timeCheck', recorded(version, 'time'), three);
     expect([...values.keys()].sort()).toEqual(three);
@@ -99,9 +97,9 @@ describe('what firmware says', () => {
       version: null,
       serial: null,
     });
-    expect(
-      oneValue('memoryModules', resource('DIMM 1', { productName: 'None', manufacturer: null })),
-    ).toEqual([{ slot: 'DIMM 1', bytes: null, product: null, manufacturer: null, megatransfers: null }]);
+    expect(oneValue('memoryModules', resource('DIMM 1', { productName: 'None', manufacturer: null }))).toEqual([
+      { slot: 'DIMM 1', bytes: null, product: null, manufacturer: null, megatransfers: null },
+    ]);
     expect(oneValue('processors', '')).toEqual([]);
     expect(oneValue('systemInformation', '')).toBeNull();
   });
@@ -115,10 +113,7 @@ describe('what firmware says', () => {
     expect(unreadable.get(ryzen)).toContain('coreCount');
   });
 
-  it.each(['', '\n', 'no load\n', '1 2\n', 'NaN NaN NaN 1/2 3\n', '<html>'])(
-    'is no load average: %j',
-    (text) => {
-      expect(oneValue('loadAverage', text)).toBeUndefined();
-    },
-  );
+  it.each(['', '\n', 'no load\n', '1 2\n', 'NaN NaN NaN 1/2 3\n', '<html>'])('is no load average: %j', (text) => {
+    expect(oneValue('loadAverage', text)).toBeUndefined();
+  });
 });

@@ -47,14 +47,12 @@ describe.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('health as recorded with %s', (ve
 
 describe('health', () => {
   it('skips what is not there', () => {
-    const text =
-      'waiting for kube-proxy to report ready: ...\nwaiting for kube-proxy to report ready: SKIP\n';
+    const text = 'waiting for kube-proxy to report ready: ...\nwaiting for kube-proxy to report ready: SKIP\n';
     expect(stepsOf(text)).toEqual([{ name: 'kube-proxy to report ready', state: 'passed', message: null }]);
   });
 
   it('shows the newest words of a step only', () => {
-    const text =
-      'waiting for a: first\nwaiting for a: 1 error occurred:\n\t* n: second\n\nwaiting for a: third\n';
+    const text = 'waiting for a: first\nwaiting for a: 1 error occurred:\n\t* n: second\n\nwaiting for a: third\n';
     expect(stepsOf(text)).toEqual([{ name: 'a', state: 'waiting', message: 'third' }]);
   });
 

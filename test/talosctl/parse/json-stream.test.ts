@@ -29,15 +29,11 @@ describe('a run of JSON objects', () => {
 
   it('gives back what was printed, whatever stands in it', () => {
     fc.assert(
-      fc.property(
-        fc.array(fc.dictionary(fc.string(), fc.jsonValue())),
-        fc.constantFrom(0, 4),
-        (list, indent) => {
-          const printed = list.map((object) => JSON.stringify(object, null, indent)).join('\n');
-          const expected = list.map((object) => JSON.parse(JSON.stringify(object)));
-          expect(readJsonStream(printed)).toEqual({ objects: expected, broken: false });
-        },
-      ),
+      fc.property(fc.array(fc.dictionary(fc.string(), fc.jsonValue())), fc.constantFrom(0, 4), (list, indent) => {
+        const printed = list.map((object) => JSON.stringify(object, null, indent)).join('\n');
+        const expected = list.map((object) => JSON.parse(JSON.stringify(object)));
+        expect(readJsonStream(printed)).toEqual({ objects: expected, broken: false });
+      }),
     );
   });
 
@@ -63,12 +59,7 @@ it('reads what each machine says of itself', () => {
 it('leaves out what is cut off, or not as expected', () => {
   expect(readFirstStates(degraded.stdout.slice(0, -30)).size).toBe(2);
   expect(readFirstStates('').size).toBe(0);
-  const odd = [
-    '{}',
-    '{"spec":null}',
-    '{"node":"a","spec":{"stage":1,"status":{"ready":true}}}',
-    '{"node":"a"}',
-  ];
+  const odd = ['{}', '{"spec":null}', '{"node":"a","spec":{"stage":1,"status":{"ready":true}}}', '{"node":"a"}'];
   expect(readFirstStates(odd.join('\n')).size).toBe(0);
 });
 

@@ -6,8 +6,7 @@ import { recorded } from '../../helpers/configurations.ts';
 import { answer, expectCalls } from '../../helpers/fake-runner.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 
-const printed = (spec: string, node = '192.168.1.101') =>
-  `node: ${node}\nmetadata:\n    id: v1alpha1\nspec: ${spec}\n`;
+const printed = (spec: string, node = '192.168.1.101') => `node: ${node}\nmetadata:\n    id: v1alpha1\nspec: ${spec}\n`;
 /** As talosctl prints it: one text in quotes. */
 const quoted = (text: string) => printed(JSON.stringify(text));
 const one = (stdout: string) => readConfigurations(stdout)[0]?.value;
@@ -119,10 +118,7 @@ name: not-an-address
   it('in use and another on the disk: the documents are those that the next boot finds', async () => {
     const node = '192.168.1.101';
     const main = 'machine: {install: {image: a/b:v1}}\n';
-    const disk = printed(JSON.stringify(`${main}---\nkind: KubeletConfig\n`)).replace(
-      'v1alpha1',
-      'persistent',
-    );
+    const disk = printed(JSON.stringify(`${main}---\nkind: KubeletConfig\n`)).replace('v1alpha1', 'persistent');
     const read = async (stdout: string) => {
       const runner = { ...expectCalls([]), run: async () => answer({ stdout }) };
       const way = { endpoint: 'e', timeoutMs: 1000 };
@@ -153,9 +149,7 @@ name: not-an-address
   });
 
   it('names the services of extensions that have a configuration, and keeps none of it', () => {
-    const read = one(
-      quoted('kind: ExtensionServiceConfig\nname: tailscale\nenvironment: [TS_AUTHKEY=private]'),
-    );
+    const read = one(quoted('kind: ExtensionServiceConfig\nname: tailscale\nenvironment: [TS_AUTHKEY=private]'));
     expect(read).toMatchObject({ serviceConfigs: ['tailscale'] });
     expect(JSON.stringify(read)).not.toContain('private');
   });
@@ -175,9 +169,7 @@ name: not-an-address
         oldContainerd: ['[metrics]', 'default_runtime_name = "nvidia"'],
       });
     }
-    const current = old
-      .replace('[metrics]', '[plugins."io.containerd.server.v1.metrics"]')
-      .replace('nvidia', 'runc');
+    const current = old.replace('[metrics]', '[plugins."io.containerd.server.v1.metrics"]').replace('nvidia', 'runc');
     expect(one(quoted(current))).not.toHaveProperty('oldContainerd');
   });
 
@@ -188,9 +180,7 @@ name: not-an-address
   });
 
   it('of several nodes is told apart, though one cannot be read', () => {
-    const stdout = [quoted(old), printed('"a: [b"', 'b'), printed('"machine: {install: 3}"', 'c')].join(
-      '---\n',
-    );
+    const stdout = [quoted(old), printed('"a: [b"', 'b'), printed('"machine: {install: 3}"', 'c')].join('---\n');
     expect(readConfigurations(stdout).map(({ node, value }) => [node, value !== null])).toEqual([
       ['192.168.1.101', true],
       ['b', false],
@@ -199,8 +189,7 @@ name: not-an-address
   });
 
   it('may have the line ends of Windows, within and without', () => {
-    const text =
-      'machine:\r\n  install:\r\n    image: a/b:v1\r\n---\r\nkind: Layer2VIPConfig\r\nname: 10.0.0.9\r\n';
+    const text = 'machine:\r\n  install:\r\n    image: a/b:v1\r\n---\r\nkind: Layer2VIPConfig\r\nname: 10.0.0.9\r\n';
     const printedOf = (node: string) => quoted(text).replace('192.168.1.101', node).replaceAll('\n', '\r\n');
     const value = {
       ...nothing,
@@ -228,10 +217,7 @@ name: not-an-address
 
   it.each([
     ['that is too long', quoted(`a: ${'x'.repeat(1_100_000)}`)],
-    [
-      'of aliases that grow',
-      quoted(`${'a: &a [x, x]\n'}b: &b [${'*a, '.repeat(200)}]\nc: [${'*b, '.repeat(200)}]`),
-    ],
+    ['of aliases that grow', quoted(`${'a: &a [x, x]\n'}b: &b [${'*a, '.repeat(200)}]\nc: [${'*b, '.repeat(200)}]`)],
     ['that is none', 'hello'],
     ['that is empty', quoted('')],
     ['of empty documents', quoted('---\n---\n# nothing\n')],

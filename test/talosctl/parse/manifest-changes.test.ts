@@ -4,8 +4,7 @@ import { readRecordings } from '../../helpers/recordings.ts';
 import { simulate } from '../../helpers/simulate.ts';
 
 const none = { created: [], changed: [], deleted: [], unknown: [] };
-const read = (...lines: readonly string[]) =>
-  readManifestChanges(['updating manifests', ...lines].join('\r\n'));
+const read = (...lines: readonly string[]) => readManifestChanges(['updating manifests', ...lines].join('\r\n'));
 
 describe('the changes of upgrade-k8s to manifests', () => {
   it('have the deletions of a real dry run', () => {
@@ -30,14 +29,7 @@ describe('the changes of upgrade-k8s to manifests', () => {
   });
 
   it('have no line of a diff, which may hold secrets', () => {
-    const diff = [
-      '--- a/v1.Secret/a/b',
-      '@@ -1,4 +1,4 @@',
-      ' data:',
-      '   id: YQ==',
-      '-  key: b2xk',
-      ' type: Opaque',
-    ];
+    const diff = ['--- a/v1.Secret/a/b', '@@ -1,4 +1,4 @@', ' data:', '   id: YQ==', '-  key: b2xk', ' type: Opaque'];
     expect(read(' < configured Secret/a/b', ...diff, ' < created ClusterRole/system:a b')).toEqual({
       ...none,
       changed: ['Secret/a/b'],
@@ -46,27 +38,12 @@ describe('the changes of upgrade-k8s to manifests', () => {
   });
 
   it('have each line that is not understood, also right after a diff', () => {
-    const lines = [
-      '-a: b',
-      ' < Removed Job/a/b',
-      '-a: b',
-      ' Pruned Job/a/c',
-      '   key: b2xk',
-      'would delete 3 objects',
-    ];
-    expect(read(...lines)?.unknown).toEqual([
-      '< Removed Job/a/b',
-      'Pruned Job/a/c',
-      'would delete 3 objects',
-    ]);
+    const lines = ['-a: b', ' < Removed Job/a/b', '-a: b', ' Pruned Job/a/c', '   key: b2xk', 'would delete 3 objects'];
+    expect(read(...lines)?.unknown).toEqual(['< Removed Job/a/b', 'Pruned Job/a/c', 'would delete 3 objects']);
   });
 
   it('are read for nodes before Talos 1.13', () => {
-    const changed = [
-      ' > processing manifest DaemonSet/kube-proxy',
-      '-  image: a',
-      ' < dry run, change skipped',
-    ];
+    const changed = [' > processing manifest DaemonSet/kube-proxy', '-  image: a', ' < dry run, change skipped'];
     expect(read(...changed, ' > processing manifest Service/kube-dns', ' < no changes')).toEqual({
       ...none,
       changed: ['DaemonSet/kube-proxy'],

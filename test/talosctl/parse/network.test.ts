@@ -1,10 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import {
-  readDeviceCounters,
-  readLinks,
-  readRoutes,
-  readTimeServers,
-} from '../../../source/talosctl/parse/network.ts';
+import { readDeviceCounters, readLinks, readRoutes, readTimeServers } from '../../../source/talosctl/parse/network.ts';
 import { parseConnections, resourceParser } from '../../../source/talosctl/parsers.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 
@@ -33,8 +28,7 @@ describe.each(recordedVersions())('netstat of talosctl %s', (version) => {
 });
 
 describe('netstat', () => {
-  const header =
-    'NODE   Proto   Recv-Q   Send-Q   Local Address   Foreign Address   State    PID/Program name\n';
+  const header = 'NODE   Proto   Recv-Q   Send-Q   Local Address   Foreign Address   State    PID/Program name\n';
 
   it('also tells programs, IPv6, and what has no state', () => {
     const { values } = connectionsOf(
@@ -54,16 +48,13 @@ describe('netstat', () => {
   });
 });
 
-const resource = (spec: unknown) =>
-  JSON.stringify({ node, metadata: { id: 'an\u001b[31m id', version: 1 }, spec });
+const resource = (spec: unknown) => JSON.stringify({ node, metadata: { id: 'an\u001b[31m id', version: 1 }, spec });
 
 describe('resources of the network', () => {
   it('may tell little, and what they tell is clean', () => {
     const read = resourceParser(readLinks, 'null-when-none');
     const [link] =
-      read(resource({ speedMbit: 4_294_967_295, hardwareAddr: '' }), [node], () => true, 0).values.get(
-        node,
-      ) ?? [];
+      read(resource({ speedMbit: 4_294_967_295, hardwareAddr: '' }), [node], () => true, 0).values.get(node) ?? [];
     expect(link).toMatchObject({
       speedMegabits: null,
       duplex: null,
@@ -84,8 +75,7 @@ describe('resources of the network', () => {
 
   it('time servers are those of all resources', () => {
     const read = resourceParser(readTimeServers, 'null-when-none');
-    const text =
-      resource({ timeServers: ['a.example', '\u0007b.example'] }) + resource({ timeServers: null });
+    const text = resource({ timeServers: ['a.example', '\u0007b.example'] }) + resource({ timeServers: null });
     expect(read(text, [node], () => true, 0).values.get(node)).toEqual(['a.example', 'b.example']);
   });
 });

@@ -35,9 +35,7 @@ describe('a row', () => {
       label: null,
       command: '',
     });
-    expect(readProcess({ ...row, LABEL: 'system_u:system_r:init_t:s0' })?.label).toBe(
-      'system_u:system_r:init_t:s0',
-    );
+    expect(readProcess({ ...row, LABEL: 'system_u:system_r:init_t:s0' })?.label).toBe('system_u:system_r:init_t:s0');
   });
 
   it('is none without numbers, and is clean whatever it holds', () => {

@@ -59,9 +59,7 @@ const { parse, command } = serviceParts.serviceEvents.reader(['etcd']);
 describe.each(recordedVersions())('events of a service by talosctl %s', (version) => {
   it('are read as recorded, the newest first', () => {
     expect(command).toEqual(['service', 'etcd']);
-    const recording = readRecordings(version, 'healthy').find(({ argv }) =>
-      argv.join(' ').startsWith('service etcd'),
-    );
+    const recording = readRecordings(version, 'healthy').find(({ argv }) => argv.join(' ').startsWith('service etcd'));
     const events = parse(recording?.stdout ?? '', [node], () => true, now).values.get(node) ?? [];
     expect(events).toHaveLength(6);
     expect(events[0]).toEqual({

@@ -33,12 +33,10 @@ it('reads what talosctl 1.14 says of Kubernetes at its end; a worker has none to
   const below = (words: string) =>
     readSupportProblems(`Support bundle is written to x\nfailed to create kubernetes client: ${words}\n`);
   const dial = 'Get "https://192.168.1.101:6443/api/v1": dial tcp: connect: connection refused';
-  expect(below(dial)).toEqual([
-    { source: 'cluster', message: `failed to create kubernetes client: ${dial}` },
-  ]);
-  expect(
-    below('rpc error: code = Unimplemented desc = kubeconfig is only available on control plane nodes'),
-  ).toEqual([]);
+  expect(below(dial)).toEqual([{ source: 'cluster', message: `failed to create kubernetes client: ${dial}` }]);
+  expect(below('rpc error: code = Unimplemented desc = kubeconfig is only available on control plane nodes')).toEqual(
+    [],
+  );
 });
 
 it('finds none where there is no table', () => {

@@ -87,9 +87,7 @@ describe.each(recordedVersions())('of talosctl %s', (version) => {
     expect(members?.rows.map((cells) => cells[2])).toEqual(['intel', 'm1mac', 'ryzen']);
     const three = [ryzen, '192.168.1.102', '192.168.1.103'];
     const { values } = table(recorded(version, `get machinestatus -n ${three.join(',')}`), three);
-    expect([...values].map(([node, { rows }]) => [node, rows[0]?.at(-1)])).toEqual(
-      three.map((one) => [one, 'true']),
-    );
+    expect([...values].map(([node, { rows }]) => [node, rows[0]?.at(-1)])).toEqual(three.map((one) => [one, 'true']));
   });
 
   it('what is watched, however its output is cut', () => {
@@ -139,9 +137,7 @@ describe('a table that is none', () => {
   it('two columns of one name keep both cells', () => {
     const stdout =
       'NODE            NAMESPACE   TYPE          ID             VERSION   TYPE\n192.168.1.101   config      MachineType   machine-type   1         worker\n';
-    expect(table(stdout).values.get(ryzen)?.rows).toEqual([
-      ['config', 'MachineType', 'machine-type', '1', 'worker'],
-    ]);
+    expect(table(stdout).values.get(ryzen)?.rows).toEqual([['config', 'MachineType', 'machine-type', '1', 'worker']]);
   });
 
   it('cells that would talk to the terminal are cleaned', () => {
@@ -151,8 +147,7 @@ describe('a table that is none', () => {
 });
 
 describe('hostile resources', () => {
-  const envelope = (id: string, spec: unknown) =>
-    JSON.stringify({ node: ryzen, metadata: { id, version: 1 }, spec });
+  const envelope = (id: string, spec: unknown) => JSON.stringify({ node: ryzen, metadata: { id, version: 1 }, spec });
 
   it('a type whose name is no word cannot be picked', () => {
     const spec = { displayType: 'X\u001b[2J', aliases: ['a\u0007'], printColumns: null };
@@ -167,9 +162,7 @@ describe('hostile resources', () => {
     expect(readResourceText('a: "\u001b[2J"\u0007').text).not.toMatch(/[\u0000-\u0009\u000b-\u001f]/);
     const bomb = [
       'a: &a [x,x,x,x,x,x,x,x,x]',
-      ...'bcdefghij'
-        .split('')
-        .map((name, at) => `${name}: &${name} [${Array(9).fill(`*${'abcdefghij'[at]}`).join()}]`),
+      ...'bcdefghij'.split('').map((name, at) => `${name}: &${name} [${Array(9).fill(`*${'abcdefghij'[at]}`).join()}]`),
     ];
     expect(readResourceText(bomb.join('\n')).type).toBeNull();
   });
@@ -190,9 +183,7 @@ describe('hostile resources', () => {
   it('a spec that is deep, or wide, is cut', () => {
     let deep: unknown = 'end';
     for (let at = 0; at < 200; at++) deep = { deeper: deep };
-    const wide = Object.fromEntries(
-      Array.from({ length: 5000 }, (_, at) => [`k${at}\u001b[2J`, 'x'.repeat(9000)]),
-    );
+    const wide = Object.fromEntries(Array.from({ length: 5000 }, (_, at) => [`k${at}\u001b[2J`, 'x'.repeat(9000)]));
     for (const spec of [deep, wide]) {
       const event = { event: 'created', metadata: { id: 'a', version: 1 }, spec };
       const { watch } = readWatch(noWatchRead, `${JSON.stringify(event, null, 4)}\n`);

@@ -8,12 +8,7 @@ import {
   type ToldProgress,
 } from '../../../source/domain/run/progress.ts';
 import { createUpgradeProgress } from '../../../source/talosctl/parse/upgrade-progress.ts';
-import {
-  type Recording,
-  readRecordings,
-  recordedScenarios,
-  recordedVersions,
-} from '../../helpers/recordings.ts';
+import { type Recording, readRecordings, recordedScenarios, recordedVersions } from '../../helpers/recordings.ts';
 
 const node = '192.168.1.103';
 const upgrade: FollowedCommand = { action: 'upgrade', generation: 'client-driven', isDrained: true };
@@ -48,17 +43,14 @@ const followed = ['upgrade', 'reboot', 'shutdown', 'reset', 'rollback'];
 const all = [...new Set([...recordedVersions(), 'v1.14.0-rc.1'])].flatMap((version) =>
   recordedScenarios(version)
     .filter((scenario) => /^(upgrade|power|role-reader)/.test(scenario))
-    .flatMap((scenario) =>
-      readRecordings(version, scenario).map((recording) => ({ version, scenario, recording })),
-    )
+    .flatMap((scenario) => readRecordings(version, scenario).map((recording) => ({ version, scenario, recording })))
     .filter(({ recording: { argv } }) => followed.includes(argv[0] ?? '')),
 );
 
 /** The whole recording, and then the end of talosctl. */
 function toldBy(version: string, scenario: string, flag: string): ToldProgress {
   const found = all.find(
-    (one) =>
-      one.version === version && one.scenario === scenario && one.recording.argv.join(' ').includes(flag),
+    (one) => one.version === version && one.scenario === scenario && one.recording.argv.join(' ').includes(flag),
   );
   if (!found) throw new Error(`no ${flag} in ${version}/${scenario}`);
   const following = createUpgradeProgress(commandOf(version, found.recording), 0);
@@ -327,10 +319,7 @@ describe('what the node reports', () => {
   });
 
   it('is still the drain when a shutdown stores its intent', () => {
-    const first = lines(
-      `"${node}": phase: storeShutdown action: START`,
-      `"${node}": phase: drain action: START`,
-    );
+    const first = lines(`"${node}": phase: storeShutdown action: START`, `"${node}": phase: drain action: START`);
     expect(statesOf(told(followedCommandOf('shutdown', ['shutdown']), ...first))).toBe(
       'drain running, stop waiting, down waiting',
     );
@@ -408,9 +397,7 @@ describe('what the node reports', () => {
 
   it('has steps before the ones that were seen', () => {
     const progress = told(legacy, ...down.slice(0, 1), ...down.slice(3));
-    expect(statesOf(progress)).toMatch(
-      /^pull done, drain not seen, stop not seen, install done, reboot done/,
-    );
+    expect(statesOf(progress)).toMatch(/^pull done, drain not seen, stop not seen, install done, reboot done/);
   });
 });
 
@@ -607,10 +594,7 @@ it('a drain without the eviction API deletes pods, in the words of talosctl 1.14
 });
 
 it('output that is not understood proves no step', () => {
-  const progress = told(
-    upgrade,
-    ...lines('something new', `${node}: something new`, `"${node}": something new`),
-  );
+  const progress = told(upgrade, ...lines('something new', `${node}: something new`, `"${node}": something new`));
   expect(progress.steps.filter(({ state }) => state === 'done')).toEqual([]);
   expect(progress.isPostCheckPassed).toBe(false);
 });

@@ -3,8 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { readValidation } from '../../../source/talosctl/validate-configuration.ts';
 import { recorded } from '../../helpers/configurations.ts';
 
-const added = (document: string) => (text: string) =>
-  `${text.trimEnd()}\n---\napiVersion: v1alpha1\n${document}`;
+const added = (document: string) => (text: string) => `${text.trimEnd()}\n---\napiVersion: v1alpha1\n${document}`;
 
 /** What was wrong in the configuration of each recording. */
 const mistakes: Readonly<Record<string, (text: string) => string>> = {
@@ -34,9 +33,7 @@ const read = (version: string, name: string) => {
 
 describe('what talosctl says against a configuration', () => {
   it.each(['v1.13.3', 'v1.14.0-rc.1'])('has the line that it means, and no secret: %s', (version) => {
-    expect(
-      Object.fromEntries(Object.keys(mistakes).map((name) => [name, read(version, name)])),
-    ).toMatchSnapshot();
+    expect(Object.fromEntries(Object.keys(mistakes).map((name) => [name, read(version, name)]))).toMatchSnapshot();
   });
 
   it('is not its warning, which comes first', () => {

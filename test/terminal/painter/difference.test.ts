@@ -28,8 +28,7 @@ const cellsOf = (screen: Screen): readonly string[] =>
   );
 
 /** Erased, and written from the top. */
-const plainly = (lines: readonly string[]): string =>
-  erase + lines.map((line) => `${line}\x1b[m`).join('\r\n');
+const plainly = (lines: readonly string[]): string => erase + lines.map((line) => `${line}\x1b[m`).join('\r\n');
 
 /** As chalk writes: each colour with its own end. */
 const styles = [
@@ -67,9 +66,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
     .map(([one, other, fresh, up]) => (before: readonly string[]) => {
       const [top, bottom] = [Math.min(one, other), Math.max(one, other) + 1];
       const region = before.slice(top, bottom);
-      const scrolled = up
-        ? [...region, ...fresh].slice(-region.length)
-        : [...fresh, ...region].slice(0, region.length);
+      const scrolled = up ? [...region, ...fresh].slice(-region.length) : [...fresh, ...region].slice(0, region.length);
       return [...before.slice(0, top), ...scrolled, ...before.slice(bottom)];
     }),
 );

@@ -158,8 +158,7 @@ const extended = clusterOf([
   makeNode('192.168.1.103', { hostname: 'm1mac', services: withExtension }),
 ]);
 
-const beginning = (): FakeActions =>
-  fakeActions(null, { onBegin: () => requests.confirming ?? 'no such request' });
+const beginning = (): FakeActions => fakeActions(null, { onBegin: () => requests.confirming ?? 'no such request' });
 
 describe('the keys of the services', () => {
   it.each([
@@ -169,9 +168,7 @@ describe('the keys of the services', () => {
     const { app, actions } = await open(beginning());
     await app.press('j\t');
     await app.press(key);
-    expect(begun(actions)).toEqual([
-      { kind: 'service', verb, targets: [{ address: intel, service: 'kubelet' }] },
-    ]);
+    expect(begun(actions)).toEqual([{ kind: 'service', verb, targets: [{ address: intel, service: 'kubelet' }] }]);
     expect(focus(app)).toBe('action');
   });
 
@@ -305,9 +302,7 @@ describe('the page of the actions', () => {
   it('does what stands behind a key that is pressed there, and no key stands there twice', async () => {
     const { app } = await open();
     await app.press('a');
-    const keys = [...app.lastFrame().matchAll(/^ [▸ ] (\S) +(?:service|etcd|cluster|node) /gm)].map(
-      ([, key]) => key,
-    );
+    const keys = [...app.lastFrame().matchAll(/^ [▸ ] (\S) +(?:service|etcd|cluster|node) /gm)].map(([, key]) => key);
     expect(keys).toHaveLength(22);
     expect(new Set(keys).size).toBe(keys.length);
     await app.press('e');

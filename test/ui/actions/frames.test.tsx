@@ -31,9 +31,7 @@ describe('the page of one action', () => {
   it('with names of any width', async () => {
     const steps = [restartOn('节点一号'), restartOn('e\u0301toile')];
     const state = requestAt(0, progress('confirming'), steps);
-    await expectAtEverySize(async (size) =>
-      (await openAction(state, size, states['wide characters'])).lastFrame(),
-    );
+    await expectAtEverySize(async (size) => (await openAction(state, size, states['wide characters'])).lastFrame());
   });
 
   it('asks nothing while the context is read-only', async () => {

@@ -155,9 +155,7 @@ export function fakeActions(
       if (isRefusing || !state || !step || state.ticket !== ticket || step.word !== typed) return false;
       set({
         ...state,
-        progress: state.progress.map((one, index) =>
-          index === state.at ? progress('working', null, started) : one,
-        ),
+        progress: state.progress.map((one, index) => (index === state.at ? progress('working', null, started) : one)),
       });
       return true;
     },

@@ -29,12 +29,7 @@ describe('with colours', () => {
     ['just fits', textField('123456789'), 10, 'Type intel: 123456789[ ]'],
     ['too long, cursor at the end', textField('0123456789ab'), 10, 'Type intel: 3456789ab[ ]'],
     ['too long, cursor at the start', { text: '0123456789ab', cursor: 0 }, 10, 'Type intel: [0]123456789'],
-    [
-      'too long, cursor in the middle',
-      { text: '0123456789abcdefghij', cursor: 10 },
-      9,
-      'Type intel: 6789[a]bcde',
-    ],
+    ['too long, cursor in the middle', { text: '0123456789abcdefghij', cursor: 10 }, 9, 'Type intel: 6789[a]bcde'],
     ['too long and wide', { text: '节点节点节点节点', cursor: 4 }, 7, 'Type intel: 点[节]点'],
   ])('%s', async (_name, state, columns, expected) => {
     expect(await frameOf(state, columns, true)).toBe(expected);
@@ -52,9 +47,7 @@ describe('without colours the cursor is a bar', () => {
 });
 
 it('moves with the state', async () => {
-  const render = (state: TextFieldState) => (
-    <TextField label=":" state={state} columns={10} colours={false} />
-  );
+  const render = (state: TextFieldState) => <TextField label=":" state={state} columns={10} colours={false} />;
   const state = textField('ab');
   const frame = await renderFrame(render(state), { columns: 20, rows: 2 });
   expect(frame.lastFrame().trimEnd()).toBe(': ab▏');

@@ -324,10 +324,7 @@ describe('the run of a deployment', () => {
       state: {
         record: { ...asked, bootstrap: { address, at: -1e6 } },
         seen: Object.fromEntries(
-          asked.machines.map((one) => [
-            one.address,
-            { situation: 'member', member: { ...member, waitsFor: null } },
-          ]),
+          asked.machines.map((one) => [one.address, { situation: 'member', member: { ...member, waitsFor: null } }]),
         ),
       },
     });

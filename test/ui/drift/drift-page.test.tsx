@@ -47,11 +47,7 @@ const inStep: Partial<DriftState> = {
   nodes: Object.fromEntries([ryzen, intel, m1mac].map((address) => [address, compared(folder, folder)])),
 };
 
-async function openDrift(
-  state: Partial<DriftState>,
-  size: Partial<Size> = {},
-  cluster = clusterOf(homelabNodes),
-) {
+async function openDrift(state: Partial<DriftState>, size: Partial<Size> = {}, cluster = clusterOf(homelabNodes)) {
   const drift = fakeDrift(state);
   const app = await renderApp(cluster, { columns: 80, rows: 24, ...size, everyday: { drift: drift.source } });
   await app.press('c');
@@ -86,12 +82,9 @@ const ofTool: Partial<DriftState> = {
 };
 
 describe('the page of differences', () => {
-  it.each(Object.entries({ differing, troubled, 'in step': inStep, 'of a tool': ofTool }))(
-    '%s',
-    async (_, state) => {
-      await expectAtEverySize(async (size) => (await openDrift(state, size)).lastFrame());
-    },
-  );
+  it.each(Object.entries({ differing, troubled, 'in step': inStep, 'of a tool': ofTool }))('%s', async (_, state) => {
+    await expectAtEverySize(async (size) => (await openDrift(state, size)).lastFrame());
+  });
 
   it.each<[string, FolderView, string]>([
     ['while it looks', { kind: 'reading' }, 'Looking for a folder'],
@@ -122,10 +115,7 @@ describe('the page of differences', () => {
       file: 'a.yaml',
       drift: { differences: [], pending: null, isThisCluster: false },
     } as const;
-    const app = await openDrift(
-      { nodes: { [ryzen]: other, [intel]: { kind: 'no file' } } },
-      { columns: 200 },
-    );
+    const app = await openDrift({ nodes: { [ryzen]: other, [intel]: { kind: 'no file' } } }, { columns: 200 });
     expect(app.lastFrame()).toContain('has the configuration of another cluster');
     await app.press('q');
     expect(app.lastFrame()).not.toContain('DRIFT');
@@ -355,10 +345,7 @@ describe('the table of nodes', () => {
 
   it.each<[string, Partial<DriftState>]>([
     ['without a folder', { folder: { kind: 'none' } }],
-    [
-      'for a role that may not read configurations',
-      { nodes: { [ryzen]: { kind: 'unread', reason: 'os:admin' } } },
-    ],
+    ['for a role that may not read configurations', { nodes: { [ryzen]: { kind: 'unread', reason: 'os:admin' } } }],
   ])('is as it was %s', async (_, state) => {
     const drift = fakeDrift(state);
     for (const columns of [80, 200]) {

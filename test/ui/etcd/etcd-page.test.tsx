@@ -144,27 +144,20 @@ describe('orders', () => {
     expect(actions.begun).toEqual([{ kind: 'disarm', address: ryzen }]);
   });
 
-  it.each(['f', 'A', 'o', 'm', 'x'])(
-    '%s is taken away with the reason: read-only, or a reader',
-    async (key) => {
-      const actions = fakeActions();
-      const app = await openPage(etcdStates['read-only'], { actions });
-      await app.press(key);
-      expect(app.lastFrame()).toContain(`${key}: this context is read-only`);
-      app.show(etcdStates.reader);
-      await app.press(key);
-      expect(app.lastFrame()).toMatch(/: the talosconfig has os:reader, .* needs os:/);
-      expect(actions.begun).toEqual([]);
-    },
-  );
+  it.each(['f', 'A', 'o', 'm', 'x'])('%s is taken away with the reason: read-only, or a reader', async (key) => {
+    const actions = fakeActions();
+    const app = await openPage(etcdStates['read-only'], { actions });
+    await app.press(key);
+    expect(app.lastFrame()).toContain(`${key}: this context is read-only`);
+    app.show(etcdStates.reader);
+    await app.press(key);
+    expect(app.lastFrame()).toMatch(/: the talosconfig has os:reader, .* needs os:/);
+    expect(actions.begun).toEqual([]);
+  });
 });
 
 describe('a snapshot', () => {
-  const sentences = [
-    'The snapshot of etcd is in /backup/it.db.',
-    'It is whole: 65568 bytes.',
-    'SHA-256 c0ffee',
-  ];
+  const sentences = ['The snapshot of etcd is in /backup/it.db.', 'It is whole: 65568 bytes.', 'SHA-256 c0ffee'];
 
   it('goes to the path that is suggested, or typed; what came of it stands on the page', async () => {
     const { files, asked } = fakeFiles(() => ({ sentences }));
@@ -201,9 +194,7 @@ describe('a snapshot', () => {
 
   it('asks for another path where that one cannot be used', async () => {
     const { files, asked } = fakeFiles((path) =>
-      path === '/backup/new.db'
-        ? { sentences }
-        : { problem: `the file already exists: ${path}`, isRefused: true },
+      path === '/backup/new.db' ? { sentences } : { problem: `the file already exists: ${path}`, isRefused: true },
     );
     const app = await openPage(etcdStates.healthy, { files });
     await app.press('s');
@@ -237,9 +228,7 @@ describe('a snapshot', () => {
     await app.press('\x1b');
     app.show(etcdStates.reader);
     await app.press('s');
-    expect(app.lastFrame()).toMatch(
-      /s: the talosconfig has os:reader, an etcd snapshot needs os:etcd:backup/,
-    );
+    expect(app.lastFrame()).toMatch(/s: the talosconfig has os:reader, an etcd snapshot needs os:etcd:backup/);
   });
 
   it('is taken from nobody where nobody answers', async () => {

@@ -4,14 +4,7 @@ import type { NodeRecord } from '../../../source/domain/node.ts';
 import { selectEtcd } from '../../../source/state/selectors.ts';
 import { nodeCells } from '../../../source/ui/format/cells.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
-import {
-  denied,
-  failingContact,
-  homelabMembers,
-  homelabNode,
-  makeNode,
-  readAt,
-} from '../../helpers/nodes.ts';
+import { denied, failingContact, homelabMembers, homelabNode, makeNode, readAt } from '../../helpers/nodes.ts';
 
 const etcd = selectEtcd(clusterOf(homelabNodes));
 const cellsOf = (node: NodeRecord, late: Readonly<Record<string, string>> = {}, clock = readAt) =>
@@ -29,9 +22,7 @@ describe('the uptime', () => {
   it('of a machine that does not answer is not known, nor that of a boot to come', () => {
     expect(cellsOf(homelabNode('ryzen', {}, { contact: failingContact(1) })).uptime).toBe('2 d');
     expect(cellsOf(homelabNode('ryzen', {}, { contact: failingContact(2) })).uptime).toBe('–');
-    expect(
-      cellsOf(homelabNode('ryzen', { machineStatus: machineStatus('2026-11-23T06:00:00Z') })).uptime,
-    ).toBe('–');
+    expect(cellsOf(homelabNode('ryzen', { machineStatus: machineStatus('2026-11-23T06:00:00Z') })).uptime).toBe('–');
     expect(cellsOf(homelabNode('ryzen', { machineStatus: machineStatus(null) })).uptime).toBe('–');
   });
 });

@@ -12,15 +12,11 @@ describe('wrapping', () => {
 
   it('loses nothing but blanks, and is never too wide', () => {
     fc.assert(
-      fc.property(
-        fc.array(fc.stringMatching(/^[a-z]{1,12}$/)),
-        fc.integer({ min: 2, max: 30 }),
-        (words, columns) => {
-          const lines = wrapWords(words.join(' '), columns);
-          expect(lines.join('').replaceAll(' ', '')).toBe(words.join(''));
-          for (const line of lines) expect(displayWidth(line)).toBeLessThanOrEqual(columns);
-        },
-      ),
+      fc.property(fc.array(fc.stringMatching(/^[a-z]{1,12}$/)), fc.integer({ min: 2, max: 30 }), (words, columns) => {
+        const lines = wrapWords(words.join(' '), columns);
+        expect(lines.join('').replaceAll(' ', '')).toBe(words.join(''));
+        for (const line of lines) expect(displayWidth(line)).toBeLessThanOrEqual(columns);
+      }),
     );
   });
 });

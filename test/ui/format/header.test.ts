@@ -72,9 +72,7 @@ describe('the header', () => {
   });
 
   it('names the context where it is called otherwise', () => {
-    expect(textOf(clusterOf(homelabNodes, { context: 'admin@homelab' }), 200)).toContain(
-      'context admin@homelab',
-    );
+    expect(textOf(clusterOf(homelabNodes, { context: 'admin@homelab' }), 200)).toContain('context admin@homelab');
     expect(textOf(states.healthy as ClusterState, 200)).not.toContain('context');
   });
 
@@ -105,11 +103,7 @@ describe('the header', () => {
       ...etcdStatusOf('intel'),
       alarms: [{ memberId: memberId('intel'), alarm: 'NOSPACE' }],
     };
-    const alarm = clusterOf([
-      homelabNode('ryzen'),
-      homelabNode('intel', { etcdStatus }),
-      homelabNode('m1mac'),
-    ]);
+    const alarm = clusterOf([homelabNode('ryzen'), homelabNode('intel', { etcdStatus }), homelabNode('m1mac')]);
     expect(parts(alarm).slice(-2)).toEqual(['etcd 3/3, can lose 1, alarm NOSPACE', '▲ degraded']);
   });
 
@@ -126,9 +120,7 @@ describe('a virtual endpoint', () => {
 
   it('is marked, and the notice says why it matters, after everything else', () => {
     expect(textOf(virtual, 200)).toContain('via 192.168.1.100 (virtual)');
-    expect(noticeOf(virtual, [], null)).toMatch(
-      /endpoint 192\.168\.1\.100 .* set the control planes as endpoints$/,
-    );
+    expect(noticeOf(virtual, [], null)).toMatch(/endpoint 192\.168\.1\.100 .* set the control planes as endpoints$/);
     expect(noticeOf(virtual, ['something'], null)).toBe('! something');
     expect(noticeOf({ ...virtual, endpoint: '192.168.1.101' }, [], null)).toBeNull();
   });

@@ -94,9 +94,7 @@ describe('the texts of a service', () => {
     ['Waiting', '?', 'Waiting for etcd', '▲ waiting · Waiting for etcd'],
     ['Finished', '?', 'Service finished', '○ finished'],
   ] as const)('%s %s', (state, health, message, text) => {
-    expect(textOf(stateLine({ id: 'kubelet', state, health, message, changedAt: null }, 40)).trimEnd()).toBe(
-      text,
-    );
+    expect(textOf(stateLine({ id: 'kubelet', state, health, message, changedAt: null }, 40)).trimEnd()).toBe(text);
   });
 
   it('say what happened last if there is room, unless they are running', () => {

@@ -16,9 +16,7 @@ describe('what the table draws', () => {
     const before = tableContent(state, choice, 120, noDrift);
     expect(tableContent(state, { ...choice }, 120, noDrift)).toBe(before);
     expect(tableContent({ ...state, clock: readAt + 60_000 }, choice, 120, noDrift)).toBe(before);
-    expect(tableContent({ ...state, answeredAt: { ...state.answeredAt } }, choice, 120, noDrift)).toBe(
-      before,
-    );
+    expect(tableContent({ ...state, answeredAt: { ...state.answeredAt } }, choice, 120, noDrift)).toBe(before);
     const tomorrow = tableContent({ ...state, clock: readAt + 86_400_000 }, choice, 120, noDrift);
     expect(tomorrow.cells.map(({ uptime }) => uptime)).toEqual(['3 d', '3 d', '3 d']);
   });
@@ -58,9 +56,7 @@ describe('what the table draws', () => {
 
   it('tells nodes apart whose names are long, or the same', () => {
     const seen = (names: readonly string[], columns: number) => {
-      const named = names.map((hostname, index) =>
-        makeNode(`10.0.0.${index + 1}`, { hostname, identity: hostname }),
-      );
+      const named = names.map((hostname, index) => makeNode(`10.0.0.${index + 1}`, { hostname, identity: hostname }));
       const { cells, placed } = tableContent(clusterOf(named), choice, columns, noDrift);
       const hasAddress = placed.some(({ name }) => name === 'address');
       return cells.map(({ name, address }) => (hasAddress ? `${name} ${address}` : name));
@@ -78,12 +74,7 @@ describe('what the table draws', () => {
   it('is another at another width, and in another order', () => {
     const before = tableContent(state, choice, 120, noDrift);
     expect(tableContent(state, choice, 60, noDrift).placed.length).toBeLessThan(before.placed.length);
-    const byName = tableContent(
-      state,
-      { filter: '', sort: { column: 'name', reversed: false } },
-      120,
-      noDrift,
-    );
+    const byName = tableContent(state, { filter: '', sort: { column: 'name', reversed: false } }, 120, noDrift);
     expect(byName.cells.map(({ name }) => name)).toEqual(['intel', 'm1mac', 'ryzen']);
   });
 });

@@ -107,19 +107,7 @@ describe('pasteText', () => {
 
 it('never leaves the text, whatever is typed', () => {
   const key = fc.constantFrom<Key>(
-    ...[
-      'left',
-      'right',
-      'home',
-      'end',
-      'backspace',
-      'delete',
-      'ctrl+w',
-      'alt+d',
-      'ctrl+u',
-      'ctrl+k',
-      'alt+b',
-    ],
+    ...['left', 'right', 'home', 'end', 'backspace', 'delete', 'ctrl+w', 'alt+d', 'ctrl+u', 'ctrl+k', 'alt+b'],
     ...['a', ' ', '节', '👍', '\u0301', '🇩', '🇪', 'é', '\u1161', '\u11a8', '각'],
   );
   fc.assert(

@@ -21,10 +21,7 @@ async function open(lab: KubeconfigLab, size: { readonly columns?: number; reado
 
 const wide: FileSummary = {
   ...known,
-  contexts: [
-    ...known.contexts,
-    { name: '本番クラスター管理者'.repeat(4), cluster: 'homelab', user: 'admin@homelab' },
-  ],
+  contexts: [...known.contexts, { name: '本番クラスター管理者'.repeat(4), cluster: 'homelab', user: 'admin@homelab' }],
 };
 
 const cases: Readonly<

@@ -1,12 +1,7 @@
 import { createArchive, type LogArchive } from '../../../source/domain/logs/archive.ts';
 import type { LinePlace } from '../../../source/domain/logs/order.ts';
 import { type LogSource, serviceLog } from '../../../source/domain/logs/source.ts';
-import {
-  type HeightOf,
-  initialLogView,
-  type LogView,
-  type WindowSize,
-} from '../../../source/ui/core/log-view.ts';
+import { type HeightOf, initialLogView, type LogView, type WindowSize } from '../../../source/ui/core/log-view.ts';
 import { createLogReader } from '../../../source/ui/logs/reader.ts';
 import { appendLines } from '../../helpers/log-lines.ts';
 import { readAt } from '../../helpers/nodes.ts';
@@ -48,9 +43,7 @@ export interface ReaderLab {
 }
 
 /** A reader whose clock goes on by `msPerLook` whenever it is asked. */
-export function readerLab(
-  options: { readonly memoryBytes?: number; readonly msPerLook?: number } = {},
-): ReaderLab {
+export function readerLab(options: { readonly memoryBytes?: number; readonly msPerLook?: number } = {}): ReaderLab {
   const archive = createArchive(options.memoryBytes ?? 4_000_000);
   let now = 0;
   let waiting: (() => void) | null = null;

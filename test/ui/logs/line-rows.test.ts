@@ -140,10 +140,7 @@ describe('a line that is wrapped', () => {
 
 describe('what was found', () => {
   it('stands out across rows', () => {
-    expect(wrapRows(plain('abcdefgh'), [{ from: 2, to: 6 }], 4, 9).map(shown)).toEqual([
-      'ab<hit cd>',
-      '<hit ef>gh',
-    ]);
+    expect(wrapRows(plain('abcdefgh'), [{ from: 2, to: 6 }], 4, 9).map(shown)).toEqual(['ab<hit cd>', '<hit ef>gh']);
     expect(shown(cutRow(plain('abcdefgh'), [{ from: 2, to: 6 }], 3, 3))).toBe('<sign …><hit e><sign …>');
   });
 

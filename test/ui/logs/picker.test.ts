@@ -68,10 +68,7 @@ describe('the logs that can be chosen', () => {
 
   it.each([
     [{ state: 'reading' } as const, ['Kubernetes containers · ryzen (loading …)']],
-    [
-      { state: 'failed', message: 'not allowed' } as const,
-      ['Kubernetes containers · ryzen: not allowed (↵ retries)'],
-    ],
+    [{ state: 'failed', message: 'not allowed' } as const, ['Kubernetes containers · ryzen: not allowed (↵ retries)']],
     [{ state: 'read', found: [] } as const, ['Kubernetes containers · ryzen: none']],
     [
       {

@@ -1,13 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { LogOrder } from '../../../source/domain/logs/order.ts';
-import {
-  keptMarks,
-  linePlacesIn,
-  nextMark,
-  rangeEnds,
-  takenPlaces,
-  toggled,
-} from '../../../source/ui/logs/range.ts';
+import { keptMarks, linePlacesIn, nextMark, rangeEnds, takenPlaces, toggled } from '../../../source/ui/logs/range.ts';
 import { etcd, kubelet, numbered, readerLab, texts } from './lab.ts';
 
 function setUp(count = 10, memoryBytes?: number) {

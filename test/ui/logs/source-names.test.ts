@@ -24,11 +24,7 @@ describe('the names of logs', () => {
     ['of one service', [serviceLog('a', 'etcd'), serviceLog('b', 'etcd')], ['ryzen', 'intel']],
     ['of both', [serviceLog('a', 'etcd'), serviceLog('b', 'kubelet')], ['ryzen/etcd', 'intel/kubelet']],
     ['of two nodes of one name', [serviceLog('a', 'etcd'), serviceLog('c', 'etcd')], ['a/etcd', 'c/etcd']],
-    [
-      'of a container',
-      [containerLog('a', pod('apiserver', '9a8')), serviceLog('a', 'etcd')],
-      ['apiserver', 'etcd'],
-    ],
+    ['of a container', [containerLog('a', pod('apiserver', '9a8')), serviceLog('a', 'etcd')], ['apiserver', 'etcd']],
     [
       'of a container and a service of its name',
       [containerLog('a', pod('etcd', '9a8')), serviceLog('a', 'etcd')],
@@ -39,11 +35,7 @@ describe('the names of logs', () => {
       [containerLog('a', pod('etcd', '1')), containerLog('a', pod('etcd', '2'))],
       [pod('etcd', '1'), pod('etcd', '2')],
     ],
-    [
-      'of a pod alone',
-      [containerLog('a', 'kube-system/etcd-ryzen'), kernelLog('a')],
-      ['etcd-ryzen', 'kernel'],
-    ],
+    ['of a pod alone', [containerLog('a', 'kube-system/etcd-ryzen'), kernelLog('a')], ['etcd-ryzen', 'kernel']],
     ['of none', [], []],
   ])('%s are the shortest that tell them apart', (_, sources, names) => {
     expect(named(...sources)).toEqual(names);

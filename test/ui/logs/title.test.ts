@@ -9,22 +9,13 @@ import { denied, homelabNode, silentMember } from '../../helpers/nodes.ts';
 import { etcd, kubelet, numbered, readerLab, rowsOf } from './lab.ts';
 
 const names = (address: string): string => (address === '192.168.1.101' ? 'ryzen' : address);
-const followed = (
-  source = kubelet,
-  status: FollowedLog['status'] = 'following',
-  error: string | null = null,
-) => ({
+const followed = (source = kubelet, status: FollowedLog['status'] = 'following', error: string | null = null) => ({
   source,
   status,
   error,
 });
 
-function titleOf(
-  sources: readonly FollowedLog[],
-  change: Partial<LogView> = {},
-  columns = 200,
-  count = 50,
-): string {
+function titleOf(sources: readonly FollowedLog[], change: Partial<LogView> = {}, columns = 200, count = 50): string {
   const lab = readerLab({ memoryBytes: 100_000 });
   lab.add(numbered(1, count));
   const view = lab.view(change);
@@ -38,16 +29,8 @@ describe('the title of the logs', () => {
     [[followed(kubelet, 'starting')], {}, 'ryzen · kubelet log · opening'],
     [[followed(kubelet, 'waiting', 'gone')], {}, 'ryzen · kubelet log · retrying'],
     [[followed(), followed(etcd)], {}, '2 logs: kubelet, etcd of ryzen · following'],
-    [
-      [followed(kubelet, 'starting'), followed(etcd, 'starting')],
-      {},
-      '2 logs: kubelet, etcd of ryzen · opening',
-    ],
-    [
-      [followed(), followed(etcd, 'starting')],
-      {},
-      '2 logs: kubelet, etcd of ryzen · following, opening etcd',
-    ],
+    [[followed(kubelet, 'starting'), followed(etcd, 'starting')], {}, '2 logs: kubelet, etcd of ryzen · opening'],
+    [[followed(), followed(etcd, 'starting')], {}, '2 logs: kubelet, etcd of ryzen · following, opening etcd'],
     [[], {}, 'log'],
     [[followed()], { filter: '/[05]$/' }, 'ryzen · kubelet log · following · & /[05]$/: 10 lines'],
     [[followed()], { search: 'line 50' }, 'ryzen · kubelet log · following · / line 50: 1 line'],

@@ -88,11 +88,7 @@ it.each([
     'wipes EPHEMERAL of the system disk; cannot be undone',
     /in the list, dead/,
   ],
-  [
-    { reboot: false },
-    'wipes the whole system disk; cannot be undone',
-    /powers off. It cannot be started from here/,
-  ],
+  [{ reboot: false }, 'wipes the whole system disk; cannot be undone', /powers off. It cannot be started from here/],
 ])('a reset with %j says so', (change, short, sentence) => {
   const story = storyOf({ ...defaultTasks.reset, ...change } as PowerTask, able);
   expect(story.short).toBe(short);
@@ -103,11 +99,7 @@ it.each([
   [{}, /The Node object stays/, /dead/],
   [{ graceful: false }, /dead/, /leaves etcd/],
   // What etcd has there stays: its member comes back with it, as its Node does.
-  [
-    { graceful: false, wipeMode: 'user-disks', userDisks: ['/dev/sdb'] },
-    /rejoins the cluster/,
-    /dead|Node object/,
-  ],
+  [{ graceful: false, wipeMode: 'user-disks', userDisks: ['/dev/sdb'] }, /rejoins the cluster/, /dead|Node object/],
   [{ graceful: false, labels: ['EPHEMERAL'] }, /dead/, /Node object/],
 ])('a reset with %j says what is left of it elsewhere', (change, said, unsaid) => {
   const story = storyOf({ ...defaultTasks.reset, ...change } as PowerTask, able).sentences.join(' ');

@@ -324,17 +324,14 @@ describe('user disks', () => {
     expect(taskOf(opened)).toMatchObject({ userDisks: [] });
   });
 
-  it.each(['sdb', '/dev/', '/dev/../etc', '/dev/sdb;reboot', '--reboot', '/dev/sd b'])(
-    '%s is none',
-    async (text) => {
-      const opened = await at('W', 5);
-      await opened.app.press('\r');
-      for (const key of text) await opened.app.press(key);
-      await opened.app.press('\r');
-      expect(footer(opened.app)).toContain('is not a device path, e.g. /dev/sdb');
-      expect(taskOf(opened)).toMatchObject({ userDisks: [] });
-    },
-  );
+  it.each(['sdb', '/dev/', '/dev/../etc', '/dev/sdb;reboot', '--reboot', '/dev/sd b'])('%s is none', async (text) => {
+    const opened = await at('W', 5);
+    await opened.app.press('\r');
+    for (const key of text) await opened.app.press(key);
+    await opened.app.press('\r');
+    expect(footer(opened.app)).toContain('is not a device path, e.g. /dev/sdb');
+    expect(taskOf(opened)).toMatchObject({ userDisks: [] });
+  });
 });
 
 const outOfQuorum = finding('blocked', 'etcd 2/3: without intel it has no quorum', {

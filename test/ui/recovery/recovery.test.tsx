@@ -25,11 +25,7 @@ const wipe: RecoveryChange = {
 };
 
 /** The screen with a task that wipes twice; `finish` ends the wipe in progress. */
-async function open(
-  cluster: ClusterState = clusterOf(homelabNodes),
-  options: AppFrameOptions = {},
-  change = wipe,
-) {
+async function open(cluster: ClusterState = clusterOf(homelabNodes), options: AppFrameOptions = {}, change = wipe) {
   const begun: RecoveryRequest[] = [];
   const done: string[] = [];
   let running = Promise.withResolvers<void>();

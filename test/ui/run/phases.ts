@@ -3,15 +3,7 @@ import { reportOf } from '../../../source/domain/run/report.ts';
 import type { Asked, RunPlan, RunState } from '../../../source/domain/run/types.ts';
 import type { FollowedStep, RunProgress, RunView } from '../../../source/state/run/run-view.ts';
 import { reset } from '../../domain/run/power-lab.ts';
-import {
-  type Drive,
-  drive,
-  exit,
-  rolledBack,
-  silent,
-  unchanged,
-  upgraded,
-} from '../../domain/run/run-lab.ts';
+import { type Drive, drive, exit, rolledBack, silent, unchanged, upgraded } from '../../domain/run/run-lab.ts';
 import { readAt } from '../../helpers/nodes.ts';
 import { askedFor, homelabPlan, progressOf } from '../../helpers/runs.ts';
 import { check, checksWith, finding } from '../../helpers/upgrade.ts';
@@ -165,10 +157,7 @@ function toReset(run: Drive): void {
       endpoint: '192.168.1.101',
       node: '192.168.1.103',
     },
-    does: [
-      'Its etcd member leaves the cluster. 2 members stay; etcd can lose 0 more.',
-      'This cannot be undone.',
-    ],
+    does: ['Its etcd member leaves the cluster. 2 members stay; etcd can lose 0 more.', 'This cannot be undone.'],
     warnings: ['m1mac leaves etcd; 2 members stay, and etcd cannot lose another'],
   });
 }
@@ -182,13 +171,7 @@ const wiping = ranTo((run) => {
 const wiped: ToldProgress = {
   ...told,
   generation: 'legacy',
-  steps: [
-    done('drain', 0, 8),
-    done('leave', 8, 12),
-    done('stop', 12, 16),
-    done('wipe', 16, 29),
-    waits('down'),
-  ],
+  steps: [done('drain', 0, 8), done('leave', 8, 12), done('stop', 12, 16), done('wipe', 16, 29), waits('down')],
 };
 
 /** The run in each phase that its page shows, and what else there may be in place of one. */
@@ -205,10 +188,7 @@ export const runViews = {
   }),
   confirming: ours(confirming),
   'taken up again': ours(confirming, {
-    meanwhile: [
-      'm1mac has rebooted and runs v1.13.3',
-      'nothing was started: intel is waiting for confirmation',
-    ],
+    meanwhile: ['m1mac has rebooted and runs v1.13.3', 'nothing was started: intel is waiting for confirmation'],
   }),
   working: ours(working, { step: stepOf(working, told), sightings }),
   'drain blocked': ours(drain, { step: stepOf(drain, draining), sightings: null }),

@@ -286,10 +286,7 @@ describe('the run', () => {
   });
 
   it('that is unfinished is told at the start, until it is shown', async () => {
-    const { app, run } = await start(
-      { kind: 'looking' },
-      { unfinished: 'an upgrade of homelab is unfinished' },
-    );
+    const { app, run } = await start({ kind: 'looking' }, { unfinished: 'an upgrade of homelab is unfinished' });
     expect(app.lastFrame()).toContain('▲ an upgrade of homelab is unfinished; press u to see it');
     run.store.setState(runViews.confirming, true);
     await app.press('');
@@ -441,9 +438,7 @@ describe('the logs of the run', () => {
     await app.press('l');
     expect(app.lastFrame()).toContain('talosctl says');
     await app.press('l');
-    app.showLines(kernelLog(intel), [
-      '192.168.1.102: kern:    info: [2026-11-23T04:21:07Z]: nvme nvme0: ready',
-    ]);
+    app.showLines(kernelLog(intel), ['192.168.1.102: kern:    info: [2026-11-23T04:21:07Z]: nvme nvme0: ready']);
     await app.press('');
     expect(app.lastFrame()).toContain('kernel log · intel');
     expect(app.lastFrame()).toContain('nvme nvme0: ready');

@@ -87,18 +87,13 @@ const failed = part('192.168.1.103', {
   collected: { problem: 'no route to 192.168.1.103' },
 });
 
-const cases: Readonly<
-  Record<string, { readonly canEncrypt?: boolean; readonly state: Partial<SupportState> }>
-> = {
+const cases: Readonly<Record<string, { readonly canEncrypt?: boolean; readonly state: Partial<SupportState> }>> = {
   'before it is begun': { state: {} },
   'where it could be encrypted': { canEncrypt: true, state: {} },
   'while it is collected': {
     state: {
       isRunning: true,
-      parts: [
-        done,
-        part(intel, { state: 'collecting', progress: '53 % · 192.168.1.102: collect dmesg.log' }),
-      ],
+      parts: [done, part(intel, { state: 'collecting', progress: '53 % · 192.168.1.102: collect dmesg.log' })],
     },
   },
   'when it has ended': { state: { parts: [done, lacking, failed] } },

@@ -105,9 +105,7 @@ it('says why it is not there, or of what age it is', async () => {
     (await renderTab('configuration', { [key]: reading })).lastFrame();
   expect(await frame(notTold('permission', 'not authorized'))).toContain('– not allowed: not authorized');
   expect(await frame(notTold('timeout', 'no response'))).toContain('✖ could not be read: no response');
-  expect(await frame(stale(readings[key] ?? notTold('other', ''), 'no response'))).toContain(
-    '▲ stale, as of',
-  );
+  expect(await frame(stale(readings[key] ?? notTold('other', ''), 'no response'))).toContain('▲ stale, as of');
 });
 
 it('tells all of a long reason, and what to do, below the line that is cut', async () => {

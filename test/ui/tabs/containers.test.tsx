@@ -17,10 +17,7 @@ it('say of each part why it is not there', async () => {
     ...readings,
     [wantedKey('pods')]: notTold('permission', 'not authorized'),
     [wantedKey('staticPods')]: notTold('unavailable', 'connection refused'),
-    [wantedKey('talosStats')]: stale(
-      readings[wantedKey('talosStats')] ?? notTold('other', ''),
-      'no response',
-    ),
+    [wantedKey('talosStats')]: stale(readings[wantedKey('talosStats')] ?? notTold('other', ''), 'no response'),
   });
   expect(app.lastFrame()).toContain('– not allowed: not authorized');
   expect(app.lastFrame()).toContain('✖ could not be read: connection refused');

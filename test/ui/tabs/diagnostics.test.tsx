@@ -25,9 +25,7 @@ const readings: Readings = {
 const state = clusterOf([homelabNode('ryzen', failedKubelet), homelabNode('intel'), homelabNode('m1mac')]);
 
 it('what is wrong fits at every size', async () => {
-  await expectAtEverySize(async (size) =>
-    (await renderTab('diagnostics', readings, { ...size, state })).lastFrame(),
-  );
+  await expectAtEverySize(async (size) => (await renderTab('diagnostics', readings, { ...size, state })).lastFrame());
 });
 
 describe('Enter opens', () => {
@@ -65,9 +63,7 @@ describe('while not all is there', () => {
     (await renderTab('diagnostics', more, { rows: 40, state: clusterOf([node]) })).lastFrame();
 
   it('it is said of each check', async () => {
-    expect(await frameOf({})).toMatch(
-      /no problems found in the available data; \d of 12 checks still running/,
-    );
+    expect(await frameOf({})).toMatch(/no problems found in the available data; \d of 12 checks still running/);
     const denied = { ...readings, [wantedKey('mounts')]: notTold('permission', 'not authorized') };
     expect(await frameOf(denied)).toMatch(/file systems +– not allowed: not authorized/);
   });

@@ -16,22 +16,14 @@ it('etcd fits at every size', async () => {
 
 describe('the members', () => {
   it('are those of the cluster, the node’s own first', async () => {
-    const app = await renderTab(
-      'etcd',
-      {},
-      { state: etcdStates.healthy, everyday: { actions: fakeActions() } },
-    );
+    const app = await renderTab('etcd', {}, { state: etcdStates.healthy, everyday: { actions: fakeActions() } });
     expect(app.lastFrame()).toMatch(/▸ ryzen \(this node\)/);
     await app.press(']');
     expect(app.lastFrame()).toMatch(/▸ intel \(this node\)/);
   });
 
   it('are nobody while nothing is known', async () => {
-    const app = await renderTab(
-      'etcd',
-      {},
-      { state: clusterOf([homelabNode('ryzen', { machineType: 'worker' })]) },
-    );
+    const app = await renderTab('etcd', {}, { state: clusterOf([homelabNode('ryzen', { machineType: 'worker' })]) });
     expect(app.lastFrame()).toContain('workers do not run etcd');
   });
 });
@@ -48,11 +40,7 @@ describe('keys', () => {
   });
 
   it('show the log of its etcd, and come back', async () => {
-    const app = await renderTab(
-      'etcd',
-      {},
-      { state: etcdStates.healthy, everyday: { actions: fakeActions() } },
-    );
+    const app = await renderTab('etcd', {}, { state: etcdStates.healthy, everyday: { actions: fakeActions() } });
     await app.press('L');
     expect(app.logs.at(-1)).toBe('192.168.1.101 etcd');
     await app.press('q');

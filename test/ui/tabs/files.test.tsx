@@ -9,9 +9,7 @@ afterEach(unmountAllFrames);
 /** All that is looked at here. */
 async function readings(): Promise<Readings> {
   const folders = ['/', '/var', '/var/lib', '/var/mnt/data', '/etc', '/system', '/system/state'];
-  const read = await Promise.all(
-    folders.map((path) => fileReadings(path, path === '/var' ? undefined : ['list'])),
-  );
+  const read = await Promise.all(folders.map((path) => fileReadings(path, path === '/var' ? undefined : ['list'])));
   const hosts = await fileReadings('/etc/hosts', ['list']);
   return Object.assign({}, ...read, hosts);
 }
@@ -25,8 +23,7 @@ async function press(app: { press(keys: string): Promise<void> }, ...keys: reado
   for (const key of keys) await app.press(key);
 }
 
-const goTo = (app: { press(keys: string): Promise<void> }, path: string): Promise<void> =>
-  press(app, ':', path, '\r');
+const goTo = (app: { press(keys: string): Promise<void> }, path: string): Promise<void> => press(app, ':', path, '\r');
 
 it('a folder and its usage fit at every size', async () => {
   await expectAtEverySize(async (size) => {
@@ -51,9 +48,7 @@ describe('while they are not there', () => {
       '✖ could not be read: lstat /var: no such file or directory',
     );
     expect(await frame(notTold('permission', 'not authorized'))).toContain('– not allowed: not authorized');
-    expect(await frame(told({ isFolder: true, entries: [], mayLack: false }))).toContain(
-      'the directory is empty',
-    );
+    expect(await frame(told({ isFolder: true, entries: [], mayLack: false }))).toContain('the directory is empty');
   });
 
   it('what was read before stays, with its age', async () => {
@@ -89,9 +84,7 @@ describe('keys', () => {
     await app.press('u');
     expect(app.lastFrame()).toMatch(/▸ lib\/ +\d+ GB +66\.0 %/);
     await app.press('\r');
-    expect(app.lastFrame()).toMatch(
-      /\/var\/lib, \d+ GB total, largest first · talosctl usage -d 4 \/var and 2 more/,
-    );
+    expect(app.lastFrame()).toMatch(/\/var\/lib, \d+ GB total, largest first · talosctl usage -d 4 \/var and 2 more/);
     await app.press('s');
     expect(app.lastFrame()).toContain('newest first');
     await app.press('u');
@@ -131,9 +124,7 @@ describe('a file', () => {
     await app.press('\r');
     await app.waitFor('closed /system/state/node-identity.yaml');
     expect(app.lastFrame()).not.toContain('may hold secrets. A pager');
-    expect(app.tabs.asked.filter((one) => one.startsWith('read'))).toEqual([
-      'read /system/state/node-identity.yaml',
-    ]);
+    expect(app.tabs.asked.filter((one) => one.startsWith('read'))).toEqual(['read /system/state/node-identity.yaml']);
   });
 
   it('that is none, or has a name that cannot be shown, is not', async () => {

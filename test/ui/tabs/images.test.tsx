@@ -24,8 +24,7 @@ it('images fit at every size', async () => {
 });
 
 it('say why they are not there', async () => {
-  const shown = async (reading: ReturnType<typeof told>) =>
-    (await renderTab('images', { [key]: reading })).lastFrame();
+  const shown = async (reading: ReturnType<typeof told>) => (await renderTab('images', { [key]: reading })).lastFrame();
   expect(await shown(told([]))).toContain('no image');
   expect(await shown(notTold('permission', 'not authorized'))).toContain('– not allowed: not authorized');
   expect(await shown(notTold('timeout', 'no response'))).toContain('✖ could not be read: no response');

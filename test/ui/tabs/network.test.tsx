@@ -60,10 +60,7 @@ describe('while it is not there', () => {
       ...readings,
       [wantedKey('routes')]: notTold('timeout', 'no response within 25 s'),
       [wantedKey('addresses')]: notTold('permission', 'not authorized'),
-      [wantedKey('resolvers')]: stale(
-        readings[wantedKey('resolvers')] ?? notTold('other', ''),
-        'no route to host',
-      ),
+      [wantedKey('resolvers')]: stale(readings[wantedKey('resolvers')] ?? notTold('other', ''), 'no route to host'),
     });
     expect(frame).toContain('✖ could not be read: no response within 25 s');
     expect(frame).toContain('– not allowed: not authorized');
@@ -110,10 +107,7 @@ describe('keys', () => {
 });
 
 it('names in wide characters stay in their columns', async () => {
-  const state: ClusterState = clusterOf([
-    homelabNode('ryzen'),
-    homelabNode('intel', { hostname: '名前の長いノード' }),
-  ]);
+  const state: ClusterState = clusterOf([homelabNode('ryzen'), homelabNode('intel', { hostname: '名前の長いノード' })]);
   const app = await renderTab('network', readings, { state, columns: 80, rows: 24 });
   await app.press('cc');
   expect(app.lastFrame()).toMatchSnapshot();

@@ -7,15 +7,7 @@ import { failingContact, homelabNode, readAt } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
 import { states } from '../../helpers/states.ts';
-import {
-  fakeTabs,
-  notTold,
-  type Readings,
-  recordedReadings,
-  renderTab,
-  stale,
-  told,
-} from '../../helpers/tabs.tsx';
+import { fakeTabs, notTold, type Readings, recordedReadings, renderTab, stale, told } from '../../helpers/tabs.tsx';
 
 afterEach(unmountAllFrames);
 
@@ -98,10 +90,7 @@ it('of a silent node has all that is known of it', async () => {
   const [first, ...others] = [homelabNode('ryzen', {}, { contact: failingContact(3) }), homelabNode('intel')];
   const away = notTold('no-route', 'dial tcp 192.168.1.101:50000: connect: no route to host');
   const silent = Object.fromEntries(
-    Object.entries(readings).map(([key, reading], at) => [
-      key,
-      at % 3 > 0 ? stale(reading, 'no route') : away,
-    ]),
+    Object.entries(readings).map(([key, reading], at) => [key, at % 3 > 0 ? stale(reading, 'no route') : away]),
   );
   const app = await renderTab('overview', silent, {
     columns: 100,
@@ -115,10 +104,7 @@ it('says of each part why it is not there, and of what age the rest is', async (
   const app = await renderTab('overview', {
     ...readings,
     [wantedKey('links')]: notTold('timeout', 'no response within 25 s'),
-    [wantedKey('timeStatus')]: stale(
-      readings[wantedKey('timeStatus')] ?? notTold('other', ''),
-      'no response',
-    ),
+    [wantedKey('timeStatus')]: stale(readings[wantedKey('timeStatus')] ?? notTold('other', ''), 'no response'),
   });
   expect(app.lastFrame()).toContain('✖ could not be read: no response within 25 s');
   expect(app.lastFrame()).toMatch(/▲ stale, as of .*: get timestatus: no response/);

@@ -14,17 +14,14 @@ it('processes fit at every size', async () => {
 });
 
 describe('while they are not there', () => {
-  const told = async (more: typeof readings) =>
-    (await renderTab('processes', more, { rows: 30 })).lastFrame();
+  const told = async (more: typeof readings) => (await renderTab('processes', more, { rows: 30 })).lastFrame();
 
   it('it is said why', async () => {
     expect(await told({})).toContain('… loading');
     expect(await told({ [key]: notTold('timeout', 'no response within 25 s') })).toContain(
       '✖ could not be read: no response within 25 s',
     );
-    expect(await told({ [key]: notTold('permission', 'not authorized') })).toContain(
-      '– not allowed: not authorized',
-    );
+    expect(await told({ [key]: notTold('permission', 'not authorized') })).toContain('– not allowed: not authorized');
   });
 
   it('what was read before stays, with its age', async () => {

@@ -4,15 +4,7 @@ import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
-import {
-  notTold,
-  partValue,
-  type Readings,
-  recordedReadings,
-  renderTab,
-  stale,
-  told,
-} from '../../helpers/tabs.tsx';
+import { notTold, partValue, type Readings, recordedReadings, renderTab, stale, told } from '../../helpers/tabs.tsx';
 
 const types = recordedReadings('v1.13.3', 'resources');
 const members = 'members.cluster.talos.dev';
@@ -178,8 +170,7 @@ describe('a type that is watched', () => {
     const app = await renderTab('resources', whole, { columns: 100, rows: 20 });
     await press(app, [...toMembers, 'w']);
     const [reading] = Object.values(watchOf(event('created', 'intel', 1, { hostname: 'intel' })));
-    if (reading)
-      app.tabs.tell({ [wantedKey('resourceWatch', members)]: stale(reading, 'the node went away') });
+    if (reading) app.tabs.tell({ [wantedKey('resourceWatch', members)]: stale(reading, 'the node went away') });
     await app.waitFor('stale');
     expect(app.lastFrame()).toMatchSnapshot();
   });

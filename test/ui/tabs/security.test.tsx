@@ -60,10 +60,6 @@ it('keeps its columns with wide characters', async () => {
     { ...volume, name: 'u-データ' },
     { ...volume, name: 'STATE' },
   ]);
-  const app = await renderTab(
-    'security',
-    { ...readings, [wantedKey('encryption')]: wide },
-    { columns: 80, rows: 40 },
-  );
+  const app = await renderTab('security', { ...readings, [wantedKey('encryption')]: wide }, { columns: 80, rows: 40 });
   expect(app.lastFrame()).toMatchSnapshot();
 });

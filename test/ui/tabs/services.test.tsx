@@ -15,9 +15,7 @@ afterEach(unmountAllFrames);
 const degraded = states.degraded as ClusterState;
 
 it('services fit at every size', async () => {
-  await expectAtEverySize(async (size) =>
-    (await renderTab('services', {}, { state: degraded, ...size })).lastFrame(),
-  );
+  await expectAtEverySize(async (size) => (await renderTab('services', {}, { state: degraded, ...size })).lastFrame());
 });
 
 describe('what is not known', () => {
@@ -42,9 +40,7 @@ describe('what is not known', () => {
 });
 
 describe('events of a service', () => {
-  const recording = readRecordings('v1.13.3', 'healthy').find(({ argv }) =>
-    argv.join(' ').startsWith('service etcd'),
-  );
+  const recording = readRecordings('v1.13.3', 'healthy').find(({ argv }) => argv.join(' ').startsWith('service etcd'));
   const key = wantedKey('serviceEvents', 'kubelet');
   const events = told(partValue({ part: 'serviceEvents', words: ['etcd'] }, recording?.stdout ?? ''));
 

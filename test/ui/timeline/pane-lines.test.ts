@@ -39,10 +39,7 @@ it('separates what is new from what is older, and marks a time that is not exact
 });
 
 it('keeps the gravest events if there is too little room, and counts the others', () => {
-  const entries = [
-    entry(7, 'stopped', { gravity: 'bad' }),
-    ...[3, 2, 1].map((ago) => entry(ago, `boot ${ago}`)),
-  ];
+  const entries = [entry(7, 'stopped', { gravity: 'bad' }), ...[3, 2, 1].map((ago) => entry(ago, `boot ${ago}`))];
   expect(shown({ entries }, 4).slice(1)).toEqual([
     '07:00 ● intel  boot 1',
     '01:00 ✖ intel  stopped',

@@ -49,9 +49,7 @@ const mixedNodes = [
   homelabNode('m1mac'),
 ];
 
-const cases: Readonly<
-  Record<string, { readonly nodes: readonly NodeRecord[]; readonly checks?: readonly Check[] }>
-> = {
+const cases: Readonly<Record<string, { readonly nodes: readonly NodeRecord[]; readonly checks?: readonly Check[] }>> = {
   fine: { nodes: homelabNodes },
   blocked: { nodes: homelabNodes, checks: blocked },
   reading: { nodes: homelabNodes, checks: reading },

@@ -19,16 +19,12 @@ const aged = (['ryzen', 'intel', 'm1mac'] as const).map((name) =>
 );
 
 /** The wizard with the plans that the rules make of a cluster of which nothing more was read than the live view shows. */
-async function openWizard(
-  nodes: readonly NodeRecord[],
-  version: string | null,
-  keys = '',
-): Promise<AppFrame> {
+async function openWizard(nodes: readonly NodeRecord[], version: string | null, keys = ''): Promise<AppFrame> {
   const state = clusterOf(nodes);
-  const upgrade = fakeUpgrade(
-    (chosen, survey) => makePlan(planInput(state, survey, chosen, releases, readAt)),
-    { ...choices, target: { version, image: null } },
-  );
+  const upgrade = fakeUpgrade((chosen, survey) => makePlan(planInput(state, survey, chosen, releases, readAt)), {
+    ...choices,
+    target: { version, image: null },
+  });
   const app = await renderApp(state, { columns: 120, rows: 40, upgrade });
   await app.press(`u${keys}`);
   return app;

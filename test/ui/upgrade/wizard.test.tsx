@@ -8,15 +8,7 @@ import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { image } from '../../helpers/plans.ts';
 import { releases } from '../../helpers/releases.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
-import {
-  check,
-  checksWith,
-  choices,
-  type FakeUpgrade,
-  fakeUpgrade,
-  finding,
-  planFor,
-} from '../../helpers/upgrade.ts';
+import { check, checksWith, choices, type FakeUpgrade, fakeUpgrade, finding, planFor } from '../../helpers/upgrade.ts';
 import { fakePower, powerCheck } from '../power/power-lab.ts';
 
 afterEach(unmountAllFrames);
@@ -95,9 +87,7 @@ it('where Kubernetes comes first, its command is copied as it is typed, and R op
   const options = { columns: 80, rows: 24, upgrade, everyday, takeAway: { copy } };
   const app = await renderApp(clusterOf(homelabNodes), options);
   await app.press('u4');
-  expect(app.lastFrame()).toMatch(
-    /R plans this Kubernetes upgrade[\s\S]* talos-tui upgrade-k8s --to 1\.35\.8/,
-  );
+  expect(app.lastFrame()).toMatch(/R plans this Kubernetes upgrade[\s\S]* talos-tui upgrade-k8s --to 1\.35\.8/);
   await app.press('y');
   expect(copy).toHaveBeenCalledWith(
     '# Kubernetes v1.34.1 → v1.35.8, before Talos\ntalos-tui upgrade-k8s --to 1.35.8\n',
@@ -601,13 +591,7 @@ describe('the commands', () => {
     const { app } = await open('4', { rows: 60, columns: 200 });
     const frame = app.lastFrame();
     expect(frame).toContain('✔ ready: 23 passed');
-    const order = [
-      'Before the first node',
-      'etcd snapshot etcd-',
-      '1 of 3: ryzen',
-      '2 of 3: intel',
-      '3 of 3: m1mac',
-    ];
+    const order = ['Before the first node', 'etcd snapshot etcd-', '1 of 3: ryzen', '2 of 3: intel', '3 of 3: m1mac'];
     const places = order.map((text) => frame.indexOf(text));
     expect(places).toEqual(places.toSorted((a, b) => a - b));
     expect(places).not.toContain(-1);
@@ -638,8 +622,7 @@ describe('the commands', () => {
     expect(lines[0]).toBe('# upgrade to v1.13.9: ✔ ready: 23 passed');
     const commands = lines.filter((line) => line !== '' && !line.startsWith('#'));
     expect(commands).toHaveLength(7);
-    for (const command of commands)
-      expect(command).toMatch(/^talosctl -e 192\.168\.1\.101 -n 192\.168\.1\.10\d /);
+    for (const command of commands) expect(command).toMatch(/^talosctl -e 192\.168\.1\.101 -n 192\.168\.1\.10\d /);
     expect(lines).toContain('# while intel is down: etcd 2/3, can lose 0; 2 of 3 control planes');
     expect(footer(app)).toContain('copied');
   });

@@ -103,13 +103,7 @@ describe('a container', () => {
   it('that cannot start leaves its pod without any, though the sandbox is ready', () => {
     const pod = (name: string) => ({ ...container, id: name, name, isInPod: false, status: 'SANDBOX_READY' });
     const running = { ...container, id: 'a/b:b:1', name: 'a/b:b:1', status: 'CONTAINER_RUNNING' };
-    const pods = [
-      pod('a/b'),
-      running,
-      pod('default/web'),
-      container,
-      pod('kube-system/kube-apiserver-ryzen'),
-    ];
+    const pods = [pod('a/b'), running, pod('default/web'), container, pod('kube-system/kube-apiserver-ryzen')];
     const rows = sheetOf('containers', { [wantedKey('pods')]: told(pods) }).sections[0]?.rows ?? [];
     expect(rows.filter(({ depth }) => depth === 0).map(({ cells }) => cells.slice(0, 2))).toEqual([
       ['a/b', 'ready'],

@@ -56,9 +56,7 @@ function detailsOf(readings: Readings, key: string, node: NodeRecord = homelabNo
 describe.each(recordedVersions())('diagnostics with talosctl %s', (version) => {
   it('have what was recorded', () => {
     const state = clusterOf([homelabNode('ryzen'), ...others]);
-    expect(
-      sheetText(sheetOf('diagnostics', recordedReadings(version, 'diagnostics'), { state })),
-    ).toMatchSnapshot();
+    expect(sheetText(sheetOf('diagnostics', recordedReadings(version, 'diagnostics'), { state }))).toMatchSnapshot();
   });
 });
 
@@ -91,10 +89,7 @@ describe('when no problems found', () => {
   it('and not all could be read, that is said, too', () => {
     const some = {
       ...fine,
-      [wantedKey('diagnostics')]: notTold(
-        'unimplemented',
-        'Talos v1.6.4 does not have this: it was added in 1.8',
-      ),
+      [wantedKey('diagnostics')]: notTold('unimplemented', 'Talos v1.6.4 does not have this: it was added in 1.8'),
       [wantedKey('mounts')]: notTold('permission', 'not authorized'),
     };
     const { summary } = sheetOf('diagnostics', some, withNode(homelabNode('ryzen')));
@@ -275,15 +270,10 @@ it('without time sync, a time server that cannot be reached is no failure', () =
   const readings = {
     ...fine,
     [wantedKey('timeStatus')]: told({ synced: true, syncDisabled: true }),
-    [wantedKey('timeCheck')]: notTold(
-      'timeout',
-      'error querying NTP server "time.cloudflare.com": i/o timeout',
-    ),
+    [wantedKey('timeCheck')]: notTold('timeout', 'error querying NTP server "time.cloudflare.com": i/o timeout'),
   };
   const sheet = sheetOf('diagnostics', readings, withNode(homelabNode('ryzen')));
   expect(sheet.summary).toBe('no problems found');
   const hardware = sheetOf('overview', readings, withNode(homelabNode('ryzen'))).sections.at(-1);
-  expect(hardware?.rows.map(({ cells }) => cells.join(': '))).not.toContainEqual(
-    expect.stringMatching(/^clock/),
-  );
+  expect(hardware?.rows.map(({ cells }) => cells.join(': '))).not.toContainEqual(expect.stringMatching(/^clock/));
 });

@@ -15,9 +15,7 @@ function recorded(version: string): string {
 
 describe.each(recordedVersions())('the events of talosctl %s', (version) => {
   it('are told, the newest first', () => {
-    expect(
-      sheetText(sheetOf('events', { [wantedKey('events')]: read(recorded(version)) })),
-    ).toMatchSnapshot();
+    expect(sheetText(sheetOf('events', { [wantedKey('events')]: read(recorded(version)) }))).toMatchSnapshot();
   });
 });
 
@@ -48,9 +46,7 @@ describe('events that are not well', () => {
 
   it('a stream that has ended says that it is begun again, and keeps what it told', () => {
     const sheet = sheetOf('events', { [wantedKey('events')]: stale(read(stdout), 'the node went away') });
-    expect(sheet.notes.map(({ text }) => text)).toEqual([
-      '▲ the event stream has ended; retrying every few seconds',
-    ]);
+    expect(sheet.notes.map(({ text }) => text)).toEqual(['▲ the event stream has ended; retrying every few seconds']);
     expect(sheet.sections[0]?.rows).toHaveLength(3);
     expect(sheetOf('events', { [wantedKey('events')]: notTold('no-route', 'x') }).notes).toHaveLength(1);
   });

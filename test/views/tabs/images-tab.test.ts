@@ -2,15 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { imagesTab } from '../../../source/views/tabs/images-tab.ts';
 import { want, wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
-import {
-  partValue,
-  type Readings,
-  recordedReadings,
-  sheetOf,
-  sheetText,
-  tabInput,
-  told,
-} from '../../helpers/tabs.tsx';
+import { partValue, type Readings, recordedReadings, sheetOf, sheetText, tabInput, told } from '../../helpers/tabs.tsx';
 
 /** Recorded without the namespace, which is then that of Kubernetes. */
 function imagesOf(version: string): Readings {
@@ -34,9 +26,7 @@ it('those of Talos are asked for with the containers of Talos', () => {
   const images = { namespace: 'system', sort: 'name' } as const;
   const { choices } = tabInput({}, { choices: { images } });
   expect(imagesTab.parts(choices, null)).toEqual([want('images', 'system'), want('talosContainers')]);
-  expect(sheetOf('images', imagesOf('v1.13.3'), { choices: { images } }).summary).toBe(
-    'images of Talos, by name',
-  );
+  expect(sheetOf('images', imagesOf('v1.13.3'), { choices: { images } }).summary).toBe('images of Talos, by name');
 });
 
 it('labels and long names', () => {
@@ -44,14 +34,7 @@ it('labels and long names', () => {
   const line = (...cells: readonly string[]) => cells.map((cell) => cell.padEnd(130)).join('');
   const stdout = [
     line('NODE', 'IMAGE', 'DIGEST', 'SIZE', 'LABELS', 'CREATED'),
-    line(
-      'x',
-      `factory.talos.dev/installer/${hash}:v1.13.1`,
-      `sha256:${hash}`,
-      '1.2 GB',
-      'a=b\u0007',
-      'never',
-    ),
+    line('x', `factory.talos.dev/installer/${hash}:v1.13.1`, `sha256:${hash}`, '1.2 GB', 'a=b\u0007', 'never'),
   ].join('\n');
   const value = partValue(want('images', 'cri'), `${stdout}\n`);
   expect(value).toMatchObject([{ bytes: 1.2e9, labels: 'a=b', createdAt: null }]);

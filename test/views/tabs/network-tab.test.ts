@@ -6,15 +6,7 @@ import { initialChoices, type TabChoices } from '../../../source/views/tabs/tab.
 import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { readAt } from '../../helpers/nodes.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
-import {
-  notTold,
-  partValue,
-  type Readings,
-  recordedReadings,
-  sheetOf,
-  sheetText,
-  told,
-} from '../../helpers/tabs.tsx';
+import { notTold, partValue, type Readings, recordedReadings, sheetOf, sheetText, told } from '../../helpers/tabs.tsx';
 
 const chosen = (network: Partial<TabChoices['network']>) => ({
   choices: { network: { ...initialChoices.network, ...network } },
@@ -160,9 +152,7 @@ describe('connections', () => {
         'tcp 443 | out | 1 | – | ▲ 1 unanswered · 10.9.9.9   [warning]',
       ].join('\n'),
     );
-    expect(sheetOf('network', connections).summary).toBe(
-      'network, 5 sockets: 2 ESTABLISHED, 2 LISTEN, 1 SYN_SENT',
-    );
+    expect(sheetOf('network', connections).summary).toBe('network, 5 sockets: 2 ESTABLISHED, 2 LISTEN, 1 SYN_SENT');
   });
 
   it('are told by machine', () => {
@@ -189,9 +179,7 @@ describe('connections', () => {
   it('have a key of their own each, also where two listen on the same', () => {
     const twice = { [wantedKey('connections')]: told([api, api, ...sockets]) };
     for (const kind of ['each', 'port', 'machine'] as const) {
-      const rows = sheetOf('network', twice, chosen({ connections: kind })).sections.flatMap(
-        ({ rows: own }) => own,
-      );
+      const rows = sheetOf('network', twice, chosen({ connections: kind })).sections.flatMap(({ rows: own }) => own);
       expect(new Set(rows.map(({ key }) => key)).size).toBe(rows.length);
       for (const row of rows) expect(row.details?.().length).toBeGreaterThan(0);
     }

@@ -88,9 +88,7 @@ describe('the state in the overview', () => {
 
   it('tells of a worker that it has no etcd, of a leader that is not there, and of alarms', () => {
     const id = memberId('ryzen');
-    expect(textOfNode(homelabNode('ryzen', { etcdMemberId: null }))).toContain(
-      'etcd | no member on this node',
-    );
+    expect(textOfNode(homelabNode('ryzen', { etcdMemberId: null }))).toContain('etcd | no member on this node');
     const alone = { ...etcdStatusOf('ryzen'), leaderId: null, alarms: [{ memberId: id, alarm: 'NOSPACE' }] };
     expect(textOfNode(homelabNode('ryzen', { etcdStatus: alone }))).toContain(
       'etcd | ▲ alarm NOSPACE · ▲ no leader · database 59 MB',

@@ -14,9 +14,7 @@ function twice(version: string): Readings {
   const readings = recordedReadings(version, 'processes');
   const first = readings[key];
   const before = (first && (lastValue(first.loaded) as readonly Process[])) ?? [];
-  const now = before.map((one) =>
-    one.command.includes('etcd') ? { ...one, cpuSeconds: one.cpuSeconds + 1 } : one,
-  );
+  const now = before.map((one) => (one.command.includes('etcd') ? { ...one, cpuSeconds: one.cpuSeconds + 1 } : one));
   const at = first?.at ?? 0;
   return { [key]: { ...told(now, at + 2000), previous: { value: before, at } } };
 }
@@ -38,18 +36,13 @@ describe.each(recordedVersions())('processes of talosctl %s', (version) => {
 
 describe('the tree', () => {
   const readings = recordedReadings('v1.13.3', 'processes');
-  const summary = (more: Readings): string =>
-    sheetOf('processes', { ...readings, ...more }, { choices: tree }).summary;
+  const summary = (more: Readings): string => sheetOf('processes', { ...readings, ...more }, { choices: tree }).summary;
 
   it('says how far it is known', () => {
     expect(summary({})).toBe('13 processes, by PID, tree: parents known for 0 of –');
     const some = told({ byPid: { 1: null, 432: 1 }, all: 13 });
     expect(summary({ [wantedKey('processParents')]: some })).toContain('tree: parents known for 2 of 13');
-    const { sections } = sheetOf(
-      'processes',
-      { ...readings, [wantedKey('processParents')]: some },
-      { choices: tree },
-    );
+    const { sections } = sheetOf('processes', { ...readings, [wantedKey('processParents')]: some }, { choices: tree });
     expect(sections[0]?.rows.slice(0, 2).map(({ cells, depth }) => [cells.at(-1), depth])).toEqual([
       ['/sbin/init', 0],
       ['└─ /usr/bin/containerd', 1],

@@ -3,15 +3,7 @@ import { resourcesTab } from '../../../source/views/tabs/resources-tab.ts';
 import { initialChoices, type TabChoices } from '../../../source/views/tabs/tab.ts';
 import { commandOf, wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
-import {
-  partValue,
-  type Readings,
-  recordedReadings,
-  sheetOf,
-  sheetText,
-  tabInput,
-  told,
-} from '../../helpers/tabs.tsx';
+import { partValue, type Readings, recordedReadings, sheetOf, sheetText, tabInput, told } from '../../helpers/tabs.tsx';
 
 type Choice = TabChoices['resources'];
 
@@ -92,20 +84,15 @@ describe('a resource as YAML', () => {
     expect(textOf(own, asked)).not.toContain('s3cret');
     expect(textOf(own, asked)).toContain('secrets are hidden');
     expect(textOf(own, { ...asked, showsSecrets: true })).toContain('s3cret');
-    expect(JSON.stringify(resourcesTab.json?.(tabInput(own, { choices: choose(asked) })))).not.toContain(
-      's3cret',
-    );
+    expect(JSON.stringify(resourcesTab.json?.(tabInput(own, { choices: choose(asked) })))).not.toContain('s3cret');
   });
 
   it('is the machine configuration without its secrets', () => {
     const choice = { type: 'machineconfig', id: 'v1alpha1' };
     const readings = recorded('v1.13.3', choice);
     const stdout =
-      readRecordings('v1.13.3', 'healthy').find(({ argv }) => argv.join(' ').includes('machineconfig'))
-        ?.stdout ?? '';
-    const secrets = [...stdout.matchAll(/(?:token|secret|key|Secret): ([^\s\\]{8,})/g)].map(
-      ([, value = '']) => value,
-    );
+      readRecordings('v1.13.3', 'healthy').find(({ argv }) => argv.join(' ').includes('machineconfig'))?.stdout ?? '';
+    const secrets = [...stdout.matchAll(/(?:token|secret|key|Secret): ([^\s\\]{8,})/g)].map(([, value = '']) => value);
     expect(secrets.length).toBeGreaterThan(5);
     const hidden = textOf(readings, choice);
     expect(secrets.filter((one) => hidden.includes(one))).toEqual([]);
@@ -210,9 +197,7 @@ describe('what is watched', () => {
   const piece = (event: string, id: string, spec: unknown) =>
     `${JSON.stringify({ event, metadata: { id, version: 2, updated: '2026-11-23T05:00:00Z' }, spec }, null, 4)}\n`;
   const watched = (stdout: string): Readings => ({
-    [wantedKey('resourceWatch', 'things')]: told(
-      partValue({ part: 'resourceWatch', words: ['things'] }, stdout),
-    ),
+    [wantedKey('resourceWatch', 'things')]: told(partValue({ part: 'resourceWatch', words: ['things'] }, stdout)),
   });
   const choice = { type: 'things', isWatched: true };
 
@@ -243,8 +228,7 @@ describe('what is watched', () => {
   });
 
   it('hides secrets in changes and fields', () => {
-    const stdout =
-      piece('created', 'a', { token: 's3cret-1' }) + piece('updated', 'a', { token: 's3cret-2' });
+    const stdout = piece('created', 'a', { token: 's3cret-1' }) + piece('updated', 'a', { token: 's3cret-2' });
     const sheet = sheetOf('resources', watched(stdout), { choices: choose(choice) });
     const details = sheet.sections.flatMap(({ rows }) => rows.flatMap((row) => row.details?.() ?? []));
     expect(`${sheetText(sheet)}${JSON.stringify(details)}`).not.toContain('s3cret');

@@ -20,10 +20,7 @@ import {
 } from '../../helpers/tabs.tsx';
 
 const onTalos = (talosVersion: string, changes: Partial<ClusterState> = {}): ClusterState =>
-  clusterOf(
-    [homelabNode('ryzen', { version: { talosVersion, architecture: 'amd64', platform: 'metal' } })],
-    changes,
-  );
+  clusterOf([homelabNode('ryzen', { version: { talosVersion, architecture: 'amd64', platform: 'metal' } })], changes);
 
 type Listed = readonly [id: string, spec: object];
 
@@ -106,8 +103,7 @@ describe('what Talos tells of the boot', () => {
 });
 
 describe('the arguments of the kernel', () => {
-  const cmdline = (text: string): Readings =>
-    read(want('kernelProtection'), resources(['cmdline', { cmdline: text }]));
+  const cmdline = (text: string): Readings => read(want('kernelProtection'), resources(['cmdline', { cmdline: text }]));
 
   it('are named where they weaken it, the last of two', () => {
     const weak = cmdline('pti=on mitigations=off nokaslr module.sig_enforce=0 module.sig_enforce=1');
@@ -124,9 +120,7 @@ describe('the arguments of the kernel', () => {
   });
 
   it('are not kept: there may be a token in them', () => {
-    const readings = cmdline(
-      'siderolink.api=grpc://a.b?jointoken=s3cret lockdown=s3cret toString constructor',
-    );
+    const readings = cmdline('siderolink.api=grpc://a.b?jointoken=s3cret lockdown=s3cret toString constructor');
     expect(JSON.stringify(readings)).not.toContain('s3cret');
     expect(lineOf('kernel arguments', readings)).toContain('none that weaken security');
   });
@@ -134,14 +128,10 @@ describe('the arguments of the kernel', () => {
   it('stand in a file before Talos 1.11, for os:admin only', () => {
     const state = onTalos('v1.10.9');
     const commands = (node: ClusterState) =>
-      securityTab
-        .parts(initialChoices, node.nodes.byId[ryzen] ?? null)
-        .map((part) => commandOf(part).join(' '));
+      securityTab.parts(initialChoices, node.nodes.byId[ryzen] ?? null).map((part) => commandOf(part).join(' '));
     expect(commands(state)).toContain('read /proc/cmdline');
     expect(commands(onTalos('v1.11.0'))).toContain('get cmdline -o json');
-    expect(lineOf('kernel arguments', read(want('kernelProtectionFile'), 'nopti\n'), state)).toContain(
-      '▲ nopti',
-    );
+    expect(lineOf('kernel arguments', read(want('kernelProtectionFile'), 'nopti\n'), state)).toContain('▲ nopti');
     const denied = { [wantedKey('kernelProtectionFile')]: notTold('permission', 'not authorized') };
     expect(lineOf('kernel arguments', denied, state)).toBe('– not allowed: not authorized [dim]');
   });
@@ -199,9 +189,7 @@ describe('access', () => {
     lineOf('client certificate', {}, onTalos('v1.13.1', { certificateNotAfter: notAfter }));
 
   it('tells how long the client certificate holds, and how it is renewed', () => {
-    expect(certificate(readAt + 300 * day)).toMatch(
-      /^✔ valid until 20\d\d-\d\d-\d\d \d\d:\d\d UTC \[good\]$/,
-    );
+    expect(certificate(readAt + 300 * day)).toMatch(/^✔ valid until 20\d\d-\d\d-\d\d \d\d:\d\d UTC \[good\]$/);
     expect(certificate(readAt + 12.5 * day)).toMatch(/^▲ expires in 12 days: valid until .* \[warning\]$/);
     expect(certificate(readAt - day)).toMatch(/^✖ expired on .* \[bad\]$/);
     expect(certificate(null)).toBe('– expiry unknown [dim]');
@@ -214,18 +202,14 @@ describe('access', () => {
 
   it('claims no certificate where there is none', () => {
     const without = onTalos('v1.13.1', { roles: null, certificateNotAfter: null });
-    expect(lineOf('connection', {}, without)).toBe(
-      '– no readable client certificate in the talosconfig [dim]',
-    );
+    expect(lineOf('connection', {}, without)).toBe('– no readable client certificate in the talosconfig [dim]');
     expect(lineOf('role', {}, without)).toBe('– unknown [dim]');
     expect(lineOf('a reboot', {}, without)).toBe('?');
     expect(lineOf('role', {}, onTalos('v1.13.1', { roles: [] }))).toContain('▲ none');
   });
 
   it('says of the certificates of the machine that they were not read, and how to see when they end', () => {
-    expect(lineOf('node’s certificates', {})).toBe(
-      '– not read, because the private keys are stored with them [dim]',
-    );
+    expect(lineOf('node’s certificates', {})).toBe('– not read, because the private keys are stored with them [dim]');
     expect(detailsOf('node’s certificates', {})).toContain(
       `openssl s_client -connect ${ryzen}:50000 </dev/null | openssl x509 -noout -enddate`,
     );

@@ -61,9 +61,7 @@ export async function askForTarget(planning: Planning, choices: Choices): Promis
   const nodes = selectNodes(cluster.getState().nodes);
   const versions = nodes.map(({ facts }) => lastValue(facts.version)?.talosVersion ?? null);
   const suggested = targetsFor(versions, upgrade.releases);
-  const options = suggested.map(({ version, note, steps }) =>
-    option(version, `${note}, ${counted(steps, 'step')}`),
-  );
+  const options = suggested.map(({ version, note, steps }) => option(version, `${note}, ${counted(steps, 'step')}`));
   for (;;) {
     const answer = await dialogue.ask({
       key: 'target',
@@ -128,13 +126,7 @@ async function pickNode(
 /** Excludes or includes a node. */
 async function leaveOut(planning: Planning, plan: Plan, choices: Choices): Promise<Choices> {
   const nodes = plan.nodes.filter(({ part }) => part === 'upgrade' || part === 'left out');
-  const node = await pickNode(
-    planning,
-    'exclude',
-    'Which node do you want to exclude or include?',
-    nodes,
-    backOption,
-  );
+  const node = await pickNode(planning, 'exclude', 'Which node do you want to exclude or include?', nodes, backOption);
   if (!node) return choices;
   const others = choices.leftOut.filter((address) => address !== node.address);
   return {

@@ -144,17 +144,14 @@ async function overrideOne(planning: Planning, choices: Choices): Promise<Choice
   const options = open.map(({ check, word, finding }) => option(`${check.title} on ${word}`, finding.reason));
   const [only] = open.length === 1 ? open : [];
   const one =
-    only ??
-    open[await pick(planning, 'override', ['Which one do you want to override?'], [...options, backOption])];
+    only ?? open[await pick(planning, 'override', ['Which one do you want to override?'], [...options, backOption])];
   return one ? override(planning, choices, one) : choices;
 }
 
 const options = ['continue', 'refresh', 'override', 'quit', 'back'].map((label) => option(label));
 
 /** What the preflight leads to. */
-type Preflight =
-  | { readonly next: 'commands' | 'nodes'; readonly choices: Choices }
-  | { readonly next: 'quit' };
+type Preflight = { readonly next: 'commands' | 'nodes'; readonly choices: Choices } | { readonly next: 'quit' };
 
 /** The checks as they become known, until nothing blocks the upgrade and the user continues. */
 export async function preflight(planning: Planning, given: Choices): Promise<Preflight> {

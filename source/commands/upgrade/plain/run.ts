@@ -36,8 +36,7 @@ async function upgradeFound(
   const view = opened.upgrade.run.getState();
   if (!hasUpgraded(view)) return exitCode;
   await updateFolder(talk, found);
-  const isPathDone =
-    exitCode === exitCodes.healthy && view.kind === 'ours' && nextOf(view.run.state) === null;
+  const isPathDone = exitCode === exitCodes.healthy && view.kind === 'ours' && nextOf(view.run.state) === null;
   if (isPathDone) await finishManifests(talk, found, 'Talos');
   return exitCode;
 }
@@ -54,8 +53,7 @@ export async function runPlain(
   prepare?: Prepare,
 ): Promise<void> {
   const { found, missing } = await findPlainly(program, shutdown);
-  const end = (exitCode: number, message: string | null): void =>
-    shutdown.begin({ kind: 'quit', exitCode, message });
+  const end = (exitCode: number, message: string | null): void => shutdown.begin({ kind: 'quit', exitCode, message });
   try {
     end(missing ? exitCodes.nothingRead : await upgradeFound(found, upgrade, shutdown, prepare), null);
   } catch (error) {

@@ -35,8 +35,7 @@ function isHealthKnown(state: ClusterState): boolean {
 /** Data that has become unavailable, or is no longer. A system that cannot be read proves no recovery. */
 export function dataLines(before: ClusterState | null, now: ClusterState): readonly string[] {
   const [old, current] = [before ? selectUnavailable(before) : [], selectUnavailable(now)];
-  const isRead =
-    now.storage?.status === 'ok' && now.storage.value.every((system) => storageProblem(system) === null);
+  const isRead = now.storage?.status === 'ok' && now.storage.value.every((system) => storageProblem(system) === null);
   return [
     ...current.filter(({ key }) => !old.some((one) => one.key === key)).map(({ message }) => message),
     ...old

@@ -45,9 +45,7 @@ export const applyKind: Kind<Extract<RunTask, { readonly kind: 'apply' }>> = {
       // It may hang after a new image, and the old one does not help.
       const needsReboot = task.upgrade !== undefined && now.servicesDown?.includes('kubelet') === true;
       const stuck = 'its kubelet does not run with the previous image either: reboot it';
-      return needsReboot
-        ? { ...verdict, reasons: [...why, stuck], needsReboot }
-        : { ...verdict, reasons: why };
+      return needsReboot ? { ...verdict, reasons: [...why, stuck], needsReboot } : { ...verdict, reasons: why };
     }
     const { lacks = [] } = now;
     if (lacks.length === 0) return verdict;

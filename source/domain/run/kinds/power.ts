@@ -235,8 +235,7 @@ function memberLeft(
  */
 function withoutBoot({ before, now, step, isMember }: PowerJudged): StepVerdict {
   const { end, isRefused } = step;
-  if (!isRefused && (end === null || now.stage !== 'running'))
-    return waiting('on its way', stageReasons(now));
+  if (!isRefused && (end === null || now.stage !== 'running')) return waiting('on its way', stageReasons(now));
   if (hasRebooted(before, now) === null) {
     return waiting('not as planned', ['unknown whether it rebooted']);
   }

@@ -95,12 +95,7 @@ export interface StepStanding {
  * The result for a node, from its current state and never from talosctl's report: talosctl prints "post check passed"
  * even if Talos went back to the old system (cozystack/talm#175).
  */
-export function verdictOf(
-  before: Before,
-  expected: Expected,
-  now: Observation,
-  step: StepStanding,
-): StepVerdict {
+export function verdictOf(before: Before, expected: Expected, now: Observation, step: StepStanding): StepVerdict {
   if (!now.answers) return notResponding(now);
   const rebooted = hasRebooted(before, now);
   if (rebooted === true) return afterBoot(before, expected, now, step);
@@ -112,12 +107,7 @@ export function verdictOf(
   return withoutBoot(before, expected, now, { ...step, end: step.end });
 }
 
-function afterBoot(
-  before: Before,
-  expected: Expected,
-  now: Observation,
-  { installed }: StepStanding,
-): StepVerdict {
+function afterBoot(before: Before, expected: Expected, now: Observation, { installed }: StepStanding): StepVerdict {
   const ailments = [...ailmentsOf(before, expected, now), ...cordonReasons(before, now)];
   if (now.version === null) return waiting('not well', ['its version is unknown', ...ailments]);
   const isFinal = now.stage === 'running';
@@ -158,13 +148,9 @@ function versionFaults({ version }: Expected, now: Observation): readonly string
 
 function systemFaults(expected: Expected, now: Observation): readonly string[] {
   const extensions = now.extensions?.map(extensionName);
-  const missing = extensions
-    ? expected.extensions.filter((name) => !extensions.includes(extensionName(name)))
-    : [];
+  const missing = extensions ? expected.extensions.filter((name) => !extensions.includes(extensionName(name))) : [];
   return [
-    ...(isOtherSchematic(expected, now)
-      ? [`its schematic is ${now.schematic}, not ${expected.schematic}`]
-      : []),
+    ...(isOtherSchematic(expected, now) ? [`its schematic is ${now.schematic}, not ${expected.schematic}`] : []),
     ...missing.map((name) => `its extension ${name} is missing`),
   ];
 }
@@ -212,8 +198,7 @@ function verdictOfRollback(node: RunNode, verdict: StepVerdict, now: Observation
     case 'upgraded':
       if (hasOnlyNewSchematic(node, now))
         return { ...verdict, condition: 'not as planned', reasons: ['still runs the new schematic'] };
-      if (otherDefault(now) !== null)
-        return { ...verdict, condition: 'not as planned', reasons: defaultReasons(now) };
+      if (otherDefault(now) !== null) return { ...verdict, condition: 'not as planned', reasons: defaultReasons(now) };
       return {
         condition: 'rolled back',
         reasons: [`runs ${node.fromVersion} again, as chosen`],

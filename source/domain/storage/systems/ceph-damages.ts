@@ -17,8 +17,7 @@ type Check = CephCluster['checks'][number];
 
 const unavailable = /^(PG_AVAILABILITY|OBJECT_UNFOUND|MDS_ALL_DOWN)$/;
 /** Not every PG_ check: an overdue scrub costs no copy, and can last for days. Without a manager, Ceph's figures are stale. */
-const degraded =
-  /^(PG_(DEGRADED|DAMAGED|RECOVERY_FULL|BACKFILL_FULL)|(OSD|OSD_\w+|MON|MGR)_DOWN|FS_DEGRADED)$/;
+const degraded = /^(PG_(DEGRADED|DAMAGED|RECOVERY_FULL|BACKFILL_FULL)|(OSD|OSD_\w+|MON|MGR)_DOWN|FS_DEGRADED)$/;
 /** These are about keys, settings, versions and tools. Any other error may be about data, so it is waited for. */
 const notAboutData =
   /^(AUTH|MGR_MODULE|CEPHADM|UPGRADE|DASHBOARD|TELEMETRY|RECENT|MON_DISK)_|^(DAEMON_OLD_VERSION|OSD_OUT_OF_ORDER_FULL)$/;
@@ -31,9 +30,7 @@ function gravityOf({ code, severity }: Check, { isExternal }: CephCluster): Dama
   if (unavailable.test(code)) return 'unavailable';
   // No node of this cluster holds a copy of an external one's data.
   if (isExternal) return 'notice';
-  return degraded.test(code) || (severity === 'HEALTH_ERR' && !notAboutData.test(code))
-    ? 'degraded'
-    : 'notice';
+  return degraded.test(code) || (severity === 'HEALTH_ERR' && !notAboutData.test(code)) ? 'degraded' : 'notice';
 }
 
 /** Rook passes on only Ceph's summary, e.g. "2 osds down", "1/3 mons down" or "… objects degraded (33.333%), …". */
@@ -90,9 +87,7 @@ function whyUnknown(cluster: CephCluster, now: number): string | null {
   if (checkedAt === null) return `the status of ${id} has no time, so it may be old`;
   // Rook's own entry, when `ceph status` fails.
   const failure = checks.find(({ code }) => code === 'error');
-  return (
-    whyOutdated(cluster, now) ?? (failure ? `Rook cannot get the status of ${id}: ${failure.message}` : null)
-  );
+  return whyOutdated(cluster, now) ?? (failure ? `Rook cannot get the status of ${id}: ${failure.message}` : null);
 }
 
 function unknownState({ cluster, title, isOnlyCluster }: CephParts, problem: string): Damage {
@@ -115,8 +110,7 @@ function isRecovering({ cluster, budgets, osds }: CephParts): boolean {
   const isReplaced = cluster.managesBudgets && !budgets.some(({ name }) => name === defaultBudget);
   return budgets.some(
     ({ name, selector }) =>
-      name.startsWith(`${defaultBudget}-`) &&
-      (isReplaced || osds.some(({ labels }) => selects(selector, labels))),
+      name.startsWith(`${defaultBudget}-`) && (isReplaced || osds.some(({ labels }) => selects(selector, labels))),
   );
 }
 

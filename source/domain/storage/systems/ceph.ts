@@ -11,11 +11,7 @@ import {
   type StorageSystem,
 } from './system.ts';
 
-function monitorHazards(
-  cluster: CephCluster,
-  title: string,
-  monitors: readonly StoragePod[],
-): readonly Hazard[] {
+function monitorHazards(cluster: CephCluster, title: string, monitors: readonly StoragePod[]): readonly Hazard[] {
   const total = cluster.monitors || monitors.length;
   const up = monitors.filter(isServing);
   return podsByNode(up).flatMap(([node, own]): Hazard[] => {
@@ -32,11 +28,7 @@ function monitorHazards(
   });
 }
 
-function poolHazards(
-  { id }: CephCluster,
-  pools: readonly CephPool[],
-  osds: readonly StoragePod[],
-): readonly Hazard[] {
+function poolHazards({ id }: CephCluster, pools: readonly CephPool[], osds: readonly StoragePod[]): readonly Hazard[] {
   return podsByNode(osds).flatMap(([node, own]): Hazard[] => {
     const exposed = pools.filter(({ size, spansHosts }) => size === 1 || (!spansHosts && own.length > 1));
     if (exposed.length === 0) return [];
@@ -48,13 +40,8 @@ function poolHazards(
   });
 }
 
-function copiesOf(
-  pools: readonly CephPool[],
-  osds: readonly StoragePod[],
-  isWhole: boolean,
-): readonly DataCopy[] {
-  const isKnown =
-    isWhole && pools.length > 0 && pools.every(({ size, spansHosts }) => size > 0 && spansHosts);
+function copiesOf(pools: readonly CephPool[], osds: readonly StoragePod[], isWhole: boolean): readonly DataCopy[] {
+  const isKnown = isWhole && pools.length > 0 && pools.every(({ size, spansHosts }) => size > 0 && spansHosts);
   const counted = isKnown ? Math.min(...pools.map(({ size }) => size)) - 1 : null;
   const elsewhere = pools.some(({ size }) => size === 1) ? 0 : counted;
   return podsByNode(osds).flatMap(([node, own]) =>
@@ -69,28 +56,19 @@ function copiesOf(
 function judge(objects: ObjectsOf<typeof cephLists>, core: CoreObjects): Partial<StorageState> {
   const clusters = objects.cephclusters;
   const isOnlyCluster = clusters.length === 1;
-  const allPools = [
-    ...objects.cephblockpools,
-    ...objects.cephfilesystems,
-    ...objects.cephobjectstores,
-  ].flat();
+  const allPools = [...objects.cephblockpools, ...objects.cephfilesystems, ...objects.cephobjectstores].flat();
   const parts = clusters.map((cluster) => {
     const title = isOnlyCluster ? 'Ceph' : `Ceph ${cluster.id}`;
     const isOwn = ({ namespace }: { readonly namespace: string }) => namespace === cluster.namespace;
     const daemons = (app: string) =>
       core.pods.filter((pod) => isOwn(pod) && pod.labels.app === app && pod.labels.mon_canary !== 'true');
-    const budgets = core.budgets.filter(
-      (one) => isOwn(one) && /^rook-ceph-(osd|mon|mgr|mds|rgw)\b/.test(one.name),
-    );
+    const budgets = core.budgets.filter((one) => isOwn(one) && /^rook-ceph-(osd|mon|mgr|mds|rgw)\b/.test(one.name));
     const pools = allPools.filter(isOwn);
     const osds = daemons('rook-ceph-osd');
     const damages = cephDamages({ cluster, title, isOnlyCluster, osds, budgets }, core.now);
     return {
       damages,
-      hazards: [
-        ...monitorHazards(cluster, title, daemons('rook-ceph-mon')),
-        ...poolHazards(cluster, pools, osds),
-      ],
+      hazards: [...monitorHazards(cluster, title, daemons('rook-ceph-mon')), ...poolHazards(cluster, pools, osds)],
       copies: copiesOf(
         pools,
         osds,

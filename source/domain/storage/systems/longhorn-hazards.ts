@@ -77,9 +77,7 @@ function unprotected(volume: LonghornVolume, node: string, rules: DrainRules): F
   return holds(
     'only-replica',
     `${refusal}: ${subject} has no replica on another node`,
-    isStrictLocal || !canMove(volume, node, rules)
-      ? allow
-      : `add a replica to the volume in Longhorn, or ${allow}`,
+    isStrictLocal || !canMove(volume, node, rules) ? allow : `add a replica to the volume in Longhorn, or ${allow}`,
   );
 }
 
@@ -96,11 +94,7 @@ function staysAttached(volume: LonghornVolume): Finding | null {
     return holds('attached', `${refusal} is a standby volume, which stays attached`, remedy);
   }
   if (!isHeldByDaemonSet) return null;
-  return holds(
-    'attached',
-    `${refusal} is used by a DaemonSet`,
-    'stop the pod of the DaemonSet on this node first',
-  );
+  return holds('attached', `${refusal} is used by a DaemonSet`, 'stop the pod of the DaemonSet on this node first');
 }
 
 /** `moves`: the policy has Longhorn copy the replica to another node first. */

@@ -15,9 +15,7 @@ function parseVolume(object: ObjectField) {
     isSharded: object.at('spec.dataLayout.type').text() === 'sharded',
     softAntiAffinity: object.at('spec.replicaSoftAntiAffinity').text(),
     state: object.at('status.state').text(),
-    robustness: object
-      .at('status.robustness')
-      .oneOf(['healthy', 'degraded', 'faulted', 'unknown'], 'unknown'),
+    robustness: object.at('status.robustness').oneOf(['healthy', 'degraded', 'faulted', 'unknown'], 'unknown'),
     attachedTo: object.at('status.currentNodeID').text(),
     isUnschedulable: conditionStatus(object, 'Scheduled') === 'False',
     isStandby: object.at('status.isStandby').flag(),

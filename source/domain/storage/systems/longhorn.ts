@@ -12,8 +12,7 @@ function degraded(volume: LonghornVolume): Pick<Damage, 'message' | 'remedy' | '
       isRebuilding: true,
     };
   }
-  const count =
-    isSharded || goodOn.length >= wanted ? '' : `: ${goodOn.length} of ${wanted} replicas are good`;
+  const count = isSharded || goodOn.length >= wanted ? '' : `: ${goodOn.length} of ${wanted} replicas are good`;
   return {
     message: `the Longhorn volume ${subject} is degraded${count}`,
     remedy: isUnschedulable
@@ -50,8 +49,7 @@ function damageOf(volume: LonghornVolume): Damage | null {
   const about = (kind: string) => ({ key: `longhorn/${kind}/${name}`, subject });
   if (robustness === 'faulted') {
     const message = `the Longhorn volume ${subject} is faulted`;
-    const remedy =
-      'bring back the nodes and disks of its replicas, salvage it in Longhorn, or restore a backup';
+    const remedy = 'bring back the nodes and disks of its replicas, salvage it in Longhorn, or restore a backup';
     return { ...about('faulted'), gravity: 'unavailable', message, remedy };
   }
   const isNew = robustness === 'unknown' && !replicas.some(({ isUsed }) => isUsed);

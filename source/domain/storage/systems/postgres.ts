@@ -31,9 +31,7 @@ function damageOf(database: Database): Damage | null {
   if (primary !== nextPrimary) return damage('switchover', 'degraded', 'is switching to another primary');
   if (phase === healthyPhase) return null;
   const what = `reports "${phase || 'no phase'}"`;
-  return restingPhases.includes(phase)
-    ? damage('resting', 'notice', what)
-    : damage('phase', 'degraded', what);
+  return restingPhases.includes(phase) ? damage('resting', 'notice', what) : damage('phase', 'degraded', what);
 }
 
 type Obstacle = readonly [kind: string, why: string, remedy: string];
@@ -47,8 +45,7 @@ const spreadOut = `move an instance to another node, or ${noBudgets}`;
  */
 function primaryObstacle(database: Database, node: string, cordoned: ReadonlySet<string>): Obstacle | null {
   const { wanted, ready, instances, primary } = database;
-  if (wanted === 1)
-    return ['one-instance', 'has only one instance', `add a second instance, or ${noBudgets}`];
+  if (wanted === 1) return ['one-instance', 'has only one instance', `add a second instance, or ${noBudgets}`];
   if (database.isPaused) {
     return ['paused', 'is not being reconciled', 'remove its annotation cnpg.io/reconciliationLoop'];
   }
@@ -74,10 +71,7 @@ function primaryObstacle(database: Database, node: string, cordoned: ReadonlySet
 }
 
 /** The budget lets one replica go, and one with a local volume cannot start anywhere else. */
-function replicaObstacle(
-  { instances, primary, recreatesInstances }: Database,
-  node: string,
-): Obstacle | null {
+function replicaObstacle({ instances, primary, recreatesInstances }: Database, node: string): Obstacle | null {
   const tied = instances.filter(({ name, dataOn }) => name !== primary && dataOn === node);
   if (tied.length < 2 || recreatesInstances) return null;
   return ['same-node', `has ${tied.length} replicas on local volumes of this node`, spreadOut];

@@ -71,8 +71,6 @@ export const emptyStorageState: StorageState = {
 export const isServing = ({ isReady, isTerminating }: StoragePod): boolean => isReady && !isTerminating;
 
 /** Pods by the name of their node, without those that have none. */
-export function podsByNode(
-  pods: readonly StoragePod[],
-): readonly (readonly [string, readonly StoragePod[]])[] {
+export function podsByNode(pods: readonly StoragePod[]): readonly (readonly [string, readonly StoragePod[]])[] {
   return [...Map.groupBy(pods, ({ node }) => node ?? '')].filter(([node]) => node !== '');
 }

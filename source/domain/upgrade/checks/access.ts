@@ -82,12 +82,10 @@ function tooFar({ program, nodes }: Use): readonly Finding[] {
   return nodes
     .filter(({ from }) => version !== null && skewOf(program, from) === 'too far')
     .map(({ name, from, address }) =>
-      finding(
-        'blocked',
-        `talosctl ${version} and Talos ${from} on ${name} are more than one minor apart`,
-        configure,
-        { address, key: 'talosctl-skew' },
-      ),
+      finding('blocked', `talosctl ${version} and Talos ${from} on ${name} are more than one minor apart`, configure, {
+        address,
+        key: 'talosctl-skew',
+      }),
     );
 }
 

@@ -140,9 +140,7 @@ export const bootLoaderCheck: CheckRule = (input, draft) => {
   );
   // A default entry that cannot be read is no finding.
   const defaults = answersOf(targets, input, (address) => surveyOf(input.survey, address).defaultVersion);
-  const reading = targets.filter((node) =>
-    [...asked, defaults].some((answers) => answers.reading.includes(node)),
-  );
+  const reading = targets.filter((node) => [...asked, defaults].some((answers) => answers.reading.includes(node)));
   return conclude(
     {
       id: 'boot-loader',

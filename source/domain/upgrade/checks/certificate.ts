@@ -44,8 +44,5 @@ function expiryFindings(input: PlanInput, draft: Draft): readonly Finding[] {
 export const certificateCheck: CheckRule = (input, draft) => {
   const { certificateNotAfter: notAfter } = input;
   const passed = notAfter === null ? '' : `the client certificate is valid until ${dayAndTime(notAfter)}`;
-  return conclude(
-    { id: 'certificate', title: 'Certificate', passed, findings: expiryFindings(input, draft) },
-    input,
-  );
+  return conclude({ id: 'certificate', title: 'Certificate', passed, findings: expiryFindings(input, draft) }, input);
 };

@@ -38,14 +38,9 @@ function leftFinding(node: NodePlan, input: PlanInput): Finding {
   const { address, name, part } = node;
   const after = part === 'upgrade' ? '; it will be drained again, and uncordoned after its upgrade' : '';
   const reason = `${name} is still cordoned from an interrupted run${after}`;
-  return finding(
-    'warning',
-    reason,
-    `to uncordon it now: ${kubectlLine('uncordon', kubernetesName(input, node))}`,
-    {
-      address,
-    },
-  );
+  return finding('warning', reason, `to uncordon it now: ${kubectlLine('uncordon', kubernetesName(input, node))}`, {
+    address,
+  });
 }
 
 /** Which nodes are cordoned, and will they stay cordoned? */
@@ -139,9 +134,7 @@ function nodeFindings(node: NodePlan, input: PlanInput, report: KubernetesReport
   const isRegistered = !isUnregistered(input, node);
   if (isRegistered && !report.nodes.some(({ name }) => name === kubernetes)) {
     const reason = `could not check the pods of ${node.name}: Kubernetes does not list this node`;
-    return [
-      finding('warning', reason, `check its name: ${kubectlLine('get', 'nodes')}`, { address: node.address }),
-    ];
+    return [finding('warning', reason, `check its name: ${kubectlLine('get', 'nodes')}`, { address: node.address })];
   }
   if (drainModeOf(node) !== 'nobody') {
     const { name, address } = node;
@@ -173,8 +166,7 @@ function find(input: PlanInput, draft: Draft): Omit<CheckFindings<'drain'>, 'id'
   const { kubernetes } = input.survey.cluster;
   const report = lastValue(kubernetes);
   const why =
-    errorOf(kubernetes)?.message ??
-    (kubernetes.status === 'loading' ? (input.trouble?.message ?? null) : null);
+    errorOf(kubernetes)?.message ?? (kubernetes.status === 'loading' ? (input.trouble?.message ?? null) : null);
   if (why !== null) return { passed: '', findings: unreachable(targets, why) };
   if (!report) return { passed: '', findings: [], reading: 'pods and disruption budgets' };
   const pods = targets.reduce((sum, node) => sum + (report.evictable[kubernetesName(input, node)] ?? 0), 0);
@@ -182,10 +174,7 @@ function find(input: PlanInput, draft: Draft): Omit<CheckFindings<'drain'>, 'id'
     .filter((node) => drainModeOf(node) !== 'nobody')
     .map((node) => ({ kubernetes: kubernetesName(input, node), drainsItself: drainModeOf(node) === 'node' }));
   return {
-    passed:
-      pods === 0
-        ? 'no pods to evict'
-        : `nothing blocks it: ${counted(pods, 'pod')} to evict, one node at a time`,
+    passed: pods === 0 ? 'no pods to evict' : `nothing blocks it: ${counted(pods, 'pod')} to evict, one node at a time`,
     findings: [
       ...targets.flatMap((node) => nodeFindings(node, input, report)),
       ...slowPodFindings(report, drained, input.choices.drainTimeout),

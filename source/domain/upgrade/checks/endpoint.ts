@@ -1,10 +1,6 @@
 import { isAddress } from '../../address.ts';
 import { answersOf, namesOf, readingText, unreadFindings } from '../../preflight/answers.ts';
-import {
-  checkClusterEndpoint,
-  checkEndpoints,
-  listClusterEndpoints,
-} from '../../preflight/check-endpoints.ts';
+import { checkClusterEndpoint, checkEndpoints, listClusterEndpoints } from '../../preflight/check-endpoints.ts';
 import { endpointFor } from '../../preflight/endpoint.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
@@ -60,11 +56,7 @@ function hostFinding(host: string, targets: readonly NodePlan[], input: PlanInpu
 
 /** Does kubectl keep working during the upgrade? */
 export const clusterEndpointCheck: CheckRule = (input, draft) => {
-  const { reading, unread } = answersOf(
-    draft.nodes,
-    input,
-    (address) => surveyOf(input.survey, address).configuration,
-  );
+  const { reading, unread } = answersOf(draft.nodes, input, (address) => surveyOf(input.survey, address).configuration);
   const known = listClusterEndpoints(input, draft.nodes);
   const targets = targetsOf(draft);
   const isUnread = known.length === 0 && reading.length === 0 && targets.length > 0;

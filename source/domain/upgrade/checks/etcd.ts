@@ -30,11 +30,7 @@ function stayingBehind(after: string, { releases }: PlanInput, { nodes }: Draft)
   });
 }
 
-function noWayBack(
-  { from, to }: NonNullable<TalosStep['etcd']>,
-  input: PlanInput,
-  draft: Draft,
-): readonly Finding[] {
+function noWayBack({ from, to }: NonNullable<TalosStep['etcd']>, input: PlanInput, draft: Draft): readonly Finding[] {
   const last = targetsOf(draft).findLast(hasEtcd);
   if (!last) return [];
   const change = `etcd goes from ${from} to ${to}`;

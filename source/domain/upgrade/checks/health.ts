@@ -10,8 +10,7 @@ const remedy = 'look into what it reports; this check never blocks';
 export const healthCheck: CheckRule = (input, draft) => {
   const { health } = input.survey.cluster;
   const report = lastValue(health);
-  const why =
-    errorOf(health)?.message ?? (health.status === 'loading' ? (input.trouble?.message ?? null) : null);
+  const why = errorOf(health)?.message ?? (health.status === 'loading' ? (input.trouble?.message ?? null) : null);
   const cordoned = new Set(foundOn(draft.nodes, 'cordon', input).map(({ address }) => address));
   const steps = report
     ? talosctlSteps(

@@ -1,13 +1,6 @@
 import { parseImage } from '../../image-reference.ts';
 import { type Loaded, lastValue, loading } from '../../loaded.ts';
-import {
-  type Answers,
-  answersOf,
-  forAll,
-  namesOf,
-  readingText,
-  unreadFindings,
-} from '../../preflight/answers.ts';
+import { type Answers, answersOf, forAll, namesOf, readingText, unreadFindings } from '../../preflight/answers.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { ImageChoice, NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type Finding, type Pull, surveyOf } from '../../preflight/survey.ts';

@@ -145,9 +145,7 @@ function defaultFindings(input: PlanInput, nodes: readonly NodePlan[], to: strin
     ({ message }) => message,
   );
   return [
-    ...skews.map(({ node, message }) =>
-      overridable('version-skew', `${node.name}: ${message}`, pinImages(), node),
-    ),
+    ...skews.map(({ node, message }) => overridable('version-skew', `${node.name}: ${message}`, pinImages(), node)),
     ...[...others].flatMap(([message, same]) => {
       const status = same.some(({ kind }) => kind === 'back' || kind === 'skips') ? 'blocked' : 'warning';
       return forAll(
@@ -181,8 +179,7 @@ export const kubernetesRangeCheck: CheckRule = (input, draft) => {
         ...unreadFindings('the Kubernetes images', images.unread),
       ],
       reading:
-        readingText('the Kubernetes version', reading) ??
-        readingText('the machine configuration', images.reading),
+        readingText('the Kubernetes version', reading) ?? readingText('the machine configuration', images.reading),
     },
     input,
   );

@@ -32,10 +32,7 @@ export const nodesCheck: CheckRule = (input, draft) => {
   const title = 'Nodes';
   const passed = nodes.length === 1 ? 'the only node responds' : `${allOf(nodes.length, 'node')} respond`;
   if (trouble !== null) {
-    return conclude(
-      { id, title, passed, findings: [finding('blocked', trouble.message, trouble.hint)] },
-      input,
-    );
+    return conclude({ id, title, passed, findings: [finding('blocked', trouble.message, trouble.hint)] }, input);
   }
   if (nodes.length === 0) {
     const none = finding('blocked', 'no node is known', 'add the nodes of the cluster');

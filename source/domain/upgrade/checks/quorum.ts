@@ -13,8 +13,7 @@ import { type CheckRule, conclude, type Draft, drainModeOf, listDownNodes, targe
  * pods.
  */
 function onlyMemberRemedy(node: NodePlan): string {
-  const drain =
-    drainModeOf(node) === 'node' ? 'the node drains itself for up to 5 minutes' : 'nothing is drained';
+  const drain = drainModeOf(node) === 'node' ? 'the node drains itself for up to 5 minutes' : 'nothing is drained';
   return `an etcd snapshot is taken first, ${drain}, and you confirm by typing its name`;
 }
 
@@ -30,31 +29,22 @@ function leaderFindings(input: PlanInput, draft: Draft): readonly Finding[] {
   if (!leader || leader === controlPlanes.at(-1)) return [];
   const remedy = `move it after the other control planes, or give up its leadership: ${talosctlLine('-n', leader.address, 'etcd', 'forfeit-leadership')}`;
   return [
-    finding(
-      'warning',
-      `${leader.name} is the etcd leader, but is not the last control plane to be upgraded`,
-      remedy,
-      {
-        address: leader.address,
-      },
-    ),
+    finding('warning', `${leader.name} is the etcd leader, but is not the last control plane to be upgraded`, remedy, {
+      address: leader.address,
+    }),
   ];
 }
 
 function passedText({ etcd }: PlanInput, draft: Draft): string {
-  if (targetsOf(draft).every(({ role }) => role === 'worker'))
-    return 'no control plane to upgrade, so quorum is safe';
+  if (targetsOf(draft).every(({ role }) => role === 'worker')) return 'no control plane to upgrade, so quorum is safe';
   const voters = (etcd.members ?? []).filter(({ learner }) => !learner).length;
   return `quorum is kept: ${(etcd.healthyVoters ?? voters) - 1} of ${counted(voters, 'member')} stay up while a control plane is down`;
 }
 
 export const quorumCheck: CheckRule = (input, draft) => {
-  const { findings, reading } = checkQuorum(
-    input.etcd,
-    listDownNodes(input, draft),
-    upgradePolicy,
-    (node, text) => [finding('warning', `${node.name}: ${text}`, onlyMemberRemedy(node))],
-  );
+  const { findings, reading } = checkQuorum(input.etcd, listDownNodes(input, draft), upgradePolicy, (node, text) => [
+    finding('warning', `${node.name}: ${text}`, onlyMemberRemedy(node)),
+  ]);
   return conclude(
     {
       id: 'quorum',

@@ -49,10 +49,7 @@ const pathCheck: CheckRule = (input, draft) => {
   // While some versions are still being read, the path may still change.
   const findings = reading.length > 0 ? [] : [...draft.path.problems, ...leftBehind(draft)];
   const passed = passedText(draft);
-  return conclude(
-    { id: 'path', title: 'Path', passed, findings, reading: readingText('the version', reading) },
-    input,
-  );
+  return conclude({ id: 'path', title: 'Path', passed, findings, reading: readingText('the version', reading) }, input);
 };
 
 /** In the order of `checkIds`. */

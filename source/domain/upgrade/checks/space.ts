@@ -99,8 +99,7 @@ function bootFinding(node: NodePlan, volumes: readonly BootVolume[], input: Plan
   const { extensions = [], edits = [] } = node.image ?? {};
   const large = extensionsAfterEdits(extensions, edits).filter((one) => largeExtension.test(one));
   if (volume.bytes >= (large.length > 0 ? roomyBootVolume : smallBootVolume)) return [];
-  const what =
-    large.length > 0 ? `two installations with ${listed(large)}` : 'kernel and initramfs of two versions';
+  const what = large.length > 0 ? `two installations with ${listed(large)}` : 'kernel and initramfs of two versions';
   const reason = `${volume.label} of ${name} is only ${sizeText(volume.bytes)}: ${what} may not fit`;
   const remedy = 'if the upgrade fails with "no space left on device", reset and reinstall the node';
   return [finding('warning', reason, remedy, { address })];

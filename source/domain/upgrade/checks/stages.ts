@@ -21,14 +21,8 @@ export const stagesCheck: CheckRule = (input, draft) => {
   const stages = answersOf(draft.nodes, input, (address) => factsOf(address).machineStatus);
   const services = answersOf(draft.nodes, input, (address) => factsOf(address).services);
   const targets = notSilent(targetsOf(draft), input);
-  const configurations = answersOf(
-    targets,
-    input,
-    (address) => surveyOf(input.survey, address).configuration,
-  );
-  const records = draft.nodes.flatMap(
-    ({ address }) => input.nodes.find((one) => one.address === address) ?? [],
-  );
+  const configurations = answersOf(targets, input, (address) => surveyOf(input.survey, address).configuration);
+  const records = draft.nodes.flatMap(({ address }) => input.nodes.find((one) => one.address === address) ?? []);
   const findings = [
     ...records.flatMap((node) => checkStage(node, input.now, upgradePolicy)),
     ...problemFindings(input, {

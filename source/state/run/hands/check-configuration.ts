@@ -75,8 +75,7 @@ export function createConfigurationChecks(
     tell('checking the static pods and API servers');
     const all = upgrade || pods.includes('control plane') ? await planes.readAll(signal) : [];
     await watch.noteBefore(node, all.find(({ address }) => address === node.address)?.server, signal);
-    if (upgrade)
-      return { blocked: await whyNoStep(options, upgrade, { node, all }, tell, signal), warnings: [] };
+    if (upgrade) return { blocked: await whyNoStep(options, upgrade, { node, all }, tell, signal), warnings: [] };
     // The change may be what the others need, too, so the user decides.
     const down = othersDown(all, node);
     const restart = `this may restart the API server of ${node.name} while the one on ${listed(down)} is not serving`;
@@ -109,8 +108,7 @@ export function createConfigurationChecks(
       const types = typesFor(options, node, change.withMoves ?? change.differences);
       const first = await readDerived(options, types, node, via);
       const refusal = await whyRefused(node, via);
-      if (refusal !== null)
-        return { ...result, blocked: [withRemedy(`${node.name} refuses it: ${refusal}`)] };
+      if (refusal !== null) return { ...result, blocked: [withRemedy(`${node.name} refuses it: ${refusal}`)] };
       const ailments = ailmentsIn(state, node, await observe(options, state, node, signal));
       const last = await readDerived(options, types, node, via);
       baselines.set(node.address, { types, derived: first && last && [first, last], ailments });
@@ -152,11 +150,7 @@ export function createConfigurationChecks(
 }
 
 function ailmentsIn({ nodes, at }: RunState, { role }: RunNode, seen: Observation): readonly string[] {
-  return ailmentsOf(
-    nodes[at]?.before ?? { cordoned: seen.cordoned },
-    { isMember: role === 'controlplane' },
-    seen,
-  );
+  return ailmentsOf(nodes[at]?.before ?? { cordoned: seen.cordoned }, { isMember: role === 'controlplane' }, seen);
 }
 
 /** Why there is no configuration to apply, with what to do. */

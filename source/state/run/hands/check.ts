@@ -75,16 +75,11 @@ async function readFor(
   if (action !== 'upgrade') {
     // Listing every pod takes long in a large cluster, and a node that stays up keeps its pods.
     const ofPods = actions[action].takesDown ? (['kubernetes'] as const) : [];
-    await refreshSurvey(
-      options,
-      [...ofPods, ...(node.role === 'worker' ? [] : (['apiServers'] as const))],
-      signal,
-    );
+    await refreshSurvey(options, [...ofPods, ...(node.role === 'worker' ? [] : (['apiServers'] as const))], signal);
   }
   if (action === 'rollback') {
     // The previous Talos must know all that is in its configuration.
-    const isRead = (survey: Survey): boolean =>
-      surveyOf(survey, node.address).configuration.status !== 'loading';
+    const isRead = (survey: Survey): boolean => surveyOf(survey, node.address).configuration.status !== 'loading';
     return awaitKubernetes(options, signal, (survey) => isAsked(survey) && isRead(survey));
   }
   // An unhealthy node does not wait for an upgrade preflight, which may take a minute.

@@ -16,10 +16,7 @@ const apiMs = 20_000;
 const programMs = 30_000;
 
 /** The node's name in Kubernetes, from Talos or Kubernetes; null if unknown. */
-export function nameInKubernetes(
-  { cluster, surveyStore }: HandsOptions,
-  { address }: RunNode,
-): string | null {
+export function nameInKubernetes({ cluster, surveyStore }: HandsOptions, { address }: RunNode): string | null {
   const record = cluster.getState().nodes.byId[address];
   if (!record) return null;
   const own = lastValue(record.facts.kubernetes)?.name;

@@ -43,11 +43,9 @@ async function installImages(
   const addresses = [...planned.keys()].filter((address) => byId[address]?.contact.state === 'answering');
   const images: Record<string, InstallImage | null> = {};
   for (const group of inGroups(addresses, nodesPerCall)) {
-    const { values } = await feed.askAll(
-      group,
-      (asked, via) => client.readSurvey('configuration', asked, via),
-      { signal },
-    );
+    const { values } = await feed.askAll(group, (asked, via) => client.readSurvey('configuration', asked, via), {
+      signal,
+    });
     for (const [address, { installImage: image, isUnattendedInstall, diskSelector }] of values) {
       const document = isUnattendedInstall ? 'UnattendedInstallConfig' : '.machine.install';
       images[planned.get(address) ?? address] = image === null ? null : { image, document, diskSelector };
@@ -74,9 +72,7 @@ async function collectSupport(
 }
 
 /** What a run does in the cluster, with talosctl, the Kubernetes API and the gate command. */
-export function createHands(
-  given: Omit<HandsOptions, 'runGate'> & Partial<Pick<HandsOptions, 'runGate'>>,
-): Hands {
+export function createHands(given: Omit<HandsOptions, 'runGate'> & Partial<Pick<HandsOptions, 'runGate'>>): Hands {
   const options: HandsOptions = { runGate, ...given };
   const planes = createControlPlanes(options);
   const watch = createPodWatch(options, planes);
@@ -133,9 +129,7 @@ export function createHands(
     hasStorage: () => storageIn(options.surveyStore.getState()).length > 0,
     async readStorage(node, signal) {
       const readings = await readKubernetes(options.readStorage, signal);
-      return 'problem' in readings
-        ? readings
-        : { readings, node: nameInKubernetes(options, at(node)) ?? node.name };
+      return 'problem' in readings ? readings : { readings, node: nameInKubernetes(options, at(node)) ?? node.name };
     },
     collectSupport: (node, ...rest) => collectSupport(options, at(node), ...rest),
     installImages: (...rest) => installImages(options, ...rest),

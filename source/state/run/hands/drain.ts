@@ -40,10 +40,7 @@ function proceedDespite({ options, node, name, warn }: Job, problem: string): vo
 async function waitFor(
   job: Job,
   goal: string,
-  read: (
-    kubeconfig: string,
-    limits: { signal: AbortSignal; timeoutMs: number },
-  ) => Promise<readonly string[]>,
+  read: (kubeconfig: string, limits: { signal: AbortSignal; timeoutMs: number }) => Promise<readonly string[]>,
 ): Promise<void> {
   const { options, tell, signal } = job;
   const until = options.now() + waitMs;
@@ -79,9 +76,7 @@ const awaitBackups = (job: Job): Promise<void> =>
   );
 
 const awaitVolumes = (job: Job): Promise<void> =>
-  waitFor(job, 'volumes to detach', (kubeconfig, limits) =>
-    job.options.listDetaching(kubeconfig, job.name, limits),
-  );
+  waitFor(job, 'volumes to detach', (kubeconfig, limits) => job.options.listDetaching(kubeconfig, job.name, limits));
 
 /** @returns why pods are left; null if none is */
 async function evictAll(job: Job, seconds: number, keepsUnmanaged: boolean): Promise<string | null> {

@@ -3,12 +3,7 @@ import { isDown } from '../../../domain/health.ts';
 import { lastValue, loading } from '../../../domain/loaded.ts';
 import { kubernetesVersionOf } from '../../../domain/node-facts.ts';
 import type { RunNode } from '../../../domain/run/types.ts';
-import {
-  imageIn,
-  type KubernetesUpgrade,
-  withoutVariant,
-  withRemedy,
-} from '../../../domain/upgrade-k8s/images.ts';
+import { imageIn, type KubernetesUpgrade, withoutVariant, withRemedy } from '../../../domain/upgrade-k8s/images.ts';
 import { type ControlPlaneNow, stepBlockers } from '../../../domain/upgrade-k8s/step-blockers.ts';
 import { compareVersions } from '../../../domain/versions.ts';
 import { readDocuments } from '../../../talosctl/parse/configuration-documents.ts';
@@ -59,7 +54,5 @@ export async function whyNoStep(
     timeoutMs: pullMs,
   });
   if (pulled.values.has(address)) return [];
-  return [
-    withRemedy(`${name} cannot pull ${image}: ${pulled.errors.get(address)?.message ?? 'no response'}`),
-  ];
+  return [withRemedy(`${name} cannot pull ${image}: ${pulled.errors.get(address)?.message ?? 'no response'}`)];
 }

@@ -52,8 +52,7 @@ async function statusOf(
 ): Promise<EtcdStatus | null> {
   const { endpoints, endpoint: inUse } = cluster.getState();
   const [first, ...others] = endpointsTo(address, endpoints, inUse);
-  const ask = (endpoint: string) =>
-    client.readFact('etcdStatus', [address], { endpoint, timeoutMs: callMs, signal });
+  const ask = (endpoint: string) => client.readFact('etcdStatus', [address], { endpoint, timeoutMs: callMs, signal });
   if (first === undefined) return null;
   const { values, errors } = await ask(first);
   const status = values.get(address);
@@ -104,11 +103,7 @@ interface Seen {
 }
 
 /** The nodes as of this check: without a status now, they have none; with one, they respond. */
-function nodesSeen(
-  state: ClusterState,
-  address: string,
-  { statuses, memberId }: Seen,
-): readonly NodeRecord[] {
+function nodesSeen(state: ClusterState, address: string, { statuses, memberId }: Seen): readonly NodeRecord[] {
   const values = new Map(statuses.flatMap((reading) => [...reading.values]));
   const asked = withStatuses(state, values, [address]);
   return selectNodes(applyReading(asked, 'etcdMemberId', memberId.values, new Map(), 0).nodes);
@@ -153,11 +148,7 @@ export async function lookForMember(
 }
 
 /** The state of a control plane's etcd member, according to itself and the others. */
-export async function lookAtMember(
-  options: HandsOptions,
-  record: NodeRecord | null,
-  via: Via,
-): Promise<Member> {
+export async function lookAtMember(options: HandsOptions, record: NodeRecord | null, via: Via): Promise<Member> {
   if (record === null) return 'not known';
   const { cluster, client, feed } = options;
   const { address } = record;

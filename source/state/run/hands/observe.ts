@@ -60,9 +60,7 @@ const configurationOf = async (
 
 /** Whether the node has rebooted into its former version, in a step that is about its installations. */
 const isBackUnchanged = ({ kind }: RunTask, before: Before | null, seen: Observation): boolean =>
-  (kind === 'upgrade' || kind === 'rollback') &&
-  before?.version === seen.version &&
-  hasRebooted(before, seen) === true;
+  (kind === 'upgrade' || kind === 'rollback') && before?.version === seen.version && hasRebooted(before, seen) === true;
 
 /** The default shows whether Talos has gone back, or somebody has chosen the old entry for this boot only. */
 async function withDefault(
@@ -103,10 +101,7 @@ export async function observe(
     if (!isMember || !isAwayForGood) return { ...silent, ...wayTo(node, via) };
     return observationOf({ member: await lookForMember(options, node, before, via) });
   }
-  const note = <K extends FactName>(
-    fact: K,
-    { values }: Reading<FactValues[K]>,
-  ): FactValues[K] | undefined => {
+  const note = <K extends FactName>(fact: K, { values }: Reading<FactValues[K]>): FactValues[K] | undefined => {
     feed.note(fact, values);
     return values.get(address);
   };

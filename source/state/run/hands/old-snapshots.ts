@@ -31,10 +31,7 @@ async function dated(snapshot: RunSnapshot): Promise<DatedSnapshot | null> {
  * @param ofEndedRuns - as the journals of this cluster name them, which proves whose they are
  * @returns how many were deleted
  */
-export async function removeOldSnapshots(
-  newest: RunSnapshot,
-  ofEndedRuns: readonly RunSnapshot[],
-): Promise<number> {
+export async function removeOldSnapshots(newest: RunSnapshot, ofEndedRuns: readonly RunSnapshot[]): Promise<number> {
   const own = await dated(newest);
   if (own === null) return 0;
   // Journals that were copied from another state directory name files that are not ours.

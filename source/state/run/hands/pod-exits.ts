@@ -48,14 +48,9 @@ export async function readExits(
   { pods, before }: { readonly pods: readonly StaticPod[]; readonly before: ReadonlySet<string> },
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, { readonly words: string; readonly hasLog: boolean }>> {
-  const failed = pods.filter(
-    ({ lastExit }) => lastExit && lastExit.code !== 0 && !before.has(lastExit.container),
-  );
+  const failed = pods.filter(({ lastExit }) => lastExit && lastExit.code !== 0 && !before.has(lastExit.container));
   const exits = new Map(
-    failed.map((pod) => [
-      pod.id,
-      { words: exitWords(podName(pod), pod.lastExit?.code ?? null, null), hasLog: false },
-    ]),
+    failed.map((pod) => [pod.id, { words: exitWords(podName(pod), pod.lastExit?.code ?? null, null), hasLog: false }]),
   );
   for (const { id, status } of await readContainers(options, address, signal)) {
     const pod = { id: id.split(':', 1)[0] ?? id };
@@ -68,11 +63,7 @@ export async function readExits(
 }
 
 /** The same for a kubelet that is not healthy. */
-export async function kubeletTrouble(
-  options: Options,
-  address: string,
-  signal: AbortSignal,
-): Promise<string | null> {
+export async function kubeletTrouble(options: Options, address: string, signal: AbortSignal): Promise<string | null> {
   const line = (await readList<string>(options, { part: 'kubeletLog', words: [] }, address, signal)).at(-1);
   return line === undefined ? null : exitWords('kubelet', null, line);
 }

@@ -39,18 +39,9 @@ interface StepMemory {
 /** Waits until a new image or static pod serves, and keeps serving. */
 export interface PodWatch {
   /** Notes how the node is before its step. */
-  readonly noteBefore: (
-    node: RunNode,
-    server: ApiServerState | undefined,
-    signal: AbortSignal,
-  ) => Promise<void>;
+  readonly noteBefore: (node: RunNode, server: ApiServerState | undefined, signal: AbortSignal) => Promise<void>;
   /** Adds to what is seen of a node what its step still lacks. */
-  readonly complete: (
-    state: RunState,
-    node: RunNode,
-    seen: Observation,
-    signal: AbortSignal,
-  ) => Promise<Observation>;
+  readonly complete: (state: RunState, node: RunNode, seen: Observation, signal: AbortSignal) => Promise<Observation>;
 }
 
 /** A node before its step. After a restart of this program it is unknown. */
@@ -112,12 +103,7 @@ async function findCauses(memory: StepMemory, { pods }: PodLook, watched: Watche
   const { options, node, before, seen, signal } = watched;
   if (options.now() - memory.causesAt < causesMs) return;
   memory.causesAt = options.now();
-  const exits = await readExits(
-    options,
-    node.address,
-    { pods, before: before?.containers ?? new Set() },
-    signal,
-  );
+  const exits = await readExits(options, node.address, { pods, before: before?.containers ?? new Set() }, signal);
   for (const [pod, { words, hasLog }] of exits) {
     if (hasLog || !memory.causes.has(pod)) memory.causes.set(pod, words);
   }

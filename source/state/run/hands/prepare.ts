@@ -110,8 +110,7 @@ export async function prepare(
   }
   tell('reading all nodes again');
   const ahead = nodesAhead(state);
-  const unread =
-    (await readLive(options, signal)) ?? (ahead.length > 0 ? await awaitSurvey(options, signal) : null);
+  const unread = (await readLive(options, signal)) ?? (ahead.length > 0 ? await awaitSurvey(options, signal) : null);
   if (unread !== null) return { problems: [unread], snapshot: before };
   tell('taking an etcd snapshot');
   const taken = await takeSnapshot(options, state, signal);

@@ -37,10 +37,7 @@ function nextBaseline(baseline: ClusterLook, now: ClusterLook, atAddress: string
       disturbs({ ...nothing, nodes: { [address]: before } }, { ...nothing, nodes: { [address]: node } });
     return [address, isDisturbed ? before : filled(before, node)] as const;
   });
-  const isQuorumDisturbed = disturbs(
-    { ...nothing, voters: baseline.voters },
-    { ...nothing, voters: now.voters },
-  );
+  const isQuorumDisturbed = disturbs({ ...nothing, voters: baseline.voters }, { ...nothing, voters: now.voters });
   return {
     nodes: Object.fromEntries(nodes),
     voters: isQuorumDisturbed ? baseline.voters : (now.voters ?? baseline.voters),

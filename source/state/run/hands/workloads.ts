@@ -22,12 +22,7 @@ export interface WorkloadWatch {
   /** Adds what is ready on the node now to the result of its check. */
   readonly note: (run: RunState, node: RunNode, found: Asked, signal: AbortSignal) => Promise<Asked>;
   /** Adds the state of those workloads to an observation of the rebooted node. */
-  readonly complete: (
-    run: RunState,
-    node: RunNode,
-    seen: Observation,
-    signal: AbortSignal,
-  ) => Promise<Observation>;
+  readonly complete: (run: RunState, node: RunNode, seen: Observation, signal: AbortSignal) => Promise<Observation>;
   /** What has broken on nodes since they were verified, one sentence each. */
   readonly regressions: (run: RunState, signal: AbortSignal) => Promise<readonly string[]>;
 }
@@ -44,10 +39,7 @@ export function createWorkloadWatch(
   async function readPods(name: string | null, noted: NotedWorkloads | undefined, signal: AbortSignal) {
     if (name === null) return { problem: 'the node is not registered in Kubernetes' };
     const expected = noted?.ready.flatMap(({ kind, id }) => (kind === 'DaemonSet pod' ? [id] : [])) ?? [];
-    return readKubernetes(
-      (kubeconfig, limits) => options.listWorkloads(kubeconfig, name, expected, limits),
-      signal,
-    );
+    return readKubernetes((kubeconfig, limits) => options.listWorkloads(kubeconfig, name, expected, limits), signal);
   }
 
   async function read(node: RunNode, noted: NotedWorkloads | undefined, signal: AbortSignal) {
@@ -107,9 +99,7 @@ export function createWorkloadWatch(
         .filter(([kind]) => kind !== 'DaemonSet pod' || (!isWarned && reading.kubernetesName !== null))
         .map(([kind, reason]) => `the ${kind}s of ${node.name} will not be verified: ${reason}`);
       if (patient && !faults?.read.includes('dmesg') && !isContainer(patient.node)) {
-        warnings.push(
-          `the kernel log of ${node.name} cannot be read, so new errors in it will not be noticed`,
-        );
+        warnings.push(`the kernel log of ${node.name} cannot be read, so new errors in it will not be noticed`);
       }
       last = { step: '', timer: newWorkloadTimer };
       return { ...found, before: { ...found.before, workloads }, warnings: [...found.warnings, ...warnings] };

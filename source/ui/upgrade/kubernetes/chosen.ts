@@ -16,8 +16,7 @@ export function chosenKubernetes(screen: Screen): KubernetesNow | null {
 }
 
 /** The plan that the wizard shows. */
-export const wizardPlan = (screen: Screen): Plan | PowerPlan =>
-  chosenKubernetes(screen)?.plan ?? screen.plan();
+export const wizardPlan = (screen: Screen): Plan | PowerPlan => chosenKubernetes(screen)?.plan ?? screen.plan();
 
 /** Its new configurations are made only once, so the plan is not kept for later. */
 export function forgetKubernetes(screen: Screen): void {

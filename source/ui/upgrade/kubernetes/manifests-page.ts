@@ -19,8 +19,7 @@ const progressOf = (screen: Screen) => screen.everyday.manifests.getState();
 const headlines: Readonly<Record<ManifestsEnd, string>> = {
   updated: 'The manifests are updated.',
   current: 'The manifests are up to date.',
-  'not due':
-    'The control planes differ in their Kubernetes version, or could not be read. Finish the upgrade first.',
+  'not due': 'The control planes differ in their Kubernetes version, or could not be read. Finish the upgrade first.',
   left: 'The manifests may still need an update.',
 };
 
@@ -34,11 +33,7 @@ function questionLines({ text, command }: ManifestsQuestion, columns: number): r
 }
 
 /** @param isTyping - the confirmation field is open, so `n` would be a letter */
-function answerLines(
-  { key, word, purpose }: ManifestsQuestion,
-  isTyping: boolean,
-  columns: number,
-): readonly Line[] {
+function answerLines({ key, word, purpose }: ManifestsQuestion, isTyping: boolean, columns: number): readonly Line[] {
   if (isTyping) return hanging(' ', `Type ${word} below to ${purpose}. Esc cancels.`, columns, 'accent');
   const decline = key === 'delete objects' ? 'delete nothing' : 'leave the manifests as they are';
   const agree = word === null ? `Press Enter to ${purpose}` : `Press Enter, then type ${word} to ${purpose}`;
@@ -156,9 +151,7 @@ export const manifestsBindings: readonly Binding[] = [
     footer: 'no',
     description: 'keep the objects, or leave the manifests as they are',
     yields: true,
-    ...planned((screen) =>
-      progressOf(screen).question ? () => answer(screen, false) : 'nothing to decline',
-    ),
+    ...planned((screen) => (progressOf(screen).question ? () => answer(screen, false) : 'nothing to decline')),
   },
   {
     name: 'refresh',

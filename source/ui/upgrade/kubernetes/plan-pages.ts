@@ -78,9 +78,7 @@ function nodeDetails(screen: Screen, now: KubernetesNow, node: PowerNode, column
   const width = Math.max(...Object.values(partNames).map(displayWidth)) + 1;
   const images = kubernetesParts.flatMap((part) => {
     const change = differences.find((one) => partsIn([one]).includes(part));
-    return change
-      ? labelled(partNames[part], sanitizeLine(String(change.folder)), columns, 'plain', width)
-      : [];
+    return change ? labelled(partNames[part], sanitizeLine(String(change.folder)), columns, 'plain', width) : [];
   });
   const asked = node.confirmation === 'y' ? 'type y' : 'type the node’s name';
   return [
@@ -94,9 +92,7 @@ function nodeDetails(screen: Screen, now: KubernetesNow, node: PowerNode, column
 }
 
 function headOf(screen: Screen, { upgrade }: KubernetesNow, columns: number) {
-  const running = new Set(
-    nodeVersions(screen).kubernetes.flatMap((one) => (one === null ? [] : withoutVariant(one))),
-  );
+  const running = new Set(nodeVersions(screen).kubernetes.flatMap((one) => (one === null ? [] : withoutVariant(one))));
   const goal = upgrade.way ? `, on the way to ${upgrade.way.to}` : '';
   return [
     ...labelled(
@@ -106,11 +102,7 @@ function headOf(screen: Screen, { upgrade }: KubernetesNow, columns: number) {
       'bold',
     ),
     ...labelled('order', 'one image on one node at a time; page 4 lists the steps', columns),
-    ...labelled(
-      'on trial',
-      `Talos reverts an image that is not healthy within ${trialText(imageTrial)}`,
-      columns,
-    ),
+    ...labelled('on trial', `Talos reverts an image that is not healthy within ${trialText(imageTrial)}`, columns),
     // Only an upgrade to a new minor has this option.
     ...(upgrade.drain === undefined
       ? []
@@ -150,10 +142,7 @@ export function kubernetesCommands(screen: Screen, now: KubernetesNow): readonly
 
 /** For a shell. The run's own commands read a configuration that only talos-tui has. */
 export function kubernetesCommandTexts({ plan, upgrade }: KubernetesNow): readonly string[] {
-  const flags = [
-    ...(upgrade.drain ? ['--drain'] : []),
-    ...(upgrade.workersInRow ? ['--workers-in-a-row'] : []),
-  ];
+  const flags = [...(upgrade.drain ? ['--drain'] : []), ...(upgrade.workersInRow ? ['--workers-in-a-row'] : [])];
   return [
     `# upgrade Kubernetes to ${upgrade.to} on ${counted(plan.nodes.length, 'node')}`,
     talosTuiLine('upgrade-k8s', '--to', upgrade.to, ...flags),

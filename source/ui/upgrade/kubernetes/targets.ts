@@ -26,14 +26,8 @@ export function kubernetesCells(screen: Screen, goal: string): readonly [string,
   const stages = stagesOnPath(screen, goal);
   const talos = stages.findLast(({ kind }) => kind === 'talos');
   const steps = stages.at(-1)?.to === goal ? counted(stages.length, 'step') : 'no path';
-  const isPatch = nodeVersions(screen).kubernetes.every(
-    (one) => one === null || minorOf(one) === minorOf(goal),
-  );
-  const note = talos
-    ? `needs Talos ${minorOf(talos.to)}`
-    : isPatch
-      ? `patch of ${minorOf(goal)}`
-      : 'newer minor';
+  const isPatch = nodeVersions(screen).kubernetes.every((one) => one === null || minorOf(one) === minorOf(goal));
+  const note = talos ? `needs Talos ${minorOf(talos.to)}` : isPatch ? `patch of ${minorOf(goal)}` : 'newer minor';
   return [`Kubernetes ${goal}`, isRunning(screen, goal) ? 'up to date' : steps, note];
 }
 
@@ -46,13 +40,10 @@ function stageText(screen: Screen, { kind, to }: Stage): string {
 /** What the running Talos supports, and the upgrades that lead to this Kubernetes version. */
 export function kubernetesPathLines(screen: Screen, goal: string, columns: number): readonly Line[] {
   const stages = stagesOnPath(screen, goal);
-  const supported = [...new Set(nodeVersions(screen).talos.map((one) => minorOf(one ?? '')))].flatMap(
-    (minor) => {
-      const range =
-        minor === null ? null : releaseOf(screen.upgrade.releases, `v${minor}.0`)?.kubernetesRange;
-      return range ? [`Talos ${minor} supports Kubernetes ${range.oldest} to ${range.newest}.`] : [];
-    },
-  );
+  const supported = [...new Set(nodeVersions(screen).talos.map((one) => minorOf(one ?? '')))].flatMap((minor) => {
+    const range = minor === null ? null : releaseOf(screen.upgrade.releases, `v${minor}.0`)?.kubernetesRange;
+    return range ? [`Talos ${minor} supports Kubernetes ${range.oldest} to ${range.newest}.`] : [];
+  });
   const notes = [
     ...supported,
     ...(stages.length > 1 ? ['You plan and run one step at a time.'] : []),

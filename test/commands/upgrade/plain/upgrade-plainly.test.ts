@@ -8,14 +8,7 @@ import type { RunView } from '../../../../source/state/run/run-view.ts';
 import { working } from '../../../domain/run/run-lab.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
 import { failingContact } from '../../../helpers/nodes.ts';
-import {
-  check,
-  checksWith,
-  fakeUpgrade,
-  finding,
-  choices as given,
-  planFor,
-} from '../../../helpers/upgrade.ts';
+import { check, checksWith, fakeUpgrade, finding, choices as given, planFor } from '../../../helpers/upgrade.ts';
 import { aMoment, fakeRun, ours, plainTerminal } from './plain-lab.ts';
 
 beforeEach(() => {
@@ -92,9 +85,7 @@ describe('the plan in lines', () => {
     const commands = news();
     expect(commands).toContain('1 of 3: ryzen:');
     expect(commands).toContain('while ryzen is down: etcd 2/3, can lose 0; 2 of 3 control planes');
-    expect(
-      commands.some((line) => line.startsWith('talosctl -e 192.168.1.101 -n 192.168.1.102 upgrade ')),
-    ).toBe(true);
+    expect(commands.some((line) => line.startsWith('talosctl -e 192.168.1.101 -n 192.168.1.102 upgrade '))).toBe(true);
     expect(run.asked).toEqual(['open']);
     await type('1');
     expect(run.asked).toEqual(['open', 'begin']);
@@ -141,10 +132,8 @@ describe('the plan in lines', () => {
 
   it('takes a word for every choice', async () => {
     const { type, last, run } = start({ choices: { ...given, target: { version: null, image: null } } });
-    for (const word of ['v1.13.9', 'exclude', 'intel', 'exclude', 'ryzen', 'include', 'intel'])
-      await type(word);
-    for (const word of ['reorder', 'move', 'intel', 'after m1mac', 'canary', 'back', 'none'])
-      await type(word);
+    for (const word of ['v1.13.9', 'exclude', 'intel', 'exclude', 'ryzen', 'include', 'intel']) await type(word);
+    for (const word of ['reorder', 'move', 'intel', 'after m1mac', 'canary', 'back', 'none']) await type(word);
     expect(last()).toMatchObject({
       leftOut: ['192.168.1.101'],
       sequence: ['192.168.1.103', '192.168.1.102'],

@@ -37,13 +37,7 @@ describe('a reboot', () => {
     ['still there, turned down', unchanged, refused, 'untouched', true],
     ['still there, talosctl is lost', unchanged, lost, 'untouched', false],
     ['still there, talosctl has ended well', unchanged, ended, 'not as planned', false],
-    [
-      'cordoned, the drain failed',
-      { ...unchanged, cordoned: true },
-      { ...lost, end: exit(1) },
-      'untouched',
-      false,
-    ],
+    ['cordoned, the drain failed', { ...unchanged, cordoned: true }, { ...lost, end: exit(1) }, 'untouched', false],
   ] as const)('%s', (_, now, step, condition, isFinal) => {
     expect(verdict(reboot, now as Observation, step)).toMatchObject({ condition, isFinal });
   });
@@ -65,9 +59,7 @@ describe('a shutdown', () => {
   it('that was one is called so, also where the machine was switched on again before anybody looked', () => {
     const words = 'was shut down, but has booted since: someone powered it on, or it starts on its own';
     for (const step of [ended, told]) expect(verdict(shutdown, back, step).reasons).toEqual([words]);
-    expect(verdict(shutdown, back, lost).reasons).toEqual([
-      'has rebooted and is still a node of this cluster',
-    ]);
+    expect(verdict(shutdown, back, lost).reasons).toEqual(['has rebooted and is still a node of this cluster']);
   });
 });
 

@@ -34,12 +34,7 @@ it('a healthy Ceph has no damage or hazard, and says when it was checked', () =>
 
 it.each<[string, string, string, number | undefined]>([
   ['PG_AVAILABILITY', 'Reduced data availability: 4 pgs inactive', 'unavailable', 4],
-  [
-    'PG_DEGRADED',
-    'Degraded data redundancy: 354/1062 objects degraded (33.333%), 46 pgs degraded',
-    'degraded',
-    34,
-  ],
+  ['PG_DEGRADED', 'Degraded data redundancy: 354/1062 objects degraded (33.333%), 46 pgs degraded', 'degraded', 34],
   ['OSD_DOWN', '2 osds down', 'degraded', 2],
   ['OSD_HOST_DOWN', '1 host (1 osds) down', 'degraded', 1],
   ['MON_DOWN', '1/3 mons down, quorum a,b', 'degraded', 1],
@@ -55,12 +50,8 @@ it.each<[string, string, string, number | undefined]>([
 
 it('an unknown error, or a warning without details, is waited for', () => {
   const details = { NEW: { severity: 'HEALTH_ERR', message: 'bad' } };
-  expect(damagesIn(stateOf(cephCluster({ ceph: { health: 'HEALTH_ERR', details } })))).toEqual([
-    'NEW degraded',
-  ]);
-  expect(damagesIn(stateOf(cephCluster({ ceph: { health: 'HEALTH_WARN' } })))).toEqual([
-    'HEALTH_WARN degraded',
-  ]);
+  expect(damagesIn(stateOf(cephCluster({ ceph: { health: 'HEALTH_ERR', details } })))).toEqual(['NEW degraded']);
+  expect(damagesIn(stateOf(cephCluster({ ceph: { health: 'HEALTH_WARN' } })))).toEqual(['HEALTH_WARN degraded']);
 });
 
 it('HEALTH_OK is not enough while Rook protects the OSDs of a host', () => {
@@ -95,20 +86,12 @@ it('a pool whose copies can all be on one node is a warning', () => {
 
 it('the loss of the monitor quorum blocks, unless the cluster is built that way', () => {
   const down = kubePod('rook-ceph/rook-ceph-mon-2', 'm1mac', { app: 'rook-ceph-mon' }, false);
-  expect(hazardsIn(stateOf(cephCluster(), down))).toEqual([
-    'ryzen quorum blocked down',
-    'intel quorum blocked down',
-  ]);
+  expect(hazardsIn(stateOf(cephCluster(), down))).toEqual(['ryzen quorum blocked down', 'intel quorum blocked down']);
   expect(hazardsIn(stateOf(cephCluster({ monitors: ['ryzen'] })))).toEqual(['ryzen monitors warning down']);
 });
 
 const minutesAgo = (minutes: number) => new Date(Date.now() - minutes * 60_000).toISOString();
-const stoppedOsd = kubePod(
-  'rook-ceph/rook-ceph-osd-1',
-  'intel',
-  { app: 'rook-ceph-osd', 'ceph-osd-id': '1' },
-  false,
-);
+const stoppedOsd = kubePod('rook-ceph/rook-ceph-osd-1', 'intel', { app: 'rook-ceph-osd', 'ceph-osd-id': '1' }, false);
 
 describe('the age of a status', () => {
   it.each([
@@ -119,9 +102,7 @@ describe('the age of a status', () => {
     [25, '10m0s', ['unknown degraded']],
   ])('%i minutes with the interval "%s"', (minutes, interval, damages) => {
     const spec = { healthCheck: { daemonHealth: { status: { interval } } } };
-    expect(damagesIn(stateOf(cephCluster({ spec, ceph: { lastChecked: minutesAgo(minutes) } })))).toEqual(
-      damages,
-    );
+    expect(damagesIn(stateOf(cephCluster({ spec, ceph: { lastChecked: minutesAgo(minutes) } })))).toEqual(damages);
   });
 
   it('voids what the status says, but not what the pods say', () => {
@@ -137,10 +118,7 @@ describe('the age of a status', () => {
     });
 
   it('is judged for each cluster', () => {
-    const { damages } = stateOf(
-      cephCluster({ checks: { PG_AVAILABILITY: '4 pgs' } }),
-      second(minutesAgo(60)),
-    );
+    const { damages } = stateOf(cephCluster({ checks: { PG_AVAILABILITY: '4 pgs' } }), second(minutesAgo(60)));
     expect(damages.map(({ key }) => key)).toEqual([
       'ceph/PG_AVAILABILITY/rook-ceph/rook-ceph',
       'ceph/unknown/cold/cold',
@@ -189,8 +167,7 @@ it.each(['AUTH_INSECURE_SERVICE_KEY_TYPE', 'MGR_MODULE_ERROR', 'DAEMON_OLD_VERSI
 
 describe('the budget of a failure domain', () => {
   const budget = kubeBudget('rook-ceph/rook-ceph-osd-host-gone', { 'topology-location-host': 'gone' });
-  const withoutDefault = (parts: CephParts) =>
-    cephCluster(parts).filter(({ kind }) => kind !== 'PodDisruptionBudget');
+  const withoutDefault = (parts: CephParts) => cephCluster(parts).filter(({ kind }) => kind !== 'PodDisruptionBudget');
 
   it('is a leftover if it has no OSD, and the default budget is back or Rook manages none', () => {
     expect(damagesIn(stateOf(cephCluster(), budget))).toEqual([]);

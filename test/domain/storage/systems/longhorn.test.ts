@@ -75,17 +75,11 @@ describe('the damage of a volume', () => {
       longhornVolume({ good: ['ryzen'], rebuilding: { intel: 80, m1mac: 62 } }),
     ).damages;
     expect(worse).toMatchObject({ message: 'Longhorn is rebuilding media/photos, 62%', extent: 2 });
-    expect(stateOf(installed, longhornVolume(twoOfThree)).damages).toMatchObject([
-      { key: worse?.key, extent: 1 },
-    ]);
+    expect(stateOf(installed, longhornVolume(twoOfThree)).damages).toMatchObject([{ key: worse?.key, extent: 1 }]);
   });
 
   it('does not count a replica on a node that is not Ready', () => {
-    const state = stateOf(
-      installed,
-      longhornVolume({ good: ['ryzen', 'intel'] }),
-      kubeNode('intel', { ready: false }),
-    );
+    const state = stateOf(installed, longhornVolume({ good: ['ryzen', 'intel'] }), kubeNode('intel', { ready: false }));
     expect(damagesIn(state)).toEqual(['degraded degraded']);
     expect(hazardsIn(state)).toEqual(['ryzen last-replica blocked down']);
     expect(state.copies).toContainEqual({ node: 'intel', subject: 'media/photos', elsewhere: 1 });
@@ -154,9 +148,7 @@ describe('the hazards of a node', () => {
     const stays = ['ryzen attached blocked drain'];
     expect(hazardsIn(stateOf(installed, longhornVolume(), manual))).toEqual(stays);
     expect(hazardsIn(stateOf(installed, longhornVolume({ status })))).toEqual(stays);
-    expect(hazardsIn(stateOf(installed, longhornVolume({ status, spec: { accessMode: 'rwx' } })))).toEqual(
-      [],
-    );
+    expect(hazardsIn(stateOf(installed, longhornVolume({ status, spec: { accessMode: 'rwx' } })))).toEqual([]);
   });
 });
 
@@ -184,9 +176,7 @@ it('a node is absent until Longhorn calls it Ready', () => {
 });
 
 it('each of thousands of volumes has hazards with keys of their own', () => {
-  const volumes = Array.from({ length: 3000 }, (_, index) =>
-    longhornVolume({ name: `${index}`, good: ['ryzen'] }),
-  );
+  const volumes = Array.from({ length: 3000 }, (_, index) => longhornVolume({ name: `${index}`, good: ['ryzen'] }));
   expect(new Set(stateOf(installed, volumes.flat()).hazards.map(({ key }) => key)).size).toBe(6000);
 });
 

@@ -1,11 +1,5 @@
 import { expect, it } from 'vitest';
-import {
-  apiObject,
-  type DatabaseParts,
-  kubeNode,
-  kubePod,
-  postgresCluster,
-} from '../../../helpers/storage-objects.ts';
+import { apiObject, type DatabaseParts, kubeNode, kubePod, postgresCluster } from '../../../helpers/storage-objects.ts';
 import { damagesIn, hazardsIn, stateOf } from './lab.ts';
 
 const volume = (name: string, key: string, value: string) =>
@@ -56,12 +50,7 @@ it.each<[string, DatabaseParts, string[], string[]]>([
     ['degraded degraded'],
     ['ryzen last-instance blocked down'],
   ],
-  [
-    'no ready instance',
-    { ...one, notReady: ['shop-1'], spec: { enablePDB: false } },
-    ['down unavailable'],
-    [],
-  ],
+  ['no ready instance', { ...one, notReady: ['shop-1'], spec: { enablePDB: false } }, ['down unavailable'], []],
   ['hibernation', { ...one, notReady: ['shop-1'], annotations: { 'cnpg.io/hibernation': 'on' } }, [], []],
   [
     'a fenced replica',
@@ -78,12 +67,7 @@ it.each<[string, DatabaseParts, string[], string[]]>([
   ['one instance', one, [], ['ryzen one-instance blocked drain', single]],
   ['one instance without budgets', { ...one, spec: { enablePDB: false } }, [], [single]],
   ['one instance in a maintenance window', { ...one, spec: window(true) }, [], [single]],
-  [
-    'one instance and reusePVC off',
-    { ...one, spec: window(false) },
-    [],
-    ['ryzen one-instance blocked drain', single],
-  ],
+  ['one instance and reusePVC off', { ...one, spec: window(false) }, [], ['ryzen one-instance blocked drain', single]],
   ['all instances on one node', { nodes: ['ryzen', 'ryzen'] }, [], ['ryzen same-node blocked drain', single]],
   ['two replicas on one node', { nodes: ['ryzen', 'intel', 'intel'] }, [], ['intel same-node blocked drain']],
 ])('a database with %s', (_, parts, damages, hazards) => {
@@ -102,18 +86,13 @@ it('one instance has a cure that works', () => {
 it('only a local volume ties a replica to its node', () => {
   const together = postgresCluster({ nodes: ['ryzen', 'intel', 'intel'] });
   const volumes = (key: string) => ['shop-2', 'shop-3'].map((name) => volume(name, key, 'intel'));
-  expect(hazardsIn(stateOf(together, volumes('kubernetes.io/hostname')))).toEqual([
-    'intel same-node blocked drain',
-  ]);
+  expect(hazardsIn(stateOf(together, volumes('kubernetes.io/hostname')))).toEqual(['intel same-node blocked drain']);
   const zonal = stateOf(together, volumes('topology.kubernetes.io/zone'));
   expect([zonal.hazards, zonal.copies.map(({ node }) => node)]).toEqual([[], ['ryzen']]);
 });
 
 it('the primary cannot move to a cordoned node', () => {
-  const state = stateOf(
-    postgresCluster({ nodes: ['ryzen', 'intel'] }),
-    kubeNode('intel', { cordoned: true }),
-  );
+  const state = stateOf(postgresCluster({ nodes: ['ryzen', 'intel'] }), kubeNode('intel', { cordoned: true }));
   expect(hazardsIn(state)).toEqual(['ryzen cordoned blocked drain']);
 });
 

@@ -66,9 +66,7 @@ it('is told by any node, and is being read until one has', () => {
 });
 
 it('warns where it cannot be read, or is not written', () => {
-  expect(
-    said(check({ survey: surveyWith({ configuration: failedWith('not authorized', 'permission') }) })),
-  ).toEqual([
+  expect(said(check({ survey: surveyWith({ configuration: failedWith('not authorized', 'permission') }) }))).toEqual([
     'warning',
     'warning: could not check the cluster endpoint in the machine configuration of ryzen, intel, m1mac: not authorized',
   ]);

@@ -9,11 +9,7 @@ import { commandWith, failedWith, makeDraft, makeInput, said, surveyWith } from 
 const nodes = ['ryzen', 'intel', 'm1mac'].map((name) => ({ name, cordoned: false, ready: true }));
 const report: KubernetesReport = { nodes, evictable: { ryzen: 4, intel: 8 }, blocked: [] };
 
-function check(
-  kubernetes: Parameters<typeof surveyWith>[1],
-  rest: Partial<NodePlan> = {},
-  input = makeInput(),
-) {
+function check(kubernetes: Parameters<typeof surveyWith>[1], rest: Partial<NodePlan> = {}, input = makeInput()) {
   const own = { ...input, survey: surveyWith({}, kubernetes) };
   return drainCheck(
     own,

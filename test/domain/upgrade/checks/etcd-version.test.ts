@@ -21,16 +21,8 @@ describe('etcd-version', () => {
   });
 
   it.each([
-    [
-      'v1.10.9',
-      'v1.11.6',
-      'etcd goes from 3.5 to 3.6: you cannot go back after the last control plane, cp-1',
-    ],
-    [
-      'v1.13.9',
-      'v1.14.0',
-      'etcd goes from 3.6 to 3.7: you cannot go back after the last control plane, cp-1',
-    ],
+    ['v1.10.9', 'v1.11.6', 'etcd goes from 3.5 to 3.6: you cannot go back after the last control plane, cp-1'],
+    ['v1.13.9', 'v1.14.0', 'etcd goes from 3.6 to 3.7: you cannot go back after the last control plane, cp-1'],
   ])('warns on the last control plane from %s to %s', (from, to, summary) => {
     expect(versionCheck(from, to)).toMatchObject({
       status: 'warning',
@@ -45,9 +37,7 @@ describe('etcd-version', () => {
 
   it('says who keeps the way back open', () => {
     const check = versionCheck('v1.10.9', 'v1.11.6', { choices: { leftOut: ['10.0.0.2'] } });
-    expect(check.summary).toBe(
-      'etcd goes from 3.5 to 3.6: you can go back only while cp-2 runs the old version',
-    );
+    expect(check.summary).toBe('etcd goes from 3.5 to 3.6: you can go back only while cp-2 runs the old version');
   });
 
   it('does not count on one that is left out and has the new etcd already', () => {

@@ -33,21 +33,9 @@ describe('etcd', () => {
   const { raftAppliedIndex } = etcdStatusOf('m1mac');
 
   it.each([
-    [
-      'is silent',
-      homelabNode('m1mac', {}, { contact: failingContact(3) }),
-      'etcd member m1mac is not responding',
-    ],
-    [
-      'lags behind',
-      member('m1mac', { raftAppliedIndex: raftAppliedIndex - 5000 }),
-      'etcd member m1mac lags behind',
-    ],
-    [
-      'has an error',
-      member('m1mac', { errors: ['etcdserver: no leader'] }),
-      'etcd member m1mac sees no leader',
-    ],
+    ['is silent', homelabNode('m1mac', {}, { contact: failingContact(3) }), 'etcd member m1mac is not responding'],
+    ['lags behind', member('m1mac', { raftAppliedIndex: raftAppliedIndex - 5000 }), 'etcd member m1mac lags behind'],
+    ['has an error', member('m1mac', { errors: ['etcdserver: no leader'] }), 'etcd member m1mac sees no leader'],
     ['sees no leader', member('m1mac', { leaderId: null }), 'etcd member m1mac sees no leader'],
     ['is a learner', member('m1mac', { learner: true }), 'etcd member m1mac is a learner'],
   ])('blocks for control planes while a member %s, and warns for workers', (_, node, summary) => {
@@ -194,14 +182,11 @@ describe('etcd', () => {
       /^the etcd status is unknown: not up$/,
     ],
     ['has no control plane to ask', { nodes: workers(3) }, /^the etcd status is unknown/],
-  ] satisfies readonly (readonly [string, InputOptions, RegExp])[])(
-    'blocks where it %s',
-    (_, options, summary) => {
-      const check = etcdCheck(options);
-      expect(check.status).toBe('blocked');
-      expect(check.summary).toMatch(summary);
-    },
-  );
+  ] satisfies readonly (readonly [string, InputOptions, RegExp])[])('blocks where it %s', (_, options, summary) => {
+    const check = etcdCheck(options);
+    expect(check.status).toBe('blocked');
+    expect(check.summary).toMatch(summary);
+  });
 
   it('reads while a member may still tell its status', () => {
     const nodes = [...homelab, homelabNode('m1mac', { etcdStatus: loading })];

@@ -40,19 +40,14 @@ function check(
 describe('what an extension needs', () => {
   it('is its own ExtensionServiceConfig', () => {
     const edits = [addExtension('tailscale')];
-    expect(check(edits, configured({ serviceConfigs: ['nut-client'] }))).toEqual([
-      'blocked',
-      'tailscale/config',
-    ]);
+    expect(check(edits, configured({ serviceConfigs: ['nut-client'] }))).toEqual(['blocked', 'tailscale/config']);
     expect(check(edits, configured({ serviceConfigs: ['tailscale'] }))).toEqual(['passed']);
   });
 
   it('is a kernel module, which only blocks if the boot would wait for it', () => {
     expect(check([addExtension('zfs')])).toEqual(['blocked', 'zfs/modules']);
     expect(check([addExtension('btrfs')])).toEqual(['warning']);
-    expect(check([addExtension('binfmt-misc')], configured({ kernelModules: ['binfmt-misc'] }))).toEqual([
-      'passed',
-    ]);
+    expect(check([addExtension('binfmt-misc')], configured({ kernelModules: ['binfmt-misc'] }))).toEqual(['passed']);
   });
 
   it('is its driver, also when that is removed', () => {
@@ -68,14 +63,10 @@ describe('what an extension needs', () => {
 });
 
 it('blocks the removal of what the storage needs, and while that is unknown', () => {
-  const removal = (cluster: Partial<ClusterSurvey>) =>
-    check([removed(addExtension('iscsi-tools'))], {}, cluster);
+  const removal = (cluster: Partial<ClusterSurvey>) => check([removed(addExtension('iscsi-tools'))], {}, cluster);
   const storage = [{ id: 'longhorn', title: 'Longhorn', problem: 'forbidden' }];
   expect(removal(kubernetes({ storage }))).toEqual(['blocked', 'iscsi-tools/storage']);
-  expect(removal(kubernetes({ drivers: ['csi.san.synology.com'] }))).toEqual([
-    'blocked',
-    'iscsi-tools/storage',
-  ]);
+  expect(removal(kubernetes({ drivers: ['csi.san.synology.com'] }))).toEqual(['blocked', 'iscsi-tools/storage']);
   expect(removal(kubernetes({ drivers: ['nfs.csi.k8s.io'] }))).toEqual(['passed']);
   expect(removal({ kubernetes: failedWith('refused') })).toEqual(['blocked', 'iscsi-tools/storage-unknown']);
   expect(removal({ kubernetes: loading })).toEqual(['reading']);

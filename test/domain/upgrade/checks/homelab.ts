@@ -78,8 +78,7 @@ export function surveyWith(
   pulls: Survey['pulls'] = {},
 ): Survey {
   const isByAddress = Object.keys(node).some((key) => key.includes('.'));
-  const own = (address: string) =>
-    isByAddress ? (node as Record<string, Partial<NodeSurvey>>)[address] : node;
+  const own = (address: string) => (isByAddress ? (node as Record<string, Partial<NodeSurvey>>)[address] : node);
   const nodes = Object.fromEntries(addresses.map((address) => [address, { ...readNode, ...own(address) }]));
   return { nodes, cluster: { ...readCluster, ...cluster }, ownCordons: [], pulls };
 }
@@ -115,10 +114,7 @@ export function commandWith(...flags: readonly string[]): NodePlan['command'] {
 }
 
 /** All nodes are upgraded. @param rest - what differs in their plans, on all or by name. */
-export function makeDraft(
-  { nodes }: PlanInput,
-  rest: (node: NodeRecord) => Partial<NodePlan> = () => ({}),
-): Draft {
+export function makeDraft({ nodes }: PlanInput, rest: (node: NodeRecord) => Partial<NodePlan> = () => ({})): Draft {
   const step = { kind: 'talos', from: 'v1.13.1', to: 'v1.13.9', why: 'target', etcd: null } as const;
   return {
     path: { steps: [step], problems: [] },

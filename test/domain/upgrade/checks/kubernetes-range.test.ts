@@ -3,17 +3,9 @@ import { loading } from '../../../../source/domain/loaded.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { denied, failingContact } from '../../../helpers/nodes.ts';
-import {
-  checkOf,
-  controlPlanes,
-  type InputOptions,
-  makeInput,
-  talosctl,
-  workers,
-} from '../../../helpers/plans.ts';
+import { checkOf, controlPlanes, type InputOptions, makeInput, talosctl, workers } from '../../../helpers/plans.ts';
 
-const rangeCheck = (options: InputOptions): Check =>
-  checkOf(makePlan(makeInput(options)), 'kubernetes-range');
+const rangeCheck = (options: InputOptions): Check => checkOf(makePlan(makeInput(options)), 'kubernetes-range');
 
 const version = (talosVersion: string) => ({ talosVersion, architecture: 'amd64', platform: 'metal' });
 
@@ -32,9 +24,7 @@ describe('kubernetes-range', () => {
     const check = rangeCheck(options);
     expect(check.status).toBe('blocked');
     expect(check.summary).toMatch(/^upgrade Kubernetes v1\.29\.7 to v1\.30\.\d+ first: /);
-    expect(check.findings[0]?.remedy).toMatch(
-      /^run talos-tui upgrade-k8s --to v1\.30\.\d+, then plan again$/,
-    );
+    expect(check.findings[0]?.remedy).toMatch(/^run talos-tui upgrade-k8s --to v1\.30\.\d+, then plan again$/);
   });
 
   it('names the command where no control plane answers', () => {
@@ -49,9 +39,7 @@ describe('kubernetes-range', () => {
     const check = rangeCheck({ nodes: [...controlPlanes(3, { version: talos }), ...newer] });
     expect(check).toMatchObject({
       status: 'blocked',
-      findings: [
-        { reason: 'Talos v1.13.9 works with Kubernetes 1.31 to 1.36, but the cluster runs v1.38.0' },
-      ],
+      findings: [{ reason: 'Talos v1.13.9 works with Kubernetes 1.31 to 1.36, but the cluster runs v1.38.0' }],
     });
   });
 

@@ -33,19 +33,13 @@ it('passes with every node Ready', () => {
 });
 
 it('blocks for a node that is not Ready, by its Kubernetes name, be it upgraded or not', () => {
-  const nodes = [
-    ryzen,
-    homelabNode('intel', { kubernetes: { name: 'k8s-intel', ready: false, cordoned: false } }),
-  ];
+  const nodes = [ryzen, homelabNode('intel', { kubernetes: { name: 'k8s-intel', ready: false, cordoned: false } })];
   const input = makeInput({ nodes, survey: report(['ryzen', true], ['k8s-intel', false]) });
   const result = kubernetesCheck(
     input,
     makeDraft(input, () => ({ part: 'left out' })),
   );
-  expect(said(result)).toEqual([
-    'blocked',
-    'blocked (overridable): intel is not Ready in Kubernetes [192.168.1.102]',
-  ]);
+  expect(said(result)).toEqual(['blocked', 'blocked (overridable): intel is not Ready in Kubernetes [192.168.1.102]']);
   expect(result.findings[0]?.remedy).toBe(
     'find out why: kubectl describe node k8s-intel, or type intel to continue anyway',
   );

@@ -39,11 +39,7 @@ describe('nodes', () => {
 
   it('blocks once for all whose requests are only pending', () => {
     const contact = { ...failingContact(2), isPending: true } as const;
-    const nodes = [
-      homelabNode('ryzen'),
-      homelabNode('intel', {}, { contact }),
-      homelabNode('m1mac', {}, { contact }),
-    ];
+    const nodes = [homelabNode('ryzen'), homelabNode('intel', {}, { contact }), homelabNode('m1mac', {}, { contact })];
     expect(nodesCheck({ nodes })).toMatchObject({
       status: 'blocked',
       findings: [{ reason: 'still reading intel, m1mac: no response yet', canOverride: false }],
@@ -156,9 +152,7 @@ describe('one machine, one name', () => {
     expect(check).toMatchObject({
       status: 'blocked',
       summary: 'cp-2 is listed by the virtual IP 10.0.0.2, which moves to another node when it goes down',
-      findings: [
-        { address: '10.0.0.2', canOverride: false, remedy: expect.stringMatching(/^use its own address/) },
-      ],
+      findings: [{ address: '10.0.0.2', canOverride: false, remedy: expect.stringMatching(/^use its own address/) }],
     });
   });
 });
@@ -183,7 +177,8 @@ it('tells how a plan is made without a worker that is gone', () => {
 it('never lets a silent node pass that may be a control plane', () => {
   const lost = makeNode('10.0.1.9', { ...worker, machineType: denied }, { contact: failingContact(5) });
   const overrides = [{ check: 'nodes', address: '10.0.1.9' }] as const;
-  expect(
-    nodesCheck({ nodes: [...others, lost], choices: { leftOut: ['10.0.1.9'], overrides } }),
-  ).toMatchObject({ status: 'blocked', findings: [{ canOverride: false }] });
+  expect(nodesCheck({ nodes: [...others, lost], choices: { leftOut: ['10.0.1.9'], overrides } })).toMatchObject({
+    status: 'blocked',
+    findings: [{ canOverride: false }],
+  });
 });

@@ -16,8 +16,7 @@ function check(node: Partial<NodeSurvey>, plan: Partial<NodePlan> = {}) {
     makeDraft(input, () => plan),
   );
 }
-const room = (availableBytes: number, totalBytes: number) =>
-  check({ ephemeral: ok({ availableBytes, totalBytes }) });
+const room = (availableBytes: number, totalBytes: number) => check({ ephemeral: ok({ availableBytes, totalBytes }) });
 
 describe('EPHEMERAL', () => {
   it.each([
@@ -83,10 +82,7 @@ describe('the boot volume', () => {
   it('warns if 1000 MiB have to hold large extensions twice', () => {
     const withExtension = (bytes: number, extension: string) =>
       said(
-        check(
-          { security: grub, bootVolumes: ok([boot(bytes)]) },
-          { image: imageWith({ extensions: [extension] }) },
-        ),
+        check({ security: grub, bootVolumes: ok([boot(bytes)]) }, { image: imageWith({ extensions: [extension] }) }),
       );
     expect(withExtension(1049 * MB, 'nonfree-kmod-nvidia-lts 580.1')).toEqual([
       'warning',
@@ -127,9 +123,7 @@ describe('the boot volume', () => {
   });
 
   it('looks at no other one', () => {
-    expect(check({ security: grub, bootVolumes: ok([efi(105 * MB), boot(1000 * MB)]) }).status).toBe(
-      'passed',
-    );
+    expect(check({ security: grub, bootVolumes: ok([efi(105 * MB), boot(1000 * MB)]) }).status).toBe('passed');
   });
 
   it('never passes where it is not told, as below 1.8', () => {

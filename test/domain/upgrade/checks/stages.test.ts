@@ -3,14 +3,7 @@ import { loading } from '../../../../source/domain/loaded.ts';
 import type { MachineStatus, Service } from '../../../../source/domain/node.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
-import {
-  denied,
-  type FactOverrides,
-  failingContact,
-  homelabNode,
-  makeNode,
-  readAt,
-} from '../../../helpers/nodes.ts';
+import { denied, type FactOverrides, failingContact, homelabNode, makeNode, readAt } from '../../../helpers/nodes.ts';
 import { checkOf, type InputOptions, makeInput } from '../../../helpers/plans.ts';
 
 /** With these facts of m1mac. */
@@ -82,10 +75,7 @@ describe('stages', () => {
     expect(checkOf(plan, 'other-upgrade').status).toBe('passed');
     expect(checkOf(plan, 'kubernetes').status).toBe('warning');
     expect(plan.verdict).toBe('ready');
-    const commands = plan.nodes.map(({ name, command }) => [
-      name,
-      command?.command.includes('--drain=false'),
-    ]);
+    const commands = plan.nodes.map(({ name, command }) => [name, command?.command.includes('--drain=false')]);
     expect(Object.fromEntries(commands)).toEqual({ ryzen: false, intel: false, m1mac: true });
   });
 
@@ -120,10 +110,7 @@ describe('stages', () => {
   it('warns of services that are not up, by name', () => {
     const { status: verdict, findings } = stagesCheck({ services });
     expect(verdict).toBe('warning');
-    expect(findings.map(({ reason }) => reason)).toEqual([
-      'm1mac: kubelet not healthy',
-      'm1mac: ext-iscsid failed',
-    ]);
+    expect(findings.map(({ reason }) => reason)).toEqual(['m1mac: kubelet not healthy', 'm1mac: ext-iscsid failed']);
   });
 
   it('warns of a clock that is off, which etcd does not survive for long', () => {
@@ -187,8 +174,6 @@ it('does not hold the last stage of a worker against the others that is switched
   expect(checkOf(plan, 'other-upgrade').status).not.toBe('blocked');
   expect(plan.verdict).toBe('ready');
   const unread = { ...off, contact: failingContact(1) };
-  const back = makePlan(
-    makeInput({ nodes: [...nodes.slice(0, 3), unread], choices: { leftOut: ['10.0.1.9'] } }),
-  );
+  const back = makePlan(makeInput({ nodes: [...nodes.slice(0, 3), unread], choices: { leftOut: ['10.0.1.9'] } }));
   expect(checkOf(back, 'stages').status).toBe('blocked');
 });

@@ -4,14 +4,7 @@ import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import type { TalosctlProgram } from '../../../../source/domain/preflight/survey.ts';
 import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { denied, readAt } from '../../../helpers/nodes.ts';
-import {
-  checkOf,
-  controlPlanes,
-  type InputOptions,
-  makeInput,
-  talosctl,
-  workers,
-} from '../../../helpers/plans.ts';
+import { checkOf, controlPlanes, type InputOptions, makeInput, talosctl, workers } from '../../../helpers/plans.ts';
 
 const version = (talosVersion: string) => ({ talosVersion, architecture: 'amd64', platform: 'metal' });
 
@@ -74,9 +67,7 @@ describe('talosctl', () => {
       summary: 'the version of talosctl, for cp-2, cp-3, cp-4 and 2 more, is unknown: not found',
       findings: [{ remedy: hint, canOverride: false }],
     });
-    expect(talosctlCheck([{ ...program, version: denied }]).findings[0]?.remedy).toBe(
-      'check that it can be started',
-    );
+    expect(talosctlCheck([{ ...program, version: denied }]).findings[0]?.remedy).toBe('check that it can be started');
   });
 
   it('has nothing to look at where nothing is upgraded', () => {

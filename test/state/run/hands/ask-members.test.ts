@@ -32,8 +32,7 @@ describe('the other etcd members', () => {
     expect(lab.node(m1mac).contact.state).toBe('answering');
     const startedAt = Date.now();
     expect(await ask(lab)).toEqual({
-      against:
-        'm1mac is not responding, so etcd would have no quorum without intel: 1 of 3 members healthy, 2 needed',
+      against: 'm1mac is not responding, so etcd would have no quorum without intel: 1 of 3 members healthy, 2 needed',
       isHeard: true,
     });
     expect(Date.now() - startedAt).toBeLessThan(20_000);

@@ -17,14 +17,11 @@ const never = new AbortController().signal;
 const intel = '192.168.1.102';
 
 /** A run whose images are pulled, as after `prepare`. */
-async function prepared(
-  odd = createAddresses(),
-): Promise<{ readonly lab: HandsLab; readonly state: RunState }> {
+async function prepared(odd = createAddresses()): Promise<{ readonly lab: HandsLab; readonly state: RunState }> {
   const lab = await startHandsLab({}, odd);
   const state = lab.begin();
   lab.survey.pull(Object.fromEntries(state.plan.nodes.map(({ address, image }) => [address, image ?? ''])));
-  const isPulled = () =>
-    Object.values(lab.surveyStore.getState().pulls).every(({ pull }) => pull.state === 'pulled');
+  const isPulled = () => Object.values(lab.surveyStore.getState().pulls).every(({ pull }) => pull.state === 'pulled');
   for (let passed = 0; !isPulled() && passed < 60; passed += 1) await vi.advanceTimersByTimeAsync(1000);
   lab.calls.splice(0);
   return { lab, state };
@@ -44,9 +41,7 @@ describe('a plan that names a node by a virtual IP', () => {
     odd.holders.set(virtual, intel);
     const { lab, state } = await prepared(odd);
     const nodes = state.plan.nodes.map((node) =>
-      node.address === intel
-        ? { ...node, address: virtual, command: { ...node.command, node: virtual } }
-        : node,
+      node.address === intel ? { ...node, address: virtual, command: { ...node.command, node: virtual } } : node,
     );
     const run = { ...state, plan: { ...state.plan, nodes } };
     const { blocked, found } = await check(lab, run);
@@ -141,9 +136,7 @@ describe('the preflight of one node', () => {
     const at = Date.now();
     const { blocked } = await check(lab, state);
     expect(blocked).toEqual([]);
-    expect(since(lab, at, 'image pull').map(({ text }) => text)).toEqual([
-      expect.stringContaining(`-n ${intel} `),
-    ]);
+    expect(since(lab, at, 'image pull').map(({ text }) => text)).toEqual([expect.stringContaining(`-n ${intel} `)]);
     expect(lab.told).toContain('pulling the image on intel');
   });
 
@@ -240,8 +233,6 @@ describe('what is not answered in time', () => {
 
 /** `image list` of nodes without an installer. */
 function tableWithout(nodes: readonly string[]): string {
-  const rows = nodes.map(
-    (node) => `${node}   registry.k8s.io/pause:3.10   sha256:0123456789ab   320 kB   1 day ago`,
-  );
+  const rows = nodes.map((node) => `${node}   registry.k8s.io/pause:3.10   sha256:0123456789ab   320 kB   1 day ago`);
   return ['NODE   IMAGE   DIGEST   SIZE   CREATED', ...rows, ''].join('\n');
 }

@@ -56,9 +56,7 @@ describe('one look', () => {
       const { address } = nodeNamed(state, name);
       expect(lab.calls.filter(({ text }) => text.endsWith(`-e ${address}`))).toEqual([]);
       expect(lab.calls.every(({ timeoutMs }) => timeoutMs === 5000)).toBe(true);
-      expect(lab.calls.find(({ text }) => text.startsWith('etcd members'))?.text).not.toContain(
-        `-n ${address} `,
-      );
+      expect(lab.calls.find(({ text }) => text.startsWith('etcd members'))?.text).not.toContain(`-n ${address} `);
     }
   });
 
@@ -108,16 +106,12 @@ it('a service that Talos 1.8.3 lists as "Fail" without ever checking it does not
   const state = lab.begin();
   const row = (id: string): string => `${id}   Running   Fail   3m0s ago   Started task ${id} (PID 1834)`;
   const listed = (...ids: readonly string[]): string =>
-    [
-      'NODE   SERVICE   STATE   HEALTH   LAST CHANGE   LAST EVENT',
-      ...ids.map((id) => `${intel}   ${row(id)}`),
-    ]
+    ['NODE   SERVICE   STATE   HEALTH   LAST CHANGE   LAST EVENT', ...ids.map((id) => `${intel}   ${row(id)}`)]
       .map((line) => line.replace(/ {3}/g, '     '))
       .join('\n')
       .concat('\n');
   let stdout = listed('dashboard', 'ext-iscsid');
-  lab.intercept = ({ command }) =>
-    command[0] === 'service' ? Promise.resolve(answer({ stdout })) : undefined;
+  lab.intercept = ({ command }) => (command[0] === 'service' ? Promise.resolve(answer({ stdout })) : undefined);
   expect((await observe(lab, state)).servicesDown).toEqual([]);
   stdout = listed('kubelet');
   expect((await observe(lab, state)).servicesDown).toEqual(['kubelet']);
@@ -145,9 +139,7 @@ describe('a machine that comes back with another address', () => {
       kubernetesReady: true,
       member: 'healthy',
     });
-    const checked = await passUntil(
-      lab.hands.check(state, nodeNamed(state, 'intel'), 'reboot', lab.tell, never),
-    );
+    const checked = await passUntil(lab.hands.check(state, nodeNamed(state, 'intel'), 'reboot', lab.tell, never));
     expect(checked).toMatchObject({ blocked: [], found: { command: { node: moved } } });
   });
 });

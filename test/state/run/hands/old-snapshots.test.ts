@@ -15,19 +15,14 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 /** Named as by an earlier version: the journal proves the cluster, not the name. */
 function saved(day: number, revision = day, below = ''): RunSnapshot {
-  const file = path.join(
-    folder,
-    below,
-    singleName({ name: 'homelab-apply', key: null }, Date.UTC(2026, 11, day)),
-  );
+  const file = path.join(folder, below, singleName({ name: 'homelab-apply', key: null }, Date.UTC(2026, 11, day)));
   const content = snapshotOf({ at: 0, revision, cordoned: [], deleted: [], hostnames: [] });
   mkdirSync(path.dirname(file), { recursive: true });
   writeFileSync(file, content);
   return { path: file, bytes: content.length, sha256: '' };
 }
 
-const daysLeft = (): readonly number[] =>
-  readdirSync(folder).map((file) => Number(/-(\d\d)T/.exec(file)?.[1]));
+const daysLeft = (): readonly number[] => readdirSync(folder).map((file) => Number(/-(\d\d)T/.exec(file)?.[1]));
 
 it('the newest three stay, and every file that no ended run of this cluster names', async () => {
   saved(1);

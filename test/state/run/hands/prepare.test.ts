@@ -120,9 +120,7 @@ describe('before the first node', () => {
         : writing(call);
     const state = lab.begin();
     const { problems, snapshot } = await prepare(lab, state);
-    expect(problems).toEqual([
-      expect.stringMatching(/^intel cannot pull factory\..*:v1\.13\.9: .*manifest unknown/),
-    ]);
+    expect(problems).toEqual([expect.stringMatching(/^intel cannot pull factory\..*:v1\.13\.9: .*manifest unknown/)]);
     expect(lab.told.at(-1)).toBe('image pulled on 2 of 3 nodes');
     lab.intercept = writing;
     lab.calls.splice(0);
@@ -180,9 +178,7 @@ describe('no snapshot', () => {
     for (const node of ['192.168.1.101', '192.168.1.102', '192.168.1.103'])
       lab.runner.fault({ name: 'node-down', node });
     const { problems } = await prepare(lab, state);
-    expect(problems).toEqual([
-      'cannot take an etcd snapshot, because no control plane with a healthy member responds',
-    ]);
+    expect(problems).toEqual(['cannot take an etcd snapshot, because no control plane with a healthy member responds']);
   });
 });
 

@@ -25,9 +25,7 @@ describe('a cordon', () => {
     const lab = await startHandsLab();
     expect(await setCordon(lab, true)).toBeNull();
     expect(await setCordon(lab, false)).toBeNull();
-    expect(
-      lab.setCordon.mock.calls.map(([kubeconfig, ...rest]) => [kubeconfig, ...rest.slice(0, 2)]),
-    ).toEqual([
+    expect(lab.setCordon.mock.calls.map(([kubeconfig, ...rest]) => [kubeconfig, ...rest.slice(0, 2)])).toEqual([
       ['kind: Config\n', 'intel', true],
       ['kind: Config\n', 'intel', false],
     ]);
@@ -130,9 +128,7 @@ it('what runs in an older version than Talos brings is found on any node', async
   lab.intercept = ({ command, nodes }) => {
     if (command[1] === 'bootstrapmanifestsconfigs') {
       const spec = { coreDNSEnabled: true, coreDNSImage: `${image}:v1.14.6`, flannelEnabled: false };
-      const all = nodes.map((node) =>
-        JSON.stringify({ metadata: { id: 'manifests', version: 1 }, node, spec }),
-      );
+      const all = nodes.map((node) => JSON.stringify({ metadata: { id: 'manifests', version: 1 }, node, spec }));
       return Promise.resolve(answer({ stdout: all.join('\n') }));
     }
     if (command[0] !== 'containers') return undefined;
@@ -188,11 +184,7 @@ describe('the gate', () => {
   it('is tried again, and then it is over', async () => {
     const lab = await startHandsLab();
     const failed = { kind: 'code', code: 1, signal: null, lastOutput: 'one\n\u001b[31mnot yet\n' } as const;
-    lab.gateEnds.push(
-      failed,
-      { kind: 'too long', lastOutput: '' },
-      { ...failed, code: null, signal: 'SIGKILL' },
-    );
+    lab.gateEnds.push(failed, { kind: 'too long', lastOutput: '' }, { ...failed, code: null, signal: 'SIGKILL' });
     const { why } = await gate(lab, { gateCommand: command });
     expect(why).toBe('the gate command failed 3 times: killed by SIGKILL: not yet');
     expect(lab.told).toEqual([
@@ -278,9 +270,7 @@ describe('a support bundle', () => {
   it('is none where nothing was written', async () => {
     const lab = await startHandsLab();
     lab.intercept = ({ command }) =>
-      command[0] === 'support'
-        ? Promise.resolve(answer({ exitCode: 1, stderr: 'error: full\n' }))
-        : undefined;
+      command[0] === 'support' ? Promise.resolve(answer({ exitCode: 1, stderr: 'error: full\n' })) : undefined;
     expect(await collect(lab)).toMatch(/^no support bundle from .*full/);
     expect(files(lab)).toEqual([]);
   });

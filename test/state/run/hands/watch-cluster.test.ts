@@ -271,8 +271,7 @@ it('nothing is told any more after the end', () => {
 
 describe('a run that switches nodes off', () => {
   const off = { contact: failingContact(3) };
-  const task = (overrides: readonly PowerOverride[] = []) =>
-    ({ kind: 'shutdown', force: false, overrides }) as const;
+  const task = (overrides: readonly PowerOverride[] = []) => ({ kind: 'shutdown', force: false, overrides }) as const;
 
   it('misses nothing that it has taken away, and all else', () => {
     const watch = startWatch('working', task());
